@@ -1,28 +1,16 @@
 /** A cache on disk for results that depend only on source files. To make them takes longer than a whole run. */
 
 import { hash } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
+import { packageCache } from './cache-folders.ts';
 import { attempt } from './errors.ts';
-import { packageRoot } from './package.ts';
 
-/** The cache folder of the installed packages; null if it belongs to another user, who could put code there. */
-export function cacheFolder(): string | null {
-  const own = resolve(packageRoot);
-  const modules = dirname(own).endsWith('node_modules') ? dirname(own) : join(own, 'node_modules');
-  const folder = join(modules, '.cache/clew');
-  const isOwn = attempt(() => {
-    mkdirSync(folder, { recursive: true });
-    return statSync(folder).uid === process.getuid?.();
-  }, false);
-  return isOwn ? folder : null;
-}
-
-/** Undefined until somebody asks. */
+/** Undefined until somebody asks; null if nothing can be kept. */
 let folder: string | null | undefined;
 function sourcesFolder(): string | null {
-  const cache = cacheFolder();
+  const cache = packageCache();
   if (cache === null) return null;
   const own = join(cache, 'sources');
   return attempt<string | null>(() => {
@@ -33,7 +21,7 @@ function sourcesFolder(): string | null {
 
 /** Returns `make()`, or its earlier result for the same `maker` and `source`. The result has to be plain data. */
 export function kept<Value>(maker: string, source: string, make: () => Value): Value {
-  folder ??= sourcesFolder();
+  if (folder === undefined) folder = sourcesFolder();
   if (folder === null) return make();
   const path = join(folder, `${hash('sha256', `${maker}\n${source}`).slice(0, 32)}.json`);
   const text = attempt<string | null>(() => readFileSync(path, 'utf8'), null);

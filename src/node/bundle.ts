@@ -1,14 +1,14 @@
 /** Packs what a node's process runs into one file that needs nothing but Node.js. */
 
 import { createHash } from 'node:crypto';
-import { lstat, mkdir, rename, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rename, stat, writeFile } from 'node:fs/promises';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { build, type BuildFailure, type BuildOptions, type Plugin } from 'esbuild';
 
-import { messageOf, RunError, UsageError } from '../core/errors.ts';
+import { userCache } from '../core/cache-folders.ts';
+import { UsageError } from '../core/errors.ts';
 
 /** A file ready to be run by Node.js; `hash` names its content. */
 export interface Bundle {
@@ -58,7 +58,7 @@ export const bundleCall = (name: string, module: string, call: string): Promise<
 /** Keeps a program in the user's cache; the name of its file has the hash. */
 export async function keepScript(name: string, extension: 'cjs' | 'mjs' | 'project', text: string): Promise<Bundle> {
   const hash = createHash('sha256').update(text).digest('hex').slice(0, 16);
-  const path = join(await cacheDirectory(), `${name}-${hash}.${extension}`);
+  const path = join(userCache(), `${name}-${hash}.${extension}`);
   if (!(await hasSize(path, Buffer.byteLength(text)))) {
     const draft = `${path}.${process.pid}.tmp`;
     await writeFile(draft, text);
@@ -91,24 +91,6 @@ async function compile(name: string, entry: string, options: BuildOptions): Prom
     const why = missing === undefined ? first.text : `"${missing}" is not in clew/system: ${nodesGet}`;
     throw new UsageError(`can't bundle the system for its nodes: ${place}${why}`);
   }
-}
-
-/** Made for this user alone: others must not be able to put code there that this user then runs. */
-async function cacheDirectory(): Promise<string> {
-  const uid = process.getuid?.() ?? 0;
-  const xdg = process.env['XDG_CACHE_HOME'];
-  const path = xdg !== undefined && xdg !== '' ? join(xdg, 'clew') : join(tmpdir(), `clew-cache-${uid}`);
-  try {
-    await mkdir(path, { recursive: true, mode: 0o700 });
-  } catch (error) {
-    throw new RunError(`can't make the cache directory ${path}: ${messageOf(error)}`);
-  }
-  const found = await lstat(path);
-  const foreign = process.getuid !== undefined && found.uid !== uid;
-  if (!found.isDirectory() || foreign || (process.getuid !== undefined && (found.mode & 0o022) !== 0)) {
-    throw new RunError(`${path} is not a directory that only this user can write; remove it or set XDG_CACHE_HOME`);
-  }
-  return path;
 }
 
 async function hasSize(path: string, size: number): Promise<boolean> {

@@ -15,11 +15,11 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { arch, tmpdir } from 'node:os';
+import { arch } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { packageCache, userCache } from '../../core/cache-folders.ts';
 import { attempt, messageOf, RunError } from '../../core/errors.ts';
-import { cacheFolder } from '../../core/kept.ts';
 import { libraryFile, whyNoLibrary } from '../../lockstep/library.ts';
 
 export interface Installed {
@@ -89,8 +89,7 @@ log_min_messages = fatal
 /** No run creates a database from `template0`, and it is a third of what each run copies. */
 const withoutSpare = 'alter database template0 is_template false\ndrop database template0\ncheckpoint\n';
 
-/** The cache folder, or a folder of this user if that belongs to somebody else. */
-const ownFolder = (): string => cacheFolder() ?? join(tmpdir(), `clew-cache-${process.getuid?.() ?? 0}`);
+const ownFolder = (): string => packageCache() ?? userCache();
 
 /** The prefix for the prepared databases of a version. The library sets their clock and random numbers, so its hash is part of the prefix. */
 function nameOf(version: string): string {

@@ -1,0 +1,20 @@
+import { chmodSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it, vi } from 'vitest';
+import { userCache } from '../../src/core/cache-folders.ts';
+
+const home = mkdtempSync(join(tmpdir(), 'clew-home-'));
+vi.stubEnv('XDG_CACHE_HOME', home);
+afterAll(() => {
+  vi.unstubAllEnvs();
+  rmSync(home, { recursive: true });
+});
+
+it('keeps programs where only this user can write, and nowhere else', () => {
+  const folder = userCache();
+  expect(folder).toBe(join(home, 'clew'));
+  expect(statSync(folder).mode & 0o777).toBe(0o700);
+  chmodSync(folder, 0o777);
+  expect(userCache).toThrow(`${folder} is not a directory that only this user can write`);
+});
