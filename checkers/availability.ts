@@ -27,13 +27,14 @@ export interface AvailabilityVerdict extends Verdict {
 
 /**
  * Healing is the completion of the nemesis operation `heal`, the last when there are several. Unknown when operations
- * were asked for afterwards, or none at all, and nothing was `ok` any more; and when faults met a dead system most of the time.
+ * were asked for afterwards, or none at all, and nothing was `ok` any more; and when faults met a dead system most of the time, unless
+ * the system has named a share of successes, which then says how much is enough.
  */
-export function availability(): Checker<AvailabilityVerdict> {
+export function availability({ hasShare = false } = {}): Checker<AvailabilityVerdict> {
   return {
     name: 'availability',
     description: 'the longest time without a success, and whether successes came back after healing',
-    check,
+    check: hasShare ? recovery : check,
     summary,
   };
 }

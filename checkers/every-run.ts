@@ -1,12 +1,14 @@
 /** The checkers of a run: those of its workload, and those of every run. */
 
 import { availability } from './availability.ts';
+import { latencies, messageCount, type Traffic } from './costs.ts';
 import { crashes, type Crash, invariants, type BrokenInvariant } from './crashes.ts';
 import { exceptions, refusals } from './exceptions.ts';
 import { faults } from './fault-evidence.ts';
 import { consistency, type SpectrumOptions } from './spectrum/spectrum.ts';
 import type { SpectrumModel } from './spectrum/lattice.ts';
 import { stats } from './stats.ts';
+import { successes } from './successes.ts';
 import type { Checker } from './verdict.ts';
 
 /** What is known of a run besides its history. */
@@ -18,6 +20,8 @@ export interface Observed {
   readonly servers: {
     /** Those that did not say in the end whether their invariant holds. */
     readonly silent: readonly string[];
+    /** The share of operations that have to succeed. Absent: any. */
+    readonly availability?: number;
   } | null;
   /** Null where the effects of faults were not measured. */
   readonly measured: {
@@ -25,6 +29,8 @@ export interface Observed {
     readonly faults: readonly string[];
     /** Whether the run was ended before its time: by its first violation, or by somebody. */
     readonly endsEarly: boolean;
+    /** Absent where nobody counted messages. */
+    readonly traffic?: Traffic;
   } | null;
   /** Null: the history is not placed among the models of consistency. */
   readonly consistency:
@@ -42,7 +48,15 @@ export function everyRun(
     ...ofWorkload,
     ...(measured === null ? [] : [stats()]),
     ...(placed === null ? [] : [consistency(placed.atLeast, placed)]),
-    ...(measured === null ? [] : [faults(measured.faults, measured), availability(), exceptions()]),
+    ...(servers?.availability === undefined ? [] : [successes(servers.availability)]),
+    ...(measured === null
+      ? []
+      : [
+          faults(measured.faults, measured),
+          availability({ hasShare: servers?.availability !== undefined }),
+          exceptions(),
+        ]),
     ...(servers === null ? [] : [refusals()]),
+    ...(measured?.traffic === undefined ? [] : [messageCount(measured.traffic), latencies()]),
   ];
 }

@@ -9,9 +9,9 @@
  * Different answers count where the nodes had settled (`settled.ts`): else they may only have been asked too early.
  */
 
-import { canonical, shown } from '../../src/core/json.ts';
+import { canonical, isList, listOf, shown } from '../../src/core/json.ts';
 import type { History, Json } from '../../src/history/operation.ts';
-import { count, duration } from '../../src/history/words.ts';
+import { andMore, count, duration } from '../../src/history/words.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
 import type { Finding } from '../finding.ts';
 import type { DescribedChecker, Verdict } from '../verdict.ts';
@@ -160,6 +160,21 @@ function quietByKey({ quietFrom, reads, updates }: Observations): (key: string |
 
 const shownAs = (key: string | null, value: Json): string => canonical([key, value]);
 
+/** Long lists are shown without their middle, where they may differ: this names what the shortest lacks. Null for other values. */
+function lackIn(reads: readonly FinalRead[]): string | null {
+  if (!reads.every(({ value }) => isList(value)) || reads.every(({ value }) => shown(value) === canonical(value)))
+    return null;
+  const bySize = reads.toSorted((a, b) => listOf(a.value).length - listOf(b.value).length);
+  const [least, most] = [bySize[0], bySize.at(-1)];
+  if (least === undefined || most === undefined) return null;
+  const has = new Set(listOf(least.value).map((element) => canonical(element)));
+  const lacking = listOf(most.value).filter((element) => !has.has(canonical(element)));
+  const [first] = lacking;
+  if (first === undefined) return null;
+  const lacks = `node ${least.node} lacks ${shown(first)}${andMore(lacking.length)} in its last read (operation ${least.invoked})`;
+  return `${lacks}, which node ${most.node} has (operation ${most.invoked})`;
+}
+
 /** The answer that the fewest nodes give shows it; of several, the last. */
 function findingOf({ key, reads }: Divergence): Finding {
   const answers = reads.map(({ node, value, invoked }) => `node ${node} read ${shown(value)} (operation ${invoked})`);
@@ -168,7 +183,7 @@ function findingOf({ key, reads }: Divergence): Finding {
   const [odd, ...others] = reads.toSorted((a, b) => shareOf(a) - shareOf(b) || b.completed - a.completed);
   return {
     kind: 'diverged',
-    reason: `the nodes did not come to agree on ${key ?? 'the value'}: ${answers.join(', ')}`,
+    reason: `the nodes did not come to agree on ${key ?? 'the value'}: ${lackIn(reads) ?? answers.join(', ')}`,
     operation: odd?.invoked ?? -1,
     others: others.map(({ invoked }) => invoked),
   };

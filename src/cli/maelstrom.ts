@@ -2,11 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { Command } from 'commander';
+import { Command, Option as Flag } from 'commander';
+import { implied, insteadOf, modelFor, transactionLattice } from '../../checkers/spectrum/lattice.ts';
 import { isScript } from '../../systems/servers/maelstrom-program.ts';
 import { topologies } from '../../systems/servers/maelstrom-topologies.ts';
 import { latencyDistributions } from '../cluster/local/latencies.ts';
 import { unknownName, UsageError } from '../core/errors.ts';
+import { listed } from '../history/words.ts';
+import { modelNamed } from '../runner/demands.ts';
 
 /** Maelstrom's workloads, and what Clew calls them. */
 const workloads: Readonly<Record<string, string>> = {
@@ -19,65 +22,120 @@ const workloads: Readonly<Record<string, string>> = {
   ),
 };
 
+type Words = (value: string) => readonly string[];
+
 interface Option {
   readonly flag: string;
   readonly help: string;
   /** What holds where it is not given. */
   readonly usual?: string;
-  /** The words for `clew test`; null if Clew has no such option. */
-  readonly words: ((value: string) => readonly string[]) | null;
-  /** The words for `clew fuzz`. Absent: the option has no meaning in simulated runs. */
-  readonly simulated?: (value: string) => readonly string[];
+  /** The words for `clew test`. Absent: the option is for simulated runs only. */
+  readonly words?: Words;
+  /** The words for `clew fuzz`. Absent: each seed draws it, or it has no meaning there. */
+  readonly simulated?: Words;
+  /** The workloads that have it. Absent: all. */
+  readonly of?: readonly string[];
 }
 
 const as =
-  (...before: readonly string[]) =>
-  (value: string): readonly string[] => [...before, value];
-const set = (name: string) => (value: string) => ['--set', `${name}=${value}`];
-const mix = (name: string) => (value: string) => ['--mix', `${name}=${value}`];
+  (...before: readonly string[]): Words =>
+  (value) => [...before, value];
+const set =
+  (name: string): Words =>
+  (value) => ['--set', `${name}=${value}`];
+const mix =
+  (name: string): Words =>
+  (value) => ['--mix', `${name}=${value}`];
+const both = (words: Words) => ({ words, simulated: words });
 
 /** One of these, or an error that names the nearest. */
 const oneOf =
-  (what: string, known: readonly string[], words: (value: string) => readonly string[]) =>
-  (value: string): readonly string[] => {
+  (what: string, known: readonly string[], words: Words): Words =>
+  (value) => {
     if (!known.includes(value)) throw unknownName(what, value, known);
     return words(value);
   };
 
-const workload = oneOf('workload', Object.keys(workloads), (name) => ['--workload', workloads[name] ?? name]);
-const topology = oneOf('topology', topologies, set('topology'));
-const program = (file: string): readonly string[] => ['--set', `bin=${resolve(file)}`];
+/** A number that passes the test, or an error that says `rule`. */
+const numeric =
+  (rule: string, fits: (value: number) => boolean, words: Words): Words =>
+  (value) => {
+    if (value.trim() === '' || !Number.isFinite(Number(value)) || !fits(Number(value)))
+      throw new UsageError(`${rule}, not "${value}"`);
+    return words(String(Number(value)));
+  };
+
+const share = numeric(
+  '--availability is "total" or a number from 0 to 1',
+  (n) => n >= 0 && n <= 1,
+  set('availability'),
+);
+
+/** `n1,n2,n3`, or the same from `n0`. */
+function namedNodes(list: string): readonly string[] {
+  const names = list.split(',').map((name) => name.trim());
+  const first = names[0] === 'n0' ? 0 : 1;
+  if (names.some((name, i) => name !== `n${first + i}`))
+    throw new UsageError(`--nodes takes names in a row from n0 or n1, such as n1,n2,n3, not "${list}"`);
+  return ['--nodes', String(names.length), ...(first === 0 ? set('first')('0') : [])];
+}
+
+/** Of several models, the one from which the others follow. */
+function strongestModel(list: string): readonly string[] {
+  const models = list.split(',').map((name) => {
+    const instead = insteadOf(name);
+    if (instead !== null) throw new UsageError(`--consistency-models: ${instead}`);
+    return modelFor(modelNamed(name), 'transactions');
+  });
+  const strongest = models.find((one) =>
+    models.every((other) => other === one || implied(transactionLattice, one).has(other)),
+  );
+  if (strongest !== undefined) return set('models')(strongest);
+  throw new UsageError(
+    `--consistency-models: none of ${listed(models)} implies the others, so run the test once for each`,
+  );
+}
+
+const transactions = ['txn-list-append', 'txn-rw-register'];
 
 const options: Readonly<Record<string, Option>> = {
   workload: {
     flag: '-w, --workload <name>',
-    help: 'what clients do',
+    help: `what clients do: ${Object.keys(workloads).join(', ')}`,
     usual: 'lin-kv',
-    words: workload,
-    simulated: workload,
+    ...both(oneOf('workload', Object.keys(workloads), (name) => ['--workload', workloads[name] ?? name])),
   },
-  bin: { flag: '--bin <file>', help: 'the program of a node', words: program, simulated: program },
+  bin: { flag: '--bin <file>', help: 'the program of a node', ...both((file) => set('bin')(resolve(file))) },
   nodeCount: {
     flag: '--node-count <n>',
-    help: 'how many nodes',
-    usual: '5',
-    words: as('--nodes'),
-    simulated: as('--nodes'),
+    help: 'how many nodes, named from n0 on; it overrides --nodes',
+    ...both((count) => ['--nodes', count, ...set('first')('0')]),
   },
+  nodes: { flag: '--nodes <names>', help: 'the nodes', usual: 'n1,n2,n3,n4,n5', ...both(namedNodes) },
   timeLimit: {
     flag: '--time-limit <s>',
     help: 'how long clients ask for something',
     usual: '60',
     words: as('--time-limit'),
   },
-  rate: { flag: '--rate <n>', help: 'requests in a second', usual: '5', words: as('--rate') },
+  rate: {
+    flag: '--rate <n>',
+    help: 'requests in a second',
+    usual: '5',
+    // To `clew test`, 0 is no limit; to Maelstrom, it is no requests.
+    words: numeric('a run without requests has no verdict: --rate is a number above 0', (n) => n > 0, as('--rate')),
+  },
   concurrency: {
     flag: '--concurrency <n>',
     help: 'clients; 2n: two for each node',
     usual: '1n',
     words: as('--concurrency'),
   },
-  latency: { flag: '--latency <ms>', help: 'how long a message takes (default: 0)', words: set('latency') },
+  latency: {
+    flag: '--latency <ms>',
+    help: 'how long a message between nodes takes (default: 0)',
+    words: numeric('--latency is a number of ms from 0 on', (n) => n >= 0, set('latency')),
+  },
   latencyDist: {
     ...{ flag: '--latency-dist <kind>', help: `${latencyDistributions.join(', ')} (default: constant)` },
     words: oneOf('distribution', latencyDistributions, set('latencyDist')),
@@ -86,8 +144,7 @@ const options: Readonly<Record<string, Option>> = {
     flag: '--nemesis <faults>',
     help: 'partition, or any other fault of Clew',
     usual: 'none',
-    words: as('--faults'),
-    simulated: as('--faults'),
+    ...both(as('--faults')),
   },
   nemesisInterval: {
     flag: '--nemesis-interval <s>',
@@ -98,46 +155,95 @@ const options: Readonly<Record<string, Option>> = {
   topology: {
     flag: '--topology <kind>',
     help: `neighbours in broadcast: ${topologies.join(', ')} (default: grid)`,
-    words: topology,
-    simulated: topology,
+    ...both(oneOf('topology', topologies, set('topology'))),
+  },
+  availability: {
+    flag: '--availability <share>',
+    help: 'the share of requests that have to succeed: total, or from 0 to 1',
+    usual: '0',
+    ...both((value) => share(value === 'total' ? '1' : value)),
   },
   consistencyModels: {
-    flag: '--consistency-models <model>',
+    flag: '--consistency-models <models>',
     help: 'what transactions keep (default: strict-serializable)',
-    words: set('models'),
-    simulated: set('models'),
+    ...both(strongestModel),
+    of: transactions,
   },
-  keyCount: { flag: '--key-count <n>', help: 'keys in use at a time', words: mix('activeKeys') },
-  maxTxnLength: { flag: '--max-txn-length <n>', help: 'operations in a transaction', words: mix('transactionLength') },
-  maxWritesPerKey: { flag: '--max-writes-per-key <n>', help: 'writes to a key', words: mix('operationsPerKey') },
+  keyCount: {
+    flag: '--key-count <n>',
+    help: 'keys in use at a time',
+    words: mix('activeKeys'),
+    of: [...transactions, 'lin-kv'],
+  },
+  maxTxnLength: {
+    flag: '--max-txn-length <n>',
+    help: 'operations in a transaction',
+    words: mix('transactionLength'),
+    of: transactions,
+  },
+  maxWritesPerKey: {
+    flag: '--max-writes-per-key <n>',
+    help: 'writes to a key',
+    words: mix('operationsPerKey'),
+    of: [...transactions, 'lin-kv'],
+  },
   testCount: { flag: '--test-count <n>', help: 'how many runs', words: as('--runs') },
-  store: { flag: '--store <dir>', help: 'where runs are kept', words: as('--store'), simulated: as('--store') },
-  // Node logs are always kept.
-  logStderr: { flag: '--log-stderr', help: 'no effect: logs are always kept', words: () => [], simulated: () => [] },
-  availability: { flag: '--availability <share>', help: 'not there', words: null },
-  logNetSend: { flag: '--log-net-send', help: 'not there', words: null },
-  logNetRecv: { flag: '--log-net-recv', help: 'not there', words: null },
+  logStderr: { flag: '--log-stderr', help: 'show the logs of nodes while they run', words: () => ['--logs'] },
+  logNetSend: {
+    flag: '--log-net-send',
+    help: 'log and show each message that is sent',
+    words: () => ['--logs', ...set('logSent')('true')],
+  },
+  logNetRecv: {
+    flag: '--log-net-recv',
+    help: 'log and show each message that arrives',
+    words: () => ['--logs', ...set('logReceived')('true')],
+  },
+  store: { flag: '--store <dir>', help: 'where runs are kept', ...both(as('--store')) },
+  jobs: { flag: '--jobs <n>', help: 'with --seeds: threads (default: one for each core)', simulated: as('--jobs') },
 };
 
-const nameOf = ({ flag }: Option): string => /--[\w-]+/.exec(flag)?.[0] ?? flag;
+/** Maelstrom has them from Jepsen, where they are about logging in to real machines, or about Jepsen's own log. */
+const ofJepsen = [
+  ...['-n, --node <name>', '--nodes-file <file>', '--username <name>', '--password <word>', '--ssh-private-key <file>'],
+  ...['--strict-host-key-checking', '--no-ssh', '--leave-db-running', '--logging-json'],
+];
+
+const nameOf = (flag: string): string => /--[\w-]+/.exec(flag)?.[0] ?? flag;
 
 type Values = Readonly<Record<string, string | undefined>>;
 
+/** The words for one option. Throws a UsageError that names it, where it was given and has no meaning. */
+function wordsOf(option: Option, given: string | undefined, { seeds, workload = 'lin-kv' }: Values): readonly string[] {
+  const { flag, usual, of } = option;
+  const make = seeds === undefined ? option.words : option.simulated;
+  if (given === undefined) return usual === undefined ? [] : (make?.(usual) ?? []);
+  if (make === undefined) {
+    const why =
+      seeds === undefined
+        ? 'goes with --seeds'
+        : 'does not go with --seeds: each seed draws its own load and network, and reports have the logs';
+    throw new UsageError(`${nameOf(flag)} ${why}`);
+  }
+  if (of?.includes(workload) === false)
+    throw new UsageError(`${nameOf(flag)} is for ${listed(of)}, not for ${workload}`);
+  return make(given);
+}
+
+/** `--mix` is given once. */
+function withOneMix(all: readonly (readonly string[])[]): readonly string[] {
+  const { mixes = [], others = [] } = Object.groupBy(all, ([flag]) => (flag === '--mix' ? 'mixes' : 'others'));
+  return [...others.flat(), ...(mixes.length === 0 ? [] : ['--mix', mixes.map(([, part]) => part).join(',')])];
+}
+
 /** The command line for `clew test`, or for `clew fuzz` if seeds are given. */
-export function wordsFor({ seeds, ...given }: Values, args: readonly string[]): readonly string[] {
-  const words = Object.entries(options).flatMap(([name, option]) => {
-    const { usual, words: test, simulated } = option;
-    const value = given[name] ?? usual;
-    if (value === undefined) return [];
-    const make = seeds === undefined ? test : simulated;
-    if (make === null || (make === undefined && given[name] !== undefined))
-      throw new UsageError(
-        `${nameOf(option)} ${test === null ? 'has no counterpart in Clew' : 'does not go with --seeds'}`,
-      );
-    return make?.(value) ?? [];
-  });
+export function wordsFor(values: Values, args: readonly string[]): readonly string[] {
+  const { seeds, nodeCount } = values;
+  const words = Object.entries(options)
+    .filter(([name]) => name !== 'nodes' || nodeCount === undefined)
+    .map(([name, option]) => wordsOf(option, values[name], values));
   const own = args.length === 0 ? [] : ['--set', `args=${JSON.stringify(args)}`];
-  return ['maelstrom', ...words, ...own, ...(seeds === undefined ? [] : ['--seeds', seeds])];
+  return ['maelstrom', ...withOneMix(words), ...own, ...(seeds === undefined ? [] : ['--seeds', seeds])];
 }
 
 export function maelstromCommand(): Command {
@@ -145,9 +251,15 @@ export function maelstromCommand(): Command {
     .argument('<what>', 'test')
     .argument('[arguments...]', 'of the program, behind --')
     .option('--seeds <range>', 'simulate one exact run for each seed, such as 1..100: scripts for Node.js');
-  for (const { flag, help, usual, words } of Object.values(options)) {
-    if (words === null) command.option(flag);
-    else command.option(flag, usual === undefined ? help : `${help} (default: ${usual})`);
+  for (const { flag, help, usual } of Object.values(options))
+    command.option(flag, usual === undefined ? help : `${help} (default: ${usual})`);
+  for (const flag of ofJepsen) {
+    const option = new Flag(flag).hideHelp();
+    command.addOption(option).on(`option:${option.name()}`, () => {
+      throw new UsageError(
+        `${nameOf(flag)} has no counterpart in Clew: --node-count says how many nodes run, all on this machine`,
+      );
+    });
   }
   return command.action(async (what: string, args: readonly string[], values: Values) => {
     if (what !== 'test') throw new UsageError(`clew maelstrom ${what} is not there: only "test" is`);

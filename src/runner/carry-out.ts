@@ -9,6 +9,7 @@ import { count } from '../../reports/words.ts';
 import type { NodeId, System } from '../../systems/protocol.ts';
 import { isServerSystem, type ServerSystem } from '../../systems/server.ts';
 import type { Cluster, ClusterKind } from '../cluster/cluster.ts';
+import { given } from '../core/given.ts';
 import { healingOf } from '../history/nemesis-record.ts';
 import type { Operation } from '../history/operation.ts';
 import { isTimed, type RunPlan } from '../store/plan.ts';
@@ -163,12 +164,22 @@ function judgeRun({ plan, subject, cluster, onlooker, demands, time, ending, not
   const stuck = ending.signal.aborted ? null : (progress?.failure(time.nowMs()) ?? null);
   const isServer = isServerSystem(system);
   const { isPlaced, atLeast, budgetMs, settling } = demands;
+  const messages = cluster.messages?.();
   const checkers = everyRun(demands.checkers, {
     crashes: watched.crashes,
     broken: hasInvariants(system, cluster.kind) ? watched.broken : null,
-    servers: isServer ? { silent: plan.nodes.filter((node) => !watched.asked.has(node)) } : null,
+    servers: isServer
+      ? {
+          silent: plan.nodes.filter((node) => !watched.asked.has(node)),
+          ...given({ availability: system.availability?.(plan.settings) }),
+        }
+      : null,
     measured: isTimed(plan.course)
-      ? { faults: plan.course.asked ?? [], endsEarly: healingOf(history) === undefined }
+      ? {
+          faults: plan.course.asked ?? [],
+          endsEarly: healingOf(history) === undefined,
+          ...(messages === undefined ? {} : { traffic: { messages, timeLimitS: plan.course.timeLimitS } }),
+        }
       : null,
     consistency: isPlaced ? { atLeast, timeBudgetMs: budgetMs, ...settling } : null,
   });

@@ -70,6 +70,8 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   status: [action, "async (node) => ({ role: 'leader' })"],
   time: [action, 'async (node) => Date.now()'],
   invariant: [action, 'async (node) => undefined'],
+  availability: [action, '() => 0.99'],
+  firstNode: [action, '() => 0'],
   isCarried: [flag, 'true'],
   promises: [object, '{ … }'],
 };

@@ -32,6 +32,8 @@ import { traceRecords } from './trace-record.ts';
 export type RunPlace = { readonly store: string } | { readonly directory: string };
 
 export interface KeepOptions {
+  /** The observer is told each line that a node prints. */
+  readonly logs?: boolean;
   readonly about?: AboutPlan;
   /** Which run of how many. Of many simulated ones, only those that went wrong get a report, and have messages in their traces. */
   readonly place?: { readonly number: number; readonly total: number };
@@ -63,7 +65,7 @@ export async function keepRun(
   subject: Subject,
   where: RunPlace,
   observer: RunObserver,
-  { about = {}, place = { number: 1, total: 1 }, signal }: KeepOptions = {},
+  { about = {}, place = { number: 1, total: 1 }, logs = false, signal }: KeepOptions = {},
 ): Promise<RunSummary> {
   const plan = drawn.modules === undefined ? { ...drawn, ...(await moduleRecords(extensionsOf(drawn))) } : drawn;
   const startedAt = new Date();
@@ -90,6 +92,8 @@ export async function keepRun(
     onOperation: recording.operation,
     onEvent(event, atMs) {
       for (const record of recordsOf(event, atMs)) recording.event(record);
+      if (logs && event.kind === 'log')
+        observer.onEvent({ kind: 'message', level: 'info', text: `${event.node}: ${event.name}` });
     },
   };
   const began = performance.now();

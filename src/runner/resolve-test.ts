@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import type { SystemFace } from '../../systems/protocol.ts';
-import { neededBy } from '../../systems/server.ts';
+import { neededBy, nodeNames } from '../../systems/server.ts';
 import { localCluster } from '../cluster/cluster.ts';
 import { unknownName, UsageError } from '../core/errors.ts';
 import { packageVersion } from '../core/package.ts';
@@ -15,14 +15,14 @@ import { defaults, partsOf, usualNodes, within, type CommonPlan, type TestOption
 export type ResolvedOptions = Awaited<ReturnType<typeof resolveOptions>>;
 
 /** The names of the nodes: services have theirs. */
-function nodesOf(system: SystemFace, asked: number | undefined): readonly string[] {
+function nodesOf(system: SystemFace, { nodes: asked, settings }: TestOptions): readonly string[] {
   const services = servicesOf(system);
   if (services !== undefined) {
     if (asked === undefined || asked === services.length) return services;
     throw new UsageError(`${system.name} has ${services.length} nodes, which it names`);
   }
   const count = within('nodes', asked ?? usualNodes(system), 1, planLimits.nodes, true);
-  return Array.from({ length: count }, (_, i) => `n${i + 1}`);
+  return nodeNames(system, count, settings);
 }
 
 /** Checks the options and fills in the defaults. Throws a UsageError that names the mistake, and the nearest valid name. */
@@ -32,7 +32,7 @@ export async function resolveOptions(asked: TestOptions) {
   const cluster = await clusterFor(loaded, asked.cluster ?? 'auto');
   if (cluster.kind !== 'auto' && cluster.kind !== localCluster && !clusterKinds.includes(cluster.kind))
     throw unknownName('cluster', cluster.kind, ['auto', ...clusterKinds]);
-  const nodes = nodesOf(system, asked.nodes);
+  const nodes = nodesOf(system, asked);
   const needs = neededBy(system);
   const needed = mutant?.faults ?? [];
   const wanted = asked.faults ?? (needed.length > 0 ? needed : ['all']);

@@ -49,7 +49,7 @@ export async function runTest(
     observer.onEvent({ kind: 'message', level: 'warning', text });
   const machines = await capabilitiesOn({ ...plan, cluster: selection.kind }, options, options.faults);
   const next = (i: number): PlannedRun => planTest(options, selection, machines, plan.seed + i);
-  return runAll(next, { total, store, failFast: asked.failFast === true }, observer, signal);
+  return runAll(next, { total, store, failFast: asked.failFast === true, logs: asked.logs === true }, observer, signal);
 }
 
 /** A mutant that needs a drawn world gets one, unless the user chose the other: says so in both cases. */
@@ -71,7 +71,12 @@ function tellOfWorld(
 /** Does `total` runs in order, each as `next` plans it, and sums them up. */
 export async function runAll(
   next: (i: number) => PlannedRun,
-  { total, store, failFast }: { readonly total: number; readonly store: string; readonly failFast: boolean },
+  {
+    total,
+    store,
+    failFast,
+    logs = false,
+  }: { readonly total: number; readonly store: string; readonly failFast: boolean; readonly logs?: boolean },
   observer: RunObserver,
   signal: AbortSignal,
 ): Promise<RunResult> {
@@ -80,7 +85,12 @@ export async function runAll(
     const number = i + 1;
     const { plan, subject, about } = next(i);
     observer.onEvent({ kind: 'run', number, total, seed: plan.seed });
-    const summary = await keepRun(plan, subject, { store }, observer, { about, place: { number, total }, signal });
+    const summary = await keepRun(plan, subject, { store }, observer, {
+      about,
+      place: { number, total },
+      logs,
+      signal,
+    });
     runs.push(summary);
     const { valid, reason, directory, broke } = summary;
     observer.onEvent({ kind: 'done', number, total, valid, reason, directory });

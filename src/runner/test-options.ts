@@ -46,6 +46,8 @@ export interface TestOptions {
   readonly mutant?: string;
   readonly runs?: number;
   readonly failFast?: boolean;
+  /** Tells the observer each line that a node prints. */
+  readonly logs?: boolean;
   /** `invariants`: simulated runs are judged by what clients see alone. */
   readonly without?: Omission;
   readonly storeDirectory?: string;
@@ -292,6 +294,10 @@ export const testOptions = {
     help: 'stop at the first violation, and start no more runs',
     plan: (failFast) => (failFast === true ? { failFast } : {}),
     again: ({ plan }) => plan.failFast === true || null,
+  },
+  logs: {
+    flag: '--logs',
+    help: 'show the lines that nodes print while the run goes on',
   },
   watch: {
     flag: '--watch',

@@ -4,7 +4,8 @@
  *
  *     node maelstrom-seat.ts HOSTS NAME PROGRAM ARGUMENTS…
  *
- * HOSTS is JSON: addresses by the names of all nodes. Scripts for Node.js run in this process, so that a simulator can run them.
+ * HOSTS is JSON: addresses by the names of all nodes. Scripts for Node.js run in this process, so that a simulator can run them. With
+ * CLEW_LOG_SENT and CLEW_LOG_RECEIVED in the environment, messages go to the standard error, too.
  */
 
 import { spawn } from 'node:child_process';
@@ -24,6 +25,7 @@ interface Message {
 
 const [hostsText = '{}', name = '', program = '', ...args] = process.argv.slice(2);
 const hosts = JSON.parse(hostsText) as Readonly<Record<string, string>>;
+const [logsSent, logsReceived] = ['CLEW_LOG_SENT' in process.env, 'CLEW_LOG_RECEIVED' in process.env];
 
 function giveUp(why: string): never {
   process.stderr.write(`${why}\n`);
@@ -35,16 +37,19 @@ const clients = new Map<string, (body: object) => void>();
 
 /** What the program has printed. */
 function send(line: string): void {
-  let message: Message;
+  if (logsSent) process.stderr.write(`sent ${line}\n`);
+  let message: Partial<Message> | null;
   try {
-    message = JSON.parse(line) as Message;
+    message = JSON.parse(line) as typeof message;
   } catch {
     giveUp(
       `${name} printed a line that is no JSON message (what is for people belongs to the standard error): ${line}`,
     );
   }
-  const { dest, body } = message;
-  if (dest in hosts) wire.post(dest, line);
+  const { dest, body } = message ?? {};
+  if (typeof dest !== 'string' || typeof body?.type !== 'string')
+    giveUp(`${name} printed a message without "dest", or without a "body" that has a "type": ${line}`);
+  if (Object.hasOwn(hosts, dest)) wire.post(dest, line);
   else if (services.includes(dest)) wire.post('services', line);
   else if (/^c\d+$/.test(dest)) clients.get(dest)?.(body);
   else giveUp(`${name} sent a message to ${dest}, and there is no such node: ${line}`);
@@ -80,7 +85,12 @@ function start(): (text: string) => void {
 
 if (!existsSync(program)) giveUp(`there is no program ${program}: --set bin=./node names one`);
 const wire = await openWire(hosts, (line) => tell(`${line}\n`));
-const tell = start();
+const input = start();
+
+function tell(text: string): void {
+  if (logsReceived) process.stderr.write(`received ${text}`);
+  input(text);
+}
 
 /** Clients can connect once the node has answered its `init`. Each connection is one of Maelstrom's clients. */
 clients.set('c0', (answer) => {

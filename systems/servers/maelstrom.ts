@@ -5,6 +5,9 @@
  * - `bin`, `args`: the program, and a list of its arguments.
  * - `topology`: who is whose neighbour in `broadcast`; `grid` by default.
  * - `models`: the model of consistency that transactions keep; `strict-serializable` by default.
+ * - `availability`: the share of operations that have to succeed, from 0 to 1.
+ * - `first`: the number of the first node, 1 by default. With `--node-count`, Maelstrom begins at `n0`.
+ * - `logSent`, `logReceived`: whether the log of a node has its messages.
  */
 
 import { dirname } from 'node:path';
@@ -42,6 +45,10 @@ export const system = defineSystem({
         : 'linearizable',
   sizes: [1, 3, 5],
   isCarried: true,
+  availability: ({ availability }) => (typeof availability === 'number' ? availability : undefined),
+  firstNode: ({ first = 1 }) => Number(first),
+  // So long does Maelstrom wait before its last reads.
+  settlesWithinS: 10,
   // Maelstrom has no other faults. Most nodes keep nothing on disk.
   survives: ['partition'],
   port: ports.clients,
@@ -52,11 +59,15 @@ export const system = defineSystem({
       survives: [],
     },
   },
-  run({ name, nodes, settings: { bin, args = [] } }) {
+  run({ name, nodes, settings: { bin, args = [], logSent, logReceived } }) {
     const path = typeof bin === 'string' ? bin : 'maelstrom-node';
     const program = script('seat', nodes, name, path, ...(args as readonly string[]));
+    const env = {
+      ...(logSent === true && { CLEW_LOG_SENT: '1' }),
+      ...(logReceived === true && { CLEW_LOG_RECEIVED: '1' }),
+    };
     // The program finds files next to it.
-    return { ...program, cwd: dirname(path) };
+    return { ...program, env, cwd: dirname(path) };
   },
   client: maelstromClient,
 });

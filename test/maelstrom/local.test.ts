@@ -1,7 +1,10 @@
 /** Nodes of Maelstrom as plain processes, in real time. */
 
-import { resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import type { MessagesVerdict } from '../../checkers/costs.ts';
+import type { StatsVerdict } from '../../checkers/stats.ts';
 import { runTest } from '../../src/public/index.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
@@ -23,6 +26,31 @@ describe('plain processes', { tags: ['long'] }, () => {
       ...{ faults: ['partition', 'packet', 'pause'], faultIntervalS: 2, settings: { bin, latency: 5 } },
     });
     expect(runs[0]).toMatchObject({ valid: true, reason: null });
+  });
+
+  it('counts the messages between nodes, which are named from n0, and shows them', async () => {
+    const shown: string[] = [];
+    const { runs } = await runTest(
+      {
+        ...{
+          system: 'maelstrom',
+          workload: 'broadcast',
+          storeDirectory: store,
+          nodes: 3,
+          rate: 20,
+          timeLimitS: 1,
+          logs: true,
+        },
+        ...{ faults: ['none'], settings: { bin, args: ['careless'], topology: 'line', first: 0, logSent: true } },
+      },
+      { onEvent: (event) => void shown.push(event.kind === 'message' ? event.text : '') },
+    );
+    const { checkers } = JSON.parse(readFileSync(join(runs[0]?.directory ?? '', 'results.json'), 'utf8')) as {
+      readonly checkers: { readonly stats: StatsVerdict; readonly messages: MessagesVerdict };
+    };
+    // Each message passes both links of the line once.
+    expect(checkers.messages.messages).toBe(2 * (checkers.stats.byF['broadcast']?.ok ?? NaN));
+    expect(shown).toContainEqual(expect.stringMatching(/^n0: sent .*"dest":"n1"/));
   });
 
   it('a program that prints what is no message is told so', async () => {

@@ -6,11 +6,11 @@ import { runTest } from '../../src/public/index.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const store = temporaryFolder('maelstrom-nodes');
-const run = async (workload: string, program: string, args: readonly string[]) => {
+const run = async (workload: string, program: string, args: readonly string[], more = {}, faults = ['partition']) => {
   const bin = resolve(import.meta.dirname, `../../examples/maelstrom/${program}.ts`);
   const { runs } = await runTest({
     ...{ system: 'maelstrom', cluster: 'sim', storeDirectory: store, timeLimitS: 6, nodes: 3, rate: 50, seed: 1 },
-    ...{ workload, faults: ['partition'], settings: { bin, args }, faultIntervalS: 1 },
+    ...{ workload, faults, settings: { bin, args, ...more }, faultIntervalS: 1 },
   });
   return runs[0];
 };
@@ -18,7 +18,7 @@ const run = async (workload: string, program: string, args: readonly string[]) =
 it.each([
   ['echo', 'echo', /got "Please echo .*" back/],
   ['unique-ids', 'unique-ids', /both got the id/],
-  ['broadcast', 'broadcast', /did not come to agree|no node has it in the end/],
+  ['broadcast', 'broadcast', /did not come to agree on \w+: node n\d lacks \d+/],
   ['g-set', 'set', /no node has it in the end/],
   ['g-counter', 'counter', /the acknowledged additions make/],
   ['pn-counter', 'counter', /the acknowledged additions make/],
@@ -31,5 +31,12 @@ it.each([
   expect(await run(workload, program, ['careless'])).toMatchObject({
     valid: false,
     reason: expect.stringMatching(reason) as string,
+  });
+});
+
+it('nodes that are killed are not totally available', async () => {
+  expect(await run('echo', 'echo', [], { availability: 1, first: 0 }, ['kill'])).toMatchObject({
+    valid: false,
+    reason: expect.stringMatching(/operations succeeded, and all have to/) as string,
   });
 });

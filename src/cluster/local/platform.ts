@@ -19,7 +19,7 @@ import { realProcesses, type Capabilities } from '../faults.ts';
 import type { Listener, Platform, ProgramListener, ServerMachine, ServerMachines } from '../machines/platform.ts';
 import { lineReader } from '../node-log.ts';
 import { keptLines } from '../printed.ts';
-import { signalTree, type ProcessSignal } from '../process-tree.ts';
+import { signalTree, stateOfTree, statOf, type ProcessSignal } from '../process-tree.ts';
 import { startDriver } from '../servers/driver-client.ts';
 import { makeWorkspace, removeWorkspace } from '../workspace.ts';
 import { makeCarrier, type Carrier } from './carrier.ts';
@@ -31,7 +31,6 @@ const capabilities: Capabilities = {
   clock: 'all programs have the clock of this machine',
   bandwidth: 'messages have no size',
 };
-const pingEveryMs = 50;
 
 /** Starts programs, and ends those that are left. */
 class Programs {
@@ -80,27 +79,22 @@ interface Site {
 
 type LocalMachine = ServerMachine & { readonly canHear: () => boolean };
 
+/** By the word of the kernel. */
+const isAwake = ({ pid }: ChildProcess): boolean => pid !== undefined && statOf(pid)?.isStopped === false;
+
 function localMachine(name: NodeId, host: string, { home, programs, carrier, listener }: Site): LocalMachine {
   const directory = join(home, name);
   mkdirSync(directory);
   const own = new Set<ChildProcess>();
   const hear = (text: string): void => listener.line(name, text);
   const placeOf = ({ cwd }: Program): string => resolve(directory, cwd ?? '');
-  let isPaused = false;
-  const pause = async (paused: boolean): Promise<void> => {
-    isPaused = paused;
-    signalAll(own, paused ? 'SIGSTOP' : 'SIGCONT');
-  };
   return {
     ...{ name, host, directory, ...noDisk(realProcesses.power) },
     runs: () => own.size > 0,
-    canHear: () => own.size > 0 && !isPaused,
-    async kill() {
-      isPaused = false;
-      await kill(own);
-    },
-    pause: () => pause(true),
-    resume: () => pause(false),
+    canHear: () => [...own].some(isAwake),
+    kill: () => kill(own),
+    pause: async () => signalAll(own, 'SIGSTOP'),
+    resume: async () => signalAll(own, 'SIGCONT'),
     async empty() {
       rmSync(directory, { recursive: true, force: true });
       mkdirSync(directory);
@@ -128,24 +122,23 @@ function localMachine(name: NodeId, host: string, { home, programs, carrier, lis
       return printed.text();
     },
     hears: async () =>
-      own.size === 0 || isPaused
-        ? null
-        : { incarnation: '', skewMs: 0, heardMs: carrier.silence(name), rttMs: {}, probes: {} },
+      [...own].some(({ pid }) => stateOfTree(pid) === 'running')
+        ? { incarnation: '', skewMs: 0, ...carrier.heardBy(name), probes: {} }
+        : null,
     skew: () => Promise.resolve(),
     skewMs: () => Promise.resolve(0),
   };
 }
 
 export function localPlatform({ runId, nodes, seed, deployment }: ServerOptions): Platform<ServerMachines> {
+  const carrier = makeCarrier(nodes, seed, latencies(deployment.settings));
   const open = async (listener: Listener): Promise<ServerMachines> => {
     const net = await ownNetwork();
     const home = makeWorkspace(runId);
     const programs = new Programs();
-    const carrier = makeCarrier(nodes, seed, latencies(deployment.settings));
     const site = { home, programs, carrier, listener };
     const all = nodes.map((name, index) => localMachine(name, `${net.prefix}.${index + 1}`, site));
-    const up = new Map(all.map((machine) => [machine.name, machine.canHear]));
-    const pings = setInterval(() => carrier.ping((name) => up.get(name)?.() ?? false), pingEveryMs);
+    carrier.start(() => all.map((machine) => machine.canHear()));
     return {
       all,
       network: carrier.faults,
@@ -156,14 +149,14 @@ export function localPlatform({ runId, nodes, seed, deployment }: ServerOptions)
         },
       }),
       async stop() {
-        clearInterval(pings);
+        carrier.stop();
         await programs.end();
         net.release();
         removeWorkspace(home);
       },
     };
   };
-  return { kind: localCluster, clock: realClock, capabilities, open };
+  return { kind: localCluster, clock: realClock, capabilities, messages: carrier.messages, open };
 }
 
 /** Held by whoever has the network; no program listens there. */

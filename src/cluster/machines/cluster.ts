@@ -107,7 +107,7 @@ export function machineCluster<Own extends Machines>(
 
   return {
     ...software.own,
-    kind: platform.kind,
+    ...{ kind: platform.kind, ...given({ messages: platform.messages }) },
     nodes,
     clock,
     faults: faultControl({ nodes, platform, software, stateOf, network, launch }),

@@ -20,6 +20,8 @@ export interface Platform<Own extends Machines = Machines> {
   drive?<Value>(work: () => Promise<Value>): Promise<Value>;
   /** Hash of every event so far, where runs are exact. */
   hash?(): string;
+  /** See `Cluster.messages`. */
+  readonly messages?: () => number;
   /** Makes machines on which nothing runs. Leaves nothing behind when it fails. */
   open(listener: Listener): Promise<Own>;
   /** Faults and measurements that only some platforms have. */

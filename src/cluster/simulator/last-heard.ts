@@ -5,7 +5,7 @@ import type { WorldEvent } from './events.ts';
 import type { Link, SimulatedNetwork } from './network.ts';
 import type { Timeline } from './timeline.ts';
 
-type PingEvent = Extract<WorldEvent, { readonly kind: 'ping' | 'pings' }>;
+export type PingEvent = Extract<WorldEvent, { readonly kind: 'ping' | 'pings' }>;
 
 /** A node as its peers know it. */
 export interface Peer {
@@ -29,7 +29,7 @@ export interface LastHeard {
 }
 
 export function lastHeard(
-  time: Timeline,
+  time: Pick<Timeline, 'nowUs'> & { push(event: PingEvent, delayUs: number): void },
   net: SimulatedNetwork,
   nodes: readonly Peer[],
   pingEveryUs: number | null,

@@ -1,0 +1,117 @@
+/** What a run has cost in messages and in time. These are the figures by which the challenges for Maelstrom are graded; they never fail. */
+
+import { isList, type Json } from '../src/core/json.ts';
+import type { History } from '../src/history/operation.ts';
+import { pairs, type Pair } from '../src/history/pairs.ts';
+import { count, duration, number } from '../src/history/words.ts';
+import { idOf, isOk, type Id } from './data/data-checker.ts';
+import type { Checker, Verdict } from './verdict.ts';
+
+export interface Traffic {
+  /** What nodes and services have sent to each other in the whole run, whether it arrived or not. */
+  readonly messages: number;
+  /** Later operations are the last reads, which are repeated until nodes agree: counting them would flatter a slow system. */
+  readonly timeLimitS: number;
+}
+
+export interface MessagesVerdict extends Verdict {
+  readonly messages: number;
+  readonly operations: number;
+  /** Null without operations. */
+  readonly perOperation: number | null;
+}
+
+export function messageCount({ messages, timeLimitS }: Traffic): Checker<MessagesVerdict> {
+  return {
+    name: 'messages',
+    description: 'counts the messages between nodes for each operation, where Clew carries them',
+    check(history) {
+      const operations = pairs(history).filter(({ invocation }) => invocation.time <= timeLimitS * 1e9).length;
+      return { valid: true, messages, operations, perOperation: operations === 0 ? null : messages / operations };
+    },
+    summary: ({ operations, perOperation }) =>
+      perOperation === null
+        ? `Nodes sent each other ${count(messages, 'message')}.`
+        : `${perOperation.toFixed(2)} messages per operation: ${number(messages)} between nodes for ${count(operations, 'operation')}.`,
+  };
+}
+
+/** In ms. */
+export interface Quantiles {
+  readonly median: number;
+  readonly p95: number;
+  readonly p99: number;
+  readonly max: number;
+}
+
+export interface LatenciesVerdict extends Verdict {
+  /** Of operations that were ok; null if there are none. */
+  readonly answers: Quantiles | null;
+  /** Of the elements of a set, see `stableLatencies`; null if there are none. */
+  readonly stable: Quantiles | null;
+}
+
+export function latencies(): Checker<LatenciesVerdict> {
+  return {
+    name: 'latencies',
+    description: 'measures how long answers take, and how long until every read has a new element of a set',
+    check(history) {
+      const answers = pairs(history)
+        .filter(isOk)
+        .map((pair) => endOf(pair) - pair.invocation.time);
+      return { valid: true, answers: quantilesOf(answers), stable: quantilesOf(stableLatencies(history)) };
+    },
+    summary({ answers, stable }) {
+      if (answers === null) return 'No operation was ok.';
+      const spread = stable === null ? '' : `Stable latency, until every read has an element: ${inWords(stable)}. `;
+      return `${spread}Answers: ${inWords(answers)}.`;
+    },
+  };
+}
+
+const endOf = ({ completion }: Pair): number => completion?.time ?? Infinity;
+
+function quantilesOf(ns: readonly number[]): Quantiles | null {
+  if (ns.length === 0) return null;
+  const sorted = Float64Array.from(ns).sort();
+  const at = (share: number): number => (sorted[Math.min(ns.length - 1, Math.floor(share * ns.length))] ?? 0) / 1e6;
+  return { median: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) };
+}
+
+const inWords = ({ median, p95, max }: Quantiles): string =>
+  `median ${duration(median * 1e6)}, 95 % within ${duration(p95 * 1e6)}, at most ${duration(max * 1e6)}`;
+
+const elementsIn = ({ completion }: Pair): readonly Json[] => {
+  const value = completion?.value ?? null;
+  return isList(value) ? value : [];
+};
+
+/**
+ * For each element that the last read has, the ns from the first answer that tells of it to the start of the last read that lacks it, or 0
+ * (`:stable-latencies` of `jepsen.checker/set-full`). The history has one set.
+ */
+function stableLatencies(history: History): readonly number[] {
+  const all = pairs(history);
+  const known = new Map<Id, number>();
+  for (const pair of all) {
+    const { f, value } = pair.invocation;
+    if (f === 'add' || f === 'broadcast') known.set(idOf(value), isOk(pair) ? endOf(pair) : Infinity);
+  }
+  if (known.size === 0) return [];
+  const lastLacked = new Map<Id, number>();
+  // Backward, an element is looked for only as long as every later read has it.
+  let stable: ReadonlySet<Id> | null = null;
+  let left: Set<Id> | null = null;
+  for (const read of all.filter((pair) => pair.invocation.f === 'read' && isOk(pair)).reverse()) {
+    const seen = new Set(
+      elementsIn(read)
+        .map(idOf)
+        .filter((id) => known.has(id)),
+    );
+    for (const id of seen) known.set(id, Math.min(known.get(id) ?? Infinity, endOf(read)));
+    stable ??= seen;
+    left ??= new Set(seen);
+    for (const id of left) if (!seen.has(id) && left.delete(id)) lastLacked.set(id, read.invocation.time);
+  }
+  return Array.from(stable ?? [], (id) => Math.max(0, (lastLacked.get(id) ?? 0) - (known.get(id) ?? 0)));
+}

@@ -1,0 +1,37 @@
+/** Whether enough operations succeeded: `--availability` of Maelstrom. */
+
+import { pairs } from '../src/history/pairs.ts';
+import { count, number } from '../src/history/words.ts';
+import { indexOf, isOk, processOf } from './data/data-checker.ts';
+import type { Finding } from './finding.ts';
+import type { Checker, Verdict } from './verdict.ts';
+
+export interface SuccessesVerdict extends Verdict {
+  readonly ok: number;
+  readonly operations: number;
+  readonly findings: readonly Finding[];
+}
+
+/** `share`, from 0 to 1, of all operations have to be ok. One that fails is no success, whatever the reason. */
+export function successes(share: number): Checker<SuccessesVerdict> {
+  const demanded =
+    share === 0 ? 'any share will do' : `${share === 1 ? 'all' : `${Number((100 * share).toPrecision(10))} %`} have to`;
+  const sentence = ({ ok, operations }: Pick<SuccessesVerdict, 'ok' | 'operations'>): string =>
+    `${number(ok)} of ${count(operations, 'operation')} succeeded, and ${demanded}`;
+  return {
+    name: 'successes',
+    description: 'too small a share of operations that succeed, where a system promises one',
+    check(history) {
+      const all = pairs(history);
+      const counts = { ok: all.filter(isOk).length, operations: all.length };
+      const first = all.find((pair) => !isOk(pair));
+      if (first === undefined || counts.ok / counts.operations >= share)
+        return { valid: true, ...counts, findings: [] };
+      const { error = 'no answer' } = first.completion ?? {};
+      const reason = `${sentence(counts)}; the first that did not is the ${first.invocation.f} of ${processOf(first)}: ${error}`;
+      const finding = { kind: 'unavailable', reason, operation: indexOf(first), others: [] };
+      return { valid: false, reason, ...counts, findings: [finding] };
+    },
+    summary: (verdict) => `${sentence(verdict)}.`,
+  };
+}
