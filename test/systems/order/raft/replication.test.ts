@@ -253,6 +253,14 @@ describe('a leader', () => {
     expect(ids.map((id) => server.response(id))).toEqual([undefined, undefined, { type: 'fail', error: 'overloaded' }]);
   });
 
+  it('refuses commands behind two full windows of entries, which would be committed too late for their clients', () => {
+    const server = alone({ settings: { maxInflight: 2, maxEntriesPerMessage: 1 } });
+    elect(server);
+    // The no-op of the term is the first of the four.
+    const answers = [1, 2, 3, 4].map((value) => server.response(server.request(write('x', value))));
+    expect(answers).toEqual([undefined, undefined, undefined, { type: 'fail', error: 'overloaded' }]);
+  });
+
   it('answers `info` for commands that it leaves behind, and sends clients to the new leader', () => {
     const server = alone();
     elect(server);
