@@ -6,14 +6,16 @@ export interface Told {
   readonly done: readonly Done[];
   /** The time until its next timer, by its own clock; null if it has none. */
   readonly restsMs: number | null;
+  /** How many writes its log has had. */
+  readonly written: number;
 }
 
 export interface Beside {
   /**
-   * Starts the server in its directory, a copy of `template`. With `isNew` the copy is made now, whatever was there. The server ends with the
-   * program, and leaves nothing behind.
+   * Starts the server in its directory, a copy of `template`. Of the writes to its log, the first `kept` have survived; with null
+   * the copy is made now, whatever was there. The server ends with the program, and leaves nothing behind.
    */
-  start(template: string, command: readonly [program: string, ...words: string[]], isNew: boolean): Told;
+  start(template: string, command: readonly [program: string, ...words: string[]], kept: number | null): Told;
   pass(): Told;
   open(client: number): Told;
   data(client: number, bytes: Buffer): Told;

@@ -8,6 +8,7 @@ import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path';
 import { RunError } from '../core/errors.ts';
 import { libraryFile } from './library.ts';
+import type { UnsyncedLog } from './unsynced.ts';
 
 /** The clocks of the machine on which the server seems to run, in microseconds. */
 export interface Clocks {
@@ -38,13 +39,16 @@ export interface ServerOptions {
   readonly workspace: string;
   readonly command: readonly [program: string, ...words: string[]];
   readonly seed: bigint;
+  /** Hears of writes to the log, and of its syncs. */
+  readonly log: UnsyncedLog;
 }
 
 /** As in `lockstep.c`. */
-const told = { output: 1, closed: 2, syncs: 3, logs: 4, rests: 5, stuck: 6 } as const;
+const told = { output: 1, closed: 2, syncs: 3, logs: 4, rests: 5, stuck: 6, writes: 7, keeps: 8 } as const;
 const asked = { pass: 1, open: 2, data: 3, close: 4, synced: 5, kill: 6 } as const;
 const toldBytes = 16;
 const askedBytes = 32;
+const segmentNameBytes = 24;
 const never = 2n ** 63n - 1n;
 
 /** A pipe's two ends. A file that is open for both never waits for the other side. */
@@ -57,26 +61,28 @@ function endsOf(path: string): readonly [reading: number, writing: number] {
 
 export class LockstepServer {
   readonly #directory: string;
+  readonly #log: UnsyncedLog;
+  /** For each process that waits for the disk, how many writes its sync covers. */
+  readonly #syncing = new Map<number, number>();
   readonly #asks: number;
   readonly #hears: number;
   readonly #chunk = Buffer.allocUnsafe(65_536);
-  readonly #question = Buffer.alloc(askedBytes);
   #rest: Buffer = Buffer.alloc(0);
   isAlive = true;
 
   /** It has not begun when this returns: `pass` lets it. */
-  constructor({ directory, workspace, command: [program, ...words], seed }: ServerOptions) {
-    this.#directory = directory;
+  constructor({ directory, workspace, command: [program, ...words], seed, log }: ServerOptions) {
+    [this.#directory, this.#log] = [directory, log];
     const [from, asks] = endsOf(join(directory, 'asked'));
     const [hears, to] = endsOf(join(directory, 'told'));
     [this.#asks, this.#hears] = [asks, hears];
-    const log = openSync(join(directory, 'log'), 'w');
+    const printed = openSync(join(directory, 'log'), 'w');
     try {
       const child = spawn(program, words, {
         cwd: join(directory, 'data'),
         // Ctrl-C is for Clew.
         detached: true,
-        stdio: ['ignore', log, log, from, to],
+        stdio: ['ignore', printed, printed, from, to],
         env: {
           ...{ PATH: '/usr/bin:/bin', LC_ALL: 'C', TZ: 'UTC', LD_PRELOAD: libraryFile() },
           ...{ CLEW_LOCKSTEP: String(seed), CLEW_LOCKSTEP_DIRECTORY: workspace },
@@ -85,7 +91,7 @@ export class LockstepServer {
       child.on('error', () => undefined);
       child.unref();
     } finally {
-      for (const file of [log, from, to]) closeSync(file);
+      for (const file of [printed, from, to]) closeSync(file);
     }
     this.#hear();
   }
@@ -108,10 +114,11 @@ export class LockstepServer {
   }
   /** A sync has ended that a process was waiting for; `errno` is its error, or 0. */
   synced(process: number, errno: number, clocks: Clocks): Rested {
+    if (errno === 0) this.#log.keep(this.#syncing.get(process) ?? 0);
     return this.#ask(asked.synced, process, errno, clocks);
   }
 
-  /** Ends all of its processes at once, as a power cut does. Their files stay. */
+  /** Ends all of its processes at once. Their files stay. */
   kill(): void {
     if (!this.isAlive) return;
     this.isAlive = false;
@@ -125,19 +132,25 @@ export class LockstepServer {
     closeSync(this.#hears);
   }
 
-  #write(what: number, who: number, value: number, { wallUs, monotonicUs }: Clocks): void {
-    const question = this.#question;
+  #write(what: number, who: number, value: number, { wallUs, monotonicUs }: Clocks, bytes?: Buffer): void {
+    // In one piece: each write wakes the server.
+    const question = Buffer.allocUnsafe(askedBytes + (bytes?.length ?? 0));
+    bytes?.copy(question, askedBytes);
     question.writeInt32LE(what, 0);
     question.writeInt32LE(who, 4);
     question.writeBigInt64LE(BigInt(value), 8);
     question.writeBigInt64LE(BigInt(Math.round(wallUs)) * 1000n, 16);
     question.writeBigInt64LE(BigInt(Math.round(monotonicUs)) * 1000n, 24);
-    writeSync(this.#asks, question);
+    for (let at = 0; at < question.length;) at += writeSync(this.#asks, question, at);
   }
   #ask(what: number, who: number, value: number, clocks: Clocks, bytes?: Buffer): Rested {
     if (!this.isAlive) throw new Error('the server has ended');
-    this.#write(what, who, value, clocks);
-    for (let at = 0; bytes !== undefined && at < bytes.length;) at += writeSync(this.#asks, bytes, at);
+    try {
+      this.#write(what, who, value, clocks, bytes);
+    } catch (thrown) {
+      // Somebody else has ended it, which is heard next.
+      if ((thrown as NodeJS.ErrnoException).code !== 'EPIPE') throw thrown;
+    }
     return this.#hear();
   }
 
@@ -182,7 +195,14 @@ export class LockstepServer {
           done.push({ what: 'closed', client: who });
           break;
         case told.syncs:
+          this.#syncing.set(who, this.#log.written);
           done.push({ what: 'syncs', process: who });
+          break;
+        case told.writes:
+          this.#log.add(String(this.#take(segmentNameBytes)), Number(value), this.#take(who) ?? Buffer.alloc(0));
+          break;
+        case told.keeps:
+          this.#log.keepSegment(String(this.#take(segmentNameBytes)));
           break;
         case told.logs:
           done.push({ what: 'logs', text: String(this.#take(Number(value)) ?? '') });

@@ -8,6 +8,7 @@ import { makeWorkspace } from '../cluster/workspace.ts';
 import type { Chance } from '../cluster/simulator/chance.ts';
 import type { Beside, Told } from '../lockstep/beside.ts';
 import { LockstepServer, type Clocks, type Rested } from '../lockstep/server.ts';
+import { UnsyncedLog } from '../lockstep/unsynced.ts';
 import { unguarded } from './fence.ts';
 import { aside, caller } from './process.ts';
 import type { Host } from './world.ts';
@@ -23,6 +24,7 @@ export function serverBeside(host: Host, chance: Chance): HostedServer {
   let directory: string | null = null;
   let server: LockstepServer | null = null;
   let starts = 0;
+  let log = new UnsyncedLog();
   /** Of the wall clock from the monotonic one, which has parts of milliseconds. */
   let offsetUs = 0;
 
@@ -34,6 +36,7 @@ export function serverBeside(host: Host, chance: Chance): HostedServer {
   const told = ({ done, untilUs }: Rested, { monotonicUs }: Clocks): Told => ({
     done,
     restsMs: untilUs === null ? null : Math.max(0, (untilUs - monotonicUs) / 1000),
+    written: log.written,
   });
   /** The real machine does it, and the program has to wait. */
   const really = <Value>(work: () => Value): Value => aside(() => unguarded(work));
@@ -50,6 +53,7 @@ export function serverBeside(host: Host, chance: Chance): HostedServer {
 
   const renew = (template: string): string => {
     directory ??= makeWorkspace('beside');
+    log = new UnsyncedLog();
     const data = join(directory, 'server');
     rmSync(data, { recursive: true, force: true });
     const { status, stderr } = spawnSync('cp', ['-a', template, data]);
@@ -58,13 +62,14 @@ export function serverBeside(host: Host, chance: Chance): HostedServer {
   };
   return {
     beside: {
-      start(template, command, isNew) {
+      start(template, command, kept) {
         const process = caller();
         const seed = BigInt(Math.floor(chance.draw(family, starts++) * 2 ** 52));
         const now = clocks();
         const rested = really(() => {
-          const workspace = isNew || directory === null ? renew(template) : directory;
-          const own = new LockstepServer({ directory: join(workspace, 'server'), workspace, command, seed });
+          const workspace = kept === null || directory === null ? renew(template) : directory;
+          log.loseAfter(kept ?? 0, join(workspace, 'server/data'));
+          const own = new LockstepServer({ directory: join(workspace, 'server'), workspace, command, seed, log });
           server = own;
           process.open.add(() => {
             server = null;

@@ -6,12 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { random, type Random } from '../../src/core/random.ts';
 import { LockstepServer, type Clocks, type Done, type Rested } from '../../src/lockstep/server.ts';
+import { UnsyncedLog } from '../../src/lockstep/unsynced.ts';
 import { installed, prepareDatabase, preparedDatabase, type Prepared } from '../../src/needs/postgres/installed.ts';
 import { message, messageReader } from '../../src/needs/postgres/messages.ts';
 
 const epochUs = Date.UTC(2026, 0, 1) * 1000;
-/** So long a sync takes. */
-const syncUs = 700;
 
 const greeting = Buffer.from('\0\0\0\0\0\x03\0\0user\0postgres\0\0', 'latin1');
 greeting.writeInt32BE(greeting.length);
@@ -43,7 +42,10 @@ export function wordsOf(bytes: Buffer): string {
 export class Session {
   readonly #directory = mkdtempSync(join(tmpdir(), 'lockstep-'));
   readonly #prepared: Prepared;
+  readonly #log = new UnsyncedLog();
   #server: LockstepServer;
+  /** So long a sync takes, and this is its error. */
+  disk = { syncUs: 700, errno: 0 };
   #nowUs = 0;
   #untilUs: number | null = null;
   #syncs: { readonly process: number; readonly atUs: number }[] = [];
@@ -59,8 +61,9 @@ export class Session {
   }
   start(seed: number, settings: readonly string[] = []): LockstepServer {
     const [workspace, words] = [this.#directory, settings.flatMap((one) => ['-c', one])];
+    const directory = join(workspace, 'server');
     const command = [this.#prepared.server, '-D', '.', ...words] as const;
-    this.#server = new LockstepServer({ directory: join(workspace, 'server'), workspace, command, seed: BigInt(seed) });
+    this.#server = new LockstepServer({ directory, workspace, command, seed: BigInt(seed), log: this.#log });
     this.#syncs = [];
     this.#take('start', this.#server.pass(this.#clocks()));
     return this.#server;
@@ -72,7 +75,7 @@ export class Session {
     for (const one of done) this.#hear(what, one);
   }
   #hear(what: string, one: Done): void {
-    if (one.what === 'syncs') this.#syncs.push({ process: one.process, atUs: this.#nowUs + syncUs });
+    if (one.what === 'syncs') this.#syncs.push({ process: one.process, atUs: this.#nowUs + this.disk.syncUs });
     if (one.what !== 'output') this.heard.push(`${this.#nowUs} ${JSON.stringify(one)}`);
     else {
       this.heard.push(`${this.#nowUs} ${one.client} ${one.bytes.toString('base64')}`);
@@ -91,7 +94,7 @@ export class Session {
       this.#nowUs = Math.max(this.#nowUs, nextUs);
       if (sync !== undefined && sync.atUs <= this.#nowUs) {
         this.#syncs.shift();
-        this.#take('sync', this.#server.synced(sync.process, 0, this.#clocks()));
+        this.#take('sync', this.#server.synced(sync.process, this.disk.errno, this.#clocks()));
       } else this.#take('time', this.#server.pass(this.#clocks()));
     }
     this.#nowUs = endUs;
@@ -113,6 +116,10 @@ export class Session {
   }
   kill(): void {
     this.#server.kill();
+  }
+  losePower(): void {
+    this.kill();
+    this.#log.loseAfter(0, join(this.#directory, 'server/data'));
   }
   end(): void {
     this.kill();

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installed, type Prepared } from '../../src/needs/postgres/installed.ts';
@@ -95,5 +96,65 @@ describe.skipIf(installed().found.length === 0)('an installed PostgreSQL', () =>
       session.ask(4, 'select * from t order by id');
     });
     expect(lines).toEqual(['4 select * from t order by id → 4: (1 1) (2 1) SELECT 2']);
+  });
+
+  const afterRestart = (session: Session): void => {
+    session.disk = { syncUs: 700, errno: 0 };
+    session.start(2);
+    session.pass(1_000_000);
+    session.open(4);
+    session.lines.length = 0;
+    session.ask(4, 'select * from t order by id');
+  };
+
+  it.each([
+    ['kill', 'on', '(1 1) (2 1)'],
+    ['losePower', 'on', '(1 1) (2 0)'],
+    ['kill', 'off', '(1 1) (2 1)'],
+    ['losePower', 'off', '(1 1) (2 0)'],
+  ] as const)('after %s in the middle of a sync, with synchronous_commit = %s, has %s', (end, level, rows) => {
+    const lines = with3((session) => {
+      session.ask(1, `set synchronous_commit = ${level}`);
+      session.ask(1, 'update t set n = 1 where id = 1');
+      // Three times `wal_writer_delay`: PostgreSQL promises that no older commit is lost.
+      session.pass(600_000);
+      session.disk.syncUs = 5_000_000;
+      session.ask(1, 'update t set n = 1 where id = 2');
+      session.pass(1_000_000);
+      session[end]();
+      afterRestart(session);
+    });
+    expect(lines).toEqual([`4 select * from t order by id → 4: ${rows} SELECT 2`]);
+  });
+
+  it('keeps in a power cut what a recovery has found in the log', () => {
+    const lines = with3((session) => {
+      session.ask(1, 'update t set n = 1 where id = 1');
+      session.kill();
+      session.disk.syncUs = 5_000_000;
+      session.start(2);
+      session.pass(1_000_000);
+      session.losePower();
+      afterRestart(session);
+    });
+    expect(lines).toEqual(['4 select * from t order by id → 4: (1 1) (2 0) SELECT 2']);
+  });
+
+  it('ends when a sync fails, and does not recover again and again', () => {
+    with3((session) => {
+      session.disk.errno = constants.errno.EIO;
+      session.ask(1, 'update t set n = 1 where id = 1');
+      session.pass(100_000);
+      expect(session.heard.filter((one) => one.includes('PANIC'))).toHaveLength(1);
+      expect(session.heard.at(-1)).toContain('"ended"');
+    });
+  });
+
+  it('ends when the kernel kills the process that has the turn', () => {
+    with3((session) => {
+      session.ask(1, "copy (select 1) to program 'kill -9 $PPID'");
+      session.pass(100_000);
+      expect(session.heard.at(-1)).toContain('"ended"');
+    });
   });
 });

@@ -76,7 +76,7 @@ static long result(long value) {
 
 /* ---- What Clew and the server tell each other; `server.ts` has the other end ---- */
 
-enum { OUTPUT = 1, CLOSED, SYNCS, LOGS, RESTS, STUCK };
+enum { OUTPUT = 1, CLOSED, SYNCS, LOGS, RESTS, STUCK, WRITES, KEEPS };
 enum { PASS = 1, OPEN, DATA, CLOSE, SYNCED, KILL };
 struct told {
   int32_t what, who;
@@ -110,7 +110,10 @@ static struct shared {
   uint64_t chance, order;
   int32_t last_number, opening, seconds, is_over;
   int64_t incoming;
-  struct process *first;
+  struct process *first, *running;
+  /* What Clew has not been sent yet: it is woken once, when everybody rests. */
+  int64_t unsent_bytes;
+  char unsent[65536];
   char directory[path_max];
   struct process all[processes_max];
 } *shared;
@@ -142,19 +145,23 @@ static uint64_t draw(uint64_t *state) {
 }
 
 static void give_turn(struct process *to) {
+  __atomic_store_n(&shared->running, to, __ATOMIC_RELEASE);
   __atomic_store_n(&to->has_turn, 1, __ATOMIC_RELEASE);
   CALL(futex, &to->has_turn, 1 /* FUTEX_WAKE */, 1);
 }
-static void await_turn(void) {
-  while (__atomic_load_n(&self->has_turn, __ATOMIC_ACQUIRE) == 0) CALL(futex, &self->has_turn, 0 /* FUTEX_WAIT */, 0);
-  self->has_turn = 0;
-  if (shared->is_over) end_all(shared->is_over - 1);
-}
-static void send_all(const void *from, int64_t bytes) {
+static void flush(void) {
+  int64_t bytes = shared->unsent_bytes;
+  shared->unsent_bytes = 0;
   for (int64_t at = 0; at < bytes;) {
-    long done = CALL(write, to_clew, (const char *)from + at, bytes - at);
+    long done = CALL(write, to_clew, shared->unsent + at, bytes - at);
     if (done > 0) at += done;
     else if (done != -EINTR) end_all(1);
+  }
+}
+static void send_all(const void *from, int64_t bytes) {
+  for (int64_t at = 0; at < bytes; at++) {
+    if (shared->unsent_bytes == sizeof shared->unsent) flush();
+    shared->unsent[shared->unsent_bytes++] = ((const char *)from)[at];
   }
 }
 static void take_all(void *to, int64_t bytes) {
@@ -167,6 +174,40 @@ static void take_all(void *to, int64_t bytes) {
 static void tell(int what, int who, int64_t value) {
   struct told told = {what, who, value};
   send_all(&told, sizeof told);
+}
+
+static void end_without_clew(void) {
+  struct pollfd end = {to_clew, 0, 0};
+  struct timespec now = {0, 0};
+  if (CALL(ppoll, &end, 1, &now, NULL, 8) == 1) end_all(1);
+}
+/* It takes no more turns, and its parent will hear of that. */
+static void mark_ending(struct process *one) {
+  one->is_ending = 1;
+  shared->all[one->parent].has |= SIGNALS;
+  if (one->client != 0) tell(CLOSED, one->client, 0);
+}
+/* A process that the kernel ends, as after a bad address or without memory, can't pass its turn on: its parent takes it. */
+static int takes_turn_of_dead(void) {
+  struct process *one = __atomic_load_n(&shared->running, __ATOMIC_ACQUIRE);
+  siginfo_t found;
+  found.si_pid = 0;
+  CALL(waitid, 1 /* P_PID */, one->real, &found, 1 | 4 | 0x01000000 /* WNOHANG | WEXITED | WNOWAIT */, NULL);
+  if (found.si_pid == 0 || __atomic_load_n(&shared->running, __ATOMIC_ACQUIRE) != one) return 0;
+  if (!one->is_ending) mark_ending(one);
+  shared->running = self;
+  return 1;
+}
+static void await_turn(void) {
+  struct timespec second = {1, 0};
+  const struct timespec *limit = self == shared->all ? &second : NULL;
+  while (__atomic_load_n(&self->has_turn, __ATOMIC_ACQUIRE) == 0) {
+    if (CALL(futex, &self->has_turn, 0 /* FUTEX_WAIT */, 0, limit) != -ETIMEDOUT) continue;
+    end_without_clew();
+    if (takes_turn_of_dead()) break;
+  }
+  self->has_turn = 0;
+  if (shared->is_over) end_all(shared->is_over - 1);
 }
 
 /* Its end: nothing of the server may be left. The first process sees to that, since it is the one that can wait for the others. */
@@ -229,6 +270,7 @@ static void ask_clew(void) {
     if ((one->wants & SIGNALS) != 0 && one->alarm_ns < due) due = one->alarm_ns;
   }
   tell(RESTS, 0, due);
+  flush();
   struct asked asked;
   take_all(&asked, sizeof asked);
   shared->wall_ns = asked.wall_ns;
@@ -459,7 +501,54 @@ PUBLIC int sem_post(void *semaphore) {
   return 0;
 }
 
-/* ---- The disk: Clew says how long a sync of the log takes, and what comes of it ---- */
+/* ---- The disk: Clew says how long a sync of the log takes and what comes of it, and takes back writes that a power cut loses ---- */
+
+enum { files_max = 1024, segment_name_bytes = 24, page_bytes = 8192 };
+/* Of each open file the name, if it is a segment of the log. */
+static char segments[files_max][segment_name_bytes];
+
+static const char *segment_of(int file) {
+  return shared != NULL && file >= 0 && file < files_max && segments[file][0] != 0 ? segments[file] : NULL;
+}
+static void note_name(int file, const char *path) {
+  static const char folder[] = "pg_wal/";
+  if (path[0] == '.' && path[1] == '/') path += 2;
+  int at = 0;
+  while (folder[at] != 0 && path[at] == folder[at]) at++;
+  const char *name = path + at;
+  int length = 0;
+  while ((name[length] >= '0' && name[length] <= '9') || (name[length] >= 'A' && name[length] <= 'F')) length++;
+  int is_segment = folder[at] == 0 && length == segment_name_bytes && name[length] == 0;
+  for (int i = 0; i < segment_name_bytes; i++) segments[file][i] = is_segment ? name[i] : 0;
+}
+PUBLIC int open(const char *path, int flags, ...) {
+  __builtin_va_list list;
+  __builtin_va_start(list, flags);
+  int mode = __builtin_va_arg(list, int);
+  __builtin_va_end(list);
+  long file = CALL(openat, AT_FDCWD, path, flags, mode);
+  if (file >= 0 && file < files_max) note_name((int)file, path);
+  return (int)result(file);
+}
+PUBLIC int open64(const char *path, int flags, ...) __attribute__((alias("open")));
+
+/* Clew gets what was there before. The server writes a whole page for each commit, of which only a few bytes are new. */
+static void tell_overwritten(int file, const char *next, int64_t bytes, int64_t place) {
+  static char before[page_bytes];
+  int64_t from = 0, to = CALL(pread64, file, before, bytes, place);
+  while (from < to && before[from] == next[from]) from++;
+  while (from < to && before[to - 1] == next[to - 1]) to--;
+  if (from >= to) return;
+  tell(WRITES, (int)(to - from), place + from);
+  send_all(segments[file], segment_name_bytes);
+  send_all(before + from, to - from);
+}
+PUBLIC ssize_t pwrite(int file, const void *from, size_t bytes, off_t place) {
+  for (size_t at = 0; segment_of(file) != NULL && at < bytes; at += page_bytes)
+    tell_overwritten(file, (const char *)from + at, bytes - at < page_bytes ? bytes - at : page_bytes, place + at);
+  return (ssize_t)result(CALL(pwrite64, file, from, bytes, place));
+}
+PUBLIC ssize_t pwrite64(int file, const void *from, size_t bytes, off64_t place) __attribute__((alias("pwrite")));
 
 PUBLIC int fdatasync(int file) {
   (void)file;
@@ -468,9 +557,11 @@ PUBLIC int fdatasync(int file) {
   rest(DISK, NEVER);
   return (int)result(-self->disk_error);
 }
-/* What the log has can be written once more, so nobody waits for these. */
+/* What the log has can be written once more, so nobody waits for these. The log itself is synced so before a recovery. */
 PUBLIC int fsync(int file) {
-  (void)file;
+  if (segment_of(file) == NULL) return 0;
+  tell(KEEPS, 0, 0);
+  send_all(segments[file], segment_name_bytes);
   return 0;
 }
 PUBLIC int syncfs(int file) {
@@ -503,10 +594,11 @@ PUBLIC pid_t getppid(void) {
 enum { stuck_after_s = 60 };
 static void look_up(int signal) {
   (void)signal;
-  struct pollfd end = {to_clew, 0, 0};
-  struct timespec now = {0, 0};
-  if (CALL(ppoll, &end, 1, &now, NULL, 8) == 1) end_all(1);
-  if (++shared->seconds == stuck_after_s) tell(STUCK, self->client, stuck_after_s);
+  end_without_clew();
+  if (++shared->seconds != stuck_after_s) return;
+  tell(STUCK, self->client, stuck_after_s);
+  flush();
+  end_all(0);
 }
 static void watch(void) {
   struct itimerval each = {{1, 0}, {1, 0}};
@@ -574,10 +666,11 @@ static void leave(void) {
   uint64_t all = ~0ULL;
   CALL(rt_sigprocmask, SIG_BLOCK, &all, NULL, 8);
   send_output();
-  if (self->client != 0) tell(CLOSED, self->client, 0);
-  self->is_ending = 1;
-  if (self == shared->all) end_all(0);
-  shared->all[self->parent].has |= SIGNALS;
+  mark_ending(self);
+  if (self == shared->all) {
+    flush();
+    end_all(0);
+  }
   struct process *next;
   while ((next = next_process()) == NULL) ask_clew();
   give_turn(next);
@@ -605,11 +698,7 @@ PUBLIC int kill(pid_t pid, int signal) {
   if (one == NULL) return (int)result(-ESRCH);
   if (one->is_ending || signal == 0) return 0;
   if (one != self) one->has |= SIGNALS;
-  if (signal == SIGKILL) {
-    one->is_ending = 1;
-    shared->all[one->parent].has |= SIGNALS;
-    if (one->client != 0) tell(CLOSED, one->client, 0);
-  }
+  if (signal == SIGKILL) mark_ending(one);
   long done = CALL(kill, pid < 0 ? -one->real : one->real, signal);
   return pid < 0 ? 0 : (int)result(done);
 }
@@ -756,7 +845,7 @@ __attribute__((constructor)) static void begins(void) {
   all->last_number = 100;
   const char *directory = getenv("CLEW_LOCKSTEP_DIRECTORY");
   for (int i = 0; directory != NULL && directory[i] != 0 && i < path_max - 1; i++) all->directory[i] = directory[i];
-  self = all->all;
+  self = all->running = all->all;
   *self = (struct process){.is_used = 1, .real = (int32_t)CALL(getpid), .number = all->last_number};
   self->due_ns = self->alarm_ns = NEVER;
   shared = all;

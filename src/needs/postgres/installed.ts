@@ -82,6 +82,8 @@ max_logical_replication_workers = 0
 max_parallel_workers_per_gather = 0
 synchronize_seqscans = off
 jit = off
+# While syncs fail it would recover and panic a thousand times in each simulated second. Clew starts it when the disk is well again.
+restart_after_crash = off
 timezone = UTC
 log_timezone = UTC
 log_min_messages = fatal

@@ -6,12 +6,10 @@
  * TEMPLATE is a new database, PROGRAM the server. After them come parameters of the server.
  */
 
-import { existsSync, mkdirSync } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { createServer, type Socket } from 'node:net';
-import { constants } from 'node:os';
 import { besideName, type Beside, type Told } from '../../lockstep/beside.ts';
+import { SimulatedLog } from './log.ts';
 import { readGreeting } from './messages.ts';
 import { Waits } from './waits.ts';
 
@@ -23,25 +21,10 @@ const sockets = new Map<number, Socket>();
 let count = 1;
 let timer: NodeJS.Timeout | undefined;
 
-/** Stands on the simulated disk for the log of the database: each sync takes its time there, or fails. */
-const isNew = !existsSync('data');
-if (isNew) mkdirSync('data');
-const log = await open('data/log', 'w');
-await log.sync();
-async function sync(process: number): Promise<void> {
-  let errno = 0;
-  try {
-    await log.truncate(0);
-    await log.write('x');
-    await log.datasync();
-  } catch (thrown) {
-    const { code } = thrown as { readonly code: string };
-    errno = new Map(Object.entries(constants.errno)).get(code) ?? constants.errno.EIO;
-  }
-  take(server.synced(process, errno));
-}
+const log = await SimulatedLog.open();
 
-function take({ done, restsMs }: Told): void {
+function take({ done, restsMs, written }: Told): void {
+  log.grow(written);
   clearTimeout(timer);
   if (restsMs !== null) timer = setTimeout(() => take(server.pass()), Math.ceil(restsMs));
   for (const one of done) {
@@ -56,7 +39,7 @@ function take({ done, restsMs }: Told): void {
         sockets.delete(one.client);
         break;
       case 'syncs':
-        void sync(one.process);
+        void log.sync().then((errno) => take(server.synced(one.process, errno)));
         break;
       case 'logs':
         process.stderr.write(one.text);
@@ -68,7 +51,9 @@ function take({ done, restsMs }: Told): void {
 }
 
 const waits = new Waits(server, count, take);
-take(server.start(template, [program, '-D', '.', ...parameters.flatMap((one) => ['-c', one])], isNew));
+// The library waits for the simulated disk in this one way to sync.
+const settings = [...parameters, 'wal_sync_method=fdatasync'].flatMap((one) => ['-c', one]);
+take(server.start(template, [program, '-D', '.', ...settings], log.kept));
 createServer((socket) => {
   const client = ++count;
   /** Until it has said who it is. */
