@@ -3,8 +3,8 @@
  * the packages `express`, `pg` and `fast-check`, and an installed PostgreSQL.
  *
  * ```
- * clew fuzz ./examples/services/tours.clew.ts
- * clew fuzz ./examples/services/tours.clew.ts --set mended=true
+ * clew fuzz ./examples/services/tours.clew.ts --seeds 1..100
+ * clew fuzz ./examples/services/tours.clew.ts --seeds 1..100 --set mended=true
  * ```
  */
 
@@ -31,10 +31,6 @@ export const system = defineSystem({
       arguments: [guide],
       call: ({ post, tour }, guide) => post(`/tours/${tour}/leave`, { guide }),
     },
-    comeBack: {
-      arguments: [guide],
-      call: ({ post, tour }, guide) => post(`/tours/${tour}/return`, { guide }),
-    },
     free: { call: ({ get, tour }) => get(`/tours/${tour}`) },
   },
   promise: class {
@@ -45,14 +41,16 @@ export const system = defineSystem({
       return (this.places -= places);
     }
     goHome(guide: string) {
-      if (this.guides.size === 1 || !this.guides.delete(guide)) throw new Error('can not leave');
-      return this.guides.size;
-    }
-    comeBack(guide: string) {
-      return this.guides.add(guide).size;
+      if (!this.guides.delete(guide)) throw new Error('is not there');
+      return true;
     }
     free() {
       return this.places;
     }
+  },
+  inTheEnd: {
+    'a guide stays': (seen) =>
+      seen.filter(({ name, answer }) => name === 'goHome' && answer === true).length < 2 ||
+      'both guides have gone home',
   },
 });

@@ -13,7 +13,13 @@ const pool = new pg.Pool({ host: 'db', user: 'postgres', max: 5, connectionTimeo
 pool.on('error', (error) => console.error(error.message));
 pool.on('connect', (client) => client.on('error', (error) => console.error(error.message)));
 
-class Refusal extends Error {}
+class Refusal extends Error {
+  readonly status: number;
+  constructor(message: string, status = 409) {
+    super(message);
+    this.status = status;
+  }
+}
 
 /** Another transaction was in the way, and this one has done nothing. */
 const isInTheWay = (thrown: unknown): boolean => ['40001', '40P01'].includes((thrown as pg.DatabaseError).code ?? '');
@@ -54,26 +60,18 @@ const book = (tour: string, places: number): Promise<number> =>
   });
 
 /** At REPEATABLE READ two guides see each other, and both go: they write different rows. SERIALIZABLE lets only one of them do so. */
-const goHome = (tour: string, guide: string): Promise<number> =>
+const goHome = (tour: string, guide: string): Promise<boolean> =>
   transaction(isMended ? 'serializable' : 'repeatable read', async (client) => {
     const { rows } = await client.query<{ guide: string }>(
       'select guide from guides where tour = $1 and is_there order by guide',
       [tour],
     );
     if (!rows.some((row) => row.guide === guide)) throw new Refusal('is not there');
-    if (rows.length === 1) throw new Refusal('nobody else is there');
+    if (rows.length === 1) throw new Refusal('not now: nobody else is there', 503);
+    // Stands for a call to the office.
+    await setTimeout(50);
     await client.query('update guides set is_there = false where tour = $1 and guide = $2', [tour, guide]);
-    return rows.length - 1;
-  });
-
-const comeBack = (tour: string, guide: string): Promise<number> =>
-  transaction('serializable', async (client) => {
-    await client.query('update guides set is_there = true where tour = $1 and guide = $2', [tour, guide]);
-    const { rows } = await client.query<{ count: number }>(
-      'select count(*)::int as count from guides where tour = $1 and is_there',
-      [tour],
-    );
-    return rows[0]?.count ?? 0;
+    return true;
   });
 
 const tables = `
@@ -97,7 +95,7 @@ const answering =
       await plan(String(tour));
       response.json(await work(String(tour), body as never));
     } catch (thrown) {
-      response.status(thrown instanceof Refusal ? 409 : 500).json((thrown as Error).message);
+      response.status(thrown instanceof Refusal ? thrown.status : 500).json((thrown as Error).message);
     }
   };
 
@@ -110,10 +108,6 @@ app.post(
 app.post(
   '/tours/:tour/leave',
   answering((tour, { guide }) => goHome(tour, guide)),
-);
-app.post(
-  '/tours/:tour/return',
-  answering((tour, { guide }) => comeBack(tour, guide)),
 );
 app.get(
   '/tours/:tour',
