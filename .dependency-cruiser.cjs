@@ -262,6 +262,7 @@ module.exports = {
         '^src/cluster/simulator/',
         '^src/programs/cluster\\.ts$',
         '^src/runner/(demands|extensions|recorder)\\.ts$',
+        '^reports/transactions/(side-by-side|text)\\.ts$',
         '^nemesis/',
         '^src/workloads/',
         '^src/history/',

@@ -43,6 +43,8 @@ import { summarise, type Summary } from './summary.ts';
 import { checkersTable, faultsTable, legend, latencyTable, settingsTable, swatch } from './tables.ts';
 import { clientNaming, takenFrom, type Taken } from './taken.ts';
 import { answeredBy, hasRoles, roleKey, timeline } from './timeline.ts';
+import { sideBySide, type SideBySide } from './transactions/side-by-side.ts';
+import { sideBySideView } from './transactions/view.ts';
 import { count, duration, inLines, moment, number, shorten, value } from './words.ts';
 import { wentWrong } from './went-wrong.ts';
 import type { TraceRecord } from '../src/store/run.ts';
@@ -63,6 +65,8 @@ interface View {
   readonly taken: Taken | null;
   /** What programs did before that; null if no line of their code is known. */
   readonly focused: Focused | null;
+  /** The transactions of PostgreSQL behind it; null if none that overlap have to do with it. */
+  readonly overlapping: SideBySide | null;
   readonly faults: readonly ColouredFault[];
   /** Which operations have a row that can be linked to, as far as the page is made. */
   readonly rows: Rows;
@@ -105,6 +109,10 @@ function viewOf(subject: ReportSubject): View {
     violation,
     taken,
     focused,
+    overlapping:
+      recording === null || violation === null || focused === null
+        ? null
+        : sideBySide(recording.records, violation.shownBy, violation.violated?.at.ns ?? Infinity),
     faults: summary.faults.map((fault) => ({ ...fault, colour: colour(colours[fault.kind], quietGrey) })),
     rows: new Set(),
     marks: [...wrong.map(({ time }) => time), ...crashed].sort((a, b) => a - b).slice(0, marksMax),
@@ -189,6 +197,11 @@ function failure(view: View): Section | null {
   const [body, led] = [wentWrong(summary, contextOf(view)), leaders(view)];
   const title = summary.answer === 'invalid' ? 'What went wrong' : 'Why there is no verdict';
   return body === null && led === null ? null : { id: 'failure', title, body: html`${led} ${body}` };
+}
+
+function transactions({ overlapping }: View): Section | null {
+  if (overlapping === null) return null;
+  return { id: 'transactions', title: 'Transactions side by side', body: sideBySideView(overlapping) };
 }
 
 function causality({ subject: { explanation } }: View): Section | null {
@@ -475,6 +488,7 @@ async function render(subject: ReportSubject): Promise<string> {
   const all = [
     wrong,
     isFirst ? logged : null,
+    transactions(view),
     lines,
     causality(view),
     cut(view),
@@ -501,12 +515,25 @@ async function render(subject: ReportSubject): Promise<string> {
 }
 
 /** How acknowledged data got lost, or who gave the wrong answer and what caused it. Null if unknown. */
-function causeInWords({ subject: { recording }, violation, summary, focused, taken, quoted }: View): string | null {
+function causeInWords(view: View): string | null {
+  const {
+    subject: { recording },
+    violation,
+    summary,
+    focused,
+    taken,
+    quoted,
+    overlapping,
+  } = view;
   const { violated = null, lostBy = null } = violation ?? {};
   // Of something lost, who acknowledged it says less.
   if (violated !== null && lostBy !== null) return `At ${moment(violated.at.ns)}, ${lostBy}.`;
   // Who took it says more than who noticed.
   if (taken !== null) return taken.sentence;
+  // A wrong answer of somebody who was not in the race may have come of a fault as well.
+  const mayBeFault = summary.faults.length > 0 && quoted?.kind === 'wrong answer' && overlapping?.isShown !== true;
+  const race = mayBeFault ? null : (overlapping?.race ?? null);
+  if (race !== null) return `${race.name}: ${race.sentence}`;
   const back = quoted === null && violated !== null ? cameBack(recording?.records ?? [], violated) : null;
   const sentences = [back, summary.answered, focused?.cause?.sentence ?? null];
   return sentences.filter((text) => text !== null).join(' ') || null;

@@ -1,5 +1,7 @@
 /** The style sheet of a report: light and dark by the reader's preference, for large screens, phones and paper. */
 
+import { sideBySideStyle } from './transactions/view.ts';
+
 // The look of space-time diagrams. Colours are those of the page (../style.ts).
 
 const spaceTimeStyle = `
@@ -212,7 +214,7 @@ h3.node { margin-top: 18px; }
 .program .lost { color: var(--invalid); } .program .trouble td { color: var(--info); } .program .failed td div, .program .failed td div code { color: var(--invalid); }
 footer { margin-top: 64px; padding-top: 18px; padding-bottom: 40px; font-size: .84rem; color: var(--muted); border-top: 1px solid var(--rule); }
 
-${spaceTimeStyle}${heldStyle}
+${spaceTimeStyle}${heldStyle}${sideBySideStyle}
 @media (max-width: 640px) {
   html { font-size: 15px; } main, .banner > div, footer { padding: 0 16px; } .banner { padding: 22px 0; }
   h1 { font-size: 2rem; } h1 .headline { font-size: 1.1rem; } .facts { gap: 8px 22px; } h2 { margin-top: 40px; }

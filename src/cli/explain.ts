@@ -147,6 +147,7 @@ function explanationText(
     faults = [],
     step = null,
     good = null,
+    transactions,
     runs,
     transcript,
   }: ExplanationRecord,
@@ -204,6 +205,7 @@ function explanationText(
     '',
     ...beside,
     ...wrong,
+    ...(transactions?.split('\n') ?? []),
     `  ${dim('report')}  ${where.report}`,
     `  ${dim('again')}   ${clewCommand()} replay ${where.schedule}`,
   ]);

@@ -4,7 +4,7 @@ import type { Json } from '../../systems/protocol.ts';
 import { fileEvent, type NodeEvent, type Origin } from '../cluster/cluster.ts';
 import { given } from '../core/given.ts';
 import { makeOrigins, type Origins } from './origins.ts';
-import { isGreeting, reader } from './talk.ts';
+import { isGreeting, reader, sessionIn } from './talk.ts';
 
 /** A machine, by its name. */
 interface Place {
@@ -55,8 +55,8 @@ export interface EarOptions {
   readonly directory: string;
 }
 
-/** `process 2, 0`: the first connection of process 2. Others only look how the services are. */
-const clientIn = (user: string): string | null => /^process \d+/.exec(user)?.[0] ?? null;
+/** `process 2, 0` is the first connection of process 2, and `anna, 0` that of a client in a scenario. Others only look how the services are. */
+const clientIn = (user: string): string | null => /^(.+), \d+$/.exec(user)?.[1] ?? null;
 
 const keyOf = (from: Place, to: Place, text: string): string => JSON.stringify([from.name, to.name, text]);
 
@@ -96,6 +96,10 @@ type Note = () => readonly [node: string, told: Told] | null;
 
 const bodyOf = ({ text, about }: Words): Json => (about === null ? text : { text, about });
 
+/** Sessions send the same statements, such as `commit`: only the number tells whose has arrived. */
+const ofStatement = ({ origin }: Pick<Told, 'origin'>): Pick<Told, 'origin'> =>
+  origin?.session === undefined ? {} : { origin: { lines: [], ...given({ number: origin.number }) } };
+
 /** Between two nodes, both tell what they do. */
 function ofNodes(fate: Fate, words: Words, origin: Pick<Told, 'origin'>): Note {
   const [node, other] = fate === 'deliver' ? [words.to, words.from] : [words.from, words.to];
@@ -130,9 +134,11 @@ export function makeEar({ isClients, nowUs, directory }: EarOptions): Ear {
     const questions: (Question | null)[] = [];
     let answered: Question | null = null;
     let askingFor = client;
+    let session: number | undefined;
     const sentBy = new WeakMap<Words, Pick<Told, 'origin'>>();
     const note = (fate: Fate, words: Words): void => {
-      const origin = fate === 'send' || client !== null ? (sentBy.get(words) ?? {}) : {};
+      const sent = sentBy.get(words) ?? {};
+      const origin = fate === 'send' || client !== null ? sent : ofStatement(sent);
       notes.push(client === null ? ofNodes(fate, words, origin) : ofClient(client, fate, words, origin, nowUs()));
     };
     const say = (from: Place, to: Place, text: string, about: string | null, origin: Origin): Words => {
@@ -150,7 +156,7 @@ export function makeEar({ isClients, nowUs, directory }: EarOptions): Ear {
       const origin = (hasWaited ? madeFor : null) ?? found;
       madeFor = null;
       askingFor = client ?? origin.client ?? null;
-      return [say(asking, asked, text, null, { ...origin, number: question.number })];
+      return [say(asking, asked, text, null, { ...origin, number: question.number, ...given({ session }) })];
     };
     const answer = (text: string): readonly Words[] => {
       // One of HTTP may come in several pieces.
@@ -161,7 +167,11 @@ export function makeEar({ isClients, nowUs, directory }: EarOptions): Ear {
     const [questionsIn, answersIn] = [reader(), reader()];
     const whom = (): string | null => askingFor;
     return {
-      says: (from, chunk) => (from === asking ? questionsIn(chunk).flatMap(ask) : answersIn(chunk).flatMap(answer)),
+      says(from, chunk) {
+        if (from === asking) return questionsIn(chunk).flatMap(ask);
+        session ??= sessionIn(chunk);
+        return answersIn(chunk).flatMap(answer);
+      },
       came(words, isLost = false) {
         if (!isLost) askers.heard(words);
         note(isLost ? 'drop' : 'deliver', words);
@@ -180,8 +190,9 @@ export function makeEar({ isClients, nowUs, directory }: EarOptions): Ear {
     },
     touches({ name: node }, text) {
       const origin = origins.now();
-      // What it reads by itself, as when it starts, is no news.
-      if (origin.client !== undefined) notes.push(() => [node, { kind: fileEvent, name: text, origin }]);
+      // What it reads by itself, as when it starts, is no news; nor are the files of Clew's own servers, which have no lines.
+      const isOwn = origin.lines.length === 0 && origin.library === undefined;
+      if (origin.client !== undefined && !isOwn) notes.push(() => [node, { kind: fileEvent, name: text, origin }]);
     },
     flush(tell) {
       if (notes.length === 0) return;

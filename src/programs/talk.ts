@@ -16,8 +16,9 @@ export const isGreeting = (text: string): boolean =>
 export function reader(): (chunk: Buffer) => readonly string[] {
   /** Of Redis: what has no end yet. */
   let rest = Buffer.alloc(0);
+  const prepared: Prepared = new Map();
   return (chunk) => {
-    if (rest.length === 0 && !isResp(chunk)) return tidy(wordsIn(chunk));
+    if (rest.length === 0 && !isResp(chunk)) return tidy(wordsIn(chunk, prepared));
     const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
     const texts: string[] = [];
     let from = 0;
@@ -33,9 +34,9 @@ export function reader(): (chunk: Buffer) => readonly string[] {
 const tidy = (text: string | null): readonly string[] =>
   text === null || text === '' ? [] : [shorter(text.replace(/\s+/g, ' ').trim(), textMax)];
 
-function wordsIn(chunk: Buffer): string | null {
+function wordsIn(chunk: Buffer, prepared: Prepared): string | null {
   const text = chunk.toString('utf8', 0, readMax);
-  return httpWords(text) ?? postgresWords(chunk) ?? plainWords(text);
+  return httpWords(text) ?? postgresWords(chunk, prepared) ?? plainWords(text);
 }
 
 /** Printable text as it is; null for anything else. */
@@ -52,35 +53,58 @@ function httpWords(text: string): string | null {
   return `${begins} ${isChunked ? body.replaceAll(/(?:^|\r\n)[\da-f]+\r\n/gi, '') : body}`;
 }
 
-/** Statements with their parameters; or rows, what was done, and errors. */
-function postgresWords(chunk: Buffer): string | null {
-  const all: string[] = [];
+/** The statements that a client of PostgreSQL has prepared, by name. They are told each time that they are run. */
+type Prepared = Map<string, string>;
+interface Message {
+  readonly type: string;
+  readonly body: Buffer;
+}
+
+/** Null unless the chunk consists of whole messages of PostgreSQL. */
+function messagesIn(chunk: Buffer): readonly Message[] | null {
+  const all: Message[] = [];
   for (let at = 0; at < chunk.length;) {
     const length = at + 5 <= chunk.length ? chunk.readUInt32BE(at + 1) : 0;
     if (length < 4 || at + 1 + length > chunk.length) return null;
-    try {
-      all.push(...messageWords(String.fromCharCode(chunk[at] as number), chunk.subarray(at + 5, at + 1 + length)));
-    } catch (thrown) {
-      if (!(thrown instanceof RangeError)) throw thrown;
-      // It only looked like one.
-      return null;
-    }
+    all.push({ type: String.fromCharCode(chunk[at] as number), body: chunk.subarray(at + 5, at + 1 + length) });
     at += 1 + length;
   }
-  return all.join('; ');
+  return all;
 }
 
-function messageWords(type: string, body: Buffer): readonly string[] {
+/** The process by which PostgreSQL serves a connection, if the chunk is its welcome. */
+export function sessionIn(chunk: Buffer): number | undefined {
+  const key = messagesIn(chunk)?.find(({ type, body }) => type === 'K' && body.length >= 8);
+  return key?.body.readInt32BE(0);
+}
+
+/** Statements with their parameters; or rows, what was done, and errors. */
+function postgresWords(chunk: Buffer, prepared: Prepared): string | null {
+  try {
+    return (
+      messagesIn(chunk)
+        ?.flatMap((message) => messageWords(message, prepared))
+        .join('; ') ?? null
+    );
+  } catch (thrown) {
+    if (!(thrown instanceof RangeError)) throw thrown;
+    // It only looked like one.
+    return null;
+  }
+}
+
+function messageWords({ type, body }: Message, prepared: Prepared): readonly string[] {
   const texts = body.toString().split('\0');
   switch (type) {
     case 'Q':
       return texts.slice(0, 1);
     case 'P':
-      return texts.slice(1, 2);
+      prepared.set(texts[0] ?? '', texts[1] ?? '');
+      return [];
     case 'B': {
       const from = body.indexOf(0, body.indexOf(0) + 1) + 1;
       const values = valuesAt(body, from + 2 + 2 * body.readUInt16BE(from));
-      return values.length === 0 ? [] : [`(${values.join(', ')})`];
+      return [prepared.get(texts[1] ?? '') ?? '', values.length === 0 ? '' : `(${values.join(', ')})`].filter(Boolean);
     }
     case 'D':
       // From a client, it asks for the description of a statement.

@@ -1,5 +1,6 @@
 /** Plays one scenario from its beginning to its end. */
 
+import type { NodeEvent } from '../cluster/cluster.ts';
 import type { History } from '../history/operation.ts';
 import type { MakeCast } from './cast.ts';
 import { protocolCast } from './protocol-cast.ts';
@@ -18,6 +19,8 @@ import { stage as stageFor, type Stage } from './stage.ts';
 export interface Played {
   /** One line an event, in fixed columns; the same on every machine. */
   readonly transcript: string;
+  /** Of services with PostgreSQL: the transactions that have overlapped, side by side. Empty if there were none. */
+  readonly transactions: string;
   readonly history: History;
   /** Of everything that happened in the simulator. */
   readonly hash: string;
@@ -29,9 +32,13 @@ export async function play(given: AnyScenarioOptions, tell: (t: Scenario) => Pro
     : { ...given, system: given.system.under?.(given.settings ?? {}) ?? given.system };
   const settings = scenarioSettings(options);
   const promises = promisesOf(options);
-  const stage = stageFor(options, settings, await castOf(options, settings));
+  const events: NodeEvent[] = [];
+  const pictures = runsServices(options) ? await import('./transactions.ts') : null;
+  const transactions = (): string => pictures?.transactionsIn(events) ?? '';
+  const stage = stageFor(options, settings, await castOf(options, settings), transactions);
   const people = scenarioClients(stage, runsServices(options) ? options.system.promises : undefined);
   const { cluster } = stage;
+  if (pictures !== null) cluster.onEvent((event) => void events.push(event));
   try {
     await cluster.drive(async () => {
       await cluster.start();
@@ -48,7 +55,7 @@ export async function play(given: AnyScenarioOptions, tell: (t: Scenario) => Pro
   } finally {
     await cluster.stop();
   }
-  return { transcript: stage.text(), history: people.history, hash: cluster.hash() };
+  return { transcript: stage.text(), transactions: transactions(), history: people.history, hash: cluster.hash() };
 }
 
 async function castOf(options: AnyScenarioOptions, settings: ScenarioSettings): Promise<MakeCast> {

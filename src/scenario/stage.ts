@@ -64,7 +64,12 @@ const fates: Readonly<Record<Fate | 'release', { readonly kind: Kind; readonly w
 /** After that, a service that needs others may still not take requests. */
 const restartMs = 10_000;
 
-export function stage(options: AnyScenarioOptions, { ids, needs, seed }: ScenarioSettings, makeCast: MakeCast): Stage {
+export function stage(
+  options: AnyScenarioOptions,
+  { ids, needs, seed }: ScenarioSettings,
+  makeCast: MakeCast,
+  transactions: () => string,
+): Stage {
   const { system } = options;
   const mutant = 'mutant' in options ? (options.mutant ?? null) : null;
   const idiom = idiomOf(options.idiom === undefined ? system : { idiom: options.idiom });
@@ -111,7 +116,7 @@ export function stage(options: AnyScenarioOptions, { ids, needs, seed }: Scenari
   const { cluster, patienceMs, faultKinds } = cast;
   const wait = waiting(cluster.clock);
   const stated = statements({
-    ...{ wait, nowMs, findings, text: record.text },
+    ...{ wait, nowMs, findings, text: record.text, transactions },
     write: (statement) => write('', '=', statement),
   });
   cluster.onEvent((event: NodeEvent) => {

@@ -14,8 +14,9 @@ export class ScenarioError extends Error {
   readonly atMs: number;
   readonly transcript: string;
 
-  constructor(statement: string, why: string, atMs: number, transcript: string) {
-    super(`${statement}: ${why}\n\nThat was at ${atMs.toFixed(1)} ms. What happened until then:\n\n${transcript}`);
+  constructor(statement: string, why: string, atMs: number, transcript: string, transactions = '') {
+    const course = transactions === '' ? transcript : `${transcript}\n${transactions}`;
+    super(`${statement}: ${why}\n\nThat was at ${atMs.toFixed(1)} ms. What happened until then:\n\n${course}`);
     this.statement = statement;
     this.atMs = atMs;
     this.transcript = transcript;
@@ -43,16 +44,18 @@ export interface StatementsOptions {
   readonly write: (statement: string) => void;
   /** What happened until now. */
   readonly text: () => string;
+  /** Those that have overlapped until now, side by side. */
+  readonly transactions: () => string;
   /** Promises that were broken; grows. */
   readonly findings: readonly string[];
 }
 
-export function statements({ wait, nowMs, write, text, findings }: StatementsOptions): Statements {
+export function statements({ wait, nowMs, write, text, transactions, findings }: StatementsOptions): Statements {
   /** While it is waited for that something comes true: the statements that hold so far. Otherwise null. */
   let holding: string[] | null = null;
 
   const fail = (statement: string, why: string): never => {
-    throw new ScenarioError(statement, why, nowMs(), text());
+    throw new ScenarioError(statement, why, nowMs(), text(), transactions());
   };
   const checkFindings = (): void => {
     const [first] = findings;

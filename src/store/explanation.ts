@@ -81,6 +81,8 @@ export interface ExplanationRecord {
   readonly step?: WrongStep | null;
   /** Null if none was found. Absent in explanations that an earlier version of Clew wrote. */
   readonly good?: GoodRun | null;
+  /** The transactions of PostgreSQL behind the failure, side by side in fixed columns; absent if none that overlap have to do with it. */
+  readonly transactions?: string;
   /** How many runs it took. */
   readonly runs: number;
   /** The run, one line an event, in fixed columns. */

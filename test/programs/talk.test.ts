@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { reader } from '../../src/programs/talk.ts';
+import { reader, sessionIn } from '../../src/programs/talk.ts';
 
 /** A message of PostgreSQL: its type, its length, and its body, in which `|` is a zero. */
 function postgres(type: string, body: string | Buffer): Buffer {
@@ -42,6 +42,18 @@ test.each<[string, string | Buffer]>([
   ['error no such table', postgres('E', 'SERROR|C42P01|Mno such table||')],
 ])('programs say "%s"', (words, chunk) => {
   expect(wordsOf(Buffer.from(chunk)).join('; ')).toBe(words);
+});
+
+test('a prepared statement is told each time that it runs, and not when it is prepared', () => {
+  const bind = (value: string): Buffer =>
+    postgres('B', Buffer.concat([Buffer.from('\0s1\0'), short(0), short(1), field(value), short(0)]));
+  expect(wordsOf(postgres('P', 's1|SELECT $1|||'), bind('5'), bind('6'))).toEqual(['SELECT $1; (5)', 'SELECT $1; (6)']);
+});
+
+test('the welcome of PostgreSQL names the session', () => {
+  const key = postgres('K', Buffer.concat([short(0), short(107), short(1), short(2)]));
+  expect(sessionIn(Buffer.concat([postgres('R', '||||'), key, postgres('Z', 'I')]))).toBe(107);
+  expect(sessionIn(Buffer.from('HTTP/1.1 200 OK'))).toBeUndefined();
 });
 
 test('what is no text has no words, and what is long is cut', () => {

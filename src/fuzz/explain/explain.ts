@@ -6,6 +6,8 @@ import { wrongStepTitle } from '../../../reports/causality.ts';
 import { faultInWords } from '../../../nemesis/troubles.ts';
 import { quotedFinding } from '../../../reports/evidence.ts';
 import { callsByIndex } from '../../../reports/operations.ts';
+import { sideBySide } from '../../../reports/transactions/side-by-side.ts';
+import { sideBySideText } from '../../../reports/transactions/text.ts';
 import { isServerSystem } from '../../../systems/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { given } from '../../core/given.ts';
@@ -142,8 +144,11 @@ export async function explainFailure(
   const { jump, why } = jumpOf(result, events);
   const [whole] = result.points;
   const faults = withoutOne.filter((one) => whole !== undefined && shareOf(whole) - shareOf(one) >= leastRise);
-  const heard = quotedFinding([verdicts[found.check] ?? { valid: true }])?.operation ?? -1;
-  const answer = callsByIndex(pairs(history)).get(heard);
+  const { operation: heard = -1, others = [] } = quotedFinding([verdicts[found.check] ?? { valid: true }]) ?? {};
+  const calls = callsByIndex(pairs(history));
+  const answer = calls.get(heard);
+  const shownBy = [...others, heard].flatMap((index) => calls.get(index) ?? []);
+  const overlapping = sideBySide(told.records, shownBy, answer?.completion?.time ?? Infinity);
   const heardMs = (answer?.completion?.time ?? 0) / 1e6;
   const wrongAtMs = Math.max(step?.atMs ?? told.lines.at(-1)?.atMs ?? 0, heardMs);
   const good = await goodRun({
@@ -169,6 +174,7 @@ export async function explainFailure(
     faults: faults.map(({ place: _, ...cause }) => cause),
     step,
     good,
+    ...(overlapping === null ? {} : { transactions: sideBySideText(overlapping) }),
     runs: result.runs,
     transcript: told.text([...notes, ...marks].sort((a, b) => a.atMs - b.atMs)),
   };

@@ -6,17 +6,17 @@ import { message, messageReader, type Message } from './messages.ts';
 /** A connection. `pid` is the number that `pg_backend_pid()` returns. */
 interface Session {
   pid: number;
-  level: string;
+  /** Null: its transaction names none. */
+  level: string | null;
 }
 
-const usualLevel = 'read committed';
 const levels = /isolation\s+level\s+(read\s+uncommitted|read\s+committed|repeatable\s+read|serializable)/i;
 /** The first message of the connection that asks for the waits. */
 const greeting = Buffer.from('\0\0\0\0\0\x03\0\0user\0postgres\0database\0postgres\0\0', 'latin1');
 greeting.writeInt32BE(greeting.length);
 
 const question = `
-  select format('%s %s %s', waiting.pid, holder, regexp_replace(waiting.query, '\\s+', ' ', 'g'))
+  select format('%s %s %s %s', extract(epoch from waiting.query_start), waiting.pid, holder, regexp_replace(waiting.query, '\\s+', ' ', 'g'))
   from pg_stat_activity waiting, unnest(pg_blocking_pids(waiting.pid)) holder
   where wait_event_type = 'Lock' order by waiting.query_start, waiting.pid, holder`;
 
@@ -26,7 +26,7 @@ export class Waits {
   readonly #own: number;
   #isOpen = false;
   readonly #sessions = new Map<number, Session>();
-  /** Those that were told. */
+  /** Those that were told, each with the moment at which its statement began. */
   #known = new Set<string>();
 
   readonly #take: (told: Told) => void;
@@ -42,13 +42,13 @@ export class Waits {
     const text = said.toString('latin1');
     const [, level] = levels.exec(text) ?? [];
     if (session !== undefined && level !== undefined) session.level = level.toLowerCase().replace(/\s+/g, ' ');
-    else if (session !== undefined && /\b(?:begin|start\s+transaction)\b/i.test(text)) session.level = usualLevel;
+    else if (session !== undefined && /\b(?:begin|start\s+transaction)\b/i.test(text)) session.level = null;
   }
   /** It is told this; the first answer names its process. */
   answers(client: number, answer: Buffer): void {
     if (client === this.#own || this.#sessions.has(client)) return;
     const key = messageReader()(answer).find(({ type }) => type === 'K');
-    if (key !== undefined) this.#sessions.set(client, { pid: key.bytes.readInt32BE(5), level: usualLevel });
+    if (key !== undefined) this.#sessions.set(client, { pid: key.bytes.readInt32BE(5), level: null });
   }
   left(client: number): void {
     this.#sessions.delete(client);
@@ -61,13 +61,13 @@ export class Waits {
     const fresh = found.filter((one) => !this.#known.has(one));
     this.#known = new Set(found);
     return fresh.map((one) => {
-      const [waiting = '', holder = '', ...words] = one.split(' ');
+      const [, waiting = '', holder = '', ...words] = one.split(' ');
       return `${this.#nameOf(waiting)} waits for ${this.#nameOf(holder)}: ${words.join(' ')}\n`;
     });
   }
   #nameOf(pid: string): string {
-    const session = [...this.#sessions.values()].find((one) => String(one.pid) === pid);
-    return session === undefined ? `process ${pid}` : `process ${pid} (${session.level})`;
+    const { level = null } = [...this.#sessions.values()].find((one) => String(one.pid) === pid) ?? {};
+    return level === null ? `session ${pid}` : `session ${pid} (${level})`;
   }
   #ask(): readonly Message[] {
     if (!this.#isOpen) {

@@ -1,0 +1,129 @@
+/** Two requests whose transactions got in each other's way, and what that is called. */
+
+import { overlap, type Access } from './sql.ts';
+import { fromNs, toNs, type Statement, type Work } from './work.ts';
+
+export interface Race {
+  readonly name: 'Lost update' | 'Write skew' | 'Stale read' | 'Deadlock';
+  readonly between: readonly [Work, Work];
+  /** Without its name. */
+  readonly sentence: string;
+  /** What the statements that make it have to do with it. */
+  readonly notes: ReadonlyMap<Statement, string>;
+}
+
+type Accessing = Statement & { readonly access: Access };
+
+/** `read` did not see `missed`, a change of somebody else, and `write` came after it. */
+interface Miss {
+  readonly read: Accessing;
+  readonly missed: Accessing;
+  readonly write: Accessing;
+}
+
+const committed = ({ statements }: Work): readonly Accessing[] =>
+  statements.filter((one): one is Accessing => one.access !== null && one.transaction.committedNs !== null);
+const isChange = ({ access, answer }: Accessing): boolean =>
+  access.verb !== 'select' && /(?:UPDATE|DELETE|INSERT 0) [1-9]\d*$/.test(answer?.text ?? '');
+
+/** It sees what was committed until then. */
+function snapshotNs({ transaction: { level, statements }, answer, at }: Statement): number {
+  if (level !== 'repeatable read' && level !== 'serializable') return answer?.at.ns ?? at.ns;
+  return statements.find(({ text }) => !/^(?:begin|start|set|lock)\b/i.test(text))?.at.ns ?? at.ns;
+}
+
+function missesOf(reader: Work, writer: Work): readonly Miss[] {
+  const own = committed(reader);
+  return committed(writer)
+    .filter(isChange)
+    .flatMap((missed) =>
+      own.flatMap((write, place) => {
+        if (!isChange(write)) return [];
+        // Who reads once more before it writes goes by that.
+        const read = own
+          .slice(0, place)
+          .findLast((one) => one.access.verb === 'select' && overlap(one.access, missed.access));
+        return read !== undefined && snapshotNs(read) < (missed.transaction.committedNs ?? 0)
+          ? [{ read, missed, write }]
+          : [];
+      }),
+    );
+}
+
+const isSameRow = ({ access: a }: Accessing, { access: b }: Accessing): boolean =>
+  a.verb !== 'insert' && b.verb !== 'insert' && overlap(a, b);
+
+function lostUpdate(late: Work, early: Work): Race | null {
+  const miss = missesOf(late, early).find(
+    ({ missed, write }) =>
+      missed.access.verb === 'update' &&
+      isSameRow(missed, write) &&
+      write.access.replaces.some((column) => missed.text.toLowerCase().split(/\W+/).includes(column)) &&
+      (missed.transaction.committedNs ?? Infinity) <= (write.answer?.at.ns ?? 0),
+  );
+  if (miss === undefined) return null;
+  const { read, missed, write } = miss;
+  return {
+    name: 'Lost update',
+    between: [late, early],
+    sentence: `${late.who} read ${read.access.table} before ${early.who} had committed its change there, and then wrote over that change.`,
+    notes: new Map([
+      [read, `does not see the change of ${early.who}`],
+      [missed, 'this change gets lost'],
+      [write, `writes over the change of ${early.who}`],
+    ]),
+  };
+}
+
+/** Each has missed what the other changed, so neither can have come first. */
+function skew(a: Work, b: Work): Race | null {
+  const [[one], [other]] = [missesOf(a, b), missesOf(b, a)];
+  if (one === undefined || other === undefined) return null;
+  // PostgreSQL would have ended one of them: these are other rows than they seem.
+  if ([one, other].every(({ read }) => read.transaction.level === 'serializable')) return null;
+  const isApart = !isSameRow(one.missed, other.missed);
+  const tables = [...new Set([one.read.access.table, other.read.access.table])].join(' and ');
+  const then = isApart
+    ? 'They changed different rows, so no lock stopped them.'
+    : 'Both went on by what they had read.';
+  return {
+    name: isApart ? 'Write skew' : 'Stale read',
+    between: [a, b],
+    sentence: `${a.who} and ${b.who} each read ${tables} without the change of the other, and both committed. ${then}`,
+    notes: new Map([
+      [one.read, `does not see the change of ${b.who}`],
+      [other.read, `does not see the change of ${a.who}`],
+      [other.missed, `changes what ${b.who} reads`],
+      [one.missed, `changes what ${a.who} reads`],
+    ]),
+  };
+}
+
+function deadlock(ended: Work, other: Work): Race | null {
+  const waitsFor = (work: Work) => (one: Statement) => one.waits.some(({ holder }) => holder.work === work);
+  const last = ended.statements
+    .filter(waitsFor(other))
+    .find(({ answer }) => answer?.text.includes('deadlock detected'));
+  if (last === undefined || !other.statements.some(waitsFor(ended))) return null;
+  return {
+    name: 'Deadlock',
+    between: [ended, other],
+    sentence: `${ended.who} and ${other.who} each waited for a lock of the other, until PostgreSQL ended the transaction of ${ended.who}.`,
+    notes: new Map([[last, 'PostgreSQL ends this one']]),
+  };
+}
+
+/** One for each pair that has any, the earliest first. `all` are in the order of their first statements. */
+export function racesIn(all: readonly Work[]): readonly Race[] {
+  const races: Race[] = [];
+  let open: readonly Work[] = [];
+  for (const b of all) {
+    open = open.filter((a) => toNs(a) >= fromNs(b));
+    for (const a of open) {
+      const race = lostUpdate(a, b) ?? lostUpdate(b, a) ?? skew(a, b) ?? deadlock(a, b) ?? deadlock(b, a);
+      if (race !== null) races.push(race);
+    }
+    open = [...open, b];
+  }
+  return races;
+}

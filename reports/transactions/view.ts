@@ -1,0 +1,61 @@
+/** Transactions side by side, for the page. */
+
+import { shortenWords } from '../around.ts';
+import { html, type Html } from '../html.ts';
+import { seconds } from '../space-time/draw.ts';
+import { overNumbers, wideTable } from '../wide-table.ts';
+import { count } from '../words.ts';
+import type { Row, SideBySide } from './side-by-side.ts';
+
+const statementMax = 240;
+const answerMax = 100;
+
+function cellOf({ kind, text, answer, line, note }: Row): Html {
+  const quoted = html`<code title="${text}">${shortenWords(text, statementMax)}</code>`;
+  const words = { statement: quoted, waits: text, 'goes on': text, reply: html`is answered: ${quoted}` }[kind];
+  return html`${line !== null && html`<small>${line}</small>`}${words}
+  ${answer !== null && html`<span class="found">→ <code title="${answer}">${shortenWords(answer, answerMax)}</code></span>`}
+  ${note !== null && html`<b>${note}</b>`}`;
+}
+
+export function sideBySideView({ race, columns, rows, leftOut }: SideBySide): Html {
+  /** A line runs down each column while its request is at work; another one while that waits. */
+  const stateOf = (column: number, place: number): string => {
+    const last = rows.slice(0, place + 1).findLast((row) => row.column === column);
+    const goesOn = rows.slice(place).some((row) => row.column === column);
+    if (last?.kind === 'waits') return 'waiting';
+    return last !== undefined && goesOn ? 'working' : '';
+  };
+  const heads = columns.map(
+    ({ who, request, level }) =>
+      html`<th scope="col">
+        <strong>${who}</strong>, ${level}${request !== null && html`<code>${shortenWords(request, answerMax)}</code>`}
+      </th>`,
+  );
+  const body = rows.map((row, place) => {
+    const cells = columns.map((_, column) => {
+      const isOwn = column === row.column;
+      const marked = isOwn && row.note !== null ? ' marked' : '';
+      return html`<td class="${stateOf(column, place)}${marked}">${isOwn && cellOf(row)}</td>`;
+    });
+    return html`<tr>
+      <td class="number">${seconds(row.at.ns)}</td>
+      ${cells}
+    </tr>`;
+  });
+  return html`${race !== null && html`<p><strong>${race.name}:</strong> ${race.sentence}</p>`}
+    <p class="note">
+      A column for each request; its statements stand where PostgreSQL got them.
+      ${leftOut > 0 && `${count(leftOut, 'earlier row')} left out.`}
+    </p>
+    ${wideTable([overNumbers('s'), ...heads], body, 'side-by-side')}`;
+}
+
+export const sideBySideStyle = `
+.side-by-side { table-layout: fixed; } .side-by-side th:first-child { width: 4.6rem; } .side-by-side td.number { color: var(--muted); font-size: .82rem; }
+.side-by-side th { white-space: normal; padding-left: 13px; } .side-by-side th strong { color: var(--text); font-size: 1rem; } .side-by-side th code { display: block; overflow-wrap: anywhere; }
+.side-by-side td { padding: 4px 16px 4px 10px; border-bottom: 0; overflow-wrap: anywhere; } .side-by-side td + td { border-left: 3px solid transparent; }
+.side-by-side td.working { border-left-color: var(--ok); } .side-by-side td.waiting { border-left: 3px dotted var(--info); color: var(--info); font-weight: 600; }
+.side-by-side td.marked { background: var(--invalid-soft); } .side-by-side td b { display: block; color: var(--invalid); }
+.side-by-side small { float: right; margin-left: 10px; color: var(--muted); } .side-by-side .found { display: inline-block; font-weight: 700; }
+`;
