@@ -3,6 +3,7 @@
  */
 
 import type { Finding } from '../checkers/finding.ts';
+import { dataKinds } from '../src/workloads/index.ts';
 import type { RunData, NodeLog } from '../src/store/read.ts';
 import { bothWidths, type Width } from './axis.ts';
 import { causalityBody, transcriptBody } from './causality.ts';
@@ -25,6 +26,8 @@ import { cameBack, heldTable } from './held.ts';
 import type { Rows } from './links.ts';
 import { colour, html, type Html } from './html.ts';
 import { standingKey } from './members.ts';
+import { narrativeOf, type Narrative } from './narrative.ts';
+import { narrativeView } from './narrative-view.ts';
 import { clientOf, rows, sample, sliceLength, slices, type Call } from './operations.ts';
 import { pictureBody } from './picture.ts';
 import { picturesOf } from './pictures.ts';
@@ -45,7 +48,7 @@ import { clientNaming, takenFrom, type Taken } from './taken.ts';
 import { answeredBy, hasRoles, roleKey, timeline } from './timeline.ts';
 import { sideBySide, type SideBySide } from './transactions/side-by-side.ts';
 import { sideBySideView } from './transactions/view.ts';
-import { count, duration, inLines, moment, number, shorten, value } from './words.ts';
+import { count, duration, inLines, listed, moment, number, shorten, value } from './words.ts';
 import { wentWrong } from './went-wrong.ts';
 import type { TraceRecord } from '../src/store/run.ts';
 
@@ -67,6 +70,8 @@ interface View {
   readonly focused: Focused | null;
   /** The transactions of PostgreSQL behind it; null if none that overlap have to do with it. */
   readonly overlapping: SideBySide | null;
+  /** What nodes did for the transaction, saga or object that it is about; null if they don't say. */
+  readonly narrative: Narrative | null;
   readonly faults: readonly ColouredFault[];
   /** Which operations have a row that can be linked to, as far as the page is made. */
   readonly rows: Rows;
@@ -113,10 +118,24 @@ function viewOf(subject: ReportSubject): View {
       recording === null || violation === null || focused === null
         ? null
         : sideBySide(recording.records, violation.shownBy, violation.violated?.at.ns ?? Infinity),
+    narrative: recording === null || violation === null ? null : narrativeIn(recording.records, summary, violation),
     faults: summary.faults.map((fault) => ({ ...fault, colour: colour(colours[fault.kind], quietGrey) })),
     rows: new Set(),
     marks: [...wrong.map(({ time }) => time), ...crashed].sort((a, b) => a - b).slice(0, marksMax),
   };
+}
+
+function narrativeIn(
+  records: readonly TraceRecord[],
+  { calls, checkers }: Summary,
+  violation: Violation,
+): Narrative | null {
+  const kind = Object.entries(dataKinds).find(([name]) => checkers.some((line) => line.name === name))?.[1];
+  return narrativeOf({
+    ...{ records, calls, ...violation },
+    objectionsOf: (key) =>
+      kind?.judgeOfReads?.(calls.filter(({ invocation }) => invocation.key === key)) ?? (() => null),
+  });
 }
 
 /** Adds the operation that removed the data, before the one with the wrong answer. */
@@ -298,6 +317,18 @@ function course({
         },
     messages === null ? null : { id: 'messages', title: 'Messages between clients and nodes', body: messages },
   ];
+}
+
+function narrated({ subject: { recording }, summary, narrative, violation, quoted }: View): Section | null {
+  if (recording === null || narrative === null || violation === null) return null;
+  const faults = faultSpans(recording.test, summary.faults);
+  const body = narrativeView(narrative, {
+    records: recording.records,
+    faults,
+    ...violation,
+    shownBy: asToldBy(quoted, violation.shownBy),
+  });
+  return { id: 'narrative', title: `What happened to ${listed(narrative.subjects)}`, body };
 }
 
 function cut({ subject: { recording, ending, nodes }, quoted, summary: { byIndex } }: View): Section | null {
@@ -490,6 +521,7 @@ async function render(subject: ReportSubject): Promise<string> {
     isFirst ? logged : null,
     transactions(view),
     lines,
+    narrated(view),
     causality(view),
     cut(view),
     ...(view.quoted === null ? [held(view), sent] : [sent, held(view)]),
@@ -524,7 +556,10 @@ function causeInWords(view: View): string | null {
     taken,
     quoted,
     overlapping,
+    narrative,
   } = view;
+  // Who answered, and who led then, would point at replication, which has no part in it.
+  if (narrative !== null) return narrative.cause ?? (quoted === null ? summary.answered : null);
   const { violated = null, lostBy = null } = violation ?? {};
   // Of something lost, who acknowledged it says less.
   if (violated !== null && lostBy !== null) return `At ${moment(violated.at.ns)}, ${lostBy}.`;

@@ -44,7 +44,7 @@ interface Change {
 }
 
 /** The client of each session. `records` have the names of processes. */
-function clientsIn(records: readonly TraceRecord[]): ReadonlyMap<Json, string> {
+export function clientsIn(records: readonly TraceRecord[]): ReadonlyMap<Json, string> {
   const clients = new Map<Json, string>();
   for (const { kind, name, detail } of records) {
     const { session } = fieldsOf(fieldsOf(detail)['body']);

@@ -63,6 +63,11 @@ export interface DataKind<Counted extends string = string, Own extends Options =
   readonly untested: string;
   /** What a history without contradictions comes to, in one sentence. */
   summary(counts: Readonly<Record<Counted, number>>): string;
+  /**
+   * Judges what a read would have returned at some moment, among these operations of one key: why it must not, as a clause, or null.
+   * Reports find the change that made a copy wrong with it.
+   */
+  judgeOfReads?(operations: readonly Pair[]): (answer: Json) => string | null;
   /** What a report shows of it. Values may be of any shape. */
   picture?(history: History, verdict: Pick<DataVerdict, 'findings'>): Picture;
 }

@@ -1,5 +1,6 @@
 /** What the trace keeps of node events, with messages in the words of their system, and with what nodes hold. */
 
+import type { Narrator } from '../../systems/parts/narrator.ts';
 import type { ReplicaState } from '../../systems/parts/same-order.ts';
 import type { ClusterState, DiskImage, Holding, Idiom, Json, NodeId, SystemFace } from '../../systems/protocol.ts';
 import type { NodeEvent } from '../cluster/cluster.ts';
@@ -48,14 +49,14 @@ export function traceRecords(
     const { node, kind, name, detail, origin } = event;
     const time = Math.round(atMs * 1e6);
     const changed = changes.news();
-    if (messages <= describedMax) changes.watch(node, nodes()?.node(node) ?? null, time);
+    changes.watch(node, messages <= describedMax ? (nodes()?.node(node) ?? null) : null, time);
     const known = { ...(detail === undefined ? {} : { detail }), ...(origin === undefined ? {} : { origin }) };
     const record = { time, node, kind, name, ...known, ...briefOf(event) };
     return [...changed, ...held(event, time), record];
   };
 }
 
-/** Collects what each command gives and takes, from nodes whose state reports it. */
+/** Collects what each command gives and takes, and what nodes narrate, from nodes whose state offers that. */
 function thingsWatch() {
   const watched = new Map<NodeId, object>();
   let news: TraceRecord[] = [];
@@ -64,7 +65,12 @@ function thingsWatch() {
     /** The node acts at this time. From now on, its reports are collected. */
     watch(node: NodeId, state: object | null, time: number): void {
       now = time;
-      const { onlooker } = (state ?? {}) as Partial<ReplicaState>;
+      const { onlooker, narrator } = (state ?? {}) as Partial<ReplicaState> & { readonly narrator?: Partial<Narrator> };
+      if (narrator?.listener === null) {
+        narrator.listener = ({ about, ...detail }) => {
+          news.push({ time: now, node, kind: 'narrated', name: about, detail });
+        };
+      }
       if (onlooker === undefined || watched.get(node) === onlooker) return;
       watched.set(node, onlooker);
       onlooker.onThings = ({ key, by, came, went }) => {

@@ -8,7 +8,16 @@ import { readHistoryFile } from '../history/reader.ts';
 import { cannot, hasPlainFile, nodeLogFile, readIfThere, runFile, storeError } from './layout.ts';
 import type { ExplanationRecord } from './explanation.ts';
 import type { ResultsRecord, runFiles, TestRecord, TraceRecord } from './run.ts';
-import { isDecision, isHeld, isOfThings, readTrace, saidByNetwork, saidByNode, wentWrong } from './trace.ts';
+import {
+  isDecision,
+  isHeld,
+  isNarrated,
+  isOfThings,
+  readTrace,
+  saidByNetwork,
+  saidByNode,
+  wentWrong,
+} from './trace.ts';
 
 /** Everything that a report is made of. */
 export interface RunData {
@@ -75,7 +84,7 @@ function recordKeeper(keep: (record: TraceRecord) => boolean, untilNs: number | 
     const held = new Map(older.filter(isHeld).map((record) => [JSON.stringify([record.node, record.name]), record]));
     const last = new Set(held.values());
     kept = [
-      ...older.filter((record) => last.has(record) || saidByNode(record) || isOfThings(record)),
+      ...older.filter((record) => last.has(record) || saidByNode(record) || isOfThings(record) || isNarrated(record)),
       ...kept.slice(from),
     ];
   };

@@ -99,6 +99,8 @@ export const isDecision = ({ kind, name }: TraceRecord): boolean => kind === 'ga
 export const wentWrong = isOneOf('crash', 'violation');
 /** What a command gave or took. */
 export const isOfThings = isOneOf('things');
+/** What a node did for a transaction, a saga or an object, in its own words. */
+export const isNarrated = isOneOf('narrated');
 /** What a node holds, where that can be seen. */
 export const isHeld = isOneOf('held');
 

@@ -132,7 +132,7 @@ function aboutRun(run: RunData): Omit<TraceAbout, 'fields' | 'steps' | 'perPart'
 }
 
 /** Of these alone there is nothing to see. */
-const silent: ReadonlySet<string> = new Set(['timer', 'sync', 'held', 'things']);
+const silent: ReadonlySet<string> = new Set(['timer', 'sync', 'held', 'things', 'narrated']);
 
 /** Puts records together that happened at one node at one moment. Steps without anything to see are left out. */
 function intoSteps(onStep: (step: Step) => void) {

@@ -25,6 +25,7 @@ import type {
   SyncTicket,
 } from '../protocol.ts';
 import { firstNumber } from './fresh-numbers.ts';
+import { Narrator } from './narrator.ts';
 
 /** A request as a type that JSON values have. */
 type Asked = Pick<Request, keyof Request>;
@@ -54,6 +55,7 @@ interface Guest {
   readonly part: string;
   readonly from: NodeId;
   readonly call: number;
+  readonly request: Request;
   readonly since: number;
 }
 
@@ -74,12 +76,14 @@ const redirectsMost = 3;
 /** What invariants see of a node with parts. */
 export interface Parts {
   readonly speaker: string;
+  readonly narrator?: Narrator;
   /** What the part's `inspect` gives; null where the node has no such part. */
   part(name: string): object | null;
 }
 
 export abstract class Nest implements Protocol<Nested> {
   protected readonly env: Env<Nested>;
+  protected readonly narrator = new Narrator();
   readonly #parts = new Map<string, Protocol<Json>>();
   /** By part, the nodes that have it. */
   readonly #places = new Map<string, readonly NodeId[]>();
@@ -103,11 +107,14 @@ export abstract class Nest implements Protocol<Nested> {
   constructor(env: Env<Nested>, speaker: string) {
     this.env = env;
     this.#nextCall = firstNumber(env);
-    this.#state = { speaker, part: (name) => this.#parts.get(name)?.inspect?.() ?? null };
+    this.#state = { speaker, narrator: this.narrator, part: (name) => this.#parts.get(name)?.inspect?.() ?? null };
   }
 
   /** What this node has to do by itself, as the state of its parts has it. Called after every event, and every 100 ms at least. */
   protected act?(): void;
+
+  /** Called when a part of this node answers what it was asked by `ask`. */
+  protected answered?(part: string, request: Request, response: Response): void;
 
   /** Adds a part to every node. To be called while the node is made, for the same parts at all nodes. */
   protected add<Message, Part extends Protocol<Message>>(part: string, create: (env: Env<Message>) => Part): Part {
@@ -300,7 +307,7 @@ export abstract class Nest implements Protocol<Nested> {
       this.#guests.delete(id);
     }
     const id = this.#nextGuest--;
-    this.#guests.set(id, { part, from, call, since });
+    this.#guests.set(id, { part, from, call, request, since });
     this.#parts.get(part)?.onRequest(id, request);
   }
 
@@ -311,7 +318,8 @@ export abstract class Nest implements Protocol<Nested> {
       return;
     }
     this.#guests.delete(id);
-    const { part, from, call } = guest;
+    const { part, from, call, request } = guest;
+    this.answered?.(part, request, response);
     if (isForGood(response)) {
       const [oldest = ''] = this.#answers.keys();
       if (this.#answers.size === answersMost) this.#answers.delete(oldest);

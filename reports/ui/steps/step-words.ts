@@ -89,6 +89,7 @@ function wordsOf(record: TraceRecord, message: Pick<Message, 'brief' | 'body'>):
       return `${name}${more}`;
     case 'held':
     case 'things':
+    case 'narrated':
       return null;
     case 'gauge':
       return isDecision(record) ? decisionWords(fieldsOf(detail)) : null;

@@ -12,7 +12,7 @@
 import { reportedState, type ReportedState } from '../../../checkers/eventual/strong-eventual.ts';
 import { definitions, disordered, type MadeUpdate } from '../../../checkers/eventual/data-types.ts';
 import { indexOf, isOk, readerOf, type DataKind, type Finding } from '../../../checkers/data/data-checker.ts';
-import { canonical, fieldsOf, isList, shown } from '../../core/json.ts';
+import { canonical, fieldsOf, isList, shown, type Json } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/words.ts';
 import { crdtPicture } from './picture.ts';
@@ -56,6 +56,27 @@ function misplaced({ pair, state }: Answer): boolean {
   return f === 'insert' && isList(state) && state[Math.min(Number(at), state.length - 1)] !== text;
 }
 
+/** True if the state is what its updates come to; else what they do come to, in a clause. Null if the definition can't tell. */
+function judgeOf(
+  operations: readonly Pair[],
+  answers: readonly Answer[],
+): (answer: ReportedState) => string | true | null {
+  const [first] = operations;
+  const define = definitions[first === undefined ? '' : typeOf(first)];
+  const updates = updatesOf(operations, answers);
+  return (answer) => {
+    const seen = new Map(
+      answer.seen.flatMap((id) => {
+        const update = updates.get(canonical(id));
+        return update === undefined ? [] : [[canonical(id), update]];
+      }),
+    );
+    const right = define?.(seen, answer.state) ?? null;
+    if (right === null || right === true) return right;
+    return `the ${count(seen.size, 'update')} that it has seen ${seen.size === 1 ? 'comes' : 'come'} to ${right}`;
+  };
+}
+
 export const crdtKind: DataKind<'answers' | 'undecided'> = {
   description: 'replicated data types whose state is not what the updates come to that they have seen',
   operations: ['read', 'increment', 'add', 'remove', 'write', 'put', 'insert', 'delete'],
@@ -65,7 +86,7 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
     const type = first === undefined ? '' : typeOf(first);
     const define = definitions[type];
     const answers = answersOf(operations);
-    const updates = updatesOf(operations, answers);
+    const judge = judgeOf(operations, answers);
     const findings: Finding[] = [];
     const indices = new Map(
       operations.map((pair) => [canonical(fieldsOf(pair.invocation.value)['id'] ?? null), indexOf(pair)]),
@@ -82,21 +103,22 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
     };
     let undecided = 0;
     for (const answer of define === undefined ? [] : answers) {
-      const seen = new Map(
-        answer.seen.flatMap((id) => {
-          const update = updates.get(canonical(id));
-          return update === undefined ? [] : [[canonical(id), update]];
-        }),
-      );
-      const right = define?.(seen, answer.state) ?? null;
+      const right = judge(answer);
       if (right === null) undecided++;
-      else if (right !== true)
-        add('state', answer, `and the ${count(seen.size, 'update')} that it has seen come to ${right}`);
+      else if (right !== true) add('state', answer, `and ${right}`);
       if (type === 'text' && misplaced(answer)) add('place', answer, 'and what it inserted is elsewhere');
     }
     const torn = type === 'text' ? answers[disordered(answers.map(({ state }) => state))] : undefined;
     if (torn !== undefined) add('order', torn, 'and earlier answers had its pieces in another order');
     return { findings, counts: { answers: define === undefined ? 0 : answers.length - undecided, undecided } };
+  },
+  judgeOfReads(operations) {
+    const judge = judgeOf(operations, answersOf(operations));
+    return (answer: Json) => {
+      const reported = reportedState(answer);
+      const right = reported === null ? null : judge(reported);
+      return right === true ? null : right;
+    };
   },
   tested: 'answers',
   untested: 'no state of a known type was answered',

@@ -193,5 +193,6 @@ export const crdt: Workload = {
   finalGenerator: ({ nodes }, used) => finalReadsEverywhere(nodes, used),
   open: byFaces,
   promise: passes(checkerOf('crdt', crdtKind)),
-  checkers: () => [strongEventual({ settlesWithinS }), checkerOf('crdt', crdtKind)],
+  // Reports begin with the first that fails. Of two copies that differ, only the definition of the type knows which is wrong.
+  checkers: () => [checkerOf('crdt', crdtKind), strongEventual({ settlesWithinS })],
 };

@@ -53,8 +53,9 @@ export const sagasKind: DataKind<'sagas' | 'compensated' | 'reads' | 'partial'> 
     const calls = operations.filter((pair) => pair.invocation.f === 'read' && isOk(pair));
     const reads = calls.map((call, i) => readOf(call, i === calls.length - 1));
     const findings = reads.flatMap((read) => [
-      ...all.flatMap((saga) => misplaced(read, saga) ?? []),
+      // First, since a step that was done under another name also seems to be missing.
       ...strangers(read, all),
+      ...all.flatMap((saga) => misplaced(read, saga) ?? []),
       ...miscounted(read, reads[0]),
     ]);
     const isPartial = (read: Read): boolean => all.some((saga) => shareOf(saga, read) === 'some');

@@ -18,6 +18,7 @@
 import { LogicalClock, type Timestamp } from '../../parts/clocks.ts';
 import { Durable } from '../../parts/durable.ts';
 import { Flow } from '../../parts/flow.ts';
+import { Narrator } from '../../parts/narrator.ts';
 import { settingsFrom } from '../../parts/settings.ts';
 import type {
   CreateProtocol,
@@ -30,6 +31,7 @@ import type {
   RequestId,
   SyncTicket,
 } from '../../protocol.ts';
+import { merges, updates } from './narration.ts';
 import { Refusal, union, type DataType } from './types/data-type.ts';
 import { dataTypes, type DataTypes } from './types/index.ts';
 
@@ -87,6 +89,7 @@ type Kept = { readonly copy: Copy; readonly at: Timestamp };
 /** What `inspect` gives. */
 export interface ReplicaState {
   readonly copies: ReadonlyMap<string, Copy>;
+  readonly narrator: Narrator;
 }
 
 export class Replica implements Protocol<ReplicaMessage> {
@@ -99,6 +102,7 @@ export class Replica implements Protocol<ReplicaMessage> {
   readonly #settings: ReplicaSettings;
   readonly #disk: Durable;
   readonly #flow: Flow;
+  readonly #narrator = new Narrator();
   /** c, and what it was when this node started. */
   #count = 0;
   #startedAt = 0;
@@ -133,7 +137,7 @@ export class Replica implements Protocol<ReplicaMessage> {
   // Clients
 
   inspect(): ReplicaState {
-    return { copies: this.copies };
+    return { copies: this.copies, narrator: this.#narrator };
   }
 
   onRequest(id: RequestId, { f, key = '', value = null }: Request): void {
@@ -152,7 +156,9 @@ export class Replica implements Protocol<ReplicaMessage> {
     }
     if (f !== 'read') {
       const at = this.clock.next();
+      const before = this.copyOf(key, type);
       this.#apply(key, type, [{ at, id: fields['id'] ?? at, operation }]);
+      this.#narrator.tell(() => updates({ key, type, before, after: this.copyOf(key, type) }, f, value, at));
     }
     const { state, seen } = this.copyOf(key, type);
     this.whenKept(() => {
@@ -235,13 +241,13 @@ export class Replica implements Protocol<ReplicaMessage> {
       return;
     }
     this.clock.heard(message.at);
-    for (const change of message.changes) this.#merge(change);
+    for (const change of message.changes) this.#merge(from, change);
     this.whenKept(() => {
       this.env.send(from, { type: 'merged', upTo });
     });
   }
 
-  #merge(shipped: Shipped): void {
+  #merge(from: NodeId, shipped: Shipped): void {
     const { key } = shipped;
     const type = this.#typeOf(key);
     const copy = this.copyOf(key, type);
@@ -250,6 +256,8 @@ export class Replica implements Protocol<ReplicaMessage> {
       const isNew = (one: Applied): boolean => this.isNew(copy, one);
       this.#apply(key, type, shipped.operations.filter(isNew));
     }
+    const sent = 'delta' in shipped ? shipped.delta : shipped.operations;
+    this.#narrator.tell(() => merges({ key, type, before: copy, after: this.copyOf(key, type) }, from, sent));
   }
 
   protected isNew({ seen }: Copy, { at }: Applied): boolean {

@@ -20,8 +20,9 @@ import { orderNamed } from '../../order/protocols.ts';
 import { Nest, type Nested } from '../../parts/nest.ts';
 import type { Order } from '../../parts/order.ts';
 import { settingsFrom } from '../../parts/settings.ts';
+import * as says from './narration.ts';
 import { Orchestrator, services, type Outcome, type Saga } from './orchestrator.ts';
-import { Service, type ServiceSettings } from './service.ts';
+import { Service, type Served, type ServiceSettings } from './service.ts';
 
 export interface SagaSettings extends ServiceSettings {
   /** The protocol that replicates the orchestrator: `raft` or `multi-paxos`. */
@@ -40,7 +41,7 @@ export const possibleOrders = ['raft', 'multi-paxos'] as const;
 /** What nodes are made of. */
 export interface Kinds {
   readonly Orchestrator: new () => Orchestrator;
-  readonly Service: new (env: Env<never>, settings: ServiceSettings) => Service;
+  readonly Service: new (env: Env<never>, settings: ServiceSettings, served: Served) => Service;
 }
 
 /** What this replica has called for a saga. */
@@ -64,6 +65,8 @@ export class Sagas extends Nest {
   readonly #calls = new Map<string, Call>();
   /** The orchestrator's `changes` that this replica has acted on; -1 while it does not lead. */
   #seen = -1;
+  /** The sagas that this replica has said to have, since it leads. */
+  #narrated = new Set<string>();
 
   constructor(env: Env<Nested>, settings: SagaSettings, kinds: Kinds) {
     super(env, 'orchestrator');
@@ -76,7 +79,10 @@ export class Sagas extends Nest {
     const nodes = [env.self, ...env.peers].sort();
     const homeOf = (service: number): NodeId => nodes[service % nodes.length] ?? env.self;
     for (const [i, service] of services.entries()) {
-      this.addAt([homeOf(i)], service, (own: Env<never>) => new kinds.Service(own, settings));
+      const served: Served = (...what) => {
+        this.narrator.tell(() => says.serves(service, ...what));
+      };
+      this.addAt([homeOf(i)], service, (own: Env<never>) => new kinds.Service(own, settings, served));
     }
   }
 
@@ -93,6 +99,7 @@ export class Sagas extends Nest {
       if (this.#seen < 0) return;
       this.#seen = -1;
       this.#calls.clear();
+      this.#narrated.clear();
       this.hangUp();
       this.show('sagas', null);
       return;
@@ -100,6 +107,7 @@ export class Sagas extends Nest {
     const { open, changes } = this.#orchestrator.inspect().machine as Machine & Pick<Orchestrator, 'open' | 'changes'>;
     if (changes !== this.#seen) {
       this.#seen = changes;
+      this.#narrate(open);
       for (const name of this.#calls.keys()) if (!open.has(name)) this.#calls.delete(name);
       for (const [name, saga] of open) if (this.goesOnWith(name)) this.#proceed(name, saga);
       this.show('sagas', Object.fromEntries(Array.from(open, ([name, saga]) => [name, stateOf(saga)])));
@@ -109,6 +117,13 @@ export class Sagas extends Nest {
       if (call.since > longAgo || !this.mayGiveUp(call)) continue;
       this.#tell(saga, call, call.isBack ? 'undone' : 'unknown', `${call.service}: no answer`);
     }
+  }
+
+  #narrate(open: Orchestrator['open']): void {
+    if (this.narrator.listener === null) return;
+    for (const name of this.#narrated) if (!open.has(name)) this.narrator.tell(() => says.ends(name));
+    for (const [name, saga] of open) if (!this.#narrated.has(name)) this.narrator.tell(() => says.finds(name, saga));
+    this.#narrated = new Set(open.keys());
   }
 
   /** With every saga, whoever has begun it. */
@@ -121,7 +136,8 @@ export class Sagas extends Nest {
     return !isBack;
   }
 
-  #proceed(saga: string, { steps, at: step, failure }: Saga): void {
+  #proceed(saga: string, state: Saga): void {
+    const { steps, at: step, failure } = state;
     const isBack = failure !== null;
     const last = this.#calls.get(saga);
     if (last?.step === step && last.isBack === isBack) return;
@@ -132,6 +148,7 @@ export class Sagas extends Nest {
     const request: Request = isBack
       ? { f: 'give-back', key: item, value: { call } }
       : { f: 'take', key: item, value: { call, amount } };
+    this.narrator.tell(() => says.calls(saga, state, call));
     this.ask(service, request, (response) => {
       const error = response.type === 'fail' ? `${service}: ${response.error}` : '';
       this.#tell(saga, made, isBack ? 'undone' : error === '' ? 'done' : 'refused', error);
@@ -147,6 +164,7 @@ export class Sagas extends Nest {
   #tell(saga: string, call: Call, outcome: Outcome, error: string): void {
     if (call.isOver) return;
     call.isOver = true;
+    this.narrator.tell(() => says.notes(saga, call.step, outcome, error));
     this.ask('orchestrator', { f: 'outcome', key: saga, value: { step: call.step, outcome, error } });
   }
 }

@@ -28,6 +28,9 @@ export interface ServiceSettings {
   readonly callsMax: number;
 }
 
+/** Is told what the service has done with a call, and what the stock was before. */
+export type Served = (request: Request, call: string, before: Stock, done: Done) => void;
+
 const OK: Response = { type: 'ok' };
 /** For now: whoever calls tries again. */
 const BUSY: Response = { type: 'fail', error: 'overloaded' };
@@ -35,12 +38,14 @@ const BUSY: Response = { type: 'fail', error: 'overloaded' };
 export class Service implements Protocol<never> {
   readonly #env: Env<never>;
   readonly #settings: ServiceSettings;
+  readonly #served: Served;
   readonly #disk: Durable;
   readonly #stocks = new Map<string, Stock>();
   readonly #state: ServiceState = { changes: 0, latest: [] };
   #waiting = 0;
 
-  constructor(env: Env<never>, settings: ServiceSettings) {
+  constructor(env: Env<never>, settings: ServiceSettings, served: Served = () => undefined) {
+    this.#served = served;
     this.#env = env;
     this.#settings = settings;
     this.#disk = new Durable(env.disk);
@@ -50,7 +55,8 @@ export class Service implements Protocol<never> {
     for (const [item, stock] of values) this.#stocks.set(item, stock as unknown as Stock);
   }
 
-  onRequest(id: RequestId, { f, key: item = '', value = null }: Request): void {
+  onRequest(id: RequestId, request: Request): void {
+    const { f, key: item = '', value = null } = request;
     if (this.#waiting >= this.#settings.callsMax || this.#env.buggify('busy')) {
       this.#env.probe('busy');
       this.#env.reply(id, BUSY);
@@ -60,6 +66,7 @@ export class Service implements Protocol<never> {
     const { call = '', amount = 0 } = (value ?? {}) as { readonly call?: string; readonly amount?: number };
     const { stock, response } =
       f === 'look' ? look(before) : f === 'take' ? this.take(before, call, amount) : this.giveBack(before, call);
+    if (f !== 'look') this.#served(request, call, before, { stock, response });
     if (stock !== before) {
       this.#stocks.set(item, stock);
       this.#disk.put(item, stock as unknown as Json);

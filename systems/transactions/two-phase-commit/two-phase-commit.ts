@@ -15,7 +15,7 @@
  * waits for longer than a group needs to find a new leader (Gray and Lamport, "Consensus on Transaction Commit", 2006).
  */
 
-import type { CreateProtocol, Env, Response } from '../../protocol.ts';
+import type { CreateProtocol, Env, Request, Response } from '../../protocol.ts';
 import { Coordinator, type Decision, type Outcome, type Transaction } from '../../machines/coordinator.ts';
 import type { MicroOperation } from '../../machines/key-value.ts';
 import type { Machine } from '../../machines/machine.ts';
@@ -24,6 +24,7 @@ import { orderNamed, type MachineClass } from '../../order/protocols.ts';
 import { Nest, type Nested } from '../../parts/nest.ts';
 import type { Order } from '../../parts/order.ts';
 import { settingsFrom } from '../../parts/settings.ts';
+import * as says from './narration.ts';
 
 export interface TwoPhaseCommitSettings {
   /** The protocol that orders what happens in a group: `raft` or `multi-paxos`. */
@@ -56,7 +57,7 @@ export interface Machines {
 }
 
 type CoordinatorState = Machine & Pick<Coordinator, 'open'>;
-type ParticipantState = Machine & Pick<Participant, 'prepared'>;
+type ParticipantState = Machine & Pick<Participant, 'prepared' | 'finished'>;
 
 export const participants = ['a', 'b', 'c'] as const;
 
@@ -185,6 +186,7 @@ export class TwoPhaseCommit extends Nest {
           votes.set(part, vote);
           voted?.(vote);
         };
+        this.narrator.tell(() => says.asksForVote(number, transaction, part, steps));
         this.ask(part, { f: 'prepare', value }, count, () => this.#ballots.get(number)?.isOver === false);
       });
       ballot = { since: this.env.monotonicNow(), parts, votes, isOver: false };
@@ -193,6 +195,7 @@ export class TwoPhaseCommit extends Nest {
     const commits = ballot.isOver ? null : this.verdict(ballot);
     if (commits === null) return;
     ballot.isOver = true;
+    this.narrator.tell(() => says.decides(number, commits, ballot, this.env.monotonicNow() - ballot.since));
     const response = commits ? this.answer(transaction, ballot) : refusal(ballot);
     this.decide(ballot.parts, { transaction: number, commits, response });
   }
@@ -235,11 +238,14 @@ export class TwoPhaseCommit extends Nest {
   #announce(number: number, transaction: Transaction): void {
     if (this.#announced.has(number)) return;
     this.#announced.add(number);
+    this.narrator.tell(() => says.findsCommitted(number));
     const parts = this.partsOf(transaction);
     const left = new Set(parts);
     this.finish(number, parts, true, (part) => {
       left.delete(part);
-      if (this.mayForget(left.size)) this.ask('coordinator', { f: 'forget', value: number });
+      if (!this.mayForget(left.size)) return;
+      this.narrator.tell(() => says.forgets(number, left));
+      this.ask('coordinator', { f: 'forget', value: number });
     });
   }
 
@@ -254,6 +260,7 @@ export class TwoPhaseCommit extends Nest {
     acknowledged: (part: string) => void = () => undefined,
   ): void {
     const value: Finish = { transaction, commits };
+    this.narrator.tell(() => says.tells(value, parts));
     for (const part of parts) {
       this.ask(part, { f: 'finish', value }, () => {
         acknowledged(part);
@@ -262,6 +269,13 @@ export class TwoPhaseCommit extends Nest {
   }
 
   // Participants.
+
+  protected override answered(part: string, request: Request, response: Response): void {
+    this.narrator.tell(() => {
+      const state = this.#participants.get(part)?.inspect().machine as ParticipantState | undefined;
+      return state === undefined ? null : says.answers(part, request, response, state);
+    });
+  }
 
   /** Asks for the outcome of transactions that have been in doubt for long: the coordinator may have forgotten them. */
   #recover(part: string, { prepared }: ParticipantState): void {
@@ -274,6 +288,7 @@ export class TwoPhaseCommit extends Nest {
       if (since === undefined) doubts.set(transaction, now);
       else if (since !== null && now - since >= this.#settings.doubtMs) {
         doubts.set(transaction, null);
+        this.narrator.tell(() => says.doubts(transaction, part, now - since));
         this.inquire(part, transaction, () => doubts.set(transaction, this.env.monotonicNow()));
       }
     }
@@ -283,6 +298,7 @@ export class TwoPhaseCommit extends Nest {
   protected inquire(part: string, transaction: number, stillOpen: () => void): void {
     this.ask('coordinator', { f: 'outcome', value: transaction }, (response) => {
       const outcome = response.type === 'ok' ? (response.value as Outcome) : 'open';
+      this.narrator.tell(() => says.hearsOutcome(transaction, part, outcome));
       if (outcome === 'open') stillOpen();
       else this.finish(transaction, [part], outcome === 'commit');
     });

@@ -1,0 +1,109 @@
+/** What the coordinator and the participants say of a transaction, for reports. */
+
+import type { Transaction } from '../../machines/coordinator.ts';
+import { isWrite, type MicroOperation } from '../../machines/key-value.ts';
+import type { Finish, Participant, Prepare, Vote } from '../../machines/participant.ts';
+import type { Narrated } from '../../parts/narrator.ts';
+import type { Request, Response } from '../../protocol.ts';
+
+const of = (transaction: number, text: string): Narrated => ({ about: `transaction ${transaction}`, text });
+
+/** Of a long list, the end is new. */
+const itemsMax = 4;
+
+function stepInWords([f, key, value]: MicroOperation, isDone: boolean): string {
+  if (f === 'r' && !isDone) return `r ${key}`;
+  const isLong = Array.isArray(value) && value.length > itemsMax;
+  const text = isLong ? `[…,${JSON.stringify(value.slice(-itemsMax)).slice(1)}` : JSON.stringify(value);
+  return f === 'r' ? `r ${key} → ${text}` : `${f} ${key} ${text}`;
+}
+
+const inWords = (steps: readonly MicroOperation[], isDone = false): string =>
+  steps.map((step) => stepInWords(step, isDone)).join(', ');
+
+export const asksForVote = (
+  number: number,
+  { client }: Transaction,
+  part: string,
+  steps: readonly MicroOperation[],
+): Narrated => ({
+  ...of(number, `the coordinator asks participant ${part} to prepare ${inWords(steps)}`),
+  session: client.session,
+});
+
+export function decides(
+  number: number,
+  commits: boolean,
+  { parts, votes }: { readonly parts: readonly string[]; readonly votes: ReadonlyMap<string, Vote> },
+  afterMs: number,
+): Narrated {
+  const voteOf = (part: string): string => {
+    const vote = votes.get(part);
+    return vote === undefined ? 'no vote' : 'no' in vote ? 'no' : 'yes';
+  };
+  const heard = parts.map((part) => `${voteOf(part)} from ${part}`).join(', ');
+  const decision = `the coordinator decides to ${commits ? 'commit' : 'abort'} after ${Math.round(afterMs)} ms, with ${heard}`;
+  const isWrong = commits && parts.some((part) => voteOf(part) !== 'yes');
+  return { ...of(number, decision), ...(isWrong && { flaw: 'a commit needs a yes from every participant' }) };
+}
+
+export const findsCommitted = (number: number): Narrated =>
+  of(number, 'the decision to commit is in the coordinator’s log');
+
+export const forgets = (number: number, unconfirmed: ReadonlySet<string>): Narrated =>
+  of(
+    number,
+    `the coordinator forgets it; ${unconfirmed.size === 0 ? 'all participants have confirmed the commit' : `no confirmation has come from ${[...unconfirmed].join(', ')}`}`,
+  );
+
+export const doubts = (number: number, part: string, ms: number): Narrated =>
+  of(number, `participant ${part} has waited ${Math.round(ms)} ms for the decision`);
+
+export const hearsOutcome = (number: number, part: string, outcome: string): Narrated =>
+  of(number, `participant ${part} has asked the coordinator, which says: ${outcome}`);
+
+export const tells = ({ transaction, commits }: Finish, parts: readonly string[]): Narrated | null =>
+  parts.length === 0
+    ? null
+    : of(transaction, `this node sends “${commits ? 'commit' : 'abort'}” to ${parts.join(', ')}`);
+
+/** Another prepared transaction that needs one of the same keys, where either of them writes it. */
+function rivalOf(transaction: number, prepared: Participant['prepared']): Pick<Narrated, 'flaw'> {
+  for (const own of prepared.get(transaction)?.steps ?? []) {
+    for (const [other, { steps }] of prepared) {
+      const rival = steps.find((step) => step[1] === own[1] && (isWrite(step) || isWrite(own)));
+      if (other === transaction || rival === undefined) continue;
+      return {
+        flaw: `transaction ${other} is prepared there with ${stepInWords(rival, false)}, and should hold the lock of ${own[1]}`,
+      };
+    }
+  }
+  return {};
+}
+
+/** What a participant has done with a request, which it now answers. */
+export function answers(
+  part: string,
+  { f, value }: Request,
+  response: Response,
+  { finished, prepared }: Pick<Participant, 'finished' | 'prepared'>,
+): Narrated | null {
+  if (response.type !== 'ok') return null;
+  const who = `participant ${part}`;
+  if (f === 'prepare') {
+    const vote = response.value as Vote;
+    const text = 'no' in vote ? `no (${vote.no})` : `yes: ${inWords(vote.done, true)}`;
+    const { transaction } = value as Prepare;
+    return { ...of(transaction, `${who} votes ${text}`), ...rivalOf(transaction, prepared) };
+  }
+  const { transaction, commits } = value as Finish;
+  const ended = finished.get(transaction);
+  if (ended === commits) return of(transaction, `${who} ${commits ? 'commits' : 'aborts'} it`);
+  const state =
+    ended === undefined
+      ? 'it is long over there'
+      : ended === null
+        ? 'it is not prepared there, so nothing is written'
+        : `it has ${ended ? 'committed' : 'aborted'} it before`;
+  return of(transaction, `${who} gets “${commits ? 'commit' : 'abort'}”; ${state}`);
+}
