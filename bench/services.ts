@@ -7,12 +7,12 @@
  * `npm run bench:services -- MODULE [--seeds 8] [--rounds 3] [--beside ../other-checkout]`
  */
 
-import { execFile } from 'node:child_process';
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs, promisify } from 'node:util';
+import { parseArgs } from 'node:util';
+import { cpuSecondsOf } from './cpu-time.ts';
 import { median } from './performance-page.ts';
 
 const { values, positionals } = parseArgs({
@@ -24,7 +24,6 @@ const { values, positionals } = parseArgs({
   },
 });
 const [module = './examples/one-copy.ts'] = positionals;
-const run = promisify(execFile);
 
 interface Cost {
   readonly cpuS: number;
@@ -36,16 +35,8 @@ interface Cost {
 async function campaign(checkout: string, seeds: string): Promise<Cost> {
   const store = await mkdtemp(join(tmpdir(), 'clew-bench-'));
   try {
-    const clew = `"$0" "$1/src/cli/clew.mjs" fuzz "$2" --seeds ${seeds} --jobs 1 --no-shrink --store "$3"`;
-    // Only a shell says how much CPU time a child and its threads took. Failed runs give the campaign another exit code.
-    const script = `TIMEFORMAT='%U %S'; time (${clew} >/dev/null 2>&1 || true)`;
-    const cwd = resolve(checkout);
-    const { stderr } = await run('bash', ['-c', script, process.execPath, cwd, module, store], { cwd });
-    const cpuS = stderr
-      .trim()
-      .split(/\s+/)
-      .map(Number)
-      .reduce((sum, part) => sum + part, 0);
+    const words = ['fuzz', module, '--seeds', seeds, '--jobs', '1', '--no-shrink', '--store', store];
+    const cpuS = await cpuSecondsOf(checkout, words);
     const all = await readdir(store, { recursive: true });
     const found = all.find((name) => name.endsWith('results.jsonl'));
     if (found === undefined) throw new Error(`the campaign of ${checkout} left no results: run it by itself`);

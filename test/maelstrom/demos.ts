@@ -50,9 +50,13 @@ const cases: readonly (readonly [node: string, options: string, valid?: false])[
   ['rust/broadcast', '-w broadcast --node-count 2 --time-limit 20 --rate 10 --log-stderr'],
   ['rust/g_set', '-w g-set --node-count 2 --concurrency 2n --time-limit 20 --rate 10 --log-stderr'],
   ['rust/lin_kv', '-w lin-kv --node-count 4 --concurrency 2n --time-limit 20 --rate 100 --log-stderr'],
-  // These send each message once, as the first broadcast of the manual does.
-  ['ruby/broadcast.rb', '-w broadcast --time-limit 20 --topology tree4 --nemesis partition', false],
-  ['rust/broadcast', '-w broadcast --time-limit 20 --nemesis partition', false],
+  // These send each message once, as the first broadcast of the manual does. They send it to all, so that only some partitions lose it.
+  [
+    'ruby/broadcast.rb',
+    '-w broadcast --time-limit 20 --topology tree4 --nemesis partition --nemesis-interval 3',
+    false,
+  ],
+  ['rust/broadcast', '-w broadcast --time-limit 20 --nemesis partition --nemesis-interval 3', false],
 ];
 
 /** What runs or builds the nodes of each language. */

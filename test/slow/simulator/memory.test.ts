@@ -1,5 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import { linearizable } from '../../../checkers/linearizability/linearizable.ts';
 import { register as model } from '../../../checkers/models/register.ts';
@@ -12,16 +10,7 @@ import { interpret } from '../../../src/runner/interpreter.ts';
 import { recorder } from '../../../src/runner/recorder.ts';
 import { register } from '../../../src/workloads/register.ts';
 import { system as raft } from '../../../systems/order/raft/system.ts';
-
-setFlagsFromString('--expose-gc');
-const collect = runInNewContext('gc') as () => void;
-
-/** What is left in memory once everything that nobody holds is collected, in MB. */
-function heldMb(): number {
-  collect();
-  collect();
-  return process.memoryUsage().heapUsed / 2 ** 20;
-}
+import { heldMb } from './held.ts';
 
 /** A second of a Raft with clients and some faults, checked. Returns how many events there were. */
 async function shortRun(seed: number): Promise<number> {

@@ -1,0 +1,42 @@
+import { resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { resolveFuzz } from '../../../src/fuzz/campaign-options.ts';
+import { simulate } from '../../../src/fuzz/simulate.ts';
+import { drawFor } from '../../../src/fuzz/work.ts';
+import { subjectOf } from '../../../src/runner/extensions.ts';
+import type { RunPlan } from '../../../src/store/plan.ts';
+import { tell } from '../tell.ts';
+import { heldMb } from './held.ts';
+
+const bin = resolve(import.meta.dirname, '../../../examples/maelstrom/broadcast.ts');
+
+/** A message that a cut holds up, and a node that is killed while it waits for an answer. */
+const course: RunPlan['course'] = {
+  kind: 'listed',
+  operations: [
+    { atMs: 20, thread: 0, f: 'broadcast', key: 'all', value: 1 },
+    { atMs: 900, thread: 1, f: 'read', key: 'all', value: null },
+  ],
+  faults: [
+    { kind: 'partition', edges: [['n1', 'n2']], atMs: 10, untilMs: 600 },
+    { kind: 'kill', node: 'n1', atMs: 300, untilMs: 400 },
+  ],
+  healMs: [700],
+};
+
+it('memory is flat over 1,000 runs of nodes for Node.js in one process', { timeout: 3_600_000 }, async () => {
+  const { asked } = await resolveFuzz({ system: 'maelstrom', workload: 'broadcast', nodes: 2, settings: { bin } });
+  const draw = await drawFor(asked);
+  const at = new Map<number, number>();
+  let answered = 0;
+  for (let seed = 1; seed <= 1000; seed++) {
+    const plan = { ...draw(seed), progress: null, course };
+    const { history } = await simulate(plan, await subjectOf(plan));
+    answered += history.filter(({ type }) => type === 'ok').length;
+    if (seed % 250 === 0) at.set(seed, heldMb());
+  }
+  tell('MB after so many runs', Object.fromEntries(at));
+  expect(answered).toBeGreaterThan(1500);
+  // One process that stays would be more.
+  expect((at.get(1000) ?? Infinity) - (at.get(500) ?? 0)).toBeLessThan(2);
+});
