@@ -344,7 +344,12 @@ module.exports = {
     // Programs under test: their modules go round in circles on purpose.
     // What `npm run docs:packages` tries is installed for that command only.
     exclude: {
-      path: ['^dist/', '^store/', '^test/programs/(?:programs|typescript)/', '^test/packages/services\\.mjs$'],
+      path: [
+        '^dist/',
+        '^store/',
+        '^test/programs/(?:programs|typescript)/',
+        '^test/packages/(?:services\\.mjs$|cases/supplied/)',
+      ],
     },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },

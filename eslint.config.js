@@ -103,7 +103,18 @@ const ownFolder = (allowed) => [
 ];
 
 export default defineConfig(
-  { ignores: ['dist/', 'store/', 'node_modules/', 'test/programs/typescript/', '**/*.js', '**/*.cjs', '**/*.mjs'] },
+  {
+    ignores: [
+      'dist/',
+      'store/',
+      'node_modules/',
+      'test/programs/typescript/',
+      'test/packages/cases/supplied/',
+      '**/*.js',
+      '**/*.cjs',
+      '**/*.mjs',
+    ],
+  },
   {
     files: ['**/*.ts'],
     extends: [...tseslint.configs.strictTypeChecked, ...tseslint.configs.stylisticTypeChecked],
