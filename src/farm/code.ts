@@ -10,7 +10,7 @@ import type { Settings } from '../../systems/protocol.ts';
 import { isServerSystem } from '../../systems/server.ts';
 import { messageOf, RunError, UsageError } from '../core/errors.ts';
 import { keepScript } from '../node/bundle.ts';
-import { foldersOf } from '../programs/folders.ts';
+import { envFilesOf, foldersOf } from '../programs/folders.ts';
 import { scriptsOf, whyNotSimulated } from '../programs/scripts.ts';
 import { loadAnySystem } from '../runner/extensions.ts';
 import { isModulePath } from '../runner/modules.ts';
@@ -57,6 +57,8 @@ interface Service {
   readonly scripts: readonly string[];
   /** Where its programs start. */
   readonly folders: readonly string[];
+  /** What they read besides. */
+  readonly files: readonly string[];
 }
 
 /** Null where a system is packed into one file as any other module: there its nodes run nothing of this project. */
@@ -64,7 +66,12 @@ export async function serviceOf(name: string, settings: Settings): Promise<Servi
   if (!isModulePath(name)) return null;
   const { system, module } = await loadAnySystem(name);
   if (!isServerSystem(system) || whyNotSimulated(system, module) !== null) return null;
-  return { name, scripts: scriptsOf(system, module, settings), folders: foldersOf(system, module, settings) };
+  return {
+    name,
+    scripts: scriptsOf(system, module, settings),
+    folders: foldersOf(system, module, settings),
+    files: envFilesOf(system, module, settings),
+  };
 }
 
 const codeQueue = (connection: Connection): QueueOf<Code> => connection.queue('clew-code');
@@ -88,7 +95,7 @@ export async function sendModules(
     await queue.clean(codeAgeMs, 1000, 'wait');
     const sent = paths.map(async (path) => {
       const isProject = path === service?.name;
-      const packed = isProject ? packProject(path, service.scripts, service.folders) : pack(path);
+      const packed = isProject ? packProject(path, service.scripts, service.folders, service.files) : pack(path);
       const text = await packed.catch((thrown: unknown) => Promise.reject(packingFailed(path, thrown)));
       const { hash } = await keepScript(basename(path, extname(path)), isProject ? 'project' : 'mjs', text);
       await queue.add('module', { text, isProject }, { jobId: jobOf(hash) });

@@ -35,11 +35,12 @@ const asFound: Plugin = {
   },
 };
 
-/** As text; `scripts` are paths, and `folders` those in which programs start and read files. */
+/** As text; `scripts` are paths, `folders` those in which programs start and read files, and `named` other files that they read. */
 export async function packProject(
   module: string,
   scripts: readonly string[],
   folders: readonly string[] = [],
+  named: readonly string[] = [],
 ): Promise<string> {
   const { metafile } = await build({
     entryPoints: [resolve(module), ...scripts],
@@ -65,6 +66,7 @@ export async function packProject(
   const read = folders.length === 0 ? [] : await readableIn([...folders, ...own.map(packageOf)]);
   const paths = [
     ...read,
+    ...named,
     ...own,
     ...new Set(own.flatMap(describingPackage)),
     ...(await Promise.all([...packages].map(filesIn))).flat(),

@@ -1,10 +1,10 @@
 /** Where the programs of a node start. */
 
 import { existsSync } from 'node:fs';
-import { dirname, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import type { Settings } from '../../systems/protocol.ts';
 import type { Program, ServerSystem } from '../../systems/server.ts';
-import { withPaths } from './node-options.ts';
+import { envFilesIn, preloadsIn, withPaths } from './node-options.ts';
 import { packageOf } from './packages.ts';
 import { isClews, programsOfNodes, scriptOf } from './scripts.ts';
 
@@ -28,13 +28,24 @@ export function placed(program: Program, module: string, inPackage: boolean): Pr
   const script = scriptOf(program, module);
   if (script === null || isClews(script.path)) return program;
   if (script.home !== null) return { ...program, cwd: script.home };
-  if (!inPackage) return program;
+  // Node.js and npx look for packages where they start.
+  const namesPackage =
+    command[0] === 'npx' ||
+    preloadsIn(script.node).some(({ value }) => !isAbsolute(value) && !/^(?:\.|\w+:)/.test(value));
+  if (!inPackage && !namesPackage) return program;
   // The command names files relative to the definition's folder, and the program starts elsewhere: their paths become absolute.
   const words = withPaths(command, script.node, dirname(module)).map((word, i) =>
     i === script.place ? script.path : word,
   );
   return { ...program, command: words, cwd: projectOf(script.path, module) };
 }
+
+/** The files that `--env-file` names under these settings. They may lie anywhere. */
+export const envFilesOf = (system: ServerSystem, module: string, settings: Settings): readonly string[] =>
+  programsOfNodes(system, settings)
+    .flatMap((program) => scriptOf(program, module) ?? [])
+    .flatMap(({ node }) => envFilesIn(node))
+    .filter((file) => existsSync(file));
 
 /** Real folders in which programs of the nodes start under these settings; a definition by workloads names them itself. */
 export function foldersOf(system: ServerSystem, module: string, settings: Settings): readonly string[] {

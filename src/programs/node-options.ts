@@ -12,11 +12,17 @@ interface Option {
   readonly place: number;
 }
 
-const shorts: Readonly<Record<string, string>> = { '-r': '--require', '-C': '--conditions' };
+const shorts: Readonly<Record<string, string>> = {
+  '-r': '--require',
+  '-C': '--conditions',
+  '-e': '--eval',
+  '-p': '--print',
+  '-pe': '--print',
+};
 
 /** Their value may be the next word. */
 const valued =
-  /^--(?:require|import|env-file(?:-if-exists)?|conditions|(?:experimental-)?loader|unhandled-rejections|dns-result-order|disable-warning|inspect-port|watch-path|trace-event-categories)$/;
+  /^--(?:require|import|eval|print|input-type|env-file(?:-if-exists)?|conditions|(?:experimental-)?loader|unhandled-rejections|dns-result-order|disable-warning|inspect-port|watch-path|trace-event-categories)$/;
 
 /** Programs do the same with them as without: they are about memory, warnings and whoever looks on, or hold in any case. */
 const harmless =
@@ -46,6 +52,14 @@ export interface NodeOptions {
 }
 
 const isFile = ({ name, value }: Option): boolean => name.startsWith('--env-file') || /^\.\.?\//.test(value);
+
+/** What `node` loads before the script: files and packages, as they are named. */
+export const preloadsIn = ({ options }: NodeOptions): readonly Option[] =>
+  options.filter(({ name }) => name === '--require' || name === '--import');
+
+/** The files with variables that it reads. */
+export const envFilesIn = ({ options, folder }: NodeOptions): readonly string[] =>
+  options.filter(({ name }) => name.startsWith('--env-file')).map(({ value }) => resolve(folder, value));
 
 /** The same words where what they name begins at `folder`, wherever the program starts. */
 export function withPaths(words: readonly string[], { options }: NodeOptions, folder: string): readonly string[] {

@@ -4,9 +4,11 @@ import { dirname, resolve, sep } from 'node:path';
 import type { Settings } from '../../systems/protocol.ts';
 import { neededBy, partsOf, programsOf, simulatedForm, type Program, type ServerSystem } from '../../systems/server.ts';
 import { isCheckout, packageRoot } from '../core/package.ts';
+import { readsTypeScript } from '../core/typescript/registers.ts';
+import { fileOf } from './code/names.ts';
 import { asNode, shellScript, mainFile } from './command-lines.ts';
 import { simulatedTool } from './tools.ts';
-import { optionsIn, unsimulatedOption, type NodeOptions } from './node-options.ts';
+import { optionsIn, preloadsIn, unsimulatedOption, type NodeOptions } from './node-options.ts';
 
 interface Script {
   readonly path: string;
@@ -54,12 +56,24 @@ const ownFolder = resolve(packageRoot, isCheckout ? 'src' : 'dist') + sep;
 /** Whether a script comes with Clew. */
 export const isClews = (path: string): boolean => path.startsWith(ownFolder);
 
+/** One that is missing is the program's to complain of. */
+const preloadedBy = (node: NodeOptions): readonly string[] =>
+  preloadsIn(node).flatMap(({ name, value }) => {
+    try {
+      return readsTypeScript(value)
+        ? []
+        : [fileOf(value, resolve(node.folder, 'preload.mjs'), name === '--import' ? 'import' : 'require')];
+    } catch {
+      return [];
+    }
+  });
+
 /** All scripts that nodes run under these settings, and what they need beside them, but for those of Clew. */
 export function scriptsOf(system: ServerSystem, module: string, settings: Settings): readonly string[] {
   const names = [...Array.from({ length: nodesMax }, (_, i) => `n${i + 1}`), ...neededBy(system)];
   const paths = programsAt(system, names, settings).flatMap((program) => {
     const script = scriptOf(program, module);
-    return script === null ? [] : [simulatedTool(script).path];
+    return script === null ? [] : [simulatedTool(script).path, ...preloadedBy(script.node)];
   });
   return [...new Set(paths)].filter((path) => !isClews(path));
 }

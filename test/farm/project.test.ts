@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, truncateSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { serviceOf } from '../../src/farm/code.ts';
 import { packProject, unpackProject } from '../../src/farm/project.ts';
 
 let folder = '';
@@ -54,6 +55,27 @@ it('files that programs read, and the links of packages', async () => {
   rmSync(at('app'), { recursive: true });
   const { stdout, stderr } = spawnSync(process.execPath, ['server.js'], { cwd: dirname(module), encoding: 'utf8' });
   expect({ stdout, stderr }).toEqual({ stdout: 'page GREETING=hello near\n', stderr: '' });
+});
+
+it.each([
+  ['a file of variables above its package', ['--env-file=../../.env'], 'root'],
+  ['a package that only the command line names, and the .env that it reads', ['-r', 'loads/config'], 'hello'],
+])('%s', async (_name, options, greeting) => {
+  const command = ['node', ...options, 'greets.js'];
+  write('app/.env', 'GREETING=root');
+  write('app/apps/api/greets.js', 'console.log(process.env.GREETING);');
+  write('app/node_modules/loads/config.js', 'process.loadEnvFile();');
+  write('app/node_modules/loads/package.json', '{ "name": "loads" }');
+  write(
+    'app/apps/api/api.clew.ts',
+    `export const system = { name: 'api', description: '', survives: [], workloads: ['set'], port: 80, client: () => ({}), run: () => ({ command: ${JSON.stringify(command)} }) };`,
+  );
+  const name = at('app/apps/api/api.clew.ts');
+  const { scripts = [], folders, files } = (await serviceOf(name, {})) ?? {};
+  const module = await unpackProject(await packProject(name, scripts, folders, files), at('there/api.project'));
+  rmSync(at('app'), { recursive: true });
+  const { stdout, stderr } = spawnSync(process.execPath, command.slice(1), { cwd: dirname(module), encoding: 'utf8' });
+  expect({ stdout, stderr }).toEqual({ stdout: `${greeting}\n`, stderr: '' });
 });
 
 it('more than fits through a queue is refused, with the file that is too large', async () => {
