@@ -68,7 +68,7 @@ const lostIn = (history: History): readonly Json[] => listOf(fieldsOf(healingOf(
 /** Which packages stood in for native addons in simulated programs. */
 export function stoodIn(trace: readonly TraceRecord[]): string | null {
   const isTold = ({ kind, name }: TraceRecord): boolean =>
-    kind === 'log' && name.includes(' stands in for the native addon of ');
+    kind === 'log' && / stands in for (?:the native addon of |node:)/.test(name);
   const all = new Set(trace.filter(isTold).map(({ name }) => name));
   return all.size === 0 ? null : `${[...all].join('; ')}.`;
 }

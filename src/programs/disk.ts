@@ -19,6 +19,11 @@ interface Renaming {
   readonly before: Entry | null | undefined;
 }
 
+/** A name was put or taken away, which `entry` had before; or something about an entry has changed. */
+export type Change =
+  | { readonly kind: 'name'; readonly directory: Directory; readonly name: string; readonly entry: Entry | null }
+  | { readonly kind: 'content'; readonly entry: Entry };
+
 export interface Disk {
   /** The entry at an absolute path. Follows links; the last one only if `follows`. */
   find(path: string, syscall: string, follows?: boolean): Entry;
@@ -39,6 +44,10 @@ export interface Disk {
   list(directory: Directory): readonly (readonly [name: string, entry: Entry])[];
   write(file: File, chunk: Uint8Array, at: number): void;
   truncate(file: File, size: number): void;
+  /** `hear` is told of each change, until the returned function is called. */
+  watch(hear: (change: Change) => void): () => void;
+  /** Its mode, its owner or its times were set. */
+  touched(entry: Entry): void;
   /** Makes an entry durable, and all names with it. */
   sync(entry: Entry): void;
   syncAll(): void;
@@ -85,11 +94,32 @@ export interface DiskOptions extends EntriesOptions {
   readonly onSync: () => void;
 }
 
+function makeWatchers() {
+  const all = new Set<(change: Change) => void>();
+  const tell = (change: Change): void => all.forEach((hear) => hear(change));
+  const watch: Disk['watch'] = (hear) => {
+    all.add(hear);
+    return () => void all.delete(hear);
+  };
+  return { watch, tell, touched: (entry: Entry): void => tell({ kind: 'content', entry }) };
+}
+
+/** Gives a name to an entry, or takes it away. */
+function setEntry({ directory, name }: Omit<Renaming, 'before'>, entry: Entry | null | undefined): void {
+  const before = directory.entries.get(name);
+  if (before) before.links--;
+  if (entry) entry.links++;
+  if (entry === undefined) directory.entries.delete(name);
+  else directory.entries.set(name, entry);
+}
+
 export function makeDisk({ nowMs, shown, takesUs, onWrite, onSync }: DiskOptions): Disk {
   const { newDirectory, newFile, newLink, lookUp, parentOf, list, show } = makeEntries({ nowMs, shown });
   const contents = makeContents(nowMs);
   /** Since the last sync. */
   let journal: Renaming[] = [];
+
+  const { watch, tell, touched } = makeWatchers();
 
   const whyNone = (path: string): string => whyNothing(lookUp, path);
   const find = (path: string, syscall: string, follows = true): Entry => {
@@ -97,17 +127,12 @@ export function makeDisk({ nowMs, shown, takesUs, onWrite, onSync }: DiskOptions
     if (entry === undefined) throw fileError(whyNone(path), syscall, path);
     return entry;
   };
-  const setEntry = ({ directory, name }: Omit<Renaming, 'before'>, entry: Entry | null | undefined): void => {
-    const before = directory.entries.get(name);
-    if (before) before.links--;
-    if (entry) entry.links++;
-    if (entry === undefined) directory.entries.delete(name);
-    else directory.entries.set(name, entry);
-  };
   const put = (path: string, syscall: string, entry: Entry | null | undefined): void => {
     if (lookUp(dirname(path), true) === undefined) throw fileError(whyNone(path), syscall, path);
     const place = parentOf(path, syscall);
-    journal.push({ ...place, before: place.directory.entries.get(place.name) });
+    const before = place.directory.entries.get(place.name);
+    journal.push({ ...place, before });
+    tell({ kind: 'name', ...place, entry: before ?? null });
     setEntry(place, place.directory.shows === null ? (entry ?? undefined) : entry);
     place.directory.changedMs = place.directory.statusMs = nowMs();
   };
@@ -163,8 +188,13 @@ export function makeDisk({ nowMs, shown, takesUs, onWrite, onSync }: DiskOptions
     write(file, chunk, at) {
       onWrite(blocksOf(Math.max(file.size, at + chunk.length)) > blocksOf(file.size));
       contents.write(file, chunk, at);
+      touched(file);
     },
-    truncate: contents.truncate,
+    truncate(file, size) {
+      contents.truncate(file, size);
+      touched(file);
+    },
+    ...{ watch, touched },
     sync(entry) {
       // The kernel knows that there is nothing to write, and asks no disk.
       if (journal.length === 0 && !(entry.kind === 'file' && contents.isDirty(entry))) return;

@@ -15,14 +15,16 @@ import { fence } from './fence.ts';
 import { formatOf, intlClasses, localeMethods } from './locale.ts';
 import { blobMethods, lastModified } from './modules/blob.ts';
 import { ownBuffer } from './modules/buffer.ts';
+import { clusters } from './modules/children/index.ts';
 import { datagrams } from './modules/datagrams.ts';
 import { names } from './modules/dns.ts';
 import { dispatching } from './modules/dispatcher.ts';
 import { kernel } from './modules/file-binding.ts';
 import { requests } from './modules/http.ts';
 import { sockets } from './modules/net.ts';
+import { atomics } from './modules/threads/atomics.ts';
 import { timers } from './modules/timers.ts';
-import { secure } from './modules/tls.ts';
+import { secure } from './modules/tls/index.ts';
 import { compressors } from './modules/zlib.ts';
 import {
   replace,
@@ -152,18 +154,6 @@ function replaceAll(own: OwnGlobals): readonly Replaced[] {
     // That of Node's own modules is the real one.
     replaceMethod(FinalizationRegistry.prototype, 'register', () => undefined),
   ];
-  const waiting = [
-    replaceFunction(Atomics, 'wait', (...given) => {
-      const [array, index, value, ms = Infinity] = given as [Int32Array, number, number, number?];
-      if (Atomics.load(array, index) !== value) return 'not-equal';
-      const process = caller();
-      // There is no other thread that could end it.
-      if (ms === Infinity) return process.refuse('Atomics.wait without a time');
-      process.host.stands(Math.max(0, ms) * 1000);
-      return 'timed-out';
-    }),
-    replaceFunction(Atomics, 'waitAsync', () => caller().refuse('Atomics.waitAsync')),
-  ];
   const stacks = [
     replace(Error, 'prepareStackTrace', stackWriter()),
     replace(Error, 'stackTraceLimit', { value: stackTraceLimit, writable: true, enumerable: true }),
@@ -190,14 +180,14 @@ function replaceAll(own: OwnGlobals): readonly Replaced[] {
     ...clocks,
     ...functions,
     ...chance,
-    ...waiting,
+    ...atomics(),
     ...ofNodesProcess(),
     ...definitions(),
     ...compressors(),
     ...files,
     ...places,
     ...stacks,
-    ...[...sockets(), ...names(), ...secure(), ...requests(), dispatching()],
+    ...[...sockets(), ...names(), ...secure(), ...requests(), ...clusters(), dispatching()],
     ...values,
   ];
 }

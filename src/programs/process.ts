@@ -6,6 +6,7 @@
 import { AsyncLocalStorage, AsyncResource, executionAsyncResource } from 'node:async_hooks';
 import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
+import type { Readable } from 'node:stream';
 import { inspect } from 'node:util';
 import type { Origin } from '../cluster/cluster.ts';
 import type { Causes } from './causes.ts';
@@ -67,7 +68,12 @@ export interface Parent {
   line(text: string, origin?: Origin): void;
   /** `how` is `code 0` or the name of a signal. */
   exit(how: string): void;
+  /** Of a thread: it gets the error that nobody has caught, and nothing is printed. */
+  fails?(thrown: unknown): void;
 }
+
+/** Takes what a process writes to a descriptor. */
+export type Outlet = (chunk: Buffer) => void;
 
 export interface Command {
   readonly argv: readonly string[];
@@ -125,7 +131,11 @@ export class Process implements Owner {
   readonly changes = new OwnChanges();
   /** Its own copies of what programs may change: Node's modules, the console, and so on. */
   readonly #own = new Map<string, unknown>();
-  readonly #parent: Parent;
+  readonly parent: Parent;
+  /** By descriptor, where its output goes if not to the parent's lines: into a pipe or a file. */
+  readonly outlets: (Outlet | undefined)[] = [];
+  /** Makes its `stdin`; null if there is nothing to read. */
+  input: (() => Readable) | null = null;
   /** What keeps it alive: timers, sockets, and its own modules until they are evaluated. */
   #refs = 0;
   /** How many of them there are of each type that `process.getActiveResourcesInfo` names. */
@@ -148,7 +158,7 @@ export class Process implements Owner {
     this.world = world;
     this.host = host;
     this.command = command;
-    this.#parent = parent;
+    this.parent = parent;
     this.pid = 100 + host.next('process');
     this.random = world.causes.random;
     this.startedUs = host.monotonicUs();
@@ -157,8 +167,8 @@ export class Process implements Owner {
   }
 
   /** Begins the program. `main` resolves when its modules have been evaluated. */
-  start(main: () => Promise<unknown>): void {
-    this.after(0, 'start', () => {
+  start(main: () => Promise<unknown>, delayUs = 0): void {
+    this.after(delayUs, 'start', () => {
       void main().then(
         () => (this.#isEvaluated = true),
         (thrown: unknown) => {
@@ -290,7 +300,7 @@ export class Process implements Owner {
   /** The same as an error for whoever throws it. */
   refusal(what: string, why = usualWhy): Error {
     const { message, isNew } = this.#unsimulated.ask(what, why);
-    if (isNew) this.#outside(() => this.#parent.line(`the program gets an error for ${what}, ${why}`));
+    if (isNew) this.#outside(() => this.parent.line(`the program gets an error for ${what}, ${why}`));
     return new Error(message);
   }
 
@@ -350,24 +360,30 @@ export class Process implements Owner {
   }
 
   /** The program ends itself. Its `exit` listeners run first, then `lastWords` are printed. */
-  exit(code: unknown = this.self.exitCode ?? 0, lastWords = ''): void {
+  exit(code: unknown = this.self.exitCode, lastWords = ''): void {
     if (!this.isAlive) return;
     this.self.exitCode = code;
+    const codeNow = (): number => Number(this.self.exitCode ?? 0);
     if (!this.#isExiting) {
       this.#isExiting = true;
       this.self._exiting = true;
       try {
-        this.self.emit('exit', Number(code));
+        this.self.emit('exit', codeNow());
       } catch (thrown) {
         // Where it ends by an error already, that is the one to tell.
         if (lastWords === '') this.throws(thrown);
       }
     }
-    if (lastWords !== '') this.say(lastWords);
-    if (Number(this.self.exitCode) !== 0) {
+    if (lastWords !== '' && this.parent.fails === undefined) this.say(lastWords);
+    if (codeNow() !== 0) {
       this.#blame(lastWords === '' ? this.#unsimulated.reason() : this.#unsimulated.namedIn(lastWords));
     }
-    this.end(`code ${Number(this.self.exitCode)}`);
+    this.end(`code ${codeNow()}`);
+  }
+
+  /** From another process, or from itself. */
+  sendSignal(name: string): void {
+    this.after(0, name, () => this.signal(name), 0, contextFor(this, 'SIGNALWRAP'));
   }
 
   /** Ends it, unless it is one that the program listens for. */
@@ -389,7 +405,7 @@ export class Process implements Owner {
     for (const close of this.open) close();
     this.open.clear();
     this.#own.clear();
-    this.#outside(() => this.#parent.exit(how));
+    this.#outside(() => this.parent.exit(how));
   }
 
   /** Nobody has caught this. */
@@ -406,6 +422,7 @@ export class Process implements Owner {
       if (again instanceof Exited) return;
       // As Node does where the listener for errors fails: nobody else is asked.
       this.#isExiting = true;
+      this.parent.fails?.(again);
       this.exit(7, lastWordsOf(again));
       return;
     }
@@ -414,6 +431,7 @@ export class Process implements Owner {
 
   #crash(thrown: unknown): void {
     if (!this.isAlive || thrown instanceof Exited) return;
+    this.parent.fails?.(thrown);
     const code = (this.#isExiting && Number(this.self.exitCode)) || 1;
     this.exit(code, lastWordsOf(thrown));
   }
@@ -474,11 +492,16 @@ export class Process implements Owner {
   }
 
   /** A line for whoever reads what it prints. */
-  say(text: string): void {
+  say(text: string, fd = 2): void {
     if (!this.isAlive) return;
     this.#unsimulated.says(text);
+    const outlet = this.outlets[fd];
+    if (outlet !== undefined) {
+      outlet(Buffer.from(text.endsWith('\n') ? text : `${text}\n`));
+      return;
+    }
     const origin = this.world.ear?.now();
-    for (const line of text.replace(/\n$/, '').split('\n')) this.#outside(() => this.#parent.line(line, origin));
+    for (const line of text.replace(/\n$/, '').split('\n')) this.#outside(() => this.parent.line(line, origin));
   }
 
   #outside(call: () => void): void {

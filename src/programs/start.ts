@@ -3,6 +3,7 @@
 import { constantsNow } from './code/files.ts';
 import { Loader } from './code/load.ts';
 import type { Program } from './compile.ts';
+import type { Offspring } from './modules/children/family.ts';
 import { consoleOf } from './modules/console.ts';
 import { webcryptoOf } from './modules/crypto.ts';
 import { builtinOf } from './modules/index.ts';
@@ -46,8 +47,20 @@ export function startProgram(
   { program, command, node, provided = {} }: Start,
   parent: Parent,
 ): Process {
+  const main = (loader: Loader): Promise<unknown> => loader.run(program.code, program.isOwn);
+  return startProcess(world, host, { command, main, delayUs: 0, ...(node && { node }) }, parent, provided);
+}
+
+function startProcess(
+  world: World,
+  host: Host,
+  { command, node, delayUs, prepare, main }: Offspring,
+  parent: Parent,
+  provided: Start['provided'] = {},
+): Process {
   const process = new Process(world, host, command, parent);
   process.self = makeSelf(process);
+  process.own('starter', () => (offspring: Offspring, its: Parent) => startProcess(world, host, offspring, its));
   process.start(() => {
     const scope = {
       globalThis: globalOf(process),
@@ -57,8 +70,9 @@ export function startProgram(
     };
     const builtin = (name: string): unknown => (name in provided ? provided[name] : builtinOf(process, name));
     const loader = new Loader({ process, scope, builtin });
-    const begin = (): Promise<unknown> => loader.run(program.code, program.isOwn);
-    return node === undefined || node.options.length === 0 ? begin() : startWith(node, process, loader, begin);
-  });
+    prepare?.();
+    const begin = (): Promise<unknown> => main(loader);
+    return node === undefined ? begin() : startWith(node, process, loader, begin);
+  }, delayUs);
   return process;
 }

@@ -27,8 +27,8 @@ const clearsUs = 100;
 type Ports = readonly [local: number, remote: number];
 
 class Side implements Connection {
-  readonly owner: Owner;
-  readonly context: AsyncResource;
+  owner: Owner;
+  context: AsyncResource;
   readonly localPort: number;
   readonly remotePort: number;
   /** A machine has more than one address. */
@@ -115,6 +115,15 @@ class Side implements Connection {
   get error(): string | null {
     return this.#error;
   }
+  get other(): Owner | null {
+    return this.peer?.owner ?? null;
+  }
+  moveTo(owner: Owner, context: AsyncResource): void {
+    if (this.owner.open.delete(this.#closeAtEnd)) owner.open.add(this.#closeAtEnd);
+    this.owner = owner;
+    this.context = context;
+    this.#isAwaited = false;
+  }
   serve(action: () => void): void {
     if (this.talk === null) action();
     else this.talk.serve(action);
@@ -132,10 +141,11 @@ class Side implements Connection {
       arrives: () => {
         this.#heardUs = this.#world.time.nowUs();
         if (host.isOn) kernel(host.cuts === this.#cuts);
+        if (owner !== this.owner) this.#wake();
         if (this.#isAwaited || !this.#hasNews()) task.action = null;
         else this.#isAwaited = true;
       },
-      action: () => this.#serve(),
+      action: () => this.#serve(owner),
     };
     this.#world.time.pushTask(task, delayUs);
   }
@@ -251,7 +261,8 @@ class Side implements Connection {
   #wake(): void {
     if (this.#isAwaited || !this.#hasNews()) return;
     this.#isAwaited = true;
-    this.owner.after(0, 'data', () => this.#serve(), 0, this.context);
+    const { owner } = this;
+    owner.after(0, 'data', () => this.#serve(owner), 0, this.context);
   }
   #receive(chunk: Buffer, words: readonly Words[]): void {
     if (this.#isClosed) for (const one of words) this.talk?.came(one, true);
@@ -268,7 +279,9 @@ class Side implements Connection {
     if (this.#isReading && (!isAll || this.#end === 'there')) return true;
     return this.#error !== null && isAll && (this.#room !== null || (this.#isReading && this.#end !== 'heard'));
   }
-  #serve(): void {
+  #serve(owner: Owner): void {
+    // It was handed to another process meanwhile.
+    if (owner !== this.owner) return;
     if (this.#world.ear === null) this.#hear();
     else this.#world.ear.arrive(this.#answers && this.talk !== null ? this.talk.client : null, () => this.#hear());
   }
@@ -357,6 +370,20 @@ class Side implements Connection {
       else other.close();
     });
   }
+}
+
+/** The two ends of a pipe between processes of one machine. */
+export function pipeBetween(
+  world: World,
+  one: Owner,
+  other: Owner,
+  context: AsyncResource,
+): readonly [Connection, Connection] {
+  const sideOf = (owner: Owner): Side => new Side(world, owner, context, owner.host, [0, 0]);
+  const [first, second] = [sideOf(one), sideOf(other)];
+  first.peer = second;
+  second.peer = first;
+  return [first, second];
 }
 
 /** A connection to a port of another machine, or of this one. It can be written to when the face hears `connected`. */

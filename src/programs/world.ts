@@ -32,7 +32,7 @@ export interface World {
   readonly localhost: Host | undefined;
   /** Waits for something that the real machine does, and for all that it was asked for before. No virtual time passes meanwhile. */
   whenDone(promise: Promise<unknown>, action: () => void): void;
-  /** Whether the server there takes connections by TLS: an outside HTTP service, or another server that the system needs. */
+  /** Whether connections there count as secure without a certificate: an outside HTTP service, or another server that the system needs. */
   speaksTls(host: string, port: number): boolean;
   /** The run ends as soon as the present event is over, since a program has needed something that can't be simulated. */
   refuse(what: string, why: string): void;
@@ -101,6 +101,11 @@ export interface Connection {
   readonly remotePort: number;
   readonly remoteAddress: string;
   readonly localAddress: string;
+  readonly owner: Owner;
+  /** The process at the other side; null until the connection stands. */
+  readonly other: Owner | null;
+  /** Another process of the same machine has it from now on. */
+  moveTo(owner: Owner, context: AsyncResource): void;
   /** Who gets what arrives; what came before waits. */
   face: Face | null;
   /** Why it is no more, for who writes; null while it stands. */

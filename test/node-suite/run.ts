@@ -1,7 +1,7 @@
 /**
  * Runs the tests of Node.js itself as programs of simulated processes:
  *
- *     npm run test:node -- FOLDER [--jobs=2] [--limit=60] [--log=results.jsonl] [group …]
+ *     npm run test:node -- FOLDER [--jobs=2] [--limit=60] [--log=results.jsonl] [--only=PATTERN] [group …]
  *
  * `suite.ts` says what the folder has. Prints how many files of each group pass, how many do otherwise than in Node without a word, and which no
  * longer pass. A file may take `limit` seconds.
@@ -20,11 +20,12 @@ const { values, positionals } = parseArgs({
     jobs: { type: 'string', default: '2' },
     limit: { type: 'string', default: '60' },
     log: { type: 'string' },
+    only: { type: 'string', default: '' },
   },
 });
 const [folder, ...asked] = positionals;
 if (folder === undefined) {
-  process.stderr.write('npm run test:node -- FOLDER [--jobs=2] [--limit=60] [--log=FILE] [group …]\n');
+  process.stderr.write('npm run test:node -- FOLDER [--jobs=2] [--limit=60] [--log=FILE] [--only=PATTERN] [group …]\n');
   process.exit(254);
 }
 
@@ -40,7 +41,11 @@ type Verdict = 'pass' | 'skipped' | 'refused' | 'fail' | 'hang' | 'broken';
 /** `refused`: by name, as something that the simulator does not have. `broken`: the simulator itself. */
 function verdictOn({ how, error, lines }: Outcome): { readonly verdict: Verdict; readonly why: string } {
   const skipped = lines.find((line) => line.startsWith('1..0 # Skipped'));
-  if (error !== null) return { verdict: /simulated|real machine/.test(error) ? 'refused' : 'broken', why: error };
+  if (error !== null)
+    return {
+      verdict: /simulated|real machine|for which nobody answers/.test(error) ? 'refused' : 'broken',
+      why: error,
+    };
   if (skipped !== undefined) return { verdict: 'skipped', why: skipped };
   if (how === 'code 0') return { verdict: 'pass', why: '' };
   if (how === null) return { verdict: 'hang', why: lines.at(-1) ?? '' };
@@ -48,7 +53,8 @@ function verdictOn({ how, error, lines }: Outcome): { readonly verdict: Verdict;
   return { verdict: 'fail', why: `${how}: ${complaint ?? ''}` };
 }
 
-const { files, passes } = suiteIn(folder, asked);
+const { files: all, passes } = suiteIn(folder, asked);
+const files = all.filter(({ file }) => new RegExp(values.only).test(file));
 const { log } = values;
 if (log !== undefined) rmSync(log, { force: true });
 const waiting = [...files];
@@ -81,9 +87,9 @@ async function work(): Promise<void> {
 }
 await Promise.all(Array.from({ length: Number(values.jobs) }, work));
 
-for (const [group, all] of Map.groupBy(files, ({ group: its }) => its)) {
+for (const [group, those] of Map.groupBy(files, ({ group: its }) => its)) {
   process.stdout.write(
-    `${group}: ${passed.get(group) ?? 0} of ${all.length}, ${differing.get(group) ?? 0} differ without a word\n`,
+    `${group}: ${passed.get(group) ?? 0} of ${those.length}, ${differing.get(group) ?? 0} differ without a word\n`,
   );
 }
 process.stdout.write(`${sum(passed)} of ${files.length}, ${sum(differing)} differ without a word\n`);

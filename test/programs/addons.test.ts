@@ -27,6 +27,12 @@ it.each([
   expect(stoodIn([{ time: 0, node: 'n1', kind: 'log', name: said }])).toBe(`${said}.`);
 });
 
+it('node:sqlite by node-sqlite3-wasm', async () => {
+  const there = await real(at('node-sqlite'));
+  const here = await simulated(at('node-sqlite'));
+  expect(here.lines).toEqual(['node-sqlite3-wasm stands in for node:sqlite', ...there.lines]);
+});
+
 it('databases outlive a process that is killed, and its transaction does not', async () => {
   const { lines } = await simulated(at('killed'), { next: at('killed') });
   expect(lines.filter((line) => !isTold(line))).toEqual(["[ 1 ] [ [ 'a', '1' ] ]"]);

@@ -85,7 +85,7 @@ test('classes above those of the program lead to the simulated network, too', as
 
 test('a program that says what it lacks and ends itself is refused for that, and not for what it could do without', async () => {
   const run = simulated(program('gives-up.cjs'));
-  await expect(run).rejects.toThrow(/^program uses http2.createServer, which can't be simulated/);
+  await expect(run).rejects.toThrow(/^program uses repl.start, which can't be simulated/);
 });
 
 test('files of the real machine are not there', async () => {

@@ -24,6 +24,8 @@ const standIns: readonly StandIn[] = [
   { addon: 'classic-level', by: 'memory-level', file: 'classic-level', isWhole: true },
 ];
 
+export const nodeSqlite: StandIn = { addon: 'node:sqlite', by: 'node-sqlite3-wasm', file: 'node-sqlite' };
+
 /** Of the innermost package that a file lies in. */
 const ownerOf = (path: string): string | undefined =>
   /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(path)?.[1]?.replace('\\', '/');

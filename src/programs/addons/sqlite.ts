@@ -71,6 +71,20 @@ export class SqliteFailure extends Error {
   }
 }
 
+const details: Readonly<Record<string, number>> = {
+  CHECK: 1,
+  FOREIGNKEY: 3,
+  NOTNULL: 5,
+  PRIMARYKEY: 6,
+  TRIGGER: 7,
+  UNIQUE: 8,
+  DATATYPE: 12,
+};
+
+/** Its extended result code as a number. */
+export const extendedNumber = ({ errno, extendedCode }: SqliteFailure): number =>
+  errno + 256 * (details[extendedCode.replace('SQLITE_CONSTRAINT_', '')] ?? 0);
+
 /** Text to prepare that has nothing but comments. */
 export class NoStatement extends Error {}
 

@@ -30,7 +30,7 @@ interface Common {
 }
 export interface ScriptFile extends Common {
   readonly kind: 'script';
-  bind(scope: Scope): (...given: readonly unknown[]) => unknown;
+  readonly bind: (scope: Scope) => (...given: readonly unknown[]) => unknown;
 }
 export interface ModuleFile extends Common {
   readonly kind: 'module';
@@ -75,18 +75,20 @@ export function jsonOf(path: string, text: string): unknown {
   return value;
 }
 
-const files = new Map<string, CodeFile>();
+/** A path may have several texts: programs write files, and their hooks change what is read. */
+const files = new Map<string, readonly CodeFile[]>();
+const textsMax = 4;
 const byName = new Map<string, CodeFile>();
 
 /** The file as stacks name it. */
 export const codeNamed = (name: string): CodeFile | undefined => byName.get(name);
 
-/** `written` is what a program has put there. */
-export function codeOf(path: string, written?: string): CodeFile {
-  const known = files.get(path);
-  if (known !== undefined && (written === undefined || written === known.source)) return known;
-  const made = unguarded(() => compile(path, written ?? textOf(path)));
-  files.set(path, made);
+/** `source` is what a program has put there, or its hooks have made of it; these may say its `kind`, too. */
+export function codeOf(path: string, source = textOf(path), kind?: CodeFile['kind']): CodeFile {
+  const all = files.get(path) ?? [];
+  const known = all.find((one) => one.source === source && one.kind === (kind ?? one.kind));
+  const made = known ?? unguarded(() => compile(path, source, kind));
+  if (known === undefined) files.set(path, [made, ...all].slice(0, textsMax));
   byName.set(made.name, made);
   return made;
 }
@@ -95,8 +97,7 @@ const kinds: Readonly<Record<string, CodeFile['kind']>> = {
   ...{ '.mjs': 'module', '.mts': 'module', '.cjs': 'script', '.cts': 'script' },
 };
 
-function compile(path: string, source: string): CodeFile {
-  const kind = kinds[extname(path)] ?? typeOf(dirname(path));
+function compile(path: string, source: string, kind = kinds[extname(path)] ?? typeOf(dirname(path))): CodeFile {
   const isTyped = /\.[mc]?tsx?$|\.jsx$/.test(path);
   const plain = isTyped
     ? withoutTypes(path, source, kind === 'module')

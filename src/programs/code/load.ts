@@ -1,47 +1,25 @@
 /** The modules of one process: found, read and evaluated as Node does it, each once. */
 
-import { isBuiltin } from 'node:module';
+import { tracingChannel } from 'node:diagnostics_channel';
 import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { crc32 } from 'node:zlib';
-import { fileOfStandIn, standInFor, type MakeAddon, type StandIn } from '../addons/index.ts';
+import { readsTypeScript } from '../../core/typescript/registers.ts';
 import { unguarded } from '../fence.ts';
 import { treeOf } from '../packages.ts';
-import { readsTypeScript } from '../../core/typescript/registers.ts';
 import { aside, type Process } from '../process.ts';
-import { invalidType, nodeError } from '../system-error.ts';
+import { nodeError } from '../system-error.ts';
 import type { Request } from './es-module.ts';
-import { codeOf as compiledCode, jsonOf, textOf, type CodeFile, type ModuleFile, type Scope } from './files.ts';
+import { codeOf as compiledCode, textOf, type CodeFile, type ModuleFile, type Scope } from './files.ts';
+import { Hooks, textIn, type Read, type Registered } from './hooks.ts';
 import type { Maker } from './made.ts';
 import { fileOf, type Verb } from './names.ts';
+import { isProvided, Scripts, type Require } from './require.ts';
 
 /** Compilers are no part of the program: they have the real clock, files and threads. */
 const codeOf: typeof compiledCode = (...given) => aside(() => compiledCode(...given));
 
 type Names = Record<string, unknown>;
-type Require = ((name: string) => unknown) & { readonly resolve: (name: string) => string };
-
-/** A module of the older kind, as `module` shows it. `parent` is null for the program's first file. */
-class ScriptModule {
-  readonly id: string;
-  readonly filename: string;
-  readonly path: string;
-  readonly parent: ScriptModule | null | undefined;
-  readonly children: ScriptModule[] = [];
-  exports: unknown = {};
-  loaded = false;
-  require: Require = null as never;
-
-  constructor(filename: string, parent: ScriptModule | null | undefined) {
-    this.id = parent === null ? '.' : filename;
-    this.filename = filename;
-    this.path = dirname(filename);
-    this.parent = parent;
-  }
-  get paths(): readonly string[] {
-    return pathsOf(this.filename);
-  }
-}
 
 /** What an import gives, whatever kind it is of. */
 interface Loaded {
@@ -67,6 +45,11 @@ export const loaderOf = (process: Process): Loader =>
 
 const hrefOf = (path: string, query = ''): string => pathToFileURL(path).href + query;
 
+/** What has no file is compiled as if it had this one. */
+const pathAt = (url: string): string => (url.startsWith('file:') ? fileURLToPath(url) : `/data/${crc32(url)}.mjs`);
+
+const traced = tracingChannel('module.import');
+
 export interface LoaderOptions {
   readonly process: Process;
   readonly scope: Scope;
@@ -79,8 +62,10 @@ export class Loader {
   readonly #scope: Scope;
   readonly #builtin: (name: string) => unknown;
   readonly #imported = new Map<string, Loaded>();
-  readonly #scripts: Record<string, ScriptModule | undefined> = Object.create(null) as Record<string, undefined>;
-  #main: ScriptModule | undefined;
+  readonly scripts: Scripts;
+  readonly hooks: Hooks;
+  /** Node runs the hooks of `register` in a thread of their own. Here they have modules of their own. */
+  #ofHooks: Loader | null = null;
   /** Files that were found on the machine's disk, where the program may have put them. */
   readonly #fromDisk = new Set<string>();
   /** A file that may name any other by its place. */
@@ -91,19 +76,42 @@ export class Loader {
     this.#scope = scope;
     this.#builtin = builtin;
     process.own('loader', () => this);
+    this.hooks = new Hooks({
+      resolve: (name, parent) => this.#urlOf(name, pathAt(parent)),
+      load: (url, hasSource) => this.#readAt(url, hasSource),
+      requestsOf: (url, read) => (read.format?.startsWith('module') ? this.#moduleIn(url, read).module.requests : []),
+    });
+    this.scripts = new Scripts({
+      ...{ process, builtin, hooks: this.hooks },
+      locate: (name, from) => this.#locate(name, from, 'require'),
+      textOf: (path) => this.#textOf(path),
+      codeOf,
+      evaluate: ({ bind, path }, module, require) => {
+        const { exports } = module;
+        process.changes.evaluated();
+        return bind(scope).call(exports, exports, require, module, path, dirname(path), this.importFrom(path));
+      },
+      exportsOf: (code) => this.#exportsOf(code),
+    });
   }
 
   /** For functions that the program makes of text. */
   maker(): Maker {
-    return { scope: this.#scope, importing: this.importFrom(this.#main?.filename ?? this.#process.directory) };
+    return { scope: this.#scope, importing: this.importFrom(this.scripts.main?.filename ?? this.#process.directory) };
   }
 
   /** Evaluates a program's first file. `isTrusted`: it was written by Clew. */
   async run(code: CodeFile, isTrusted = false): Promise<unknown> {
     if (isTrusted) this.#trusted = code.path;
-    if (code.kind === 'script') return this.#evaluate(code, null);
-    const loaded = this.#link(code, hrefOf(code.path), true);
-    return this.#settle(loaded);
+    if (code.kind === 'script') return this.scripts.load(code.path, null, code.source);
+    const url = hrefOf(code.path);
+    if (this.hooks.hasAsync) await this.hooks.prepare(url, url, false, this.#isLinked);
+    return this.#settle(this.#link(code, url, true));
+  }
+
+  /** The same for a child or a thread, whose first file may be one that a program has written. */
+  async runFile(path: string): Promise<unknown> {
+    return this.run(this.#codeOf(this.#locate(path, join(this.#process.directory, 'main.js'), 'require')));
   }
 
   /** Which file a name means. A place that the program has made up as it runs is one on its machine's disk. */
@@ -135,63 +143,22 @@ export class Loader {
     this.#fromDisk.add(found);
     return found;
   }
-  #read(path: string): string | undefined {
-    if (!this.#fromDisk.has(path)) return undefined;
-    const file = this.#process.host.disk.find(path, 'open');
-    return file.kind === 'file' ? file.data.toString('utf8', 0, file.size) : undefined;
+  #textOf(path: string): string {
+    const { disk } = this.#process.host;
+    // Of a package that is linked from elsewhere, the program finds the other files, too.
+    if (!path.includes('/node_modules/')) disk.show(unguarded(() => treeOf(path)));
+    const file = this.#fromDisk.has(path) ? disk.find(path, 'open') : null;
+    return file?.kind === 'file' ? file.data.toString('utf8', 0, file.size) : textOf(path);
   }
-
-  /** Of a package that is linked from elsewhere, the program finds the other files, too. */
   #codeOf(path: string): CodeFile {
-    if (!path.includes('/node_modules/')) this.#process.host.disk.show(unguarded(() => treeOf(path)));
-    return codeOf(path, this.#read(path));
+    return codeOf(path, this.#textOf(path));
   }
 
-  // What `require` does.
-
-  requireFrom(from: string, parent?: ScriptModule): Require {
-    const require = (name: string): unknown => {
-      if (typeof (name as unknown) !== 'string') throw invalidType('id', 'of type string', name);
-      if (this.#isBuiltin(name)) return this.#builtin(name);
-      // A program may ask for them itself: `require('ts-node/register')`.
-      if (name.includes('/') && readsTypeScript(name)) return {};
-      return this.#load(this.#locate(name, from, 'require'), parent);
-    };
-    const find = (name: string, options?: { readonly paths?: readonly string[] }): string => {
-      if (this.#isBuiltin(name)) return name;
-      const places = options?.paths?.map((path) => join(path, 'file.js')) ?? [from];
-      const found = places.flatMap((place) => {
-        try {
-          return [this.#locate(name, place, 'require')];
-        } catch {
-          return [];
-        }
-      });
-      return found[0] ?? this.#locate(name, from, 'require');
-    };
-    return Object.assign(require, {
-      resolve: Object.assign(find, { paths: () => pathsOf(from) }),
-      main: this.#main,
-      extensions: { '.js': undefined, '.json': undefined, '.node': undefined },
-      cache: this.#scripts,
-    });
+  requireFrom(from: string): Require {
+    return this.scripts.requireOf(from);
   }
-  #isBuiltin(name: string): boolean {
-    return isBuiltin(name) || name.startsWith('clew:');
-  }
-  #load(path: string, parent: ScriptModule | undefined): unknown {
-    const known = this.#scripts[path];
-    if (known !== undefined) {
-      if (parent !== undefined && !parent.children.includes(known)) parent.children.push(known);
-      return known.exports;
-    }
-    const standIn = standInFor(path);
-    if (standIn !== undefined) return this.#standIn(standIn, path, parent);
-    if (path.endsWith('.node')) throw this.#refusal(`the native addon ${path}`);
-    if (path.endsWith('.json')) return this.#json(path, parent);
-    const code = this.#codeOf(path);
-    if (code.kind === 'script') return this.#evaluate(code, parent);
-    const loaded = this.#link(code, hrefOf(path));
+  #exportsOf(code: ModuleFile): unknown {
+    const loaded = this.#link(code, hrefOf(code.path));
     if (loaded.isAsync) {
       const message = 'require() cannot be used on an ESM graph with top-level await. Use import() instead.';
       throw nodeError('ERR_REQUIRE_ASYNC_MODULE', message);
@@ -202,100 +169,105 @@ export class Loader {
     loaded.marked ??= Object.defineProperties(namespace(), { ...shown({ __esModule: true }), ...shown(loaded.names) });
     return loaded.marked;
   }
-  #refusal(what: string, why?: string): Error {
-    return Object.assign(this.#process.refusal(what, why), { code: 'ERR_DLOPEN_FAILED' });
+
+  /** `module.register`. */
+  register(name: string, parentUrl: string, data: unknown): void {
+    if (readsTypeScript(name)) return;
+    const loader = (this.#ofHooks ??= new Loader({
+      process: this.#process,
+      scope: this.#scope,
+      builtin: this.#builtin,
+    }));
+    this.hooks.addAsync(async () => {
+      const hooks = (await loader.importFrom(pathAt(parentUrl))(name)) as Registered & {
+        initialize?(data: unknown): unknown;
+      };
+      await hooks.initialize?.(data);
+      return hooks;
+    });
   }
-  /** In the place of a native addon. The package that does its work is one of the program. */
-  #standIn(standIn: StandIn, path: string, parent: ScriptModule | undefined): unknown {
-    const { addon, by } = standIn;
-    const main = this.#process.command.argv[1] ?? path;
-    const places = [main, path].map((from) => this.requireFrom(from));
-    const isThere = (require: Require): boolean => {
-      try {
-        return by === null || require.resolve(by) !== '';
-      } catch {
-        return false;
-      }
-    };
-    const require = places.find(isThere);
-    if (require === undefined) {
-      const how = `for which "${by}" stands in where it is installed: npm install --save-dev ${by}`;
-      throw this.#refusal(`the native addon of ${addon}`, how);
-    }
-    this.#process.say(`${by ?? 'Node.js'} stands in for the native addon of ${addon}`);
-    const module = this.#module(path, parent);
-    const { makeAddon } = this.#load(fileOfStandIn(standIn), undefined) as { readonly makeAddon: MakeAddon };
-    module.exports = makeAddon(require);
-    module.loaded = true;
-    return module.exports;
-  }
-  #json(path: string, parent?: ScriptModule): unknown {
-    const module = this.#module(path, parent);
-    const text = this.#read(path) ?? textOf(path);
-    try {
-      module.exports = jsonOf(path, text);
-    } catch (thrown) {
-      this.#scripts[path] = undefined;
-      (thrown as Error).message = `${path}: ${(thrown as Error).message}`;
-      throw thrown;
-    }
-    module.loaded = true;
-    return module.exports;
-  }
-  #module(path: string, parent: ScriptModule | null | undefined): ScriptModule {
-    const module = new ScriptModule(path, parent);
-    if (parent === null) this.#main = module;
-    parent?.children.push(module);
-    this.#scripts[path] = module;
-    module.require = this.requireFrom(path, module);
-    return module;
-  }
-  #evaluate(code: Extract<CodeFile, { kind: 'script' }>, parent: ScriptModule | null | undefined): unknown {
-    const { path } = code;
-    const module = this.#module(path, parent);
-    const { exports, require, path: folder } = module;
-    this.#process.changes.evaluated();
-    try {
-      code.bind(this.#scope).call(exports, exports, require, module, path, folder, this.importFrom(path));
-    } catch (thrown) {
-      Reflect.deleteProperty(this.#scripts, path);
-      throw thrown;
-    }
-    module.loaded = true;
-    return module.exports;
+  /** Imports of Node's modules get what the program has put there since. */
+  syncBuiltins(): void {
+    for (const [url, loaded] of this.#imported) if (isProvided(url) && loaded.state === 'done') void loaded.begin();
   }
 
   // What `import` does.
 
-  importFrom(from: string) {
-    return async (asked: unknown, options?: { readonly with?: { readonly type?: unknown } }): Promise<unknown> => {
-      const isJson = options?.with?.type === 'json';
-      const loaded = this.#ask({ from: String(asked), isJson, names: [] }, from);
+  importFrom(from: string, parentURL?: string) {
+    const load = async (name: string, isJson: boolean): Promise<unknown> => {
+      if (this.hooks.hasAsync) await this.hooks.prepare(name, parentURL ?? hrefOf(from), isJson, this.#isLinked);
+      const loaded = this.#ask({ from: name, isJson, names: [] }, from, parentURL);
       await this.#settle(loaded);
       return loaded.names;
     };
+    return (asked: unknown, options?: { readonly with?: { readonly type?: unknown } }): Promise<unknown> => {
+      const [url, isJson] = [String(asked), options?.with?.type === 'json'];
+      if (!traced.hasSubscribers) return load(url, isJson);
+      return traced.tracePromise(() => load(url, isJson), { parentURL: parentURL ?? hrefOf(from), url });
+    };
   }
+  readonly #isLinked = (url: string): boolean => this.#imported.has(url);
   async #settle(loaded: Loaded): Promise<unknown> {
     return this.#begin(loaded);
   }
 
-  #ask({ from: name, isJson }: Request, from: string): Loaded {
-    if (this.#isBuiltin(name))
-      return this.#known(name.replace(/^node:/, ''), () => this.#fixed(() => this.#builtin(name)));
-    if (name.startsWith('data:')) return this.#known(name, () => this.#fromText(name));
-    const path = this.#locate(name, from, 'import');
-    const url = hrefOf(path, /^[./]|^file:/.test(name) ? (/[?#].*$/.exec(name)?.[0] ?? '') : '');
-    if (extname(path) === '.json') {
-      if (isJson) return this.#known(url, () => this.#fixed(() => this.#json(path), true));
-      const message = `Module "${url}" needs an import attribute of "type: json"`;
-      throw nodeError('ERR_IMPORT_ATTRIBUTE_MISSING', message, TypeError);
+  #urlOf(name: string, from: string): string {
+    if (isProvided(name)) return name.replace(/^(?!\w+:)/, 'node:');
+    if (name.startsWith('data:')) return name;
+    const query = /^[./]|^file:/.test(name) ? (/[?#].*$/.exec(name)?.[0] ?? '') : '';
+    return hrefOf(this.#locate(name, from, 'import'), query);
+  }
+  /** `hasSource`: also for a module of the older kind, which `require` would read otherwise. */
+  #readAt(url: string, hasSource: boolean): Read {
+    if (isProvided(url)) return { format: 'builtin' };
+    if (url.startsWith('data:')) {
+      const [, type = '', encoding, text = ''] = /^data:([^;,]*)(;base64)?[^,]*,(.*)$/s.exec(url) ?? [];
+      const source = encoding === undefined ? decodeURIComponent(text) : Buffer.from(text, 'base64').toString();
+      return { format: type.endsWith('/javascript') ? 'module' : type.replace('application/', ''), source };
     }
+    const path = fileURLToPath(url);
+    if (path.endsWith('.node')) return { format: 'commonjs' };
+    const source = this.#textOf(path);
+    if (extname(path) === '.json') return { format: 'json', source };
+    if (codeOf(path, source).kind === 'module') return { format: 'module', source };
+    return { format: 'commonjs', source: hasSource ? source : null };
+  }
+  #moduleIn(url: string, read: Read): ModuleFile {
+    return codeOf(pathAt(url), textIn(read) ?? '', 'module') as ModuleFile;
+  }
+  #ask({ from: name, isJson }: Request, from: string, parentUrl?: string): Loaded {
+    const { hooks } = this;
+    const isHooked = hooks.hasSync || hooks.hasAsync;
+    const resolved = isHooked
+      ? hooks.resolve(name, parentUrl ?? hrefOf(from), isJson)
+      : { url: this.#urlOf(name, from) };
+    const { url } = resolved;
     const known = this.#imported.get(url);
-    if (known !== undefined) return known;
-    if (path.endsWith('.node')) return this.#fixed(() => this.#load(path, undefined));
-    const code = this.#codeOf(path);
-    if (code.kind === 'module') return this.#link(code, url);
-    return this.#known(url, () => this.#fixed(() => this.#load(path, undefined)));
+    if (known !== undefined && (isJson || !url.endsWith('.json'))) return known;
+    const read = isHooked ? hooks.load(resolved, isJson) : this.#readAt(url, false);
+    const [path, text] = [pathAt(url), textIn(read)];
+    switch (read.format?.replace('-typescript', '')) {
+      case 'builtin':
+        return this.#known(url, () => this.#fixed(() => this.#builtin(url)));
+      case 'module':
+        return this.#link(this.#moduleIn(url, read), url);
+      case 'commonjs':
+        return this.#known(url, () => this.#fixed(() => this.scripts.load(path, undefined, text)));
+      case 'json': {
+        const message = `Module "${url}" needs an import attribute of "type: json"`;
+        if (!isJson) throw nodeError('ERR_IMPORT_ATTRIBUTE_MISSING', message, TypeError);
+        const isFile = url.startsWith('file:') && !isHooked;
+        return this.#known(url, () =>
+          this.#fixed(() => (isFile ? this.scripts.load(path, undefined) : JSON.parse(text ?? '')), true),
+        );
+      }
+      default:
+        throw nodeError(
+          'ERR_UNKNOWN_MODULE_FORMAT',
+          `Unknown module format: ${read.format} for URL ${url}`,
+          RangeError,
+        );
+    }
   }
   #known(url: string, make: () => Loaded): Loaded {
     const loaded = this.#imported.get(url) ?? make();
@@ -314,12 +286,6 @@ export class Loader {
     };
     return { ...linked, names, requests: [], begin };
   }
-  #fromText(url: string): Loaded {
-    const [, type = '', encoding, text = ''] = /^data:([^;,]*)(;base64)?[^,]*,(.*)$/s.exec(url) ?? [];
-    const source = encoding === undefined ? decodeURIComponent(text) : Buffer.from(text, 'base64').toString();
-    if (type === 'application/json') return this.#fixed(() => JSON.parse(source) as unknown, true);
-    return this.#link(codeOf(`/data/${crc32(url)}.mjs`, source) as ModuleFile, url);
-  }
 
   /** Finds all that a module asks for, before anything is evaluated. */
   #link(code: ModuleFile, url: string, isMain = false): Loaded {
@@ -330,11 +296,7 @@ export class Loader {
     const requests: Loaded[] = [];
     const meta = Object.assign(Object.create(null) as Names, {
       ...{ dirname: dirname(path), filename: path, main: isMain, url },
-      resolve: (name: string) => {
-        return this.#isBuiltin(name)
-          ? `node:${name.replace(/^node:/, '')}`
-          : hrefOf(this.#locate(name, path, 'import'));
-      },
+      resolve: (name: string) => this.hooks.resolve(name, url, false).url,
     });
     /** What is exported because another module does; of older modules that is known when they have been evaluated. */
     const starred = (): Getters => {
@@ -358,7 +320,7 @@ export class Loader {
     const loaded: Loaded = { ...linked, names, requests, begin, isAsync: module.isAsync };
     this.#imported.set(url, loaded);
     try {
-      for (const request of module.requests) requests.push(this.#ask(request, path));
+      for (const request of module.requests) requests.push(this.#ask(request, path, url));
     } catch (thrown) {
       this.#imported.delete(url);
       throw thrown;
@@ -366,7 +328,7 @@ export class Loader {
     loaded.isAsync ||= requests.some(({ isAsync }) => isAsync);
     const steps = code.bind(this.#scope)(
       ...requests.map((one) => one.names),
-      ...[meta, this.importFrom(path)],
+      ...[meta, this.importFrom(path, url)],
       (getters: Getters) => exporting(names, { ...starred(), ...getters }),
     );
     void steps.next();
@@ -427,10 +389,3 @@ function shown(value: object): PropertyDescriptorMap {
   const all = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([, { enumerable }]) => enumerable);
   return Object.fromEntries(all.map(([name, descriptor]) => [name, { ...descriptor, configurable: true }]));
 }
-
-const pathsOf = (from: string): readonly string[] => {
-  const folders = dirname(from).split('/');
-  return folders
-    .flatMap((name, i) => (name === 'node_modules' ? [] : [join('/', ...folders.slice(0, i + 1), 'node_modules')]))
-    .toReversed();
-};

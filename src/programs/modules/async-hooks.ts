@@ -43,12 +43,12 @@ function createHook(given: HookCallbacks): real.AsyncHook {
   if (hookNames.some((name) => given[name] !== undefined && typeof given[name] !== 'function')) real.createHook(given);
   const { init, before, after, destroy, promiseResolve, ...options } = given;
   const begins: HookCallbacks['init'] = (id, type, trigger, resource) =>
-    onTurn(process, () => init?.(numberIn(process, id), type, numberIn(process, trigger), resource));
+    onTurn(process, () => init?.call(hook, numberIn(process, id), type, numberIn(process, trigger), resource));
   const others = Object.entries({ before, after, destroy, promiseResolve }).flatMap(([name, hear]) => {
-    const own = (id: number): void => onTurn(process, () => hear?.(numberIn(process, id)));
+    const own = (id: number): void => onTurn(process, () => hear?.call(hook, numberIn(process, id)));
     return hear === undefined ? [] : [[name, own] as const];
   });
-  const hook = real.createHook({
+  const hook: real.AsyncHook = real.createHook({
     ...options,
     ...(init === undefined ? {} : { init: begins }),
     ...Object.fromEntries(others),

@@ -25,10 +25,10 @@ interface Address {
   readonly port: number;
 }
 
-/** The sockets of a machine by their ports. */
-const bound = new WeakMap<Host, Map<number, Datagrams>>();
-function portsOf(host: Host): Map<number, Datagrams> {
-  const known = bound.get(host) ?? new Map<number, Datagrams>();
+/** The sockets of a machine by their ports. Of those that share one, the last that reads gets what comes. */
+const bound = new WeakMap<Host, Map<number, readonly Datagrams[]>>();
+function portsOf(host: Host): Map<number, readonly Datagrams[]> {
+  const known = bound.get(host) ?? new Map<number, readonly Datagrams[]>();
   bound.set(host, known);
   return known;
 }
@@ -45,7 +45,10 @@ class Datagrams {
   /** Whether it keeps the process alive. */
   #isHolding = false;
   readonly close = (): void => {
-    if (this.#own !== null) portsOf(this.#process.host).delete(this.#own.port);
+    const [ports, port] = [portsOf(this.#process.host), this.#own?.port ?? 0];
+    const others = ports.get(port)?.filter((one) => one !== this) ?? [];
+    if (others.length === 0) ports.delete(port);
+    else ports.set(port, others);
     this.#own = null;
     this.receive(false);
     this.#process.open.delete(this.close);
@@ -80,7 +83,7 @@ class Datagrams {
     const port = asked === 0 ? 49_152 + host.next('port') : asked;
     const ports = portsOf(host);
     if (ports.has(port) && !isShared) return failure('EADDRINUSE');
-    ports.set(port, this);
+    ports.set(port, [...(ports.get(port) ?? []), this]);
     this.#own = { address, port };
     return 0;
   }
@@ -127,18 +130,24 @@ class Datagrams {
           return;
         }
         world.time.control(latencyUs, () => {
-          const socket = to.isOn ? portsOf(to).get(port) : undefined;
+          const socket = to.isOn ? Datagrams.#at(to, port) : undefined;
           ends(socket === undefined);
           world.causes.during(cause, () => socket?.take(bytes, from));
         });
       });
     });
   }
+  static #at(host: Host, port: number): Datagrams | undefined {
+    const all = portsOf(host).get(port);
+    return all?.findLast((one) => one.#isReceiving) ?? all?.at(-1);
+  }
   take(bytes: Buffer, { address, port }: Address): void {
+    const ownPort = this.#own?.port ?? 0;
     if (this.#peer !== null && this.#peer.port !== port) return;
     const hear = (): void => {
       if (this.#isReceiving)
         this.#handle.onmessage(bytes.length, this.#handle, bytes, { address, family: 'IPv4', port });
+      else if (this.#own === null) Datagrams.#at(this.#process.host, ownPort)?.take(bytes, { address, port });
     };
     this.#process.after(0, 'datagram', hear, bytes.length, this.#context);
   }

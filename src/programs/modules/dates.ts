@@ -6,7 +6,7 @@ import { replaceMethod, type Method, type Replaced } from '../replace.ts';
 
 let lastDate = { second: NaN, text: '' };
 /** The present time by the clock of the machine, in the format of that header. */
-function dateNow(): string {
+export function dateNow(): string {
   const second = Math.floor(caller().host.wallMs() / 1000);
   if (second !== lastDate.second) lastDate = { second, text: new Date(second * 1000).toUTCString() };
   return lastDate.text;

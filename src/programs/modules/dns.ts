@@ -70,16 +70,22 @@ const promised = (name: string, options: Options): Promise<unknown> =>
     });
   });
 
-const optionsOf = (given: unknown): Options =>
-  typeof given === 'object' && given !== null ? given : { family: Number(given ?? 0) };
+function optionsOf(name: unknown, given: unknown): Options {
+  if (name && typeof name !== 'string') throw invalidType('hostname', 'of type string', name);
+  if (!/^(?:object|number|undefined)$/.test(typeof given))
+    throw invalidType('options', 'of type object or integer', given);
+  const options: Options = typeof given === 'object' && given !== null ? given : { family: Number(given ?? 0) };
+  if (/^(?:0|(?:IPv)?[46])$/.test(String(options.family ?? 0))) return options;
+  const message = `The property 'options.family' must be one of: 0, 4, 6. Received ${options.family}`;
+  throw nodeError('ERR_INVALID_ARG_VALUE', message, TypeError);
+}
 
 /** What name servers are asked for, and how Node calls that. They know the addresses of machines, and nothing else of them. */
 const queries = { A: 'queryA', AAAA: 'queryAaaa', TXT: 'queryTxt' } as const;
 type Kind = keyof typeof queries;
 
 /** `isCancelled` is asked when the answer comes. */
-function query(kind: Kind, name: unknown, options: unknown, done: Done, isCancelled = (): boolean => false): void {
-  if (typeof name !== 'string') throw invalidType('name', 'of type string', name);
+function query(kind: Kind, name: string, options: unknown, done: Done, isCancelled = (): boolean => false): void {
   const isTimed = (options as { readonly ttl?: boolean } | undefined)?.ttl === true;
   const find = (): readonly unknown[] => {
     const host = isIP(name) === 0 ? caller().find(name) : undefined;
@@ -93,16 +99,18 @@ function query(kind: Kind, name: unknown, options: unknown, done: Done, isCancel
 
 /** The functions that ask name servers. Those for other kinds of records are refused. */
 function resolving(isCancelled?: () => boolean): Module {
-  const of =
-    (kind: Kind) =>
+  const checked =
+    (ask: (name: string, options: unknown, done: Done) => void) =>
     (name: unknown, ...rest: readonly unknown[]): void => {
       const done = rest.at(-1);
+      if (typeof name !== 'string') throw invalidType('name', 'of type string', name);
       if (typeof done !== 'function') throw invalidType('callback', 'of type function', done);
-      query(kind, name, rest.length > 1 ? rest[0] : undefined, done as Done, isCancelled);
+      ask(name, rest.length > 1 ? rest[0] : undefined, done as Done);
     };
+  const of = (kind: Kind) => checked((name, options, done) => query(kind, name, options, done, isCancelled));
   const names = Object.keys(realDns).filter((name) => /^(?:resolve|reverse)/.test(name));
   return {
-    ...Object.fromEntries(names.map((name) => [name, refusal(`dns.${name}`)])),
+    ...Object.fromEntries(names.map((name) => [name, checked(refusal(`dns.${name}`))])),
     ...{ resolve4: of('A'), resolve6: of('AAAA'), resolveTxt: of('TXT') },
     resolve(name: unknown, ...rest: readonly unknown[]): void {
       const kind = rest.length > 1 ? rest[0] : 'A';
@@ -121,21 +129,36 @@ const promising = (calls: Module): Module =>
   Object.fromEntries(
     Object.entries(calls).map(([name, call]) => [
       name,
-      (...given: readonly unknown[]) =>
-        new Promise((resolve, reject) => {
-          (call as Call)(...given, (thrown: Error | null, found: unknown) => {
-            if (thrown === null) resolve(found);
-            else reject(thrown);
-          });
-        }),
+      (...given: readonly unknown[]) => {
+        const { promise, resolve, reject } = Promise.withResolvers();
+        try {
+          (call as Call)(...given, (thrown: Error | null, found: unknown) =>
+            thrown === null ? resolve(found) : reject(thrown),
+          );
+        } catch (thrown) {
+          // Node throws at once for wrong arguments.
+          if (thrown instanceof TypeError) throw thrown;
+          reject(thrown);
+        }
+        return promise;
+      },
     ]),
   );
 
-/** There is one name server, whatever programs set. */
+/** It is never asked for a name, and complains of wrong settings. */
+const checker = new realDns.Resolver();
+
+/** The one name server answers for all others, but can't answer for one that runs in the simulation. */
+function setServers(servers: readonly string[]): void {
+  checker.setServers(servers);
+  const own = checker.getServers().find((server) => /^127\..*:/.test(server));
+  if (own !== undefined) caller().refuse(`the name server ${own}`);
+}
+
 const settings = {
   setDefaultResultOrder: () => undefined,
   getDefaultResultOrder: () => 'verbatim',
-  setServers: () => undefined,
+  setServers,
   getServers: () => ['10.0.0.254'],
 };
 
@@ -157,8 +180,9 @@ const resolverWith = (adapt: (calls: Module) => Module) =>
       };
       Object.assign(this, Object.fromEntries(Object.keys(resolving()).map((name) => [name, asking(name)])), { cancel });
     }
-    setLocalAddress(): void {
-      // A machine has one.
+    /** A machine has one. */
+    setLocalAddress(ipv4?: string, ipv6?: string): void {
+      checker.setLocalAddress(ipv4, ipv6);
     }
   };
 
@@ -167,7 +191,7 @@ export const dnsPromises = {
   ...promising(resolving()),
   ...settings,
   Resolver: resolverWith(promising),
-  lookup: (name: string, options?: unknown) => promised(name, optionsOf(options)),
+  lookup: (name: string, options?: unknown) => promised(name, optionsOf(name, options)),
 };
 
 /** Whatever else there is. */
@@ -184,13 +208,12 @@ export const dns = {
   ...settings,
   Resolver: resolverWith((calls) => calls),
   promises: dnsPromises,
-  lookup: promisable(
-    (name: string, options: unknown, done?: Done) =>
-      typeof options === 'function'
-        ? lookUp(name, {}, options as Done)
-        : lookUp(name, optionsOf(options), done as Done),
-    realDns.lookup,
-  ),
+  lookup: promisable((name: string, options: unknown, heard?: unknown) => {
+    const [asked, done] = typeof options === 'function' ? [{}, options] : [options, heard];
+    const checked = optionsOf(name, asked);
+    if (typeof done !== 'function') throw invalidType('callback', 'of type function', done);
+    lookUp(name, checked, done as Done);
+  }, realDns.lookup),
 };
 
 /** Node's own modules ask for the addresses of names there. */

@@ -34,10 +34,9 @@ export function statsOf(entry: Entry | null, isBig: boolean): StatsArray {
     return bytesOf([...values, ...Array.from({ length: 8 }, () => 0)], isBig);
   }
   const { id, mode, uid, gid, accessedMs, changedMs, statusMs, bornMs } = entry;
+  // The file of a Unix socket has its type in its mode.
+  const type = (mode & constants.S_IFMT) === 0 ? types[entry.kind] : 0;
   const size = sizeOf(entry);
   const times = [accessedMs, changedMs, statusMs, bornMs].flatMap(timeOf);
-  return bytesOf(
-    [1, mode | types[entry.kind], linksTo(entry), uid, gid, 0, 4096, id, size, Math.ceil(size / 512), ...times],
-    isBig,
-  );
+  return bytesOf([1, mode | type, linksTo(entry), uid, gid, 0, 4096, id, size, Math.ceil(size / 512), ...times], isBig);
 }

@@ -128,7 +128,8 @@ const letters = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'
 type Change = Partial<Pick<Entry, 'mode' | 'uid' | 'gid' | 'accessedMs' | 'changedMs'>>;
 /** Of what belongs to a file beside its content. */
 const change = (entry: Entry | null, changes: Change): void => {
-  if (entry !== null) Object.assign(entry, changes, { statusMs: caller().host.wallMs() });
+  const { host } = caller();
+  if (entry !== null) host.disk.touched(Object.assign(entry, changes, { statusMs: host.wallMs() }));
 };
 const owners = (uid: number, gid: number): Change => ({ ...(uid < 0 ? {} : { uid }), ...(gid < 0 ? {} : { gid }) });
 const times = (accessed: number, changed: number): Change => ({

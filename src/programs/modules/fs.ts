@@ -8,6 +8,7 @@ import { canCopy } from './file-copies.ts';
 import { opendir, opendirPromised, opendirSync } from './folders.ts';
 import { refusal, type Module } from './refused.ts';
 import { deprecate } from './util.ts';
+import { unwatchFile, watch, watchFile, watchPromised } from './watchers.ts';
 
 type Options = { readonly fd?: unknown; readonly fs?: object } | string | null | undefined;
 
@@ -47,11 +48,11 @@ export const fs = (): Module => ({
   Stats: deprecate(realFs.Stats as unknown as () => unknown, 'fs.Stats constructor is deprecated.', 'DEP0180'),
   ...{ ReadStream, WriteStream, FileReadStream: ReadStream, FileWriteStream: WriteStream },
   ...{ createReadStream, createWriteStream, opendir, opendirSync, openAsBlob },
-  ...{ watch: refusal('fs.watch'), watchFile: refusal('fs.watchFile'), unwatchFile: () => undefined },
+  ...{ watch, watchFile, unwatchFile },
 });
 
 export const promises = (): Module => ({
   ...realFs.promises,
   ...(canCopy ? {} : { cp: refusal('fs.promises.cp') }),
-  ...{ opendir: opendirPromised, watch: refusal('fs.promises.watch') },
+  ...{ opendir: opendirPromised, watch: watchPromised },
 });

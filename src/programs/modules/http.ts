@@ -7,6 +7,7 @@ import realHttp, { type Agent, type Server } from 'node:http';
 import realHttps from 'node:https';
 import type { Socket } from 'node:net';
 import { clearInterval } from 'node:timers';
+import realTls from 'node:tls';
 import { caller, running } from '../process.ts';
 import { replace, type Replaced } from '../replace.ts';
 import { dates } from './dates.ts';
@@ -51,10 +52,12 @@ const tracking = (Class: { readonly prototype: object }): Replaced => {
       const requests = new Requests(this, () => activeOf(this));
       timers.set(this, requests);
       if (this._handle === null) return;
-      this._handle.onaccepted = (socket) => {
+      const watch = (socket: unknown): void => {
         const { parser } = socket as Socket & { readonly parser?: Parser | null };
         if (parser !== undefined && parser !== null) requests.watch(parser);
       };
+      if (this instanceof realTls.Server) this.on('secureConnection', watch);
+      else this._handle.onaccepted = watch;
     },
   });
 };
@@ -85,7 +88,8 @@ function globalAgent(module: { readonly globalAgent: Agent }, Own: new (options:
 export const requests = (): readonly Replaced[] => [
   ...dates(),
   tracking(realHttp.Server),
-  tracking(realHttps.Server),
+  // That of https, and that of http2 where it takes HTTP/1, too.
+  tracking(realTls.Server),
   globalAgent(agents, realHttp.Agent),
   globalAgent(realHttps, realHttps.Agent),
 ];

@@ -1,23 +1,27 @@
 /** Node's modules as simulated programs see them. */
 
 import { EventEmitter } from 'node:events';
+import { nodeSqlite } from '../addons/index.ts';
+import { loaderOf } from '../code/load.ts';
 import { caller, type Process } from '../process.ts';
 import { asyncHooks } from './async-hooks.ts';
-import { BroadcastChannel, MessageChannel, MessagePort, receiveMessageOnPort } from './channels.ts';
 import { hooks } from './performance.ts';
 import { os } from './os.ts';
 import { real, refusal, refusedModule, refusing, type Module } from './refused.ts';
 import { share } from '../shared.ts';
 import { timers, timersPromises } from './timers.ts';
 import { bufferModule } from './buffer.ts';
+import { childProcess, cluster } from './children/index.ts';
 import { consoleOf } from './console.ts';
 import { dgram } from './datagrams.ts';
 import { diagnostics } from './diagnostics.ts';
 import { dns, dnsPromises } from './dns.ts';
 import { fs, promises } from './fs.ts';
-import { module } from './module.ts';
+import { http2 } from './http2/index.ts';
+import { moduleOf } from './module.ts';
 import { crypto } from './crypto.ts';
-import { tls } from './tls.ts';
+import { workerThreads } from './threads/index.ts';
+import { tls } from './tls/index.ts';
 import { util } from './util.ts';
 import { v8 } from './v8.ts';
 import { vm } from './vm.ts';
@@ -38,10 +42,6 @@ const pure = [
   ...['url', 'util/types', 'zlib'],
   ...['duplex', 'passthrough', 'readable', 'transform', 'writable'].map((name) => `_stream_${name}`),
 ];
-
-const never = (): undefined => undefined;
-
-const environment = (): Map<unknown, unknown> => caller().own('environment data', () => new Map());
 
 /** The functions that are global, too, are the same ones. */
 const globalTimers = Object.keys(timers).filter((name) => name in globalThis);
@@ -82,7 +82,11 @@ const makers: Readonly<Record<string, () => Module>> = {
   fs,
   'fs/promises': promises,
   net: () => real('net'),
-  http: () => real('http'),
+  http: () =>
+    Object.create(Object.prototype, {
+      ...Object.getOwnPropertyDescriptors(real('http')),
+      WebSocket: { enumerable: true, configurable: true, get: () => Reflect.get(globalThis, 'WebSocket') as unknown },
+    }) as Module,
   dgram,
   _http_common: () => real('_http_common'),
   dns: () => dns,
@@ -98,22 +102,24 @@ const makers: Readonly<Record<string, () => Module>> = {
   tty: () => ({ ...refusing('tty', real('tty'), ['ReadStream', 'WriteStream']), isatty: () => false }),
   tls: () => tls,
   https: () => real('https'),
-  worker_threads: () => ({
-    ...refusing('worker_threads', {}, ['Worker', 'moveMessagePortToContext', 'postMessageToThread']),
-    ...{ MessageChannel, MessagePort, BroadcastChannel, receiveMessageOnPort },
-    ...{ isMainThread: true, isInternalThread: false, parentPort: null, workerData: null, threadId: 0, threadName: '' },
-    ...{ resourceLimits: {}, SHARE_ENV: Symbol.for('nodejs.worker_threads.SHARE_ENV') },
-    ...{ markAsUncloneable: never, markAsUntransferable: never, isMarkedAsUntransferable: () => false },
-    setEnvironmentData: (key: unknown, value: unknown) => void environment().set(key, value),
-    getEnvironmentData: (key: unknown) => environment().get(key),
-  }),
   vm: () => vm,
   v8,
   readline: () => ({ ...lines(real('readline')), promises: lines(real('readline/promises')) }),
   'readline/promises': () => lines(real('readline/promises')),
   test: testing,
   'test/reporters': () => real('test/reporters'),
-  module: () => module,
+};
+
+/** Each process has all of these for itself. */
+const evaluated: Readonly<Record<string, (process: Process) => unknown>> = {
+  process: (process) => process.self,
+  console: consoleOf,
+  child_process: childProcess,
+  cluster,
+  http2,
+  module: moduleOf,
+  sqlite: (process) => process.own('node:sqlite', () => loaderOf(process).scripts.standIn(nodeSqlite)),
+  worker_threads: workerThreads,
 };
 
 /** `fs/promises` and the like are what `fs` has by that name. */
@@ -125,8 +131,7 @@ const partsOf = (name: string): readonly string[] =>
 /** One of Node's modules, by its name with or without `node:`. */
 export function builtinOf(process: Process, asked: string): unknown {
   const name = asked.replace(/^node:/, '');
-  if (name === 'process') return process.self;
-  if (name === 'console') return consoleOf(process);
+  if (Object.hasOwn(evaluated, name)) return evaluated[name]?.(process);
   return process.own(`node:${name}`, () => {
     const module = (makers[name] ?? (() => refusedModule(name)))();
     if (typeof module === 'function') share(module, 2);

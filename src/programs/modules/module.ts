@@ -1,46 +1,57 @@
 /** `node:module` for programs whose files the simulator loads. */
 
 import realModule, { builtinModules, constants, isBuiltin, SourceMap, stripTypeScriptTypes } from 'node:module';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Registered } from '../code/hooks.ts';
 import { loaderOf } from '../code/load.ts';
+import { pathsOf, type ScriptModule } from '../code/require.ts';
 import { unguarded } from '../fence.ts';
-import { caller } from '../process.ts';
+import type { Process } from '../process.ts';
 
-const paths = realModule as unknown as { _nodeModulePaths(folder: string): readonly string[] };
+const insides = realModule as unknown as { _nodeModulePaths(folder: string): readonly string[] };
 
 const nothing = (): undefined => undefined;
 
-/** What changes how modules are found and loaded has no effect: files are read once for all processes. */
-const without = {
-  ...{
-    register: nothing,
-    registerHooks: () => ({ deregister: nothing }),
-    syncBuiltinESMExports: nothing,
-    runMain: nothing,
-  },
+const same = {
+  ...{ builtinModules, constants, isBuiltin, SourceMap, stripTypeScriptTypes },
+  // Files are compiled once for all processes, and stacks follow source maps in any case.
   ...{ findSourceMap: nothing, flushCompileCache: nothing, getCompileCacheDir: nothing, setSourceMapsSupport: nothing },
   enableCompileCache: () => ({ status: constants.compileCacheStatus.DISABLED }),
   getSourceMapsSupport: () => ({ enabled: false, nodeModules: false, generatedCode: false }),
-  ...{ _extensions: {}, _cache: {}, _pathCache: {}, globalPaths: [] },
-};
-
-const names = {
-  ...without,
-  ...{ builtinModules, constants, isBuiltin, SourceMap, stripTypeScriptTypes },
-  createRequire(from: string | URL) {
-    const path = from instanceof URL || from.startsWith('file:') ? fileURLToPath(from) : from;
-    return loaderOf(caller()).requireFrom(path);
-  },
-  /** Tools find the packages of a project by these, although Node does not document them. */
-  _nodeModulePaths: (folder: string) => paths._nodeModulePaths(folder),
-  _resolveFilename: (name: string, parent: { readonly filename: string }) =>
-    loaderOf(caller()).requireFrom(parent.filename).resolve(name),
+  runMain: nothing,
+  /** Tools find the packages of a project by it, although Node does not document it. */
+  _nodeModulePaths: (folder: string) => insides._nodeModulePaths(folder),
   findPackageJSON: (...given: Parameters<typeof realModule.findPackageJSON>) =>
     unguarded(() => realModule.findPackageJSON(...given)),
 };
 
-/** The module is the class of all modules, too. */
-function Module(this: object, id = ''): void {
-  Object.assign(this, { id, exports: {}, loaded: false, children: [] });
+interface Registering {
+  readonly parentURL?: string | URL;
+  readonly data?: unknown;
 }
-export const module: Readonly<Record<string, unknown>> = Object.assign(Module, names, { Module }) as never;
+
+/** The module is the class of all modules, too. */
+export const moduleOf = (process: Process): object =>
+  process.own('node:module', () => {
+    const loader = loaderOf(process);
+    const { Module } = loader.scripts;
+    return Object.assign(Module, same, {
+      ...{ Module, _pathCache: {}, globalPaths: [] },
+      // Tracers ask these where a package lies.
+      _resolveLookupPaths(name: string, parent?: Partial<ScriptModule>): readonly string[] | null {
+        const from = parent?.filename ?? join(process.directory, 'file.js');
+        return isBuiltin(name) ? null : name.startsWith('.') ? [dirname(from)] : pathsOf(from);
+      },
+      _findPath: (name: string, folders: readonly string[]) => loader.scripts.foundIn(folders, name) ?? false,
+      createRequire: (from: string | URL) =>
+        loader.requireFrom(from instanceof URL || from.startsWith('file:') ? fileURLToPath(from) : from),
+      registerHooks: (hooks: Registered) => loader.hooks.add(hooks),
+      register(name: string | URL, parent?: string | URL | Registering, more?: Registering): void {
+        const isPlace = typeof parent === 'string' || parent instanceof URL;
+        const { parentURL = 'data:', data } = isPlace ? { ...more, parentURL: parent } : (parent ?? {});
+        loader.register(String(name), String(parentURL), data);
+      },
+      syncBuiltinESMExports: () => loader.syncBuiltins(),
+    });
+  });

@@ -4,6 +4,8 @@ import realNet from 'node:net';
 import { caller, contextNow } from '../process.ts';
 import { replaceMethod, type Method, type Replaced } from '../replace.ts';
 import type { Task } from '../world.ts';
+import { PipeHandle } from './pipe-handle.ts';
+import { symbolNamed } from './stream-handle.ts';
 import { TcpHandle } from './tcp-handle.ts';
 
 type Listener = (...given: readonly unknown[]) => void;
@@ -22,8 +24,6 @@ interface Inside {
 }
 
 const own = new realNet.Socket();
-const symbolNamed = (of: object, name: string): symbol =>
-  Object.getOwnPropertySymbols(of).find(({ description }) => description === name) as symbol;
 const timer = symbolNamed(own, 'timeout');
 const reinitialize = symbolNamed(realNet.Socket.prototype, 'kReinitializeHandle');
 
@@ -84,7 +84,8 @@ const { setTimeout: realSetTimeout, connect: realConnect } = prototype;
 function setTimeout(this: Inside, ms: number, listener?: Listener): unknown {
   const isRight = listener === undefined || typeof listener === 'function';
   // Node's own function clears limits, and reports wrong ones.
-  if (!(ms > 0 && ms <= longestMs && isRight)) return realSetTimeout.call(this, isRight ? ms : 0, listener);
+  if (!(typeof (ms as unknown) === 'number' && ms > 0 && ms <= longestMs && isRight))
+    return realSetTimeout.call(this, isRight ? ms : 0, listener);
   if (this.destroyed) return this;
   this.timeout = ms;
   this[timer] ??= new Idle(this);
@@ -93,19 +94,17 @@ function setTimeout(this: Inside, ms: number, listener?: Listener): unknown {
   return this;
 }
 
-/** The path of a Unix socket that somebody asks for. */
-function pathIn(given: readonly unknown[]): string | null {
+/** Whether somebody asks for a Unix socket. */
+function hasPath(given: readonly unknown[]): boolean {
   const [first] = given.flat();
-  if (typeof first === 'string') return Number(first) >= 0 ? null : first;
-  return (first as { readonly path?: string | null } | null | undefined)?.path ?? null;
+  if (typeof first === 'string') return !(Number(first) >= 0);
+  return Boolean((first as { readonly path?: unknown } | null | undefined)?.path);
 }
 
 function connect(this: Inside, ...given: readonly unknown[]): unknown {
-  const path = pathIn(given);
-  if (path !== null) return caller().refuse(`the Unix socket ${path}`);
   if (this._parent?.connecting !== true && (this.destroyed || this._handle === null)) {
     this._peername = null;
-    (this[reinitialize] as (handle: TcpHandle) => void)(new TcpHandle());
+    (this[reinitialize] as (handle: TcpHandle) => void)(hasPath(given) ? new PipeHandle() : new TcpHandle());
   }
   return Reflect.apply(realConnect, this, given);
 }
@@ -122,32 +121,12 @@ const listen: Listen = function (address, port, family, backlog, fd, ...more) {
     Reflect.apply(realListen, this, [address, port, family, backlog, fd, ...more]);
     return;
   }
-  if (port === -1) caller().refuse(`the Unix socket ${address}`);
   if (typeof fd === 'number' && fd >= 0) caller().refuse(`a server at the descriptor ${fd}`);
-  const handle = new TcpHandle();
+  const handle = port === -1 ? new PipeHandle() : new TcpHandle();
   handle.bind(address ?? '::', port);
   this._handle = handle;
   Reflect.apply(realListen, this, [address ?? '::', port, address === null ? 6 : family, backlog, fd, ...more]);
 };
-
-/** Hands the connection of another socket over to this one as soon as it stands, as TLS does. They close together. */
-export function takeOver(socket: realNet.Socket, other: realNet.Socket): void {
-  const [own, before] = [socket, other] as unknown as readonly [Inside, Inside];
-  own.connecting = true;
-  other.once('close', () => socket.destroy());
-  socket.once('close', () => other.destroy());
-  const take = (): void => {
-    const { _handle: handle } = before;
-    before._handle = null;
-    if (handle === null || socket.destroyed) return;
-    own.connecting = false;
-    (own[reinitialize] as (handle: TcpHandle) => void)(handle);
-    socket.emit('connect');
-    socket.read(0);
-  };
-  if (other.connecting) other.once('connect', take);
-  else process.nextTick(take);
-}
 
 /** What programs find in Node's classes. */
 export const sockets = (): readonly Replaced[] => [

@@ -2,7 +2,7 @@
 
 import { constants } from 'node:fs';
 import type { Entry, File } from '../entries.ts';
-import { caller, type Process } from '../process.ts';
+import { caller, type Outlet, type Process } from '../process.ts';
 import { fileError } from '../system-error.ts';
 
 const { O_APPEND, O_DSYNC, O_RDONLY, O_RDWR, O_SYNC, O_WRONLY } = constants;
@@ -24,7 +24,7 @@ export interface OpenFile {
 const none = { entry: null, isShown: false, at: 0 };
 const shown = { ...none, isShown: true, flags: O_WRONLY };
 
-const descriptorsOf = (process: Process): Map<number, OpenFile> =>
+export const descriptorsOf = (process: Process): Map<number, OpenFile> =>
   process.own(
     'descriptors',
     () =>
@@ -87,6 +87,7 @@ function read(fd: number, target: Uint8Array, position: Position): number {
   const open = reading(fd);
   const place = placeOf(position);
   const file = open.entry as File | null;
+  if (file === null && open.name === '/dev/stdin' && caller().input !== null) caller().refuse('reading a pipe by fs');
   if (file === null) return 0;
   const from = place ?? open.at;
   const chunk = file.data.subarray(from, Math.max(from, Math.min(file.size, from + target.length)));
@@ -95,9 +96,22 @@ function read(fd: number, target: Uint8Array, position: Position): number {
   return chunk.length;
 }
 
-function write(fd: number, chunk: Uint8Array, position: Position): number {
+const shownAs = ({ name }: OpenFile): number => (name === '/dev/stderr' ? 2 : 1);
+
+/** For a child that inherits the descriptor; undefined if it leads to the log. */
+export function outletTo(fd: number): Outlet | undefined {
   const open = writing(fd);
-  if (open.isShown) caller().say(Buffer.from(chunk).toString());
+  return open.isShown ? caller().outlets[shownAs(open)] : (chunk) => void writeTo(open, chunk, null);
+}
+
+const write = (fd: number, chunk: Uint8Array, position: Position): number => writeTo(writing(fd), chunk, position);
+
+function writeTo(open: OpenFile, chunk: Uint8Array, position: Position): number {
+  if (open.isShown) {
+    const outlet = caller().outlets[shownAs(open)];
+    if (outlet === undefined) caller().say(Buffer.from(chunk).toString(), shownAs(open));
+    else outlet(Buffer.from(chunk));
+  }
   if (open.entry === null) return chunk.length;
   const file = open.entry as File;
   const place = placeOf(position);

@@ -4,6 +4,7 @@ import { EventEmitter } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { constants } from 'node:os';
+import realProcess from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import { resolve } from 'node:path';
 import { inspect, parseEnv } from 'node:util';
@@ -13,6 +14,7 @@ import { credentials } from './credentials.ts';
 import { maskOf } from './files.ts';
 import { builtinOf } from './index.ts';
 import { reportOf } from './report.ts';
+import { activeSockets } from './tcp-handle.ts';
 import { printWarning, warn, warningOf } from './warnings.ts';
 
 type Finish = (of: object, event: string) => void;
@@ -66,15 +68,21 @@ function output(process: Process, fd: number): Writable {
   let text = '';
   const stream = new Writable({
     decodeStrings: false,
-    write(chunk, _encoding, done) {
+    write(chunk: string | Buffer, encoding, done) {
+      const outlet = process.outlets[fd];
+      if (outlet !== undefined) {
+        outlet(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk));
+        done();
+        return;
+      }
       const lines = (text + String(chunk)).split('\n');
       text = lines.pop() ?? '';
-      for (const line of lines) process.say(line);
+      for (const line of lines) process.say(line, fd);
       done();
     },
   });
   process.self.once('exit', () => {
-    if (text !== '') process.say(text);
+    if (text !== '') process.say(text, fd);
   });
   return Object.assign(stream, { fd, _isStdio: true });
 }
@@ -82,6 +90,8 @@ function output(process: Process, fd: number): Writable {
 function clocks(process: Process) {
   const nowUs = (): number => process.clocks().monotonicUs();
   const hrtime = (since?: readonly [number, number]): readonly [number, number] => {
+    // Node complains of what is no time.
+    if (since !== undefined) realProcess.hrtime(since as [number, number]);
     const us = nowUs() - (since === undefined ? 0 : since[0] * 1e6 + since[1] / 1000);
     return [Math.floor(us / 1e6), Math.round((us % 1e6) * 1000)];
   };
@@ -121,7 +131,8 @@ export function makeSelf(process: Process): Process['self'] {
   const self: Process['self'] = new named.process();
   const refusal = (name: string) => () => process.refuse(`process.${name}`);
   const exit = (code: unknown): never => {
-    process.exit(code ?? self.exitCode ?? 0);
+    if (!Number.isInteger(Number(code ?? 0)) || code === '') throw invalidType('code', 'of type number', code);
+    process.exit(code ?? self.exitCode);
     throw new Exited('the process has ended');
   };
   const kill = (to: number, asked: string | number = 'SIGTERM'): true => {
@@ -130,7 +141,7 @@ export function makeSelf(process: Process): Process['self'] {
     const target = [...process.host.processes].find((one) => one.pid === to) as Process | undefined;
     if (target === undefined)
       throw Object.assign(new Error('kill ESRCH'), { errno: -3, code: 'ESRCH', syscall: 'kill' });
-    if (signal !== null) process.after(0, signal, () => target.signal(signal));
+    if (signal !== null) target.sendSignal(signal);
     return true;
   };
   const make = (name: string, value: () => unknown): PropertyDescriptor => {
@@ -145,9 +156,9 @@ export function makeSelf(process: Process): Process['self'] {
       kill,
       report: reportOf(process),
       debugPort: 9229,
-      connected: false,
       _exiting: false,
     },
+    openStdin: () => (self as unknown as NodeJS.Process).stdin.resume(),
     cwd: () => process.directory,
     chdir(path: string) {
       if (typeof (path as unknown) !== 'string') throw invalidType('directory', 'of type string', path);
@@ -198,7 +209,8 @@ export function makeSelf(process: Process): Process['self'] {
     },
     ref: (one: Partial<Refable> | null) => one?.ref?.(),
     unref: (one: Partial<Refable> | null) => one?.unref?.(),
-    ...{ _getActiveHandles: () => [], _getActiveRequests: () => [] },
+    _getActiveHandles: () => activeSockets(process),
+    _getActiveRequests: () => Array.from({ length: process.active['FSReqCallback'] ?? 0 }, () => ({})),
     getActiveResourcesInfo: () =>
       Object.entries(process.active).flatMap(([type, count]) => Array.from({ length: count }, () => type)),
   });
@@ -206,7 +218,7 @@ export function makeSelf(process: Process): Process['self'] {
   Object.defineProperties(self, {
     stdout: make('stdout', () => output(process, 1)),
     stderr: make('stderr', () => output(process, 2)),
-    stdin: make('stdin', () => Object.assign(Readable.from([]), { fd: 0 })),
+    stdin: make('stdin', () => Object.assign(process.input?.() ?? Readable.from([]), { fd: 0 })),
     [Symbol.toStringTag]: { value: 'process' },
   });
   return self;

@@ -1,11 +1,7 @@
 /** What can't be simulated. It is refused by name when a program uses it, not when it is imported: many packages import what they never need. */
 
-import { execFileSync } from 'node:child_process';
-import { EventEmitter } from 'node:events';
 import { createRequire } from 'node:module';
-import realProcess from 'node:process';
-import { unguarded } from '../fence.ts';
-import { aside, caller } from '../process.ts';
+import { caller } from '../process.ts';
 
 export type Module = Readonly<Record<string, unknown>>;
 
@@ -38,49 +34,7 @@ export const allowing = (name: string, base: Module, names: readonly string[]): 
   return { ...base, ...Object.fromEntries(refused) };
 };
 
-function cluster(): Module {
-  const base = Object.assign(new EventEmitter(), { isPrimary: true, isMaster: true, isWorker: false, workers: {} });
-  return Object.assign(
-    base,
-    refusing('cluster', { settings: {}, SCHED_NONE: 1, SCHED_RR: 2, schedulingPolicy: 2 }, [
-      'fork',
-      'setupPrimary',
-      'setupMaster',
-      'disconnect',
-    ]),
-  );
-}
-
-let v8Options: string | null = null;
-
-/** Tools such as knex ask `node` for its options before they start, and read what it prints. */
-function childProcess(): Module {
-  const base = refusing('child_process', real('child_process'));
-  const execFile = (program: unknown, words: unknown, ...more: readonly unknown[]): unknown => {
-    const process = caller();
-    const heard = more.at(-1);
-    const isAsked =
-      program === (process.self as unknown as NodeJS.Process).execPath && String(words) === '--v8-options';
-    if (!isAsked || typeof heard !== 'function') return process.refuse('child_process.execFile');
-    v8Options ??= aside(() =>
-      unguarded(() => execFileSync(realProcess.execPath, ['--v8-options'], { encoding: 'utf8' })),
-    );
-    process.ref();
-    process.after(0, 'options of node', () => {
-      process.unref();
-      (heard as Call)(null, v8Options, '');
-    });
-    return new EventEmitter();
-  };
-  return { ...base, execFile };
-}
-type Call = (...given: readonly unknown[]) => unknown;
-
 const makers: Readonly<Record<string, () => Module>> = {
-  cluster,
-  child_process: childProcess,
-  http2: () =>
-    refusing('http2', real('http2'), ['connect', 'createServer', 'createSecureServer', 'performServerHandshake']),
   // No inspector is ever open, and many programs ask whether one is.
   inspector: () => ({ ...refusing('inspector', real('inspector')), url: () => undefined }),
   // These change all of Node as soon as they are loaded.

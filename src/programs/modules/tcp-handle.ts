@@ -3,31 +3,13 @@
  * number of an error, as libuv does.
  */
 
-import type { AsyncResource } from 'node:async_hooks';
 import { setImmediate } from 'node:timers';
-import realNet from 'node:net';
-import { bindingOf } from '../fence.ts';
-import { caller, contextFor, contextNow, type Process } from '../process.ts';
+import { caller, contextFor, type Process } from '../process.ts';
 import { errnoOf } from '../system-error.ts';
 import { connectTo } from '../tcp.ts';
 import type { Connection } from '../world.ts';
+import { eof, ownerSymbol, StreamHandle, wrote, type Request } from './stream-handle.ts';
 
-const { TCP } = bindingOf('tcp_wrap') as unknown as { readonly TCP: { readonly prototype: object } };
-const { streamBaseState, ...at } = bindingOf('stream_wrap') as unknown as Readonly<
-  Record<'kReadBytesOrError' | 'kArrayBufferOffset' | 'kBytesWritten' | 'kLastWriteWasAsync', number>
-> & { readonly streamBaseState: Int32Array };
-
-/** The field in which a handle has its socket or its server. */
-export const ownerSymbol = ((): symbol => {
-  const handle = { readStart: () => 0, close: () => undefined };
-  new realNet.Socket({ handle } as object).destroy();
-  return Object.getOwnPropertySymbols(handle)[0] as symbol;
-})();
-
-/** An operation of Node's that waits for its end. */
-interface Request {
-  oncomplete?: (this: Request, status: number, ...more: readonly unknown[]) => void;
-}
 interface Parser {
   close(): void;
 }
@@ -47,10 +29,19 @@ const any = new Set(['::', '0.0.0.0']);
 /** Machines have addresses of IPv4 only, but themselves. */
 const addressOfIPv6 = (address: string): string => (address === '::1' ? '127.0.0.1' : address.replace(/^::ffff:/i, ''));
 
-export class TcpHandle {
+const handlesOf = (process: Process): Set<TcpHandle> => process.own('handles', () => new Set<TcpHandle>());
+
+/** The sockets and servers that are open, and may keep the process alive. */
+export const activeSockets = (process: Process): readonly unknown[] =>
+  [...handlesOf(process)].flatMap((handle) =>
+    handle.hasRef() ? ((Reflect.get(handle, ownerSymbol) as object | undefined) ?? []) : [],
+  );
+
+export class TcpHandle extends StreamHandle {
   readonly #process: Process = caller();
-  readonly #context: AsyncResource = contextNow('TCPWRAP');
   #connection: Connection | null = null;
+  /** The handles for the same connection or port, of which other processes may have some. */
+  #copies: TcpHandle[] = [this];
   /** Where it was told to be. */
   #bound: Endpoint | null = null;
   #local: Endpoint | null = null;
@@ -70,17 +61,6 @@ export class TcpHandle {
   /** What has arrived and did not fit in there. */
   #left: Buffer | null = null;
 
-  // What Node's modules read and set.
-  reading = false;
-  bytesRead = 0;
-  bytesWritten = 0;
-  writeQueueSize = 0;
-  readonly fd = -1;
-  /** Node's parser of HTTP would take the bytes from the kernel. */
-  readonly isStreamBase = false;
-  /** What arrives runs in the async context of whoever made the connection, even if an agent reuses it for another request. */
-  readonly asyncReset = undefined;
-  onread: (bytes?: ArrayBufferLike) => unknown = () => undefined;
   onconnection: (status: number, client: TcpHandle) => void = () => undefined;
   /** Called after a server's program has heard of a connection. */
   onaccepted: ((owner: unknown) => void) | null = null;
@@ -93,7 +73,35 @@ export class TcpHandle {
   };
 
   constructor() {
+    super();
     this.#process.open.add(this.#end);
+    handlesOf(this.#process).add(this);
+  }
+  get connection(): Connection | null {
+    return this.#connection;
+  }
+  protected another(): TcpHandle {
+    return new TcpHandle();
+  }
+  /** For the process that has the turn. A connection is then its own; a port stays with the first that listens. */
+  copy(): TcpHandle {
+    const copy = this.another();
+    copy.#copies = this.#copies;
+    this.#copies.push(copy);
+    copy.#bound = this.#local ?? this.#bound;
+    if (this.#connection !== null) copy.#take(this.#connection);
+    [copy.#local, copy.#remote] = [this.#local, this.#remote];
+    return copy;
+  }
+  #take(connection: Connection): void {
+    connection.pause();
+    connection.moveTo(this.#process, this.context);
+    this.#attach(connection);
+    if (this.#isReading) connection.resume();
+  }
+  /** Another one that is still open. */
+  #heir(): TcpHandle | undefined {
+    return this.#copies.findLast((one) => one !== this && one.#process.isAlive);
   }
 
   /** Like a handle of libuv, it keeps the process alive while it waits for something. */
@@ -122,9 +130,6 @@ export class TcpHandle {
   hasRef(): boolean {
     return this.#isRef;
   }
-  getAsyncId(): number {
-    return this.#context.asyncId();
-  }
 
   bind(address: string, port: number): number {
     this.#bound = { address, port };
@@ -147,50 +152,67 @@ export class TcpHandle {
     const own = addressOfIPv6(address);
     if (!any.has(own) && this.#process.find(own) !== host) return errnoOf('EADDRNOTAVAIL');
     const port = asked === 0 ? 49_152 + host.next('port') : asked;
-    if (host.ports.has(port)) return errnoOf('EADDRINUSE');
+    const isShared = this.#copies.some((one) => one.#isListening);
+    if (host.ports.has(port) && !isShared) return errnoOf('EADDRINUSE');
     this.#local = { address, port };
     this.#isListening = true;
-    host.ports.set(port, {
-      owner: this.#process,
-      context: contextFor(this.#process, 'TCPWRAP'),
-      isLocal: own.startsWith('127.'),
-      accepted: (connection) => this.#context.runInAsyncScope(() => connection.serve(() => this.#accept(connection))),
-    });
+    if (!isShared) this.#takePort();
     this.#hold();
     return 0;
   }
+  #takePort(): void {
+    const { address, port } = this.#local as Endpoint;
+    this.#process.host.ports.set(port, {
+      owner: this.#process,
+      context: contextFor(this.#process, 'TCPWRAP'),
+      isLocal: addressOfIPv6(address).startsWith('127.'),
+      accepted: (connection) => this.context.runInAsyncScope(() => connection.serve(() => this.#accept(connection))),
+    });
+  }
   #accept(connection: Connection): void {
-    const client = new TcpHandle();
-    client.#use(connection, this.#local?.address === '::' ? '::ffff:' : '');
+    const client = this.another();
+    client.use(connection, this.#local?.address === '::' ? '::ffff:' : '');
     connection.pause();
     this.onconnection(0, client);
     this.onaccepted?.(Reflect.get(client, ownerSymbol));
   }
   #stopListening(): void {
     this.#isListening = false;
-    this.#process.host.ports.delete(this.#local?.port ?? 0);
+    const { ports } = this.#process.host;
+    const port = this.#local?.port ?? 0;
+    if (ports.get(port)?.owner !== this.#process) return;
+    ports.delete(port);
+    const next = this.#copies.find((one) => one.#isListening);
+    if (next !== undefined) next.#takePort();
   }
 
   connect(request: Request, address: string, port: number): number {
     const process = this.#process;
     const to = process.find(address === '0.0.0.0' ? '127.0.0.1' : address);
+    if (to === undefined) return this.refuse(request, 'EHOSTUNREACH');
     this.#connecting = request;
     this.#hold();
-    if (to === undefined) {
-      process.after(0, 'no way', () => this.#fail('EHOSTUNREACH'), 0, this.#context);
-      return 0;
-    }
-    this.#use(connectTo(process.world, process, this.#context, to, port, address, this.#bound?.port));
+    this.use(connectTo(process.world, process, this.context, to, port, address, this.#bound?.port));
+    return 0;
+  }
+  /** The attempt to connect fails, on a turn of its own. */
+  protected refuse(request: Request, code: string): number {
+    this.#connecting = request;
+    this.#hold();
+    this.#process.after(0, 'no way', () => this.#fail(code), 0, this.context);
     return 0;
   }
   connect6(request: Request, address: string, port: number): number {
     return this.connect(request, addressOfIPv6(address === '::' ? '::1' : address), port);
   }
   /** `as`: the prefix for IPv4 addresses at a server that listens for IPv6, too. */
-  #use(connection: Connection, as = ''): void {
-    this.#connection = connection;
+  use(connection: Connection, as = ''): void {
     this.#local = { address: as + connection.localAddress, port: connection.localPort };
     this.#remote = { address: as + connection.remoteAddress, port: connection.remotePort };
+    this.#attach(connection);
+  }
+  #attach(connection: Connection): void {
+    this.#connection = connection;
     connection.face = {
       connected: () => this.#connected(0),
       data: (chunk) => {
@@ -200,7 +222,7 @@ export class TcpHandle {
       end: () => {
         this.#isReading = false;
         this.#hold();
-        this.#say(errnoOf('EOF'));
+        this.say(eof);
       },
       drain: () => this.#written(0),
       fail: (code) => this.#fail(code),
@@ -222,21 +244,15 @@ export class TcpHandle {
     }
     if (this.#isReading) {
       this.#isReading = false;
-      this.#say(errno);
+      this.say(errno);
     }
     this.#written(errno);
     this.#hold();
   }
 
-  #say(count: number, chunk?: Buffer): unknown {
-    streamBaseState[at.kReadBytesOrError] = count;
-    streamBaseState[at.kArrayBufferOffset] = chunk?.byteOffset ?? 0;
-    return this.onread(chunk?.buffer);
-  }
   #read(chunk: Buffer): void {
     if (this.#place === null) {
-      this.bytesRead += chunk.length;
-      this.#say(chunk.length, chunk);
+      this.say(chunk.length, chunk);
       return;
     }
     let left = chunk;
@@ -244,8 +260,7 @@ export class TcpHandle {
       const part = left.subarray(0, this.#place.length);
       this.#place.set(part);
       left = left.subarray(part.length);
-      this.bytesRead += part.length;
-      const next = this.#say(part.length);
+      const next = this.say(part.length);
       if (next instanceof Uint8Array) this.#place = next;
     }
     this.#left = left.length === 0 ? null : left;
@@ -256,7 +271,7 @@ export class TcpHandle {
   readStart(): number {
     this.#isReading = true;
     const left = this.#left;
-    if (left !== null) this.#process.after(0, 'data', () => this.#readOn(left), 0, this.#context);
+    if (left !== null) this.#process.after(0, 'data', () => this.#readOn(left), 0, this.context);
     else this.#connection?.resume();
     this.#hold();
     return 0;
@@ -275,41 +290,14 @@ export class TcpHandle {
     return 0;
   }
 
-  writeBuffer(request: Request, data: Uint8Array): number {
-    // The program may use its buffer again.
-    return this.#write(request, Buffer.from(data));
-  }
-  writeUtf8String(request: Request, text: string): number {
-    return this.#write(request, Buffer.from(text));
-  }
-  writeLatin1String(request: Request, text: string): number {
-    return this.#write(request, Buffer.from(text, 'latin1'));
-  }
-  writeAsciiString(request: Request, text: string): number {
-    return this.#write(request, Buffer.from(text, 'latin1'));
-  }
-  writeUcs2String(request: Request, text: string): number {
-    return this.#write(request, Buffer.from(text, 'utf16le'));
-  }
-  /** Buffers, or texts and their encodings in turns. */
-  writev(request: Request, chunks: readonly unknown[], isBuffers: boolean): number {
-    if (isBuffers) return this.#write(request, Buffer.concat(chunks as readonly Buffer[]));
-    const all: Buffer[] = [];
-    for (let i = 0; i < chunks.length; i += 2) {
-      const chunk = chunks[i];
-      all.push(typeof chunk === 'string' ? Buffer.from(chunk, chunks[i + 1] as BufferEncoding) : (chunk as Buffer));
-    }
-    return this.#write(request, Buffer.concat(all));
-  }
-  #write(request: Request, chunk: Buffer): number {
+  write(request: Request, chunk: Buffer): number {
     const connection = this.#connection;
-    streamBaseState[at.kBytesWritten] = chunk.length;
-    streamBaseState[at.kLastWriteWasAsync] = 0;
+    wrote(chunk.length, false);
     if (connection === null) return errnoOf('EBADF');
     if (connection.error !== null) return errnoOf(connection.error);
     this.bytesWritten += chunk.length;
     if (connection.write(chunk)) return 0;
-    streamBaseState[at.kLastWriteWasAsync] = 1;
+    wrote(chunk.length, true);
     this.#writing = request;
     this.writeQueueSize = chunk.length;
     this.#hold();
@@ -333,7 +321,7 @@ export class TcpHandle {
       request.oncomplete?.(0);
       this.#hold();
     };
-    this.#process.after(0, 'ended', ended, 0, this.#context);
+    this.#process.after(0, 'ended', ended, 0, this.context);
     return 0;
   }
 
@@ -346,11 +334,16 @@ export class TcpHandle {
     return 0;
   }
   #close(isReset: boolean, closed?: () => void): void {
-    if (this.#isClosing) return;
+    if (!this.#copies.includes(this)) return;
     this.#isClosing = true;
     if (this.#isListening) this.#stopListening();
-    this.#connection?.close(isReset);
+    const heir = this.#heir();
+    this.#copies.splice(this.#copies.indexOf(this), 1);
+    if (heir === undefined) this.#connection?.close(isReset);
+    else if (this.#connection?.owner === this.#process) heir.#take(this.#connection);
+    this.#connection = null;
     this.#process.open.delete(this.#end);
+    handlesOf(this.#process).delete(this);
     this.#isReading = false;
     const connecting = this.#connecting;
     this.#connecting = null;
@@ -362,7 +355,7 @@ export class TcpHandle {
       this.#isClosing = false;
       this.#hold();
     };
-    this.#process.after(0, 'closed', over, 0, this.#context);
+    this.#process.after(0, 'closed', over, 0, this.context);
   }
 
   setNoDelay(): number {
@@ -382,5 +375,3 @@ export class TcpHandle {
     return this.#service;
   }
 }
-// Node asks of handles whether they are such ones.
-Object.setPrototypeOf(TcpHandle.prototype, TCP.prototype);

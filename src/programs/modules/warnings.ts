@@ -1,6 +1,7 @@
 /** What Node says on stderr of its own accord. */
 
 import type { Process } from '../process.ts';
+import { invalidType } from '../system-error.ts';
 
 export interface Warning extends Error {
   readonly code?: string;
@@ -15,6 +16,8 @@ interface Options {
 /** Of what `process.emitWarning` is given. */
 export function warningOf(warning: string | Error, type: string | Options = 'Warning', code?: string): Warning {
   if (warning instanceof Error) return warning;
+  if (typeof (warning as unknown) !== 'string')
+    throw invalidType('warning', 'of type string or an instance of Error', warning);
   const options = typeof type === 'string' ? { type, ...(typeof code === 'string' ? { code } : {}) } : type;
   const { type: name = 'Warning', ...more } = options;
   return Object.assign(new Error(warning), { name, ...more });

@@ -5,7 +5,7 @@ import { loaderOf } from '../code/load.ts';
 import type { OwnGlobals } from '../globals.ts';
 import type { Process } from '../process.ts';
 import { SimulatedFile } from './blob.ts';
-import { BroadcastChannel, MessageChannel, MessagePort } from './channels.ts';
+import { BroadcastChannel, MessageChannel, MessagePort } from './threads/channels.ts';
 import { fetch } from './fetch.ts';
 import { classes, performanceOf } from './performance.ts';
 import { wasm } from './wasm.ts';

@@ -6,7 +6,7 @@ try {
 }
 setTimeout(() => {
   try {
-    require('http2').createServer();
+    require('repl').start();
   } catch (error) {
     console.error('cannot start:', error);
     process.exit(1);

@@ -7,10 +7,11 @@ const { WAY, FILE } = process.env;
 const ways = {
   'the global object of a context': () => Function('return process')().binding('fs'),
   'a binding': () => process.binding('tcp_wrap'),
-  'a thread': () => new Worker('0', { eval: true }),
-  'a process': () => child.spawn('true'),
-  'a process that is waited for': () => child.execSync('true'),
-  'a Unix socket': () => net.connect(FILE),
+  'an option of a thread': () => new Worker('0', { eval: true, execArgv: ['--expose-internals'] }),
+  'a program of the machine': () => child.spawn('touch', [FILE]),
+  'a process that is waited for': () => child.execSync(`touch ${FILE}`),
+  'a shell': () => child.exec(`echo > ${FILE}`),
+  'a descriptor': () => net.createServer().listen({ fd: 0 }),
   'an addon': () => process.dlopen({ exports: {} }, FILE),
 };
 if (WAY === undefined) console.log(JSON.stringify(Object.keys(ways)));

@@ -1,0 +1,217 @@
+/** `node:sqlite`, by SQLite as WebAssembly. */
+
+import type { MakeAddon } from './index.ts';
+import { Connection, extendedNumber, refusing, SqliteFailure, type Prepared, type Value } from './sqlite.ts';
+
+const refuse = refusing('node:sqlite');
+const failure = (code: string, message: string, Class = Error): Error => Object.assign(new Class(message), { code });
+
+/** What `sqlite3_errstr` says of those that programs meet. */
+const texts: Readonly<Record<number, string>> = {
+  ...{ 1: 'SQL logic error', 5: 'database is locked', 8: 'attempt to write a readonly database', 10: 'disk I/O error' },
+  ...{ 13: 'database or disk is full', 14: 'unable to open database file', 19: 'constraint failed' },
+};
+
+/** Errors become those of Node. */
+function attempt<Made>(action: () => Made): Made {
+  try {
+    return action();
+  } catch (thrown) {
+    if (!(thrown instanceof SqliteFailure)) throw thrown;
+    const { message, errno } = thrown;
+    throw Object.assign(failure('ERR_SQLITE_ERROR', message), {
+      errcode: extendedNumber(thrown),
+      errstr: texts[errno] ?? message,
+    });
+  }
+}
+
+function checked(value: unknown, place: number): unknown {
+  if (value === null || /^(?:number|string|bigint)$/.test(typeof value) || value instanceof Uint8Array) return value;
+  if (typeof value === 'boolean') return BigInt(value);
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  throw failure('ERR_INVALID_ARG_TYPE', `Provided value cannot be bound to SQLite parameter ${place + 1}.`, TypeError);
+}
+
+interface Manners {
+  readBigInts?: boolean;
+  returnArrays?: boolean;
+  allowBareNamedParameters?: boolean;
+  allowUnknownNamedParameters?: boolean;
+}
+
+class StatementSync {
+  readonly #prepared: Prepared;
+  readonly #database: DatabaseSync;
+  readonly #manners: Manners;
+  readonly sourceSQL: string;
+
+  constructor(database: DatabaseSync, prepared: Prepared, sql: string, manners: Manners) {
+    this.#database = database;
+    this.#prepared = prepared;
+    this.#manners = manners;
+    this.sourceSQL = sql;
+  }
+  #bind(given: readonly unknown[]): void {
+    if (!this.#database.isOpen) throw failure('ERR_INVALID_STATE', 'statement has been finalized');
+    const { parameters } = this.#prepared;
+    const { allowBareNamedParameters = true, allowUnknownNamedParameters = false } = this.#manners;
+    const [first] = given;
+    const hasNames = typeof first === 'object' && first !== null && !ArrayBuffer.isView(first);
+    const values: unknown[] = parameters.map(() => null);
+    for (const [name, value] of Object.entries(hasNames ? first : {})) {
+      const place = parameters.indexOf(/^[:@$]/.test(name) ? name.slice(1) : allowBareNamedParameters ? name : '');
+      if (place >= 0) values[place] = checked(value, place);
+      else if (!allowUnknownNamedParameters) throw failure('ERR_INVALID_STATE', `Unknown named parameter '${name}'`);
+    }
+    const free = parameters.flatMap((name, place) => (name === null || /^\d/.test(name) ? [place] : []));
+    given.slice(hasNames ? 1 : 0).forEach((value, i) => {
+      if (free[i] === undefined) throw new SqliteFailure('column index out of range', 25);
+      values[free[i]] = checked(value, free[i]);
+    });
+    this.#prepared.bind(values, false);
+  }
+  #shown(value: Value): unknown {
+    if (value instanceof Uint8Array) return new Uint8Array(value);
+    if (typeof value !== 'bigint' || this.#manners.readBigInts === true) return value;
+    if (Number.isSafeInteger(Number(value))) return Number(value);
+    throw failure(
+      'ERR_OUT_OF_RANGE',
+      `Value is too large to be represented as a JavaScript number: ${value}`,
+      RangeError,
+    );
+  }
+  *#rows(): Generator<object> {
+    const rows = this.#prepared.rows(true);
+    try {
+      for (let next; (next = attempt(() => rows.next())).done !== true;) {
+        const values = next.value.map((value) => this.#shown(value));
+        const named = this.#prepared.names.map((name, i) => [name, values[i]] as const);
+        yield this.#manners.returnArrays === true
+          ? values
+          : (Object.setPrototypeOf(Object.fromEntries(named), null) as object);
+      }
+    } finally {
+      rows.return(undefined);
+    }
+  }
+  iterate(...given: readonly unknown[]): Generator<object> {
+    attempt(() => this.#bind(given));
+    return this.#rows();
+  }
+  all(...given: readonly unknown[]): readonly object[] {
+    return [...this.iterate(...given)];
+  }
+  get(...given: readonly unknown[]): object | undefined {
+    const [first] = this.iterate(...given);
+    return first;
+  }
+  run(...given: readonly unknown[]): object {
+    const { changes, lastId } = attempt(() => (this.#bind(given), this.#prepared.run()));
+    return { changes: this.#shown(BigInt(changes)), lastInsertRowid: this.#shown(lastId) };
+  }
+  setReadBigInts(isWanted: boolean): void {
+    this.#manners.readBigInts = isWanted;
+  }
+  setReturnArrays(isWanted: boolean): void {
+    this.#manners.returnArrays = isWanted;
+  }
+  setAllowBareNamedParameters(isWanted: boolean): void {
+    this.#manners.allowBareNamedParameters = isWanted;
+  }
+  setAllowUnknownNamedParameters(isWanted: boolean): void {
+    this.#manners.allowUnknownNamedParameters = isWanted;
+  }
+  readonly columns = refuse('columns');
+  get expandedSQL(): string {
+    return refuse('expandedSQL')();
+  }
+}
+
+interface Options extends Manners {
+  readonly open?: boolean;
+  readonly readOnly?: boolean;
+  readonly enableForeignKeyConstraints?: boolean;
+}
+
+/** Each process has this module for itself. */
+const own = { wasm: (): unknown => null };
+
+class DatabaseSync {
+  readonly #path: string;
+  readonly #options: Options;
+  #connection: Connection | null = null;
+  #statements: Prepared[] = [];
+
+  constructor(path: string | Buffer | URL, options: Options = {}) {
+    if (typeof path !== 'string' && !(path instanceof Uint8Array) && !((path as unknown) instanceof URL)) {
+      throw failure(
+        'ERR_INVALID_ARG_TYPE',
+        'The "path" argument must be a string, Uint8Array, or URL without null bytes.',
+        TypeError,
+      );
+    }
+    this.#path = path instanceof URL ? decodeURIComponent(path.pathname) : path.toString();
+    this.#options = options;
+    if (options.open !== false) this.open();
+  }
+  get #open(): Connection {
+    if (this.#connection === null) throw failure('ERR_INVALID_STATE', 'database is not open');
+    return this.#connection;
+  }
+  open(): void {
+    if (this.isOpen) throw failure('ERR_INVALID_STATE', 'database is already open');
+    const { readOnly = false, enableForeignKeyConstraints = true } = this.#options;
+    this.#connection = attempt(() => new Connection(own.wasm(), this.#path, { readOnly }));
+    this.exec(`pragma foreign_keys = ${enableForeignKeyConstraints ? 'on' : 'off'}`);
+  }
+  get isOpen(): boolean {
+    return this.#connection !== null;
+  }
+  get isTransaction(): boolean {
+    return this.#open.inTransaction;
+  }
+  location(name = 'main'): Value {
+    const path = this.#open.query('pragma database_list').find(([, its]) => its === name)?.[2] ?? '';
+    return path === '' ? null : path;
+  }
+  exec(sql: string): void {
+    attempt(() => this.#open.exec(sql));
+  }
+  prepare(sql: string, manners: Manners = {}): StatementSync {
+    const prepared = attempt(() => this.#open.prepare(sql));
+    this.#statements.push(prepared);
+    return new StatementSync(this, prepared, sql, { ...this.#options, ...manners });
+  }
+  function(name: string, ...given: readonly unknown[]): void {
+    const action = given.at(-1) as (...values: readonly Value[]) => unknown;
+    const { varargs = false, deterministic = false } = (given.length > 1 ? given[0] : {}) as Readonly<
+      Record<string, boolean>
+    >;
+    this.#open.function(name, varargs ? -1 : action.length, action, { deterministic });
+  }
+  close(): void {
+    for (const prepared of this.#statements.splice(0)) prepared.finalize();
+    this.#open.close();
+    this.#connection = null;
+  }
+  [Symbol.dispose](): void {
+    if (this.isOpen) this.close();
+  }
+}
+for (const name of [
+  'aggregate',
+  'createSession',
+  'applyChangeset',
+  'loadExtension',
+  'setAuthorizer',
+  'createTagStore',
+]) {
+  Object.defineProperty(DatabaseSync.prototype, name, { value: refuse(name) });
+}
+
+export const makeAddon: MakeAddon = (load) => {
+  let wasm: unknown;
+  own.wasm = () => (wasm ??= load('node-sqlite3-wasm'));
+  return { DatabaseSync, StatementSync, backup: refuse('backup'), constants: {} };
+};

@@ -1,0 +1,158 @@
+/** Frames, errors and settings of HTTP/2 (RFC 9113), and the arrays through which Node's `http2` hands settings over. */
+
+export const types = {
+  ...{ data: 0, headers: 1, priority: 2, reset: 3, settings: 4, promise: 5, ping: 6, goaway: 7, window: 8 },
+  ...{ continuation: 9, altsvc: 10, origin: 12 },
+} as const;
+export const flags = { end: 1, ack: 1, endHeaders: 4, padded: 8, priority: 32 } as const;
+
+/** In the order of their numbers. */
+export const errorNames = [
+  ...['NO_ERROR', 'PROTOCOL_ERROR', 'INTERNAL_ERROR', 'FLOW_CONTROL_ERROR', 'SETTINGS_TIMEOUT', 'STREAM_CLOSED'],
+  ...['FRAME_SIZE_ERROR', 'REFUSED_STREAM', 'CANCEL', 'COMPRESSION_ERROR', 'CONNECT_ERROR', 'ENHANCE_YOUR_CALM'],
+  ...['INADEQUATE_SECURITY', 'HTTP_1_1_REQUIRED'],
+].map((name) => `NGHTTP2_${name}`);
+export const errors = { none: 0, protocol: 1, flow: 3, refused: 7, calm: 11 } as const;
+
+/** What nghttp2 returns where it fails. */
+export const failures = { protocol: -505, noId: -509, closed: -510, frameSize: -522, magic: -903 } as const;
+export const failureTexts: Readonly<Record<number, string>> = {
+  [failures.protocol]: 'Protocol error',
+  [failures.noId]: 'No more Stream ID available',
+  [failures.closed]: 'Stream was already closed or invalid',
+  [failures.magic]: 'Received bad client magic byte string',
+};
+
+export const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+export const headerBytes = 9;
+
+export interface Frame {
+  readonly type: number;
+  readonly flags: number;
+  readonly id: number;
+  readonly body: Buffer;
+}
+
+export function bytesOf({ type, flags: bits, id, body }: Frame): Buffer {
+  const bytes = Buffer.concat([Buffer.alloc(headerBytes), body]);
+  bytes.writeUIntBE(body.length, 0, 3);
+  bytes.set([type, bits], 3);
+  bytes.writeUInt32BE(id, 5);
+  return bytes;
+}
+
+/** The frame at the beginning; null if it has not come whole. */
+export function frameIn(bytes: Buffer): Frame | null {
+  const end = bytes.length < headerBytes ? Infinity : headerBytes + bytes.readUIntBE(0, 3);
+  if (end > bytes.length) return null;
+  return {
+    type: bytes.readUInt8(3),
+    flags: bytes.readUInt8(4),
+    id: idAt(bytes, 5),
+    body: bytes.subarray(headerBytes, end),
+  };
+}
+
+export const idAt = (bytes: Buffer, at: number): number => bytes.readUInt32BE(at) & 0x7fffffff;
+
+/** Without padding and priority. */
+export function contentOf({ type, flags: bits, body }: Frame): Buffer {
+  const isPadded = (bits & flags.padded) !== 0;
+  const from = (isPadded ? 1 : 0) + (type === types.headers && (bits & flags.priority) !== 0 ? 5 : 0);
+  return body.subarray(from, body.length - (isPadded ? body.readUInt8(0) : 0));
+}
+
+export function words(...numbers: readonly number[]): Buffer {
+  const bytes = Buffer.alloc(4 * numbers.length);
+  numbers.forEach((number, i) => bytes.writeUInt32BE(number >>> 0, 4 * i));
+  return bytes;
+}
+
+/** A text behind its length. */
+export const counted = (text: string): Buffer =>
+  Buffer.concat([words(text.length).subarray(2), Buffer.from(text, 'latin1')]);
+
+export const settingIds = { table: 1, push: 2, streams: 3, window: 4, frame: 5, headers: 6, connect: 8 } as const;
+export type Settings = ReadonlyMap<number, number>;
+
+const { table, push, streams, window, frame, headers, connect } = settingIds;
+const any = 2 ** 32 - 1;
+/** In the order in which Node's array has them. Behind them stand a bit for each that is set, and then custom settings. */
+export const firstSettings: Settings = new Map([
+  [table, 4096],
+  [push, 1],
+  [window, 65_535],
+  [frame, 16_384],
+  [streams, any],
+  [headers, any],
+  [connect, 0],
+]);
+const order = [...firstSettings.keys()];
+const [bitsAt, customAt] = [order.length, order.length + 1];
+
+export const settingsBuffer = new Uint32Array(customAt + 21);
+
+const customSettings = (): readonly (readonly [number, number])[] =>
+  Array.from({ length: settingsBuffer[customAt] ?? 0 }, (_, i) => {
+    const [id = 0, value = 0] = settingsBuffer.subarray(customAt + 1 + 2 * i);
+    return [id, value] as const;
+  });
+
+/** Node names the custom settings that a new session is to read one behind the other, but with room for values. */
+export const wantedSettings = (): readonly number[] => customSettings().map(([id]) => id);
+
+/** Those that Node has put into its array. */
+export function askedSettings(): Settings {
+  const set = order.flatMap((id, i) =>
+    ((settingsBuffer[bitsAt] ?? 0) >> i) & 1 ? [[id, settingsBuffer[i] ?? 0] as const] : [],
+  );
+  return new Map([...set.toSorted(([a], [b]) => a - b), ...customSettings()]);
+}
+
+export function showSettings(settings: Settings): void {
+  const custom = [...settings].filter(([id]) => !order.includes(id));
+  settingsBuffer.set([
+    ...order.map((id) => settings.get(id) ?? 0),
+    2 ** order.length - 1,
+    custom.length,
+    ...custom.flat(),
+  ]);
+}
+
+export const packSettings = (settings: Settings): Buffer =>
+  Buffer.concat([...settings].flatMap(([id, value]) => [words(id).subarray(2), words(value)]));
+
+export const settingsIn = (body: Buffer): Settings =>
+  new Map(
+    Array.from({ length: Math.ceil(body.length / 6) }, (_, i) => [
+      body.readUInt16BE(6 * i),
+      body.readUInt32BE(6 * i + 2),
+    ]),
+  );
+
+/** The options of the next session, by their places in Node's array; the last place has a bit for each that is set. */
+export const optionsBuffer = new Uint32Array(14);
+const optionPlaces = {
+  blockMax: 2,
+  peerStreams: 3,
+  pairsMax: 5,
+  pingsMax: 6,
+  settingsMax: 7,
+  keepsSpaces: 12,
+} as const;
+const usualOptions = {
+  blockMax: 65_536,
+  peerStreams: 100,
+  pairsMax: 128,
+  pingsMax: 10,
+  settingsMax: 10,
+  keepsSpaces: 0,
+};
+
+export function askedOptions(): typeof usualOptions {
+  const set = Object.entries(optionPlaces).filter(([, place]) => ((optionsBuffer.at(-1) ?? 0) >> place) & 1);
+  return { ...usualOptions, ...Object.fromEntries(set.map(([name, place]) => [name, optionsBuffer[place]])) };
+}
+
+export const sessionState = new Float64Array(9);
+export const streamState = new Float64Array(6);

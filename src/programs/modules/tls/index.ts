@@ -1,0 +1,73 @@
+/** `node:tls` is Node's own, over the handle of `handle.ts`. */
+
+import realNet from 'node:net';
+import type { Duplex } from 'node:stream';
+import realTls, { type ConnectionOptions } from 'node:tls';
+import { bindingOf } from '../../fence.ts';
+import { caller } from '../../process.ts';
+import { replaceMethod, type Method, type Replaced } from '../../replace.ts';
+import { PipeHandle } from '../pipe-handle.ts';
+import { DuplexHandle, ownerSymbol } from '../stream-handle.ts';
+import { TcpHandle } from '../tcp-handle.ts';
+import { contexts, setDefaultCACertificates, type Context } from './certificates.ts';
+import { TlsHandle } from './handle.ts';
+
+const { Pipe } = bindingOf('pipe_wrap') as unknown as { readonly Pipe: new () => object };
+
+/** One that Node has made itself: for a new connection, or around a stream. */
+interface RealHandle {
+  close(closed?: () => void): void;
+}
+
+function simulated(handle: RealHandle): ConstructorParameters<typeof TlsHandle>[0] {
+  if (handle instanceof TcpHandle || handle instanceof TlsHandle) return handle;
+  const owner = Reflect.get(handle, ownerSymbol) as { readonly stream?: Duplex };
+  const { stream } = owner;
+  if (stream === undefined) {
+    handle.close();
+    return Object.assign(handle instanceof Pipe ? new PipeHandle() : new TcpHandle(), { [ownerSymbol]: owner });
+  }
+  const own = new DuplexHandle(stream);
+  const nothing = (): number => 0;
+  Object.assign(handle, { readBuffer: nothing, emitEOF: nothing, close: own.close.bind(own) });
+  return own;
+}
+
+const wrap = (handle: RealHandle, context: Context, isServer: boolean): TlsHandle =>
+  new TlsHandle(simulated(handle), context, isServer);
+
+/** Null unless the name is that of a host outside, for which the system has nobody. */
+function whyNobody({ host = 'localhost', port, socket, path, lookup }: ConnectionOptions): Error | null {
+  const process = caller();
+  const isName = /^[\w.-]+$/.test(host) && host !== 'localhost' && realNet.isIP(host) === 0;
+  if (!isName || (socket ?? path ?? lookup) || process.find(host) !== undefined) return null;
+  const how = 'for which nobody answers: name it in "needs" of the system, with a function that does';
+  return process.refusal(Number(port) === 443 ? `https://${host}` : `tls://${host}:${port}`, how);
+}
+
+const realConnect = realTls.connect;
+const { _normalizeArgs: normalized } = realNet as unknown as {
+  readonly _normalizeArgs: (given: readonly unknown[]) => readonly [ConnectionOptions, (() => void) | null];
+};
+
+function connect(...given: readonly unknown[]): realTls.TLSSocket {
+  const [place, listener] = normalized(given);
+  const options: ConnectionOptions = { ...place, ...given.find((one) => typeof one === 'object') };
+  const { env } = caller().self as unknown as NodeJS.Process;
+  options.rejectUnauthorized ??= env['NODE_TLS_REJECT_UNAUTHORIZED'] !== '0';
+  const { checkServerIdentity: check = realTls.checkServerIdentity } = options;
+  // Where there was no handshake, there is no certificate.
+  if (typeof check === 'function')
+    options.checkServerIdentity = (host, its) => ('raw' in its ? check(host, its) : undefined);
+  const thrown = whyNobody(options);
+  const socket = realConnect(options, listener ?? undefined);
+  return thrown === null ? socket : socket.destroy(thrown);
+}
+
+export const secure = (): readonly Replaced[] => [
+  replaceMethod(realTls, 'connect', connect),
+  replaceMethod(bindingOf('tls_wrap'), 'wrap', wrap as Method),
+  ...contexts(),
+];
+
+export const tls = { ...realTls, connect, setDefaultCACertificates };
