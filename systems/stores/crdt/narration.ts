@@ -3,8 +3,13 @@
 import { fieldsOf } from '../../parts/fields.ts';
 import type { Narrated } from '../../parts/narrator.ts';
 import type { Json, NodeId } from '../../protocol.ts';
-import type { Copy } from './replica.ts';
 import type { DataType } from './types/data-type.ts';
+
+/** Of a copy, its state, and the names of the updates in it by their times. */
+interface Copy {
+  readonly state: Json;
+  readonly seen: Readonly<Record<string, Json>>;
+}
 
 /** A copy before and after something happened to it. */
 export interface Changed {
