@@ -38,21 +38,31 @@ function doneTwice(all: readonly Action[], own: readonly Action[]): Cause | null
   return null;
 }
 
+/** What the request of a write had read there before. Of what a library held back until it was connected, only the node is known. */
+function readBefore(write: Action, all: readonly Action[]): Action | undefined {
+  const reads = all.filter(
+    (one) => one.kind === 'asks' && !isWrite(one) && isSamePlace(one, write) && arrival(one) < arrival(write),
+  );
+  return (
+    reads.findLast(({ request }) => request === write.request) ??
+    reads.findLast(
+      ({ request, node, origin }) => request === null && node === write.node && origin?.library !== undefined,
+    )
+  );
+}
+
 /** A lost update: a request read, another one wrote, and then the first one wrote over that. */
 function overwritten(all: readonly Action[], own: readonly Action[], right: readonly Action[]): Cause | null {
   const isOwn = new Set([...own, ...right].map(({ request }) => request));
+  const isRight = new Set(right.map(({ request }) => request));
+  let found: Cause | null = null;
   for (const write of all) {
     if (!isWrite(write) || !isReplacing(write.whole) || write.request === null) continue;
-    const read = all.findLast(
-      (one) =>
-        one.request === write.request &&
-        one.kind === 'asks' &&
-        !isWrite(one) &&
-        isSamePlace(one, write) &&
-        arrival(one) < arrival(write),
-    );
+    // Once one is found, only a race between the operations that show it says more.
+    if (found !== null && !isOwn.has(write.request)) continue;
+    const read = readBefore(write, all);
     if (read === undefined) continue;
-    const between = all.find(
+    const others = all.filter(
       (one) =>
         isWrite(one) &&
         one.request !== write.request &&
@@ -60,11 +70,17 @@ function overwritten(all: readonly Action[], own: readonly Action[], right: read
         arrival(one) > arrival(read) &&
         arrival(one) < arrival(write),
     );
-    if (between === undefined || (!isOwn.has(between.request) && !isOwn.has(write.request))) continue;
+    // That a third request wrote over the wrong one's write does not make its answer wrong.
+    const between = isOwn.has(write.request)
+      ? (others.find(({ request }) => isOwn.has(request)) ?? others[0])
+      : others.find(({ request }) => isRight.has(request));
+    if (between === undefined) continue;
     const sentence = `${write.node}${whom(write)} wrote ${quoted(write)} by what it had read before ${between.node}${whom(between)} wrote ${quoted(between)}.`;
-    return { sentence, by: isOwn.has(write.request) ? between : write };
+    const cause = { sentence, by: isOwn.has(write.request) ? between : write };
+    if (isOwn.has(write.request) && isOwn.has(between.request)) return cause;
+    found ??= cause;
   }
-  return null;
+  return found;
 }
 
 /** A stale read: by the time the answer arrived, the program itself had written there. */

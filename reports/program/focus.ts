@@ -158,7 +158,7 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
   /** What nobody is known to have asked for, at the same nodes and about the same. */
   const isBeside = (action: Action): boolean =>
     action.client === null &&
-    nodes.has(action.node) &&
+    (nodes.has(action.node) || (action.answer?.isLost === true && names(action, lost))) &&
     (action.answer?.ns ?? action.at.ns) >= fromNs &&
     (action.kind !== 'asks' ||
       names(action, lost) ||

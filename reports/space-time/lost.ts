@@ -7,7 +7,7 @@ import { isLostUpdate, type Call } from '../operations.ts';
 import type { Moment } from './messages.ts';
 import { naming } from './named.ts';
 import { lostReplies } from './replies.ts';
-import { isCounted, isRemoving, isTaking } from './statements.ts';
+import { isCounted, isMoving, isRemoving, isTaking } from './statements.ts';
 import { wholeText } from './talk.ts';
 
 /** Where more messages name it, such as the number 1, most are about something else. */
@@ -120,6 +120,10 @@ function whereabouts(
       case 'drop':
         if (isTold && isTaking(question))
           without(node, seq, `${node} gave it to ${name} (${quoted}), and that answer was lost on its way`);
+        if (isTold && isMoving(question)) {
+          const how = `${node} moved it for ${name} (${quoted}), that answer was lost on its way, and nobody asked for it again`;
+          for (const holder of [...holders]) without(holder, seq, how);
+        }
         break;
       case 'reply':
         if (unheard.has(seq)) without(node, seq, `${node} gave it to ${name}, which never heard that answer`);

@@ -2,6 +2,8 @@
 
 /** It removes what it returns, so nobody else can get it. */
 const taking = /^(?:B?[LRZ]M?POP|BZ?POP|[BZ]+POP(?:MIN|MAX)|SPOP|GETDEL|DELETE\b.*\bRETURNING)\b/i;
+/** It puts what it returns into another list, where only the one who hears that looks for it. */
+const moving = /^B?(?:LMOVE|RPOPLPUSH)\b/i;
 /** It takes away what it names. */
 const removing = /^(?:[LSZ]REM|HDEL|DEL|UNLINK|XACK|XDEL|DELETE)\b/i;
 /** It returns a count or a length, not the value. */
@@ -9,6 +11,7 @@ const counted =
   /^(?:[LR]PUSHX?|[SZ]ADD|[LSZ]REM|HSET|HDEL|DEL|UNLINK|EXISTS|P?EXPIRE|[LSHZX]LEN|[SZ]CARD|SISMEMBER|INSERT|UPDATE|DELETE)\b(?!.*\bRETURNING\b)/i;
 
 export const isTaking = (question: string): boolean => taking.test(question);
+export const isMoving = (question: string): boolean => moving.test(question);
 export const isRemoving = (question: string): boolean => removing.test(question) && !isTaking(question);
 export const isCounted = (question: string): boolean => counted.test(question);
 

@@ -168,6 +168,28 @@ describe('the cause of a wrong answer', () => {
     );
   });
 
+  it('is the race of the two answers that contradict each other, and no other race of that time', () => {
+    const { ask, request, reply, records } = trace();
+    request(60, 'process 1', 'n2', 'POST /ids');
+    ask([61, 61.5, 62], 'n2', 'get last', '1', { client: 'process 1' });
+    ask([62, 63, 64], 'n2', 'set last 2', 'OK', { client: 'process 1' });
+    reply(64, 'process 1', 'n2', '200 2', 'POST /ids');
+    ask([61, 62, 70], 'n1', 'get last', '1', { library: 'ioredis' });
+    request(65, 'process 2', 'n3', 'POST /ids');
+    ask([65, 66, 67], 'n3', 'get last', '2', { client: 'process 2' });
+    ask([67, 71.8, 72], 'n3', 'set last 3', 'OK', { client: 'process 2' });
+    request(69.5, 'process 0', 'n1', 'POST /ids');
+    ask([70, 71, 72], 'n1', 'set last 2', 'OK', { client: 'process 0' });
+    reply(72, 'process 0', 'n1', '200 2', 'POST /ids');
+    const first: readonly Line[] = [
+      [1, 'invoke', 'read', null, { time: 59e6 }],
+      [1, 'ok', 'read', 3, { time: 65e6 }],
+    ];
+    expect(causeIn(records(), first)).toBe(
+      'n1 for process 0 wrote “set last 2” by what it had read before n2 for process 1 wrote “set last 2”.',
+    );
+  });
+
   it('is what a program had read before, and heard late', () => {
     const { ask, request, reply, records } = trace();
     ask([60, 61, 70], 'n1', 'get last', 'nil');

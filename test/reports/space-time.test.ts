@@ -293,6 +293,14 @@ describe('what was acknowledged, and is lost', () => {
     });
   });
 
+  it('is lost with the answer that says where it was moved to', () => {
+    const moved = { text: '25', about: 'lmove jobs mine left right' };
+    const records = [...pushed, send(3, 'redis', 'n2', moved), drop(4, 'redis', 'n2', moved)];
+    expect(wrongIn(records)?.text).toContain(
+      'redis moved it for n2 (lmove jobs mine left right), that answer was lost',
+    );
+  });
+
   it('is lost with whoever had taken it, and not with the one that had it before', () => {
     const got = deliver(4, 'redis', 'n2', { text: '25', about: 'lpop jobs' });
     expect(wrongIn([...pushed, ...taken, got, exit(5, 'redis'), exit(6, 'n2')])).toMatchObject({
