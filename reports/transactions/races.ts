@@ -34,20 +34,17 @@ function snapshotNs({ transaction: { level, statements }, answer, at }: Statemen
 
 function missesOf(reader: Work, writer: Work): readonly Miss[] {
   const own = committed(reader);
-  return committed(writer)
-    .filter(isChange)
-    .flatMap((missed) =>
-      own.flatMap((write, place) => {
-        if (!isChange(write)) return [];
-        // Who reads once more before it writes goes by that.
-        const read = own
-          .slice(0, place)
-          .findLast((one) => one.access.verb === 'select' && overlap(one.access, missed.access));
-        return read !== undefined && snapshotNs(read) < (missed.transaction.committedNs ?? 0)
-          ? [{ read, missed, write }]
-          : [];
-      }),
-    );
+  const misses: Miss[] = [];
+  for (const missed of committed(writer).filter(isChange)) {
+    /** The last one counts: who reads once more before it writes goes by that. */
+    let read: Accessing | null = null;
+    for (const one of own) {
+      if (one.access.verb === 'select' && overlap(one.access, missed.access)) read = one;
+      else if (isChange(one) && read !== null && snapshotNs(read) < (missed.transaction.committedNs ?? 0))
+        misses.push({ read, missed, write: one });
+    }
+  }
+  return misses;
 }
 
 const isSameRow = ({ access: a }: Accessing, { access: b }: Accessing): boolean =>

@@ -81,12 +81,14 @@ function rowsOf(works: readonly Work[], notes: Race['notes']): readonly Row[] {
     .toSorted((a, b) => compare(a.at, b.at));
 }
 
+const firstOf = ({ statements }: Work): number => statements[0]?.at.seq ?? 0;
+
 /** `chosen`, and those that they have waited for. */
 function pictureOf(chosen: readonly Work[], race: Race | null, isShown = false): SideBySide {
   const holders = chosen.flatMap(({ statements }) =>
     statements.flatMap(({ waits }) => waits.map(({ holder }) => holder.work)),
   );
-  const works = [...new Set([...chosen, ...holders])].slice(0, columnsMax).toSorted((a, b) => fromNs(a) - fromNs(b));
+  const works = [...new Set([...chosen, ...holders])].slice(0, columnsMax).toSorted((a, b) => firstOf(a) - firstOf(b));
   const all = rowsOf(works, race?.notes ?? new Map());
   const room = Math.max(0, rowsMax - all.filter(({ note }) => note !== null).length);
   const plain = all.filter(({ note }) => note === null);

@@ -30,7 +30,7 @@ export interface Transaction {
   level: string | null;
   /** Null if it was rolled back, and if the server never said. */
   committedNs: number | null;
-  readonly work: Work;
+  work: Work;
 }
 
 /** All that was done for one request of a client; or one transaction, where no client is known. */
@@ -66,20 +66,20 @@ class Sessions {
   /** Each with the process that has served it. */
   readonly #statements: (readonly [session: number, statement: Statement])[] = [];
 
-  arrives(session: number, sent: Omit<Statement, 'transaction'>, work: () => Work): Statement {
+  arrives(session: number, sent: Omit<Statement, 'transaction'>, from: string): Statement {
     const { text } = sent;
     const known = this.#all.get(session);
     const level = levels.exec(text)?.[1]?.toLowerCase();
     const usual = (/^set session characteristics\b/i.test(text) ? level : known?.level) ?? null;
+    const work = { who: `${from} (session ${session})`, request: null, reply: null, statements: [] };
     const transaction: Transaction =
       known?.isOpen === true
         ? known.last
-        : { statements: [], isExplicit: begins.test(text), level: usual, committedNs: null, work: work() };
+        : { statements: [], isExplicit: begins.test(text), level: usual, committedNs: null, work };
     transaction.level = level ?? transaction.level;
     this.#all.set(session, { last: transaction, isOpen: transaction.isExplicit && !ends.test(text), level: usual });
     const statement = { ...sent, transaction };
     transaction.statements.push(statement);
-    transaction.work.statements.push(statement);
     this.#statements.push([session, statement]);
     return statement;
   }
@@ -91,12 +91,40 @@ class Sessions {
   }
 }
 
+/** Where a statement came from, and the request that the program was serving then. */
+interface Asker {
+  readonly origin: Origin;
+  readonly work: Work | undefined;
+}
+
+/**
+ * Gives each transaction to its request. Pools and libraries send `begin` in the course of whichever request has woken them. So a statement
+ * that the program has sent itself decides, or else the last one.
+ */
+function byRequest(askers: ReadonlyMap<Statement, Asker>): readonly Work[] {
+  const transactions = new Set([...askers.keys()].map(({ transaction }) => transaction));
+  for (const transaction of transactions) {
+    const known = transaction.statements
+      .flatMap((one) => askers.get(one) ?? [])
+      .filter(({ work }) => work !== undefined);
+    const own = known.find(({ origin }) => origin.lines.length > 0 && origin.library === undefined);
+    const { work } = own ?? known.at(-1) ?? {};
+    const [first] = transaction.statements;
+    const before = work?.statements.at(-1);
+    // Two at once would be mixed up in one column.
+    const isBeside = before?.transaction.isExplicit === true && (before.answer ?? before).at.ns > (first?.at.ns ?? 0);
+    if (work !== undefined && !isBeside) transaction.work = work;
+    transaction.work.statements.push(...transaction.statements);
+  }
+  return [...new Set([...transactions].map(({ work }) => work))];
+}
+
 /** In the order of their first statements. Empty where no program speaks to PostgreSQL. */
 export function workIn(records: readonly TraceRecord[]): readonly Work[] {
-  const all = new Set<Work>();
+  const askers = new Map<Statement, Asker>();
   const requests = new Map<string, Work>();
   const servers = new Map<string, Sessions>();
-  const sent = new Map<number, { readonly origin: Origin; readonly work: Work | undefined }>();
+  const sent = new Map<number, Asker>();
   const arrived = new Map<number, Statement>();
   /** The server logs a wait before the trace has the statement. */
   const waits: (() => void)[] = [];
@@ -113,8 +141,8 @@ export function workIn(records: readonly TraceRecord[]): readonly Work[] {
       sent.set(number, { origin, work: requests.get(origin.client ?? '') });
     } else if (kind === 'send') {
       const statement = arrived.get(number);
-      // Long answers come in pieces, and the last one says how it went.
-      if (statement !== undefined) answered(statement, timedText());
+      // Long answers come in pieces that end with a row. What follows the last piece is no answer, such as the end of an idle session.
+      if (statement !== undefined && (statement.answer?.text.endsWith(')') ?? true)) answered(statement, timedText());
     } else if (kind === 'log') {
       const [, session, holding] = waiting.exec(name) ?? [];
       const server = servers.get(node);
@@ -126,15 +154,16 @@ export function workIn(records: readonly TraceRecord[]): readonly Work[] {
       const server = servers.get(node) ?? new Sessions();
       servers.set(node, server);
       const { text } = timedText();
+      const line = lines[0]?.at ?? null;
       const statement = server.arrives(
         session,
-        { text, at, access: accessOf(text), line: lines[0]?.at ?? null, answer: null, waits: [] },
-        () => question.work ?? { who: `${name} (session ${session})`, request: null, reply: null, statements: [] },
+        { text, at, access: accessOf(text), line, answer: null, waits: [] },
+        name,
       );
       arrived.set(number, statement);
-      all.add(statement.transaction.work);
+      askers.set(statement, question);
     }
   }
   for (const note of waits) note();
-  return [...all];
+  return byRequest(askers);
 }

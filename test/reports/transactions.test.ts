@@ -136,6 +136,21 @@ describe('a race', () => {
     `);
   });
 
+  it('stays one when the server later ends an idle session', () => {
+    expect(raceOf(...bothRead, write(0), '0 commit', write(1), '1 commit', '1 → error terminating')).toBe(
+      'Lost update',
+    );
+  });
+
+  it('is between the right clients where a pool has sent both begins for one of them', () => {
+    const records = traceOf(...bothRead, write(0), '0 commit', write(1), '1 commit').map((record) =>
+      record.detail === 'begin' && record.origin?.client !== undefined
+        ? { ...record, origin: { ...record.origin, client: 'process 0' } }
+        : record,
+    );
+    expect(allSideBySide(records)[0]?.race?.sentence).toMatch(/^process 1 read t before process 0 /);
+  });
+
   it('does not join transactions over a restart of the server', () => {
     const steps = ['0 begin', read(0), write(0), 'restart', '1 begin', read(1), '0 commit', write(1), '1 commit'];
     expect(raceOf(...steps)).toBeNull();
