@@ -1,28 +1,11 @@
 /** Simulated services whose database is an installed PostgreSQL. */
 
-import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { drawPlan } from '../../src/fuzz/draw-plan.ts';
-import { simulate } from '../../src/fuzz/simulate.ts';
-import { chooseFaults, loadSubject } from '../../src/runner/extensions.ts';
 import { installed } from '../../src/needs/postgres/installed.ts';
-import { settingsHere } from '../../systems/server.ts';
+import { run, tours } from './run.ts';
 
-interface Asked {
-  readonly faults: readonly string[];
-  readonly seed: number;
-  readonly settings?: Readonly<Record<string, string | boolean>>;
-}
-
-async function run(path: string, { faults: named, seed, settings: given = {} }: Asked) {
-  const system = resolve(import.meta.dirname, path);
-  const subject = await loadSubject({ system, mutant: null, workload: null, settings: given });
-  const settings = settingsHere(subject.system, given);
-  const faults = await chooseFaults([...named], subject.system);
-  const plan = drawPlan({ systemArgument: system, system: subject.system, mutant: null, faults, settings }, seed);
-  const { failures, hash } = await simulate(plan, { ...subject, faults: faults.kinds });
-  return { hash, failed: failures.map(({ check }) => check), settings: plan.settings };
-}
+/** Short runs with several clients. */
+const twenty = [7, 13, 16, 38, 47, 50, 58, 61, 67, 98, 107, 163, 188, 233, 255, 270, 272, 285, 292, 325];
 
 describe.skipIf(installed().found.length === 0)('an installed PostgreSQL', { tags: ['long'], timeout: 400_000 }, () => {
   it('loses in a power cut what did not wait for the disk, and nothing else', async () => {
@@ -36,5 +19,14 @@ describe.skipIf(installed().found.length === 0)('an installed PostgreSQL', { tag
     const hasty = await run('../needs/ledger.clew.ts', { ...cut, settings: { synchronous_commit: 'off' } });
     // Even the table that was just made.
     expect(hasty.failed).toEqual(['progress']);
+  });
+
+  it('lets the mended tours pass twenty seeds, which the careless ones do not', async () => {
+    const firstFailure = async (mended: boolean): Promise<number | null> => {
+      for (const seed of twenty) if ((await run(tours, { seed, settings: { mended } })).failed.length > 0) return seed;
+      return null;
+    };
+    expect(await firstFailure(true)).toBeNull();
+    expect(await firstFailure(false)).not.toBeNull();
   });
 });

@@ -1,8 +1,9 @@
-/** Overlapping transactions of an installed PostgreSQL, two hundred seeds, each twice. */
+/** Overlapping transactions of an installed PostgreSQL, in many seeds. */
 
 import { expect, it } from 'vitest';
 import { installed } from '../../../src/needs/postgres/installed.ts';
 import { database, play } from '../../lockstep/clients.ts';
+import { run, tours } from '../../lockstep/run.ts';
 
 it.skipIf(installed().found.length === 0)('200 seeds are the same twice', { timeout: 1_800_000 }, async () => {
   const prepared = await database();
@@ -12,4 +13,11 @@ it.skipIf(installed().found.length === 0)('200 seeds are the same twice', { time
     if (first.heard.join('\n') !== second.heard.join('\n')) differ.push(seed);
   }
   expect(differ).toEqual([]);
+});
+
+it.skipIf(installed().found.length === 0)('100 seeds find both races of tours', { timeout: 1_800_000 }, async () => {
+  const found = new Set<string | undefined>();
+  const hasBoth = (): boolean => found.has('promise') && found.has('statements');
+  for (let seed = 1; seed <= 100 && !hasBoth(); seed++) found.add((await run(tours, { seed })).failed[0]);
+  expect([...found]).toEqual(expect.arrayContaining(['promise', 'statements']));
 });

@@ -1,4 +1,4 @@
-/** The example whose transactions overlap, step by step. */
+/** Services with an installed PostgreSQL, step by step. */
 
 import { describe, expect, it } from 'vitest';
 import { scenario } from 'clew/scenario';

@@ -1,0 +1,9 @@
+import { defineSystem } from 'clew/system';
+import { system as ledger } from '../../needs/ledger.clew.ts';
+
+export const system = defineSystem({
+  ...ledger,
+  name: 'features',
+  sizes: [1],
+  run: () => ({ command: ['node', `${import.meta.dirname}/features.ts`] }),
+});
