@@ -119,7 +119,7 @@ export function makeDisk({ nowMs, shown, takesUs, onWrite, onSync }: DiskOptions
   /** Since the last sync. */
   let journal: Renaming[] = [];
 
-  const { watch, tell, touched } = makeWatchers();
+  const { tell, ...watching } = makeWatchers();
 
   const whyNone = (path: string): string => whyNothing(lookUp, path);
   const find = (path: string, syscall: string, follows = true): Entry => {
@@ -147,8 +147,7 @@ export function makeDisk({ nowMs, shown, takesUs, onWrite, onSync }: DiskOptions
   };
 
   return {
-    find,
-    show,
+    ...{ find, show, ...watching },
     restore: (folder) => put(folder, 'rmdir', undefined),
     exists: (path, follows = true) => lookUp(path, follows) !== undefined,
     create,
@@ -188,13 +187,12 @@ export function makeDisk({ nowMs, shown, takesUs, onWrite, onSync }: DiskOptions
     write(file, chunk, at) {
       onWrite(blocksOf(Math.max(file.size, at + chunk.length)) > blocksOf(file.size));
       contents.write(file, chunk, at);
-      touched(file);
+      watching.touched(file);
     },
     truncate(file, size) {
       contents.truncate(file, size);
-      touched(file);
+      watching.touched(file);
     },
-    ...{ watch, touched },
     sync(entry) {
       // The kernel knows that there is nothing to write, and asks no disk.
       if (journal.length === 0 && !(entry.kind === 'file' && contents.isDirty(entry))) return;

@@ -91,6 +91,9 @@ export function makeHost(options: HostOptions): SimulatedHost {
   for (const [file, text] of Object.entries(facts)) {
     disk.write(disk.create(`/proc/${file}`, 0o444), Buffer.from(`${text}\n`), 0);
   }
+  // Programs look for the file of `process.execPath`.
+  for (const folder of ['/usr', '/usr/bin']) if (!disk.exists(folder)) disk.mkdir(folder, undefined, folder);
+  disk.write(disk.create('/usr/bin/node', 0o755), Buffer.from('\x7fELF'), 0);
   disk.syncAll();
   const processes = new Set<Owner>();
   const waiting = backlog<Task>({

@@ -18,8 +18,8 @@ export interface Leak {
 const harmless = new Set([
   ...['PROMISE', 'TickObject', 'Microtask', 'ZLIB', 'HTTPINCOMINGMESSAGE', 'HTTPCLIENTREQUEST', 'SCRYPTREQUEST'],
   ...['PBKDF2REQUEST', 'DERIVEBITSREQUEST', 'HASHREQUEST', 'CHECKPRIMEREQUEST', 'VERIFYREQUEST'],
-  // Node makes a UDP socket, and the simulated machine handles its calls.
-  'UDPWRAP',
+  // Node makes a UDP socket, a request for a file or a handle around a stream for TLS, and the simulated machine handles their calls.
+  ...['UDPWRAP', 'FSREQCALLBACK', 'JSSTREAM'],
 ]);
 
 /** Enough for a place of the program's below many of Node's own. */

@@ -57,10 +57,20 @@ function startProcess(
   { command, node, delayUs, prepare, main }: Offspring,
   parent: Parent,
   provided: Start['provided'] = {},
+  first?: Process,
 ): Process {
   const process = new Process(world, host, command, parent);
   process.self = makeSelf(process);
-  process.own('starter', () => (offspring: Offspring, its: Parent) => startProcess(world, host, offspring, its));
+  process.own(
+    'starter',
+    () => (offspring: Offspring, its: Parent) => startProcess(world, host, offspring, its, {}, first ?? process),
+  );
+  if (first !== undefined) {
+    // As in a container, all that a node's program has started ends with it.
+    const end = (): void => process.end('SIGKILL');
+    first.open.add(end);
+    process.open.add(() => void first.open.delete(end));
+  }
   process.start(() => {
     const scope = {
       globalThis: globalOf(process),

@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { resolveFuzz } from '../../src/fuzz/campaign-options.ts';
 import { runTwice, type Twice } from '../../src/fuzz/determinism.ts';
 import { drawFor } from '../../src/fuzz/work.ts';
+import { watchLeaks, type Leak } from '../../src/programs/leaks.ts';
 import { subjectOf } from '../../src/runner/extensions.ts';
+import { simulated } from './programs.ts';
 
 async function twice(module: string): Promise<Twice> {
   const system = fileURLToPath(new URL(module, import.meta.url));
@@ -20,6 +22,15 @@ test('a service that asks the real machine is named with the place, and the firs
   // The key has arrived at a client.
   expect(divergence?.first).toMatch(/ ms {2}clients, process \d+: data \(one content\)$/);
   expect(divergence?.second).toMatch(/ ms {2}clients, process \d+: data \(another content\)$/);
+});
+
+test.each(['tls', 'http2', 'children', 'threads', 'watch'])('%s asks nothing of the real machine', async (name) => {
+  const program = fileURLToPath(new URL(`./programs/${name}.mjs`, import.meta.url));
+  const leaks: Leak[] = [];
+  const stop = watchLeaks((leak) => void leaks.push(leak));
+  const first = await simulated(program).finally(stop);
+  expect(leaks).toEqual([]);
+  expect(await simulated(program)).toEqual(first);
 });
 
 test('a service that does not is the same run twice', async () => {

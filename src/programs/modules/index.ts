@@ -2,6 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import { nodeSqlite } from '../addons/index.ts';
+import { classOf } from '../callable.ts';
 import { loaderOf } from '../code/load.ts';
 import { caller, type Process } from '../process.ts';
 import { asyncHooks } from './async-hooks.ts';
@@ -71,6 +72,15 @@ function testing(): Module {
   return Object.assign(refusal('test.test'), base, { mock: mocks });
 }
 
+/** There is no terminal. Programs ask of their streams whether they are one. */
+function tty(): Module {
+  const classes = ['ReadStream', 'WriteStream'].map((name) => [
+    name,
+    classOf(refusal(`tty.${name}`), real('tty')[name] as never),
+  ]);
+  return { ...(Object.fromEntries(classes) as Module), isatty: () => false };
+}
+
 /** Made when the first program asks; each process has a copy. */
 const makers: Readonly<Record<string, () => Module>> = {
   ...Object.fromEntries(pure.map((name) => [name, () => real(name)])),
@@ -99,7 +109,7 @@ const makers: Readonly<Record<string, () => Module>> = {
   crypto,
   os: () => os,
   perf_hooks: hooks,
-  tty: () => ({ ...refusing('tty', real('tty'), ['ReadStream', 'WriteStream']), isatty: () => false }),
+  tty,
   tls: () => tls,
   https: () => real('https'),
   vm: () => vm,

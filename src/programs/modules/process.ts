@@ -3,6 +3,7 @@
 import { EventEmitter } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
+import { Server } from 'node:net';
 import { constants } from 'node:os';
 import realProcess from 'node:process';
 import { Readable, Writable } from 'node:stream';
@@ -211,8 +212,10 @@ export function makeSelf(process: Process): Process['self'] {
     unref: (one: Partial<Refable> | null) => one?.unref?.(),
     _getActiveHandles: () => activeSockets(process),
     _getActiveRequests: () => Array.from({ length: process.active['FSReqCallback'] ?? 0 }, () => ({})),
-    getActiveResourcesInfo: () =>
-      Object.entries(process.active).flatMap(([type, count]) => Array.from({ length: count }, () => type)),
+    getActiveResourcesInfo: () => [
+      ...activeSockets(process).map((one) => (one instanceof Server ? 'TCPServerWrap' : 'TCPSocketWrap')),
+      ...Object.entries(process.active).flatMap(([type, count]) => Array.from({ length: count }, () => type)),
+    ],
   });
   self.on('warning', printWarning(process));
   Object.defineProperties(self, {

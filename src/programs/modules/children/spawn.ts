@@ -69,7 +69,7 @@ function nodeProgram({ words, env, directory }: Asked, prepare: () => void): Off
   const text = printed === undefined ? valueOf('--eval') : `console.log(eval(${JSON.stringify(printed)}))`;
   const more = optionsIn((env['NODE_OPTIONS'] ?? '').split(/\s+/).filter(Boolean), 0).options;
   const all = [...more, ...options].filter(({ name }) => !/^--(?:eval|print|input-type)$/.test(name));
-  const node = { words: words.slice(0, place), options: all, folder: directory };
+  const node = { words: words.slice(0, place).filter((word) => word !== '--'), options: all, folder: directory };
   const [first = '', ...given] = words.slice(place);
   const lacking = unsimulatedOption(node) ?? (text === undefined && first === '' ? 'no script' : null);
   if (lacking !== null) caller().refuse(`node with ${lacking}`);

@@ -214,7 +214,7 @@ class Worker extends EventEmitter {
   terminate(): Promise<number | undefined> {
     if (this.#isOver) return Promise.resolve(undefined);
     this.ref();
-    this.#tell('terminate', this.#endWithParent);
+    this.#thread.after(0, 'terminate', this.#endWithParent);
     return this.#ended.promise;
   }
   async [Symbol.asyncDispose](): Promise<void> {

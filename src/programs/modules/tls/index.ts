@@ -12,29 +12,36 @@ import { TcpHandle } from '../tcp-handle.ts';
 import { contexts, setDefaultCACertificates, type Context } from './certificates.ts';
 import { TlsHandle } from './handle.ts';
 
-const { Pipe } = bindingOf('pipe_wrap') as unknown as { readonly Pipe: new () => object };
+interface Inside extends realTls.TLSSocket {
+  readonly _tlsOptions: { readonly pipe?: boolean };
+}
+const prototype = realTls.TLSSocket.prototype as unknown as { readonly _wrapHandle: Method };
+const { _wrapHandle: realWrapHandle } = prototype;
 
-/** One that Node has made itself: for a new connection, or around a stream. */
-interface RealHandle {
-  close(closed?: () => void): void;
+/** Node would make a real handle for a new connection, and free OpenSSL's part by a real timer. */
+function wrapHandle(this: Inside, socket: unknown, handle: unknown, isWriting: boolean): unknown {
+  const own =
+    handle ?? Object.assign(this._tlsOptions.pipe ? new PipeHandle() : new TcpHandle(), { [ownerSymbol]: this });
+  const made = realWrapHandle.call(this, socket, own, isWriting);
+  const frees = this.listeners('close').find(({ name }) => name === 'onSocketCloseDestroySSL');
+  if (frees !== undefined) this.off('close', frees as () => void);
+  return made;
 }
 
-function simulated(handle: RealHandle): ConstructorParameters<typeof TlsHandle>[0] {
-  if (handle instanceof TcpHandle || handle instanceof TlsHandle) return handle;
-  const owner = Reflect.get(handle, ownerSymbol) as { readonly stream?: Duplex };
-  const { stream } = owner;
-  if (stream === undefined) {
-    handle.close();
-    return Object.assign(handle instanceof Pipe ? new PipeHandle() : new TcpHandle(), { [ownerSymbol]: owner });
-  }
-  const own = new DuplexHandle(stream);
+/** Around a stream that is no socket Node has put a handle of its own, which is left with nothing to do. */
+function overStream(handle: object): DuplexHandle {
+  const own = new DuplexHandle((Reflect.get(handle, ownerSymbol) as { readonly stream: Duplex }).stream);
   const nothing = (): number => 0;
   Object.assign(handle, { readBuffer: nothing, emitEOF: nothing, close: own.close.bind(own) });
   return own;
 }
 
-const wrap = (handle: RealHandle, context: Context, isServer: boolean): TlsHandle =>
-  new TlsHandle(simulated(handle), context, isServer);
+const wrap = (handle: object, context: Context, isServer: boolean): TlsHandle =>
+  new TlsHandle(
+    handle instanceof TcpHandle || handle instanceof TlsHandle ? handle : overStream(handle),
+    context,
+    isServer,
+  );
 
 /** Null unless the name is that of a host outside, for which the system has nobody. */
 function whyNobody({ host = 'localhost', port, socket, path, lookup }: ConnectionOptions): Error | null {
@@ -66,6 +73,7 @@ function connect(...given: readonly unknown[]): realTls.TLSSocket {
 
 export const secure = (): readonly Replaced[] => [
   replaceMethod(realTls, 'connect', connect),
+  replaceMethod(prototype, '_wrapHandle', wrapHandle as Method),
   replaceMethod(bindingOf('tls_wrap'), 'wrap', wrap as Method),
   ...contexts(),
 ];
