@@ -165,12 +165,16 @@ function lackIn(reads: readonly FinalRead[]): string | null {
   if (!reads.every(({ value }) => isList(value)) || reads.every(({ value }) => shown(value) === canonical(value)))
     return null;
   const bySize = reads.toSorted((a, b) => listOf(a.value).length - listOf(b.value).length);
-  const [least, most] = [bySize[0], bySize.at(-1)];
-  if (least === undefined || most === undefined) return null;
+  const [least] = bySize;
+  if (least === undefined) return null;
   const has = new Set(listOf(least.value).map((element) => canonical(element)));
-  const lacking = listOf(most.value).filter((element) => !has.has(canonical(element)));
-  const [first] = lacking;
-  if (first === undefined) return null;
+  const beyond = ({ value }: FinalRead): readonly Json[] =>
+    listOf(value).filter((element) => !has.has(canonical(element)));
+  // Lists of the same length may differ, too.
+  const most = bySize.findLast((read) => beyond(read).length > 0);
+  if (most === undefined) return null;
+  const lacking = beyond(most);
+  const [first = null] = lacking;
   const lacks = `node ${least.node} lacks ${shown(first)}${andMore(lacking.length)} in its last read (operation ${least.invoked})`;
   return `${lacks}, which node ${most.node} has (operation ${most.invoked})`;
 }

@@ -62,6 +62,12 @@ describe('convergence', () => {
     expect(judge(append(1), heal, append(2), append(3), ...lost, ...lost).valid).toBe(false);
   });
 
+  test('names an element that a node lacks, also where long lists have the same length', () => {
+    const shared = Array.from({ length: 40 }, (_, i) => i);
+    const last = [read('a', 'x', shared.with(20, 100)), read('b', 'x', shared), read('c', 'x', shared.with(20, 100))];
+    expect(judge(...last, ...last).reason).toMatch(/node a lacks 20 in its last read .*, which node b has/);
+  });
+
   test('counts the last answer of a node, not one while it was catching up', () => {
     const verdict = judge(write('a', 'x', 1), read('b', 'x', null), read('a', 'x', 1), read('b', 'x', 1));
     expect(verdict.valid).toBe(true);
