@@ -35,7 +35,7 @@ export function makeContents(nowMs: () => number) {
       // There may be what the file held before it was cut.
       if (at > file.size) file.data.fill(0, file.size, at);
       file.data.set(chunk, at);
-      resize(file, size, Math.min(at, file.size), size);
+      resize(file, size, Math.min(at, file.size), at + chunk.length);
     },
     truncate(file: File, size: number): void {
       if (size === file.size) return;
