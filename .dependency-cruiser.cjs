@@ -201,6 +201,7 @@ module.exports = {
       '^src/cluster/',
       // Where a program starts is the same everywhere.
       '^src/programs/folders\\.ts$',
+      '^src/go/',
       '^src/node/',
       words,
       '^src/history/',
@@ -210,9 +211,10 @@ module.exports = {
       'programs',
       'Simulated programs stand on the simulator, as a cluster of servers; no other cluster knows of them.',
       '^src/programs/',
-      ['^src/programs/', '^src/cluster/', '^src/lockstep/', words, core],
+      ['^src/programs/', '^src/cluster/', '^src/lockstep/', '^src/go/', words, core],
       ['^src/history/'],
     ),
+    ...only('go', 'Who builds Go knows nothing of where it runs.', '^src/go/', ['^src/go/', words, core]),
     ...only(
       'lockstep',
       'Who drives a real server knows neither simulations nor what the server is.',

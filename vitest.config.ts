@@ -57,7 +57,7 @@ export default defineConfig({
     tags: [{ name: 'long', description: 'what npm test leaves to test:long: whole campaigns, processes of their own' }],
     projects: [
       project('unit', ['test/**/*.test.ts', 'examples/*.test.ts'], 120_000, {
-        exclude: ['test/{netns,docker,browser,package,slow}/**'],
+        exclude: ['test/{go,netns,docker,browser,package,slow}/**'],
         // Many small files: most of them take less time than a process of their own.
         isolate: false,
         setupFiles: ['test/setup.ts'],
@@ -65,6 +65,8 @@ export default defineConfig({
         env: { ...env, CLEW_ROUNDS: process.env['CLEW_ROUNDS'] ?? '0.25' },
       }),
       project('slow', ['test/slow/**/*.test.ts'], 600_000),
+      // The first test builds Go's standard library, which the others then find.
+      project('go', ['test/go/**/*.test.ts'], 600_000, oneByOne),
       project('netns', ['test/netns/**/*.test.ts'], 300_000, oneByOne),
       project('docker', ['test/docker/**/*.test.ts'], 300_000, oneByOne),
       // Packs Clew and installs it elsewhere, from npm's cache or the registry.

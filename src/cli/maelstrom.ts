@@ -1,10 +1,9 @@
 /** `clew maelstrom test`: translates the options of Maelstrom into those of `clew test` or `clew fuzz`. */
 
-import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Command, Option as Flag } from 'commander';
 import { implied, insteadOf, modelFor, transactionLattice } from '../../checkers/spectrum/lattice.ts';
-import { isScript } from '../../systems/servers/maelstrom-program.ts';
+import { whyNotRun } from '../../systems/servers/maelstrom-program.ts';
 import { topologies } from '../../systems/servers/maelstrom-topologies.ts';
 import { latencyDistributions } from '../cluster/local/latencies.ts';
 import { unknownName, UsageError } from '../core/errors.ts';
@@ -250,7 +249,7 @@ export function maelstromCommand(): Command {
   const command = new Command('maelstrom')
     .argument('<what>', 'test')
     .argument('[arguments...]', 'of the program, behind --')
-    .option('--seeds <range>', 'simulate one exact run for each seed, such as 1..100: scripts for Node.js');
+    .option('--seeds <range>', 'simulate one exact run for each seed, such as 1..100: Node.js, Go or WebAssembly');
   for (const { flag, help, usual } of Object.values(options))
     command.option(flag, usual === undefined ? help : `${help} (default: ${usual})`);
   for (const flag of ofJepsen) {
@@ -265,11 +264,8 @@ export function maelstromCommand(): Command {
     if (what !== 'test') throw new UsageError(`clew maelstrom ${what} is not there: only "test" is`);
     const { bin, seeds } = values;
     if (bin === undefined) throw new UsageError('--bin names the program of a node: --bin ./node');
-    if (!existsSync(bin)) throw new UsageError(`there is no program ${bin}`);
-    if (seeds !== undefined && !isScript(bin))
-      throw new UsageError(
-        `--seeds simulates scripts for Node.js, and ${bin} is none: without it, the run takes real time`,
-      );
+    const why = whyNotRun(bin, seeds !== undefined);
+    if (why !== null) throw new UsageError(why);
     const words = wordsFor(values, args);
     const inner =
       seeds === undefined ? (await import('./test.ts')).testCommand() : (await import('./fuzz.ts')).fuzzCommand();

@@ -10,6 +10,8 @@ export interface Printed {
   readonly before: string | null;
   /** The last line says already where in the program it comes from. */
   readonly isPlaced: boolean;
+  /** Go prints the stacks of a panic: the line before, which names a function. */
+  readonly goStack?: string;
 }
 
 export const nothingPrinted: Printed = { last: [], error: null, before: null, isPlaced: false };
@@ -28,9 +30,31 @@ function messageIn(line: string): string {
   return typeof text === 'string' && text !== '' ? text : line;
 }
 
+/** Go prints a function, and its file on the next line. The first that is not Go's own says where the panic comes from. */
+function withGoStack(printed: Printed, line: string): Printed {
+  const { goStack = '', ...plain } = printed;
+  const [, place] = /^\t(\S+:\d+)(?: |$)/.exec(line) ?? [];
+  const isOfStack = place !== undefined || /^(?:$|goroutine |created by |\.\.\.|\S+\(.*\)$)/.test(line);
+  if (!isOfStack) return withLine(plain, line);
+  const name = goStack.replace(/\([^()]*\)$/, '').replaceAll(/[(*)]/g, '');
+  const { last, error, isPlaced } = printed;
+  if (place === undefined || isPlaced || /^(?:panic$|(?:runtime|internal|sync)[./])/.test(name))
+    return { ...printed, goStack: line };
+  const said = last.findLastIndex((one) => /^(?:panic|fatal error): /.test(one));
+  if (said < 0) return { ...printed, isPlaced: true };
+  const placed = `${last[said] ?? ''} at ${name} (${place})`;
+  return {
+    ...printed,
+    last: [...last.slice(0, said), placed],
+    error: error === last[said] ? placed : error,
+    isPlaced: true,
+  };
+}
+
 export function withLine(printed: Printed, text: string): Printed {
   const line = messageIn(text);
   const { last, error, before } = printed;
+  if (printed.goStack !== undefined || /^goroutine \d+ .*\]:$/.test(line)) return withGoStack(printed, line);
   const spoken = last.at(-1);
   if (spoken !== undefined) {
     // Of a stack, the first place that is neither in Node itself nor in the language says all.

@@ -11,7 +11,7 @@ import { isServerSystem } from '../../systems/server.ts';
 import { messageOf, RunError, UsageError } from '../core/errors.ts';
 import { keepScript } from '../node/bundle.ts';
 import { envFilesOf, foldersOf } from '../programs/folders.ts';
-import { scriptsOf, whyNotSimulated } from '../programs/scripts.ts';
+import { programsOfNodes, scriptOf, scriptsOf, whyNotSimulated } from '../programs/scripts.ts';
 import { loadAnySystem } from '../runner/extensions.ts';
 import { isModulePath } from '../runner/modules.ts';
 import { packProject, unpackProject } from './project.ts';
@@ -66,6 +66,11 @@ export async function serviceOf(name: string, settings: Settings): Promise<Servi
   if (!isModulePath(name)) return null;
   const { system, module } = await loadAnySystem(name);
   if (!isServerSystem(system) || whyNotSimulated(system, module) !== null) return null;
+  const other = programsOfNodes(system, settings).find((program) => scriptOf(program, module) === null);
+  if (other !== undefined)
+    throw new UsageError(
+      `--queue sends only programs for Node.js, and not "${other.command.join(' ')}": use --shard on machines that have its source`,
+    );
   return {
     name,
     scripts: scriptsOf(system, module, settings),

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import type { Settings } from '../../systems/protocol.ts';
 import type { Program, ServerSystem } from '../../systems/server.ts';
+import { goRunOf } from '../go/command.ts';
 import { envFilesIn, preloadsIn, withPaths } from './node-options.ts';
 import { packageOf } from './packages.ts';
 import { isClews, programsOfNodes, scriptOf } from './scripts.ts';
@@ -20,11 +21,12 @@ function projectOf(script: string, module: string): string {
 
 /**
  * The program with the absolute path of the folder where it starts; without one it starts in the node's own. `inPackage`: scripts for
- * Node.js start in their package by default, and not in an empty folder.
+ * Node.js start in their package by default, and Go beside the definition, not in an empty folder.
  */
 export function placed(program: Program, module: string, inPackage: boolean): Program {
   const { command, cwd } = program;
   if (cwd !== undefined) return { ...program, cwd: resolve(dirname(module), cwd) };
+  if (inPackage && goRunOf(program, module) !== null) return { ...program, cwd: dirname(module) };
   const script = scriptOf(program, module);
   if (script === null || isClews(script.path)) return program;
   if (script.home !== null) return { ...program, cwd: script.home };

@@ -103,6 +103,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
 
   return {
     ...{ id: name, name, position, address, disk, processes, wallMs, monotonicUs },
+    wallUs: () => Math.floor(epochMs * 1000 + turn.nowUs() + clock.skewMs() * 1000),
     get isOn() {
       return power.isOn;
     },

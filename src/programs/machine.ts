@@ -1,43 +1,19 @@
 /** What a run does with one of the simulated machines: starts programs there, kills them, and hears how it is. */
 
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import type { Program as Asked } from '../../systems/server.ts';
 import { RunError, UsageError } from '../core/errors.ts';
 import type { Origin } from '../cluster/cluster.ts';
 import type { Listener, ServerMachine } from '../cluster/machines/platform.ts';
 import { keptLines } from '../cluster/printed.ts';
 import { choose } from '../cluster/simulator/chance.ts';
-import { besideName } from '../lockstep/beside.ts';
 import { serverBeside } from './beside.ts';
-import { compileFile, type Program } from './compile.ts';
 import type { SimulatedHost } from './host.ts';
-import type { NodeOptions } from './node-options.ts';
-import { treeOf } from './packages.ts';
-import { isClews, scriptOf } from './scripts.ts';
+import { launchOf, type Launch } from './launch.ts';
 import type { Simulation } from './simulation.ts';
-import { startProgram } from './start.ts';
-import { simulatedTool } from './tools.ts';
-import type { World } from './world.ts';
 
 /** Does what a fault does, as a part of the run's course. */
 export type Act = (name: string, detail: unknown, action: () => void) => Promise<void>;
-
-const usualEnvironment = { PATH: '/usr/local/bin:/usr/bin:/bin' };
-/** Servers of Clew's own may behave otherwise on real machines. */
-const ownEnvironment = { CLEW_SIMULATED: '1' };
-
-interface Script {
-  readonly path: string;
-  readonly given: readonly string[];
-  /** Where it starts. */
-  readonly folder: string;
-  readonly node: NodeOptions;
-  readonly env: Readonly<Record<string, string>>;
-}
-
-/** Compiling takes real time, and no virtual time. */
-export const compiled = <Value>({ whenDone }: World, promise: Promise<Value>): Promise<Value> =>
-  new Promise((done, failed) => whenDone(promise, () => void promise.then(done, failed)));
 
 export function serverMachine(
   { world, heard, module, startUs }: Simulation,
@@ -70,27 +46,11 @@ export function serverMachine(
     writeInto(folder);
     disk.syncAll();
   };
-  const start = (script: Script, program: Program, exit: (how: string) => void, line = hear): void => {
-    const { path, given, env, folder, node } = script;
+  const start = ({ folder = directory, begin }: Launch, exit: (how: string) => void, line = hear): void => {
     enter(folder);
-    disk.show(treeOf(path));
-    const argv = ['/usr/bin/node', path, ...given];
-    const command = {
-      argv,
-      env: { ...usualEnvironment, ...(isClews(path) ? ownEnvironment : {}), ...env },
-      directory: folder,
-    };
-    causes.during(causes.of('start', name, starts++), () => {
-      const provided = isClews(path) ? { [besideName]: beside } : {};
-      startProgram(world, host, { program, command, node, provided }, { line, exit });
-    });
+    causes.during(causes.of('start', name, starts++), () => begin(folder, { line, exit }));
   };
-  const scriptFor = async (asked: Asked): Promise<readonly [Script, Program]> => {
-    const script = scriptOf(asked, module);
-    if (script === null) throw new UsageError(`${asked.command.join(' ')} can't be simulated`);
-    const tool = simulatedTool(script);
-    return [{ ...tool, folder: script.home ?? asked.cwd ?? directory }, await compiled(world, compileFile(tool.path))];
-  };
+  const launchFor = (asked: Asked): Promise<Launch> => launchOf({ world, host, module, beside }, asked);
   return {
     ...{ name, host: address, directory, end },
     runs: host.running,
@@ -116,18 +76,16 @@ export function serverMachine(
       writeInto(directory);
     },
     async run(programs) {
-      const ready = await Promise.all(programs.map(scriptFor));
+      const ready = await Promise.all(programs.map(launchFor));
       host.boot();
       const family = chance.family('start', name);
       await time.sleep(choose(startUs, chance.draw(family, host.next('process'))));
-      for (const [script, program] of ready) {
-        start(script, program, (how) => listener.exit(name, basename(script.path), how));
-      }
+      for (const launch of ready) start(launch, (how) => listener.exit(name, launch.name, how));
     },
     async execute(asked) {
-      const [script, program] = await scriptFor(asked);
+      const launch = await launchFor(asked);
       const printed = keptLines(hear);
-      const how = await new Promise<string>((ended) => start(script, program, ended, printed.line));
+      const how = await new Promise<string>((ended) => start(launch, ended, printed.line));
       if (how !== 'code 0') throw new RunError(`${asked.command.join(' ')} ended with ${how}`);
       return printed.text();
     },

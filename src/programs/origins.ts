@@ -17,10 +17,14 @@ export interface Origins {
   carry<Given extends unknown[], Value>(action: (...given: Given) => Value): (...given: Given) => Value;
   /** Does something that nobody asks for now, since something has arrived; all that follows is done for `client`. */
   arrive(client: ClientOf | null, action: () => void): void;
+  /** Does something for a program that is no JavaScript, and knows its lines itself. */
+  from<Value>(lines: Origin['lines'], action: () => Value): Value;
 }
 
 interface Asked {
   readonly stack: HeldStack;
+  /** Those of a program that is no JavaScript. */
+  readonly named: Origin['lines'] | null;
   readonly before: Asked | null;
 }
 
@@ -33,11 +37,13 @@ export function makeOrigins(directory: string): Origins {
   const linesOf = sourceLines(directory);
   /** Who has asked for the function that runs now. What comes of promises is not a part of that. */
   let asked: Asked | null = null;
+  let named: Origin['lines'] | null = null;
 
   const askedBy = (): Origin => {
+    if (named !== null) return { lines: named.slice(0, linesMax) };
     const stack = heldStack();
     let lines = linesOf(stack);
-    for (let one = asked; lines.length === 0 && one !== null; one = one.before) lines = linesOf(one.stack);
+    for (let one = asked; lines.length === 0 && one !== null; one = one.before) lines = one.named ?? linesOf(one.stack);
     if (lines.length > 0) return { lines: lines.slice(0, linesMax) };
     const library = libraryOn(stack);
     return library === null ? { lines } : { lines, library };
@@ -57,12 +63,20 @@ export function makeOrigins(directory: string): Origins {
       return client === null ? askedBy() : { ...askedBy(), client };
     },
     carry(action) {
-      const own: Asked = { stack: heldStack(), before: asked };
+      const own: Asked = { stack: heldStack(), named, before: asked };
       const client = served.getStore() ?? null;
       return function (this: unknown, ...given) {
         return during(own, client, () => action.apply(this, given));
       };
     },
     arrive: (client, action) => during(null, client, action),
+    from(lines, action) {
+      named = lines;
+      try {
+        return action();
+      } finally {
+        named = null;
+      }
+    },
   };
 }

@@ -1,4 +1,4 @@
-/** Which programs of a system can be simulated: scripts that Node.js runs. */
+/** Which programs of a system can be simulated: scripts that Node.js runs, WebAssembly, and Go, which is built for it. */
 
 import { dirname, resolve, sep } from 'node:path';
 import type { Settings } from '../../systems/protocol.ts';
@@ -6,6 +6,8 @@ import { neededBy, partsOf, programsOf, simulatedForm, type Program, type Server
 import { isCheckout, packageRoot } from '../core/package.ts';
 import { readsTypeScript } from '../core/typescript/registers.ts';
 import { fileOf } from './code/names.ts';
+import { builtForm, type Target } from '../go/build.ts';
+import { goRunOf } from '../go/command.ts';
 import { asNode, shellScript, mainFile } from './command-lines.ts';
 import { simulatedTool } from './tools.ts';
 import { optionsIn, preloadsIn, unsimulatedOption, type NodeOptions } from './node-options.ts';
@@ -50,6 +52,10 @@ export function scriptOf(program: Program, module: string): Script | null {
   };
 }
 
+/** The module of WebAssembly that a program is; null for any other program. Relative paths begin as those of scripts. */
+export const wasmOf = ({ command: [file = ''], cwd = '' }: Program, module: string): string | null =>
+  file.endsWith('.wasm') ? resolve(dirname(module), cwd, file) : null;
+
 /** Any system runs on so many nodes, which may have programs of their own. */
 const nodesMax = 7;
 const ownFolder = resolve(packageRoot, isCheckout ? 'src' : 'dist') + sep;
@@ -86,14 +92,32 @@ export const programsOfNodes = (system: ServerSystem, settings: Settings): reado
     settings,
   );
 
-function programsAt(system: ServerSystem, names: readonly string[], settings: Settings): readonly Program[] {
+function programsAt(
+  system: ServerSystem,
+  names: readonly string[],
+  settings: Settings,
+  isSimulated = true,
+): readonly Program[] {
   const places = names.map((name) => ({ name, host: '10.0.0.1', directory: '/' }));
   return partsOf(system, places, settings, (needed) =>
-    typeof needed === 'function' ? {} : simulatedForm(needed),
-  ).flatMap(({ server, runs }) => [
-    ...(runs.prepare?.(server) ?? []),
-    ...(runs.run === undefined ? [] : programsOf(runs, server)),
-  ]);
+    typeof needed === 'function' ? {} : isSimulated ? simulatedForm(needed) : needed,
+  )
+    .flatMap(({ server, runs }) => [
+      ...(runs.prepare?.(server) ?? []),
+      ...(runs.run === undefined ? [] : programsOf(runs, server)),
+    ])
+    .map((program) => (isSimulated ? (program.simulated ?? program) : program));
+}
+
+/** Builds the programs in Go before the first run, which could not say why it takes so long, and whose threads may start no programs. */
+export async function buildPrograms(
+  system: ServerSystem,
+  module: string,
+  settings: Settings,
+  target: Target,
+): Promise<void> {
+  for (const program of programsAt(system, ['n1', ...neededBy(system)], settings, target === 'wasm'))
+    await builtForm(program, module, target);
 }
 
 /** Makes on this machine what simulated runs of the system need beside their programs. */
@@ -115,7 +139,9 @@ export function whyNotSimulated(system: ServerSystem, module: string): string | 
   const { run, compose } = system;
   if (run === undefined || compose !== undefined) return 'it runs in containers';
   const programs = programsAt(system, ['n1', ...neededBy(system)], {});
-  const other = programs.find((program) => scriptOf(program, module) === null);
+  const other = programs.find(
+    (program) => (scriptOf(program, module) ?? wasmOf(program, module) ?? goRunOf(program, module)) === null,
+  );
   // Definitions from before services had operations have always run with options that do nothing here.
   if (other === undefined)
     return system.promises === undefined
@@ -125,5 +151,5 @@ export function whyNotSimulated(system: ServerSystem, module: string): string | 
   if (shell !== null)
     return `it runs "${other.command.join(' ')}", which is "${shell}": name the last program in "run", and what comes before it in "prepare"`;
   const words = asksNpm(other) ? other.command.join(' ') : (other.command[0] ?? '');
-  return `it runs "${words}", and only scripts for Node.js can be, as in ["node", "service.ts"]`;
+  return `it runs "${words}", and only scripts for Node.js, Go and WebAssembly can be, as in ["node", "service.ts"], ["go", "run", "."] or ["./service.wasm"]`;
 }

@@ -92,7 +92,7 @@ export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep
   const byName = new Map(hosts.flatMap((host) => [[host.name, host] as const, [host.address, host] as const]));
   const netOf: WiresOptions['netOf'] = (from, to) => (from === clients || to === clients ? clientNet : net);
   const world: World = {
-    ...{ time, chance, causes, hash, ear, wires: makeWires({ time, causes, netOf }) },
+    ...{ time, chance, causes, hash, ear, hosts, wires: makeWires({ time, causes, netOf }) },
     answers: lostAnswers(causes, (asking) => asking !== clients),
     find: (name) => byName.get(name),
     localhost: byName.get('localhost'),

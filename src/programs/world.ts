@@ -26,6 +26,7 @@ export interface World {
   readonly answers: Answers;
   /** Null where nobody wants to know what is said. */
   readonly ear: Ear | null;
+  readonly hosts: readonly Host[];
   /** By name or address. */
   find(name: string): Host | undefined;
   /** The machine that others find at their own `localhost`, on ports where they have nothing themselves; undefined for most systems. */
@@ -52,6 +53,7 @@ export interface Host extends Station {
   next(kind: 'process' | 'port'): number;
   /** What its wall clock shows, in ms since 1970. */
   wallMs(): number;
+  wallUs(): number;
   /** Microseconds since its start by its own monotonic clock. */
   monotonicUs(): number;
   /** How long it really takes until a timer goes off that is set to so much time by that clock. */

@@ -9,7 +9,7 @@ import { packageVersion } from '../core/package.ts';
 import { planLimits } from '../store/read-plan.ts';
 import { chooseFaults, loadSubject } from './extensions.ts';
 import { moduleRecords } from './modules.ts';
-import { clusterFor, clusterKinds, servicesOf } from './select-cluster.ts';
+import { buildFor, clusterFor, clusterKinds, servicesOf } from './select-cluster.ts';
 import { defaults, partsOf, usualNodes, within, type CommonPlan, type TestOptions } from './test-options.ts';
 
 export type ResolvedOptions = Awaited<ReturnType<typeof resolveOptions>>;
@@ -33,6 +33,7 @@ export async function resolveOptions(asked: TestOptions) {
   if (cluster.kind !== 'auto' && cluster.kind !== localCluster && !clusterKinds.includes(cluster.kind))
     throw unknownName('cluster', cluster.kind, ['auto', ...clusterKinds]);
   const nodes = nodesOf(system, asked);
+  await buildFor(loaded, cluster.kind, asked.settings ?? {});
   const needs = neededBy(system);
   const needed = mutant?.faults ?? [];
   const wanted = asked.faults ?? (needed.length > 0 ? needed : ['all']);

@@ -52,7 +52,8 @@ export function httpClient(node: ServerNode, user: string, port = 80): Http {
     }
     const value = bodyOf(text);
     if (status < 400) return value;
-    const words = typeof value === 'string' ? value : text;
+    // Go's http.Error ends its text with a line break.
+    const words = (typeof value === 'string' ? value : text).trimEnd();
     if (notNow.has(status) || (isRead && status >= 500)) throw new Refused(`${status} ${words}`);
     if (status >= 500) throw new Error(`${status} ${words}`);
     throw new RefusedCall({ refused: status, ...(words === '' ? {} : { why: words }) });

@@ -6,6 +6,9 @@
 import { defineSystem } from '../define.ts';
 import { Refused, type Administration, type ServerNode } from '../server.ts';
 
+/** The simulator builds it. */
+const source = 'go.etcd.io/etcd/server/v3@v3.6.17';
+
 const url = ({ host }: ServerNode, port: number): string => `http://${host}:${port}`;
 const encode = (text: unknown): string => Buffer.from(JSON.stringify(text)).toString('base64');
 
@@ -55,16 +58,18 @@ export const system = defineSystem({
   sizes: [3],
   install: 'apt-get install etcd-server',
   image: 'quay.io/coreos/etcd:v3.5.21',
-  run: (node, _isRestart, joined?: string) => ({
-    command: [
-      ...['etcd', '--name', node.name, '--data-dir', 'data'],
+  run(node, _isRestart, joined?: string) {
+    const given = [
+      ...['--name', node.name, '--data-dir', 'data'],
       ...['--listen-client-urls', url(node, 2379), '--advertise-client-urls', url(node, 2379)],
       ...['--listen-peer-urls', url(node, 2380), '--initial-advertise-peer-urls', url(node, 2380)],
       ...(joined === undefined
         ? ['--initial-cluster', initial(node.nodes)]
         : ['--initial-cluster', joined, '--initial-cluster-state', 'existing']),
-    ],
-  }),
+    ];
+    const simulated = { command: ['go', 'run', source, ...given], env: { ETCD_UNSUPPORTED_ARCH: 'wasm' } };
+    return { command: ['etcd', ...given], simulated };
+  },
   async join(node, cluster) {
     const before = await membersAt(cluster);
     // An earlier request may have been done without an answer.

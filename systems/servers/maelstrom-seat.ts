@@ -4,15 +4,17 @@
  *
  *     node maelstrom-seat.ts HOSTS NAME PROGRAM ARGUMENTS…
  *
- * HOSTS is JSON: addresses by the names of all nodes. Scripts for Node.js run in this process, so that a simulator can run them. With
+ * HOSTS is JSON: addresses by the names of all nodes. Scripts for Node.js and WebAssembly run in this process, so that a simulator can run them. With
  * CLEW_LOG_SENT and CLEW_LOG_RECEIVED in the environment, messages go to the standard error, too.
  */
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { createServer } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { pathToFileURL } from 'node:url';
+import { innerName, type Inner } from '../server.ts';
 import { isScript } from './maelstrom-program.ts';
 import { services } from './maelstrom-services.ts';
 import { linesOf, openWire, ports } from './maelstrom-wire.ts';
@@ -26,6 +28,8 @@ interface Message {
 const [hostsText = '{}', name = '', program = '', ...args] = process.argv.slice(2);
 const hosts = JSON.parse(hostsText) as Readonly<Record<string, string>>;
 const [logsSent, logsReceived] = ['CLEW_LOG_SENT' in process.env, 'CLEW_LOG_RECEIVED' in process.env];
+/** Only the simulator names no program. */
+const inner = program === '' ? (createRequire(import.meta.url)(innerName) as Inner) : null;
 
 function giveUp(why: string): never {
   process.stderr.write(`${why}\n`);
@@ -55,9 +59,16 @@ function send(line: string): void {
   else giveUp(`${name} sent a message to ${dest}, and there is no such node: ${line}`);
 }
 
+function ended(code: number | null, signal: string | null): never {
+  const how = code === null ? (signal ?? 'a trap') : `code ${code}`;
+  process.stderr.write(`${program === '' ? 'the node' : program} has ended with ${how}\n`);
+  process.exit(code === null || code === 0 ? 1 : code);
+}
+
 /** Starts the program, and returns what writes to its standard input. */
 function start(): (text: string) => void {
   const heard = linesOf(send);
+  if (inner !== null) return inner.run(heard, (code) => ended(code, null));
   if (isScript(program)) {
     const input = new PassThrough();
     Object.defineProperty(process, 'stdin', { configurable: true, value: input });
@@ -76,14 +87,11 @@ function start(): (text: string) => void {
   child.stdin.on('error', () => undefined);
   process.on('exit', () => child.kill('SIGKILL'));
   child.on('error', ({ message }) => giveUp(`can't start ${program}: ${message}`));
-  child.on('close', (code, signal) => {
-    process.stderr.write(`${program} has ended with ${signal ?? `code ${String(code)}`}\n`);
-    process.exit(code === null || code === 0 ? 1 : code);
-  });
+  child.on('close', ended);
   return (text) => void child.stdin.write(text);
 }
 
-if (!existsSync(program)) giveUp(`there is no program ${program}: --set bin=./node names one`);
+if (inner === null && !existsSync(program)) giveUp(`there is no program ${program}: --set bin=./node names one`);
 const wire = await openWire(hosts, (line) => tell(`${line}\n`));
 const input = start();
 

@@ -15,6 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { defineSystem } from '../define.ts';
 import type { Program, ServerNode } from '../server.ts';
 import { maelstromClient } from './maelstrom-client.ts';
+import { innerCommand } from './maelstrom-program.ts';
 import { ports } from './maelstrom-wire.ts';
 
 const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
@@ -61,7 +62,12 @@ export const system = defineSystem({
   },
   run({ name, nodes, settings: { bin, args = [], logSent, logReceived } }) {
     const path = typeof bin === 'string' ? bin : 'maelstrom-node';
-    const program = script('seat', nodes, name, path, ...(args as readonly string[]));
+    const given = args as readonly string[];
+    const command = innerCommand(path);
+    const program =
+      command === null
+        ? script('seat', nodes, name, path, ...given)
+        : { ...script('seat', nodes, name), inner: { command: [...command, ...given] } };
     const env = {
       ...(logSent === true && { CLEW_LOG_SENT: '1' }),
       ...(logReceived === true && { CLEW_LOG_RECEIVED: '1' }),

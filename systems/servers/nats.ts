@@ -8,6 +8,8 @@ import type { NatsConnection } from '@nats-io/transport-node';
 import { defineSystem } from '../define.ts';
 import { type ServerNode } from '../server.ts';
 
+/** The simulator builds it. */
+const source = 'github.com/nats-io/nats-server/v2@v2.14.10';
 const stream = 'data';
 const subject = (key: string): string => `${stream}.${key}`;
 /** What the server answers where the comparison has failed. */
@@ -45,7 +47,10 @@ export const system = defineSystem({
       `cluster { name: clew, listen: "${host}:6222", routes: [${nodes.map((node) => `"nats://${node.host}:6222"`).join(', ')}] }`,
     ].join('\n'),
   }),
-  run: () => ({ command: ['nats-server', '-c', 'nats.conf'] }),
+  run: () => ({
+    command: ['nats-server', '-c', 'nats.conf'],
+    simulated: { command: ['go', 'run', source, '-c', 'nats.conf'] },
+  }),
   async ready({ host }) {
     const answer = await fetch(`http://${host}:8222/healthz`);
     if (!answer.ok) throw new Error(await answer.text());

@@ -29,9 +29,14 @@ export interface RunOptions {
   readonly module?: string;
 }
 
+/** A script for Node.js, or a command line. */
+type Asked = string | readonly string[];
+const commandOf = (asked: Asked, node = 'node'): readonly string[] =>
+  typeof asked === 'string' ? [node, asked] : asked;
+
 /** Until it ends, or for so many virtual seconds. */
 export async function simulated(
-  path: string,
+  path: Asked,
   { seed = 1, seconds = 10, env = {}, next, module = nothing }: RunOptions = {},
 ): Promise<Ran> {
   const system = defineSystem({ name: 'program', workloads: [], client: () => ({}) });
@@ -52,7 +57,7 @@ export async function simulated(
       });
       const [machine] = machines.all;
       await machine?.write({});
-      await machine?.run([{ command: ['node', path], env }]);
+      await machine?.run([{ command: commandOf(path), env }]);
       await Promise.race([ended.promise, platform.clock.sleep(seconds * 1000)]);
       if (next === undefined) return;
       await machine?.run([{ command: ['node', next], env }]);
@@ -66,13 +71,14 @@ export async function simulated(
 }
 
 /** The same in a process of this machine, in an empty directory of its own. */
-export async function real(path: string, { env = {} }: RunOptions = {}): Promise<Omit<Ran, 'hash'>> {
+export async function real(path: Asked, { env = {} }: RunOptions = {}): Promise<Omit<Ran, 'hash'>> {
   const directory = mkdtempSync(join(tmpdir(), 'clew-program-'));
   try {
     // One file for both, so that lines stay in their order.
     const output = join(directory, '.output');
     const fd = openSync(output, 'a');
-    const child = spawn(process.execPath, [path], {
+    const [program = '', ...given] = commandOf(path, process.execPath);
+    const child = spawn(program, given, {
       stdio: ['ignore', fd, fd],
       cwd: directory,
       env: { PATH: process.env['PATH'], TZ: 'UTC', ...env },

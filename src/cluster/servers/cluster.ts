@@ -2,7 +2,7 @@
 
 import { neededBy, programsOf } from '../../../systems/server.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
-import { localCluster, type Cluster, type ServerOptions } from '../cluster.ts';
+import type { Cluster, ServerOptions } from '../cluster.ts';
 import { machineCluster } from '../machines/cluster.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site, Software } from '../machines/software.ts';
@@ -55,8 +55,7 @@ function servers({ deployment, nodes }: ServerOptions, kind: Platform['kind']): 
 
   const at = (): Site<ServerMachines> => running(site);
   const called = (): Driver => running(driver);
-  const isHere = kind === 'netns' || kind === localCluster;
-  const parts = makeParts(system, settings, isHere, kind === 'docker' ? null : module);
+  const parts = makeParts(deployment, kind);
   /** Of the system, not what it needs. */
   const own = nodes.filter((node) => !neededBy(system).includes(node));
   const members = new Members({ system, nodes: own, site: at, driver: called, parts, answersWithinMs });
@@ -98,8 +97,7 @@ function servers({ deployment, nodes }: ServerOptions, kind: Platform['kind']): 
       at().emit(machine.name, 'start', 'start');
       members.started(machine.name);
       const { runs, server } = parts.of(machine);
-      const programs = programsOf(runs, server, isRestart, members.joined(machine.name));
-      await machine.run(programs.map((program) => parts.found(machine, program)));
+      await parts.run(machine, programsOf(runs, server, isRestart, members.joined(machine.name)));
     },
     // Alone, a server may be unable to serve.
     answers: () => Promise.resolve(null),

@@ -1,7 +1,6 @@
 /** What each machine of a cluster of servers is: a node of the system, or something that the nodes need; and how its programs are run. */
 
 import { join } from 'node:path';
-import type { Settings } from '../../../systems/protocol.ts';
 import {
   neededBy,
   partsOf,
@@ -10,10 +9,11 @@ import {
   type Runs,
   type ServerPart,
   type ServerPlace,
-  type ServerSystem,
 } from '../../../systems/server.ts';
+import { builtForm } from '../../go/build.ts';
 import { placed } from '../../programs/folders.ts';
-import type { ServerMachine } from '../machines/platform.ts';
+import { localCluster, type ServerOptions } from '../cluster.ts';
+import type { Platform, ServerMachine } from '../machines/platform.ts';
 import { makeIdentity, type Identity } from './identity.ts';
 import { certificateFile, identityFiles, relayOf } from './outside.ts';
 import { findPrograms, neededHere, searchPath } from './programs.ts';
@@ -26,11 +26,9 @@ const identified = (runs: Runs, identity: Identity): Runs => ({
   files: (server) => ({ ...identityFiles(identity), ...runs.files?.(server) }),
 });
 
-/**
- * `isHere`: their programs are those of this machine, not of an image. `module`: they find the files that lie beside that one; null in
- * containers.
- */
-export function makeParts(system: ServerSystem, settings: Settings, isHere: boolean, module: string | null) {
+export function makeParts({ system, settings, module }: ServerOptions['deployment'], kind: Platform['kind']) {
+  /** Their programs are those of this machine, not of an image or of the simulator. */
+  const isHere = kind === 'netns' || kind === localCluster;
   const parts = new Map<ServerMachine, ServerPart>();
   /** The certificate of outside services, which programs trust; null where there are none. */
   let trusted: string | null = null;
@@ -38,17 +36,23 @@ export function makeParts(system: ServerSystem, settings: Settings, isHere: bool
   const of = (machine: ServerMachine): ServerPart => parts.get(machine) as ServerPart;
   /** Programs of this machine are found by PATH, those of an image by its own. */
   const found = (machine: ServerMachine, asked: Program): Program => {
-    const program =
-      module === null ? asked : placed(asked, module, system.promises !== undefined && !of(machine).isNeeded);
+    if (kind === 'docker') return asked;
+    const inPackage = system.promises !== undefined && !of(machine).isNeeded;
+    const program = placed(kind === 'sim' ? (asked.simulated ?? asked) : asked, module, inPackage);
     if (!isHere) return program;
     const trust = trusted === null ? {} : { NODE_EXTRA_CA_CERTS: trusted };
     return { ...program, env: { PATH: searchPath(of(machine).runs), ...trust, ...program.env } };
   };
-  const execute = (machine: ServerMachine, program: Program): Promise<string> =>
-    machine.execute(found(machine, program));
+  /** Faults would hit `go` and miss the program, and a node has no network to fetch modules by. */
+  const native = (program: Program): Promise<Program> => builtForm(program, module, 'native');
+  const execute = async (machine: ServerMachine, program: Program): Promise<string> =>
+    machine.execute(isHere ? await native(found(machine, program)) : found(machine, program));
   return {
     of,
-    found,
+    async run(machine: ServerMachine, asked: readonly Program[]): Promise<void> {
+      const programs = asked.map((program) => found(machine, program));
+      await machine.run(isHere ? await Promise.all(programs.map(native)) : programs);
+    },
     execute,
     async executeAll(machine: ServerMachine, programs: readonly Program[] = []): Promise<void> {
       for (const program of programs) await execute(machine, program);

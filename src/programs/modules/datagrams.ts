@@ -1,11 +1,11 @@
-/** UDP of a simulated machine, below Node's own `node:dgram`, which programs get as it is. A datagram that the network drops is lost. */
+/** The handle below Node's own `node:dgram`, which programs get as it is. */
 
 import realDgram from 'node:dgram';
 import { constants } from 'node:os';
 import { adapted } from '../callable.ts';
 import { unguarded } from '../fence.ts';
-import { caller, contextNow, type Process } from '../process.ts';
-import type { Host } from '../world.ts';
+import { caller, type Process } from '../process.ts';
+import { UdpSocket } from '../udp.ts';
 import { dns } from './dns.ts';
 import type { Module } from './refused.ts';
 
@@ -17,39 +17,18 @@ interface Handle {
 }
 
 const failure = (name: keyof typeof constants.errno): number => -constants.errno[name];
-/** The most that one datagram can hold over IPv4. */
-const bytesMax = 65_507;
-
-interface Address {
-  readonly address: string;
-  readonly port: number;
-}
-
-/** The sockets of a machine by their ports. Of those that share one, the last that reads gets what comes. */
-const bound = new WeakMap<Host, Map<number, readonly Datagrams[]>>();
-function portsOf(host: Host): Map<number, readonly Datagrams[]> {
-  const known = bound.get(host) ?? new Map<number, readonly Datagrams[]>();
-  bound.set(host, known);
-  return known;
-}
+const resultOf = (code: keyof typeof constants.errno | null): number => (code === null ? 0 : failure(code));
 
 class Datagrams {
+  readonly socket: UdpSocket;
   readonly #handle: Handle;
   readonly #process: Process;
-  readonly #context = contextNow('UDPWRAP');
-  #own: Address | null = null;
-  #peer: Address | null = null;
-  #isReceiving = false;
   readonly #buffers = { send: 212_992, receive: 212_992 };
   isRef = true;
   /** Whether it keeps the process alive. */
   #isHolding = false;
   readonly close = (): void => {
-    const [ports, port] = [portsOf(this.#process.host), this.#own?.port ?? 0];
-    const others = ports.get(port)?.filter((one) => one !== this) ?? [];
-    if (others.length === 0) ports.delete(port);
-    else ports.set(port, others);
-    this.#own = null;
+    this.socket.close();
     this.receive(false);
     this.#process.open.delete(this.close);
     // Node keeps a handle that is not closed for ever.
@@ -59,38 +38,22 @@ class Datagrams {
   constructor(handle: Handle, process: Process) {
     this.#handle = handle;
     this.#process = process;
+    this.socket = new UdpSocket(process, (bytes, { address, port }) => {
+      handle.onmessage(bytes.length, handle, bytes, { address, family: 'IPv4', port });
+    });
     process.open.add(this.close);
   }
   hold(isRef = this.isRef): void {
     this.isRef = isRef;
-    const isHolding = isRef && this.#isReceiving;
+    const isHolding = isRef && this.socket.isReceiving;
     if (isHolding === this.#isHolding) return;
     this.#isHolding = isHolding;
     if (isHolding) this.#process.ref();
     else this.#process.unref();
   }
   receive(isReceiving: boolean): void {
-    this.#isReceiving = isReceiving;
+    this.socket.isReceiving = isReceiving;
     this.hold();
-  }
-  get isBound(): boolean {
-    return this.#own !== null;
-  }
-  bind(address: string, asked: number, isShared = false): number {
-    const { host } = this.#process;
-    if (this.#own !== null) return failure('EINVAL');
-    if (address !== '0.0.0.0' && this.#process.find(address) !== host) return failure('EADDRNOTAVAIL');
-    const port = asked === 0 ? 49_152 + host.next('port') : asked;
-    const ports = portsOf(host);
-    if (ports.has(port) && !isShared) return failure('EADDRINUSE');
-    ports.set(port, [...(ports.get(port) ?? []), this]);
-    this.#own = { address, port };
-    return 0;
-  }
-  connect(peer: Address | null): number {
-    if (peer === null && this.#peer === null) return failure('ENOTCONN');
-    this.#peer = peer;
-    return this.#own === null ? this.bind('0.0.0.0', 0) : 0;
   }
   /** Sets it, or tells what it is where `size` is 0. */
   bufferSize(which: 'send' | 'receive', size: number): number {
@@ -98,58 +61,10 @@ class Datagrams {
     return this.#buffers[which];
   }
   tell(which: 'own' | 'peer', out: object): number {
-    const address = which === 'own' ? (this.#own ?? { address: '0.0.0.0', port: 0 }) : this.#peer;
+    const address = which === 'own' ? (this.socket.own ?? { address: '0.0.0.0', port: 0 }) : this.socket.peer;
     if (address === null) return failure('ENOTCONN');
     Object.assign(out, { address: address.address, family: 'IPv4', port: address.port });
     return 0;
-  }
-  /** Returns its length and one more: it was sent at once. */
-  send(bytes: Buffer, to: Address | null = this.#peer): number {
-    if (bytes.length > bytesMax) return failure('EMSGSIZE');
-    if (to === null) return failure('EDESTADDRREQ');
-    if (this.#own === null) this.bind('0.0.0.0', 0);
-    const { host, world } = this.#process;
-    const there = this.#process.find(to.address);
-    const from = { address: there === host ? '127.0.0.1' : host.address, port: this.#own?.port ?? 0 };
-    if (there !== undefined) this.#carry(bytes, there, to.port, from);
-    world.causes.next();
-    return bytes.length + 1;
-  }
-  #carry(bytes: Buffer, to: Host, port: number, from: Address): void {
-    const { host, world } = this.#process;
-    const cause = world.causes.next();
-    const talk = world.ear?.listen(host, to, this.#process.user()) ?? null;
-    const words = talk?.says(host, bytes) ?? [];
-    const ends = (isLost: boolean): void => {
-      for (const one of words) talk?.came(one, isLost);
-    };
-    host.later(() => {
-      world.wires.pass(host, to, cause, 0, (latencyUs) => {
-        if (latencyUs < 0) {
-          ends(true);
-          return;
-        }
-        world.time.control(latencyUs, () => {
-          const socket = to.isOn ? Datagrams.#at(to, port) : undefined;
-          ends(socket === undefined);
-          world.causes.during(cause, () => socket?.take(bytes, from));
-        });
-      });
-    });
-  }
-  static #at(host: Host, port: number): Datagrams | undefined {
-    const all = portsOf(host).get(port);
-    return all?.findLast((one) => one.#isReceiving) ?? all?.at(-1);
-  }
-  take(bytes: Buffer, { address, port }: Address): void {
-    const ownPort = this.#own?.port ?? 0;
-    if (this.#peer !== null && this.#peer.port !== port) return;
-    const hear = (): void => {
-      if (this.#isReceiving)
-        this.#handle.onmessage(bytes.length, this.#handle, bytes, { address, family: 'IPv4', port });
-      else if (this.#own === null) Datagrams.#at(this.#process.host, ownPort)?.take(bytes, { address, port });
-    };
-    this.#process.after(0, 'datagram', hear, bytes.length, this.#context);
   }
 }
 
@@ -166,7 +81,7 @@ const sharing = 4 | 64;
 /** For settings that change nothing here. */
 const upTo = (most: number, least = 0): Method =>
   function (this: Handle, value: number) {
-    if (!of(this).isBound) return failure('EBADF');
+    if (of(this).socket.own === null) return failure('EBADF');
     return value >= least && value <= most ? 0 : failure('EINVAL');
   };
 const noIpv6 = (): number => failure('EAFNOSUPPORT');
@@ -175,17 +90,19 @@ const noIpv6 = (): number => failure('EAFNOSUPPORT');
 export const datagrams: Readonly<Record<string, Method>> = {
   bind(address: string, port: number, flags: number) {
     // Node hands over what it was given, which may be no number.
-    return of(this).bind(address, port | 0, (flags & sharing) !== 0);
+    return resultOf(of(this).socket.bind({ address, port: port | 0 }, (flags & sharing) !== 0));
   },
   connect(address: string, port: number) {
-    return of(this).connect({ address, port });
+    return resultOf(of(this).socket.connect({ address, port }));
   },
   disconnect() {
-    return of(this).connect(null);
+    return resultOf(of(this).socket.connect(null));
   },
   send(_request: object, parts: readonly Uint8Array[], _count: number, port: unknown, address: string) {
     const bytes = Buffer.concat(parts);
-    return typeof port === 'number' ? of(this).send(bytes, { address, port }) : of(this).send(bytes);
+    const code = of(this).socket.send(bytes, typeof port === 'number' ? { address, port } : undefined);
+    // Its length and one more: it was sent at once.
+    return code === null ? bytes.length + 1 : failure(code);
   },
   recvStart() {
     of(this).receive(true);

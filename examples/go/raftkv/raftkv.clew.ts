@@ -1,0 +1,49 @@
+/**
+ * Registers on hashicorp/raft whose leader answers reads from its memory. Needs Go, which fetches the modules.
+ *
+ * ```
+ * clew fuzz ./examples/go/raftkv/raftkv.clew.ts
+ * clew fuzz ./examples/go/raftkv/raftkv.clew.ts --set mended=true
+ * ```
+ */
+
+import { defineSystem, Refused, type Json } from 'clew/system';
+
+export const system = defineSystem({
+  name: 'raftkv',
+  workloads: ['register'],
+  sizes: [3],
+  port: 8080,
+  // Clients that wait long for a paused leader would all be waiting, and nobody would write at the next one.
+  answersWithinS: 1,
+  recoversWithinS: 15,
+  run: ({ name, nodes, settings }) => ({
+    command: [
+      ...['go', 'run', '.', `-mended=${settings['mended'] === true}`],
+      ...[name, ...nodes.map((node) => `${node.name}=${node.host}`)],
+    ],
+  }),
+  client({ nodes, index }) {
+    let at = index;
+    const host = (): string | undefined => nodes[at % nodes.length]?.host;
+    async function ask(key: string, command: object): Promise<Json> {
+      for (const last = at + nodes.length; at < last; at++) {
+        const answer = await fetch(`http://${host() ?? ''}:8080/${key}`, {
+          method: 'POST',
+          body: JSON.stringify(command),
+        });
+        const text = await answer.text();
+        if (answer.ok) return JSON.parse(text) as Json;
+        if (answer.status !== 421) throw new Error(text);
+      }
+      throw new Refused('no node leads');
+    }
+    return {
+      read: (key) => ask(key, { f: 'read' }),
+      write: (key, value) => ask(key, { f: 'write', value }),
+      cas: async (key, from, value) => (await ask(key, { f: 'cas', from, value })) === true,
+      host,
+    };
+  },
+  status: async ({ host }) => (await (await fetch(`http://${host}:8080/status`)).json()) as Record<string, Json>,
+});

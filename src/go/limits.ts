@@ -1,0 +1,32 @@
+/** What Go programs can't do in the simulator, with the packages that ask for it. */
+
+import type { GoPackage } from './tool.ts';
+
+const names = (packages: readonly GoPackage[]): string => packages.map((one) => one.ImportPath).join(', ');
+
+/** Sentences about a program that was built. Such calls fail when they are made, and many programs never do. */
+export function limitsOf(packages: readonly GoPackage[], withCgo: readonly string[], built: Buffer): readonly string[] {
+  const importing = (path: string) => packages.filter((one) => one.Standard !== true && one.Imports?.includes(path));
+  const limits = [
+    ['is built without cgo', packages.filter((one) => withCgo.includes(one.ImportPath))],
+    ["can't start programs (os/exec)", built.includes('\x04clew\x0dstart_process') ? importing('os/exec') : []],
+    ["can't load plugins", importing('plugin')],
+  ] as const;
+  return limits.flatMap(([what, by]) => (by.length === 0 ? [] : [`${what}, asked for by ${names(by)}`]));
+}
+
+/** Why a build for the simulator has failed, if it is for a package that WebAssembly can't have; else null. */
+export function whyNotBuilt(
+  packages: readonly GoPackage[],
+  withCgo: readonly string[],
+  complaint: string,
+): string | null {
+  const named = [...complaint.matchAll(/^# (\S+)|(\S+): build constraints exclude all Go files/gm)];
+  const failed = packages.find((one) => named.some(([, a, b]) => one.ImportPath === (a ?? b)));
+  if (failed === undefined) return null;
+  const importer = packages.find((one) => one.Imports?.includes(failed.ImportPath));
+  const which = `the package ${failed.ImportPath}${importer === undefined ? '' : `, which ${importer.ImportPath} imports,`}`;
+  if (withCgo.includes(failed.ImportPath)) return `${which} needs cgo`;
+  const isPortable = (failed.IgnoredGoFiles ?? []).length === 0 && !/undefined: (?:syscall|unix)\./.test(complaint);
+  return isPortable ? null : `${which} does not compile for WebAssembly (GOOS=wasip1)`;
+}

@@ -1,0 +1,3 @@
+package os
+
+func executable() (string, error) { return Args[0], nil }

@@ -1,0 +1,91 @@
+/** The calls of WASI that every program makes: arguments, clocks, chance, reading and writing, and its end. */
+
+import { flagBits } from './descriptors.ts';
+import { errno } from './errno.ts';
+import { counted, type Calls, type Kernel } from './kernel.ts';
+import { makePoll } from './poll.ts';
+
+/** Thrown through the program's stack by `proc_exit`. */
+export class Exit extends Error {
+  readonly status: number;
+  constructor(status: number) {
+    super(`the program ends with code ${status}`);
+    this.status = status;
+  }
+}
+
+function listCalls({ memory }: Kernel, name: string, texts: readonly string[]): Calls {
+  const all = texts.map((text) => Buffer.from(`${text}\0`));
+  return {
+    [`${name}_sizes_get`](countAt: number, bytesAt: number) {
+      memory.set32(countAt, all.length);
+      memory.set32(bytesAt, Buffer.concat(all).length);
+    },
+    [`${name}_get`](placesAt: number, firstAt: number) {
+      let at = firstAt;
+      for (const [i, one] of all.entries()) {
+        memory.set32(placesAt + 4 * i, at);
+        at += one.copy(memory.bytes(at, one.length));
+      }
+    },
+  };
+}
+
+export function basicCalls(kernel: Kernel): Calls {
+  const { process, argv, memory, descriptors, waiting } = kernel;
+  const { env, directory } = process.command;
+  const variables = Object.entries({ ...env, PWD: directory }).map(([name, value]) => `${name}=${value}`);
+  const read = (fd: number, at: number, count: number, countAt: number): number | Promise<number> => {
+    const one = descriptors.get(fd);
+    if ((one.flags & flagBits.nonBlocking) === 0 && !one.isReadable())
+      return waiting.until(() => one.isReadable()).then(() => read(fd, at, count, countAt));
+    return counted(
+      kernel,
+      countAt,
+      memory.vectors(at, count, (part) => one.read(part)),
+    );
+  };
+  return {
+    ...listCalls(kernel, 'args', argv),
+    ...listCalls(kernel, 'environ', variables),
+    clock_res_get: (_clock: number, at: number) => memory.set64(at, 1),
+    clock_time_get(clock: number, _precision: bigint, at: number) {
+      if (clock === 0) memory.set64(at, waiting.wallNs());
+      else {
+        // Go asks at every switch of goroutines: no BigInt.
+        const ns = waiting.monotonicNs();
+        memory.set32(at, ns % 2 ** 32);
+        memory.set32(at + 4, Math.floor(ns / 2 ** 32));
+      }
+    },
+    random_get(at: number, length: number) {
+      const into = memory.bytes(at, length);
+      for (let i = 0; i < into.length; i++) into[i] = process.random.int(256);
+    },
+    sched_yield: () => 0,
+    poll_oneoff: makePoll(kernel),
+    proc_exit(status: number) {
+      throw new Exit(status);
+    },
+    fd_read: read,
+    fd_write(fd: number, at: number, count: number, countAt: number) {
+      const one = descriptors.get(fd);
+      return counted(
+        kernel,
+        countAt,
+        memory.vectors(at, count, (part) => one.write(part)),
+      );
+    },
+    fd_close: (fd: number) => descriptors.close(fd),
+    fd_renumber: (from: number, to: number) => descriptors.renumber(from, to),
+    fd_fdstat_get(fd: number, at: number) {
+      const { type, flags } = descriptors.get(fd);
+      // All rights.
+      const status = memory.bytes(at, 24).fill(0, 0, 8).fill(0xff, 8);
+      status[0] = type;
+      status[2] = flags;
+    },
+    fd_fdstat_set_flags: (fd: number, flags: number) => void (descriptors.get(fd).flags = flags),
+    fd_fdstat_set_rights: () => errno.ENOTSUP,
+  };
+}

@@ -1,0 +1,96 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterEach, expect, it, vi } from 'vitest';
+import { buildProgram } from '../../src/go/build.ts';
+import { simulated } from '../programs/programs.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { inRepository, withGo } from './go.ts';
+
+const root = temporaryFolder('go-build');
+afterEach(() => {
+  vi.unstubAllEnvs();
+  vi.restoreAllMocks();
+});
+
+function project(name: string, files: Record<string, string>): string {
+  for (const [file, text] of Object.entries({ 'go.mod': 'module shop\ngo 1.23\n', ...files })) {
+    mkdirSync(dirname(join(root, name, file)), { recursive: true });
+    writeFileSync(join(root, name, file), text);
+  }
+  return join(root, name);
+}
+function build(folder: string, target = '.'): Promise<string> {
+  vi.stubEnv('XDG_CACHE_HOME', root);
+  vi.stubEnv('GOCACHE', goCache());
+  return buildProgram({ folder, flags: [], targets: [target], env: {} }, 'wasm');
+}
+const usual = { ...process.env };
+const goCache = (): string => execFileSync('go', ['env', 'GOCACHE'], { env: usual }).toString().trim();
+const printing = (text: string): string => `package main\nfunc main() { println(${text}) }\n`;
+
+withGo('a build for the simulator', () => {
+  it('is kept until a source changes, and needs no go then', async () => {
+    const folder = project('kept', { 'main.go': printing('word'), 'word.go': 'package main\nvar word = "one"\n' });
+    const path = await build(folder);
+    const builtMs = statSync(path).mtimeMs;
+    mkdirSync(join(folder, 'store'));
+    expect(statSync(await build(folder)).mtimeMs).toBe(builtMs);
+    expect((await simulated([path])).lines).toEqual(['one']);
+    writeFileSync(join(folder, 'more.go'), 'package main\nfunc init() { word = "two" }\n');
+    expect((await simulated([await build(folder)])).lines).toEqual(['two']);
+  });
+
+  it('is the same program in another folder, so that a seed is the same run there', async () => {
+    const [one, other] = ['one', 'another'].map((name) => project(name, { 'main.go': printing('1') })) as [
+      string,
+      string,
+    ];
+    expect(readFileSync(await build(one)).equals(readFileSync(await build(other)))).toBe(true);
+  });
+
+  it('takes libraries from vendor/ and from go.work, with bbolt', async () => {
+    for (const [name, words] of [
+      ['vendored', 'mod vendor'],
+      ['workspace', 'work init .'],
+    ] as const) {
+      const folder = join(root, name);
+      cpSync(inRepository('examples/go/raftkv'), folder, { recursive: true });
+      execFileSync('go', words.split(' '), { cwd: folder, stdio: 'pipe' });
+      const { lines } = await simulated([await build(folder), 'n1', 'n1=10.0.0.1'], { seconds: 2 });
+      expect(lines.join('\n')).toContain('entering leader state');
+    }
+  });
+
+  it("tells a mistake in Go's own words", async () => {
+    const folder = project('wrong', { 'main.go': printing('nothing'), 'lib/lib.go': 'package lib\n' });
+    await expect(build(folder)).rejects.toThrow(/^"go run \." does not build:\n[^]*main\.go:2:\d+: undefined: nothing/);
+    await expect(build(folder, './lib')).rejects.toThrow('shop/lib is not a main package');
+    await expect(build(folder, './none')).rejects.toThrow(/does not build:\n.*none/);
+  });
+
+  it('names the package that needs cgo', async () => {
+    const folder = project('cgo', {
+      'main.go': 'package main\nimport "shop/fast"\nfunc main() { fast.Add() }\n',
+      'fast/fast.go': 'package fast\nimport "C"\nfunc Add() {}\n',
+    });
+    await expect(build(folder)).rejects.toThrow('the package shop/fast, which shop imports, needs cgo');
+  });
+
+  it('names the packages that start programs or load plugins', async () => {
+    const told = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const main =
+      'package main\nimport ("os/exec"; "plugin")\nfunc main() { exec.Command("ls").Run(); plugin.Open("a") }\n';
+    await build(project('starts', { 'main.go': main }));
+    expect(told.mock.calls.flat().filter((line) => String(line).startsWith('note:'))).toEqual([
+      "note: in the simulator starts can't start programs (os/exec), asked for by shop\n",
+      "note: in the simulator starts can't load plugins, asked for by shop\n",
+    ]);
+  });
+});
+
+it('says where Go is missing', async () => {
+  vi.stubEnv('PATH', root);
+  const source = { folder: root, flags: [], targets: ['.'], env: {} };
+  await expect(buildProgram(source, 'wasm')).rejects.toThrow('"go run ." needs Go, and there is no program "go"');
+});

@@ -1,0 +1,33 @@
+import { resolve } from 'node:path';
+import { describe } from 'vitest';
+import { resolveFuzz } from '../../src/fuzz/campaign-options.ts';
+import { simulate } from '../../src/fuzz/simulate.ts';
+import { drawFor } from '../../src/fuzz/work.ts';
+import { findGo } from '../../src/go/tool.ts';
+import { subjectOf } from '../../src/runner/extensions.ts';
+
+const hasGo = findGo() !== null;
+
+/** Tests that are left out where there is no Go, and say so. */
+export const withGo = (name: string, tests: () => void): void =>
+  void describe.skipIf(!hasGo)(hasGo ? name : `${name} (left out: Go is not installed)`, tests);
+
+export const inRepository = (path: string): string => resolve(import.meta.dirname, '../..', path);
+
+/** The command for one of the programs beside this file. */
+export const goRun = (name: string): readonly string[] => [
+  'go',
+  'run',
+  '-C',
+  inRepository('test/go/programs'),
+  `./${name}`,
+];
+
+/** Runs a seed as a campaign with these options does. */
+export async function seedsOf(options: Parameters<typeof resolveFuzz>[0]) {
+  const draw = await drawFor((await resolveFuzz(options)).asked);
+  return async (seed: number, trace: 'state' | 'full' = 'state') => {
+    const plan = draw(seed);
+    return simulate(plan, await subjectOf(plan), { trace });
+  };
+}

@@ -1,0 +1,3 @@
+module clew.test/programs
+
+go 1.23
