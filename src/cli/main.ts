@@ -41,6 +41,10 @@ const commands: Readonly<Record<string, Entry>> = {
     about: 'find the event that caused the failure of a simulated run',
     load: async () => (await import('./explain.ts')).explainCommand(),
   },
+  reproduce: {
+    about: 'write a script that shows the failure of a library on real processes, without Clew',
+    load: async () => (await import('./reproduce.ts')).reproduceCommand(),
+  },
   check: {
     about: 'check a history for linearizability or another consistency model, and explain violations',
     load: async () => (await import('./check.ts')).checkCommand(),

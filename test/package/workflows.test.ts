@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 
 const root = resolve(import.meta.dirname, '../..');
-const folders = ['.github/workflows', 'examples/project/.github/workflows'];
+const folders = ['.github/workflows', 'examples/project/.github/workflows', 'examples/library'];
 const workflows = folders.flatMap((folder) => globSync(`${root}/${folder}/*.yml`)).map((path) => relative(root, path));
 const read = (path: string): string => readFileSync(resolve(root, path), 'utf8');
 
@@ -44,7 +44,10 @@ it.each(workflows)('%s is a workflow without errors', async (path) => {
 });
 
 it('all actions are versions that run today, in the docs, too', () => {
-  const files = [...workflows, ...globSync(`${root}/{docs/**/*.md,*.md}`).map((path) => relative(root, path))];
+  const files = [
+    ...workflows,
+    ...globSync(`${root}/{docs/**/*.md,*.md}`, { exclude: ['**/node_modules'] }).map((path) => relative(root, path)),
+  ];
   const used = files.flatMap((file) =>
     [...read(file).matchAll(/uses: ([\w/-]+)@v(\d+)/g)].map(([, action = '', version]) => ({ file, action, version })),
   );

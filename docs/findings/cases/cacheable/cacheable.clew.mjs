@@ -1,0 +1,5 @@
+import { defineSystem, cachesAgree, redis } from 'clew/system';
+
+export const system = defineSystem(
+  cachesAgree({ name: 'cacheable', module: './adapter.mjs', needs: { redis: redis() } }),
+);

@@ -1,0 +1,3 @@
+import { JSONFile } from 'lowdb/node';
+
+export const start = async ({ directory }) => new JSONFile(`${directory}/db.json`);

@@ -1,0 +1,5 @@
+import { defineSystem, oneHolder, redis } from 'clew/system';
+
+export const system = defineSystem(
+  oneHolder({ name: 'redis-semaphore', module: './adapter.mjs', needs: { redis: redis() } }),
+);

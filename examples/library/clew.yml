@@ -1,0 +1,43 @@
+# For .github/workflows of a library: five minutes of campaign on each pull request, and an hour with new seeds at night.
+name: clew
+on:
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+permissions:
+  contents: read
+  pull-requests: write
+jobs:
+  campaign:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    env:
+      BUDGET: ${{ github.event_name == 'schedule' && '60m' || '5m' }}
+      NIGHT: ${{ github.event_name == 'schedule' && github.run_number || 0 }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - name: Campaign
+        run: |
+          seeds=$((NIGHT * 100000 + 1))..$((NIGHT * 100000 + 100000))
+          GITHUB_STEP_SUMMARY=clew.md npx clew fuzz ./test/library.clew.mjs --seeds "$seeds" --budget "$BUDGET"
+      - if: always() && hashFiles('clew.md') != ''
+        run: cat clew.md >> "$GITHUB_STEP_SUMMARY"
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: failures
+          path: store
+      # A later failure replaces the comment. Pull requests from forks may not write one: they have the summary of the job.
+      - name: Comment
+        if: failure() && hashFiles('clew.md') != '' && github.event.pull_request.head.repo.full_name == github.repository
+        env:
+          GH_TOKEN: ${{ github.token }}
+          NUMBER: ${{ github.event.pull_request.number }}
+        run: gh pr comment "$NUMBER" --edit-last --create-if-none --body-file clew.md

@@ -1,0 +1,99 @@
+/** `clew reproduce <failure>`: writes a script that shows a failure of a library without Clew, and tries it. */
+
+import { execFile, spawnSync } from 'node:child_process';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, relative, resolve, sep } from 'node:path';
+import { Command } from 'commander';
+import { isServerSystem } from '../../systems/server.ts';
+import { exitCodes, RunError, UsageError } from '../core/errors.ts';
+import { planOfRun, toExplain } from '../fuzz/explain/explain.ts';
+import { CannotForce, libraryOf, playOf } from '../libraries/play.ts';
+import { endedWords, scriptOf } from '../libraries/script.ts';
+import { subjectOf } from '../runner/extensions.ts';
+import { checkOf } from '../runner/failures.ts';
+import type { NamedExtensions } from '../runner/modules.ts';
+import { interruptible } from './interrupt.ts';
+import { parseNumber, withExtensions } from './option-values.ts';
+import { stderr, stdout } from './terminal.ts';
+
+interface Words extends NamedExtensions {
+  readonly out: string;
+  readonly shrinkBudget: number;
+}
+
+export function reproduceCommand(): Command {
+  return withExtensions(new Command('reproduce'))
+    .argument('<failure>', 'the directory of a failure of a campaign, or its schedule file')
+    .option('--out <file>', 'where the script goes', 'reproduce.mjs')
+    .option('--shrink-budget <s>', 'seconds to shrink a long run first', parseNumber, 60)
+    .action(async (failure: string, words: Words) => {
+      try {
+        const verdict = await interruptible((signal) => reproduce(failure, words, signal), say);
+        stdout.write(`${verdict}\n  script  node ${words.out}\n`);
+      } catch (thrown) {
+        if (!(thrown instanceof CannotForce)) throw thrown;
+        stdout.write(`no script: ${thrown.message}\n`);
+        process.exitCode = exitCodes.unknown;
+      }
+    });
+}
+
+const say = (line: string): void => stderr.write(`${line}\n`);
+
+/** By how many ms faults last longer than in the simulator, attempt by attempt. */
+const margins = [0, 2000, 5000];
+/** Beyond what a script waits by itself. */
+const spareMs = 120_000;
+
+/** Resolves to what the script has said. Only a script that has shown the failure is kept. */
+async function reproduce(path: string, words: Words, signal: AbortSignal): Promise<string> {
+  const given = await planOfRun(path, words);
+  const subject = await subjectOf(given);
+  const { system, module } = subject;
+  const library = libraryOf(isServerSystem(system) ? system : null, given);
+  if (library.servers.length > 0 && spawnSync('redis-server', ['--version']).error !== undefined)
+    throw new RunError('the script needs the program redis-server (apt install redis-server)');
+  const out = resolve(words.out);
+  if (!out.endsWith('.mjs'))
+    throw new UsageError(`--out ${words.out}: the script is a module, so its name ends with .mjs`);
+  const { plan, failure } = await toExplain(given, subject, 1000 * words.shrinkBudget, () => undefined, signal);
+  const { nodes, course } = plan;
+  const check = checkOf(failure);
+  if (course.kind !== 'listed' || !['crashes', 'promise'].includes(check))
+    throw new CannotForce(`a script can show a crash or a broken promise, and this is "${failure}"`);
+  const attempt = `${out}.${process.pid}.mjs`;
+  await mkdir(dirname(out), { recursive: true });
+  try {
+    for (const longerMs of margins) {
+      const play = playOf(library, module, { nodes, course }, longerMs);
+      const adapter = `./${relative(dirname(out), play.adapter).replaceAll(sep, '/')}`;
+      await writeFile(attempt, scriptOf({ ...play, adapter }));
+      const verdict = await verdictOf(
+        attempt,
+        Math.ceil((play.steps.at(-1)?.atMs ?? 0) + 1000 * play.withinS + spareMs),
+        signal,
+      );
+      signal.throwIfAborted();
+      if (verdict.startsWith('broken') && verdict.includes(endedWords) === (check === 'crashes')) {
+        await rename(attempt, out);
+        return verdict;
+      }
+      say(`real processes${longerMs === 0 ? '' : `, with faults that last ${longerMs / 1000} s longer`}: ${verdict}`);
+    }
+  } finally {
+    await rm(attempt, { force: true });
+  }
+  throw new CannotForce(
+    `real processes did not show the failure in ${margins.length} attempts; it may take a moment that timers can't hit`,
+  );
+}
+
+const verdictOf = (script: string, timeout: number, signal: AbortSignal): Promise<string> =>
+  new Promise((answer) => {
+    execFile(process.execPath, [script], { timeout, signal, maxBuffer: 2 ** 28 }, (_error, printed, errors) => {
+      answer(
+        /^(?:broken: .*|holds)$/m.exec(printed)?.[0] ??
+          `no verdict: ${errors.trim().split('\n').slice(-5).join(' | ')}`,
+      );
+    });
+  });

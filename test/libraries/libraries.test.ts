@@ -1,0 +1,79 @@
+import { parse } from 'acorn';
+import { expect, it } from 'vitest';
+import type { FaultRecord } from '../../nemesis/troubles.ts';
+import { Claims } from '../../src/libraries/claims.ts';
+import { libraryOf, playOf } from '../../src/libraries/play.ts';
+import { scriptOf } from '../../src/libraries/script.ts';
+import {
+  cachesAgree,
+  defineSystem,
+  eachJobRuns,
+  eachMessageArrives,
+  forgetsForGood,
+  oneHolder,
+  postgres,
+  redis,
+  type LibraryOptions,
+} from '../../src/public/system.ts';
+
+it('a claim that comes late is no second holder', () => {
+  const claims = new Claims();
+  const all = (...holders: readonly string[]) => holders.map((holder) => claims.add(holder)?.claims ?? 0);
+  expect(Math.max(...all('a', 'a', 'b', 'b', 'b', 'a', 'b', 'b'))).toBe(0);
+  expect(all('c', 'b', 'c', 'b', 'c', 'b', 'c', 'b').at(-1)).toBe(2);
+});
+
+const options = { name: 'toy', module: './adapter.mjs', needs: { redis: redis() } };
+
+function play(
+  promise: (options: LibraryOptions) => ReturnType<typeof oneHolder>,
+  faults: readonly FaultRecord[],
+  more = {},
+) {
+  const system = defineSystem(promise({ ...options, ...more }));
+  const operations = Object.keys(system.promises?.operations ?? {}).map((f) => ({
+    atMs: 20,
+    thread: 1,
+    f,
+    value: null,
+  }));
+  const course = { kind: 'listed', operations, faults, healMs: [500] } as const;
+  return playOf(libraryOf(system, { settings: {} }), '/project/toy.clew.mjs', { nodes: ['n1', 'n2'], course }, 1000);
+}
+
+const faults: readonly FaultRecord[] = [
+  {
+    kind: 'partition',
+    edges: [
+      ['n1', 'redis'],
+      ['n1', 'n2'],
+    ],
+    atMs: 10,
+    untilMs: null,
+  },
+  { kind: 'power', node: 'redis', atMs: 30, untilMs: 40 },
+];
+
+it('a script does operations and faults in the order of the plan', () => {
+  expect(play(oneHolder, faults).steps.map(({ atMs, does, given }) => [atMs, does, ...given].join(' '))).toEqual([
+    ...['10 cut n1 redis', '20 hold n2', '30 kill redis', '1040 startRedis redis', '1500 join n1 redis'],
+  ]);
+});
+
+it.each([oneHolder, eachJobRuns, eachMessageArrives, cachesAgree, forgetsForGood])(
+  'the script of $name is a module that defines its steps',
+  (promise) => {
+    const played = play(promise, faults);
+    const script = scriptOf(played);
+    parse(script, { ecmaVersion: 'latest', sourceType: 'module' });
+    for (const { does } of played.steps) expect(script).toMatch(new RegExp(`(const|function) ${does}\\b`));
+  },
+);
+
+it('what a script cannot do is named', () => {
+  expect(() => play(oneHolder, [{ kind: 'clock', node: 'n1', timerRate: 2, atMs: 0, untilMs: 1 }])).toThrow(
+    'the fault "clock"',
+  );
+  expect(() => play(eachJobRuns, [], { needs: { db: postgres() } })).toThrow('can start Redis, and not "db"');
+  expect(() => libraryOf(null, { settings: {} })).toThrow('this system is none');
+});

@@ -1,0 +1,3 @@
+import { defineSystem, forgetsForGood } from 'clew/system';
+
+export const system = defineSystem(forgetsForGood({ name: 'invalidation', module: './toys.mjs', withinS: 1 }));
