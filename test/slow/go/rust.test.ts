@@ -20,12 +20,25 @@ it('a node in Rust is the same run twice, and its panic is told', async ({ skip 
   if (!isBuilt()) skip('no Rust for WASI is installed');
   const run = async (args: readonly string[]) => {
     const options = { system: 'maelstrom', workload: 'unique-ids', nodes: 3, timeLimitS: 3, rate: 50, seed: 1 };
-    return (await runTest({ ...options, cluster: 'sim', faults: ['kill'], faultIntervalS: 1, settings: { bin, args }, storeDirectory: store })).runs[0];
+    return (
+      await runTest({
+        ...options,
+        cluster: 'sim',
+        faults: ['kill'],
+        faultIntervalS: 1,
+        settings: { bin, args },
+        storeDirectory: store,
+      })
+    ).runs[0];
   };
   const [first, again] = [await run([]), await run([])];
   expect(first).toMatchObject({ valid: true });
   expect(historyOf(again)).toBe(historyOf(first));
-  expect(await run(['traps'])).toMatchObject({ valid: false, reason: expect.stringContaining('five are enough') as string });
+  expect(await run(['traps'])).toMatchObject({
+    valid: false,
+    reason: expect.stringContaining('five are enough') as string,
+  });
 });
 
-const historyOf = (run?: { readonly directory: string }): string => readFileSync(join(run?.directory ?? '', 'history.jsonl'), 'utf8');
+const historyOf = (run?: { readonly directory: string }): string =>
+  readFileSync(join(run?.directory ?? '', 'history.jsonl'), 'utf8');

@@ -23,6 +23,7 @@ const (
 )
 
 type Linger struct{ Onoff, Linger int32 }
+type IPMreq struct{ Multiaddr, Interface [4]byte }
 
 // An address and a port, as the simulator reads and writes them.
 type clewEndpoint struct {
