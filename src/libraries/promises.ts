@@ -36,6 +36,8 @@ export type LibraryDefinition = ServiceDefinition<Record<string, () => string>, 
 type Attempt = (at: (node?: ServerNode) => Address, node: ServerNode) => Promise<string>;
 
 const usualWithinS = 180;
+/** A library that needs no other machine has nothing to wait for. */
+const aloneWithinS = 10;
 /** Queues take up to a minute to hand out the jobs of a dead worker again. */
 const recoversWithinS = 60;
 /** A machine that has lost its power never says that it will not answer. */
@@ -166,12 +168,12 @@ export function forgetsForGood(options: LibraryOptions): LibraryDefinition {
     return value === 'new' ? 'the new value' : `the ${String(value)} value, after it was forgotten`;
   };
   // The database is in the memory of the node, which must therefore live.
-  const usual = { sizes: [1], survives: ['pause'] };
+  const usual = { sizes: [1], survives: ['pause'], withinS: aloneWithinS };
   return library('invalidation', 'the new value', { changeWhileLoading }, { ...usual, ...options });
 }
 
 /** After a crash or a power cut, a file holds one of the versions that were written to it. */
 export function fileStaysWhole(options: LibraryOptions): LibraryDefinition {
-  const usual = { sizes: [1], survives: ['kill', 'power'] };
+  const usual = { sizes: [1], survives: ['kill', 'power'], withinS: aloneWithinS };
   return library('file', 'whole', { save: (at) => call<string>(at(), 'save') }, { ...usual, ...options });
 }
