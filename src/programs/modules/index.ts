@@ -1,6 +1,7 @@
 /** Node's modules as simulated programs see them. */
 
 import { EventEmitter } from 'node:events';
+import { messageOf } from '../../core/errors.ts';
 import { nodeSqlite } from '../addons/index.ts';
 import { classOf } from '../callable.ts';
 import { loaderOf } from '../code/load.ts';
@@ -120,13 +121,24 @@ const makers: Readonly<Record<string, () => Module>> = {
   'test/reporters': () => real('test/reporters'),
 };
 
+/** Another version of Node may want more of its insides than Clew has. Programs that only import the module must run all the same. */
+const orRefused = (name: string, evaluate: (process: Process) => unknown) => (process: Process) =>
+  process.own(`node:${name}`, () => {
+    try {
+      return evaluate(process);
+    } catch (thrown) {
+      process.say(`node:${name} of Node.js ${globalThis.process.version} can't be simulated: ${messageOf(thrown)}`);
+      return refusedModule(name);
+    }
+  });
+
 /** Each process has all of these for itself. */
 const evaluated: Readonly<Record<string, (process: Process) => unknown>> = {
   process: (process) => process.self,
   console: consoleOf,
-  child_process: childProcess,
-  cluster,
-  http2,
+  child_process: orRefused('child_process', childProcess),
+  cluster: orRefused('cluster', cluster),
+  http2: orRefused('http2', http2),
   module: moduleOf,
   sqlite: (process) => process.own('node:sqlite', () => loaderOf(process).scripts.standIn(nodeSqlite)),
   worker_threads: workerThreads,

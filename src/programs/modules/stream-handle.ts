@@ -61,6 +61,10 @@ export abstract class StreamHandle {
   getAsyncId(): number {
     return this.context.asyncId();
   }
+  /** Later versions of Node ask before they reuse a connection. What has arrived is an event of its own. */
+  hasPendingRead(): boolean {
+    return false;
+  }
   /** `count` is that of the bytes, or the number of an error. */
   protected say(count: number, chunk?: Buffer): unknown {
     if (count > 0) this.bytesRead += count;

@@ -54,7 +54,8 @@ function enter(): void {
   for (const one of [upper, work]) rmSync(one, { recursive: true, force: true });
   for (const one of [upper, work, view]) mkdirSync(one, { recursive: true });
   const layers = `lowerdir=${[folder, supplied, installed].join(':')},upperdir=${upper},workdir=${work}`;
-  const script = 'ip link set lo up && mount -t overlay overlay -o "$0" "$1" && shift && exec "$@"';
+  const script =
+    'ip link set lo up && mount -t overlay overlay -o "$0" "$1" && mount --bind "$1/resolv.conf" /etc/resolv.conf && shift && exec "$@"';
   const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   const env = { PATH: process.env['PATH'], TZ: 'UTC', CLEW_CASES: '1' };
   const words = ['--net', '--mount', 'sh', '-c', script, layers, view, ...again];
@@ -73,7 +74,7 @@ function compare(): void {
   const { variants, references } = JSON.parse(readFileSync(join(supplied, 'variants.json'), 'utf8')) as {
     /** Cases that run with several settings. */
     readonly variants: Readonly<Record<string, readonly string[]>>;
-    /** Node.js itself can't read the TypeScript of these cases, so that it runs what a compiler has made of it. */
+    /** What real processes run in the place of a case: Node.js needs a compiler for its TypeScript, a name server, or an address. */
     readonly references: Readonly<Record<string, string>>;
   };
   const names = readdirSync(folder)

@@ -44,7 +44,8 @@ export function verdictOn(
   const last = ({ lines }: Answer): readonly string[] => lines.slice(-8).map(short);
   const end = endOf(real);
   if (end !== undefined && end === endOf(simulated)) return { verdict: 'both end', why: [short(end)] };
-  if (real.check?.startsWith('CHECK 200') !== true) return { verdict: 'unjudged', why: last(real) };
+  if (real.check?.startsWith('CHECK 200') !== true)
+    return { verdict: 'unjudged', why: [real, simulated].map((one) => short(endOf(one) ?? one.check ?? undefined)) };
   if (simulated.check === null) {
     const named = simulated.lines.find((line) => /^ends: \S+ uses /.test(line));
     return named === undefined

@@ -101,7 +101,7 @@ const familyOf = (process: Process): ((id: string) => Exports) =>
         }),
       },
       bindings: {
-        process_wrap: () => ({ ...bindingOf('process_wrap'), Process: ProcessHandle }),
+        process_wrap: () => ({ ...bindingOf('process_wrap'), Process: ProcessHandle, getEnvPairs: () => undefined }),
         pipe_wrap: () => ({ ...bindingOf('pipe_wrap'), Pipe }),
         spawn_sync: () => ({ spawn: spawnSync }),
         ipc_serdes: () => ({ serialize: framed, deserialize }),

@@ -94,18 +94,17 @@ const FileHandle = {
   [Symbol.hasInstance]: (value: unknown) => (value as object | null)?.constructor.name === 'FileHandle',
 };
 
-export const http2 = (process: Process): Exports =>
-  process.own('node:http2', () => {
-    const require: (id: string) => Exports = nativesOf(process, {
-      own: ['http2'],
-      modules: {
-        _http_server: () => real('_http_server'),
-        'internal/http': () => ({ utcDate: dateNow }),
-        'internal/fs/promises': () => ({ FileHandle }),
-        'internal/js_stream_socket': () =>
-          socketAround(require('internal/stream_base_commons')['kBoundSession'] as symbol),
-      },
-      bindings: { http2: binding, fs: () => ({ FileHandle: FilePart }), stream_pipe: () => ({ StreamPipe: FilePipe }) },
-    });
-    return require('http2');
+export function http2(process: Process): Exports {
+  const require: (id: string) => Exports = nativesOf(process, {
+    own: ['http2'],
+    modules: {
+      _http_server: () => real('_http_server'),
+      'internal/http': () => ({ utcDate: dateNow }),
+      'internal/fs/promises': () => ({ FileHandle }),
+      'internal/js_stream_socket': () =>
+        socketAround(require('internal/stream_base_commons')['kBoundSession'] as symbol),
+    },
+    bindings: { http2: binding, fs: () => ({ FileHandle: FilePart }), stream_pipe: () => ({ StreamPipe: FilePipe }) },
   });
+  return require('http2');
+}

@@ -193,6 +193,10 @@ export class Stream extends StreamHandle {
     this.#carrier.send({ type: types.window, flags: 0, id: this.#id, body: words(this.#taken) });
     this.#taken = 0;
   }
+  /** Later versions of Node say so when the program has read. */
+  consumeInbound(): void {
+    this.#giveRoom();
+  }
   readStart(): number {
     this.#isReading = true;
     this.#giveRoom();

@@ -78,6 +78,7 @@ export const standIns: Readonly<Record<string, (require: Require) => unknown>> =
   'internal/util/inspect': () => ({ inspect, format }),
   'internal/util/inspector': () => ({ isUsingInspector: () => false }),
   'internal/util/types': () => types,
+  'internal/worker/js_transferable': () => ({}),
   'internal/v8/startup_snapshot': () => ({ namespace: { isBuildingSnapshot: () => false } }),
 };
 

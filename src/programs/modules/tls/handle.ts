@@ -298,6 +298,9 @@ export class TlsHandle extends StreamHandle {
   getPeerCertificate(isDetailed = false): object | undefined {
     return described(this.#peer.path, isDetailed);
   }
+  hasPeerCertificate(): boolean {
+    return this.#peer.path.length > 0;
+  }
   getCertificate(): object | undefined {
     return described(chainOf(this.#context), false);
   }
