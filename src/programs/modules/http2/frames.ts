@@ -12,10 +12,10 @@ export const errorNames = [
   ...['FRAME_SIZE_ERROR', 'REFUSED_STREAM', 'CANCEL', 'COMPRESSION_ERROR', 'CONNECT_ERROR', 'ENHANCE_YOUR_CALM'],
   ...['INADEQUATE_SECURITY', 'HTTP_1_1_REQUIRED'],
 ].map((name) => `NGHTTP2_${name}`);
-export const errors = { none: 0, protocol: 1, flow: 3, refused: 7, calm: 11 } as const;
+export const errors = { none: 0, protocol: 1, refused: 7, calm: 11 } as const;
 
 /** What nghttp2 returns where it fails. */
-export const failures = { protocol: -505, noId: -509, closed: -510, frameSize: -522, magic: -903 } as const;
+export const failures = { protocol: -505, noId: -509, closed: -510, magic: -903 } as const;
 export const failureTexts: Readonly<Record<number, string>> = {
   [failures.protocol]: 'Protocol error',
   [failures.noId]: 'No more Stream ID available',
@@ -98,7 +98,7 @@ const customSettings = (): readonly (readonly [number, number])[] =>
     return [id, value] as const;
   });
 
-/** Node names the custom settings that a new session is to read one behind the other, but with room for values. */
+/** The custom settings of the other side that a new session is to read. */
 export const wantedSettings = (): readonly number[] => customSettings().map(([id]) => id);
 
 /** Those that Node has put into its array. */

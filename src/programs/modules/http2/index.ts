@@ -95,16 +95,15 @@ const FileHandle = {
 };
 
 export function http2(process: Process): Exports {
-  const require: (id: string) => Exports = nativesOf(process, {
+  const load: (id: string) => Exports = nativesOf(process, {
     own: ['http2'],
     modules: {
       _http_server: () => real('_http_server'),
       'internal/http': () => ({ utcDate: dateNow }),
       'internal/fs/promises': () => ({ FileHandle }),
-      'internal/js_stream_socket': () =>
-        socketAround(require('internal/stream_base_commons')['kBoundSession'] as symbol),
+      'internal/js_stream_socket': () => socketAround(load('internal/stream_base_commons')['kBoundSession'] as symbol),
     },
     bindings: { http2: binding, fs: () => ({ FileHandle: FilePart }), stream_pipe: () => ({ StreamPipe: FilePipe }) },
   });
-  return require('http2');
+  return load('http2');
 }

@@ -12,32 +12,26 @@ type Require = (id: string) => Record<string, unknown>;
 type Call = (...given: readonly unknown[]) => unknown;
 type Codes = Readonly<Record<string, new (...given: readonly unknown[]) => Error>>;
 
-const failure = (require: Require, code: string, ...given: readonly unknown[]): Error =>
-  new ((require('internal/errors')['codes'] as Codes)[code] as Codes[string])(...given);
+const failure = (load: Require, code: string, ...given: readonly unknown[]): Error =>
+  new ((load('internal/errors')['codes'] as Codes)[code] as Codes[string])(...given);
 
 const pathChecker =
-  (require: Require) =>
+  (load: Require) =>
   (given: unknown, name = 'path') => {
     const path = given instanceof URL ? fileURLToPath(given) : given;
     if (typeof path !== 'string' && !(path instanceof Uint8Array)) {
-      throw failure(require, 'ERR_INVALID_ARG_TYPE', name, ['string', 'Buffer', 'URL'], path);
+      throw failure(load, 'ERR_INVALID_ARG_TYPE', name, ['string', 'Buffer', 'URL'], path);
     }
     if (!Buffer.from(path).includes(0)) return path;
-    throw failure(
-      require,
-      'ERR_INVALID_ARG_VALUE',
-      name,
-      path,
-      'must be a string, Uint8Array, or URL without null bytes',
-    );
+    throw failure(load, 'ERR_INVALID_ARG_VALUE', name, path, 'must be a string, Uint8Array, or URL without null bytes');
   };
 
-const timers = (require: Require) => ({
+const timers = (load: Require) => ({
   kTimeout: Symbol('timeout'),
   getTimerDuration(ms: number, name: string): number {
-    (require('internal/validators')['validateNumber'] as Call)(ms, name);
+    (load('internal/validators')['validateNumber'] as Call)(ms, name);
     if (ms >= 0 && Number.isFinite(ms)) return Math.min(ms, 2 ** 31 - 1);
-    throw failure(require, 'ERR_OUT_OF_RANGE', name, 'a non-negative finite number', ms);
+    throw failure(load, 'ERR_OUT_OF_RANGE', name, 'a non-negative finite number', ms);
   },
   setUnrefTimeout: (action: Call, ms: number) => new Timeout(action, ms, false, []).unref(),
   reuseOrCreateUnrefTimeout: (_old: unknown, action: Call, ms: number, given: unknown) =>
@@ -51,7 +45,7 @@ function FastBuffer(bytes: ArrayBuffer, offset: number, length: number): Buffer 
 const silent = Object.assign(() => undefined, { enabled: false });
 const asyncIdSymbol = symbolNamed(new realNet.Socket(), 'async_id_symbol');
 
-export const standIns: Readonly<Record<string, (require: Require) => unknown>> = {
+export const standIns: Readonly<Record<string, (load: Require) => unknown>> = {
   'internal/async_hooks': () => ({
     symbols: { owner_symbol: ownerSymbol, async_id_symbol: asyncIdSymbol },
     defaultTriggerAsyncIdScope: (_id: number, action: Call, ...given: readonly unknown[]) => action(...given),
@@ -64,8 +58,8 @@ export const standIns: Readonly<Record<string, (require: Require) => unknown>> =
   }),
   'internal/event_target': () => ({ kResistStopPropagation: Symbol('kResistStopPropagation') }),
   'internal/events/abort_listener': () => ({ addAbortListener }),
-  'internal/fs/utils': (require) => ({
-    getValidatedPath: pathChecker(require),
+  'internal/fs/utils': (load) => ({
+    getValidatedPath: pathChecker(load),
     // The watcher of `watchers.ts` hands over objects, and not numbers.
     getStatsFromBinding: (all: readonly unknown[], at = 0) => all[at],
   }),

@@ -102,7 +102,8 @@ export class TlsHandle extends StreamHandle {
   /** The client begins. */
   start(): void {
     const { other, remotePort = 0 } = (this.#lower instanceof TcpHandle ? this.#lower.connection : null) ?? {};
-    // Outside services and the servers that come with Clew have no certificate, and count as secure. So does one that has said yes to an upgrade.
+    // Outside services and the servers that come with Clew have no certificate, and count as secure.
+    // So does one that has said yes to an upgrade.
     const hasAgreed = this.#lower.bytesRead > 0;
     if (other && !certified.has(other) && (hasAgreed || this.#process.world.speaksTls(other.host.name, remotePort))) {
       this.#process.tick(() => this.#secure(), []);
