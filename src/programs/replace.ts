@@ -1,6 +1,7 @@
 /** Puts something else in the place of what is global, for programs only. */
 
 import { running, type Process } from './process.ts';
+import { unshared } from './shared.ts';
 
 type Values = Record<string, unknown>;
 export type Method = (this: unknown, ...given: unknown[]) => unknown;
@@ -32,6 +33,7 @@ export function replaceFunction(target: object, name: string, simulated: Method,
     return programOf() === null ? real?.apply(this, given) : simulated.apply(this, given);
   };
   Object.defineProperties(either, { ...Object.getOwnPropertyDescriptors(simulated), name: { value: name } });
+  unshared(either);
   function set(this: object, value: unknown): void {
     if (programOf() !== null) {
       Object.defineProperty(this, name, { value, writable: true, configurable: true, enumerable: true });

@@ -80,6 +80,15 @@ export function share(value: unknown, depth: number): void {
   if (depth > 0) for (const held of shared.values) share(held, depth - 1);
 }
 
+/** For what is made anew for each process or run. Kept as shared, it would stay in memory for ever, and slow down every look. */
+export function unshared<Value extends object>(value: Value): Value {
+  seen.add(value);
+  return value;
+}
+
+/** How many objects are shared; it must not grow from run to run. */
+export const sharedCount = (): number => all.length;
+
 function* numbers(): Generator {
   yield 1;
 }

@@ -4,6 +4,7 @@ import { resolveFuzz } from '../../src/fuzz/campaign-options.ts';
 import { runTwice, type Twice } from '../../src/fuzz/determinism.ts';
 import { drawFor } from '../../src/fuzz/work.ts';
 import { watchLeaks, type Leak } from '../../src/programs/leaks.ts';
+import { sharedCount } from '../../src/programs/shared.ts';
 import { subjectOf } from '../../src/runner/extensions.ts';
 import { simulated } from './programs.ts';
 
@@ -31,6 +32,14 @@ test.each(['tls', 'http2', 'children', 'threads', 'watch'])('%s asks nothing of 
   const first = await simulated(program).finally(stop);
   expect(leaks).toEqual([]);
   expect(await simulated(program)).toEqual(first);
+});
+
+test('the modules of one run are not kept for later ones', async () => {
+  const program = fileURLToPath(new URL('./leaky/modules.cjs', import.meta.url));
+  expect(await simulated(program)).toMatchObject({ how: 'code 0' });
+  const before = sharedCount();
+  await simulated(program);
+  expect(sharedCount()).toBe(before);
 });
 
 test('a service that does not is the same run twice', async () => {

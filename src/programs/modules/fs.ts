@@ -7,6 +7,7 @@ import { caller } from '../process.ts';
 import { canCopy } from './file-copies.ts';
 import { opendir, opendirPromised, opendirSync } from './folders.ts';
 import { refusal, type Module } from './refused.ts';
+import { share, unshared } from '../shared.ts';
 import { deprecate } from './util.ts';
 import { unwatchFile, watch, watchFile, watchPromised } from './watchers.ts';
 
@@ -42,10 +43,18 @@ function createWriteStream(path: unknown, options?: Options): Writable {
   return new WriteStream(path, options);
 }
 
+/** Each process has a class of its own, which warns once. All of them have the same prototype. */
+function ownStats(): object {
+  share(realFs.Stats.prototype, 0);
+  return unshared(
+    deprecate(realFs.Stats as unknown as () => unknown, 'fs.Stats constructor is deprecated.', 'DEP0180'),
+  );
+}
+
 export const fs = (): Module => ({
   ...realFs,
   ...copies,
-  Stats: deprecate(realFs.Stats as unknown as () => unknown, 'fs.Stats constructor is deprecated.', 'DEP0180'),
+  Stats: ownStats(),
   ...{ ReadStream, WriteStream, FileReadStream: ReadStream, FileWriteStream: WriteStream },
   ...{ createReadStream, createWriteStream, opendir, opendirSync, openAsBlob },
   ...{ watch, watchFile, unwatchFile },

@@ -10,7 +10,7 @@ import { asyncHooks } from './async-hooks.ts';
 import { hooks } from './performance.ts';
 import { os } from './os.ts';
 import { real, refusal, refusedModule, refusing, type Module } from './refused.ts';
-import { share } from '../shared.ts';
+import { share, unshared } from '../shared.ts';
 import { timers, timersPromises } from './timers.ts';
 import { bufferModule } from './buffer.ts';
 import { childProcess, cluster } from './children/index.ts';
@@ -77,7 +77,7 @@ function testing(): Module {
 function tty(): Module {
   const classes = ['ReadStream', 'WriteStream'].map((name) => [
     name,
-    classOf(refusal(`tty.${name}`), real('tty')[name] as never),
+    unshared(classOf(refusal(`tty.${name}`), real('tty')[name] as never)),
   ]);
   return { ...(Object.fromEntries(classes) as Module), isatty: () => false };
 }
@@ -115,7 +115,7 @@ const makers: Readonly<Record<string, () => Module>> = {
   https: () => real('https'),
   vm: () => vm,
   v8,
-  readline: () => ({ ...lines(real('readline')), promises: lines(real('readline/promises')) }),
+  readline: () => ({ ...lines(real('readline')), promises: unshared(lines(real('readline/promises'))) }),
   'readline/promises': () => lines(real('readline/promises')),
   test: testing,
   'test/reporters': () => real('test/reporters'),

@@ -1,6 +1,7 @@
 /** `node:v8` with fixed numbers: the real use of memory differs between machines, and no seed can repeat it. */
 
 import { promiseHooks } from './async-hooks.ts';
+import { unshared } from '../shared.ts';
 import { allowing, real, refusing, type Module } from './refused.ts';
 
 type Sizes = Readonly<Record<string, number | string>>;
@@ -27,10 +28,10 @@ export function v8(): Module {
       ...['isStringOneByteRepresentation', 'cachedDataVersionTag'],
     ]),
     promiseHooks,
-    startupSnapshot: {
+    startupSnapshot: unshared({
       ...refusing('v8.startupSnapshot', own['startupSnapshot'] as Module),
       isBuildingSnapshot: () => false,
-    },
+    }),
     getHeapCodeStatistics: () => fixed(ask('getHeapCodeStatistics') as Sizes),
     getHeapStatistics: () => fixed(ask('getHeapStatistics') as Sizes),
     getHeapSpaceStatistics: () => (ask('getHeapSpaceStatistics') as readonly Sizes[]).map(fixed),

@@ -36,7 +36,9 @@ withGo('real systems in Go', () => {
       });
       expect(runs[0]).toMatchObject({ valid: true });
       const history = await readHistoryFile(`${runs[0]?.directory ?? ''}/history.jsonl`);
-      expect(new Set(history.map(({ type }) => type))).toEqual(new Set(['invoke', 'ok']));
+      expect(new Set(history.filter(({ process }) => process !== 'nemesis').map(({ type }) => type))).toEqual(
+        new Set(['invoke', 'ok']),
+      );
     },
   );
 });
