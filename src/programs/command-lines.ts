@@ -24,6 +24,8 @@ export interface NodeCommand {
   readonly folder: string;
   /** It starts there, wherever it was asked for. */
   readonly isMoved: boolean;
+  /** Options that a runner of TypeScript gives to `node`, and that the program finds in `process.execArgv`. */
+  readonly implied?: readonly string[];
 }
 
 /** Options of TypeScript runners that change nothing in the program. */
@@ -45,7 +47,8 @@ export function asNode({ command, env = {} }: Pick<Program, 'command' | 'env'>, 
     const found = words.findIndex((word) => !word.startsWith('-') && word !== 'watch');
     const place = found < 0 ? words.length : found;
     const options = words.slice(0, place).filter((word) => !ofCompilers.test(word));
-    return { ...plain, command: ['node', ...options, ...words.slice(place)] };
+    const implied = program === 'tsx' ? ['--require', 'tsx/cjs', '--import', 'tsx/esm'] : [];
+    return { ...plain, implied, command: ['node', ...options, ...words.slice(place)] };
   }
   if (program === 'npx') {
     const [tool = '', ...given] = words.filter((word, i) => i > 0 || !/^(?:-y|--yes|--no|--no-install)$/.test(word));

@@ -31,7 +31,7 @@ interface Script {
 export function scriptOf(program: Program, module: string): Script | null {
   const asked = asNode(program, resolve(dirname(module), program.cwd ?? ''));
   if (asked === null) return null;
-  const { command, env, folder, isMoved } = asked;
+  const { command, env, folder, isMoved, implied = [] } = asked;
   const { options, place } = optionsIn(command, 1);
   const word = command[place];
   if (word === undefined) return null;
@@ -39,14 +39,14 @@ export function scriptOf(program: Program, module: string): Script | null {
   const isSaid = program.command[place + before] === word;
   const more = (env['NODE_OPTIONS'] ?? '').split(/\s+/).filter(Boolean);
   const all = [
-    ...optionsIn(more, 0).options.map((option) => ({ ...option, place: -1 })),
+    ...optionsIn([...more, ...implied], 0).options.map((option) => ({ ...option, place: -1 })),
     ...options.map((option) => ({ ...option, place: isSaid ? option.place + before : -1 })),
   ];
   return {
     path: mainFile(resolve(folder, word)),
     place: isSaid ? place + before : -1,
     given: command.slice(place + 1),
-    node: { words: command.slice(1, place), options: all, folder },
+    node: { words: [...implied, ...command.slice(1, place)], options: all, folder },
     env,
     home: isMoved ? folder : null,
   };

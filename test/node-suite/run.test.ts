@@ -22,7 +22,10 @@ it.skipIf(platform() !== 'linux')('says how many files pass, and which no longer
   file('node-test/parallel/test-util-old.js', 'throw new RangeError("too far");');
   file('node-test/parallel/test-timers-late.js', 'setTimeout(() => process.exit(3), 1e5);');
   file('node-test/parallel/test-timers-flags.js', '// Flags: --expose-internals\n');
-  file('node-test/sequential/test-worker-none.js', 'new (require("worker_threads").Worker)(__filename);');
+  file(
+    'node-test/sequential/test-worker-none.js',
+    'require("child_process").spawnSync(process.execPath, [__filename]);',
+  );
   file('node-test/async-hooks/test-other.js', '');
   const run = fileURLToPath(new URL('run.ts', import.meta.url));
   const ran = await execa({ reject: false })`${process.execPath} --conditions=clew-source ${run} ${folder}`;

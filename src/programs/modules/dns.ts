@@ -81,7 +81,10 @@ function optionsOf(name: unknown, given: unknown): Options {
 }
 
 /** What name servers are asked for, and how Node calls that. They know the addresses of machines, and nothing else of them. */
-const queries = { A: 'queryA', AAAA: 'queryAaaa', TXT: 'queryTxt' } as const;
+const queries = {
+  ...{ A: 'queryA', AAAA: 'queryAaaa', CAA: 'queryCaa', CNAME: 'queryCname', MX: 'queryMx', NAPTR: 'queryNaptr' },
+  ...{ NS: 'queryNs', PTR: 'queryPtr', SOA: 'querySoa', SRV: 'querySrv', TLSA: 'queryTlsa', TXT: 'queryTxt' },
+} as const;
 type Kind = keyof typeof queries;
 
 /** `isCancelled` is asked when the answer comes. */
@@ -97,7 +100,7 @@ function query(kind: Kind, name: string, options: unknown, done: Done, isCancell
   answer('', find, done);
 }
 
-/** The functions that ask name servers. Those for other kinds of records are refused. */
+/** The functions that ask name servers. `resolveAny` and `reverse` are refused. */
 function resolving(isCancelled?: () => boolean): Module {
   const checked =
     (ask: (name: string, options: unknown, done: Done) => void) =>
@@ -111,17 +114,21 @@ function resolving(isCancelled?: () => boolean): Module {
   const names = Object.keys(realDns).filter((name) => /^(?:resolve|reverse)/.test(name));
   return {
     ...Object.fromEntries(names.map((name) => [name, checked(refusal(`dns.${name}`))])),
-    ...{ resolve4: of('A'), resolve6: of('AAAA'), resolveTxt: of('TXT') },
+    ...Object.fromEntries(
+      Object.entries(queries).map(([kind, call]) => [
+        { A: 'resolve4', AAAA: 'resolve6' }[kind] ?? call.replace('query', 'resolve'),
+        of(kind as Kind),
+      ]),
+    ),
     resolve(name: unknown, ...rest: readonly unknown[]): void {
       const kind = rest.length > 1 ? rest[0] : 'A';
       if (typeof kind !== 'string') throw invalidType('rrtype', 'of type string', kind);
       if (kind in queries) of(kind as Kind)(name, rest.at(-1));
-      else if (kinds.has(kind)) caller().refuse(`dns.resolve for ${kind}`);
+      else if (kind === 'ANY') caller().refuse(`dns.resolve for ${kind}`);
       else throw nodeError('ERR_INVALID_ARG_VALUE', `The argument 'rrtype' is invalid. Received '${kind}'`, TypeError);
     },
   };
 }
-const kinds = new Set(['ANY', 'CAA', 'CNAME', 'MX', 'NAPTR', 'NS', 'PTR', 'SOA', 'SRV', 'TLSA']);
 
 type Call = (...given: readonly unknown[]) => unknown;
 /** The same functions with promises. */

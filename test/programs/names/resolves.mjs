@@ -15,7 +15,16 @@ const later = new dns.promises.Resolver({ timeout: 1000 });
 if (server !== undefined) for (const one of [dns, resolver, later]) one.setServers([server]);
 
 for (const name of ['n1', 'nobody', '10.0.0.1'])
-  for (const call of ['resolve4', 'resolve6', 'resolveTxt', 'resolve']) {
+  for (const call of [
+    'resolve4',
+    'resolve6',
+    'resolveTxt',
+    'resolveSrv',
+    'resolveMx',
+    'resolveCname',
+    'resolveNs',
+    'resolve',
+  ]) {
     console.log(name, call);
     await told(() => promisify(dns[call])(name));
     await told(() => promisify(resolver[call].bind(resolver))(name));
