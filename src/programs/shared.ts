@@ -163,6 +163,9 @@ export class OwnChanges {
   /** It is its turn. */
   #isIn = false;
 
+  /** False for WebAssembly, which can change nothing: nobody need look. */
+  isScript = true;
+
   /** It has evaluated a module. */
   evaluated(): void {
     this.#hasNewCode = true;
@@ -170,6 +173,7 @@ export class OwnChanges {
 
   /** The process has ended: nothing that it has changed may stay. */
   ended(): void {
+    if (!this.isScript) return;
     this.#hasNewCode = true;
     if (this.#isIn) return;
     // Most programs end together with their run, so one look is enough for all.
@@ -187,7 +191,7 @@ export class OwnChanges {
     this.#isIn = true;
     if (hasEnded) forgetChanges();
     // Elsewhere others may have changed something in the meantime, such as a test between two steps of a scenario.
-    if (!thread.isForRuns && isLookedAt(this.#turns)) adopt();
+    if (this.isScript && !thread.isForRuns && isLookedAt(this.#turns)) adopt();
     for (const change of this.#changes) put(change, change.own);
     if (this.#settings !== null) changeSettings(this.#settings);
   }
@@ -195,6 +199,7 @@ export class OwnChanges {
   /** Its turn is over. */
   leave(): void {
     this.#isIn = false;
+    if (!this.isScript) return;
     const turn = this.#turns;
     if (this.#hasNewCode || isLookedAt(turn) || (isGlancedAt(turn) && all.some(hasOtherValue))) {
       this.#hasNewCode = false;

@@ -183,6 +183,7 @@ export function startWasi(
   writeNames(world, host);
   const process = new Process(world, host, command, parent);
   process.self = new EventEmitter();
+  process.changes.isScript = false;
   const ended = (status: number | null): void => (status === null ? process.end('SIGABRT') : process.exit(status));
   process.start(async () => runWasi(process, { ...start, argv: command.argv, ended }));
 }
