@@ -193,8 +193,8 @@ describe.concurrent('a test of servers', () => {
     await expect(run({ cluster: 'docker' })).rejects.toThrow('netns');
   });
 
-  it('says what the simulator lacks for its program', async () => {
+  it('runs in the simulator, too, with the process that it forks', async () => {
     const { runs } = await runTest({ ...asked, cluster: 'sim' }, silentObserver, new AbortController().signal);
-    expect(runs[0]?.reason).toMatch(/child_process\.fork, which can't be simulated: run it with --cluster netns/);
+    expect(runs[0]).toMatchObject({ valid: true, reason: null });
   });
 });

@@ -77,7 +77,7 @@ function testing(): Module {
 function tty(): Module {
   const classes = ['ReadStream', 'WriteStream'].map((name) => [
     name,
-    unshared(classOf(refusal(`tty.${name}`), real('tty')[name] as never)),
+    unshared(classOf(refusal(`tty.${name}`), real('tty')[name] as never) as object),
   ]);
   return { ...(Object.fromEntries(classes) as Module), isatty: () => false };
 }

@@ -35,7 +35,7 @@ withGo('real systems in Go', () => {
         storeDirectory: store,
       });
       expect(runs[0]).toMatchObject({ valid: true });
-      const history = await readHistoryFile(`${runs[0]?.directory ?? ''}/history.jsonl`);
+      const history = readHistoryFile(`${runs[0]?.directory ?? ''}/history.jsonl`);
       expect(new Set(history.filter(({ process }) => process !== 'nemesis').map(({ type }) => type))).toEqual(
         new Set(['invoke', 'ok']),
       );
