@@ -36,7 +36,7 @@ const answersKept = (isTotal: boolean): Invariant<Pick<ReplicaState, 'deliveries
         const replica = replicas.node(by);
         // What is refused, or read, is no answer of a session.
         const kept = sequence > 0 ? replica?.known(id) : undefined;
-        if (replica !== null && kept && kept.type !== 'info' && text(kept) === text(response)) {
+        if (replica !== null && kept && kept.type !== 'info' && (kept === response || text(kept) === text(response))) {
           last.delete(session);
           last.set(session, { id, answer: text(response), count: replica.deliveries.count });
           const [oldest = 0] = last.keys();

@@ -72,11 +72,9 @@ export const membersAsLogged = invariant(
       onEvent(id) {
         const holds = configurations.scan(id);
         const current = servers.node(id)?.membership.current;
-        if (holds === null || current === undefined) return null;
+        if (holds === null || current === undefined || holds === current) return null;
         const [logged, believed] = [configurationText(holds), configurationText(current)];
-        return holds === current || logged === believed
-          ? null
-          : `${id} takes ${believed} for the members, and its log says ${logged}`;
+        return logged === believed ? null : `${id} takes ${believed} for the members, and its log says ${logged}`;
       },
     };
   },
