@@ -39,7 +39,7 @@ export interface Adapters {
 
 export type PromiseKind = keyof Adapters;
 
-/** What the program of a node is told, as JSON in its one argument. */
+/** The settings of the program of a node, as JSON in its one argument. */
 export interface HostConfig extends Omit<AdapterContext, 'done' | 'load'> {
   readonly kind: PromiseKind;
   /** The adapter, from the folder in which the program starts. */

@@ -44,7 +44,7 @@ export interface Disk {
   list(directory: Directory): readonly (readonly [name: string, entry: Entry])[];
   write(file: File, chunk: Uint8Array, at: number): void;
   truncate(file: File, size: number): void;
-  /** `hear` is told of each change, until the returned function is called. */
+  /** Calls `hear` for each change, until the returned function is called. */
   watch(hear: (change: Change) => void): () => void;
   /** Its mode, its owner or its times were set. */
   touched(entry: Entry): void;

@@ -53,7 +53,7 @@ function httpWords(text: string): string | null {
   return `${begins} ${isChunked ? body.replaceAll(/(?:^|\r\n)[\da-f]+\r\n/gi, '') : body}`;
 }
 
-/** The statements that a client of PostgreSQL has prepared, by name. They are told each time that they are run. */
+/** The statements that a client of PostgreSQL has prepared, by name. The trace shows their text each time they run. */
 type Prepared = Map<string, string>;
 interface Message {
   readonly type: string;

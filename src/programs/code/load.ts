@@ -45,7 +45,7 @@ export const loaderOf = (process: Process): Loader =>
 
 const hrefOf = (path: string, query = ''): string => pathToFileURL(path).href + query;
 
-/** What has no file is compiled as if it had this one. */
+/** The file name for code that has none. */
 const pathAt = (url: string): string => (url.startsWith('file:') ? fileURLToPath(url) : `/data/${crc32(url)}.mjs`);
 
 const traced = tracingChannel('module.import');

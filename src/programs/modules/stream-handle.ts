@@ -112,7 +112,7 @@ export abstract class StreamHandle {
     return this.write(request, Buffer.concat(all));
   }
 }
-// Node asks of handles whether they are such ones.
+// Node checks the class of a handle.
 Object.setPrototypeOf(StreamHandle.prototype, TCP.prototype);
 
 /** For TLS and HTTP/2 over a stream that is no socket, such as a tunnel. */

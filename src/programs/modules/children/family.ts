@@ -12,7 +12,7 @@ export interface Offspring {
   readonly node?: NodeOptions;
   /** So long it takes to start. */
   readonly delayUs: number;
-  /** On its first turn, before what `node` is told to load. */
+  /** On its first turn, before the modules that `node` preloads. */
   readonly prepare?: () => void;
   readonly main: (loader: Loader) => Promise<unknown>;
 }
