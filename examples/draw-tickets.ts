@@ -1,7 +1,7 @@
 /**
  * The workload of take-tickets.ts with a picture: who waited for a ticket, and when.
  *
- * `clew test ./examples/tickets.ts --workload ./examples/draw-tickets.ts`
+ * `npx clew test ./examples/tickets.ts --workload ./examples/draw-tickets.ts`
  */
 
 import { pairs, type Workload } from 'clew';

@@ -4,7 +4,7 @@
  * Guarantees: linearizable reads, writes and compare-and-sets, as long as disks keep what they synced. No write is
  * answered, and none is seen by a read, before it is durable. Nothing is available while the first node is down.
  *
- * `clew test` runs it, given the path of this file.
+ * `npx clew test` runs it, given the path of this file.
  */
 
 import type { DiskImage, Env, Json, Protocol, Request, RequestId, SyncTicket, System } from 'clew/system';

@@ -3,8 +3,8 @@
  * `redis-server` and the package `ioredis`.
  *
  * ```
- * clew test ./examples/redis-stream.ts
- * clew test ./examples/redis-stream.ts --faults power --set fsync=no    # loses what it has acknowledged
+ * npx clew test ./examples/redis-stream.ts
+ * npx clew test ./examples/redis-stream.ts --faults power --set fsync=no    # loses what it has acknowledged
  * ```
  */
 

@@ -2,8 +2,8 @@
  * One Redis, with everything that clients of the bundled workloads may have to do. Needs `redis-server` and the package `ioredis`.
  *
  * ```
- * clew test ./examples/redis.ts --workload queue
- * clew test ./examples/redis.ts --workload queue --faults power --set fsync=no    # loses what it has acknowledged
+ * npx clew test ./examples/redis.ts --workload queue
+ * npx clew test ./examples/redis.ts --workload queue --faults power --set fsync=no    # loses what it has acknowledged
  * ```
  */
 

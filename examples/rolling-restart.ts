@@ -2,7 +2,7 @@
  * A fault: all nodes are restarted, one after the other, as an upgrade does it. A system that loses data or stops
  * answering here can't be upgraded while it serves clients.
  *
- * `clew test raft --faults ./examples/rolling-restart.ts`
+ * `npx clew test raft --faults ./examples/rolling-restart.ts`
  */
 
 import {

@@ -1,7 +1,7 @@
 /**
  * A workload with its checker: clients take tickets, and no two of them may get the same.
  *
- * `clew test ./examples/tickets.ts --workload ./examples/take-tickets.ts`
+ * `npx clew test ./examples/tickets.ts --workload ./examples/take-tickets.ts`
  */
 
 import { lift, passes, requestClient, type Checker, type Finding, type Verdict, type Workload } from 'clew';

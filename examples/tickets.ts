@@ -4,7 +4,7 @@
  * Node k of n gives out the numbers k, k + n, k + 2n, …, so that no node has to ask another, and all of them serve whatever
  * the network does. A number counts as given once it is durable; after a crash the node goes on behind the last of those.
  *
- * `clew test ./examples/tickets.ts --workload ./examples/take-tickets.ts`
+ * `npx clew test ./examples/tickets.ts --workload ./examples/take-tickets.ts`
  */
 
 import type { DiskImage, Env, Json, Protocol, Request, RequestId, SyncTicket, System } from 'clew/system';

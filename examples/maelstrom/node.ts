@@ -57,5 +57,5 @@ export function serve(handlers: Readonly<Record<string, Handler>>): void {
   createInterface({ input: process.stdin }).on('line', (line) => void hear(JSON.parse(line) as Message));
 }
 
-/** `clew maelstrom test … -- careless` turns on a mistake that is easy to make. */
+/** `npx clew maelstrom test … -- careless` turns on a mistake that is easy to make. */
 export const isCareless = process.argv.includes('careless');

@@ -2,8 +2,8 @@
  * A catalogue whose readers see what was written last. Needs the packages `express` and `ioredis`.
  *
  * ```
- * clew test ./examples/services/catalogue.clew.ts --cluster sim --faults packet
- * clew fuzz ./examples/services/catalogue.clew.ts --set mended=true
+ * npx clew test ./examples/services/catalogue.clew.ts --cluster sim --faults packet
+ * npx clew fuzz ./examples/services/catalogue.clew.ts --set mended=true
  * ```
  */
 

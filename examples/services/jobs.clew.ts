@@ -2,8 +2,8 @@
  * A queue of jobs of which each is done, though perhaps twice. Needs the packages `express` and `ioredis`.
  *
  * ```
- * clew fuzz ./examples/services/jobs.clew.ts
- * clew fuzz ./examples/services/jobs.clew.ts --set mended=true
+ * npx clew fuzz ./examples/services/jobs.clew.ts
+ * npx clew fuzz ./examples/services/jobs.clew.ts --set mended=true
  * ```
  */
 

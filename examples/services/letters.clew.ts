@@ -2,8 +2,8 @@
  * Letters that workers send in the background. Each is sent, though perhaps twice. Needs the packages `express` and `ioredis`.
  *
  * ```
- * clew fuzz ./examples/services/letters.clew.ts
- * clew fuzz ./examples/services/letters.clew.ts --set mended=true
+ * npx clew fuzz ./examples/services/letters.clew.ts
+ * npx clew fuzz ./examples/services/letters.clew.ts --set mended=true
  * ```
  */
 

@@ -2,8 +2,8 @@
  * A limit of requests a minute: each request that is let through has a place of its own. Needs the packages `express`, `ioredis` and `fast-check`.
  *
  * ```
- * clew test ./examples/services/limiter.clew.ts --cluster sim --faults none
- * clew fuzz ./examples/services/limiter.clew.ts --set mended=true
+ * npx clew test ./examples/services/limiter.clew.ts --cluster sim --faults none
+ * npx clew fuzz ./examples/services/limiter.clew.ts --set mended=true
  * ```
  */
 

@@ -2,8 +2,8 @@
  * Orders of which the warehouse hears, each at least once. Needs the packages `express`, `ioredis` and `fast-check`.
  *
  * ```
- * clew fuzz ./examples/services/orders.clew.ts
- * clew fuzz ./examples/services/orders.clew.ts --set mended=true
+ * npx clew fuzz ./examples/services/orders.clew.ts
+ * npx clew fuzz ./examples/services/orders.clew.ts --set mended=true
  * ```
  */
 

@@ -2,8 +2,8 @@
  * An account that is charged once for each request, however often that is sent. Needs the packages `express`, `ioredis` and `fast-check`.
  *
  * ```
- * clew fuzz ./examples/services/payments.clew.ts
- * clew fuzz ./examples/services/payments.clew.ts --set mended=true
+ * npx clew fuzz ./examples/services/payments.clew.ts
+ * npx clew fuzz ./examples/services/payments.clew.ts --set mended=true
  * ```
  */
 

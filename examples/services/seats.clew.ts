@@ -2,8 +2,8 @@
  * A show has three seats, and nobody gets one that is taken. Needs the packages `express` and `fast-check`.
  *
  * ```
- * clew fuzz ./examples/services/seats.clew.ts
- * clew fuzz ./examples/services/seats.clew.ts --set mended=true
+ * npx clew fuzz ./examples/services/seats.clew.ts
+ * npx clew fuzz ./examples/services/seats.clew.ts --set mended=true
  * ```
  */
 

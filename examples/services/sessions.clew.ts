@@ -2,8 +2,8 @@
  * Sessions in Redis: what was put into a basket stays there. Needs the packages `express`, `ioredis` and `fast-check`.
  *
  * ```
- * clew test ./examples/services/sessions.clew.ts --cluster sim --faults none
- * clew fuzz ./examples/services/sessions.clew.ts --set mended=true
+ * npx clew test ./examples/services/sessions.clew.ts --cluster sim --faults none
+ * npx clew fuzz ./examples/services/sessions.clew.ts --set mended=true
  * ```
  */
 

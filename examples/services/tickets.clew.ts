@@ -2,8 +2,8 @@
  * Ticket numbers of which each is given out once. Needs the packages `express` and `ioredis`.
  *
  * ```
- * clew test ./examples/services/tickets.clew.ts --cluster sim --faults pause
- * clew fuzz ./examples/services/tickets.clew.ts --set mended=true
+ * npx clew test ./examples/services/tickets.clew.ts --cluster sim --faults pause
+ * npx clew fuzz ./examples/services/tickets.clew.ts --set mended=true
  * ```
  */
 

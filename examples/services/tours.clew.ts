@@ -3,8 +3,8 @@
  * the packages `express`, `pg` and `fast-check`, and an installed PostgreSQL.
  *
  * ```
- * clew fuzz ./examples/services/tours.clew.ts --seeds 1..100
- * clew fuzz ./examples/services/tours.clew.ts --seeds 1..100 --set mended=true
+ * npx clew fuzz ./examples/services/tours.clew.ts --seeds 1..100
+ * npx clew fuzz ./examples/services/tours.clew.ts --seeds 1..100 --set mended=true
  * ```
  */
 

@@ -2,8 +2,8 @@
  * Registers on hashicorp/raft whose leader answers reads from its memory. Needs Go, which fetches the modules.
  *
  * ```
- * clew fuzz ./examples/go/raftkv/raftkv.clew.ts
- * clew fuzz ./examples/go/raftkv/raftkv.clew.ts --set mended=true
+ * npx clew fuzz ./examples/go/raftkv/raftkv.clew.ts
+ * npx clew fuzz ./examples/go/raftkv/raftkv.clew.ts --set mended=true
  * ```
  */
 

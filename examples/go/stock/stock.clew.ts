@@ -2,8 +2,8 @@
  * A service in Go that sells what it does not have. Needs Go, and the package `fast-check`.
  *
  * ```
- * clew fuzz ./examples/go/stock/stock.clew.ts
- * clew fuzz ./examples/go/stock/stock.clew.ts --set mended=true
+ * npx clew fuzz ./examples/go/stock/stock.clew.ts
+ * npx clew fuzz ./examples/go/stock/stock.clew.ts --set mended=true
  * ```
  */
 
