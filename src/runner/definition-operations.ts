@@ -16,12 +16,14 @@ export function checkOperations(promises: AnyPromises, refuse: Refuse): void {
   if (!isObject(operations) || Object.keys(operations).length === 0)
     refuse(`"operations" has to name what clients can ask for: write "operations: { ${operationExample} }"`);
   const names = Object.keys(operations);
-  if (typeof Class !== 'function')
+  // Sentences may say all there is to say about the answers.
+  const needsClass = (Class as unknown) !== undefined || promises.always === undefined;
+  if (needsClass && typeof Class !== 'function')
     refuse('"promise" has to be a class with a method for each operation: write "promise: class { book(seat) { … } }"');
-  const methods = Class.prototype as Readonly<Record<string, unknown>>;
+  const methods = (needsClass ? Class.prototype : {}) as Readonly<Record<string, unknown>>;
   for (const [name, operation] of Object.entries(operations)) {
     checkOperation(name, operation, refuse);
-    if (typeof methods[name] !== 'function')
+    if (needsClass && typeof methods[name] !== 'function')
       refuse(`the class of "promise" has no method "${name}", which says what that operation has to answer`);
     for (const named of drawArguments(operation, 1, 1).flatMap(namedIn)) {
       if (!names.includes(named))

@@ -100,7 +100,9 @@ function promiseOf({ settings }: RunPlan, { system, workload }: Subject): Pick<T
   const model =
     promises === undefined
       ? (promisedBy(system, workload, settings) ?? 'linearizable')
-      : `its class, ${promises.holds ?? 'one at a time'}`;
+      : (promises.promise as unknown) === undefined
+        ? 'its sentences'
+        : `its class, ${promises.holds ?? 'one at a time'}`;
   return { promise: { model, words, source } };
 }
 

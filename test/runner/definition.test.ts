@@ -125,3 +125,10 @@ it('a class without operations is told that it needs some', () => {
   const { operations: _, ...others } = seats;
   expect(() => checkDefinition('/mine.ts', defineSystem(others as never) as never)).toThrow('needs "operations"');
 });
+
+it('sentences about the answers may take the place of the class', () => {
+  const check = (more: object) => () =>
+    checkDefinition('/mine.ts', defineSystem({ ...seats, promise: undefined, ...more } as never) as never);
+  expect(check({ always: { 'never oversold': { left: () => true } } })).not.toThrow();
+  expect(check({})).toThrow('"promise" has to be a class');
+});

@@ -62,10 +62,13 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
           });
         }
       }
-      const [first] = findings.toSorted((a, b) => a.operation - b.operation);
+      // Each sentence once, the first time that it was broken. In the order of the definition: the first names the failure of the run, and
+      // a sentence that every run breaks must not hide those before it.
+      const inTime = findings.toSorted((a, b) => a.operation - b.operation);
+      const sentences = Object.keys({ ...always, ...inTheEnd });
+      const firsts = sentences.flatMap((sentence) => inTime.find(({ kind }) => kind === sentence) ?? []);
+      const [first] = firsts;
       if (first === undefined) return { valid: true, findings: [], looked };
-      // Each sentence once: the first time that it was broken.
-      const firsts = findings.filter((one, i) => findings.findIndex(({ kind }) => kind === one.kind) === i);
       return { valid: false, reason: first.reason, findings: firsts, looked };
     },
   };

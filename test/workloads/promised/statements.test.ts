@@ -53,3 +53,16 @@ it('knows what came true in a run', () => {
   expect(cameTrue(promises, history(['stock', null, 1]))).toEqual([]);
   expect(cameTrue(promises, history(['stock', null, 0]))).toEqual(['it was sold out']);
 });
+
+it('the first sentence of the definition that is broken names the failure', () => {
+  const always = {
+    'never below zero': { stock: (left: unknown) => Number(left) >= 0 },
+    'never sold out': { stock: Boolean },
+  };
+  expect(
+    statementsChecker({ ...promises, always }).check(history(['stock', null, 0], ['stock', null, -1])),
+  ).toMatchObject({
+    reason: 'stock() answered -1, which breaks "never below zero"',
+    findings: [{ kind: 'never below zero' }, { kind: 'never sold out' }],
+  });
+});
