@@ -15,6 +15,7 @@ import { http } from './http.ts';
 import { kill } from './kill.ts';
 import { membership, membershipRequests, type Administered } from './membership.ts';
 import { move } from './move.ts';
+import { outage } from './outage.ts';
 import { outlast } from './outlast.ts';
 import { packet } from './packet.ts';
 import { partition } from './partition.ts';
@@ -53,6 +54,7 @@ export const faultKindsOf = (system: FaultBearer): readonly FaultKind[] =>
     answer(!('client' in system)),
     quiet(!('client' in system)),
     ...('client' in system ? [outlast] : []),
+    ...(system.needs === undefined ? [] : [outage(Object.keys(system.needs))]),
     ...(system.adversary === undefined ? [] : [adversary]),
     ...(system.traitors === undefined ? [] : [byzantine(system)]),
     ...(system.moves === undefined ? [] : [move(system)]),

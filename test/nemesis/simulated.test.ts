@@ -3,6 +3,7 @@ import type { Evidence, FaultPlan, NemesisTarget } from '../../nemesis/fault.ts'
 import { answer } from '../../nemesis/answer.ts';
 import { faultKinds as bundled } from '../../nemesis/index.ts';
 import { makeNemesis, type Ended } from '../../nemesis/nemesis.ts';
+import { outage } from '../../nemesis/outage.ts';
 import { damagedBy, schedule } from '../../nemesis/schedule.ts';
 import { nemesisTarget } from '../../nemesis/target.ts';
 import { simulatedCluster, type SimulatedCluster } from '../../src/cluster/simulator/cluster.ts';
@@ -13,7 +14,7 @@ import { protocolClient } from '../../src/workloads/protocol-client.ts';
 import { system as oneCopy } from '../../examples/one-copy.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';
 
-const faultKinds = [...bundled, answer(false)];
+const faultKinds = [...bundled, answer(false), outage(['n3'])];
 
 const nodesOf = (n: number) => Array.from({ length: n }, (_, i) => `n${i + 1}`);
 
@@ -122,6 +123,23 @@ describe('every shape of every fault, on a simulated Raft', () => {
       expect((await inflict(name, plan, { forMs: 0 })).evidence).toMatchObject({ effect: 'observed' });
     },
   );
+});
+
+it('an outage hits a server that the nodes need, and ends by itself', async () => {
+  const plan = kindOf('outage').draw(random(1), nodesOf(3), 'kill');
+  expect(plan).toMatchObject({ node: 'n3' });
+  const states: string[] = [];
+  const { evidence } = await inflict(
+    'outage',
+    { ...plan, afterMs: 100, downMs: 400 },
+    {
+      ...{ nodes: 3, forMs: 500 },
+      async during(target, { clock }) {
+        for (const ms of [50, 250, 1500]) await clock.sleep(ms).then(() => states.push(target.state('n3').status));
+      },
+    },
+  );
+  expect([states, evidence.effect]).toEqual([['running', 'dead', 'running'], 'observed']);
 });
 
 it('a node that a failed sync has ended comes back, also where a pause outlasts that fault', async () => {
