@@ -7,10 +7,10 @@ import { Command } from 'commander';
 import { isServerSystem } from '../../systems/server.ts';
 import { exitCodes, RunError, UsageError } from '../core/errors.ts';
 import { planOfRun, toExplain } from '../fuzz/explain/explain.ts';
-import { CannotForce, libraryOf, playOf } from '../libraries/play.ts';
+import { shrinkListed } from '../fuzz/work.ts';
+import { CannotForce, libraryOf, playOf, shownFor } from '../libraries/play.ts';
 import { endedWords, scriptOf } from '../libraries/script.ts';
 import { subjectOf } from '../runner/extensions.ts';
-import { checkOf } from '../runner/failures.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
 import { interruptible } from './interrupt.ts';
 import { parseNumber, withExtensions } from './option-values.ts';
@@ -25,7 +25,7 @@ export function reproduceCommand(): Command {
   return withExtensions(new Command('reproduce'))
     .argument('<failure>', 'the directory of a failure of a campaign, or its schedule file')
     .option('--out <file>', 'where the script goes', 'reproduce.mjs')
-    .option('--shrink-budget <s>', 'seconds to shrink a long run first', parseNumber, 60)
+    .option('--shrink-budget <s>', 'seconds to shrink the failure first', parseNumber, 60)
     .action(async (failure: string, words: Words) => {
       try {
         const verdict = await interruptible((signal) => reproduce(failure, words, signal), say);
@@ -56,16 +56,20 @@ async function reproduce(path: string, words: Words, signal: AbortSignal): Promi
   const out = resolve(words.out);
   if (!out.endsWith('.mjs'))
     throw new UsageError(`--out ${words.out}: the script is a module, so its name ends with .mjs`);
-  const { plan, failure } = await toExplain(given, subject, 1000 * words.shrinkBudget, () => undefined, signal);
-  const { nodes, course } = plan;
-  const check = checkOf(failure);
-  if (course.kind !== 'listed' || !['crashes', 'promise'].includes(check))
-    throw new CannotForce(`a script can show a crash or a broken promise, and this is "${failure}"`);
+  const [budgetMs, quiet] = [1000 * words.shrinkBudget, (): void => undefined];
+  const { plan, failure, isShrunk } = await toExplain(given, subject, budgetMs, quiet, signal);
+  const shows = shownFor(failure);
+  // A plan that is short enough to be explained may still have steps that the script does not need.
+  const isSmallest = isShrunk || plan.course.kind !== 'listed';
+  const { nodes, course } = isSmallest
+    ? plan
+    : (await shrinkListed(plan, subject, failure, budgetMs, quiet, signal)).plan;
+  if (course.kind !== 'listed') throw new CannotForce('the failure has no list of operations and faults');
   const attempt = `${out}.${process.pid}.mjs`;
   await mkdir(dirname(out), { recursive: true });
   try {
     for (const longerMs of margins) {
-      const play = playOf(library, module, { nodes, course }, longerMs);
+      const play = playOf(library, module, { nodes, course, shows }, longerMs);
       const adapter = `./${relative(dirname(out), play.adapter).replaceAll(sep, '/')}`;
       await writeFile(attempt, scriptOf({ ...play, adapter }));
       const verdict = await verdictOf(
@@ -74,7 +78,7 @@ async function reproduce(path: string, words: Words, signal: AbortSignal): Promi
         signal,
       );
       signal.throwIfAborted();
-      if (verdict.startsWith('broken') && verdict.includes(endedWords) === (check === 'crashes')) {
+      if (verdict.startsWith('broken') && verdict.includes(endedWords) === (shows === 'crash')) {
         await rename(attempt, out);
         return verdict;
       }

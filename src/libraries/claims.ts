@@ -22,3 +22,12 @@ export class Claims {
     return most;
   }
 }
+
+/** What the witness answers to a claim: for any holders, and for those that are within their first lease. */
+export type Shared = Readonly<Record<'any' | 'fresh', ReturnType<Claims['add']>>>;
+
+/** For this share of a lease after a holder has asked for the lock, its lease can't have ended: also where clocks differ somewhat. */
+export const freshShare = 0.8;
+
+/** So many ask for a lock at once in each process. A race at a server lasts for a round trip, and one on a disk for microseconds. */
+export const rivalsFor = (servers: readonly string[]): number => (servers.length > 0 ? 1 : 3);

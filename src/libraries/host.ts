@@ -1,27 +1,36 @@
 /** The program of a node that tests a library: it starts the adapter, and offers clients what their promise needs. */
 
 import { randomUUID } from 'node:crypto';
+import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { Refused } from '../../systems/refused.ts';
 import type { AdapterContext, Adapters, HostConfig, PromiseKind } from './adapters.ts';
-import { call, offer, witness } from './calls.ts';
-import type { Claims } from './claims.ts';
+import { call, firstPort, offer, witness } from './calls.ts';
+import { freshShare, type Shared } from './claims.ts';
+import { writeSteadily } from './writes.ts';
 
 const { kind, module, port, toldWithinMs, withinS: _, ...context } = JSON.parse(process.argv[2] ?? '') as HostConfig;
+
+/** The second process of the node `n1` is `n1/2`. */
+const place = port === firstPort ? context.name : `${context.name}/${port - firstPort + 1}`;
 
 /** So often a holder asks whether it still is one. */
 const stepMs = 100;
 
-/** Holds the lock for so long that it has to be extended twice. */
-async function work(isHeld: () => boolean): Promise<string> {
-  const holder = `${context.name} ${randomUUID()}`;
+/** Holds the lock for so long that it has to be extended twice. `askedMs`: when the library was asked for it. */
+async function work(isHeld: () => boolean, askedMs: number): Promise<string> {
+  const holder = `${place} ${randomUUID()}`;
+  const both = (other: string): string => `${place} and ${other.split(' ')[0] ?? ''} both`;
   for (let step = 0; step * stepMs < 2.5 * context.leaseMs && isHeld(); step++) {
-    const shared = await call<ReturnType<Claims['add']>>(witness, 'claim', holder);
-    if (shared !== null && (shared.claims - 1) * stepMs >= toldWithinMs)
-      return `${context.name} and ${shared.other.split(' ')[0] ?? ''} both held the lock for ${toldWithinMs} ms, and neither was told`;
+    const isFresh = performance.now() - askedMs < freshShare * context.leaseMs;
+    const { any, fresh } = await call<Shared>(witness, 'claim', holder, isFresh);
+    // The time to be told is for a holder whose lease has ended.
+    if (fresh !== null) return `${both(fresh.other)} got the lock, and no lease had ended`;
+    if (any !== null && (any.claims - 1) * stepMs >= toldWithinMs)
+      return `${both(any.other)} held the lock for ${toldWithinMs} ms, and neither was told`;
     await sleep(stepMs);
   }
   return 'alone';
@@ -40,6 +49,8 @@ async function load(key: string): Promise<string> {
 /** Large enough for several blocks of a disk, and each version differs in all of them. */
 const documentOf = (version: number) => ({ version, lines: Array<string>(500).fill(`version ${version}`) });
 
+const diskErrors = new Set<unknown>(['EIO', 'ENOSPC']);
+
 /** What is wrong with the file; null if it is whole, or not there. */
 async function damageOf(adapter: Adapters['file']): Promise<string | null> {
   try {
@@ -47,6 +58,9 @@ async function damageOf(adapter: Adapters['file']): Promise<string | null> {
     const isWhole = found === null || found === undefined || isDeepStrictEqual(found, documentOf(found.version ?? 0));
     return isWhole ? null : 'the file holds what nobody has written';
   } catch (thrown) {
+    // Some libraries write when they open a file.
+    if (diskErrors.has((thrown as NodeJS.ErrnoException | null)?.code))
+      return sleep(stepMs).then(() => damageOf(adapter));
     return `the file can't be read: ${String(thrown)}`;
   }
 }
@@ -64,7 +78,8 @@ const offers: { readonly [Kind in PromiseKind]: (adapter: Adapters[Kind]) => unk
     hold: () =>
       new Promise((answer, fail) => {
         const refuse = (why: unknown): void => fail(new Refused(`no lock: ${String(why)}`));
-        adapter.hold((isHeld) => work(isHeld).then(answer, fail)).then(() => refuse('it is taken'), refuse);
+        const askedMs = performance.now();
+        adapter.hold((isHeld) => work(isHeld, askedMs).then(answer, fail)).then(() => refuse('it is taken'), refuse);
       }),
   }),
   caches: (adapter) => ({
@@ -81,11 +96,13 @@ const offers: { readonly [Kind in PromiseKind]: (adapter: Adapters[Kind]) => unk
   async file(adapter) {
     const damage = await damageOf(adapter);
     let version = 0;
+    const write = () => ({ version: ++version, done: (async () => adapter.write(documentOf(version)))() });
+    const read = async () => ((await adapter.read()) as { readonly version?: number } | null)?.version ?? null;
+    // Timers are too coarse: a write that is not synced takes less than a millisecond.
+    const rest = () => stat(context.directory);
     return {
-      async save() {
-        if (damage === null) await adapter.write(documentOf(++version));
-        return damage ?? 'whole';
-      },
+      save: async () => damage ?? write().done.then(() => 'whole'),
+      saveSteadily: async () => damage ?? (await writeSteadily({ write, read, rest })) ?? 'whole',
     };
   },
 };

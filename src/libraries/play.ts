@@ -1,26 +1,32 @@
 /** From the plan of a failed run to what a script can do to real processes. */
 
 import { dirname, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { FaultRecord } from '../../nemesis/troubles.ts';
 import { programsOf, serverNodes, type Runs, type ServerSystem } from '../../systems/server.ts';
 import { modulePath } from '../core/package.ts';
+import { checkOf } from '../runner/failures.ts';
 import type { ListedCourse, RunPlan } from '../store/plan.ts';
 import type { HostConfig } from './adapters.ts';
 import { witness } from './calls.ts';
-import type { Play, ScriptStep } from './script.ts';
+import { givenOnce } from './promises.ts';
+import { ofAllNodes, type Play, type ScriptStep, type Shown } from './script.ts';
 
 /** Its message says why real processes can't be made to do what the simulator did. */
 export class CannotForce extends Error {
   override readonly name = 'CannotForce';
 }
 
-/** Faults begin and end with these steps. One that does nothing to nodes and Redis has none. */
-function stepsOf(fault: FaultRecord, servers: readonly string[]): readonly (readonly [string, string, ...string[]])[] {
+/** One thing that is wrong for a while: the functions that begin and end it, and the process or the link. */
+type Wrong = readonly [begin: string, end: string, subject: string];
+
+/** A fault that does nothing to nodes and Redis has none. */
+function wrongsOf(fault: FaultRecord, servers: readonly string[]): readonly Wrong[] {
   const edges = 'edges' in fault ? fault.edges : 'clogged' in fault ? fault.clogged : null;
   if (edges !== null)
     return edges
       .filter(([from, to]) => servers.includes(from) !== servers.includes(to))
-      .map(([from, to]) => ['cut', 'join', from, to]);
+      .map(([from, to]) => ['cut', 'join', `${from} > ${to}`]);
   // Redis syncs each write here, and the libraries of these promises keep nothing on disk: a power cut is a kill.
   if (fault.kind === 'kill' || fault.kind === 'power')
     return [['kill', servers.includes(fault.node) ? 'startRedis' : 'startNode', fault.node]];
@@ -51,6 +57,39 @@ export function libraryOf(system: ServerSystem | null, { settings }: Pick<RunPla
   return { ...config, kind, servers: needed.map(([name]) => name) };
 }
 
+/** Faults that overlap on one process or link are one, and links that are cut or joined at one moment are one step. */
+function faultSteps(
+  { faults, healMs }: ListedCourse,
+  servers: readonly string[],
+  longerMs: number,
+): readonly ScriptStep[] {
+  const spans: { readonly wrong: Wrong; readonly fromMs: number; untilMs: number }[] = [];
+  for (const fault of faults.toSorted((a, b) => a.atMs - b.atMs)) {
+    const untilMs = (fault.untilMs ?? healMs.find((atMs) => atMs >= fault.atMs) ?? Infinity) + longerMs;
+    for (const wrong of wrongsOf(fault, servers)) {
+      const open = spans.find((span) => isDeepStrictEqual(span.wrong, wrong) && span.untilMs >= fault.atMs);
+      if (open === undefined) spans.push({ wrong, fromMs: fault.atMs, untilMs });
+      else open.untilMs = Math.max(open.untilMs, untilMs);
+    }
+  }
+  const steps = spans.flatMap(({ wrong: [begin, end, subject], fromMs, untilMs }) => [
+    { atMs: fromMs, does: begin, subject },
+    ...(untilMs === Infinity ? [] : [{ atMs: untilMs, does: end, subject }]),
+  ]);
+  const together = Map.groupBy(steps, ({ atMs, does }, i) => (['cut', 'join'].includes(does) ? `${does} ${atMs}` : i));
+  return [...together.values()].flatMap((same) =>
+    same.slice(0, 1).map(({ atMs, does }) => ({ atMs, does, given: same.map(({ subject }) => subject) })),
+  );
+}
+
+/** What a script has to show for a class of failure; throws for classes that it can't show. */
+export function shownFor(failure: string): Shown {
+  const check = checkOf(failure);
+  if (check === 'crashes') return 'crash';
+  if (check === 'statements') return failure.endsWith(givenOnce) ? 'fresh holders' : 'promise';
+  throw new CannotForce(`a script can show a crash or a broken promise, and this is "${failure}"`);
+}
+
 /**
  * `definition`: the path of the system's module. Each fault lasts `longerMs` longer than in the plan: shrinking leaves it just long enough
  * for the simulator. The adapter is an absolute path.
@@ -58,24 +97,16 @@ export function libraryOf(system: ServerSystem | null, { settings }: Pick<RunPla
 export function playOf(
   library: ReturnType<typeof libraryOf>,
   definition: string,
-  { nodes, course }: { readonly nodes: readonly string[]; readonly course: ListedCourse },
+  { nodes, course, shows }: Pick<Play, 'nodes' | 'shows'> & { readonly course: ListedCourse },
   longerMs: number,
 ): Play {
-  const { operations, faults, healMs } = course;
-  const calls = operations.map(({ atMs, f, thread, node }): ScriptStep => ({
+  const calls = course.operations.map(({ atMs, f, thread, node }): ScriptStep => ({
     atMs,
     does: f,
-    given: [node ?? nodes[thread % nodes.length] ?? ''],
+    given: ofAllNodes.has(f) ? [] : [node ?? nodes[thread % nodes.length] ?? ''],
   }));
   const unknown = calls.find(({ does }) => !/^\w+$/.test(does));
   if (unknown !== undefined) throw new CannotForce(`there is no operation ${JSON.stringify(unknown.does)}`);
-  const troubles = faults.flatMap((fault) => {
-    const untilMs = fault.untilMs ?? healMs.find((atMs) => atMs >= fault.atMs);
-    return stepsOf(fault, library.servers).flatMap(([begin, end, ...given]) => [
-      { atMs: fault.atMs, does: begin, given },
-      ...(untilMs === undefined ? [] : [{ atMs: untilMs + longerMs, does: end, given }]),
-    ]);
-  });
-  const steps = [...troubles, ...calls].toSorted((a, b) => a.atMs - b.atMs);
-  return { ...library, adapter: resolve(dirname(definition), library.module), nodes, steps };
+  const steps = [...faultSteps(course, library.servers, longerMs), ...calls].toSorted((a, b) => a.atMs - b.atMs);
+  return { ...library, adapter: resolve(dirname(definition), library.module), nodes, steps, shows };
 }

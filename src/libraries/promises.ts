@@ -11,6 +11,7 @@ import type { NeededServer, ServerDefinition, ServerNode } from '../../systems/s
 import { modulePath } from '../core/package.ts';
 import type { HostConfig, PromiseKind } from './adapters.ts';
 import { call, firstPort, witness, type Address } from './calls.ts';
+import { rivalsFor } from './claims.ts';
 
 export interface LibraryOptions extends Pick<ServerDefinition, 'name' | 'description' | 'sizes' | 'survives'> {
   /** The adapter, from the folder of the definition: `./adapter.mjs`. */
@@ -19,7 +20,7 @@ export interface LibraryOptions extends Pick<ServerDefinition, 'name' | 'descrip
   readonly needs?: Readonly<Record<string, NeededServer>>;
   /** How many processes run on each node, and share its disk; 1 by default. */
   readonly processes?: number;
-  /** How many seconds the library may take, faults included, until a job has run or caches agree; 180 by default. */
+  /** How many seconds the library may take, faults included, until a job has run or caches agree; 240 by default. */
   readonly withinS?: number;
 }
 
@@ -33,21 +34,32 @@ export interface LockOptions extends LibraryOptions {
 export type LibraryDefinition = ServiceDefinition<Record<string, () => string>, string>;
 
 /** Tries the promise at this node, and says what it has found. */
-type Attempt = (at: (node?: ServerNode) => Address, node: ServerNode) => Promise<string>;
+type Attempt = (at: (node?: ServerNode, process?: number) => Address, node: ServerNode) => Promise<string>;
 
-const usualWithinS = 180;
+/** Each sentence is a class of failure, so that a campaign reports the faults of a library one by one. */
+interface Promised {
+  /** What each attempt has to answer. */
+  readonly kept: string;
+  /** What any other answer breaks. */
+  readonly sentence: string;
+  /** Further sentences, with the answers that break these instead. A run fails by the first sentence that it breaks. */
+  readonly further?: Readonly<Record<string, RegExp>>;
+  /** Of attempts that are made less often than the others. */
+  readonly weights?: Readonly<Record<string, number>>;
+}
+
+const usualWithinS = 240;
 /** A library that needs no other machine has nothing to wait for. */
 const aloneWithinS = 10;
 /** Queues take up to a minute to hand out the jobs of a dead worker again. */
 const recoversWithinS = 60;
 /** A machine that has lost its power never says that it will not answer. */
 const answersWithinMs = 10_000;
-const everything = ['partition', 'packet', 'kill', 'pause', 'power', 'answer'];
+const everything = ['partition', 'packet', 'kill', 'pause', 'power', 'answer', 'outage'];
 
-/** `kept`: what each attempt has to answer. */
 function library(
   kind: PromiseKind,
-  kept: string,
+  { kept, sentence, further = {}, weights = {} }: Promised,
   attempts: Readonly<Record<string, Attempt>>,
   options: LockOptions,
 ): LibraryDefinition {
@@ -65,15 +77,18 @@ function library(
   });
   const addresses = Object.fromEntries(Object.entries(needs).map(([host, { port = 0 }]) => [host, { host, port }]));
   const operations = Object.entries(attempts).map(([name, attempt]) => {
-    const port = (): number => firstPort + Math.floor(Math.random() * processes);
+    const any = (): number => Math.floor(Math.random() * processes);
+    const timeout = answersWithinMs + 5 * leaseMs;
     const ask = ({ node }: Http): Promise<string> =>
-      attempt(({ host } = node) => ({ host, port: port(), timeout: answersWithinMs + 5 * leaseMs }), node);
-    return [name, { call: ask, atTheEnd: false }] as const;
+      attempt(({ host } = node, process = any()) => ({ host, port: firstPort + process, timeout }), node);
+    return [name, { call: ask, atTheEnd: false, weight: weights[name] ?? 1 }] as const;
   });
-  class Kept {
-    [name: string]: () => string;
-  }
-  for (const name of Object.keys(attempts)) Kept.prototype[name] = () => kept;
+  const brokenBy = (answer: string): string | null =>
+    answer === kept ? null : (Object.keys(further).find((other) => further[other]?.test(answer)) ?? sentence);
+  const always = [sentence, ...Object.keys(further)].map((one) => {
+    const holds = (answer: string): boolean => brokenBy(answer) !== one;
+    return [one, Object.fromEntries(Object.keys(attempts).map((name) => [name, holds]))] as const;
+  });
   return {
     ...{ sizes: [2], survives: everything, ...rest },
     ...{
@@ -99,7 +114,9 @@ function library(
         return { ...program('./host', JSON.stringify(config)), cwd: '.' };
       }),
     operations: Object.fromEntries(operations),
-    promise: Kept,
+    always: Object.fromEntries(always),
+    // The sentences say all, so there is no class.
+    promise: undefined as never,
   };
 }
 
@@ -112,7 +129,7 @@ export function eachJobRuns(options: LibraryOptions): LibraryDefinition {
     const ran = await call<readonly string[]>(witness, 'wait', id, 1, 1000 * withinS);
     return ran.length > 0 ? 'ran' : `acknowledged, and not run in ${withinS} s`;
   };
-  return library('jobs', 'ran', { addJob }, options);
+  return library('jobs', { kept: 'ran', sentence: 'each job runs' }, { addJob }, options);
 }
 
 /** Each message that was acknowledged arrives at each node at least once. */
@@ -125,12 +142,29 @@ export function eachMessageArrives(options: LibraryOptions): LibraryDefinition {
     const lacking = nodes.map(({ name }) => name).filter((name) => !got.includes(name));
     return lacking.length === 0 ? 'arrived' : `acknowledged, and not at ${lacking.join(', ')} in ${withinS} s`;
   };
-  return library('messages', 'arrived', { publish }, options);
+  return library('messages', { kept: 'arrived', sentence: 'each message arrives' }, { publish }, options);
 }
 
-/** A lock never has two holders for long: one that has lost it is told. */
+export const givenOnce = 'a lock is given to one at a time';
+
+/** A lock is given to one at a time, and a holder that has lost it is told. */
 export function oneHolder(options: LockOptions): LibraryDefinition {
-  return library('lock', 'alone', { hold: (at) => call<string>(at(), 'hold') }, options);
+  const { processes = 1, needs = {} } = options;
+  const rivals = rivalsFor(Object.keys(needs));
+  // Races for a free or a stale lock take less time than lies between the calls of two clients.
+  const holdAtOnce: Attempt = async (at, { nodes }) => {
+    const all = nodes.flatMap((node) =>
+      Array.from({ length: rivals * processes }, (_, i) => call<string>(at(node, i % processes), 'hold')),
+    );
+    const answers = (await Promise.allSettled(all)).flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+    return answers.find((answer) => answer !== 'alone') ?? answers[0] ?? Promise.race(all);
+  };
+  const promised = {
+    kept: 'alone',
+    sentence: givenOnce,
+    further: { 'a holder that has lost its lock is told': /neither was told$/ },
+  };
+  return library('lock', promised, { hold: (at) => call<string>(at(), 'hold'), holdAtOnce }, options);
 }
 
 /** Caches that are kept in step come to hold the same value, or none. */
@@ -154,7 +188,12 @@ export function cachesAgree(options: LibraryOptions): LibraryDefinition {
         await sleep(Math.min(ms + 10, 1000 * withinS - ms));
       }
     };
-  return library('caches', 'the same', { setInTurns: setting(false), setAtOnce: setting(true) }, options);
+  return library(
+    'caches',
+    { kept: 'the same', sentence: 'caches come to agree' },
+    { setInTurns: setting(false), setAtOnce: setting(true) },
+    options,
+  );
 }
 
 /** A cache does not keep what it was told to forget, also where it was loading that at the moment. */
@@ -169,11 +208,25 @@ export function forgetsForGood(options: LibraryOptions): LibraryDefinition {
   };
   // The database is in the memory of the node, which must therefore live.
   const usual = { sizes: [1], survives: ['pause'], withinS: aloneWithinS };
-  return library('invalidation', 'the new value', { changeWhileLoading }, { ...usual, ...options });
+  const promised = { kept: 'the new value', sentence: 'a value that was forgotten does not come back' };
+  return library('invalidation', promised, { changeWhileLoading }, { ...usual, ...options });
 }
 
-/** After a crash or a power cut, a file holds one of the versions that were written to it. */
+/** After a crash or a power cut, a file holds one of the versions that were written to it. Each write gets its own answer. */
 export function fileStaysWhole(options: LibraryOptions): LibraryDefinition {
-  const usual = { sizes: [1], survives: ['kill', 'power'], withinS: aloneWithinS };
-  return library('file', 'whole', { save: (at) => call<string>(at(), 'save') }, { ...usual, ...options });
+  const usual = { sizes: [1], survives: ['kill', 'power', 'disk', 'pause'], withinS: aloneWithinS };
+  const promised = {
+    kept: 'whole',
+    sentence: 'the file stays whole',
+    further: {
+      'a write fails by its own error only': /the error of a later one$/,
+      'later writes do not keep a write waiting': /^a write has no answer/,
+    },
+    weights: { saveSteadily: 0.1 },
+  };
+  const attempts: Readonly<Record<string, Attempt>> = {
+    save: (at) => call<string>(at(), 'save'),
+    saveSteadily: (at) => call<string>(at(), 'saveSteadily'),
+  };
+  return library('file', promised, attempts, { ...usual, ...options });
 }

@@ -2,12 +2,14 @@
 
 import { EventEmitter } from 'node:events';
 import { offer, witness } from './calls.ts';
-import { Claims } from './claims.ts';
+import { Claims, type Shared } from './claims.ts';
 
 /** By job or message, the nodes at which it has come. */
 const came = new Map<string, Set<string>>();
 const news = new EventEmitter();
 const claims = new Claims();
+/** Of holders whose first lease can't have ended yet. */
+const freshClaims = new Claims();
 
 offer(
   {
@@ -30,7 +32,10 @@ offer(
         news.on(id, look);
         look();
       }),
-    claim: (holder: string) => claims.add(holder),
+    claim: (holder: string, isFresh: boolean): Shared => ({
+      any: claims.add(holder),
+      fresh: isFresh ? freshClaims.add(holder) : null,
+    }),
   },
   witness.port,
 );

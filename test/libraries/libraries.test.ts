@@ -2,7 +2,7 @@ import { parse } from 'acorn';
 import { expect, it } from 'vitest';
 import type { FaultRecord } from '../../nemesis/troubles.ts';
 import { Claims } from '../../src/libraries/claims.ts';
-import { libraryOf, playOf } from '../../src/libraries/play.ts';
+import { libraryOf, playOf, shownFor } from '../../src/libraries/play.ts';
 import { scriptOf } from '../../src/libraries/script.ts';
 import {
   cachesAgree,
@@ -38,7 +38,12 @@ function play(
     value: null,
   }));
   const course = { kind: 'listed', operations, faults, healMs: [500] } as const;
-  return playOf(libraryOf(system, { settings: {} }), '/project/toy.clew.mjs', { nodes: ['n1', 'n2'], course }, 1000);
+  return playOf(
+    libraryOf(system, { settings: {} }),
+    '/project/toy.clew.mjs',
+    { nodes: ['n1', 'n2'], course, shows: 'promise' },
+    1000,
+  );
 }
 
 const faults: readonly FaultRecord[] = [
@@ -56,7 +61,14 @@ const faults: readonly FaultRecord[] = [
 
 it('a script does operations and faults in the order of the plan', () => {
   expect(play(oneHolder, faults).steps.map(({ atMs, does, given }) => [atMs, does, ...given].join(' '))).toEqual([
-    ...['10 cut n1 redis', '20 hold n2', '30 kill redis', '1040 startRedis redis', '1500 join n1 redis'],
+    ...[
+      '10 cut n1 > redis',
+      '20 hold n2',
+      '20 holdAtOnce',
+      '30 kill redis',
+      '1040 startRedis redis',
+      '1500 join n1 > redis',
+    ],
   ]);
 });
 
@@ -70,10 +82,35 @@ it.each([oneHolder, eachJobRuns, eachMessageArrives, cachesAgree, forgetsForGood
   },
 );
 
+it('faults that overlap are one, and links that are cut together are one step', () => {
+  const both = [
+    ['n1', 'redis'],
+    ['redis', 'n1'],
+  ] as const;
+  const overlapping: readonly FaultRecord[] = [
+    { kind: 'partition', edges: both, atMs: 0, untilMs: 5 },
+    { kind: 'packet', clogged: both, atMs: 900, untilMs: 1000 },
+  ];
+  expect(play(eachJobRuns, overlapping).steps.filter(({ does }) => does !== 'addJob')).toEqual([
+    { atMs: 0, does: 'cut', given: ['n1 > redis', 'redis > n1'] },
+    { atMs: 2000, does: 'join', given: ['n1 > redis', 'redis > n1'] },
+  ]);
+});
+
+it('a script has only what its steps use, and repeats a step in a loop', () => {
+  const steps = [0, 10, 20, 30].map((atMs) => ({ atMs, does: 'addJob', given: ['n1'] }));
+  const script = scriptOf({ ...play(eachJobRuns, []), steps });
+  expect(script).toContain("addJob('n1');\nfor (let i = 0; i < 3; i++) { await sleep(10); addJob('n1'); }");
+  expect(script).not.toMatch(/fork|proxy|const kill/);
+  expect(script.split('\n').length).toBeLessThan(45);
+  expect(scriptOf(play(eachJobRuns, [{ kind: 'kill', node: 'n1', atMs: 0, untilMs: 5 }]))).toContain('fork(');
+});
+
 it('what a script cannot do is named', () => {
   expect(() => play(oneHolder, [{ kind: 'clock', node: 'n1', timerRate: 2, atMs: 0, untilMs: 1 }])).toThrow(
     'the fault "clock"',
   );
   expect(() => play(eachJobRuns, [], { needs: { db: postgres() } })).toThrow('can start Redis, and not "db"');
+  expect(() => shownFor('progress: no-progress')).toThrow('a crash or a broken promise');
   expect(() => libraryOf(null, { settings: {} })).toThrow('this system is none');
 });

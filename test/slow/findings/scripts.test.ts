@@ -42,7 +42,7 @@ it.each(
     lowdb: /the file can't be read: SyntaxError/,
     nedb: /of the data file is corrupt/,
     opossum: /has closed without a trial/,
-    ...{ 'proper-lockfile': twoHolders, 'redis-semaphore': twoHolders, redlock: twoHolders },
+    ...{ 'proper-lockfile': /both got the lock/, 'redis-semaphore': twoHolders, redlock: twoHolders },
   }),
 )('a campaign finds the fault of %s within 200 seeds', { timeout: 3_600_000 }, async (name, reason) => {
   const clew = resolve(import.meta.dirname, '../../../src/cli/clew.mjs');

@@ -12,7 +12,12 @@ const store = temporaryFolder('libraries');
 
 async function run(toy: string, careless: boolean, more: Partial<TestOptions> = {}) {
   const { runs } = await runTest({
-    ...{ system: join(import.meta.dirname, `${toy}.clew.ts`), cluster: 'sim', storeDirectory: store, seed: 1 },
+    ...{
+      system: join(import.meta.dirname, `${toy === 'lease' ? 'lock' : toy}.clew.ts`),
+      cluster: 'sim',
+      storeDirectory: store,
+      seed: 1,
+    },
     ...{ nodes: 1, timeLimitS: 1, rate: 20, faults: ['none'], settings: { toy, careless }, ...more },
   });
   return runs[0];
@@ -22,7 +27,8 @@ describe('promises of libraries', () => {
   it.each<[string, Partial<TestOptions>, Partial<TestOptions>, string]>([
     ['jobs', {}, {}, 'acknowledged, and not run in 2 s'],
     ['messages', {}, { nodes: 2 }, 'acknowledged, and not at n2 in 2 s'],
-    ['lock', {}, {}, 'both held the lock for 300 ms'],
+    ['lock', { timeLimitS: 8 }, {}, 'both got the lock, and no lease had ended'],
+    ['lease', { timeLimitS: 8 }, {}, 'both held the lock for 300 ms'],
     ['caches', { nodes: 2 }, {}, 'n1 has the value of n1, n2 has the value of n2'],
     ['invalidation', { rate: 50 }, {}, 'the old value, after it was forgotten'],
     ['file', { faults: ['kill'], timeLimitS: 4, concurrency: 1 }, {}, "the file can't be read: SyntaxError"],

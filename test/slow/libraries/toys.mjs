@@ -13,6 +13,17 @@ const toys = {
       await rmdir(`${directory}/lock`);
     },
   }),
+  // The lock ends by itself, and is never extended.
+  lease({ leaseMs }, isCareless) {
+    let freeAt = 0;
+    return {
+      async hold(work) {
+        if (performance.now() < freeAt) return;
+        const until = (freeAt = performance.now() + leaseMs);
+        await work(() => isCareless || performance.now() < until);
+      },
+    };
+  },
   caches(_context, isCareless) {
     const values = new Map();
     return { set: (key, value) => isCareless && values.set(key, value), get: (key) => values.get(key) };
