@@ -65,10 +65,10 @@ function excusedUntil(ns: number, faults: readonly FaultInterval[]): number {
 /** The nodes that were down for good when everything was healed. */
 const lostIn = (history: History): readonly Json[] => listOf(fieldsOf(healingOf(history)?.value)['lost']);
 
-/** Which packages stood in for native addons in simulated programs. */
+/** Which packages stood in for native addons in simulated programs, and what these programs used that differs from Node.js. */
 export function stoodIn(trace: readonly TraceRecord[]): string | null {
   const isTold = ({ kind, name }: TraceRecord): boolean =>
-    kind === 'log' && / stands in for (?:the native addon of |node:)/.test(name);
+    kind === 'log' && / stands in for (?:the native addon of |node:)| differs in the simulator: /.test(name);
   const all = new Set(trace.filter(isTold).map(({ name }) => name));
   return all.size === 0 ? null : `${[...all].join('; ')}.`;
 }

@@ -4,51 +4,9 @@ import { promisify } from 'node:util';
 
 type Constructor = abstract new (...given: never[]) => object;
 
-/** The object that a program has made itself, and for which it calls the constructor: `http.Server.call(this)`. */
-let given: object | null = null;
-
-/** One of Node's older classes, as the base of one that is `callable`. */
-export function inheritable<Class extends Constructor>(Real: Class): Class {
-  function Base(this: object, ...all: unknown[]): object {
-    // The fields of the class become those of the object that its base returns.
-    const made = given ?? this;
-    given = null;
-    Reflect.apply(Real as unknown as () => void, made, all);
-    return made;
-  }
-  Object.setPrototypeOf(Base, Real);
-  return Object.defineProperty(Base, 'prototype', { value: Real.prototype }) as unknown as Class;
-}
-
-/**
- * A class that can be called without `new`, as the older ones of Node can. Where its base is `inheritable`, also for an object of a class
- * that inherits from it in the older way.
- */
+/** A class that can be called without `new`, as the older ones of Node can. */
 export const callable = <Class extends Constructor>(Made: Class): Class =>
-  new Proxy(Made, {
-    apply(target, self: unknown, all: unknown[]) {
-      given = self instanceof target ? self : null;
-      try {
-        return Reflect.construct(target, all) as object;
-      } finally {
-        given = null;
-      }
-    },
-  });
-
-/** One of Node's older classes, whose constructor gets what `adapt` makes of the arguments. */
-export function adapted<Made extends object>(
-  Real: new (...all: never[]) => Made,
-  adapt: (all: readonly unknown[]) => readonly unknown[],
-): new (...all: readonly unknown[]) => Made {
-  function Own(this: unknown, ...all: readonly unknown[]): object {
-    const made = this instanceof Real ? this : (Object.create(Real.prototype as object) as object);
-    Reflect.apply(Real as unknown as () => void, made, adapt(all));
-    return made;
-  }
-  const like = { prototype: { value: Real.prototype as object }, name: { value: Real.name } };
-  return Object.defineProperties(Own, like) as never;
-}
+  new Proxy(Made, { apply: (target, _self, all) => Reflect.construct(target, all) as object });
 
 /** A class whose objects another function makes. They are instances of `real` and of this one. */
 export function classOf(

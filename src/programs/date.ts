@@ -1,19 +1,21 @@
-/** `Date` and `Intl` for programs: the clock of their machine, in UTC and in English, wherever the real machine stands. */
+/** `Date` for programs: the clock of their machine and their own time zone, wherever the real machine stands. */
 
 import { running } from './process.ts';
+import { aheadAt, fromLocal, zoneNameAt } from './zones.ts';
 
 const RealDate = Date;
 
-/** A time without a zone is one of the place where the program runs, which is UTC. */
+/** A time without a zone is one of the place where the program runs. A day alone begins in UTC. */
 function parse(text: string): number {
   const hasZone = /(?:Z|UTC|GMT|[+-]\d{2}:?\d{2})\s*(?:\([^)]*\))?$/i.test(text);
   const inUtc = hasZone ? NaN : RealDate.parse(`${text}${/^\d{4}-\d\d-\d\dT/.test(text) ? 'Z' : ' UTC'}`);
-  return Number.isNaN(inUtc) ? RealDate.parse(text) : inUtc;
+  if (Number.isNaN(inUtc)) return RealDate.parse(text);
+  return /^\d{4}(?:-\d\d){0,2}$/.test(text) ? inUtc : fromLocal(inUtc);
 }
 
 function valueOf(given: readonly unknown[], now: () => number): number {
   if (given.length === 0) return now();
-  if (given.length > 1) return RealDate.UTC(...(given as [number, number]));
+  if (given.length > 1) return fromLocal(RealDate.UTC(...(given as [number, number])));
   const [one] = given;
   const plain = one instanceof RealDate ? one.getTime() : (one as { valueOf(): unknown } | null);
   return typeof plain === 'string' ? parse(plain) : new RealDate(plain as number).getTime();
@@ -39,10 +41,18 @@ Object.defineProperties(SimulatedDate, {
   UTC: { value: RealDate.UTC, writable: true, configurable: true },
 });
 
+/** A date whose fields in UTC are the local ones of this one. */
+function shown(date: Date): Date {
+  const ms = RealDate.prototype.getTime.call(date);
+  return new RealDate(ms + aheadAt(ms));
+}
+
 const textOf = (date: Date): string => {
-  if (Number.isNaN(date.getTime())) return 'Invalid Date';
-  const [day, date_, month, year, time] = date.toUTCString().replace(',', '').split(' ');
-  return `${day} ${month} ${date_} ${year} ${time} GMT+0000 (Coordinated Universal Time)`;
+  const ms = date.getTime();
+  if (Number.isNaN(ms)) return 'Invalid Date';
+  const [day, date_, month, year, time] = shown(date).toUTCString().replace(',', '').split(' ');
+  const offset = new RealDate(Math.abs(aheadAt(ms))).toISOString().slice(11, 16).replace(':', '');
+  return `${day} ${month} ${date_} ${year} ${time} GMT${aheadAt(ms) < 0 ? '-' : '+'}${offset} (${zoneNameAt(ms)})`;
 };
 
 type Method = (...given: readonly unknown[]) => unknown;
@@ -50,11 +60,22 @@ type Method = (...given: readonly unknown[]) => unknown;
 /** Methods that look at the place of the machine, as they answer programs. */
 export function localMethods(): Readonly<Record<string, Method>> {
   const prototype = RealDate.prototype as unknown as Readonly<Record<string, Method>>;
+  const local = (verb: string, inUtc: Method): Method =>
+    function (this: Date, ...given) {
+      const date = shown(this);
+      const value = inUtc.apply(date, given as unknown[]);
+      return verb === 'get' ? value : RealDate.prototype.setTime.call(this, fromLocal(date.getTime()));
+    };
   const inUtc = ['Date', 'Day', 'FullYear', 'Hours', 'Milliseconds', 'Minutes', 'Month', 'Seconds'].flatMap((unit) =>
-    (unit === 'Day' ? ['get'] : ['get', 'set']).map((verb) => [`${verb}${unit}`, prototype[`${verb}UTC${unit}`]]),
+    (unit === 'Day' ? ['get'] : ['get', 'set']).map((verb) => [
+      `${verb}${unit}`,
+      local(verb, prototype[`${verb}UTC${unit}`] as Method),
+    ]),
   );
   const texts = {
-    getTimezoneOffset: () => 0,
+    getTimezoneOffset(this: Date) {
+      return Math.trunc((this.getTime() - shown(this).getTime()) / 60_000);
+    },
     toString(this: Date) {
       return textOf(this);
     },

@@ -1,4 +1,6 @@
-/** What depends on the place and the language of a machine, as programs see it everywhere: UTC and English. */
+/** What depends on the place and the language of a machine, as programs see it everywhere: their own time zone, and English. */
+
+import { zoneNow } from './zones.ts';
 
 type Method = (this: unknown, ...given: unknown[]) => unknown;
 
@@ -30,7 +32,7 @@ export const localeMethods: readonly (readonly [object, Readonly<Record<string, 
       Object.entries(real.date).map(([name, method]): [string, Method] => [
         name,
         function (locales = locale, options = {}) {
-          return method.call(this, locales, { timeZone: 'UTC', ...(options as object) });
+          return method.call(this, locales, { timeZone: zoneNow(), ...(options as object) });
         },
       ]),
     ),
@@ -76,7 +78,7 @@ export const intlClasses = (isProgram: () => boolean): Readonly<Record<string, u
       .map(([name, value]) => {
         const complete = ([locales, options]: readonly unknown[]): readonly unknown[] => {
           if (!isProgram()) return [locales, options];
-          const zone = name === 'DateTimeFormat' ? { timeZone: 'UTC' } : {};
+          const zone = name === 'DateTimeFormat' ? { timeZone: zoneNow() } : {};
           return [
             locales ?? locale,
             name === 'DisplayNames' ? options : { ...zone, ...(options as object | undefined) },

@@ -22,11 +22,11 @@ const shorts: Readonly<Record<string, string>> = {
 
 /** Their value may be the next word. */
 const valued =
-  /^--(?:require|import|eval|print|input-type|env-file(?:-if-exists)?|conditions|(?:experimental-)?loader|unhandled-rejections|dns-result-order|disable-warning|inspect-port|watch-path|trace-event-categories)$/;
+  /^--(?:require|import|eval|print|input-type|env-file(?:-if-exists)?|conditions|(?:experimental-)?loader|unhandled-rejections|dns-result-order|disable-warning|redirect-warnings|inspect-port|watch-path|trace-event-categories)$/;
 
 /** Programs do the same with them as without: they are about memory, warnings and whoever looks on, or hold in any case. */
 const harmless =
-  /^--(?:no-)?(?:warnings|deprecation|disable-warning|pending-deprecation|trace-[\w-]+|enable-source-maps|stack-trace-limit|inspect(?:-[\w-]+)?|watch(?:-[\w-]+)?|m(?:ax|in)-(?:old|semi)-space-size(?:-percentage)?|optimize-for-size|dns-result-order|network-family-autoselection(?:-attempt-timeout)?|use-(?:openssl|bundled|system)-ca|(?:cpu|heap)-prof(?:-[\w-]+)?|heapsnapshot-[\w-]+|report-[\w-]+|(?:experimental-)?(?:strip|transform)-types|experimental-(?:detect-module|require-module|fetch|websocket|global-\w+|json-modules|top-level-await))$/;
+  /^--(?:no-)?(?:warnings|deprecation|disable-warning|redirect-warnings|throw-deprecation|pending-deprecation|trace-[\w-]+|enable-source-maps|stack-trace-limit|inspect(?:-[\w-]+)?|watch(?:-[\w-]+)?|m(?:ax|in)-(?:old|semi)-space-size(?:-percentage)?|optimize-for-size|dns-result-order|network-family-autoselection(?:-attempt-timeout)?|use-(?:openssl|bundled|system)-ca|(?:cpu|heap)-prof(?:-[\w-]+)?|heapsnapshot-[\w-]+|report-[\w-]+|(?:experimental-)?(?:strip|transform)-types|experimental-(?:detect-module|require-module|fetch|websocket|global-\w+|json-modules|top-level-await))$/;
 
 /** The options among the words from `first` on, and where the script follows them. */
 export function optionsIn(words: readonly string[], first: number) {
@@ -81,6 +81,23 @@ function isSimulated({ name, value }: Option): boolean {
   return harmless.test(name) || /^--(?:require|import|env-file(?:-if-exists)?)$/.test(name);
 }
 
+/** What Node's own modules know of an option of the process's `node`. Those that may be repeated are lists. */
+export function optionOf(process: Process | null, asked: string): unknown {
+  const all = process?.own('options of node', (): readonly Option[] => []) ?? [];
+  const values = all.filter(({ name }) => name === asked).map(({ value }) => value);
+  if (/^--(?:disable-warning|test-reporter(?:-destination)?|[\w-]+-(?:pattern|filter))$/.test(asked)) return values;
+  if (asked === '--no-warnings') return values.length > 0 || process?.command.env['NODE_NO_WARNINGS'] === '1';
+  const value =
+    values.at(-1) ?? (asked === '--redirect-warnings' ? process?.command.env['NODE_REDIRECT_WARNINGS'] : undefined);
+  return value === '' || value;
+}
+
+/** The fields of `process` that options set. */
+const fields = {
+  ...{ noDeprecation: '--no-deprecation', throwDeprecation: '--throw-deprecation' },
+  ...{ traceDeprecation: '--trace-deprecation', traceProcessWarnings: '--trace-warnings' },
+};
+
 /** Does what they say, in a program's process, and then begins the program. */
 export function startWith(
   { options, words, folder }: NodeOptions,
@@ -89,7 +106,8 @@ export function startWith(
   begin: () => Promise<unknown>,
 ): Promise<unknown> {
   const self = process.self as unknown as { execArgv: readonly string[]; loadEnvFile: (path: string) => void };
-  self.execArgv = [...words];
+  self.execArgv = words.filter((word) => word !== '--');
+  for (const [field, name] of Object.entries(fields)) if (optionOf(process, name)) Reflect.set(self, field, true);
   // What is there already stays, and of two files the later one holds.
   for (const { name, value } of options.filter((option) => option.name.startsWith('--env-file')).toReversed()) {
     const path = resolve(folder, value);

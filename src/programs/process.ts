@@ -127,6 +127,8 @@ export class Process implements Owner {
   user = (): string => '';
   /** The program's `process`; set before the program starts. */
   self: EventEmitter & { exitCode?: unknown; _exiting?: boolean } = null as never;
+  /** One of Node's modules, as the program gets it; set before the program starts. */
+  builtin: (name: string) => unknown = () => undefined;
   /** What it has changed of what it shares with other programs. */
   readonly changes = new OwnChanges();
   /** Its own copies of what programs may change: Node's modules, the console, and so on. */
@@ -304,6 +306,18 @@ export class Process implements Owner {
     return new Error(message);
   }
 
+  /** As one of Node's modules does. */
+  warn(words: string, type?: string, code?: string): void {
+    (this.self as unknown as NodeJS.Process).emitWarning(words, type, code);
+  }
+
+  /** Tells the user, and not the program, that something it uses differs from Node.js. For what a refusal would stop too many packages. */
+  announce(what: string, how: string): void {
+    if (this.world.announced.has(what)) return;
+    this.world.announced.add(what);
+    this.#outside(() => this.parent.line(`${what} differs in the simulator: ${how}`));
+  }
+
   /** Ends the run if a text, such as that of an error, speaks of what can't be simulated. */
   checkFor(text: string): void {
     this.#blame(this.#unsimulated.namedIn(text));
@@ -408,31 +422,34 @@ export class Process implements Owner {
     this.#outside(() => this.parent.exit(how));
   }
 
+  /** `process._fatalException`, which tracers wrap: whether somebody takes an error that nobody has caught. */
+  offer(thrown: unknown, isRejection: boolean): boolean {
+    const origin = isRejection ? 'unhandledRejection' : 'uncaughtException';
+    this.self.emit('uncaughtExceptionMonitor', thrown, origin);
+    this.capture?.(thrown);
+    return this.capture !== null || this.self.emit('uncaughtException', thrown, origin);
+  }
+
   /** Nobody has caught this. */
   throws(thrown: unknown, origin: 'uncaughtException' | 'unhandledRejection' = 'uncaughtException'): void {
     if (!this.isAlive || thrown instanceof Exited) return;
+    const { _fatalException: offer } = this.self as { _fatalException?: Process['offer'] };
     try {
-      if (this.capture !== null) {
-        this.capture(thrown);
-        return;
-      }
-      this.self.emit('uncaughtExceptionMonitor', thrown, origin);
-      if (this.self.emit('uncaughtException', thrown, origin)) return;
+      if (offer?.call(this.self, thrown, origin === 'unhandledRejection') !== true) this.#crash(thrown, offer ? 1 : 6);
     } catch (again) {
       if (again instanceof Exited) return;
+      if (thrown instanceof Error) this.checkFor(thrown.message);
       // As Node does where the listener for errors fails: nobody else is asked.
       this.#isExiting = true;
       this.parent.fails?.(again);
       this.exit(7, lastWordsOf(again));
-      return;
     }
-    this.#crash(thrown);
   }
 
-  #crash(thrown: unknown): void {
-    if (!this.isAlive || thrown instanceof Exited) return;
+  #crash(thrown: unknown, usualCode: number): void {
+    if (!this.isAlive) return;
     this.parent.fails?.(thrown);
-    const code = (this.#isExiting && Number(this.self.exitCode)) || 1;
+    const code = (this.#isExiting && Number(this.self.exitCode)) || usualCode;
     this.exit(code, lastWordsOf(thrown));
   }
 

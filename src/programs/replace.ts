@@ -3,7 +3,7 @@
 import { running, type Process } from './process.ts';
 import { unshared } from './shared.ts';
 
-type Values = Record<string, unknown>;
+type Values = Record<string | symbol, unknown>;
 export type Method = (this: unknown, ...given: unknown[]) => unknown;
 
 /** Puts things back, in the reverse order. */
@@ -43,7 +43,7 @@ export function replaceFunction(target: object, name: string, simulated: Method,
 }
 
 /** The same for a method of Node's classes, which programs don't replace. Objects may have methods of their own. */
-export function replaceMethod(target: object, name: string, simulated: Method): Replaced {
+export function replaceMethod(target: object, name: string | symbol, simulated: Method): Replaced {
   const real = (target as Values)[name] as Method;
   const either = function (this: unknown, ...given: unknown[]): unknown {
     return Reflect.apply(running() === null ? real : simulated, this, given);

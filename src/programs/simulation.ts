@@ -97,6 +97,7 @@ export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep
     find: (name) => byName.get(name),
     localhost: byName.get('localhost'),
     whenDone: driving.whenDone,
+    announced: new Set(),
     speaksTls: (host, port) => {
       const needed = needs[host];
       return needed !== undefined && (typeof needed !== 'function' || port === 443);

@@ -14,10 +14,19 @@ import type { OwnGlobals } from './globals.ts';
 import { Process, type Command, type Parent } from './process.ts';
 import type { Host, World } from './world.ts';
 
+let described: PropertyDescriptorMap | null = null;
+const classes = (): PropertyDescriptorMap =>
+  (described ??= Object.fromEntries(
+    Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(
+      ([name, { value }]) => /^[A-Z]/.test(name) && value !== undefined,
+    ),
+  ));
+
 /** Its `globalThis`: what the program puts there, and behind that the real one. */
 function globalOf(process: Process): object {
   return process.own('globalThis', () => {
-    const own = Object.create(globalThis) as Record<string | symbol, unknown>;
+    // Packages ask which of them are its own, and how they are defined.
+    const own = Object.create(globalThis, classes()) as Record<string | symbol, unknown>;
     // There Node keeps what sends its own requests.
     for (const version of [1, 2]) own[Symbol.for(`undici.globalDispatcher.${version}`)] = undefined;
     return Object.assign(own, { globalThis: own, global: own });
@@ -60,6 +69,8 @@ function startProcess(
   first?: Process,
 ): Process {
   const process = new Process(world, host, command, parent);
+  process.builtin = (name) => builtinOf(process, name);
+  process.own('options of node', () => node?.options ?? []);
   process.self = makeSelf(process);
   process.own(
     'starter',

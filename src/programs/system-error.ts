@@ -1,11 +1,15 @@
 /** Errors of the kernel and of Node's modules, as Node throws them. */
 
+import { constants } from 'node:os';
 import { getSystemErrorMap, inspect } from 'node:util';
 
 const errors = new Map([...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }] as const));
 
 /** The number that libuv has for an error. */
 export const errnoOf = (code: string): number => errors.get(code)?.errno ?? -1;
+
+export const signalNamed = (number: number): string | undefined =>
+  Object.entries(constants.signals).find(([, its]) => its === number)?.[0];
 
 export interface SystemError extends Error {
   readonly code: string;
@@ -23,10 +27,6 @@ export function fileError(code: string, syscall: string, path?: string, dest?: s
   const more = { ...(path === undefined ? {} : { path }), ...(dest === undefined ? {} : { dest }) };
   return made(`${code}: ${errors.get(code)?.text ?? 'unknown error'}, ${syscall}${about}`, code, syscall, more);
 }
-
-/** `connect ECONNREFUSED 10.0.0.1:80` */
-export const networkError = (code: string, syscall: string, about = '', more: object = {}): SystemError =>
-  made(`${syscall} ${code}${about === '' ? '' : ` ${about}`}`, code, syscall, more);
 
 /** By this Node knows its own errors, whose stacks begin with the code, too. */
 export const isNodeError = ((): symbol => {

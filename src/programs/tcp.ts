@@ -188,6 +188,9 @@ class Side implements Connection {
     if (this.#unread > windowBytes) this.#room = 'full';
     return this.#room === null;
   }
+  waitingBytes(): number {
+    return Math.max(0, this.#unread - windowBytes);
+  }
   end(): void {
     if (this.#isClosed || this.#hasEnded || this.#error !== null) return;
     this.#hasEnded = true;

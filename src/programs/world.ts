@@ -37,6 +37,8 @@ export interface World {
   speaksTls(host: string, port: number): boolean;
   /** The run ends as soon as the present event is over, since a program has needed something that can't be simulated. */
   refuse(what: string, why: string): void;
+  /** What programs have used that differs from Node.js. The run says each of them once. */
+  readonly announced: Set<string>;
 }
 
 /** A machine. It outlives its processes, and so do its disk and its clock. */
@@ -93,6 +95,8 @@ export interface Listening {
   readonly context: AsyncResource;
   /** Only programs of the same machine reach it. */
   readonly isLocal: boolean;
+  /** It is bound to an address of IPv4, so that `::1` does not reach it. */
+  readonly isIPv4?: boolean;
   /** A connection has come about. Called on the owner's turn. */
   accepted(connection: Connection): void;
 }
@@ -116,6 +120,8 @@ export interface Connection {
   serve(action: () => void): void;
   /** Returns whether there is room for more; if not, the face hears `drain`. */
   write(chunk: Buffer): boolean;
+  /** How many bytes the kernel has no room for yet. */
+  waitingBytes(): number;
   /** Nothing more will be written. */
   end(): void;
   /** Lets the kernel find out whether the other side is there once the connection has been idle for so long; 0: no more. */

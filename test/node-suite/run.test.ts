@@ -26,20 +26,23 @@ it.skipIf(platform() !== 'linux')('says how many files pass, and which no longer
     'node-test/sequential/test-worker-none.js',
     'require("child_process").spawnSync(process.execPath, [__filename]);',
   );
+  file('node-test/parallel/test-util-said.js', 'process.exitCode = process.cpuUsage().user > 0 ? 0 : 1;');
   file('node-test/async-hooks/test-other.js', '');
   const run = fileURLToPath(new URL('run.ts', import.meta.url));
   const ran = await execa({ reject: false })`${process.execPath} --conditions=clew-source ${run} ${folder}`;
   expect(ran.stdout.split('\n')).toEqual([
     'timers: 0 of 1, 1 differ without a word',
-    'util: 1 of 2, 1 differ without a word',
+    'util: 1 of 3, 1 differ without a word',
     'worker: 0 of 1, 0 differ without a word',
-    '1 of 4, 2 differ without a word',
+    '1 of 5, 2 differ without a word',
+    '1 refused, 1 announced, 0 skipped',
     expect.stringMatching(/^no longer passes: parallel\/test-util-old.js: fail: code 1: RangeError: too far/),
   ]);
   expect(ran.exitCode).toBe(1);
   const few = await execa({ reject: false })`${process.execPath} --conditions=clew-source ${run} ${folder} worker`;
   expect(few).toMatchObject({
-    stdout: 'worker: 0 of 1, 0 differ without a word\n0 of 1, 0 differ without a word',
+    stdout:
+      'worker: 0 of 1, 0 differ without a word\n0 of 1, 0 differ without a word\n1 refused, 0 announced, 0 skipped',
     exitCode: 0,
   });
 });

@@ -36,9 +36,12 @@ const seconds = 180;
 const module = resolve(folder, 'node-test/nothing.clew.mjs');
 const env = { NODE_TEST_DIR: '/tmp', NODE_TEST_KNOWN_GLOBALS: '0', NODE_SKIP_FLAG_CHECK: '1', TZ: 'UTC', HOME: '/tmp' };
 
-type Verdict = 'pass' | 'skipped' | 'refused' | 'fail' | 'hang' | 'broken';
+type Verdict = 'pass' | 'skipped' | 'refused' | 'announced' | 'fail' | 'hang' | 'broken';
 
-/** `refused`: by name, as something that the simulator does not have. `broken`: the simulator itself. */
+/**
+ * `refused`: by name, as something that the simulator does not have. `announced`: it fails, and the run has said that something it
+ * uses differs from Node.js. `broken`: the simulator itself.
+ */
 function verdictOn({ how, error, lines }: Outcome): { readonly verdict: Verdict; readonly why: string } {
   const skipped = lines.find((line) => line.startsWith('1..0 # Skipped'));
   if (error !== null)
@@ -48,6 +51,8 @@ function verdictOn({ how, error, lines }: Outcome): { readonly verdict: Verdict;
     };
   if (skipped !== undefined) return { verdict: 'skipped', why: skipped };
   if (how === 'code 0') return { verdict: 'pass', why: '' };
+  const announced = lines.filter((line) => line.includes(' differs in the simulator: '));
+  if (announced.length > 0) return { verdict: 'announced', why: announced.join('; ') };
   if (how === null) return { verdict: 'hang', why: lines.at(-1) ?? '' };
   const complaint = lines.find((line) => /^Mismatched|^\w*Error\b|^\w+ \[ERR|^Uncaught/.test(line)) ?? lines.at(-1);
   return { verdict: 'fail', why: `${how}: ${complaint ?? ''}` };
@@ -59,12 +64,13 @@ const { log } = values;
 if (log !== undefined) rmSync(log, { force: true });
 const waiting = [...files];
 const passed = new Map<string, number>();
-/** Neither passed nor refused by name. */
+/** Neither passed, nor refused or announced by name. */
 const differing = new Map<string, number>();
 const silent: ReadonlySet<Verdict> = new Set(['fail', 'hang', 'broken']);
 const add = (counts: Map<string, number>, group: string): void => void counts.set(group, (counts.get(group) ?? 0) + 1);
 const sum = (counts: ReadonlyMap<string, number>): number =>
   [...counts.values()].reduce((all, count) => all + count, 0);
+const verdicts = new Map<string, number>();
 const lost: string[] = [];
 
 async function work(): Promise<void> {
@@ -78,6 +84,7 @@ async function work(): Promise<void> {
     const outcome = await machine.run({ path: resolve(folder as string, 'node-test', one.file), seconds, env, module });
     const { verdict, why } = verdictOn(outcome);
     if (verdict === 'broken') renew();
+    add(verdicts, verdict);
     if (silent.has(verdict)) add(differing, one.group);
     if (verdict === 'pass') add(passed, one.group);
     else if (passes.has(one.file)) lost.push(`${one.file}: ${verdict}: ${why.split('\n')[0]}`);
@@ -93,5 +100,7 @@ for (const [group, those] of Map.groupBy(files, ({ group: its }) => its)) {
   );
 }
 process.stdout.write(`${sum(passed)} of ${files.length}, ${sum(differing)} differ without a word\n`);
+const others = ['refused', 'announced', 'skipped'].map((verdict) => `${verdicts.get(verdict) ?? 0} ${verdict}`);
+process.stdout.write(`${others.join(', ')}\n`);
 for (const one of lost) process.stdout.write(`no longer passes: ${one}\n`);
 if (lost.length > 0) process.exitCode = 1;

@@ -127,7 +127,13 @@ test('what programs change of what they share with others is there for themselve
 
 test('what Node counts for a whole thread is the same in every run', async () => {
   const { lines } = await simulated(program('numbers.cjs'));
-  expect(lines).toEqual([expect.stringMatching(/^\d+ \d+$/), 'true 0', expect.stringMatching(/^PROMISE \d/), 'true']);
+  expect(lines).toEqual([
+    expect.stringMatching(/^async_hooks.createHook differs/),
+    expect.stringMatching(/^\d+ \d+$/),
+    'true 0',
+    expect.stringMatching(/^PROMISE \d/),
+    'true',
+  ]);
   expect((await simulated(program('numbers.cjs'))).lines).toEqual(lines);
 });
 
@@ -155,4 +161,14 @@ test('the place and the language of the machine change nothing', async () => {
     run({ TZ: 'Asia/Tokyo', LANG: 'de_DE.UTF-8', LC_ALL: 'de_DE.UTF-8' }),
   ]);
   expect(there).toBe(here);
+});
+
+test('what differs from Node.js is said once, by its name, and a test of node:test that fails ends with 1', async () => {
+  const { lines, how } = await simulated(program('differs.cjs'));
+  expect(lines.filter((line) => line.includes(' differs in the simulator'))).toEqual([
+    'a PerformanceObserver of gc differs in the simulator: it gets no entries',
+    'process.cpuUsage differs in the simulator: it is always 0',
+  ]);
+  expect(lines).toContain('ℹ fail 1');
+  expect(how).toBe('code 1');
 });

@@ -41,7 +41,7 @@ export type CodeFile = ScriptFile | ModuleFile;
 
 /** Of the web, each process has its own of these, or programs replace them. */
 const replaceable =
-  /^(?:Headers|Request|Response|FormData|WebSocket|EventSource|WeakRef|FinalizationRegistry|NaN|Infinity)$/;
+  /^(?:Headers|Request|Response|FormData|WebSocket|EventSource|WeakRef|FinalizationRegistry|Performance\w*|NaN|Infinity)$/;
 /** Global names that programs hardly ever replace: as parameters they are found at once. */
 const constants = Object.getOwnPropertyNames(globalThis).filter(
   (name) =>

@@ -3,7 +3,6 @@
 import { Console } from 'node:console';
 import { classOf } from '../callable.ts';
 import { caller, type Process } from '../process.ts';
-import { warn, warningOf } from './warnings.ts';
 
 type Options = ConstructorParameters<typeof Console>[0];
 
@@ -24,13 +23,13 @@ function consoleTo(...given: readonly unknown[]): Console {
   const nowMs = (): number => caller().host.monotonicUs() / 1000;
   const show = (call: string, label: string, more: readonly unknown[]): void => {
     const since = begun.get(label);
-    if (since === undefined) warn(caller(), warningOf(`No such label '${label}' for console.${call}()`));
+    if (since === undefined) caller().warn(`No such label '${label}' for console.${call}()`);
     else made.log('%s: %s', label, inWords(nowMs() - since), ...more);
   };
   return Object.assign(made, {
     time(name: unknown = 'default'): void {
       const label = String(name);
-      if (begun.has(label)) warn(caller(), warningOf(`Label '${label}' already exists for console.time()`));
+      if (begun.has(label)) caller().warn(`Label '${label}' already exists for console.time()`);
       else begun.set(label, nowMs());
     },
     timeLog: (name: unknown = 'default', ...more: readonly unknown[]) => show('timeLog', String(name), more),

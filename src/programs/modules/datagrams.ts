@@ -1,13 +1,10 @@
 /** The handle below Node's own `node:dgram`, which programs get as it is. */
 
-import realDgram from 'node:dgram';
 import { constants } from 'node:os';
-import { adapted } from '../callable.ts';
 import { unguarded } from '../fence.ts';
+import { Hold } from '../hold.ts';
 import { caller, type Process } from '../process.ts';
 import { UdpSocket } from '../udp.ts';
-import { dns } from './dns.ts';
-import type { Module } from './refused.ts';
 
 /** What Node calls when something has come: `nread`, the handle, the bytes, and from where. */
 type Receive = (length: number, handle: Handle, bytes: Buffer, from: object) => void;
@@ -19,14 +16,11 @@ interface Handle {
 const failure = (name: keyof typeof constants.errno): number => -constants.errno[name];
 const resultOf = (code: keyof typeof constants.errno | null): number => (code === null ? 0 : failure(code));
 
-class Datagrams {
+class Datagrams extends Hold {
   readonly socket: UdpSocket;
   readonly #handle: Handle;
   readonly #process: Process;
   readonly #buffers = { send: 212_992, receive: 212_992 };
-  isRef = true;
-  /** Whether it keeps the process alive. */
-  #isHolding = false;
   readonly close = (): void => {
     this.socket.close();
     this.receive(false);
@@ -36,6 +30,7 @@ class Datagrams {
   };
 
   constructor(handle: Handle, process: Process) {
+    super();
     this.#handle = handle;
     this.#process = process;
     this.socket = new UdpSocket(process, (bytes, { address, port }) => {
@@ -43,17 +38,9 @@ class Datagrams {
     });
     process.open.add(this.close);
   }
-  hold(isRef = this.isRef): void {
-    this.isRef = isRef;
-    const isHolding = isRef && this.socket.isReceiving;
-    if (isHolding === this.#isHolding) return;
-    this.#isHolding = isHolding;
-    if (isHolding) this.#process.ref();
-    else this.#process.unref();
-  }
   receive(isReceiving: boolean): void {
     this.socket.isReceiving = isReceiving;
-    this.hold();
+    this.setActive(isReceiving);
   }
   /** Sets it, or tells what it is where `size` is 0. */
   bufferSize(which: 'send' | 'receive', size: number): number {
@@ -119,13 +106,13 @@ export const datagrams: Readonly<Record<string, Method>> = {
     return of(this).tell('peer', out);
   },
   ref() {
-    of(this).hold(true);
+    of(this).ref();
   },
   unref() {
-    of(this).hold(false);
+    of(this).unref();
   },
   hasRef() {
-    return of(this).isRef;
+    return of(this).hasRef();
   },
   close() {
     of(this).close();
@@ -137,18 +124,3 @@ export const datagrams: Readonly<Record<string, Method>> = {
     return of(this).bufferSize(isForReceiving ? 'receive' : 'send', size);
   },
 };
-
-type Options = { readonly type?: string; readonly lookup?: unknown } | string | undefined;
-
-/** Names are those of the simulated network. */
-const withLookup = ([given, listener]: readonly unknown[]): readonly unknown[] => {
-  const options = typeof given === 'string' ? { type: given } : (given as Exclude<Options, string>);
-  return [typeof options === 'object' ? { lookup: dns.lookup, ...options } : options, listener];
-};
-const Socket = adapted(realDgram.Socket as never, withLookup);
-
-export const dgram = (): Module => ({
-  ...realDgram,
-  Socket,
-  createSocket: (...given: readonly unknown[]): unknown => new Socket(...given),
-});

@@ -7,7 +7,7 @@ import realFs, { constants } from 'node:fs';
 import { bindingOf } from '../fence.ts';
 import { caller } from '../process.ts';
 import { fileError, type SystemError } from '../system-error.ts';
-import { later } from './disk-time.ts';
+import { later, Request } from './disk-time.ts';
 import { copying } from './file-copies.ts';
 import { files as named } from './files.ts';
 import { accessOf, openFile } from './open-files.ts';
@@ -59,6 +59,7 @@ const operations: Readonly<Record<Name, Operation>> = {
   readBuffers: operation('read', 0, 3),
   readFileUtf8: operation('open', 1),
   readdir: operation('scandir', 1, 3),
+  readdirRecursive: operation('scandir', 1, 3),
   readlink: operation('readlink', 1, 2),
   realpath: operation('realpath', 1, 2),
   rename: operation('rename', 2, 2),
@@ -121,20 +122,8 @@ function atOnce(name: Name): Call {
   };
 }
 
-/** What Node keeps of a `readFile` with a callback. */
-interface Reading {
-  readonly fd: number;
-  readonly isUserFd: boolean;
-  readonly options: object;
-  readonly callback: (thrown: unknown, data?: unknown) => void;
-}
-
 /** In place of a request, this asks for a promise. */
 const { kUsePromises } = bindingOf('fs') as unknown as { readonly kUsePromises: symbol };
-interface Request {
-  readonly oncomplete: (thrown: unknown, ...values: readonly unknown[]) => void;
-  readonly context?: Reading;
-}
 
 /** What the program prints is there at once. */
 const isPrinted = (name: Name, fd: unknown): boolean =>
@@ -146,70 +135,28 @@ function asAsked(name: Name): Call {
   const isForDescriptor = paths === 0 && !name.startsWith('cp');
   return (...given) => {
     if (isForDescriptor) checkDescriptor(given[0]);
-    const request = place === null ? undefined : (given[place] as Request | symbol | undefined);
+    const request = place === null ? undefined : given[place];
     if (request === undefined) return run(...given);
-    if (typeof request === 'object' && request.context !== undefined && name === 'fstat') {
-      void readOn(request.context);
-      return undefined;
-    }
     const printed = isPrinted(name, given[0]) ? run(...given) : undefined;
-    const perform = (done: (value: unknown) => void, fail: (thrown: unknown) => void): void =>
-      later(name, () => {
-        let value: unknown;
-        try {
-          value = printed ?? run(...given);
-        } catch (thrown) {
-          fail(thrown);
-          return;
-        }
-        done(value);
-      });
-    if (typeof request === 'symbol') return new Promise(perform);
-    perform(
-      (value) => {
-        if (value === undefined) request.oncomplete(null);
-        else request.oncomplete(null, value);
-      },
-      (thrown) => {
-        // No function of the program called this.
-        const { name: title, message } = thrown as Error;
-        request.oncomplete(Object.assign(thrown as Error, { stack: `${title}: ${message}` }));
-      },
-    );
-    return undefined;
+    const perform = (): unknown => printed ?? run(...given);
+    // The real module would go on with the kernel's functions, which it took before they were replaced.
+    if (!(request instanceof Request) && request !== kUsePromises) caller().refuse(`the real machine (fs.${name})`);
+    const own = request instanceof Request ? request : new Request();
+    later(name, perform, own);
+    if (own === request) return undefined;
+    return new Promise((resolve, reject) => {
+      own.oncomplete = (thrown, value) => (thrown === null ? resolve(value) : reject(thrown));
+    });
   };
 }
 
 const simulated = Object.fromEntries((Object.keys(operations) as readonly Name[]).map((name) => [name, asAsked(name)]));
 
 /** What Node's `FileHandle` stands on. */
-function handleOf(fd: number) {
+async function openFileHandle(...given: readonly unknown[]): Promise<object> {
+  const fd = await simulated['open']?.(...given);
   const close = (): unknown => simulated['close']?.(fd, kUsePromises);
   return { fd, close, closeSync: () => simulated['close']?.(fd), getAsyncId: () => 0 };
-}
-
-/** An open file that the next handle takes over. */
-let adopted: number | null = null;
-
-async function openFileHandle(...given: readonly unknown[]): Promise<unknown> {
-  return handleOf(adopted ?? ((await simulated['open']?.(...given)) as number));
-}
-
-/** `readFile` with a callback took the kernel's functions before they were replaced. File handles did not, so it goes through one. */
-async function readOn({ fd, isUserFd, options, callback }: Reading): Promise<void> {
-  const process = caller();
-  const end = async (...result: readonly unknown[]): Promise<void> => {
-    if (!isUserFd) await simulated['close']?.(fd, kUsePromises);
-    process.tick(callback, result);
-  };
-  adopted = fd;
-  const opened = realFs.promises.open('.');
-  adopted = null;
-  try {
-    await end(null, await (await opened).readFile(options));
-  } catch (thrown) {
-    await end(thrown);
-  }
 }
 
 /** By the names in Node's binding. */

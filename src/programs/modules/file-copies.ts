@@ -1,12 +1,8 @@
 /** The synchronous functions of the kernel that Node's `cp` calls. */
 
 import realFs from 'node:fs';
-import realProcess from 'node:process';
 import { dirname, relative, resolve } from 'node:path';
-import { running } from '../process.ts';
-import { opendirPromised, opendirSync } from './folders.ts';
-
-type Call = (...given: readonly unknown[]) => unknown;
+import { caller } from '../process.ts';
 
 const complain = (code: string, message: string): never => {
   throw Object.assign(new Error(message), { code });
@@ -51,7 +47,7 @@ export const copying = {
       preserveTimestamps = false,
     ] = given;
     const options = { force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps, recursive: true };
-    realFs.cpSync(from, to, { ...options, filter: () => true });
+    (caller().builtin('fs') as typeof realFs).cpSync(from, to, { ...options, filter: () => true });
   },
 } as const;
 
@@ -59,41 +55,4 @@ export const copying = {
 function isBelow(path: string, folder: number): boolean {
   if (realFs.statSync(path, { throwIfNoEntry: false })?.ino === folder) return true;
   return path !== dirname(path) && isBelow(dirname(path), folder);
-}
-
-/** Node's `cp` takes these functions when it is first used. From then on they look whether a program is running. */
-const byTurn =
-  (simulated: Call, real: unknown): Call =>
-  (...given) =>
-    running() === null ? (real as Call)(...given) : simulated(...given);
-
-/** What these call. There may be several copies of this module, as in tests: the last one counts. */
-interface Opening {
-  readonly sync: Call;
-  readonly promised: Call;
-}
-const shared = globalThis as unknown as Record<symbol, Opening | undefined>;
-const opening = Symbol.for('clew.opening');
-const isFirst = shared[opening] === undefined;
-
-/** False if somebody has used `cp` before, outside of programs. */
-export const canCopy =
-  !isFirst ||
-  !(realProcess as unknown as { readonly moduleLoadList: readonly string[] }).moduleLoadList.includes(
-    'NativeModule internal/fs/cp/cp',
-  );
-if (canCopy) {
-  const { opendirSync: realSync } = realFs;
-  const { opendir: realPromised } = realFs.promises;
-  shared[opening] = {
-    sync: byTurn(opendirSync as Call, realSync),
-    promised: byTurn(opendirPromised, realPromised),
-  };
-  if (isFirst) {
-    Object.assign(realFs, { opendirSync: (...given: readonly unknown[]) => shared[opening]?.sync(...given) });
-    Object.assign(realFs.promises, { opendir: (...given: readonly unknown[]) => shared[opening]?.promised(...given) });
-    realFs.cpSync('.', '.', { filter: () => false });
-    Object.assign(realFs, { opendirSync: realSync });
-    Object.assign(realFs.promises, { opendir: realPromised });
-  }
 }

@@ -1,5 +1,6 @@
 /** The functions of the kernel that take paths, for the disk of the process's machine, under their names in Node's binding. */
 
+import { isUtf8 } from 'node:buffer';
 import realFs, { constants } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Directory, Entry } from '../entries.ts';
@@ -18,7 +19,10 @@ const fail = (code: string): never => {
   throw fileError(code, '');
 };
 
-const textOf = (path: PathLike): string => (typeof path === 'string' ? path : Buffer.from(path).toString());
+function textOf(path: PathLike): string {
+  if (typeof path === 'string') return path;
+  return isUtf8(path) ? Buffer.from(path).toString() : caller().refuse('the name of a file that is not UTF-8');
+}
 
 const nameMax = 255;
 
@@ -194,6 +198,20 @@ export const files = {
     const found = diskOf().list(directoryAt(path));
     const names = found.map(([name]) => inEncoding(name, encoding));
     return withTypes ? [names, found.map(([, { kind }]) => kinds[kind])] : names;
+  },
+  /** Later versions of Node walk by the kernel. With types: the names, their types, and how many of them each folder has. */
+  readdirRecursive(path: PathLike, encoding: Encoding, withTypes: boolean): unknown {
+    const folders = [''];
+    const lists = [];
+    // More are added meanwhile.
+    for (const folder of folders) {
+      const found = diskOf().list(directoryAt(join(textOf(path), folder)));
+      lists.push(found.map(([name, { kind }]) => ({ name: withTypes ? name : join(folder, name), kind })));
+      for (const [name, { kind }] of found) if (kind === 'directory') folders.push(join(folder, name));
+    }
+    const names = lists.flat().map(({ name }) => inEncoding(name, encoding));
+    const types = lists.flat().map(({ kind }) => kinds[kind]);
+    return withTypes ? [names, types, lists.map(({ length }) => length), folders] : names;
   },
   mkdir(path: PathLike, mode: number, isRecursive: boolean): string | undefined {
     if (!isRecursive) {

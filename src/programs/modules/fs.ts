@@ -1,67 +1,63 @@
-/** `node:fs` of programs: Node's own, over the simulated kernel of `file-binding.ts`. */
+/** `node:fs` is Node's own, evaluated for each process, over the simulated kernel of `file-binding.ts`. */
 
-import realFs from 'node:fs';
-import type { Readable, Writable } from 'node:stream';
-import { adapted } from '../callable.ts';
-import { caller } from '../process.ts';
-import { canCopy } from './file-copies.ts';
-import { opendir, opendirPromised, opendirSync } from './folders.ts';
-import { refusal, type Module } from './refused.ts';
-import { share, unshared } from '../shared.ts';
-import { deprecate } from './util.ts';
-import { unwatchFile, watch, watchFile, watchPromised } from './watchers.ts';
+import { readFileSync } from 'node:fs';
+import { Interface } from 'node:readline';
+import { bindingOf } from '../fence.ts';
+import { caller, type Process } from '../process.ts';
+import { Request } from './disk-time.ts';
+import { kernel } from './file-binding.ts';
+import { folders } from './folders.ts';
+import { basicsOf, natives, type Exports, type Require } from './natives/index.ts';
+import { FSEvent, StatWatcher } from './watchers.ts';
 
-type Options = { readonly fd?: unknown; readonly fs?: object } | string | null | undefined;
+async function createBlobFromFilePath(path: string, options: { readonly type: string }): Promise<Blob> {
+  const bytes = readFileSync(path);
+  caller().announce('fs.openAsBlob', 'it reads the file at once, so the blob stays readable when the file changes');
+  return new Blob([bytes], options);
+}
 
-/** Streams call the functions of the program's own `fs` module, which it may have replaced. */
-function withOwnModule([path, given]: readonly unknown[]): readonly unknown[] {
-  const options = given as Options;
-  if (options !== undefined && options !== null && typeof options !== 'object') {
-    return typeof options === 'string' ? withOwnModule([path, { encoding: options }]) : [path, options];
+/** A file that is closed ends its stream, also where somebody is reading. */
+class FileStream extends (ReadableStream as new (source: object) => object) {
+  readonly end: () => void;
+  constructor(source: object) {
+    let controller: ReadableByteStreamController;
+    super({ ...source, start: (given: typeof controller) => void (controller = given) });
+    this.end = () => {
+      try {
+        controller.close();
+        controller.byobRequest?.respond(0);
+      } catch {
+        // It has ended already.
+      }
+    };
   }
-  const isHandle = typeof options?.fd === 'object' && options.fd !== null;
-  return [
-    path,
-    isHandle || options?.fs !== undefined ? options : { ...options, fs: caller().own('node:fs', () => realFs) },
-  ];
 }
 
-type StreamClass<Stream> = new (...given: never[]) => Stream;
-const ReadStream = adapted(realFs.ReadStream as unknown as StreamClass<Readable>, withOwnModule);
-const WriteStream = adapted(realFs.WriteStream as unknown as StreamClass<Writable>, withOwnModule);
+const lazily = (load: Require) => (target: object, id: string, names: readonly string[]) => {
+  for (const name of names) {
+    const set = (value: unknown): void => void Object.defineProperty(target, name, { value, writable: true });
+    Object.defineProperty(target, name, { enumerable: true, configurable: true, get: () => load(id)[name], set });
+  }
+};
 
-const openAsBlob = async (path: string, options?: { readonly type?: string }): Promise<Blob> =>
-  new Blob([await realFs.promises.readFile(path)], options);
+const filesOf = natives('fs', (process) => ({
+  own: ['fs', 'fs/promises'],
+  modules: {
+    'internal/blob': () => ({ createBlobFromFilePath }),
+    'internal/readline/interface': () => ({ Interface }),
+    'internal/util': (load) => ({ ...basicsOf(process)('internal/util'), defineLazyProperties: lazily(load) }),
+    'internal/webstreams/readablestream': () => ({
+      ReadableStream: FileStream,
+      readableStreamCancel: (stream: FileStream) => stream.end(),
+    }),
+  },
+  bindings: {
+    fs: () => ({ ...bindingOf('fs'), ...kernel, StatWatcher, FSReqCallback: Request }),
+    fs_dir: () => folders,
+    // Node adds to the class.
+    fs_event_wrap: () => ({ FSEvent: class extends FSEvent {} }),
+  },
+}));
 
-const copies = canCopy ? {} : { cp: refusal('fs.cp'), cpSync: refusal('fs.cpSync') };
-
-// Some call these with `new`.
-function createReadStream(path: unknown, options?: Options): Readable {
-  return new ReadStream(path, options);
-}
-function createWriteStream(path: unknown, options?: Options): Writable {
-  return new WriteStream(path, options);
-}
-
-/** Each process has a class of its own, which warns once. All of them have the same prototype. */
-function ownStats(): object {
-  share(realFs.Stats.prototype, 0);
-  return unshared(
-    deprecate(realFs.Stats as unknown as () => unknown, 'fs.Stats constructor is deprecated.', 'DEP0180'),
-  );
-}
-
-export const fs = (): Module => ({
-  ...realFs,
-  ...copies,
-  Stats: ownStats(),
-  ...{ ReadStream, WriteStream, FileReadStream: ReadStream, FileWriteStream: WriteStream },
-  ...{ createReadStream, createWriteStream, opendir, opendirSync, openAsBlob },
-  ...{ watch, watchFile, unwatchFile },
-});
-
-export const promises = (): Module => ({
-  ...realFs.promises,
-  ...(canCopy ? {} : { cp: refusal('fs.promises.cp') }),
-  ...{ opendir: opendirPromised, watch: watchPromised },
-});
+export const fs = (process: Process): Exports => filesOf(process)('fs');
+export const promises = (process: Process): Exports => filesOf(process)('fs/promises');

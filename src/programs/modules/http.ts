@@ -9,9 +9,10 @@ import type { Socket } from 'node:net';
 import { clearInterval } from 'node:timers';
 import realTls from 'node:tls';
 import { caller, running } from '../process.ts';
-import { replace, type Replaced } from '../replace.ts';
+import { replace, replaceMethod, type Replaced } from '../replace.ts';
 import { dates } from './dates.ts';
 import { Requests, type Parser } from './requests.ts';
+import type { StreamHandle } from './stream-handle.ts';
 import type { TcpHandle } from './tcp-handle.ts';
 
 const requireReal = createRequire(import.meta.url);
@@ -84,9 +85,24 @@ function globalAgent(module: { readonly globalAgent: Agent }, Own: new (options:
   });
 }
 
+const { HTTPParser } = requireReal('node:_http_common') as {
+  readonly HTTPParser: { readonly prototype: object; readonly kOnExecute: number };
+};
+
+/** Node's parser would take the bytes from the kernel's handle, and crash where there is none. */
+function consume(this: unknown, handle: unknown): void {
+  const parser = this as Record<number, ((result: unknown) => void) | null> & { execute(chunk: Buffer): unknown };
+  const parse = (chunk: Buffer): void => {
+    const result = parser.execute(chunk);
+    parser[HTTPParser.kOnExecute]?.(result);
+  };
+  (handle as StreamHandle).consume(parse, () => true);
+}
+
 /** What programs find in Node's classes and modules. */
 export const requests = (): readonly Replaced[] => [
   ...dates(),
+  replaceMethod(HTTPParser.prototype, 'consume', consume),
   tracking(realHttp.Server),
   // That of https, and that of http2 where it takes HTTP/1, too.
   tracking(realTls.Server),

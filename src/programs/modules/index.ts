@@ -7,41 +7,36 @@ import { classOf } from '../callable.ts';
 import { loaderOf } from '../code/load.ts';
 import { caller, type Process } from '../process.ts';
 import { asyncHooks } from './async-hooks.ts';
-import { hooks } from './performance.ts';
+import { perfHooks } from './performance.ts';
 import { os } from './os.ts';
-import { real, refusal, refusedModule, refusing, type Module } from './refused.ts';
+import { real, refusal, refusedModule, type Module } from './refused.ts';
 import { share, unshared } from '../shared.ts';
-import { timers, timersPromises } from './timers.ts';
+import { timers } from './timers.ts';
 import { bufferModule } from './buffer.ts';
 import { childProcess, cluster } from './children/index.ts';
 import { consoleOf } from './console.ts';
-import { dgram } from './datagrams.ts';
 import { diagnostics } from './diagnostics.ts';
-import { dns, dnsPromises } from './dns.ts';
+import { dns } from './dns.ts';
 import { fs, promises } from './fs.ts';
 import { http2 } from './http2/index.ts';
+import { natives } from './natives/index.ts';
+import { testing } from './testing.ts';
 import { moduleOf } from './module.ts';
 import { crypto } from './crypto.ts';
 import { workerThreads } from './threads/index.ts';
 import { tls } from './tls/index.ts';
-import { util } from './util.ts';
+import { url, util } from './util.ts';
 import { v8 } from './v8.ts';
 import { vm } from './vm.ts';
+import { ownCompressors } from './zlib.ts';
 
 /** Without time, chance or anything outside of the process. */
 const pure = [
-  ...['assert', 'assert/strict', 'constants', 'events', 'path', 'path/posix'],
-  ...[
-    'path/win32',
-    'punycode',
-    'querystring',
-    'stream',
-    'stream/promises',
-    'stream/consumers',
-    'stream/web',
-    'string_decoder',
-  ],
-  ...['url', 'util/types', 'zlib'],
+  ...['assert', 'assert/strict', 'constants', 'events', 'path', 'path/posix', 'path/win32', 'punycode', 'querystring'],
+  ...['stream', 'stream/promises', 'stream/consumers', 'stream/web', 'string_decoder', 'util/types'],
+  // These run over simulated sockets.
+  ...['dgram', 'net', 'https'],
+  ...['agent', 'client', 'common', 'incoming', 'outgoing', 'server'].map((name) => `_http_${name}`),
   ...['duplex', 'passthrough', 'readable', 'transform', 'writable'].map((name) => `_stream_${name}`),
 ];
 
@@ -58,19 +53,6 @@ function lines(module: Module): Module {
     return (module['createInterface'] as Make)({ ...options, crlfDelay: Infinity });
   };
   return { ...module, createInterface };
-}
-
-/** Tests are no part of a service, but some programs take its mocks from there. */
-function testing(): Module {
-  const base = refusing('test', real('test'));
-  const { mock } = real('test') as { readonly mock: object };
-  const get = (target: object, name: string): unknown => {
-    if (name === 'timers') return caller().refuse('the mocked timers of node:test');
-    const value = Reflect.get(target, name) as unknown;
-    return typeof value === 'function' ? value.bind(target) : value;
-  };
-  const mocks = new Proxy(mock, { get: (target, name) => get(target, name as string) });
-  return Object.assign(refusal('test.test'), base, { mock: mocks });
 }
 
 /** There is no terminal. Programs ask of their streams whether they are one. */
@@ -90,34 +72,27 @@ const makers: Readonly<Record<string, () => Module>> = {
   sys: util,
   async_hooks: () => asyncHooks,
   diagnostics_channel: () => diagnostics,
-  fs,
-  'fs/promises': promises,
-  net: () => real('net'),
+  url,
   http: () =>
     Object.create(Object.prototype, {
       ...Object.getOwnPropertyDescriptors(real('http')),
       WebSocket: { enumerable: true, configurable: true, get: () => Reflect.get(globalThis, 'WebSocket') as unknown },
     }) as Module,
-  dgram,
-  _http_common: () => real('_http_common'),
-  dns: () => dns,
-  'dns/promises': () => dnsPromises,
   timers: () => ({
     ...timers,
     ...Object.fromEntries(globalTimers.map((name) => [name, Reflect.get(globalThis, name)])),
+    get promises() {
+      return builtinOf(caller(), 'timers/promises');
+    },
   }),
-  'timers/promises': () => timersPromises,
   crypto,
   os: () => os,
-  perf_hooks: hooks,
   tty,
   tls: () => tls,
-  https: () => real('https'),
   vm: () => vm,
   v8,
   readline: () => ({ ...lines(real('readline')), promises: unshared(lines(real('readline/promises'))) }),
   'readline/promises': () => lines(real('readline/promises')),
-  test: testing,
   'test/reporters': () => real('test/reporters'),
 };
 
@@ -132,6 +107,12 @@ const orRefused = (name: string, evaluate: (process: Process) => unknown) => (pr
     }
   });
 
+/** These need nothing below them but timers and the compressors of `zlib.ts`. */
+const simple = natives('simple modules', () => ({
+  own: ['timers/promises', 'zlib'],
+  bindings: { zlib: ownCompressors },
+}));
+
 /** Each process has all of these for itself. */
 const evaluated: Readonly<Record<string, (process: Process) => unknown>> = {
   process: (process) => process.self,
@@ -139,6 +120,14 @@ const evaluated: Readonly<Record<string, (process: Process) => unknown>> = {
   child_process: orRefused('child_process', childProcess),
   cluster: orRefused('cluster', cluster),
   http2: orRefused('http2', http2),
+  dns,
+  fs,
+  'fs/promises': promises,
+  'dns/promises': (process) => dns(process)['promises'],
+  perf_hooks: perfHooks,
+  test: orRefused('test', testing),
+  'timers/promises': (process) => simple(process)('timers/promises'),
+  zlib: (process) => simple(process)('zlib'),
   module: moduleOf,
   sqlite: (process) => process.own('node:sqlite', () => loaderOf(process).scripts.standIn(nodeSqlite)),
   worker_threads: workerThreads,

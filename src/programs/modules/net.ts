@@ -1,11 +1,12 @@
 /** `node:net` is Node's own, over simulated connections and timers. */
 
 import realNet from 'node:net';
-import { caller, contextNow } from '../process.ts';
-import { replaceMethod, type Method, type Replaced } from '../replace.ts';
+import realTimers from 'node:timers';
+import { caller, contextNow, running } from '../process.ts';
+import { replace, replaceMethod, type Method, type Replaced } from '../replace.ts';
 import type { Task } from '../world.ts';
 import { PipeHandle } from './pipe-handle.ts';
-import { symbolNamed } from './stream-handle.ts';
+import { StreamHandle, symbolNamed } from './stream-handle.ts';
 import { TcpHandle } from './tcp-handle.ts';
 
 type Listener = (...given: readonly unknown[]) => void;
@@ -109,6 +110,40 @@ function connect(this: Inside, ...given: readonly unknown[]): unknown {
   return Reflect.apply(realConnect, this, given);
 }
 
+/** For the next address of a name Node makes a real handle. */
+export function withOwnHandle(prototype: object): Replaced {
+  const real = Reflect.get(prototype, reinitialize) as Method;
+  return replaceMethod(prototype, reinitialize, function (this: unknown, handle) {
+    if (!(handle instanceof StreamHandle)) (handle as { close(): void }).close();
+    return real.call(this, handle instanceof StreamHandle ? handle : new TcpHandle());
+  });
+}
+
+interface RealTimer {
+  _onTimeout: Listener | null;
+  readonly _timerArgs: readonly unknown[];
+  readonly _idleTimeout: number;
+}
+
+/** Node limits the attempt at each address by a real timer. A timer of the machine takes over. */
+function attemptTimers(): Replaced {
+  const sample = realTimers.setTimeout(() => undefined);
+  realTimers.clearTimeout(sample);
+  const adopt = (real: RealTimer): void => {
+    const { _onTimeout: late, _timerArgs: given, _idleTimeout: ms } = real;
+    realTimers.clearTimeout(real as unknown as NodeJS.Timeout);
+    // Node takes it away again when the attempt is over.
+    real._onTimeout = late;
+    if (late !== null) caller().timer(ms * 1000, 'timer', () => real._onTimeout?.(...given));
+  };
+  return replace(Object.getPrototypeOf(sample) as object, '_repeat', {
+    set(this: RealTimer, value: unknown) {
+      Object.defineProperty(this, '_repeat', { value, writable: true, enumerable: true, configurable: true });
+      if (this._onTimeout?.name === 'internalConnectMultipleTimeout') running()?.tick(() => adopt(this), []);
+    },
+  });
+}
+
 interface InsideServer {
   _handle: TcpHandle | null;
 }
@@ -132,5 +167,7 @@ const listen: Listen = function (address, port, family, backlog, fd, ...more) {
 export const sockets = (): readonly Replaced[] => [
   replaceMethod(realNet.Socket.prototype, 'setTimeout', setTimeout as Method),
   replaceMethod(realNet.Socket.prototype, 'connect', connect as Method),
+  withOwnHandle(realNet.Socket.prototype),
+  attemptTimers(),
   replaceMethod(realNet.Server.prototype, '_listen2', listen as Method),
 ];

@@ -81,7 +81,7 @@ const bytesOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Arra
 type Position = number | bigint | null | undefined;
 /** Where the file stands, unless the program names a place. */
 const placeOf = (position: Position): number | null =>
-  position === null || position === undefined || position < 0 ? null : Number(position);
+  position === null || position === undefined || !(position >= 0) ? null : Number(position);
 
 function read(fd: number, target: Uint8Array, position: Position): number {
   const open = reading(fd);

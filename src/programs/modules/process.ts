@@ -4,46 +4,21 @@ import { EventEmitter } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { Server } from 'node:net';
-import { constants } from 'node:os';
 import realProcess from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import { resolve } from 'node:path';
-import { inspect, parseEnv } from 'node:util';
+import { parseEnv } from 'node:util';
 import { Exited, type Process } from '../process.ts';
-import { fileError, invalidType, nodeError } from '../system-error.ts';
+import { errnoOf, fileError, invalidType, nodeError, signalNamed } from '../system-error.ts';
 import { credentials } from './credentials.ts';
 import { maskOf } from './files.ts';
-import { builtinOf } from './index.ts';
+import { natives } from './natives/index.ts';
 import { reportOf } from './report.ts';
 import { activeSockets } from './tcp-handle.ts';
-import { printWarning, warn, warningOf } from './warnings.ts';
+import { warningCall } from './warnings.ts';
 
+type Call = (...given: readonly unknown[]) => unknown;
 type Finish = (of: object, event: string) => void;
-interface Refable {
-  ref(): void;
-  unref(): void;
-}
-
-const signals: Readonly<Record<string, number>> = constants.signals;
-
-/** The name of a signal; null for 0, which only asks whether the process is there. */
-function signalOf(asked: string | number): string | null {
-  if (asked === 0) return null;
-  const name = typeof asked === 'number' ? Object.keys(signals).find((one) => signals[one] === asked) : asked;
-  if (name !== undefined && name in signals) return name;
-  if (typeof asked === 'number')
-    throw Object.assign(new Error('kill EINVAL'), { errno: -22, code: 'EINVAL', syscall: 'kill' });
-  throw nodeError('ERR_UNKNOWN_SIGNAL', `Unknown signal: ${asked}`, TypeError);
-}
-
-/** A mode as a number, or as octal digits. Throws what Node throws for others. */
-function modeOf(asked: number | string, name: string): number {
-  const isMode = typeof asked === 'string' ? /^[0-7]+$/.test(asked) : Number.isInteger(asked) && asked >= 0;
-  if (typeof asked !== 'string' && typeof asked !== 'number') throw invalidType(name, 'of type number', asked);
-  if (isMode) return typeof asked === 'string' ? parseInt(asked, 8) : asked;
-  const message = `The argument '${name}' must be a 32-bit unsigned integer or an octal string. Received ${inspect(asked)}`;
-  throw nodeError('ERR_INVALID_ARG_VALUE', message, TypeError);
-}
 
 /** All that is put there becomes text. */
 const environment = (given: Readonly<Record<string, string>>): object =>
@@ -90,6 +65,8 @@ function output(process: Process, fd: number): Writable {
 
 function clocks(process: Process) {
   const nowUs = (): number => process.clocks().monotonicUs();
+  /** No time passes between two statements, but programs order their events by this clock. */
+  let lastNs = -1;
   const hrtime = (since?: readonly [number, number]): readonly [number, number] => {
     // Node complains of what is no time.
     if (since !== undefined) realProcess.hrtime(since as [number, number]);
@@ -97,7 +74,9 @@ function clocks(process: Process) {
     return [Math.floor(us / 1e6), Math.round((us % 1e6) * 1000)];
   };
   return {
-    hrtime: Object.assign(hrtime, { bigint: () => BigInt(Math.round(nowUs())) * 1000n }),
+    hrtime: Object.assign(hrtime, {
+      bigint: () => BigInt((lastNs = Math.max(Math.round(nowUs()) * 1000, lastNs + 1))),
+    }),
     uptime: () => (nowUs() - process.startedUs) / 1e6,
   };
 }
@@ -113,15 +92,89 @@ const same = [
   'config',
   'allowedNodeEnvironmentFlags',
 ];
-/** Node checks the arguments, and the program gets `answer`. */
-const checkedBy =
-  <Answer>(real: unknown, answer: Answer) =>
-  (...given: readonly unknown[]): Answer => {
-    (real as (...given: readonly unknown[]) => unknown)(...given);
-    return answer;
-  };
 
-const memory = { rss: 1e8, heapTotal: 5e7, heapUsed: 3e7, external: 1e6, arrayBuffers: 1e5 };
+/** The resident set, the heap and what is used of it, external memory, and buffers. */
+const memory = [1e8, 5e7, 3e7, 1e6, 1e5];
+
+/** What the kernel does for those methods of `process` that are Node's own. */
+function methodsOf(process: Process): object {
+  const usesNoTime = (): void => process.announce('process.cpuUsage', 'it is always 0');
+  return {
+    ...{ hrtimeBuffer: new Uint32Array(4), cpuUsage: usesNoTime, threadCpuUsage: usesNoTime, rss: () => memory[0] },
+    memoryUsage: (values: Float64Array) => values.set(memory),
+    resourceUsage: (values: Float64Array) => values.set([0, 0, 1e5]),
+    execve: () => process.refuse('process.execve'),
+    chdir(path: string) {
+      const target = resolve(process.directory, path);
+      const found = statSync(target, { throwIfNoEntry: false });
+      if (!found?.isDirectory()) throw fileError(found ? 'ENOTDIR' : 'ENOENT', 'chdir', process.directory, path);
+      process.directory = target;
+    },
+    umask(asked?: number) {
+      const mask = maskOf(process);
+      const { bits } = mask;
+      if (asked !== undefined) mask.bits = asked & 0o777;
+      return bits;
+    },
+    loadEnvFile(path = '.env') {
+      const { env } = process.self as unknown as NodeJS.Process;
+      for (const [name, value] of Object.entries(parseEnv(String(readFileSync(path))))) env[name] ??= value;
+    },
+  };
+}
+
+function kill(process: Process, pid: number, number: number): number {
+  const signal = signalNamed(number);
+  const target = [...process.host.processes].find((one) => one.pid === Number(pid as unknown)) as Process | undefined;
+  if (signal === undefined && number !== 0) return errnoOf('EINVAL');
+  if (signal !== undefined) target?.sendSignal(signal);
+  return target === undefined ? errnoOf('ESRCH') : 0;
+}
+
+const userOf = (process: Process) => process.own('credentials', credentials);
+
+/** Node puts some methods right into `process`. They land here, since the program may have replaced its own by then. */
+const landingOf = (process: Process) =>
+  process.own('methods of process', () => Object.create(process.self) as Record<string, Call>);
+
+const insidesOf = natives('process', (process) => ({
+  self: landingOf(process),
+  modules: { 'internal/worker': () => process.builtin('worker_threads') },
+  bindings: {
+    process_methods: () => methodsOf(process),
+    credentials: () => ({ ...userOf(process).setters, implementsPosixCredentials: true }),
+  },
+}));
+
+const nodesOwn = [
+  ...[
+    'chdir',
+    'cpuUsage',
+    'execve',
+    'kill',
+    'loadEnvFile',
+    'memoryUsage',
+    'ref',
+    'unref',
+    'resourceUsage',
+    'threadCpuUsage',
+    'umask',
+  ],
+  ...Object.keys(credentials().setters),
+];
+
+/** Few programs call these, so they are evaluated at the first call. */
+function methodOf(process: Process, name: string): Call {
+  const evaluate = (): Readonly<Record<string, Call>> => {
+    const load = insidesOf(process);
+    load('internal/bootstrap/switches/does_own_process_state');
+    const { wrapProcessMethods: wrap, ref, unref } = load('internal/process/per_thread');
+    return Object.assign(landingOf(process), (wrap as Call)(methodsOf(process)), { ref, unref });
+  };
+  return { [name]: (...given: readonly unknown[]) => process.own('evaluated methods', evaluate)[name]?.(...given) }[
+    name
+  ] as Call;
+}
 
 /** Stacks have the name of the class. */
 const named = { process: class extends EventEmitter {} };
@@ -136,80 +189,42 @@ export function makeSelf(process: Process): Process['self'] {
     process.exit(code ?? self.exitCode);
     throw new Exited('the process has ended');
   };
-  const kill = (to: number, asked: string | number = 'SIGTERM'): true => {
-    if (typeof (to as unknown) !== 'number') throw invalidType('pid', 'of type number', to);
-    const signal = signalOf(asked);
-    const target = [...process.host.processes].find((one) => one.pid === to) as Process | undefined;
-    if (target === undefined)
-      throw Object.assign(new Error('kill ESRCH'), { errno: -3, code: 'ESRCH', syscall: 'kill' });
-    if (signal !== null) target.sendSignal(signal);
-    return true;
-  };
   const make = (name: string, value: () => unknown): PropertyDescriptor => {
     return { configurable: true, enumerable: true, get: () => process.own(`process.${name}`, value) };
   };
-  Object.assign(self, Object.fromEntries(same.map((name) => [name, real[name]])), clocks(process), {
+  const methods = Object.fromEntries(nodesOwn.map((name) => [name, methodOf(process, name)]));
+  Object.assign(methods['memoryUsage'] as Call, { rss: () => memory[0] });
+  Object.assign(self, Object.fromEntries(same.map((name) => [name, real[name]])), clocks(process), methods, {
     ...{ pid, ppid: 1, title: 'node', execPath: command.argv[0], execArgv: [], argv: [...command.argv], argv0: 'node' },
-    ...{
-      env: environment(command.env),
-      exitCode: undefined,
-      exit,
-      kill,
-      report: reportOf(process),
-      debugPort: 9229,
-      _exiting: false,
-    },
+    ...{ env: environment(command.env), exitCode: undefined, exit, report: reportOf(process), debugPort: 9229 },
+    _exiting: false,
+    _kill: (to: number, signal: number) => kill(process, to, signal),
+    _fatalException: (thrown: unknown, isRejection: boolean) => process.offer(thrown, isRejection),
     openStdin: () => (self as unknown as NodeJS.Process).stdin.resume(),
     cwd: () => process.directory,
-    chdir(path: string) {
-      if (typeof (path as unknown) !== 'string') throw invalidType('directory', 'of type string', path);
-      const target = resolve(process.directory, path);
-      const found = statSync(target, { throwIfNoEntry: false });
-      if (found === undefined) throw fileError('ENOENT', 'chdir', process.directory, path);
-      if (!found.isDirectory()) throw fileError('ENOTDIR', 'chdir', process.directory, path);
-      process.directory = target;
-    },
-    umask(asked?: number | string) {
-      const mask = maskOf(process);
-      const { bits } = mask;
-      if (asked !== undefined) mask.bits = modeOf(asked, 'mask') & 0o777;
-      return bits;
-    },
-    ...credentials(),
+    ...userOf(process).getters,
     nextTick(action: (...given: readonly unknown[]) => unknown, ...given: readonly unknown[]) {
       if (typeof (action as unknown) !== 'function') throw invalidType('callback', 'of type function', action);
       process.tick(action, given);
     },
-    memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
-    cpuUsage: checkedBy(real['cpuUsage'], { user: 0, system: 0 }),
-    threadCpuUsage: checkedBy(real['threadCpuUsage'], { user: 0, system: 0 }),
-    resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: 1e5 }),
     constrainedMemory: () => 0,
     availableMemory: () => 2 ** 33,
-    emitWarning: (...given: Parameters<typeof warningOf>) => warn(process, warningOf(...given)),
+    emitWarning: warningCall(process, 'emitWarning'),
     binding: refusal('binding'),
     dlopen: refusal('dlopen'),
-    abort: () => kill(pid, 'SIGABRT'),
+    abort: () => process.sendSignal('SIGABRT'),
     getBuiltinModule(name: string) {
       if (typeof (name as unknown) !== 'string') throw invalidType('id', 'of type string', name);
-      return isBuiltin(name) ? builtinOf(process, name) : undefined;
+      return isBuiltin(name) ? process.builtin(name) : undefined;
     },
     setUncaughtExceptionCaptureCallback: (capture: Process['capture']) => void (process.capture = capture),
     hasUncaughtExceptionCaptureCallback: () => process.capture !== null,
     setSourceMapsEnabled: () => undefined,
-    loadEnvFile(path = '.env') {
-      const { env } = self as unknown as { readonly env: Record<string, string> };
-      const found = parseEnv(String(readFileSync(path))) as Readonly<Record<string, string>>;
-      for (const [name, value] of Object.entries(found)) env[name] ??= value;
-    },
-    execve: refusal('execve'),
     finalization: {
       register: (of: object, action: Finish) => void self.on('exit', () => action(of, 'exit')),
       registerBeforeExit: (of: object, action: Finish) => void self.on('beforeExit', () => action(of, 'beforeExit')),
       unregister: () => undefined,
     },
-    ref: (one: Partial<Refable> | null) => one?.ref?.(),
-    unref: (one: Partial<Refable> | null) => one?.unref?.(),
     _getActiveHandles: () => activeSockets(process),
     _getActiveRequests: () => Array.from({ length: process.active['FSReqCallback'] ?? 0 }, () => ({})),
     getActiveResourcesInfo: () => [
@@ -217,7 +232,7 @@ export function makeSelf(process: Process): Process['self'] {
       ...Object.entries(process.active).flatMap(([type, count]) => Array.from({ length: count }, () => type)),
     ],
   });
-  self.on('warning', printWarning(process));
+  self.on('warning', warningCall(process, 'onWarning'));
   Object.defineProperties(self, {
     stdout: make('stdout', () => output(process, 1)),
     stderr: make('stderr', () => output(process, 2)),

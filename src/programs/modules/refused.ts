@@ -37,6 +37,7 @@ export const allowing = (name: string, base: Module, names: readonly string[]): 
 const makers: Readonly<Record<string, () => Module>> = {
   // No inspector is ever open, and many programs ask whether one is.
   inspector: () => ({ ...refusing('inspector', real('inspector')), url: () => undefined }),
+  test: () => Object.assign(refusal('test.test'), refusing('test', real('test'))),
   // These change all of Node as soon as they are loaded.
   domain: () => refusing('domain', {}, ['create', 'createDomain', 'Domain']),
   repl: () => refusing('repl', {}, ['start', 'REPLServer', 'Recoverable']),

@@ -25,13 +25,12 @@ interface Arrival {
 /** Stands where a server of Node's keeps its timer for this. */
 export class Requests {
   /** Node clears it like one of its own timers, and stops there if `_onTimeout` is null. */
-  readonly _destroyed = true;
+  _destroyed = false;
   readonly #process = caller();
   readonly #server: Server & { readonly connectionsCheckingInterval: number };
   /** Parsers with a request that has not come to its end. */
   readonly #active: () => readonly Parser[];
   readonly #arrivals = new WeakMap<Parser, Arrival>();
-  #isOver = false;
   #task: Task | null = null;
 
   constructor(server: Server, active: () => readonly Parser[]) {
@@ -39,10 +38,10 @@ export class Requests {
     this.#active = active;
   }
   get _onTimeout(): object | null {
-    return this.#isOver ? null : this;
+    return this._destroyed ? null : this;
   }
-  set _onTimeout(none: object | null) {
-    this.#isOver = none === null;
+  set _onTimeout(_none: object | null) {
+    this._destroyed = true;
   }
 
   /** A connection that the server has just got. */
@@ -63,13 +62,13 @@ export class Requests {
   }
 
   #checkLater(): void {
-    if (this.#isOver || this.#task !== null) return;
+    if (this._destroyed || this.#task !== null) return;
     const us = this.#server.connectionsCheckingInterval * 1000;
     this.#task = this.#process.timer(us, 'http timeouts', this.#check);
   }
   readonly #check = (): void => {
     this.#task = null;
-    if (this.#isOver) return;
+    if (this._destroyed) return;
     const nowUs = this.#process.host.monotonicUs();
     const { headersTimeout, requestTimeout } = this.#server;
     const waiting = this.#active();

@@ -43,7 +43,6 @@ export abstract class StreamHandle {
   reading = false;
   bytesRead = 0;
   bytesWritten = 0;
-  writeQueueSize = 0;
   readonly fd = -1;
   readonly isStreamBase = true;
   /** Else Node's parser of HTTP would take the bytes from the kernel. */

@@ -4,6 +4,7 @@
  */
 
 import { setImmediate } from 'node:timers';
+import { Hold } from '../hold.ts';
 import { caller, contextFor, type Process } from '../process.ts';
 import { errnoOf } from '../system-error.ts';
 import { connectTo } from '../tcp.ts';
@@ -53,9 +54,7 @@ export class TcpHandle extends StreamHandle {
   #isEnding = false;
   #isReading = false;
   #isClosing = false;
-  #isRef = true;
-  /** Whether it keeps the process alive. */
-  #isHolding = false;
+  readonly #held = new Hold();
   /** A buffer of the program for what arrives, if it has given one. */
   #place: Uint8Array | null = null;
   /** What has arrived and did not fit in there. */
@@ -79,6 +78,10 @@ export class TcpHandle extends StreamHandle {
   }
   get connection(): Connection | null {
     return this.#connection;
+  }
+  /** While this number changes, Node takes a socket for busy and lets no timeout come. */
+  get writeQueueSize(): number {
+    return this.#writing === null ? 0 : (this.#connection?.waitingBytes() ?? 0);
   }
   protected another(): TcpHandle {
     return new TcpHandle();
@@ -113,22 +116,16 @@ export class TcpHandle extends StreamHandle {
       this.#writing !== null ||
       this.#isEnding ||
       (this.#isReading && this.#connection !== null);
-    const isHolding = isBusy && this.#isRef;
-    if (isHolding === this.#isHolding) return;
-    this.#isHolding = isHolding;
-    if (isHolding) this.#process.ref();
-    else this.#process.unref();
+    this.#held.setActive(isBusy);
   }
   ref(): void {
-    this.#isRef = true;
-    this.#hold();
+    this.#held.ref();
   }
   unref(): void {
-    this.#isRef = false;
-    this.#hold();
+    this.#held.unref();
   }
   hasRef(): boolean {
-    return this.#isRef;
+    return this.#held.hasRef();
   }
 
   bind(address: string, port: number): number {
@@ -166,6 +163,7 @@ export class TcpHandle extends StreamHandle {
       owner: this.#process,
       context: contextFor(this.#process, 'TCPWRAP'),
       isLocal: addressOfIPv6(address).startsWith('127.'),
+      isIPv4: !address.includes(':'),
       accepted: (connection) => this.context.runInAsyncScope(() => connection.serve(() => this.#accept(connection))),
     });
   }
@@ -203,7 +201,13 @@ export class TcpHandle extends StreamHandle {
     return 0;
   }
   connect6(request: Request, address: string, port: number): number {
-    return this.connect(request, addressOfIPv6(address === '::' ? '::1' : address), port);
+    // As in a container without IPv6, unless a server listens there.
+    const isLoopback = address === '::' || address === '::1';
+    if (isLoopback && this.#process.host.ports.get(port)?.isIPv4 === true) {
+      this.#bound ??= { address: '::', port: 0 };
+      return errnoOf('EADDRNOTAVAIL');
+    }
+    return this.connect(request, addressOfIPv6(isLoopback ? '::1' : address), port);
   }
   /** `as`: the prefix for IPv4 addresses at a server that listens for IPv6, too. */
   use(connection: Connection, as = ''): void {
@@ -299,7 +303,6 @@ export class TcpHandle extends StreamHandle {
     if (connection.write(chunk)) return 0;
     wrote(chunk.length, true);
     this.#writing = request;
-    this.writeQueueSize = chunk.length;
     this.#hold();
     return 0;
   }
@@ -307,7 +310,6 @@ export class TcpHandle extends StreamHandle {
     const request = this.#writing;
     if (request === null) return;
     this.#writing = null;
-    this.writeQueueSize = 0;
     request.oncomplete?.(status, this, undefined);
     this.#hold();
   }

@@ -1,10 +1,10 @@
 /** Timers as Node has them, on the clock of the process that sets them. */
 
 import { promisify } from 'node:util';
+import { Hold } from '../hold.ts';
 import { caller, contextNow, type Ending, type Process } from '../process.ts';
 import { invalidType } from '../system-error.ts';
 import type { Task } from '../world.ts';
-import { warn, warningOf } from './warnings.ts';
 
 type Action = (...given: readonly unknown[]) => unknown;
 
@@ -30,7 +30,7 @@ function milliseconds(process: Process, asked: unknown): number {
   const { words, name } = oddity;
   const known = process.own('odd durations', () => new Set<string>());
   if (!('isOnce' in oddity) || !known.has(name)) {
-    warn(process, warningOf(`${ms} ${words}.\nTimeout duration was set to 1.`, `Timeout${name}Warning`));
+    process.warn(`${ms} ${words}.\nTimeout duration was set to 1.`, `Timeout${name}Warning`);
   }
   known.add(name);
   return 1;
@@ -39,23 +39,24 @@ function milliseconds(process: Process, asked: unknown): number {
 const timersOf = (process: Process): Map<number, Timeout> => process.own('timers', () => new Map<number, Timeout>());
 
 /** The fields that begin with an underscore are not documented. Some programs read or change them all the same. */
-export class Timeout {
+export class Timeout extends Hold {
   readonly #process = caller();
   readonly #given: readonly unknown[];
   #task: Task | null = null;
-  #isRef = true;
   _idleTimeout: number;
   /** Under this name stacks show it. */
   _onTimeout: Action | null;
   _repeat: number | null;
   _destroyed = false;
 
-  constructor(action: unknown, ms: unknown, isRepeated: boolean, given: readonly unknown[]) {
+  constructor(action: unknown, ms: unknown, given: readonly unknown[] = [], isRepeated = false, isRef = true) {
+    super('Timeout');
     this._onTimeout = checked(action);
     this._idleTimeout = milliseconds(this.#process, ms);
     this._repeat = isRepeated ? this._idleTimeout : null;
     this.#given = given;
-    this.#process.ref('Timeout');
+    if (!isRef) this.unref();
+    this.setActive(true);
     this.#task = this.#next();
   }
   #next(): Task {
@@ -81,28 +82,13 @@ export class Timeout {
     this._destroyed = true;
     if (this.#task !== null) this.#task.action = null;
     this.#task = null;
-    if (this.#isRef) this.#process.unref('Timeout');
-  }
-  ref(): this {
-    if (!(#isRef in this)) return this;
-    if (!this.#isRef && !this._destroyed) this.#process.ref('Timeout');
-    this.#isRef = true;
-    return this;
-  }
-  unref(): this {
-    if (!(#isRef in this)) return this;
-    if (this.#isRef && !this._destroyed) this.#process.unref('Timeout');
-    this.#isRef = false;
-    return this;
-  }
-  hasRef(): boolean {
-    return this.#isRef;
+    this.setActive(false);
   }
   refresh(): this {
     // It was cleared.
     if (this._onTimeout === null) return this;
     if (this.#task !== null) this.#task.action = null;
-    if (this._destroyed && this.#isRef) this.#process.ref('Timeout');
+    this.setActive(true);
     this._destroyed = false;
     this.#task = this.#next();
     return this;
@@ -148,46 +134,26 @@ export function hurried<Given extends readonly unknown[]>(action: (...given: Giv
   return hurry;
 }
 
-export class Immediate {
-  readonly #process = caller();
+export class Immediate extends Hold {
   readonly #task: Ending;
-  #isRef = true;
   _destroyed = false;
 
   constructor(action: unknown, given: readonly unknown[]) {
-    const run = checked(action);
-    this.#process.ref('Immediate');
+    super('Immediate');
+    const [process, run] = [caller(), checked(action)];
+    this.setActive(true);
     const act = (): void => {
-      this.#stop();
+      this[Symbol.dispose]();
       run.apply(this, given as unknown[]);
     };
     const context = contextNow('Immediate');
     this.#task =
-      isHurrying || hurriedOnes.has(run)
-        ? this.#process.atEnd(act, context)
-        : this.#process.after(0, 'immediate', act, 0, context);
-  }
-  #stop(): void {
-    if (this._destroyed) return;
-    this._destroyed = true;
-    this.#task.action = null;
-    if (this.#isRef) this.#process.unref('Immediate');
-  }
-  ref(): this {
-    if (!this.#isRef && !this._destroyed) this.#process.ref('Immediate');
-    this.#isRef = true;
-    return this;
-  }
-  unref(): this {
-    if (this.#isRef && !this._destroyed) this.#process.unref('Immediate');
-    this.#isRef = false;
-    return this;
-  }
-  hasRef(): boolean {
-    return this.#isRef;
+      isHurrying || hurriedOnes.has(run) ? process.atEnd(act, context) : process.after(0, 'immediate', act, 0, context);
   }
   [Symbol.dispose](): void {
-    this.#stop();
+    this._destroyed = true;
+    this.#task.action = null;
+    this.setActive(false);
   }
 }
 
@@ -197,93 +163,23 @@ const clear = (timer: unknown): void => {
   else if (typeof timer === 'number' || typeof timer === 'string') timersOf(caller()).get(Number(timer))?.close();
 };
 
-const aborted = (signal: AbortSignal): Error =>
-  Object.assign(new Error('The operation was aborted', { cause: signal.reason }), {
-    name: 'AbortError',
-    code: 'ABORT_ERR',
+/** `promisify` makes of it what `node:timers/promises` has by that name. */
+const promised = <Made extends object>(name: string, made: Made): Made =>
+  Object.defineProperty(made, promisify.custom, {
+    get: (): unknown => Reflect.get(process.getBuiltinModule('timers/promises'), name),
   });
-
-interface WaitOptions {
-  readonly signal?: AbortSignal;
-  readonly ref?: boolean;
-}
-
-function wait<Value>(ms?: unknown, value?: Value, { signal, ref = true }: WaitOptions = {}): Promise<Value> {
-  return new Promise((resolve, reject) => {
-    if (signal?.aborted === true) {
-      reject(aborted(signal));
-      return;
-    }
-    const onAbort = (): void => {
-      timer.close();
-      reject(aborted(signal as AbortSignal));
-    };
-    const done = (): void => {
-      signal?.removeEventListener('abort', onAbort);
-      resolve(value as Value);
-    };
-    const timer = new Timeout(done, ms, false, []);
-    if (!ref) timer.unref();
-    signal?.addEventListener('abort', onAbort, { once: true });
-  });
-}
-
-async function* every<Value>(ms?: unknown, value?: Value, options: WaitOptions = {}): AsyncGenerator<Value> {
-  let due = 0;
-  let wake: (() => void) | null = null;
-  const timer = new Timeout(() => (due++, wake?.()), ms, true, []);
-  if (options.ref === false) timer.unref();
-  const { signal } = options;
-  const onAbort = (): void => wake?.();
-  signal?.addEventListener('abort', onAbort, { once: true });
-  try {
-    for (;;) {
-      if (signal?.aborted === true) throw aborted(signal);
-      if (due === 0) await new Promise<void>((resolve) => (wake = resolve));
-      else {
-        due--;
-        yield value as Value;
-      }
-    }
-  } finally {
-    timer.close();
-    signal?.removeEventListener('abort', onAbort);
-  }
-}
-
-const immediately = <Value>(value?: Value, { signal }: WaitOptions = {}): Promise<Value> =>
-  new Promise((resolve, reject) => {
-    if (signal?.aborted === true) reject(aborted(signal));
-    else new Immediate(() => resolve(value as Value), []);
-  });
-
-/** Programs see them by these names. */
-for (const [name, call] of Object.entries({ setTimeout: wait, setImmediate: immediately, setInterval: every })) {
-  Object.defineProperty(call, 'name', { value: name });
-}
-
-export const timersPromises = {
-  setTimeout: wait,
-  setImmediate: immediately,
-  setInterval: every,
-  scheduler: {
-    wait: (ms: unknown, options?: WaitOptions) => wait(ms, undefined, options),
-    yield: () => immediately(),
-  },
-};
-
-const promised = <Made extends object>(made: Made, promising: unknown): Made =>
-  Object.defineProperty(made, promisify.custom, { value: promising, enumerable: false });
 
 export const timers = {
   setTimeout: promised(
-    (action: unknown, ms?: unknown, ...given: readonly unknown[]) => new Timeout(action, ms, false, given),
-    wait,
+    'setTimeout',
+    (action: unknown, ms?: unknown, ...given: readonly unknown[]) => new Timeout(action, ms, given),
   ),
-  setInterval: (action: unknown, ms?: unknown, ...given: readonly unknown[]) => new Timeout(action, ms, true, given),
-  setImmediate: promised((action: unknown, ...given: readonly unknown[]) => new Immediate(action, given), immediately),
+  setInterval: (action: unknown, ms?: unknown, ...given: readonly unknown[]) => new Timeout(action, ms, given, true),
+  setImmediate: promised(
+    'setImmediate',
+    (action: unknown, ...given: readonly unknown[]) => new Immediate(action, given),
+  ),
   clearTimeout: clear,
   clearInterval: clear,
   clearImmediate: clear,
-  promises: timersPromises,
 };

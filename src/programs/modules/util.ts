@@ -1,9 +1,10 @@
-/** `node:util`, whose warnings each program hears once: Node gives them once in a thread. */
+/** `node:util` and `node:url`, whose warnings each program hears once: Node gives them once in a thread. */
 
+import realUrl from 'node:url';
 import realUtil from 'node:util';
 import { caller } from '../process.ts';
 import { real, type Module } from './refused.ts';
-import { warn, warningOf } from './warnings.ts';
+import { warnOutsidePackages } from './warnings.ts';
 
 type Call = (...given: unknown[]) => unknown;
 
@@ -15,7 +16,7 @@ export function deprecate(action: Call, message: string, code?: string): Call {
     const process = caller();
     const codes = process.own('deprecations', () => new Set<string>());
     if (!hasWarned && !(code !== undefined && codes.has(code))) {
-      warn(process, warningOf(message, 'DeprecationWarning', code));
+      process.warn(message, 'DeprecationWarning', code);
       if (code !== undefined) codes.add(code);
     }
     hasWarned = true;
@@ -44,5 +45,15 @@ const former: Readonly<Record<string, (value: unknown) => boolean>> = {
   isSymbol: (value) => typeof value === 'symbol',
   isUndefined: (value) => value === undefined,
 };
+
+function parse(...given: unknown[]): unknown {
+  const words = '`url.parse()` behavior is not standardized and prone to errors that have security implications.';
+  warnOutsidePackages(
+    'DEP0169',
+    `${words} Use the WHATWG URL API instead. CVEs are not issued for \`url.parse()\` vulnerabilities.`,
+  );
+  return (Reflect.get(realUrl, 'parse') as Call)(...given);
+}
+export const url = (): Module => ({ ...realUrl, parse });
 
 export const util = (): Module => ({ ...former, ...real('util'), deprecate, setTraceSigInt: () => undefined });

@@ -1,45 +1,31 @@
-/** What Node says on stderr of its own accord. */
+/** What Node says on stderr of its own accord. Some warnings it gives once in a thread; here each program hears them once. */
 
-import type { Process } from '../process.ts';
-import { invalidType } from '../system-error.ts';
+import { getCallSites } from 'node:util';
+import { optionOf } from '../node-options.ts';
+import { running, type Process } from '../process.ts';
+import { basicsOf } from './natives/index.ts';
 
-export interface Warning extends Error {
-  readonly code?: string;
-  readonly detail?: string;
+type Call = (...given: readonly unknown[]) => unknown;
+
+/** One of the functions of Node's `internal/process/warning`. */
+export const warningCall =
+  (process: Process, name: 'emitWarning' | 'onWarning'): Call =>
+  (...given) =>
+    name === 'onWarning' && optionOf(process, '--no-warnings')
+      ? undefined
+      : (basicsOf(process)('internal/process/warning')[name] as Call)(...given);
+
+/** After this many calls Node no longer checks whether a call comes from a package. */
+const looksMax = 10_000;
+
+/** Called by a deprecated function that packages may use without a warning. */
+export function warnOutsidePackages(code: string, words: string): void {
+  const process = running();
+  if (process === null) return;
+  const state = process.own(code, () => ({ looks: 0, hasWarned: false }));
+  if (state.hasWarned || ++state.looks > looksMax) return;
+  // Whoever has called that function.
+  if (/\/node_modules\/|^node:/.test(getCallSites(3)[2]?.scriptName ?? '')) return;
+  state.hasWarned = true;
+  process.warn(words, 'DeprecationWarning', code);
 }
-interface Options {
-  readonly type?: string;
-  readonly code?: string;
-  readonly detail?: string;
-}
-
-/** Of what `process.emitWarning` is given. */
-export function warningOf(warning: string | Error, type: string | Options = 'Warning', code?: string): Warning {
-  if (warning instanceof Error) return warning;
-  if (typeof (warning as unknown) !== 'string')
-    throw invalidType('warning', 'of type string or an instance of Error', warning);
-  const options = typeof type === 'string' ? { type, ...(typeof code === 'string' ? { code } : {}) } : type;
-  const { type: name = 'Warning', ...more } = options;
-  return Object.assign(new Error(warning), { name, ...more });
-}
-
-/** Tells all that listen, after the present turn. The first of them prints it. */
-export function warn(process: Process, warning: Warning): void {
-  const { noDeprecation, throwDeprecation } = process.self as { noDeprecation?: boolean; throwDeprecation?: boolean };
-  const isDeprecation = warning.name === 'DeprecationWarning';
-  if (isDeprecation && noDeprecation === true) return;
-  process.tick(() => {
-    if (isDeprecation && throwDeprecation === true) throw warning;
-    process.self.emit('warning', warning);
-  }, []);
-}
-
-/** The listener that each process begins with. */
-export const printWarning =
-  (process: Process) =>
-  ({ name, message, code, detail }: Warning): void => {
-    const { NODE_NO_WARNINGS: isOff } = process.command.env;
-    if (isOff === '1') return;
-    process.say(`(node:${process.pid}) ${code === undefined ? '' : `[${code}] `}${name}: ${message}`);
-    if (typeof detail === 'string') process.say(detail);
-  };

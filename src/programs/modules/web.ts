@@ -1,5 +1,6 @@
 /** What Node has of the web, for simulated programs. */
 
+import { versions } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { loaderOf } from '../code/load.ts';
 import type { OwnGlobals } from '../globals.ts';
@@ -7,7 +8,7 @@ import type { Process } from '../process.ts';
 import { SimulatedFile } from './blob.ts';
 import { BroadcastChannel, MessageChannel, MessagePort } from './threads/channels.ts';
 import { fetch } from './fetch.ts';
-import { classes, performanceOf } from './performance.ts';
+import { performanceGlobals } from './performance.ts';
 import { wasm } from './wasm.ts';
 
 /**
@@ -22,20 +23,20 @@ const fromUndici = (name: string) => (process: Process) =>
   });
 
 const constants = {
-  ...{ fetch, BroadcastChannel, MessageChannel, MessagePort, ...classes },
+  ...{ fetch, BroadcastChannel, MessageChannel, MessagePort },
   File: SimulatedFile,
   WebAssembly: wasm,
 };
 
 export const web: OwnGlobals = {
   ...Object.fromEntries(Object.entries(constants).map(([name, value]) => [name, () => value])),
-  performance: performanceOf,
+  ...performanceGlobals,
   navigator: () => ({
     hardwareConcurrency: 1,
     language: 'en-US',
     languages: ['en-US'],
     platform: 'linux',
-    userAgent: 'Node.js/24',
+    userAgent: `Node.js/${parseInt(versions.node)}`,
   }),
   WebSocket: fromUndici('WebSocket'),
   // Node has it only where it was asked for.

@@ -35,6 +35,12 @@ function write(this: Compressor, ...given: readonly unknown[]): void {
 
 const classes = ['Zlib', 'BrotliEncoder', 'BrotliDecoder', 'ZstdCompress', 'ZstdDecompress'];
 
+/** For a process's own `node:zlib`, which adds to this class. */
+export const ownCompressors = (): object => ({
+  ...bindingOf('zlib'),
+  Zlib: class extends (bindingOf('zlib')['Zlib'] as unknown as new () => object) {},
+});
+
 export const compressors = (): readonly Replaced[] =>
   classes.flatMap((name) => {
     const Class = bindingOf('zlib')[name] as { readonly prototype: Record<string, Method> } | undefined;

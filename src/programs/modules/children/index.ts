@@ -7,7 +7,7 @@ import { deserialize, serialize } from 'node:v8';
 import { bindingOf } from '../../fence.ts';
 import { caller, running, type Process } from '../../process.ts';
 import { replace, type Replaced } from '../../replace.ts';
-import { nativesOf, type Exports } from '../natives/index.ts';
+import { natives, type Exports } from '../natives/index.ts';
 import { PipeHandle, type Passing } from '../pipe-handle.ts';
 import { symbolNamed } from '../stream-handle.ts';
 import { TcpHandle } from '../tcp-handle.ts';
@@ -88,26 +88,23 @@ Pipe.prototype = PipeHandle.prototype;
 
 const ProcessHandle = processClass(prepare, passing);
 
-const familyOf = (process: Process): ((id: string) => Exports) =>
-  process.own('modules for children', () =>
-    nativesOf(process, {
-      own: ['child_process', 'cluster'],
-      modules: {
-        net: () => ({ ...realNet, _createServerHandle: serverHandle }),
-        'internal/dgram': () => ({
-          kStateSymbol: datagramState,
-          _createSocketHandle: (address: string, port: number, _type: string, _fd: number, flags: number) =>
-            udpAt(address, port, flags),
-        }),
-      },
-      bindings: {
-        process_wrap: () => ({ ...bindingOf('process_wrap'), Process: ProcessHandle, getEnvPairs: () => undefined }),
-        pipe_wrap: () => ({ ...bindingOf('pipe_wrap'), Pipe }),
-        spawn_sync: () => ({ spawn: spawnSync }),
-        ipc_serdes: () => ({ serialize: framed, deserialize }),
-      },
+const familyOf = natives('children', () => ({
+  own: ['child_process', 'cluster'],
+  modules: {
+    net: () => ({ ...realNet, _createServerHandle: serverHandle }),
+    'internal/dgram': () => ({
+      kStateSymbol: datagramState,
+      _createSocketHandle: (address: string, port: number, _type: string, _fd: number, flags: number) =>
+        udpAt(address, port, flags),
     }),
-  );
+  },
+  bindings: {
+    process_wrap: () => ({ ...bindingOf('process_wrap'), Process: ProcessHandle, getEnvPairs: () => undefined }),
+    pipe_wrap: () => ({ ...bindingOf('pipe_wrap'), Pipe }),
+    spawn_sync: () => ({ spawn: spawnSync }),
+    ipc_serdes: () => ({ serialize: framed, deserialize }),
+  },
+}));
 
 export const childProcess = (process: Process): Exports => familyOf(process)('child_process');
 export const cluster = (process: Process): Exports => familyOf(process)('cluster');

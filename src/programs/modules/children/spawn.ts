@@ -8,9 +8,10 @@ import { resolve } from 'node:path';
 import realProcess from 'node:process';
 import type { Loader } from '../../code/load.ts';
 import { unguarded } from '../../fence.ts';
+import { Hold } from '../../hold.ts';
 import { optionsIn, unsimulatedOption } from '../../node-options.ts';
 import { aside, caller, contextFor, contextNow, type Outlet, type Process } from '../../process.ts';
-import { errnoOf } from '../../system-error.ts';
+import { errnoOf, signalNamed } from '../../system-error.ts';
 import { pipeBetween } from '../../tcp.ts';
 import type { Connection } from '../../world.ts';
 import { outletTo } from '../open-files.ts';
@@ -42,8 +43,6 @@ interface Options {
 }
 
 const startsUs = { node: 30_000, command: 1000 };
-const signalNamed = (number: number): string | undefined =>
-  Object.entries(constants.signals).find(([, its]) => its === number)?.[0];
 
 let v8Options: string | null = null;
 
@@ -51,7 +50,7 @@ function find({ file, args = [], cwd, envPairs = [], uid, gid }: Options): (Foun
   const process = caller();
   if ((uid ?? 0) > 0 || (gid ?? 0) > 0) process.refuse('a child process of another user');
   const env = Object.fromEntries(envPairs.map((pair) => pair.split(/=(.*)/s, 2) as [string, string]));
-  const asked = { words: [file, ...args.slice(1)], env, directory: resolve(process.directory, cwd ?? '') };
+  const asked = { words: [file, ...args.slice(1).map(String)], env, directory: resolve(process.directory, cwd ?? '') };
   const found = process.host.disk.exists(asked.directory) ? whatRuns(asked, process) : null;
   if (found === null || !('node' in found) || found.node.words.join() !== '--v8-options')
     return found && { ...found, asked };
@@ -69,7 +68,7 @@ function nodeProgram({ words, env, directory }: Asked, prepare: () => void): Off
   const text = printed === undefined ? valueOf('--eval') : `console.log(eval(${JSON.stringify(printed)}))`;
   const more = optionsIn((env['NODE_OPTIONS'] ?? '').split(/\s+/).filter(Boolean), 0).options;
   const all = [...more, ...options].filter(({ name }) => !/^--(?:eval|print|input-type)$/.test(name));
-  const node = { words: words.slice(0, place).filter((word) => word !== '--'), options: all, folder: directory };
+  const node = { words: words.slice(0, place), options: all, folder: directory };
   const [first = '', ...given] = words.slice(place);
   const lacking = unsimulatedOption(node) ?? (text === undefined && first === '' ? 'no script' : null);
   if (lacking !== null) caller().refuse(`node with ${lacking}`);
@@ -101,6 +100,8 @@ function stdinOver(handle: TcpHandle): realNet.Socket {
   return stdin.on('pause', () => handle.unref()).on('resume', () => handle.ref());
 }
 
+const noDescriptor = (): never => caller().refuse('process.channel.fd');
+
 function connect(
   parent: Process,
   child: Process,
@@ -130,7 +131,8 @@ function connect(
       const channel: Channel = { passing, sent: [], coming: [] };
       Object.assign(handle, { channel });
       const other = { passing, sent: channel.coming, coming: channel.sent };
-      channelOf(child).open = () => Object.assign(PipeHandle.over(far), { channel: other });
+      channelOf(child).open = () =>
+        Object.defineProperties(PipeHandle.over(far), { channel: { value: other }, fd: { get: noDescriptor } });
     } else if (fd === 0) reads(() => PipeHandle.over(far));
     else child.outlets[fd] = writesTo(far);
   }
@@ -138,13 +140,15 @@ function connect(
 
 /** In the place of `process_wrap`'s class. `prepare` runs on the first turn of a child that is Node. */
 export const processClass = (prepare: () => void, passing: Channel['passing']): new () => object =>
-  class ProcessHandle {
+  class ProcessHandle extends Hold {
     readonly #process = caller();
     #child: Process | null = null;
-    #isRef = true;
     pid: number | undefined;
     onexit: (code: number, signal?: string) => void = () => undefined;
 
+    constructor() {
+      super('ProcessWrap');
+    }
     /** Later versions of Node hand over the options one by one. */
     spawn(first: Options | string, ...more: readonly unknown[]): number {
       const [args, cwd, envPairs, stdio, , uid, gid] = more;
@@ -171,7 +175,7 @@ export const processClass = (prepare: () => void, passing: Channel['passing']): 
       options.stdio.forEach((one, fd) => connect(process, child, one, fd, passing));
       this.#child = child;
       this.pid = child.pid;
-      if (this.#isRef) process.ref('ProcessWrap');
+      this.setActive(true);
       return 0;
     }
     kill(number: number): number {
@@ -180,19 +184,8 @@ export const processClass = (prepare: () => void, passing: Channel['passing']): 
       if (signal !== undefined) this.#child.sendSignal(signal);
       return 0;
     }
-    ref(): void {
-      if (!this.#isRef && this.#child !== null) this.#process.ref('ProcessWrap');
-      this.#isRef = true;
-    }
-    unref(): void {
-      if (this.#isRef && this.#child !== null) this.#process.unref('ProcessWrap');
-      this.#isRef = false;
-    }
-    hasRef(): boolean {
-      return this.#isRef;
-    }
     close(): void {
-      this.unref();
+      this.setActive(false);
       this.#child = null;
     }
   };

@@ -5,7 +5,7 @@ import realNet from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Process } from '../../process.ts';
 import { dateNow } from '../dates.ts';
-import { nativesOf, type Exports } from '../natives/index.ts';
+import { natives, type Exports } from '../natives/index.ts';
 import { real } from '../refused.ts';
 import { DuplexHandle } from '../stream-handle.ts';
 import * as wire from './frames.ts';
@@ -94,16 +94,15 @@ const FileHandle = {
   [Symbol.hasInstance]: (value: unknown) => (value as object | null)?.constructor.name === 'FileHandle',
 };
 
-export function http2(process: Process): Exports {
-  const load: (id: string) => Exports = nativesOf(process, {
-    own: ['http2'],
-    modules: {
-      _http_server: () => real('_http_server'),
-      'internal/http': () => ({ utcDate: dateNow }),
-      'internal/fs/promises': () => ({ FileHandle }),
-      'internal/js_stream_socket': () => socketAround(load('internal/stream_base_commons')['kBoundSession'] as symbol),
-    },
-    bindings: { http2: binding, fs: () => ({ FileHandle: FilePart }), stream_pipe: () => ({ StreamPipe: FilePipe }) },
-  });
-  return load('http2');
-}
+const http2Of = natives('http2', () => ({
+  own: ['http2'],
+  modules: {
+    _http_server: () => real('_http_server'),
+    'internal/http': () => ({ utcDate: dateNow }),
+    'internal/fs/promises': () => ({ FileHandle }),
+    'internal/js_stream_socket': (load) =>
+      socketAround(load('internal/stream_base_commons')['kBoundSession'] as symbol),
+  },
+  bindings: { http2: binding, fs: () => ({ FileHandle: FilePart }), stream_pipe: () => ({ StreamPipe: FilePipe }) },
+}));
+export const http2 = (process: Process): Exports => http2Of(process)('http2');

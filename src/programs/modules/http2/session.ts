@@ -121,6 +121,7 @@ export class Session {
   };
   #add(id: number, asked = 0): Stream {
     const stream = new Stream(this.#carrier, id, this.#setting(this.#other, 'window'), asked);
+    stream.headerBytesMax = this.#setting(this.#own, 'headers');
     this.#streams.set(id, stream);
     return stream;
   }
@@ -260,7 +261,10 @@ export class Session {
   // What leaves.
 
   #send(frames: readonly Frame[], sent?: () => void): void {
-    this.#out.push({ frames, sent });
+    // As in nghttp2, settings go before all else that waits.
+    const isSettings = (some: readonly Frame[]): boolean => some[0]?.type === types.settings;
+    const place = isSettings(frames) ? this.#out.findLastIndex((one) => isSettings(one.frames)) + 1 : this.#out.length;
+    this.#out.splice(place, 0, { frames, sent });
     this.#soon();
   }
   #soon(): void {
@@ -458,7 +462,7 @@ export class Session {
     if (isNew && this.#goesAway === 'sent') return;
     const stream = isNew ? this.#add((this.#lastId = id)) : this.#streams.get(id);
     if (stream === undefined) return;
-    const failure = this.#whyNot(all, isNew);
+    const failure = this.#whyNot(stream, all, isNew);
     if (failure !== null) {
       stream.reset(failure);
       return;
@@ -484,12 +488,12 @@ export class Session {
     if (!isPromise && (bits & flags.end) !== 0) stream.heardEnd();
   }
   /** The error with which a stream is reset for these headers. */
-  #whyNot(fields: readonly Field[], isNew: boolean): number | null {
+  #whyNot(stream: Stream, fields: readonly Field[], isNew: boolean): number | null {
     const streamsMax = this.#settings.at(-1)?.settings.get(settingIds.streams) ?? this.#setting(this.#own, 'streams');
     if (isNew && this.#count(false) > streamsMax) return errors.refused;
     const size = fields.reduce((sum, { name, value }) => sum + name.length + value.length + 32, 0);
     const pairsMax = Math.max(this.#options.pairsMax, this.#isServer ? 4 : 1);
-    if (fields.length > pairsMax || size > this.#setting(this.#own, 'headers')) return errors.calm;
+    if (fields.length > pairsMax || size > stream.headerBytesMax) return errors.calm;
     const needed = valueOf(fields, ':method') === 'CONNECT' ? [':authority'] : [':method', ':scheme', ':path'];
     return isNew && !needed.every((name) => valueOf(fields, name)) ? errors.protocol : null;
   }

@@ -50,6 +50,8 @@ export class Stream extends StreamHandle {
   hasHeardEnd = false;
   /** How many blocks of headers have come. */
   blocks = 0;
+  /** As the settings were when it began. */
+  headerBytesMax = Infinity;
   /** What `content-length` still promises; null where there is none. */
   expected: number | null = null;
   /** Its answer has a `content-length` and no content. */

@@ -1,9 +1,11 @@
 /** Channels between the parts and threads of one process. Messages come as events. */
 
-import { getEventListeners } from 'node:events';
 import { isSharedArrayBuffer } from 'node:util/types';
+import { MessagePort as RealPort } from 'node:worker_threads';
+import { Hold } from '../../hold.ts';
 import { caller, contextNow, type Process } from '../../process.ts';
 import { invalidType, nodeError } from '../../system-error.ts';
+import { symbolNamed } from '../stream-handle.ts';
 
 type Listener = (value: unknown) => void;
 export type Transferred = Iterable<unknown> | { readonly transfer?: Iterable<unknown> } | null | undefined;
@@ -38,21 +40,27 @@ export class End {
   }
 }
 
-/** Has the methods of Node's emitters besides, whose listeners get what was sent and not the event. */
-class Target extends EventTarget {
+/** Node's own base of ports. It has the methods of emitters besides, whose listeners get what was sent and not the event. */
+const NodeEventTarget = Object.getPrototypeOf(RealPort) as new () => EventTarget &
+  Pick<NodeJS.EventEmitter, 'emit'> & { on<Self>(this: Self, name: string, listener: Listener): Self };
+const inside = (name: string): symbol => symbolNamed(EventTarget.prototype, name);
+const [added, removed, makeEvent] = [inside('kNewListener'), inside('kRemoveListener'), inside('kCreateEvent')];
+
+class Target extends NodeEventTarget {
   readonly #process: Process = caller();
   readonly #context = contextNow('MESSAGEPORT');
-  readonly #wrapped = new Map<Listener, (event: Event) => void>();
-  readonly #handlers = new Map<string, Listener>();
   /** Null once it was closed, or handed over. */
   #end: End | null;
   #isStarted = false;
-  #isRef = false;
+  readonly #hold = new Hold('MessagePort').unref();
+  /** Those of the message that is being heard. */
+  #ports: readonly MessagePort[] = [];
   readonly #closeAtEnd = (): void => this.#end?.close();
 
   constructor(end: End) {
     super();
     this.#end = end;
+    this.#hold.setActive(true);
     end.wake = () => this.#deliver();
     this.#process.open.add(this.#closeAtEnd);
     if (end.waiting.length > 0) this.#deliver();
@@ -64,7 +72,7 @@ class Target extends EventTarget {
   static detach(target: Target): void {
     const end = target.#end;
     if (end === null) return;
-    target.unref();
+    target.#hold.unref().setActive(false);
     target.#end = end.wake = null;
     target.#process.open.delete(target.#closeAtEnd);
     target.#process.ref();
@@ -80,71 +88,21 @@ class Target extends EventTarget {
     return waiting[0] ? unpack(waiting.shift() as Parcel) : undefined;
   }
 
-  override addEventListener(...given: Parameters<EventTarget['addEventListener']>): void {
-    super.addEventListener(...given);
-    if (given[0] !== 'message' || this.listenerCount('message') > 1) return;
+  /** It keeps its process alive while somebody listens. */
+  [added](count: number, name: string): void {
+    if (name !== 'message' || count !== 1) return;
     this.ref();
     this.start();
   }
-  override removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void {
-    super.removeEventListener(...given);
-    if (given[0] === 'message') this.#restIfUnheard();
-  }
-  #restIfUnheard(): void {
-    if (this.listenerCount('message') > 0) return;
+  [removed](count: number, name: string): void {
+    if (name !== 'message' || count > 0) return;
     this.unref();
     this.#isStarted = false;
   }
-  listenerCount(name: string): number {
-    return getEventListeners(this, name).length;
-  }
-  on(name: string, listener: Listener, options?: { readonly once: boolean }): this {
-    const wrapped = (event: Event): void => listener.call(this, 'data' in event ? event.data : event);
-    this.#wrapped.set(listener, wrapped);
-    this.addEventListener(name, wrapped, options);
-    return this;
-  }
-  addListener(name: string, listener: Listener): this {
-    return this.on(name, listener);
-  }
-  once(name: string, listener: Listener): this {
-    return this.on(name, listener, { once: true });
-  }
-  off(name: string, listener: Listener): this {
-    this.removeEventListener(name, this.#wrapped.get(listener) ?? listener);
-    return this;
-  }
-  removeListener(name: string, listener: Listener): this {
-    return this.off(name, listener);
-  }
-  removeAllListeners(asked?: string): this {
-    for (const name of asked === undefined ? ['message', 'messageerror', 'close'] : [asked]) {
-      for (const listener of getEventListeners(this, name)) this.removeEventListener(name, listener as Listener);
-    }
-    return this;
-  }
-  emit(name: string, data?: unknown): boolean {
-    return this.listenerCount(name) > 0 && this.dispatchEvent(Object.assign(new Event(name), { data }));
-  }
-  #handle(name: string, handler: Listener | null): void {
-    const before = this.#handlers.get(name);
-    if (before !== undefined) this.removeEventListener(name, before);
-    this.#handlers.delete(name);
-    if (typeof handler !== 'function') return;
-    this.#handlers.set(name, handler);
-    this.addEventListener(name, handler);
-  }
-  get onmessage(): Listener | null {
-    return this.#handlers.get('message') ?? null;
-  }
-  set onmessage(handler: Listener | null) {
-    this.#handle('message', handler);
-  }
-  get onmessageerror(): Listener | null {
-    return this.#handlers.get('messageerror') ?? null;
-  }
-  set onmessageerror(handler: Listener | null) {
-    this.#handle('messageerror', handler);
+  [makeEvent](data: unknown, name: string): Event {
+    if (!name.startsWith('message')) return new CustomEvent(name, { detail: data });
+    // Node's events take none but its own ports.
+    return Object.defineProperty(new MessageEvent(name, { data }), 'ports', { value: this.#ports });
   }
 
   start(): void {
@@ -153,19 +111,16 @@ class Target extends EventTarget {
     for (const _message of this.#end?.waiting ?? []) this.#deliver();
   }
   ref(): void {
-    if (this.#isRef || this.#end === null) return;
-    this.#process.ref('MessagePort');
-    this.#isRef = true;
+    if (this.#end !== null) this.#hold.ref();
   }
   unref(): void {
-    if (this.#isRef) this.#process.unref('MessagePort');
-    this.#isRef = false;
+    this.#hold.unref();
   }
   hasRef(): boolean {
-    return this.#isRef;
+    return this.#hold.hasRef();
   }
   close(closed?: Listener): void {
-    if (typeof closed === 'function') this.once('close', closed);
+    if (typeof closed === 'function') this.on('close', closed);
     this.#end?.close();
     Target.detach(this);
   }
@@ -174,15 +129,15 @@ class Target extends EventTarget {
       if (this.#end?.waiting[0] === null) Target.detach(this);
       const next = this.#isStarted ? Target.take(this) : undefined;
       if (next === undefined) return;
-      // Node's events take none but its own ports.
-      const event = new MessageEvent('message', { data: next.message });
-      this.dispatchEvent(
-        next.ports.length === 0 ? event : Object.defineProperty(event, 'ports', { value: next.ports }),
-      );
-      this.#restIfUnheard();
+      this.#ports = next.ports;
+      this.emit('message', next.message);
     };
     this.#process.after(0, 'message', hear, 0, this.#context);
   }
+}
+
+for (const name of ['onmessage', 'onmessageerror']) {
+  Object.defineProperty(Target.prototype, name, Object.getOwnPropertyDescriptor(RealPort.prototype, name) ?? {});
 }
 
 const uncloneable = (message: string): DOMException => new DOMException(message, 'DataCloneError');
@@ -224,7 +179,7 @@ export function MessageChannel(this: object | undefined): void {
   Object.assign(this, { port1, port2 });
 }
 
-/** Memory that has been sent to another thread, or has come from one. */
+/** Memory that has been sent to another thread, or has come from one, and the threads that have some. */
 export const sharedMemory = new WeakSet<object>();
 
 /** The value, with what `swap` makes of each object in it. */
@@ -245,13 +200,15 @@ function swapped(value: unknown, swap: (one: object) => unknown, seen = new Set<
   return value;
 }
 function noteShared(one: object): undefined {
-  if (isSharedArrayBuffer(one)) sharedMemory.add(one);
+  if (isSharedArrayBuffer(one)) sharedMemory.add(one).add(caller());
 }
 
 export function pack(message: unknown, transferred?: Transferred): Parcel {
   if (typeof (transferred ?? {}) !== 'object') throw invalidType('transferList', 'an iterable', transferred);
   const asked = transferred ?? [];
   const all = [...(Symbol.iterator in asked ? asked : (asked.transfer ?? []))];
+  if (all.some((one) => (one as { constructor?: { name: string } } | null)?.constructor?.name === 'FileHandle'))
+    caller().refuse('sending a FileHandle to another thread');
   const ports = all.filter((one) => one instanceof Port);
   const ends = ports.map((port) => Target.endOf(port));
   if (ends.includes(null)) throw uncloneable('MessagePort in transfer list is already detached');

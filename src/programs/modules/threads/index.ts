@@ -5,6 +5,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { Loader } from '../../code/load.ts';
+import { Hold } from '../../hold.ts';
 import { optionsIn, unsimulatedOption } from '../../node-options.ts';
 import { caller, contextNow, type Process } from '../../process.ts';
 import { invalidType, nodeError } from '../../system-error.ts';
@@ -77,20 +78,25 @@ function check({ env, argv, execArgv, name }: Options): void {
 
 /** What concerns the whole process is for its first thread alone. */
 function restrict(self: Record<string, unknown>): void {
-  const unsupported = (what: string) =>
-    nodeError('ERR_WORKER_UNSUPPORTED_OPERATION', `${what} is not supported in workers`, TypeError);
-  const ids = ['setuid', 'seteuid', 'setgid', 'setegid', 'setgroups', 'initgroups'];
-  for (const name of ['abort', 'chdir', ...ids]) {
-    const disabled = (): never => {
-      throw unsupported(`process.${name}()`);
-    };
-    self[name] = Object.assign(disabled, { disabled: true });
-  }
-  const umask = self['umask'] as () => number;
-  self['umask'] = (mask?: unknown): number => {
-    if (mask !== undefined) throw unsupported('Setting process.umask()');
-    return umask();
+  const disabled = (what: string) => (): never => {
+    throw nodeError('ERR_WORKER_UNSUPPORTED_OPERATION', `${what} is not supported in workers`, TypeError);
   };
+  const ids = ['setuid', 'seteuid', 'setgid', 'setegid', 'setgroups', 'initgroups'];
+  const hasChannel = 'NODE_CHANNEL_FD' in (self['env'] as object);
+  for (const name of ['abort', 'chdir', ...ids, ...(hasChannel ? ['send', 'disconnect'] : [])]) {
+    self[name] = Object.assign(disabled(`process.${name}()`), { disabled: true });
+  }
+  for (const name of hasChannel ? ['channel', 'connected'] : []) {
+    Object.defineProperty(self, name, { get: disabled(`process.${name}`) });
+  }
+  const exit = self['exit'] as (code?: unknown) => never;
+  self['exit'] = (code?: unknown): never => {
+    const how = 'a catch or finally around it still runs, and can change shared memory';
+    if (channels.sharedMemory.has(caller())) caller().announce('process.exit() in a thread', how);
+    return exit(code);
+  };
+  const umask = self['umask'] as () => number;
+  self['umask'] = (mask?: unknown): number => (mask === undefined ? umask() : disabled('Setting process.umask()')());
 }
 
 class Worker extends EventEmitter {
@@ -99,7 +105,7 @@ class Worker extends EventEmitter {
   readonly #thread: Process;
   readonly #port: MessagePort;
   readonly #ended = Promise.withResolvers<number>();
-  #isRef = false;
+  readonly #hold = new Hold();
   #isOver = false;
   readonly #endWithParent = (): void => this.#thread.end('code 1');
   threadId: number;
@@ -151,7 +157,7 @@ class Worker extends EventEmitter {
     this.stdin = this.#connect(options);
     this.#port = portAt(near).on('message', (message) => void this.emit('message', message));
     this.#port.unref();
-    this.ref();
+    this.#hold.setActive(true);
     parent.open.add(this.#endWithParent);
     parent.tick(() => self.emit('worker', this as never), []);
   }
@@ -199,7 +205,7 @@ class Worker extends EventEmitter {
   #end(code: number): void {
     for (let next; (next = channels.receiveMessageOnPort(this.#port));) this.emit('message', next.message);
     this.#port.close();
-    this.unref();
+    this.#hold.setActive(false);
     this.#isOver = true;
     this.#parent.open.delete(this.#endWithParent);
     [this.threadId, this.threadName] = [-1, null];
@@ -221,12 +227,10 @@ class Worker extends EventEmitter {
     await this.terminate();
   }
   ref(): void {
-    if (!this.#isRef && !this.#isOver) this.#parent.ref();
-    this.#isRef = !this.#isOver;
+    this.#hold.ref();
   }
   unref(): void {
-    if (this.#isRef) this.#parent.unref();
-    this.#isRef = false;
+    this.#hold.unref();
   }
 }
 const measures = ['getHeapSnapshot', 'getHeapStatistics', 'cpuUsage', 'startCpuProfile', 'startHeapProfile'];

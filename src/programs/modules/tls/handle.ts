@@ -99,6 +99,10 @@ export class TlsHandle extends StreamHandle {
     }
   }
 
+  get writeQueueSize(): unknown {
+    return Reflect.get(this.#lower, 'writeQueueSize');
+  }
+
   /** The client begins. */
   start(): void {
     const { other, remotePort = 0 } = (this.#lower instanceof TcpHandle ? this.#lower.connection : null) ?? {};

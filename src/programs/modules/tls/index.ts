@@ -4,8 +4,9 @@ import realNet from 'node:net';
 import type { Duplex } from 'node:stream';
 import realTls, { type ConnectionOptions } from 'node:tls';
 import { bindingOf } from '../../fence.ts';
-import { caller } from '../../process.ts';
-import { replaceMethod, type Method, type Replaced } from '../../replace.ts';
+import { caller, running } from '../../process.ts';
+import { replace, replaceMethod, type Method, type Replaced } from '../../replace.ts';
+import { withOwnHandle } from '../net.ts';
 import { PipeHandle } from '../pipe-handle.ts';
 import { DuplexHandle, ownerSymbol } from '../stream-handle.ts';
 import { TcpHandle } from '../tcp-handle.ts';
@@ -71,11 +72,24 @@ function connect(...given: readonly unknown[]): realTls.TLSSocket {
   return thrown === null ? socket : socket.destroy(thrown);
 }
 
+/** Node's own code looks these up in the real module. For a program they are what it has put into its own. */
+const settable = ['createSecureContext', ...Object.keys(realTls).filter((name) => name.startsWith('DEFAULT_'))];
+function asSet(name: string): Replaced {
+  let real = Reflect.get(realTls, name) as unknown;
+  const get = (): unknown => {
+    const process = running();
+    return process === null ? real : Reflect.get(process.builtin('tls') as object, name);
+  };
+  return replace(realTls, name, { get, set: (value: unknown) => (real = value) });
+}
+
 export const secure = (): readonly Replaced[] => [
   replaceMethod(realTls, 'connect', connect),
   replaceMethod(prototype, '_wrapHandle', wrapHandle as Method),
   replaceMethod(bindingOf('tls_wrap'), 'wrap', wrap as Method),
+  withOwnHandle(prototype),
   ...contexts(),
+  ...settable.map(asSet),
 ];
 
 export const tls = { ...realTls, connect, setDefaultCACertificates };

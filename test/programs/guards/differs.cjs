@@ -1,0 +1,4 @@
+const { test } = require('node:test');
+
+for (const type of ['gc', 'gc', 'mark']) new PerformanceObserver(() => {}).observe({ type });
+test('fails', () => require('node:assert').ok(process.cpuUsage().user > 0));
