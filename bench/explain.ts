@@ -1,7 +1,7 @@
 /**
  * Whether `clew explain` shows where planted bugs did their harm, of which it knows nothing. `bench/planted-turn.ts` finds that out.
  *
- * `npm run bench:explain -- raft paxos` takes the first failures that docs/TRACK-RECORD.md names, and needs about half a minute for each.
+ * `npm run bench:explain -- raft paxos` takes the first failures that docs/TRACK-RECORD.jsonl names, and needs about half a minute for each.
  * With `--clients`, runs are judged by what clients see, and not by invariants. After the bug comes what `explain` says:
  *
  * - `right`: the turn in which the bug did its harm is the step that is named, or one of the same node while it made the answer that is named.
@@ -12,6 +12,7 @@
  */
 
 import { readFileSync } from 'node:fs';
+import { ofKind, parseMeasurements } from '../reports/measurements.ts';
 import { explainFailure, toExplain } from '../src/fuzz/explain/explain.ts';
 import { simulate } from '../src/fuzz/simulate.ts';
 import { drawFor } from '../src/fuzz/work.ts';
@@ -50,13 +51,13 @@ function resultOf(step: WrongStep | null, { node, atMs }: Turn): string {
   return step.kind === 'wrong' ? 'wrong' : 'elsewhere';
 }
 
-const record = readFileSync(new URL('../docs/TRACK-RECORD.md', import.meta.url), 'utf8');
+const record = readFileSync(new URL('../docs/TRACK-RECORD.jsonl', import.meta.url), 'utf8');
+const mutants = ofKind(parseMeasurements(record), 'mutant');
 const counts = new Map<string, number>();
 for (const system of process.argv.slice(2).filter((word) => !word.startsWith('--'))) {
-  for (const [, mutant = '', seed] of record.matchAll(
-    RegExp(`fuzz ${system} --mutant ([\\w-]+) --seeds (\\d+)\``, 'g'),
-  )) {
-    const found = await failingPlan(system, mutant, Number(seed));
+  for (const { name: mutant, seed } of mutants.filter((one) => one.system === system)) {
+    if (seed === null) continue;
+    const found = await failingPlan(system, mutant, seed);
     if (found === null) {
       console.log(`${system} ${mutant}: no run fails`);
       continue;

@@ -1,4 +1,4 @@
-/** Which planted bugs `clew explore` finds, and how soon: a table behind the section of the system in `docs/TRACK-RECORD.md`. */
+/** Which planted bugs `clew explore` finds, and how soon: a table after the system's section in a Markdown file. */
 
 import type { MatrixHost } from '../src/store/matrix.ts';
 import { plainMarkdown } from './github.ts';

@@ -1,4 +1,4 @@
-/** The kill matrix of a system as a section of `docs/TRACK-RECORD.md`: which planted bugs are found, and how to see each. */
+/** The kill matrix of a system as a section of a Markdown file: which planted bugs are found, and how to see each. */
 
 import { clewCommand, quote } from '../src/runner/shell.ts';
 import type { ControlRecord, MatrixRecord, MutantRecord } from '../src/store/matrix.ts';
@@ -18,20 +18,13 @@ import { count, number, sentence } from './words.ts';
 
 const preface = `# Track record
 
-Each bundled system comes with bugs that other implementations had, planted one at a time: its mutants. A campaign runs the
-simulator with seed after seed until a run fails; the tables say how many seeds and seconds that took over several campaigns,
-each with seeds of its own. The system without a mutant runs as often, and nothing may fail.
+A mutant is a system with one known bug planted in it. A campaign simulates seed after seed until a run fails. The tables say how
+many seeds and seconds that took, over several campaigns with different seeds. As a control, the system runs as many seeds without a mutant.
 
-\`seeds\` up to a failure are the same on every machine; \`seconds\` are by the clock on the one named, with what else it did.
-\`>\` before a number, and a name in bold: a campaign was given up there and had not found the bug, which a slower machine does
-after fewer seeds. A reproduction is what is left of a run once no operation and no fault in it can be left out, or when the
-time for that ran out.
+Numbers of seeds are the same on every machine; seconds are wall-clock time. A name in bold, or \`>\` before a number, means that a
+campaign gave up without finding the bug. A reproduction is the smallest failing run that shrinking found in its time.
 
-Behind some sections a second table says which of the bugs \`clew explore\` finds, which looks at every order of events up to a bound and
-walks at random beyond it: in how much CPU time, and with how many steps.
-
-This page is written by \`${clewCommand()} fuzz <system> --mutant all --write docs/TRACK-RECORD.md\`, and
-\`${clewCommand()} explore\` with the same words.
+\`npx clew fuzz <system> --mutant all --write <this file>\` writes a system's section. \`explore\` with the same options adds a second table.
 `;
 
 /** The document with the section of this system in place of what was there, or at its end. */
@@ -152,4 +145,4 @@ function bug(mutant: MutantRecord, system: string): readonly string[] {
   ];
 }
 
-const row = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+export const row = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;

@@ -3,19 +3,19 @@
 import type { Json, Settings } from '../../systems/protocol.ts';
 import { withExplorationRecord, type Explored, type ExploredMutant } from '../../reports/exploration-record.ts';
 import { secondsWords } from '../../reports/kill-figures.ts';
+import { ofExploration } from '../../reports/measurements.ts';
 import { count, number } from '../../reports/words.ts';
 import { exitCodes } from '../core/errors.ts';
 import { look } from '../explore/look.ts';
 import { usualStartMs } from '../explore/start.ts';
 import { hostNow } from '../fuzz/matrix.ts';
 import { loadSystem } from '../runner/extensions.ts';
-import { writeAtomically } from '../store/write.ts';
 import { explorationOf, type ExplorationAsked } from './exploration.ts';
 import { confirmFinding, confirmSuspicion } from './explore-finding.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
-import { documentAt } from './matrix.ts';
 import { stdout } from './terminal.ts';
+import { recordWriter } from './write-record.ts';
 
 export interface MutantsAsked {
   readonly asked: Omit<ExplorationAsked, 'mutant'>;
@@ -28,7 +28,7 @@ export interface MutantsAsked {
 }
 
 export async function exploreMutants({ asked, budgetMs, write, command }: MutantsAsked): Promise<void> {
-  const document = write === null ? null : await documentAt(write);
+  const writeRecord = write === null ? null : await recordWriter(write);
   const { system } = await loadSystem(asked.system);
   const startedAt = new Date().toISOString();
   const line = liveLine(onStderr());
@@ -57,11 +57,11 @@ export async function exploreMutants({ asked, budgetMs, write, command }: Mutant
   stdout.write(`${rowOf('(no mutant)', control)}\n`);
   const alive = mutants.filter(({ found }) => found === null).length;
   stdout.write(`${number(mutants.length - alive)} of ${count(mutants.length, 'mutant')} found\n`);
-  if (write !== null) {
+  if (writeRecord !== null) {
     const record = {
       ...{ system: system.name, startedAt, host: hostNow(), command, budgetS: budgetMs / 1000, mutants, control },
     };
-    await writeAtomically(write, withExplorationRecord(document, record));
+    await writeRecord((document) => withExplorationRecord(document, record), ofExploration(record));
   }
   process.exitCode = control.found !== null ? exitCodes.invalid : alive > 0 ? exitCodes.unknown : exitCodes.valid;
 }

@@ -1,6 +1,5 @@
 /** `clew fuzz <system> --mutant all`: measures how soon campaigns find each planted bug, and checks that they find nothing without one. */
 
-import { readFile } from 'node:fs/promises';
 import {
   byWords,
   killedWords,
@@ -9,8 +8,9 @@ import {
   smallestWords,
   spreadWords,
 } from '../../reports/kill-figures.ts';
+import { ofCampaigns } from '../../reports/measurements.ts';
 import { count, number } from '../../reports/words.ts';
-import { exitCodes, RunError, UsageError, messageOf } from '../core/errors.ts';
+import { exitCodes } from '../core/errors.ts';
 import { trackRecord, withTrackRecord } from '../../reports/track-record.ts';
 import { matrixAnswer, isKilled, killFigures } from '../../reports/kill-figures.ts';
 import { resolveMatrix, runMatrix, type MatrixAsked, type MatrixProgress } from '../fuzz/matrix.ts';
@@ -18,30 +18,30 @@ import { loadSystem } from '../runner/extensions.ts';
 import { clewCommand, quote } from '../runner/shell.ts';
 import { createDirectory } from '../store/layout.ts';
 import type { ControlRecord, MatrixRecord, MutantRecord } from '../store/matrix.ts';
-import { writeAtomically } from '../store/write.ts';
 
 import { coloursOf, type Colours } from './colours.ts';
 import { interruptible } from './interrupt.ts';
 import { onStderr, liveLine, type LiveLineOptions } from './live-line.ts';
 import { shortPath, addToStepSummary } from './run-output.ts';
 import { stdout, joinLines } from './terminal.ts';
+import { recordWriter } from './write-record.ts';
 
 export interface MatrixWords extends MatrixAsked {
   readonly json: boolean;
-  /** The document whose section of the system is replaced. */
+  /** The document that gets the result. */
   readonly write: string | null;
 }
 
 /** `words` are the command line to record, without `clew`. */
 export async function killMatrix({ json, write, ...asked }: MatrixWords, words: readonly string[]): Promise<void> {
   const { storeDirectory, ...resolved } = await resolveMatrix(asked);
-  const before = write === null ? null : await documentAt(write);
+  const writeRecord = write === null ? null : await recordWriter(write);
   const { system } = await loadSystem(asked.system);
   const directory = await createDirectory(storeDirectory, system.name, 'matrix');
   const command = [clewCommand(), ...words.map(quote)].join(' ');
   const shown = matrixProgress(onStderr());
   const interrupted = new AbortController();
-  let record;
+  let record: MatrixRecord;
   try {
     record = await interruptible((signal) => {
       signal.addEventListener('abort', () => interrupted.abort());
@@ -59,21 +59,8 @@ export async function killMatrix({ json, write, ...asked }: MatrixWords, words: 
     return;
   }
   await addToStepSummary(() => trackRecord(record));
-  if (write !== null) {
-    await writeAtomically(write, withTrackRecord(before, record));
-  }
+  await writeRecord?.((document) => withTrackRecord(document, record), ofCampaigns(record));
   process.exitCode = exitCodes[matrixAnswer(record)];
-}
-
-/** The text of the document; null if there is none yet. It is read first, so that a wrong path is not found after hours. */
-export async function documentAt(path: string): Promise<string | null> {
-  if (!path.endsWith('.md')) throw new UsageError(`--write ${path}: expected the path of a Markdown file (.md)`);
-  try {
-    return await readFile(path, 'utf8');
-  } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw new RunError(`cannot read ${path}: ${messageOf(thrown)}`, { cause: thrown });
-  }
 }
 
 function matrixProgress(options: LiveLineOptions) {

@@ -1,7 +1,12 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { killFigures, matrixAnswer, shrinkMedian, measured, secondsWords } from '../../reports/kill-figures.ts';
+import { ofCampaigns, ofExploration, parseMeasurements, withSummary } from '../../reports/measurements.ts';
 import { trackRecord, withTrackRecord } from '../../reports/track-record.ts';
+import { recordWriter } from '../../src/cli/write-record.ts';
 import type { HuntRecord, MatrixRecord, MutantRecord } from '../../src/store/matrix.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
 
 const hunt = (seeds: number, check: string | null): HuntRecord => ({
   firstSeed: 1,
@@ -145,5 +150,66 @@ describe('the section of a system', () => {
       '<!-- /other -->',
     ]);
     expect(withTrackRecord(again, record([killed]))).toBe(again);
+  });
+});
+
+describe('a document with a summary', () => {
+  const folder = temporaryFolder('record');
+  const page = 'Before.\n\n<!-- summary of all systems -->\n<!-- /summary of all systems -->\n\nAfter.\n';
+  const write = async (path: string, matrix: MatrixRecord): Promise<string> => {
+    await (
+      await recordWriter(path)
+    )((document) => withTrackRecord(document, matrix), ofCampaigns(matrix));
+    return readFileSync(path, 'utf8');
+  };
+
+  it('has a row for each system and each mutant that was missed, and the data beside it', async () => {
+    const path = join(folder, 'short.md');
+    writeFileSync(path, page);
+    await write(path, { ...record([killed], 2), name: 'other' });
+    const text = await write(path, record([killed, alive]));
+    expect(text).toMatch(/^Before\.\n[^]*\nAfter\.\n$/);
+    expect(text).toContain('Found in every campaign: 2 of 3 mutants.');
+    expect(text).toContain('| other | 1 of 1 | 2 | 4 | 300, **2 failed** |  | 2026-11-28 |');
+    expect(text).toContain('| raft | 1 of 2 | 2 | &gt; 60 | 300 |  | 2026-11-28 |');
+    expect(text).toContain('| raft | alive | 1 of 3 | It forgets. |');
+    expect(parseMeasurements(readFileSync(join(folder, 'short.jsonl'), 'utf8'))).toMatchObject([
+      { kind: 'campaigns', system: 'other' },
+      { system: 'other', name: 'killed' },
+      { kind: 'campaigns', system: 'raft' },
+      { name: 'killed', seed: 7 },
+      { name: 'alive', seed: 9 },
+    ]);
+  });
+
+  it('keeps what was explored when campaigns are measured again', async () => {
+    const path = join(folder, 'both.md');
+    writeFileSync(path, page);
+    await write(path, record([killed, alive]));
+    const mutants = [{ name: 'killed', setting: '', seconds: 1, found: { check: 'crashes', steps: 3 } }];
+    const explored = { ...record([]), budgetS: 5, mutants, control: { seconds: 5, found: null } };
+    await (
+      await recordWriter(path)
+    )(String, ofExploration(explored));
+    const text = await write(path, record([killed]));
+    expect(text).toContain('| raft | 1 of 1 | 2 | 4 | 300 | 1 of 1 | 2026-11-28 |');
+    expect(text).not.toContain('alive');
+  });
+
+  it('is refused before anything is measured if its data are broken', async () => {
+    writeFileSync(join(folder, 'broken.md'), page);
+    writeFileSync(join(folder, 'broken.jsonl'), '{');
+    await expect(recordWriter(join(folder, 'broken.md'))).rejects.toThrow(/^cannot read .*broken\.jsonl/);
+  });
+
+  it('is not made of a document without one, which gets whole sections', async () => {
+    expect(await write(join(folder, 'long.md'), record([killed]))).toContain('### What is planted');
+    expect(existsSync(join(folder, 'long.jsonl'))).toBe(false);
+  });
+
+  it('is docs/TRACK-RECORD.md, which says what its data say', () => {
+    const read = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
+    const data = parseMeasurements(read('TRACK-RECORD.jsonl'));
+    expect(withSummary(read('TRACK-RECORD.md'), data)).toBe(read('TRACK-RECORD.md'));
   });
 });

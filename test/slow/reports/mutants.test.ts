@@ -1,5 +1,5 @@
 /**
- * Each planted bug that docs/TRACK-RECORD.md calls always killed has a report whose first screen tells what is wrong: that of a test where a
+ * Each planted bug that the track record calls always killed has a report whose first screen tells what is wrong: that of a test where a
  * test finds it soon, and else that of the run in which a campaign found it.
  */
 
@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { isAlwaysKilled, ofKind, parseMeasurements } from '../../../reports/measurements.ts';
 import { keepRun } from '../../../src/runner/keep-run.ts';
 import { silentObserver } from '../../../src/runner/run-events.ts';
 import { runTest } from '../../../src/runner/run-test.ts';
@@ -26,14 +27,11 @@ interface Killed {
   readonly seed: number;
 }
 
-/** From the tables, `| stale-read | 5/5 | …`, and the commands below them. */
 function alwaysKilled(): readonly Killed[] {
-  const record = readFileSync(new URL('../../../docs/TRACK-RECORD.md', import.meta.url), 'utf8');
-  const killed = new Set([...record.matchAll(/^\| ([\w-]+) \| (\d+)\/\2 \|/gm)].map(([, mutant]) => mutant));
-  const commands = record.matchAll(/clew -- fuzz ([\w-]+) --mutant ([\w-]+) --seeds (\d+)`/g);
-  return [...commands].flatMap(([, system = '', mutant = '', seed]) =>
-    killed.has(mutant) ? [{ system, mutant, seed: Number(seed) }] : [],
-  );
+  const record = readFileSync(new URL('../../../docs/TRACK-RECORD.jsonl', import.meta.url), 'utf8');
+  return ofKind(parseMeasurements(record), 'mutant')
+    .filter(isAlwaysKilled)
+    .flatMap(({ system, name, seed }) => (seed === null ? [] : [{ system, mutant: name, seed }]));
 }
 
 /** Protocols change, and with them what happens at a seed: so many are tried from the one that is known. */
