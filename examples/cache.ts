@@ -4,7 +4,7 @@
  * can have changed since it was loaded.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Json, models, withInit } from 'clew';
 import type { ConcurrencyOptions } from 'clew/concurrency';
 

@@ -3,7 +3,7 @@
  * was right when it read. The other one lets nobody in between.
  */
 
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 import { impossible, type Model } from 'clew';
 import type { ConcurrencyOptions } from 'clew/concurrency';
 

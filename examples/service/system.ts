@@ -1,6 +1,6 @@
 /** Tells Clew how the service is started, what clients can ask for, and what it promises. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineSystem, newId, resultOf } from 'clew/system';
 
 const seat = fc.constantFrom('A1', 'A2', 'A3');

@@ -8,7 +8,7 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineSystem, redis } from 'clew/system';
 
 export const system = defineSystem({

@@ -7,7 +7,7 @@
  * ```
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineSystem, newId, resultOf } from 'clew/system';
 
 const seat = fc.constantFrom('A1', 'A2', 'A3');

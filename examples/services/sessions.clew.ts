@@ -7,7 +7,7 @@
  * ```
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineSystem, redis } from 'clew/system';
 
 export const system = defineSystem({

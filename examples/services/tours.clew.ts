@@ -8,7 +8,7 @@
  * ```
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineSystem, postgres } from 'clew/system';
 
 const guide = fc.constantFrom('ida', 'jon');

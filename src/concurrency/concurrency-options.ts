@@ -1,6 +1,6 @@
 /** What a concurrency test is made of. */
 
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 import type { Model } from '../../checkers/models/model.ts';
 import { UsageError } from '../core/errors.ts';
 import type { Json } from '../history/operation.ts';

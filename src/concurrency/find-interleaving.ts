@@ -1,6 +1,6 @@
 /** Looks for an interleaving that shows a bug, with fast-check, and makes it small. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkLinearizable } from '../../checkers/linearizability/linearizable.ts';
 import type { Model } from '../../checkers/models/model.ts';
 import { canonical } from '../core/json.ts';

@@ -1,6 +1,6 @@
 /** A service's own operations, and the class that answers for them, for one object in one process that has the same methods. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Model, ModelOperation } from '../../checkers/models/model.ts';
 import type { DefinedSystem } from '../../systems/define.ts';
 import type { Heard } from '../../systems/operations/client.ts';

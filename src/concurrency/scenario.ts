@@ -1,6 +1,6 @@
 /** Scenarios: which operations each process calls, one after the other. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ConcurrentOperation, Settings } from './concurrency-options.ts';
 
 export interface Call {

@@ -4,7 +4,7 @@
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 import { callText, valueText } from './value-text.ts';
 
 /**

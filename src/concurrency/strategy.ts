@@ -1,6 +1,6 @@
 /** Who decides which of the waiting tasks is released next. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Task } from './schedule.ts';
 
 export interface Strategy {

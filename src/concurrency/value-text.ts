@@ -1,6 +1,6 @@
 /** Calls and values in words, for counterexamples. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const textMax = 60;
 

@@ -29,6 +29,8 @@ export function provideEntries(): void {
       try {
         return next(specifier, context);
       } catch (thrown) {
+        // It is installed with Clew, but pnpm shows a project only the packages that the project names.
+        if (specifier === 'fast-check') return next(specifier, { ...context, parentURL: import.meta.url });
         const found = typedAs(specifier, context);
         if (found === null) throw thrown;
         return next(pathToFileURL(found).href, context);

@@ -20,6 +20,8 @@ export async function importModule(path: string): Promise<Readonly<Record<string
 /** Why it can't be, with the place and, where it does not parse, the line itself. */
 async function loadFailure(module: string, thrown: unknown): Promise<UsageError> {
   const name = relative(process.cwd(), module);
+  const advice = adviceOn(messageOf(thrown));
+  if (advice !== null) return new UsageError(`cannot load ${name}: ${advice}`);
   if (!(thrown instanceof SyntaxError)) return new UsageError(`cannot load ${name}: ${messageWithPlace(thrown)}`);
   // Node says neither the line nor the file, which may be one that the module imports.
   const found = await syntaxError(module);
@@ -27,6 +29,15 @@ async function loadFailure(module: string, thrown: unknown): Promise<UsageError>
   const { file, line, column, lineText } = found.location;
   const start = lineText.slice(0, column).replaceAll(/[^\t]/g, ' ');
   return new ParseError(`cannot load ${name}: ${file}:${line}:${column + 1}: ${found.text}`, `${lineText}\n${start}^`);
+}
+
+/** What to do about an import that is often wrong; null for other errors. */
+function adviceOn(message: string): string | null {
+  const missing = /^Cannot find package '([^']+)'/.exec(message)?.[1];
+  if (missing !== undefined) return `it needs the package "${missing}": npm install --save-dev ${missing}`;
+  if (message.includes("module 'fast-check' does not provide an export named 'default'"))
+    return `fast-check 5 has no default export: write "import * as fc from 'fast-check'"`;
+  return null;
 }
 
 async function syntaxError(module: string): Promise<Message | undefined> {

@@ -1,7 +1,7 @@
 /** What definitions of services say besides types: arguments that stand for earlier answers, and what the class leaves open. */
 
 import { createRequire } from 'node:module';
-import type FastCheck from 'fast-check';
+import type * as FastCheck from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 import type { Json } from '../protocol.ts';
 

@@ -7,7 +7,7 @@
  * ```
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { defineSystem } from 'clew/system';
 
 const count = fc.integer({ min: 1, max: 3 });

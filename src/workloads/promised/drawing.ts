@@ -1,7 +1,7 @@
 /** Random calls of a service's own operations, by the arbitraries of its definition. */
 
 import { createRequire } from 'node:module';
-import type FastCheck from 'fast-check';
+import type * as FastCheck from 'fast-check';
 import type { AnyOperation, AnyPromises } from '../../../systems/operations/promises.ts';
 import { UsageError } from '../../core/errors.ts';
 import { isObject, type Json } from '../../core/json.ts';
