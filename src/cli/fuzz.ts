@@ -44,6 +44,7 @@ export interface FuzzWords extends Omit<FuzzOptions, 'system' | 'settings' | 'sh
   readonly write?: string;
 }
 
+/** @internal The types of the package don't need commander. */
 export function fuzzCommand(): Command {
   return new Command('fuzz')
     .argument(
@@ -151,7 +152,7 @@ function optionsOf(system: string, words: FuzzWords): FuzzOptions {
 }
 
 async function campaign(system: string | undefined, words: FuzzWords): Promise<void> {
-  const [{ runCampaign }, { resolveFuzz }, files, { campaignProgress, campaignText }] = await Promise.all([
+  const [{ runCampaign }, { resolveFuzz }, files, { campaignProgress, campaignText, whyAllBroke }] = await Promise.all([
     import('../fuzz/campaign.ts'),
     import('../fuzz/campaign-options.ts'),
     import('../store/campaign.ts'),
@@ -193,8 +194,10 @@ async function campaign(system: string | undefined, words: FuzzWords): Promise<v
     words.json === true
       ? JSON.stringify({ ...result.record, timing: result.timing, directory })
       : campaignText(result, { directory, report: shortPath(report), isInterrupted }, coloursOf(process.stdout));
-  stdout.write(`${text}\n`);
   const { record, timing } = result;
+  const hopeless = words.json === true || isInterrupted ? null : whyAllBroke(record);
+  if (hopeless === null) stdout.write(`${text}\n`);
+  else stderr.write(`${hopeless}\n`);
   await lost.attempt(() =>
     addToStepSummary(async () => (await import('../../reports/github.ts')).renderGithubCampaign(record, timing)),
   );

@@ -5,7 +5,7 @@ import { appendFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { Valid } from '../../checkers/verdict.ts';
 import { count, number } from '../../reports/words.ts';
-import { messageOf } from '../core/errors.ts';
+import { messageOf, UsageError } from '../core/errors.ts';
 import type { RunObserver } from '../runner/run-events.ts';
 import type { RunSummary } from '../runner/keep-run.ts';
 import type { RunResult } from '../runner/run-test.ts';
@@ -49,7 +49,9 @@ export async function runAndReport<T extends RunResult>(
   const data = worst === undefined || worst.isVerdictOnly === true ? null : await dataOf(worst);
   if (json)
     stdout.write(`${JSON.stringify({ ...(await resultJson(result, data, interrupted)), ...jsonFields(result) })}\n`);
-  else await printText(result, data, interrupted);
+  else if (worst?.broke === null || worst === undefined || interrupted) await printText(result, data, interrupted);
+  // Of a run that broke there is only the reason to tell, and that goes to stderr.
+  else if (result.runs.length > 1) stdout.write(`${runsInWords(result.runs, result.asked)}\n`);
   if (data !== null) await addToStepSummary(async () => (await import('../../reports/github.ts')).renderGithub(data));
   tellWhyEnded(result, interrupted);
   process.exitCode = result.exitCode;
@@ -81,12 +83,14 @@ async function printText(result: RunResult, worst: RunData | null, interrupted: 
 function tellWhyEnded({ runs }: RunResult, interrupted: boolean): void {
   const writeError = (line: string): void => stderr.write(`${line}\n`);
   const last = runs.at(-1);
+  const broken = runs.findLast(({ broke }) => broke !== null);
   if (last?.lost !== undefined) printLoss(last.lost.problem, last.directory, writeError);
   const kept = last === undefined ? 'nothing was started' : `the data so far is in ${shortPath(last.directory)}`;
   if (interrupted) writeError(`clew: interrupted: ${kept}`);
-  else if (last !== undefined && last.broke !== null) {
-    printError(last.broke, writeError);
-    writeError(`clew: ${kept}`);
+  else if (broken !== undefined) {
+    printError(broken.broke, writeError);
+    // Such an error says what to do, and no log adds to it.
+    if (!(broken.broke instanceof UsageError)) writeError(`clew: logs and data so far: ${shortPath(broken.directory)}`);
   }
 }
 

@@ -130,6 +130,7 @@ export function runProgress({ write, live, columns, colours, now }: ProgressOpti
         case 'fault':
           return;
         case 'message':
+          if (event.isInResult === true) return;
           say(event.level === 'warning' ? colours.yellow(`warning: ${event.text}`) : event.text);
           return;
         case 'done':

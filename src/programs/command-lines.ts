@@ -89,8 +89,12 @@ function installed(tool: string, given: readonly string[], plain: Place): NodeCo
   for (let at = plain.folder; ; at = dirname(at)) {
     const link = join(at, 'node_modules', '.bin', tool);
     if (existsSync(link)) {
-      const isNode = /^#!.*\bnode\b/.test(readFileSync(link, 'latin1').slice(0, 100));
-      return isNode ? { ...plain, command: ['node', realpathSync(link), ...given] } : null;
+      const text = readFileSync(link, 'latin1');
+      // pnpm has a shell script where npm has a link.
+      const shimmed = /^ +exec "\$basedir\/node" +"\$basedir\w*(?:"\/'|\/)([^'"]+)/m.exec(text)?.[1];
+      if (shimmed === undefined && !/^#!.*\bnode\b/.test(text.slice(0, 100))) return null;
+      const script = shimmed === undefined ? link : join(dirname(link), shimmed);
+      return { ...plain, command: ['node', realpathSync(script), ...given] };
     }
     if (at === dirname(at)) return null;
   }
@@ -114,6 +118,13 @@ export function shellScript({ command }: Pick<Program, 'command'>, folder: strin
   if (!/^(?:npm|yarn|pnpm)$/.test(program)) return null;
   const text = scriptsNear(folder).scripts[/^run(?:-script)?$/.test(verb) ? name : verb];
   return text !== undefined && needsShell.test(text) ? text : null;
+}
+
+/** The package.json that lacks the script which `npm start` or `npm run …` asks for; null for other commands. */
+export function lackingScript({ command }: Pick<Program, 'command'>, folder: string): string | null {
+  const [, name] = /^(?:npm|yarn|pnpm) (?:run(?:-script)? |(?=start$))([\w:.][\w:.-]*)$/.exec(command.join(' ')) ?? [];
+  const { home, scripts } = scriptsNear(folder);
+  return name === undefined || Object.hasOwn(scripts, name) ? null : join(home, 'package.json');
 }
 
 /** Scripts that are being looked into: one may start itself. */

@@ -22,7 +22,8 @@ function program(path: string, text?: string): Program {
 
 /** The program that begins with the file `path`. */
 export function compileFile(path: string): Promise<Program> {
-  if (!existsSync(path)) throw new UsageError(`there is no file ${path}`);
+  if (!existsSync(path))
+    throw new UsageError(`there is no file ${path}: build it first, or mend the command that starts it`);
   return Promise.resolve(program(path));
 }
 

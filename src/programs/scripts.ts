@@ -8,7 +8,7 @@ import { readsTypeScript } from '../core/typescript/registers.ts';
 import { fileOf } from './code/names.ts';
 import { builtForm, type Target } from '../go/build.ts';
 import { goRunOf } from '../go/command.ts';
-import { asNode, shellScript, mainFile } from './command-lines.ts';
+import { asNode, lackingScript, shellScript, mainFile } from './command-lines.ts';
 import { simulatedTool } from './tools.ts';
 import { optionsIn, preloadsIn, unsimulatedOption, type NodeOptions } from './node-options.ts';
 
@@ -147,7 +147,10 @@ export function whyNotSimulated(system: ServerSystem, module: string): string | 
     return system.promises === undefined
       ? null
       : (programs.map((program) => whyNotStarted(program, module)).find(Boolean) ?? null);
-  const shell = shellScript(other, resolve(dirname(module), other.cwd ?? ''));
+  const folder = resolve(dirname(module), other.cwd ?? '');
+  const lacking = lackingScript(other, folder);
+  if (lacking !== null) return `it runs "${other.command.join(' ')}", and ${lacking} has no such script`;
+  const shell = shellScript(other, folder);
   if (shell !== null)
     return `it runs "${other.command.join(' ')}", which is "${shell}": name the last program in "run", and what comes before it in "prepare"`;
   const words = asksNpm(other) ? other.command.join(' ') : (other.command[0] ?? '');

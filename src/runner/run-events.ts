@@ -36,7 +36,13 @@ export type RunEvent =
   /** A fault begins or ends; `text` says what was done in words. */
   | { readonly kind: 'fault'; readonly action: 'start' | 'stop'; readonly fault: string; readonly text: string }
   /** Something that a person should read now. */
-  | { readonly kind: 'message'; readonly level: 'info' | 'warning'; readonly text: string }
+  | {
+      readonly kind: 'message';
+      readonly level: 'info' | 'warning';
+      readonly text: string;
+      /** The text says why a run broke, which the result says too. */
+      readonly isInResult?: true;
+    }
   /** A run is over. `directory` is null when none was written. */
   | {
       readonly kind: 'done';

@@ -95,7 +95,7 @@ export async function runAll(
     const { valid, reason, directory, broke } = summary;
     observer.onEvent({ kind: 'done', number, total, valid, reason, directory });
     if (broke !== null) {
-      observer.onEvent({ kind: 'message', level: 'warning', text: messageWithPlace(broke) });
+      observer.onEvent({ kind: 'message', level: 'warning', text: messageWithPlace(broke), isInResult: true });
       break;
     }
     // The next run would have no more room.

@@ -8,6 +8,7 @@ import type { Site } from '../machines/software.ts';
 import { quoted } from '../printed.ts';
 import type { Driver } from './calls.ts';
 import type { Parts } from './parts.ts';
+import { endedAtStart, notReady } from './start-problem.ts';
 
 const askEveryMs = 50;
 
@@ -63,13 +64,18 @@ async function startNodes(options: StartOptions, deadline: number): Promise<void
     if (after.length > 0) await untilReady(options, machine, deadline);
   };
   /** What the other nodes that do not serve complain of: the reason may be there. */
-  const complaints = (told: string): readonly string[] =>
-    all.flatMap(({ name }) => {
-      const { error } = site.look(name).printed;
-      return serving.has(name) || error === null || told.startsWith(name)
-        ? []
-        : [`the first error of ${name}: ${error}`];
+  const complaints = (told: string): readonly string[] => {
+    const errorOf = ({ name }: ServerMachine): string | null => site.look(name).printed.error;
+    const isTold = ({ name }: ServerMachine): boolean => told.startsWith(name);
+    // Nodes that run the same program fail in the same way.
+    const known = new Set([null, ...all.filter(isTold).map(errorOf)]);
+    return all.flatMap((one) => {
+      const error = errorOf(one);
+      if (serving.has(one.name) || known.has(error)) return [];
+      known.add(error);
+      return [`the first error of ${one.name}: ${error ?? ''}`];
     });
+  };
 
   const inOrder = system.startsInOrder === true && system.compose === undefined;
   const needed = all.filter((one) => parts.of(one).isNeeded);
@@ -98,10 +104,9 @@ async function untilReady(
   const connected = await driver;
   const isReady = (): Promise<unknown> => connected.call({ what: 'ready', node: name }, connectsWithinMs);
   await retried(system, site, isReady, (thrown) => {
-    const hasEnded = !machine.runs();
-    if (!hasEnded && site.clock.now() <= deadline) return null;
-    const why = hasEnded ? 'has ended' : `was not ready within ${startsWithinMs / 1000} s: ${messageOf(thrown)}`;
-    return `${name} ${why}; ${quoted(site.look(name).printed)}`;
+    if (!machine.runs()) return endedAtStart(name, site.look(name).printed);
+    if (site.clock.now() <= deadline) return null;
+    return notReady(name, site.look(name).printed, messageOf(thrown), startsWithinMs);
   });
 }
 

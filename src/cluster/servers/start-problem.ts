@@ -1,0 +1,47 @@
+/** Why a server did not start, in one sentence: the usual mistakes with what to do about them, all else in the server's own words. */
+
+import { quoted, type Printed } from '../printed.ts';
+
+/** What Node.js prints of a usual mistake, and what to say instead. */
+const mistakes: readonly (readonly [printed: RegExp, advice: (found: string) => string])[] = [
+  [
+    /Cannot find (?:package|module) '((?:@[\w.-]+\/)?\w[\w.-]*)(?:\/[^']*)?'/,
+    (name) => `needs the package "${name}": npm install ${name}`,
+  ],
+  [
+    /Cannot find module '(\/[^']+)'(?! imported from)/,
+    (path) => `has no script ${path}: build it first, or mend the command that "run" returns`,
+  ],
+  [
+    /^Error: connect ECONNREFUSED (?:127\.0\.0\.1|::1):(\d+)/m,
+    (port) =>
+      `has ended, and found no server at localhost:${port}: name that server in the definition, as in needs: { localhost: redis() }`,
+  ],
+  [
+    /unsupported for files under node_modules, for "[^"]*\/([^/"]+)"/,
+    (name) =>
+      `can't run ${name}, since Node.js takes no TypeScript within node_modules: copy it out, or use --cluster sim`,
+  ],
+];
+
+export function endedAtStart(name: string, printed: Printed): string {
+  const text = [printed.error, ...printed.last].join('\n');
+  for (const [pattern, advice] of mistakes) {
+    const found = pattern.exec(text)?.[1];
+    if (found !== undefined) return `${name} ${advice(found)}`;
+  }
+  // Node.js prints the fields of an uncaught error after it, and they would be all of the last words.
+  const thrown = /^\[?(\w*Error\b.*?)\]?(?: \{)?$/.exec(printed.error ?? '')?.[1];
+  if (thrown !== undefined && printed.last.at(-1)?.trim() === '}') return `${name} has ended by ${thrown}`;
+  return `${name} has ended; ${quoted(printed)}`;
+}
+
+/** `problem` is what the last attempt to ask it came to. */
+export function notReady(name: string, printed: Printed, problem: string, withinMs: number): string {
+  const port = /ECONNREFUSED \S+:(\d+)/.exec(problem)?.[1];
+  const why =
+    port === undefined
+      ? problem
+      : `nothing listens on its port ${port} (${problem}): mend "port" in the definition, or let the server listen on 0.0.0.0`;
+  return `${name} was not ready within ${withinMs / 1000} s: ${why}; ${quoted(printed)}`;
+}
