@@ -13,8 +13,8 @@ import { programFrames, type HeldStack } from './stacks.ts';
 
 const codeMax = 200;
 const own = new RegExp(`^(?:src|dist|systems)\\${sep}`);
-const isTheirs = (path: string): boolean =>
-  !path.includes(`${sep}node_modules${sep}`) && !path.endsWith('.start.mjs') && !own.test(relative(packageRoot, path));
+const packages = `${sep}node_modules${sep}`;
+const isTheirs = (path: string): boolean => !path.endsWith('.start.mjs') && !own.test(relative(packageRoot, path));
 
 interface Place {
   readonly path: string;
@@ -80,14 +80,16 @@ export function sourceLines(directory: string): (stack: HeldStack) => readonly S
   const known = new Map<string, SourceLine | null>();
   const lineOf = (frame: NodeJS.CallSite): SourceLine | null => {
     const name = frame.getFileName() ?? '';
+    const code = codeNamed(name);
+    // First, since V8 searches for the line of a frame, and most frames are those of packages.
+    if (code === undefined || code.path.includes(packages)) return null;
     const [line, column] = [frame.getLineNumber(), frame.getColumnNumber()];
     if (line === null || column === null) return null;
     const key = `${name}:${line}:${column}`;
     const before = known.get(key);
     if (before !== undefined) return before;
-    const code = codeNamed(name);
     let found: SourceLine | null = null;
-    if (code !== undefined && isTheirs(code.path)) {
+    if (isTheirs(code.path)) {
       const { path, line: written, text } = writtenAt(code, ...code.before(line, column));
       found = { at: `${relative(directory, path)}:${written}`, code: text.trim().slice(0, codeMax) };
     }
