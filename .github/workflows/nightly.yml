@@ -70,7 +70,7 @@ jobs:
           retention-days: 14
       - name: The pages of these runs
         if: always()
-        run: npm run clew -- ui --export pages
+        run: npx clew ui --export pages
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -101,7 +101,7 @@ jobs:
           NIGHT: ${{ github.run_number }}
           BUDGET: ${{ inputs.budget || '30m' }}
         run: >-
-          npm run clew -- fuzz ${{ matrix.system }}
+          npx clew fuzz ${{ matrix.system }}
           --seeds "${NIGHT}000001..${NIGHT}999999"
           --shard ${{ matrix.shard }}/3
           --budget "$BUDGET"
@@ -137,7 +137,7 @@ jobs:
       # Exit code 2: nothing failed, and some runs could not be decided. Their report says which.
       - name: Merge the shards, and shrink what failed
         run: >-
-          npm run clew -- fuzz
+          npx clew fuzz
           --merge $(find shards -type d -name 'campaign-*')
           --shrink-budget 120
           || test $? -eq 2
@@ -150,7 +150,7 @@ jobs:
           retention-days: 30
       - name: The pages of these runs
         if: always()
-        run: npm run clew -- ui --export pages
+        run: npx clew ui --export pages
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -179,7 +179,7 @@ jobs:
         with:
           pattern: pages-*
           path: nights/tonight/
-      - run: npm run clew -- ui --store nights --export pages
+      - run: npx clew ui --store nights --export pages
       - uses: actions/upload-artifact@v7
         with:
           name: nightly-pages

@@ -14,10 +14,10 @@ export const settingWord = ([name, value]: readonly [name: string, value: unknow
 
 /**
  * How Clew is called from the working directory: the beginning of every command line that is printed to be run next.
- * A checkout is called by its npm script, or by its path from another directory, since npm would change to the checkout.
+ * From outside a checkout, npx would not find it, and fetch whichever package has that name.
  */
 export function clewCommand(): string {
   if (!isCheckout) return 'npx clew';
   const launcher = relative(process.cwd(), join(packageRoot, 'src', 'cli', 'clew.mjs'));
-  return launcher.startsWith('..') || isAbsolute(launcher) ? `node ${quote(launcher)}` : 'npm run clew --';
+  return launcher.startsWith('..') || isAbsolute(launcher) ? `node ${quote(launcher)}` : 'npx clew';
 }

@@ -67,7 +67,7 @@ describe('clew check', () => {
 
   it('names the command that lists the models where none is given', async () => {
     const { code, stderr } = await clew(['check', file('good.jsonl')]);
-    expect(stderr).toContain('(npm run clew -- list models)');
+    expect(stderr).toContain('(npx clew list models)');
     expect(code).toBe(254);
   });
 

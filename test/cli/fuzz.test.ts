@@ -92,7 +92,7 @@ describe('clew fuzz', () => {
     child.kill('SIGINT');
     const [code] = (await once(child, 'exit')) as [number];
     expect(code).toBe(255);
-    expect(stdout).toContain('npm run clew -- fuzz --resume');
+    expect(stdout).toContain('npx clew fuzz --resume');
 
     const again = await clew(['fuzz', '--resume', directory, '--no-shrink']);
     expect(again.stdout).toContain('20 runs, nothing failed');

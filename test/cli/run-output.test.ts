@@ -155,7 +155,7 @@ describe('the doctor', () => {
     const { stdout, code } = await clew(['doctor'], { DOCKER_HOST: `unix://${socket}`, TMPDIR: folder });
     expect(code).toBe(0);
     expect(stdout).toMatch(/^docker +\? .*did not answer within 5 s/m);
-    expect(stdout).toContain(`left behind by earlier runs ("npm run clew -- doctor --clean" removes it):\n  ${left}\n`);
+    expect(stdout).toContain(`left behind by earlier runs ("npx clew doctor --clean" removes it):\n  ${left}\n`);
     expect(stdout).toMatch(/perhaps containers and networks: .*did not answer/);
     expect(existsSync(left)).toBe(true);
     silent.close();

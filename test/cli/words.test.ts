@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { listNames } from '../../src/cli/catalogue.ts';
+import { listNames, listText, rowsOf } from '../../src/cli/catalogue.ts';
 import { parseFaults, parseNumber } from '../../src/cli/option-values.ts';
 import { noFeatures } from '../../src/cluster/namespaces.ts';
 import { machineCapabilities } from '../../src/cluster/netns/platform.ts';
@@ -86,6 +86,10 @@ describe('clew list', () => {
     }
   });
 
+  it('systems are written down as they are; after a change, "npx vitest run test/cli/words -u" writes them anew', async () => {
+    await expect(`${listText(await rowsOf('systems'), true)}\n`).toMatchFileSnapshot('../../src/cli/systems.txt');
+  });
+
   it('mutants are grouped by system, or are those of one, which may be a module', async () => {
     const all = await clew(['list', 'mutants']);
     expect(all.stdout).toMatch(/^raft\n {2}stale-read [^]*\n\ncausal-store\n {2}\S+ /m);
@@ -121,7 +125,7 @@ describe('bad input', () => {
   const test = ['test', 'raft', '--cluster', 'sim', '--time-limit', '1'];
   const cases: readonly (readonly [what: string, words: readonly string[], says: string])[] = [
     ['a command that there is not', ['tset'], 'did you mean "test"?'],
-    ['no system', ['test'], "missing required argument 'system' (see npm run clew -- test --help)"],
+    ['no system', ['test'], "missing required argument 'system' (see npx clew test --help)"],
     ['two systems', ['test', 'raft', 'raft'], 'too many arguments'],
     ['a system that there is not', ['test', 'raff'], 'unknown system "raff"; did you mean "raft"?'],
     ['a file that is not there', ['test', './no-such-system.ts'], 'no such system file'],

@@ -73,9 +73,9 @@ describe('the page of a campaign', () => {
     const failures = [{ failure: 'crash', seeds: [5], count: 1, reason: '', smallest: null }];
     const page = (asked: Partial<CampaignRecord['asked']>): string =>
       renderCampaign({ ...record, asked: { ...record.asked, ...asked }, failed: 1, failures }, timing);
-    expect(page({})).toContain('<code>npm run clew -- fuzz raft --seeds 5</code>');
+    expect(page({})).toContain('<code>npx clew fuzz raft --seeds 5</code>');
     expect(page({ workload: 'append', nodes: 3, faults: ['kill', 'disk'], beyondBudget: true })).toContain(
-      '<code>npm run clew -- fuzz raft --workload append --nodes 3 --faults kill,disk --beyond-budget --seeds 5</code>',
+      '<code>npx clew fuzz raft --workload append --nodes 3 --faults kill,disk --beyond-budget --seeds 5</code>',
     );
     expect(page({ faults: [] })).toContain('--faults none');
   });

@@ -189,7 +189,7 @@ describe('the report of other runs', () => {
     };
     const results = { version: 1 as const, valid: 'unknown' as const, reason, checkers: { linearizable } };
     const words = wordsOf(await renderReport({ ...base, results: { ...results, tookMs: {}, hash: null } }));
-    expect(words).toMatch(/npm run clew -- check \S+history\.jsonl --model register --time-budget 600/);
+    expect(words).toMatch(/npx clew check \S+history\.jsonl --model register --time-budget 600/);
   });
 
   it('shows the operations that a finding of another checker names', async () => {

@@ -1,0 +1,160 @@
+/** The commands of `clew`: runs the one that the first word names, and sets the exit code. */
+
+import { join } from 'node:path';
+import type { Command, CommanderError } from 'commander';
+import { exitCodes, unknownName, UsageError } from '../core/errors.ts';
+import { packageRoot, packageVersion } from '../core/package.ts';
+import { clewCommand } from '../runner/shell.ts';
+import { listNames, listText, rowsOf, tableText } from './catalogue.ts';
+import { printError } from './error-line.ts';
+import { Interrupted } from './interrupt.ts';
+import { stderr, stdout } from './terminal.ts';
+
+/** What a command does, for its help and the list of commands, and the command itself, which is loaded only to be run. */
+interface Entry {
+  readonly about: string;
+  readonly load: () => Promise<Command>;
+}
+
+/** In the order in which help lists them. */
+const commands: Readonly<Record<string, Entry>> = {
+  test: {
+    about: 'run a system, inject faults, and check the history of its clients',
+    load: async () => (await import('./test.ts')).testCommand(),
+  },
+  fuzz: {
+    about: 'simulate a system with many seeds and mixes of faults, and shrink each failure',
+    load: async () => (await import('./fuzz.ts')).fuzzCommand(),
+  },
+  maelstrom: {
+    about: 'run a node of Maelstrom, by the same options',
+    load: async () => (await import('./maelstrom.ts')).maelstromCommand(),
+  },
+  explore: {
+    about: 'look at every order of events in a protocol, up to a bound',
+    load: async () => (await import('./explore.ts')).exploreCommand(),
+  },
+  work: {
+    about: 'make runs for other machines, which ask for them by --queue',
+    load: async () => (await import('./work.ts')).workCommand(),
+  },
+  explain: {
+    about: 'find the event that caused the failure of a simulated run',
+    load: async () => (await import('./explain.ts')).explainCommand(),
+  },
+  reproduce: {
+    about: 'write a script that shows the failure of a library on real processes, without Clew',
+    load: async () => (await import('./reproduce.ts')).reproduceCommand(),
+  },
+  check: {
+    about: 'check a history for linearizability or another consistency model, and explain violations',
+    load: async () => (await import('./check.ts')).checkCommand(),
+  },
+  replay: {
+    about: 'repeat an earlier run: exactly in the simulator, with the same seed and faults elsewhere',
+    load: async () => (await import('./replay.ts')).replayCommand(),
+  },
+  report: {
+    about: 'render the report of a run again, from the files in its directory',
+    load: async () => (await import('./report.ts')).reportCommand(),
+  },
+  ui: {
+    about: 'show all runs of a store in the browser',
+    load: async () => (await import('./ui.ts')).uiCommand(),
+  },
+  init: {
+    about: 'make a project: a small system of your own, its tests, a workflow for CI',
+    load: async () => (await import('./init.ts')).initCommand(),
+  },
+  list: {
+    about: `list ${listNames.join(', ')}`,
+    load: async () => (await import('./list.ts')).listCommand(),
+  },
+  doctor: {
+    about: 'show which clusters and tools work on this machine, and how to get the others',
+    load: async () => (await import('./doctor.ts')).doctorCommand(),
+  },
+};
+
+/** The commands that share `clew.config.ts`, and whether they look for it: only those that run the project's own code do. */
+const searchesConfig: Readonly<Record<string, boolean>> = { test: true, fuzz: true, check: false };
+
+const sharingConfig = (): Promise<readonly Command[]> =>
+  Promise.all(Object.keys(searchesConfig).flatMap((name) => commands[name]?.load() ?? []));
+
+const help = (): string => `Usage: clew <command> [options]
+
+Runs a distributed system, breaks it on purpose, and decides whether it kept its promises.
+
+Commands:
+${tableText(Object.entries(commands).map(([name, { about }]) => ({ name: `  ${name}`, description: about })))}
+
+Options of a command: ${clewCommand()} <command> --help
+Exit codes: 0 valid, 1 invalid, 2 unknown, 254 wrong arguments, 255 the run broke.
+`;
+
+/** Commander takes as long to load as Node takes to start: what needs none of it does without. */
+async function run([name, ...words]: readonly string[]): Promise<void> {
+  const [first = ''] = words;
+  if (name === undefined) {
+    stderr.write(help());
+    process.exitCode = exitCodes.usage;
+  } else if (['--help', '-h', 'help'].includes(name)) {
+    if (Object.hasOwn(commands, first)) await runCommand(first, ['--help']);
+    else stdout.write(help());
+  } else if (['--version', '-V'].includes(name)) {
+    stdout.write(`${packageVersion()}\n`);
+  } else if (name === 'list' && listNames.includes(first) && words.length === 1) {
+    stdout.write(`${listText(await rowsOf(first), true)}\n`);
+  } else {
+    await runCommand(name, words);
+  }
+}
+
+async function runCommand(name: string, words: readonly string[]): Promise<void> {
+  const entry = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  if (entry === undefined) throw unknownName('command', name, Object.keys(commands));
+  const [{ Command }, command] = await Promise.all([import('commander'), entry.load()]);
+  command
+    .description(entry.about)
+    .exitOverride(misuse(name))
+    .configureOutput({ outputError: () => undefined });
+  const searches = searchesConfig[name];
+  if (searches !== undefined) (await import('./config-defaults.ts')).takesConfig(command, searches, sharingConfig);
+  await new Command('clew').addCommand(command).parseAsync([name, ...words.map(withExamples)], { from: 'user' });
+}
+
+/** A file of `examples/` that the working directory lacks is the one that comes with Clew: the docs' commands work in any project. */
+function withExamples(word: string): string {
+  if (!/^(\.\/)?examples\/./.test(word)) return word;
+  const { existsSync } = process.getBuiltinModule('node:fs');
+  const own = join(packageRoot, word);
+  return existsSync(word) || !existsSync(own) ? word : own;
+}
+
+/** Turns commander's errors about wrong arguments into a UsageError; requests for help pass through. */
+function misuse(command: string): (error: CommanderError) => never {
+  return (error) => {
+    if (error.exitCode === 0) throw error;
+    const problem = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
+    throw new UsageError(`${problem} (see ${clewCommand()} ${command} --help)`);
+  };
+}
+
+const writeError = (line: string): void => {
+  stderr.write(`${line}\n`);
+};
+
+export async function runCommandLine(words: readonly string[]): Promise<void> {
+  try {
+    await run(words);
+  } catch (thrown) {
+    // Commander throws this, too, when it has printed the help that was asked for.
+    const isHelp = thrown instanceof Error && thrown.name === 'CommanderError';
+    if (thrown instanceof Interrupted) {
+      stdout.write(`${thrown.message} before the end\n`);
+      process.exit(exitCodes.crash);
+    }
+    process.exitCode = isHelp ? exitCodes.valid : printError(thrown, writeError);
+  }
+}
