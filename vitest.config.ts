@@ -33,7 +33,7 @@ const project = (name: string, include: string[], testTimeout: number, more: obj
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification): boolean =>
-      readFileSync(moduleId, 'utf8').includes("tags: ['long']");
+      /tags: \['long'\]|@module-tag long/.test(readFileSync(moduleId, 'utf8'));
     const byProject = Map.groupBy(await super.sort(files), ({ project }) => project.name);
     return [...byProject.values()].flatMap((all) => {
       const { long = [], short = [] } = Object.groupBy(all, (file) => (isLong(file) ? 'long' : 'short'));

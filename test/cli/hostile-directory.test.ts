@@ -1,5 +1,7 @@
 /** Directories that somebody sent: nothing in them is run, read from elsewhere, or waited for. */
 
+// @module-tag long
+
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

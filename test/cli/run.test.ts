@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { expect, it } from 'vitest';
 import { runTwice } from '../../src/fuzz/determinism.ts';
 import { simulate } from '../../src/fuzz/simulate.ts';

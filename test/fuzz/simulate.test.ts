@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../src/history/operation.ts';
 import { classOf } from '../../src/runner/failures.ts';

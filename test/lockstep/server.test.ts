@@ -1,5 +1,7 @@
 /** A real PostgreSQL in lock-step. Where none is installed, only its library is looked at. */
 
+// @module-tag long
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';

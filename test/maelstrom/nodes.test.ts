@@ -1,5 +1,7 @@
 /** Nodes of Maelstrom in every workload, simulated: the right ones of the examples pass, and the careless ones are found. */
 
+// @module-tag long
+
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { runTest } from '../../src/public/index.ts';

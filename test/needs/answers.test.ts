@@ -1,5 +1,7 @@
 /** Answers that are lost after the request was done, simulated. */
 
+// @module-tag long
+
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { drawPlan } from '../../src/fuzz/draw-plan.ts';

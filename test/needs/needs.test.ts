@@ -1,5 +1,7 @@
 /** Systems whose nodes need other servers, simulated. */
 
+// @module-tag long
+
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';

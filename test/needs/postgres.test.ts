@@ -1,5 +1,7 @@
 /** PostgreSQL in simulated runs. */
 
+// @module-tag long
+
 import { resolve } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { drawPlan } from '../../src/fuzz/draw-plan.ts';

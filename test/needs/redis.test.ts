@@ -1,5 +1,7 @@
 /** Clew's own Redis against the real one. */
 
+// @module-tag long
+
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';

@@ -1,5 +1,7 @@
 /** What stands in for native addons answers as they do. */
 
+// @module-tag long
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,7 @@
 /** Chance of `node:crypto` comes from the seed, and OpenSSL takes what is made of it. */
 
+// @module-tag long
+
 import realCrypto, { type SignKeyObjectInput, type VerifyKeyObjectInput } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';

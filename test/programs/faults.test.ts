@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { expect, it } from 'vitest';
 import type { Evidence } from '../../nemesis/fault.ts';
 import { answer } from '../../nemesis/answer.ts';

@@ -1,5 +1,7 @@
 /** No program sees the real machine, whatever it tries. */
 
+// @module-tag long
+
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

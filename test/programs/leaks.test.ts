@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { resolveFuzz } from '../../src/fuzz/campaign-options.ts';

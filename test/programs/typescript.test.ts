@@ -1,5 +1,7 @@
 /** TypeScript as its tsconfig.json has it. */
 
+// @module-tag long
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

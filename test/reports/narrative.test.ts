@@ -1,5 +1,7 @@
 /** Reports follow the transaction, the saga or the object that a wrong answer is about, and name the step that must not be. */
 
+// @module-tag long
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

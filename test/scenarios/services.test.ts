@@ -1,5 +1,7 @@
 /** Scenarios whose nodes are services: what their words do, and what only protocols have. */
 
+// @module-tag long
+
 import { expect, test } from 'vitest';
 import { system as tickets } from '../../examples/services/tickets.clew.ts';
 import { defineSystem } from '../../systems/define.ts';

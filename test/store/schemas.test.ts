@@ -1,5 +1,7 @@
 /** The published JSON schemas against what runs write, and against the types behind it (`tsc -p .` compares the fields). */
 
+// @module-tag long
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';

@@ -1,5 +1,7 @@
 /** Each workload that is there on request finds a bug that breaks its promise, and nothing where there is none. */
 
+// @module-tag long
+
 import { expect, it } from 'vitest';
 import { simulate } from '../../src/fuzz/simulate.ts';
 import { workloads } from '../../src/workloads/index.ts';

@@ -1,5 +1,7 @@
 /** Services of the examples that are defined by operations of their own, in simulated runs. */
 
+// @module-tag long
+
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { runTest, type TestOptions } from '../../../src/public/index.ts';
