@@ -27,6 +27,9 @@ function only(name, comment, from, allowed, types = []) {
   return [values, onlyTypes];
 }
 
+const bundled = require('./packaging/libraries.json').map(
+  (name) => `node_modules/${/^(@[^/]+\/)?[^/]+/.exec(name)[0]}/`,
+);
 const npm = ['npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-bundled', 'npm-no-pkg', 'npm-unknown'];
 
 module.exports = {
@@ -47,11 +50,15 @@ module.exports = {
     },
     {
       name: 'no-dev-dependency',
-      comment: 'What the package runs must be installed with it.',
+      comment: 'What the package runs must be installed with it, or be bundled: packaging/libraries.json lists those.',
       severity: 'error',
       from: { path: '^(src|nemesis|checkers|systems|reports)/' },
       // Of the faces for Vitest and fast-check, the user brings the other half.
-      to: { dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only', 'npm-peer'], pathNot: '/@types/' },
+      to: {
+        dependencyTypes: ['npm-dev'],
+        dependencyTypesNot: ['type-only', 'npm-peer'],
+        pathNot: ['/@types/', ...bundled],
+      },
     },
     {
       name: 'no-undeclared-package',

@@ -34,4 +34,4 @@ jobs:
         run: gh release create "$GITHUB_REF_NAME" release/*.tgz --verify-tag --title "$GITHUB_REF_NAME" --notes-file release/notes.md
       - name: Publish it to npm
         if: vars.PUBLISH_TO_NPM == 'true'
-        run: npm publish ./release/*.tgz --access public
+        run: npm publish "./release/clew-${GITHUB_REF_NAME#v}.tgz" --access public

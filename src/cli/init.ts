@@ -1,12 +1,13 @@
 /** `clew init [folder]`: makes a project with a small system or service, its tests, and a workflow for CI. */
 
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
 import { Command } from 'commander';
 import { execa } from 'execa';
 import { messageOf, RunError, UsageError } from '../core/errors.ts';
 import { isCheckout, packageRoot, packageVersion } from '../core/package.ts';
 import { clewCommand, quote } from '../runner/shell.ts';
+import { leastNode, writeLeanPackage } from './lean-package.ts';
 import { stderr, stdout } from './terminal.ts';
 
 /** Files of a new project, and where they are among the examples. */
@@ -102,7 +103,7 @@ async function write(path: string, example: string, directory: string, clew: str
 async function dependency(directory: string): Promise<string> {
   const version = packageVersion();
   if (await isFromRegistry()) return `^${version}`;
-  if (isCheckout) stderr.write('building and packing this checkout of Clew\n');
+  if (isCheckout) stderr.write('building and packing this checkout of Clew; that takes some seconds\n');
   const words = ['pack', packageRoot, '--pack-destination', directory, ...(isCheckout ? [] : ['--ignore-scripts'])];
   try {
     // From elsewhere, npm would build it twice.
@@ -110,7 +111,21 @@ async function dependency(directory: string): Promise<string> {
   } catch (thrown) {
     throw new RunError(`cannot pack Clew for the project: ${messageOf(thrown)}`, { cause: thrown });
   }
-  return `file:clew-${version}.tgz`;
+  const file = `clew-${version}.tgz`;
+  if ((await usersNode()) >= leastNode) await writeLeanPackage(join(directory, file), join(directory, file));
+  return `file:${file}`;
+}
+
+/** The major version of the Node that the user's shell starts, which need not be the one that runs Clew; 0 if there is none. */
+async function usersNode(): Promise<number> {
+  const folders = (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .filter((one) => !one.endsWith(join('node_modules', '.bin')));
+  const { stdout: version } = await execa('node', ['--version'], {
+    env: { PATH: folders.join(delimiter) },
+    reject: false,
+  });
+  return Number(/^v(\d+)/.exec(version)?.[1] ?? 0);
 }
 
 /** Whether npm fetched this Clew by its name: not from git, nor from a file or an address. */

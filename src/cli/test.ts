@@ -67,6 +67,7 @@ function placing(model: string | undefined, atLeast: string | undefined): Partia
   return { consistency: true, atLeast: model };
 }
 
+/** @internal The types of the package don't need commander. */
 export function testCommand(): Command {
   const command = new Command('test').argument(
     '[system]',

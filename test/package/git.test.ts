@@ -1,6 +1,6 @@
 /** Clew as npm installs it from a git URL, on whichever Node the machine has. */
 
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -30,5 +30,7 @@ it('a package from a git repository tests a system', async () => {
   const inProject = outside(join(folder, 'project'));
   const options = ['--allow-git=root', '--prefer-offline', '--no-audit', '--no-fund'];
   await inProject('npm', 'install', ...options, `git+file://${repository}`);
+  const installed = await readdir(join(folder, 'project/node_modules'));
+  expect(installed.filter((name) => !name.startsWith('.')).length).toBeLessThan(12);
   expect(await inProject('npx', 'clew', 'test', 'raft', '--cluster', 'sim', '--time-limit', '10')).toContain('✓ VALID');
 });

@@ -1,10 +1,13 @@
 import { execa } from 'execa';
 
-/** Runs command lines in `directory` as somebody does who has no checkout; what each printed when it ends well. */
-export function outside(directory: string): (program: string, ...words: readonly string[]) => Promise<string> {
+/** Runs command lines in `directory` as somebody does who has no checkout; what each printed when it ends well. `first` is in front in PATH. */
+export function outside(
+  directory: string,
+  ...first: readonly string[]
+): (program: string, ...words: readonly string[]) => Promise<string> {
   // Without what npm and Vitest have set for this checkout, its own Node in PATH included.
   const PATH = (process.env['PATH'] ?? '').split(':').filter((one) => !one.includes('node_modules'));
-  const env = { PATH: PATH.join(':'), HOME: process.env['HOME'] ?? '', NO_COLOR: '1' };
+  const env = { PATH: [...first, ...PATH].join(':'), HOME: process.env['HOME'] ?? '', NO_COLOR: '1' };
   return async (program, ...words) =>
     (await execa(program, words, { cwd: directory, env, extendEnv: false, all: true })).all;
 }

@@ -1,6 +1,6 @@
 /** Clew as its users have it: packed, installed into a project of its own, and called there. */
 
-import { copyFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -26,11 +26,15 @@ it('the project that init makes passes its own checks and tests', async () => {
   expect(await inProject('npm', 'test')).toMatch(/Tests +3 passed/);
 });
 
-it('so does the one with a service, which runs simulated and on real processes', async () => {
+it('so does the one with a service, for a user who has Node 24 and gets no other; it runs on real processes, too', async () => {
   const service = join(folder, 'my service');
-  const inService = outside(service);
-  await execa(process.execPath, [launcher, 'init', '--service', service]);
+  const theirNode = join(folder, 'their node');
+  await mkdir(theirNode);
+  await symlink(process.execPath, join(theirNode, 'node'));
+  const inService = outside(service, theirNode);
+  await outside(project, theirNode)('npx', 'clew', 'init', '--service', service);
   await inService('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund');
+  expect(await readdir(join(service, 'node_modules'))).not.toContain('node');
   await inService('npm', 'run', 'check');
   expect(await inService('npm', 'test')).toMatch(/Tests +2 passed/);
   const words = ['--cluster', 'netns', '--time-limit', '5', '--faults', 'kill'];
@@ -56,9 +60,21 @@ it('servers of the project run, with clients that import from clew/system', asyn
   );
 });
 
-it('the examples in the package run where they are', async () => {
-  const words = ['node_modules/clew/examples/one-copy.ts', '--cluster', 'sim', '--time-limit', '4', '--faults', 'none'];
+it.each(['node_modules/clew/examples/one-copy.ts', './examples/one-copy.ts'])('an example runs as %s', async (path) => {
+  const words = [path, '--cluster', 'sim', '--time-limit', '4', '--faults', 'none'];
   expect(await inProject('npx', 'clew', 'test', ...words)).toContain('✓ VALID');
+});
+
+it('the bundled libraries load, come with their licences, and ask Docker as those of a checkout do', async () => {
+  const bundles = join(project, 'node_modules/clew/dist/libraries');
+  const imports = (await readdir(bundles)).filter((name) => name.endsWith('.js')).map((name) => `import './${name}';`);
+  await execa(process.execPath, ['--input-type=module', '-e', imports.join('')], { cwd: bundles });
+  expect(await readFile(join(bundles, 'LICENSES.md'), 'utf8')).toMatch(
+    /^## dockerode [^]*Apache License[^]*^## vega /m,
+  );
+  const ofDocker = (text: string) => /^.*\bdocker +.*$/m.exec(text)?.[0] ?? 'no line';
+  const own = await inProject(process.execPath, launcher, 'doctor');
+  expect(own).toContain(ofDocker(await inProject('npx', 'clew', 'doctor')));
 });
 
 it('the installed package makes projects, too, and never in a folder that has something in it', async () => {

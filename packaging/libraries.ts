@@ -1,0 +1,74 @@
+/**
+ * The libraries of `libraries.json` come within the package, each as one file. Installed by npm they are some 150 packages, most of whose
+ * bytes are source maps, other builds, and parts that Clew never calls.
+ */
+
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { build, type Metafile, type Plugin } from 'esbuild';
+import { packageRoot } from '../src/core/package.ts';
+import libraries from './libraries.json' with { type: 'json' };
+
+const folder = 'libraries';
+const nameOf = (specifier: string): string => specifier.replace('@', '').replaceAll('/', '-');
+
+/** Where the bundle of a library lies within `dist`; null for what npm installs. */
+export const bundleOf = (specifier: string): string | null =>
+  libraries.includes(specifier) ? `${folder}/${nameOf(specifier)}.js` : null;
+
+/** Clew builds no image by BuildKit, and refuses an engine on another machine: gRPC and SSH, with its native code, stay out. */
+const withoutUnused: Plugin = {
+  name: 'without-unused',
+  setup({ onLoad }) {
+    onLoad({ filter: /(dockerode[\\/]lib[\\/](session|buildkit)|docker-modem[\\/]lib[\\/]ssh)\.js$/ }, () => ({
+      contents: 'module.exports = () => { throw new Error("Clew comes without BuildKit and SSH"); };',
+    }));
+  },
+};
+
+/** An entry for each library, which names what it exports: esbuild does not look into CommonJS for that. */
+const entries: Plugin = {
+  name: 'entries',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /./ }, ({ kind, path }) => (kind === 'entry-point' ? { path, namespace: 'entry' } : null));
+    onLoad({ filter: /./, namespace: 'entry' }, async ({ path }) => {
+      const names = Object.keys((await import(path)) as object).filter((name) => /^[\w$]+$/.test(name));
+      return { contents: `export { ${names.join(', ')} } from '${path}';`, resolveDir: packageRoot };
+    });
+  },
+};
+
+export async function bundleLibraries(dist: string): Promise<void> {
+  const { metafile } = await build({
+    absWorkingDir: packageRoot,
+    entryPoints: libraries.map((specifier) => ({ in: specifier, out: nameOf(specifier) })),
+    outdir: join(dist, folder),
+    bundle: true,
+    // Vega-Lite stands on Vega.
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node24',
+    // Vega would paint on it, and debug would colour by the other, if a user had them.
+    external: ['canvas', 'supports-color'],
+    banner: {
+      js: "const require = (id) => process.getBuiltinModule(id) ?? process.getBuiltinModule('module').createRequire(import.meta.url)(id);",
+    },
+    plugins: [entries, withoutUnused],
+    metafile: true,
+    logLevel: 'error',
+  });
+  await writeFile(join(dist, folder, 'LICENSES.md'), await licences(metafile));
+}
+
+/** Name, version and licence of each package that has code in a bundle. */
+async function licences({ inputs }: Metafile): Promise<string> {
+  const roots = Object.keys(inputs).flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
+  const sections = [...new Set(roots)].sort().map(async (root) => {
+    const read = (file: string): Promise<string> => readFile(join(packageRoot, root, file), 'utf8');
+    const { name, version, license } = JSON.parse(await read('package.json')) as Readonly<Record<string, string>>;
+    const files = (await readdir(join(packageRoot, root))).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
+    return [`## ${name} ${version} (${license})`, ...(await Promise.all(files.map(read)))].join('\n\n').trim();
+  });
+  return `${['# Packages that are bundled in this folder', ...(await Promise.all(sections))].join('\n\n')}\n`;
+}
