@@ -49,7 +49,7 @@ export async function runAndReport<T extends RunResult>(
   const data = worst === undefined || worst.isVerdictOnly === true ? null : await dataOf(worst);
   if (json)
     stdout.write(`${JSON.stringify({ ...(await resultJson(result, data, interrupted)), ...jsonFields(result) })}\n`);
-  else if (worst?.broke === null || worst === undefined || interrupted) await printText(result, data, interrupted);
+  else if ((worst?.broke ?? null) === null || interrupted) await printText(result, data, interrupted);
   // Of a run that broke there is only the reason to tell, and that goes to stderr.
   else if (result.runs.length > 1) stdout.write(`${runsInWords(result.runs, result.asked)}\n`);
   if (data !== null) await addToStepSummary(async () => (await import('../../reports/github.ts')).renderGithub(data));
