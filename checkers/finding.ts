@@ -1,6 +1,6 @@
 /**
- * What proves a violation, in one shape whichever checker found it. Reports, `clew explain` and `clew ui` show nothing else of it, and
- * programs read it as JSON. A checker fills in the first four fields, and what else it knows.
+ * The proof of a violation, in one shape for all checkers. Reports, `clew explain` and `clew ui` show only this, and programs read it as
+ * JSON. A checker fills in the first four fields, and any others that it can.
  */
 
 import type { SubHistory } from './explanation/sub-history.ts';
@@ -8,15 +8,15 @@ import type { SubHistory } from './explanation/sub-history.ts';
 /** One contradiction. Operations are named by the indices of their invocations. */
 export interface Finding {
   readonly kind: string;
-  /** What must not be, in one sentence. */
+  /** The violation, in one sentence. */
   readonly reason: string;
-  /** The operation whose answer must not be. */
+  /** The operation with the wrong answer. */
   readonly operation: number;
   /** The operations that prove it. */
   readonly others: readonly number[];
-  /** How they hang together. */
+  /** Relations between these operations. */
   readonly arrows?: readonly FindingArrow[];
-  /** A part of the history that shows it by itself; null where none was found. */
+  /** A sub-history that shows the violation by itself; null if none was found. */
   readonly smallest?: FindingPart | null;
   /** The key that it is about, where that is not the key of the operation. */
   readonly key?: string | null;
@@ -24,17 +24,17 @@ export interface Finding {
   readonly breaks?: string;
   /** The argument, a sentence for each step. */
   readonly steps?: readonly string[];
-  /** What could have been instead. */
+  /** The answers that would have been right. */
   readonly possible?: Possible;
-  /** Orders of the operations before it that explain all of them, the last few of each, and what state they leave. */
+  /** Valid orders of the earlier operations (the last few operations of each), with the state that each order leaves. */
   readonly orders?: readonly { readonly order: readonly number[]; readonly state: string }[];
-  /** Operations of that time which are worth showing beside it. */
+  /** Nearby operations that are worth showing. */
   readonly around?: readonly number[];
-  /** What was missing, by the names that systems use, such as `token 5`. Reports look up who took it, if the nodes tell. */
+  /** What was missing, by the system's own name for it, such as `token 5`. Reports look up who took it, if the nodes say so. */
   readonly misses?: readonly string[];
   /** What the literature calls it, in a sentence. */
   readonly known?: string;
-  /** How often the same came up in the whole history, if more than once: this is the earliest. */
+  /** How often this violation occurs in the history, if more than once. This finding is the earliest. */
   readonly repeats?: number;
 }
 
@@ -42,7 +42,7 @@ export interface Finding {
 export interface FindingArrow {
   readonly from: number;
   readonly to: number;
-  /** `learned`: what `to` did it did knowing of `from`. `ordered`: `from` had to come before `to`. */
+  /** `learned`: `to` had seen the effect of `from`. `ordered`: `from` had to come before `to`. */
   readonly kind: 'learned' | 'ordered';
   /** Why, in a sentence. */
   readonly text: string;

@@ -1,25 +1,25 @@
-/** Pictures of histories, as data: whoever knows the operations says what is to be seen, and reports draw it (`reports/picture.ts`). */
+/** Pictures of histories, as data. A workload or checker says what to show, and reports draw it (`reports/picture.ts`). */
 
 import type { History } from '../src/history/operation.ts';
 import type { Checker, Verdict } from './verdict.ts';
 
-/** What lasted for a time, or happened at one moment. */
+/** A bar for an interval, or a dot for a moment. */
 export interface Mark {
   /** Who or what it is. */
   readonly name: string;
-  /** Marks of one row stand side by side in their lane. Absent: those of one name do. */
+  /** Marks with the same `row` share a row of their lane. Absent: marks with the same name do. */
   readonly row?: string;
-  /** The name of a mark in another row of the same lane, out of which this one grows: a line joins them. */
+  /** The name of the mark that this one continues, in another row of the same lane. A line joins them. */
   readonly after?: string;
   /** One of the picture's `states`. */
   readonly state: string;
   /** As `time` of operations: ns since the test started. */
   readonly from: number;
-  /** Null where it still went on at the end. Absent: it happened at one moment. */
+  /** Null if the mark lasts until the end. Absent: the mark is a dot. */
   readonly to?: number | null;
   /** Stands in the bar if there is room, or in place of the dot. */
   readonly label?: string;
-  /** What it shows: the indices of the invocations. */
+  /** The operations that the mark shows, by the indices of their invocations. */
   readonly operations: readonly number[];
   /**
    * Names of the marks that it came from. A picture with such marks is drawn as a graph: a column for each lane, the marks from top to
@@ -30,7 +30,7 @@ export interface Mark {
   readonly group?: string;
 }
 
-/** What belongs to one place, such as a key. */
+/** The marks of one thing, such as a key. */
 export interface Lane {
   readonly name: string;
   readonly marks: readonly Mark[];
@@ -42,7 +42,7 @@ export interface Picture {
   readonly legend: string;
   /** The colour of each state. */
   readonly states: Readonly<Record<string, 'grey' | 'blue' | 'green' | 'amber' | 'red'>>;
-  /** The most telling first: a report draws some dozens. */
+  /** The most important first: a report draws only the first 24. */
   readonly lanes: readonly Lane[];
   /** What `from` and `to` count if not time, such as revisions of a store. */
   readonly unit?: string;

@@ -23,18 +23,17 @@ export interface Checker<Evidence extends Verdict = Verdict> {
   /** The checker runs only if the system promises this model. Absent: it always runs. */
   readonly holdsIf?: 'linearizable';
   /**
-   * What judges a system that promises less: what must hold under every model. Absent: nothing with `holdsIf`, and without it the checker
-   * itself.
+   * The checker to use for a system that promises less than linearizability. Absent: none if `holdsIf` is set, and otherwise this checker.
    */
   ofLess?(promise: LesserPromise): Checker;
   check(history: History): Evidence;
-  /** What a verdict without a reason comes to, in one sentence: `612 tickets were taken, none of them twice.` */
+  /** One sentence for a verdict without a reason: `612 tickets were taken, none of them twice.` */
   summary?(verdict: Evidence): string;
   /** For a checker that can find violations in a history that is still growing. `now` is ms from any start. */
   watch?(now: () => number): Watcher;
 }
 
-/** What a system promises that is not linearizable. */
+/** The promise of a system that is not linearizable. */
 export interface LesserPromise {
   /** Updates that were acknowledged may be gone in the end. */
   readonly mayLose: boolean;
@@ -49,8 +48,8 @@ export interface Watcher {
   /** The next operation of the history. */
   record(operation: Operation): void;
   /**
-   * Why no history that begins with what was recorded can be valid, in one sentence; null as long as that is not known.
-   * From the first violation on always the same.
+   * Why the history so far is invalid however it goes on, in one sentence; null while no violation is known. Once there is one, the result
+   * never changes.
    */
   violation(): string | null;
 }

@@ -1,4 +1,4 @@
-/** Outside HTTP services that answer late, with errors, or not at all; also after they have done what was asked. */
+/** Outside HTTP services answer late, answer with errors, or don't answer. The request may have been carried out all the same. */
 
 import type { NodeId } from '../systems/protocol.ts';
 import type { HttpTrouble } from '../src/cluster/faults.ts';

@@ -1,4 +1,4 @@
-/** `defineSystem`, which makes a system of what somebody says about servers or a service. */
+/** `defineSystem`, which makes a system from the definition of servers or of a service. */
 
 import { type ServiceDefinition, withClients } from './operations/service.ts';
 import { canChangeMembers, type ServerDefinition, type ServerSystem } from './server.ts';
@@ -9,6 +9,10 @@ export type DefinedSystem<Model> = ServerSystem & { readonly promises?: { readon
 /** Where a system keeps the path or address of the module that has called `defineSystem`. Other copies of this file know it, too. */
 export const definedIn: unique symbol = Symbol.for('clew.definedIn');
 
+/**
+ * Defines a server by its `client` and `workloads`, or a service by its `operations` and `promise`. Export the result as `system`, and name
+ * the module on the command line.
+ */
 export function defineSystem<Model = object, Each extends string = string>(
   definition: ServerDefinition | ServiceDefinition<Model, Each>,
 ): DefinedSystem<Model> {

@@ -1,4 +1,4 @@
-/** A machine as somebody's own code knows it. */
+/** A node, as the functions of a definition get it. */
 
 import type { Json } from './protocol.ts';
 
@@ -9,10 +9,10 @@ export interface ServerNode {
   readonly index: number;
   /** Its address, for the other nodes and for clients. */
   readonly host: string;
-  /** The node's own: empty at first, kept when its programs are killed. Programs start in it unless `cwd` says otherwise. */
+  /** The node's own directory: empty at first, and kept when its programs are killed. Programs start in it unless `cwd` says otherwise. */
   readonly directory: string;
-  /** All of them, this one included. */
+  /** All nodes, this one included. */
   readonly nodes: readonly ServerNode[];
-  /** What `--set name=value` says. */
+  /** The values of `--set name=value`. */
   readonly settings: Readonly<Record<string, Json>>;
 }

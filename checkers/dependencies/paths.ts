@@ -21,9 +21,8 @@ export type NodeStep = readonly [from: number, to: number, relation: Arrow['rela
 const noSteps: readonly NodeStep[] = [];
 
 /**
- * The steps (po and rf) from one node to another, with as few as can be between sessions; null where there is no path. Goes back from
- * `to`, breadth first in messages: what comes before a node in its session is reached without one, so that a search never looks at a node
- * twice.
+ * The path of po and rf steps from one node to another with the fewest steps between sessions; null if there is none. Searches backwards
+ * from `to`, breadth first. Steps inside a session cost nothing, so each node is visited once.
  */
 export function nodePath(
   relations: Relations,

@@ -22,11 +22,14 @@ export interface LinearizableVerdict extends Verdict {
   };
   /** In the order of the completions at which they fail. */
   readonly failures: readonly Failure[];
-  /** The same as reports show it. */
+  /** The same failures in the shape that reports read. */
   readonly findings: readonly Finding[];
   /** Parts without a verdict, and why (budget). */
   readonly undecided: readonly Undecided[];
-  /** Where orders were asked to be confirmed: how many were, and what was wrong with others, which is an error of Clew. */
+  /**
+   * If the orders that were found were to be replayed: how many were confirmed, and what was wrong with the others. A wrong one is a bug in
+   * Clew.
+   */
   readonly witnesses?: { readonly confirmed: number; readonly refuted: readonly string[] };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Which models of consistency a history satisfies, and the evidence against those that it does not. Nothing is decided
- * twice: what follows from a model that holds is not looked at, nor is what a failure refutes already.
+ * Finds the consistency models that a history satisfies, with evidence against the others. A model is not checked if another model's result
+ * already implies its own.
  */
 
 import type { HistoryColumns } from '../../src/history/columns.ts';
@@ -83,7 +83,7 @@ export interface SpectrumResult {
   readonly valid: Valid;
   /** Why, in one sentence, unless it holds. */
   readonly reason?: string;
-  /** It was not looked at: it follows from this model, which holds, or from this one's failure. */
+  /** Set if the model was not checked, because its result follows from the result of the model named here. */
   readonly follows?: SpectrumModel;
   /** Its title, where it was not asked for. */
   readonly followsTitle?: string;
@@ -108,16 +108,16 @@ export interface SpectrumVerdict extends Verdict {
   readonly anomalies?: readonly AnomalyFound[];
   /** What the history can't show, in a sentence: keys that nobody read, say. */
   readonly unseen?: string;
-  /** What was taken for granted, a sentence each. A level that holds does so without it. */
+  /** The assumptions that were used, a sentence each. A level that holds does not depend on them. */
   readonly assumed?: readonly string[];
 }
 
 export interface SpectrumOptions {
   /** What every key holds at first; null is absent. */
   readonly init?: Json;
-  /** What operations are of, for linearizability: by default a key-value store, for transactions registers. */
+  /** The data type, for linearizability. Default: a key-value store, or registers for transactions. */
   readonly model?: Model<unknown>;
-  /** With the nodes that answered: convergence is a matter of nodes. */
+  /** The history with the node that answered each operation, which the check of convergence needs. */
   readonly history?: History;
   /** After so many seconds without updates and repairs, nodes that still differ do not converge; 30 by default. */
   readonly settlesWithinS?: number;
@@ -128,15 +128,15 @@ export interface SpectrumOptions {
   /** Whether failures are explained; true by default. */
   readonly explains?: boolean;
   /**
-   * Only these, and what it takes to decide them. By default all; strong eventual consistency where reads tell what nodes
-   * had seen.
+   * Checks only these models, and those needed to decide them. Default: all, with strong eventual consistency only if reads say which
+   * updates the node had seen.
    */
   readonly only?: readonly SpectrumModel[];
-  /** What reads of transactions on lists may show without breaking a level. */
+  /** Anomalies to tolerate in transactions on lists. */
   readonly allowed?: readonly ReadAnomaly[];
   /**
-   * What is known of the order of the versions of a key, of transactions. It may break a level that would hold without it, and the
-   * reason says so; it never mends one. The causal levels and read committed of registers are decided without.
+   * For transactions: what is known about the order of a key's versions. An assumption can make a level fail, and the reason then says so;
+   * it never makes one pass. The causal levels and read committed of registers ignore assumptions.
    */
   readonly assumptions?: Assumptions;
 }

@@ -42,9 +42,9 @@ export interface ConcurrentOperation<Subject, Args extends readonly unknown[] = 
   input?(...args: Args): Json;
   /** The value of the completion in the history. Absent: what `call` gave; null for undefined. */
   output?(result: unknown): Json;
-  /** What to make of a throw; goes before the option of that name of the whole test. */
+  /** What a throw of this operation means. Overrides the test's `onThrown`. */
   readonly onThrown?: OnThrown;
-  /** How often it is chosen beside the others: a whole number from 1. Absent: 1. */
+  /** How often the operation is chosen, relative to the others: a whole number from 1. Absent: 1. */
   readonly weight?: number;
 }
 
@@ -69,7 +69,7 @@ export interface ConcurrencyOptions<Subject, State, Arguments extends Record<str
   readonly seed?: number;
   /** With the `seed` of a result: its `path` goes straight to its counterexample. */
   readonly path?: string;
-  /** What to make of an operation that throws. Default: `'error'`. */
+  /** What a throw of an operation means. Default: `'error'`. */
   readonly onThrown?: OnThrown;
   /**
    * What to make of a run in which nothing is left to schedule and some operation has not returned. `'error'`: that is a
@@ -82,13 +82,13 @@ export interface ConcurrencyOptions<Subject, State, Arguments extends Record<str
 
 /** Where a test gives up. */
 export interface ConcurrencyLimits {
-  /** How many steps a run may take: who spins without end is found by it. Default: 1000. */
+  /** How many steps a run may take; this catches endless loops. Default: 1000. */
   readonly stepsMax: number;
   /** How many more interleavings may be run to make a counterexample small. Default: 5000. */
   readonly shrinkRunsMax: number;
   /**
-   * How long, in real milliseconds, to wait for an operation that went on a timer or a socket of its own instead of
-   * something from `schedule`, before it is told so. Default: 500.
+   * How long, in real milliseconds, to wait for an operation that is blocked on a real timer or socket instead of `schedule`, before
+   * reporting that. Default: 500.
    */
   readonly outsideMs: number;
   /** How long, in real milliseconds, the check of one history against the model may take. Default: 2000. */

@@ -13,7 +13,7 @@ import { callText } from './value-text.ts';
 export interface ConcurrencyResult extends Verdict {
   /** Scenarios that were run until a counterexample was found, that of the counterexample included. */
   readonly runs: number;
-  /** Runs that making it small took. */
+  /** How many runs shrinking took. */
   readonly shrinkRuns: number;
   /** Decides everything: the same options with this seed give the same result. */
   readonly seed: number;
@@ -29,13 +29,13 @@ export interface Counterexample {
   readonly scenario: Scenario;
   /** The interleaving: what each process did at which step. */
   readonly events: readonly Event[];
-  /** The same as the model sees it. */
+  /** The interleaving as a history, which is what the model sees. */
   readonly history: History;
   /** The evidence; null unless the failure is `not-linearizable`. */
   readonly verdict: LinearizableVerdict | null;
   /** With the seed: `{ seed, path }` goes straight to this counterexample. */
   readonly path: string;
-  /** False if a second run in the same interleaving went otherwise: something outside of the schedule decides, too. */
+  /** False if a second run with the same interleaving behaved differently: something outside the schedule has an influence. */
   readonly isReproducible: boolean;
   /** All of this in words. */
   readonly text: string;

@@ -1,4 +1,4 @@
-/** A service's own operations, and the class that answers for them, for one object in one process that has the same methods. */
+/** Applies a service's operations and class to a single object, in one process, that has the same methods. */
 
 import * as fc from 'fast-check';
 import type { Model, ModelOperation } from '../../checkers/models/model.ts';
@@ -33,8 +33,8 @@ interface Called {
 }
 
 /**
- * What `assertConcurrent` needs besides `create`. `system` is what `defineSystem` gives, or an object with `operations` and `promise`. What
- * the object throws is a refusal, as it is in the class.
+ * Returns the options that `assertConcurrent` needs besides `create`. `system` is the result of `defineSystem`, or an object with
+ * `operations` and `promise`. A throw of the object is a refusal, as in the class.
  */
 export function promised<Model>(
   system: DefinedSystem<Model> | { readonly operations: object; readonly promise: new () => Model },

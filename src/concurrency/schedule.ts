@@ -1,6 +1,6 @@
 /**
- * Where the object under test lets others go first. A point is a task of fast-check's scheduler: it waits there until
- * the scheduler releases it, and nothing else is released until all that follows from it has come to rest.
+ * The points at which the object under test lets other processes go first. Each point is a task of fast-check's scheduler, and waits until
+ * the scheduler releases it. The next task is released only after everything that follows from this one has settled.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -8,8 +8,8 @@ import type * as fc from 'fast-check';
 import { callText, valueText } from './value-text.ts';
 
 /**
- * Which of the ways of a call take time. A request that takes time may arrive after one that was sent later; an answer
- * that takes time tells of what was true when the request arrived, not of what is true now.
+ * Which direction of a call is delayed. A delayed request may arrive after one that was sent later. A delayed response reports the state at
+ * the time when the request arrived, which may be stale.
  */
 export type Delays = 'request' | 'response' | 'both';
 
@@ -30,8 +30,8 @@ export type Wrapped<Functions> = {
 /** The handle from which the dependencies of an object under test are made. */
 export interface Schedule {
   /**
-   * `fn` as a remote call: the scheduler decides when the request arrives (`fn` is called then) and when the answer does
-   * (the promise settles then). `fn` may be synchronous or not; what it throws is the answer, too.
+   * Makes `fn` a remote call. The scheduler decides when the request arrives (`fn` is called) and when the response does (the promise
+   * settles). `fn` may be synchronous or not; an error that it throws is delivered like a response.
    */
   wrap<Args extends readonly unknown[], Result>(
     fn: (...args: Args) => Result,

@@ -1,4 +1,4 @@
-/** One live node: a protocol on a world that does nothing by itself. */
+/** Runs one node. Nothing happens until `take` is called. */
 
 import type {
   CreateProtocol,

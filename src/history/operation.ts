@@ -1,4 +1,4 @@
-/** One line of a history: a client or the nemesis begins an operation, or learns what became of it. */
+/** One line of a history: a client or the nemesis begins an operation, or learns its outcome. */
 
 import type { Json } from '../core/json.ts';
 

@@ -1,4 +1,4 @@
-/** Reads histories in any form, packed or not, into columns: as a stream, so that a file may be larger than memory. */
+/** Reads histories of any format, compressed or not, into columns. It streams, so a file may be larger than memory. */
 
 import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
@@ -37,11 +37,11 @@ export interface ColumnsRead {
   readonly source: string;
   /** Bytes of the history, unpacked. */
   readonly bytes: number;
-  /** What a person should know of it, in sentences: that a cut last line was left out. */
+  /** Notes for the user, such as that a truncated last line was left out. */
   readonly notes: readonly string[];
-  /** Sentences to be read before the verdict, which may be wrong because of them. */
+  /** Warnings to show before the verdict, because they may make it wrong. */
   readonly doubts: readonly string[];
-  /** What was there at first, where the history says it. */
+  /** The initial value, if the history states one. */
   readonly init?: Json;
   /** The names of its clients, each at the number that it has in the columns; absent where they have none. */
   readonly clients?: readonly string[];

@@ -1,6 +1,7 @@
 /**
- * Finds what simulated programs ask of the real machine. Whatever is asynchronous there comes back at a moment that no seed decides, and
- * what is left to its chance differs from run to run, also where two runs happen to end alike. Slow: for those who look for it.
+ * Finds the calls of simulated programs to the real machine. An asynchronous call there ends at a moment that no seed decides, and its
+ * randomness is not the seed's. So two runs of one seed can differ, even if two happened to end alike. The search is slow: it runs only on
+ * request.
  */
 
 import { AsyncResource, createHook } from 'node:async_hooks';

@@ -1,4 +1,4 @@
-/** `clew/clients`: typed faces of the services that come with Clew, for workloads, scenarios and other programs. */
+/** `clew/clients`: typed clients of the bundled services, for workloads, scenarios and other programs. */
 
 export { Refused } from '../../systems/server.ts';
 export { Face, InDoubt, type Answer, type ServiceClient } from '../workloads/face.ts';

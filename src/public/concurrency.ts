@@ -1,8 +1,8 @@
 /**
  * `clew/concurrency`: finds the interleaving that breaks an asynchronous object of JavaScript, as Lincheck does on the
  * JVM (Koval et al., CAV 2023). Several processes call its methods at the same time; fast-check's scheduler decides
- * whose awaits are resolved first; a model says which results are right. What is found is made small: the fewest calls,
- * the simplest arguments, the fewest changes from one process to another.
+ * whose awaits are resolved first; a model says which results are right. A failure is shrunk to the fewest calls,
+ * the simplest arguments, and the fewest switches between processes.
  *
  * @example
  * await assertConcurrent({
@@ -34,13 +34,12 @@ export type { Call, Scenario } from '../concurrency/scenario.ts';
 export type { Delays, Schedule, Wrapped, WrapOptions } from '../concurrency/schedule.ts';
 
 /**
- * Runs scenarios until one shows a bug or `numRuns` have passed. `valid` is true if all passed, which proves nothing of
- * the interleavings that were not run; false with a counterexample; `'unknown'` if some history could not be checked in
- * time. The same seed gives the same result.
+ * Runs scenarios until one shows a bug or `numRuns` have passed. `valid` is true if all passed, which proves nothing about other
+ * interleavings. It is false with a counterexample, and `'unknown'` if a history could not be checked in time. The same seed gives the same
+ * result.
  *
- * Throws a UsageError for options that make no sense, an operation that the model does not know or whose values are no
- * JSON, and an operation that waits for a real timer or socket. A method that never lets go of the thread (an endless
- * loop without an `await` on the schedule) can't be interrupted.
+ * Throws a UsageError for invalid options, and for an operation that the model does not know, has values that are not JSON, or waits for a
+ * real timer or socket. An endless loop without an `await` on the schedule can't be interrupted.
  */
 export async function checkConcurrent<Subject, State, Arguments extends Record<string, readonly unknown[]>>(
   options: ConcurrencyOptions<Subject, State, Arguments>,
@@ -48,7 +47,7 @@ export async function checkConcurrent<Subject, State, Arguments extends Record<s
   return findInterleaving(concurrencySettings(options), options.model);
 }
 
-/** Like `checkConcurrent`, for a test: throws a ConcurrencyError, with everything in words, unless all runs passed. */
+/** Like `checkConcurrent`, for a test: throws a ConcurrencyError that describes the counterexample, unless all runs passed. */
 export async function assertConcurrent<Subject, State, Arguments extends Record<string, readonly unknown[]>>(
   options: ConcurrencyOptions<Subject, State, Arguments>,
 ): Promise<void> {

@@ -30,5 +30,5 @@ export interface ClewConfig extends Settings<TestWords & FuzzWords & CheckWords>
   readonly check?: Settings<CheckWords>;
 }
 
-/** Gives `config` back; an editor then completes and checks its fields. */
+/** Returns `config` unchanged, so that an editor completes and checks its fields. */
 export const defineConfig = (config: ClewConfig): ClewConfig => config;

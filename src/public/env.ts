@@ -1,6 +1,6 @@
 /**
- * `Env` and what belongs to it, as `clew` exports them. They take whatever `Json` of `clew` allows, which is that of histories and has
- * bigints, so that a system may import everything from `clew`. No message or disk carries a bigint: a protocol never receives one.
+ * `Env` and its parts, as `clew` exports them. They accept the `Json` of `clew`, which is that of histories and includes bigints, so that a
+ * system can import everything from `clew`. Messages and disks carry no bigints: a protocol never receives one.
  */
 
 import type { Json } from '../core/json.ts';

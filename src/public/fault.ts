@@ -1,6 +1,6 @@
 /**
- * `clew/fault`: the parts of which the bundled faults are made, for a fault of your own. A module that exports a
- * `FaultKind` as `fault` can be named by its path: `clew test raft --faults kill,./mine.ts`.
+ * `clew/fault`: the building blocks of the bundled faults, for a fault of your own. Export a `FaultKind` as `fault`, and name the module by
+ * its path: `npx clew test raft --faults kill,./mine.ts`.
  */
 
 export type {

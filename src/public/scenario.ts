@@ -1,10 +1,9 @@
 /**
- * `clew/scenario`: a small language in which known situations read as prose, over the exact simulator. Nothing happens by
- * chance beyond what the seed decides: no random clients, no random faults, and time passes only while the scenario waits.
+ * `clew/scenario`: plays one situation step by step in the simulator. The seed decides all randomness. There are no
+ * random clients and no random faults, and time passes only while the scenario waits.
  *
  * A statement that does not hold ends the scenario with a ScenarioError that says which one, when, and what had happened
- * until then. So does a node that crashes by an exception, an invariant of the system that is broken, and at the end a
- * history of the clients that breaks the system's promise.
+ * until then. So does a node that throws, a broken invariant, or a final history that breaks the system's promise.
  *
  * @example
  * const { transcript } = await scenario({ system: raft, nodes: 3 }, async (t) => {
@@ -61,20 +60,19 @@ export type { InflictedFault, MessageChoice, Scenario } from '../scenario/script
 export type { Step } from '../cluster/steps.ts';
 export type { NodeChoice, NodeChoices } from '../scenario/stage.ts';
 
-/** A scenario of a service whose operations are its own: clients have them as methods. */
+/** The `t` of a scenario for a service with `operations`: its clients have those operations as methods. */
 export type ServiceScenario<Model> = Omit<Scenario, 'client'> & { client(name: string): OwnClient<Model> };
 
-/** The same for servers and services, which run as they are on simulated machines. */
+/** Plays a scenario for a server or a service, which runs unchanged on simulated machines. */
 export async function scenario<Model = object>(
   options: ServiceScenarioOptions & { readonly system: DefinedSystem<Model> },
   tell: (t: ServiceScenario<Model>) => Promise<void>,
 ): Promise<Played>;
-/** As programs know it that were written before services had operations of their own. */
+/** Plays a scenario for a server or a service that has no `operations`. */
 export async function scenario(options: ServiceScenarioOptions, tell: (t: Scenario) => Promise<void>): Promise<Played>;
 /**
- * Plays a scenario: starts all nodes, lets `tell` do what it wants with them, and checks the history. The same options
- * and the same `tell` give the same transcript and hash. Rejects with a ScenarioError for what does not hold, and with a
- * UsageError for what makes no sense.
+ * Plays a scenario: starts all nodes, runs `tell`, and checks the history. The same options and the same `tell` give the same transcript
+ * and hash. Rejects with a ScenarioError if a statement does not hold, and with a UsageError for invalid options or statements.
  */
 // `Parameters<typeof scenario>` takes the last overload. It must stay that of protocols, which older programs use.
 // eslint-disable-next-line @typescript-eslint/unified-signatures

@@ -35,7 +35,7 @@ import { receivedHistory } from '../history/received.ts';
 
 export type { CheckOptions };
 
-/** How to check, how to read what is not read yet, and `init`: the initial value, as `withInit` takes it. */
+/** Options of the check, options for reading a file or text, and `init`: the initial value, as `withInit` takes it. */
 export interface MatcherOptions extends CheckOptions, Omit<ReadColumnsOptions, 'stdin'> {
   readonly init?: Json;
 }
@@ -45,44 +45,41 @@ declare module 'vitest' {
   // eslint-disable-next-line @typescript-eslint/no-unused-vars
   interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> {
     /**
-     * Passes if the operations of the history could have happened one at a time, each between its invocation and its
-     * completion, as `model` says: a model, or the name of one (`clew list models`). The history is whatever `clew check`
-     * reads, as a path, a file URL, text or bytes; or a list of operations; or columns. The message of a failure is the
-     * evidence: the operation that has no place, the states that were possible, the orders that lead there, and the few
-     * operations that fail by themselves.
+     * Passes if the history is linearizable for `model`: a model, or its name (`npx clew list models`). The history is anything that `clew
+     * check` reads, as a path, a file URL, text or bytes; or a list of operations; or columns. A failure shows the operation that fits no
+     * order, the states that were possible with the orders that lead to them, and the few operations that fail by themselves.
      *
-     * Fails, with `.not` as well as without, where that could not be decided within the budgets of `options` (by default
-     * a minute and a gigabyte), and for what is no history of the model.
+     * Fails even under `.not` if the check exceeds the budgets in `options` (by default a minute and a gigabyte), or if the value is not a
+     * history of the model.
      */
     toBeLinearizable: <State>(model: Model<State> | ModelName, options?: MatcherOptions) => R;
     /** As `toBeConsistent('serializable')`. */
     toBeSerializable: (options?: ConsistencyOptions) => R;
     /**
-     * Passes if the history satisfies a model of consistency or a level of isolation, by any of its names (`clew list
-     * consistency`). The message of a failure has the few operations that break it by themselves, and why. Histories are
-     * those of `toBeLinearizable`; fails, with `.not` as well, where that could not be decided.
+     * Passes if the history satisfies a consistency model or an isolation level, by any of its names (`npx clew list consistency`). A
+     * failure shows the few operations that break it, and why. Takes the same histories as `toBeLinearizable`. Fails even under `.not` if
+     * the check is undecided.
      */
     toBeConsistent: (model: string, options?: ConsistencyOptions) => R;
 
     /**
-     * Passes if `checker` finds nothing wrong with the history: a checker, or the name of one for a kind of data (`clew list
-     * checkers`), such as `'total-queue'`. The history is what `toBeLinearizable` takes. Fails, with `.not` as well as without, where
-     * that could not be decided.
+     * Passes if `checker` finds nothing wrong: a checker, or a name such as `'total-queue'` (`npx clew list checkers`). Takes the same
+     * histories as `toBeLinearizable`. Fails even under `.not` if the check is undecided.
      */
     toPass: (checker: Checker | DataKindName, options?: Omit<ReadColumnsOptions, 'stdin'>) => R;
   }
 }
 
-/** How to read what is not read yet, and what else `clew check --consistency` takes. */
+/** Options for reading a file or text, and the other options of `clew check --consistency`. */
 export interface ConsistencyOptions
   extends
     Pick<SpectrumOptions, 'init' | 'timeBudgetMs' | 'memoryBudgetBytes'>,
     Omit<ReadColumnsOptions, 'stdin' | 'lists'> {
-  /** What reads of transactions on lists may show, such as `internal`. */
+  /** Anomalies to tolerate in transactions on lists, such as `internal`. */
   readonly allow?: readonly ReadAnomaly[];
   /** Of transactions: what is known of the versions of a key, such as `['linearizable-keys']` (docs/transactions.md). */
   readonly assume?: readonly KeyAssumption[];
-  /** Writes in the order in which the database committed them; they need not be all. */
+  /** Writes in the order in which the database committed them. The list may be incomplete. */
   readonly order?: readonly CommittedVersion[];
 }
 
@@ -92,7 +89,7 @@ export interface MatcherResult {
   readonly message: () => string;
 }
 
-/** The matcher itself, for `expect.extend({ toBeLinearizable })`. Throws a UsageError for what is no history. */
+/** The matcher itself, for `expect.extend({ toBeLinearizable })`. Throws a UsageError if the value is not a history. */
 export function toBeLinearizable<State>(
   this: { readonly isNot?: boolean },
   received: unknown,
@@ -129,7 +126,7 @@ export function toBeSerializable(
   return judgedAs('serializable', received, options, this.isNot === true);
 }
 
-/** Throws a UsageError for an unknown model and for what is no history. */
+/** Throws a UsageError if the model is unknown or the value is not a history. */
 export function toBeConsistent(
   this: { readonly isNot?: boolean },
   received: unknown,
@@ -176,7 +173,7 @@ function judgedAs(
   }
 }
 
-/** The matcher itself. Throws a UsageError for what is no history. */
+/** The matcher itself. Throws a UsageError if the value is not a history. */
 export function toPass(
   this: { readonly isNot?: boolean },
   received: unknown,

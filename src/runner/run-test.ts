@@ -13,9 +13,9 @@ import { planTest, type PlannedRun } from './test-plan.ts';
 
 export interface RunResult {
   readonly valid: Valid;
-  /** Crash beats invalid beats unknown beats valid. Data that could not be kept are a crash. */
+  /** The exit code of the worst run: crash, then invalid, unknown, valid. A failure to save a run's files counts as a crash. */
   readonly exitCode: number;
-  /** How many runs were to be done; fewer were when one broke, or failed and that was to end it. */
+  /** How many runs were requested. Fewer were made if one broke, or failed under `failFast`. */
   readonly asked: number;
   readonly runs: readonly RunSummary[];
 }

@@ -1,6 +1,6 @@
 /**
- * The options of `clew test`, a row each: its flag, what it says in the plan of a run, and how a command says it that does the run
- * again. `resolve-test.ts` makes a plan of what was asked for.
+ * The options of `clew test`, a row each. A row has the flag, says how the option enters a run's plan, and how it appears in the command
+ * that repeats the run. `resolve-test.ts` makes the plan.
  */
 
 import type { FaultKind } from '../../nemesis/fault.ts';
@@ -19,11 +19,11 @@ import { clewCommand, quote, settingWord } from './shell.ts';
 
 export const randomSeed = (): number => Math.floor(Math.random() * 2 ** 32);
 
-/** As asked for; everything but the system has a default. */
+/** The options of `runTest`. Everything but the system has a default. */
 export interface TestOptions {
   /** The name of a bundled system, or the path of a module that exports `system`. */
   readonly system: string;
-  /** The name of one that the system serves, or the path of a module that exports `workload`. */
+  /** The name of a workload that the system serves, or the path of a module that exports `workload`. */
   readonly workload?: string;
   /**
    * Names of bundled faults, paths of modules that export `fault`, `['all']` or `['none']`. The default is all, for a
@@ -51,7 +51,7 @@ export interface TestOptions {
   /** `invariants`: simulated runs are judged by what clients see alone. */
   readonly without?: Omission;
   readonly storeDirectory?: string;
-  /** Places the history among the models of consistency besides. */
+  /** Also finds the consistency models that the history satisfies, as `--consistency spectrum` does. */
   readonly consistency?: boolean;
   /** The model of consistency that must hold. */
   readonly atLeast?: string;

@@ -5,7 +5,7 @@ import type { Duration } from './duration.ts';
 import type { ScenarioOperation } from './scenario-operation.ts';
 import type { NodeChoice } from './stage.ts';
 
-/** What can be asked for. The request goes out at once; what is said of the operation then lets time pass. */
+/** The operations of a client. The request is sent at once; time passes when you await an assertion about the operation. */
 export interface Asking {
   read(key: string): ScenarioOperation;
   write(key: string, value: Json): ScenarioOperation;
@@ -18,8 +18,8 @@ export interface Asking {
 
 export interface ScenarioClient extends Asking {
   readonly name: string;
-  /** The same client, asking this node and no other: where it is redirected, it was refused. */
+  /** The same client, asking only this node. A redirect counts as a refusal. */
   at(node: NodeChoice): ScenarioClient;
-  /** The same client, waiting so long for an answer (default 1 s). */
+  /** The same client, with this timeout (default 1 s). */
   within(timeout: Duration): ScenarioClient;
 }

@@ -1,8 +1,8 @@
-/** What becomes of single messages: the first rule that takes one decides, the others pass. */
+/** Rules for single messages. The first rule that matches a message decides; other messages pass. */
 
 import type { Json, MessageSummary, NodeId } from '../../systems/protocol.ts';
 
-/** Which messages a rule takes: those that are all of what is given. */
+/** A rule matches the messages that have all given fields. */
 export interface Messages {
   readonly from?: readonly NodeId[];
   readonly to?: readonly NodeId[];
@@ -13,17 +13,17 @@ export interface Messages {
 
 /** A rule in force. */
 export interface MessageRule {
-  /** Messages that it has taken. */
+  /** How many messages the rule has matched. */
   taken(): number;
-  /** From now on it takes none. */
+  /** Ends the rule. */
   end(): void;
 }
 
 /** A rule that keeps messages back. */
 export interface HeldMessages extends MessageRule {
-  /** Messages that are held now. */
+  /** How many messages are held now. */
   held(): number;
-  /** Lets those that are held go on their way, in their order; more may be held after. */
+  /** Sends the held messages on, in order. The rule stays in force. */
   release(): void;
 }
 

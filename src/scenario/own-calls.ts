@@ -15,21 +15,21 @@ import type { Outcome, SystemOutcome } from './attempt.ts';
 import type { ScenarioClient } from './client-face.ts';
 import type { ScenarioOperation } from './scenario-operation.ts';
 
-/** A call of an operation whose answer is known by the class. */
+/** A call of a service's operation. The class gives the type of its answer. */
 export interface OwnCall<Answer> extends Omit<ScenarioOperation, 'returns' | 'again'> {
-  /** It was answered so. */
+  /** Asserts that the call gets this answer. */
   returns(answer: Answer): Promise<void>;
-  /** Lets time pass until the answer is there, and gives it: an id for later calls. Fails if there is none. */
+  /** Waits for the answer and returns it, such as an id for later calls. Fails if there is none. */
   answer(): Promise<Answer>;
 }
 
-/** The client of a service: its own operations, and before them whom it asks, and about which show, say. */
+/** The client of a service. It has the service's operations as methods, and methods that choose the node and the object to ask about. */
 export type OwnClient<Model> = {
   readonly [Name in MethodsOf<Model>]: (...given: GivenTo<Model[Name]>) => OwnCall<AnswerOf<Model[Name]>>;
 } & Omit<ScenarioClient, MethodsOf<Model> | 'at' | 'within'> & {
     at(node: Parameters<ScenarioClient['at']>[0]): OwnClient<Model>;
     within(timeout: Parameters<ScenarioClient['within']>[0]): OwnClient<Model>;
-    /** The same client, asking about this show, say; by default about the first. */
+    /** The same client, asking about this one of the objects that `each` names. By default it asks about the first. */
     on(name: string): OwnClient<Model>;
   };
 

@@ -15,14 +15,14 @@ import {
 import { script, type Scenario } from './script.ts';
 import { stage as stageFor, type Stage } from './stage.ts';
 
-/** What a scenario that came to its end leaves. */
+/** The result of a scenario that passed. */
 export interface Played {
   /** One line an event, in fixed columns; the same on every machine. */
   readonly transcript: string;
-  /** Of services with PostgreSQL: the transactions that have overlapped, side by side. Empty if there were none. */
+  /** For a service with PostgreSQL: the transactions that overlapped, side by side. Empty if there were none. */
   readonly transactions: string;
   readonly history: History;
-  /** Of everything that happened in the simulator. */
+  /** The hash of all events in the simulator. */
   readonly hash: string;
 }
 

@@ -1,4 +1,4 @@
-/** What a scenario says of one node. A statement that does not hold ends the scenario. */
+/** Assertions about one node. One that does not hold ends the scenario. */
 
 import type { LogView, NodeId, NodeView } from '../../systems/protocol.ts';
 import { UsageError } from '../core/errors.ts';
@@ -8,21 +8,21 @@ import { logText } from '../transcript/idiom.ts';
 
 export interface ScenarioNode {
   readonly id: NodeId;
-  /** What is seen of it now. */
+  /** The node's current state. */
   view(): NodeView;
 
   isUp(): void;
   isDown(): void;
   isLeader(): void;
-  /** It is up and does not lead. */
+  /** Asserts that the node is up and does not lead. */
   isNotLeader(): void;
   hasRole(role: string): void;
   hasTerm(term: number): void;
-  /** Its log, entry by entry: `'1 1 4'`, or `'(10) 4'` where the first ten stand in a snapshot only. */
+  /** Asserts the node's log, entry by entry: `'1 1 4'`, or `'(10) 4'` if the first ten entries are only in a snapshot. */
   hasLog(log: string): void;
-  /** Its log ends with these entries. */
+  /** Asserts that the node's log ends with these entries. */
   hasLogEnding(entries: string): void;
-  /** Of its log, so many entries are committed. */
+  /** Asserts the number of committed entries. */
   hasCommitted(entries: number): void;
 
   /** Lets time pass until it leads; fails after `within` (default 5 s). */

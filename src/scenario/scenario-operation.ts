@@ -1,4 +1,4 @@
-/** One operation of a client: what it asks for, the requests that were sent for it, and what is said of its outcome. */
+/** One operation of a client: its requests, and assertions about its outcome. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { ClientOperation, Json } from '../../systems/protocol.ts';
@@ -6,7 +6,7 @@ import { UsageError } from '../core/errors.ts';
 import type { Outcome } from './attempt.ts';
 import type { NodeChoice, Stage } from './stage.ts';
 
-/** Statements let time pass until the outcome is known, and fail if it is another one. */
+/** Each assertion waits until the outcome is known, and fails if the outcome differs. */
 export interface ScenarioOperation {
   /** It happened, and the client was told. */
   isAcknowledged(): Promise<void>;
@@ -19,8 +19,8 @@ export interface ScenarioOperation {
   /** Lets time pass until the outcome is known. */
   outcome(): Promise<Outcome>;
   /**
-   * Sends the very same request once more, to `node` or to whoever serves it: the same session, the same sequence number.
-   * Also while the first one is still under way. A UsageError for a command outside of a session, which might happen twice.
+   * Resends the request with the same session and sequence number, to `node` or to whichever node serves it. The first request may still be
+   * in flight. Throws a UsageError for a command without a session, which might be applied twice.
    */
   again(node?: NodeChoice): ScenarioOperation;
 }

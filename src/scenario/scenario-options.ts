@@ -1,4 +1,4 @@
-/** What a scenario is played with. */
+/** The options of a scenario. */
 
 import { titleOf } from '../../checkers/spectrum/lattice.ts';
 import { consistency } from '../../checkers/spectrum/spectrum.ts';
@@ -12,13 +12,13 @@ import { usualWorkloads } from '../workloads/index.ts';
 import { notRefuted, passes, type HistoryPromise } from '../workloads/promises.ts';
 import type { Workload } from '../workloads/workload.ts';
 
-/** How a system is shown. `name` says nothing: it is there for idioms that have one. */
+/** How a system is shown. `name` is accepted and ignored. */
 export interface ScenarioIdiom extends Idiom {
   readonly name?: string;
 }
 
 interface CommonOptions {
-  /** How many; they are called `n1`, `n2`, …, and picked by number from 1. Default: the system's usual number, or 3. */
+  /** The number of nodes. They are called `n1`, `n2`, …, and picked by number from 1. Default: the system's usual number, or 3. */
   readonly nodes?: number;
   /** Decides everything that is left to chance. Default 1. */
   readonly seed?: number;
@@ -35,18 +35,18 @@ export interface ScenarioOptions extends CommonOptions {
   readonly system: System;
   /** The bug planted in all nodes. */
   readonly mutant?: string | null;
-  /** What nodes find on their disks when they start first, by number. Absent: nothing. See `raftDisk`. */
+  /** The initial contents of the nodes' disks, by node number. Absent: empty. See `raftDisk`. */
   readonly disks?: Readonly<Record<number, DiskImage>>;
   /** Nothing happens by itself: no message arrives and no timer fires unless `t.follow` says so. */
   readonly still?: boolean;
 }
 
-/** For a system of servers, which are scripts for Node.js. */
+/** The options for a server or a service whose programs run in the simulator. */
 export interface ServiceScenarioOptions extends CommonOptions {
   readonly system: ServerSystem;
   /**
-   * The path or `file:` address of the module that exports `system`: its clients run simulated, too, and are loaded from there.
-   * Default: the module that has called `defineSystem`.
+   * The path or `file:` URL of the module that exports `system`. Clients run in the simulator too, and are loaded from there. Default: the
+   * module that called `defineSystem`.
    */
   readonly module?: string;
 }

@@ -1,4 +1,4 @@
-/** The words of a scenario: faults, messages, clients, statements. What has no `await` takes no time. */
+/** The methods of a scenario: faults, messages, clients, assertions. A method that returns no promise takes no virtual time. */
 
 import { administered } from '../workloads/protocol-client.ts';
 import type { Json, NodeId } from '../../systems/protocol.ts';
@@ -19,11 +19,11 @@ import type { Fate, HeldMessages, MessageRule, Messages } from './message-rules.
 import type { ProtocolWord } from './protocol-words.ts';
 import { scenarioNode, type ScenarioNode } from './scenario-node.ts';
 
-/** Which messages: those that are all of what is given. */
+/** Selects the messages that match all given fields. */
 export interface MessageChoice {
   readonly from?: NodeChoices;
   readonly to?: NodeChoices;
-  /** As the transcript's idiom calls it; of most systems the message's `type`. */
+  /** The kind of message, as the system's idiom names it; for most systems the message's `type`. */
   readonly kind?: string;
   /** Looks at the message itself, in the protocol's own form. */
   readonly where?: (message: Json) => boolean;
@@ -39,26 +39,26 @@ export interface Scenario extends Asking {
 
   readonly nodes: readonly ScenarioNode[];
   node(choice: NodeChoice): ScenarioNode;
-  /** Lets time pass until some node leads, at most 10 s, and gives the one of the highest term. */
+  /** Waits up to 10 s until a node leads, and returns the leader with the highest term. */
   leader(): Promise<ScenarioNode>;
-  /** As `leader`, but for those that are no news. */
+  /** Like `leader`, but ignores the nodes in `old`. */
   leaderOtherThan(old: NodeChoices): Promise<ScenarioNode>;
-  /** Those that are up and do not lead. */
+  /** The nodes that are up and do not lead. */
   followers(): readonly ScenarioNode[];
-  /** From now on only these stand for election; without any, all do. The timers of the others are late. */
+  /** From now on only these nodes stand for election; the others' election timers are delayed. Without arguments, all nodes do. */
   candidates(...choices: readonly NodeChoice[]): void;
   /** Lets time pass until this node leads, while no other stands for election. */
   elect(choice: NodeChoice, within?: Duration): Promise<ScenarioNode>;
-  /** All nodes that are up have the same log, entry by entry, as far as none has it in a snapshot only. */
+  /** Asserts that all running nodes have the same log. Entries that a node has only in a snapshot are not compared. */
   logsAgree(): void;
 
   // The network
 
-  /** Cuts these off from all others, both ways. */
+  /** Cuts these nodes off from all others, both ways. */
   isolate(choices: NodeChoices): void;
-  /** Cuts what `from` sends to `to`; with `'both'` what comes back as well. Earlier cuts stay. */
+  /** Drops the messages from `from` to `to`; with `'both'`, in both directions. Earlier cuts stay. */
   cut(from: NodeChoices, to: NodeChoices, ways?: 'one' | 'both'): void;
-  /** Lets only those of the same group hear each other. */
+  /** Lets only nodes of the same group hear each other. */
   partition(...groups: readonly (readonly NodeChoice[])[]): void;
   /** Ends all cuts. */
   heal(): void;
@@ -71,18 +71,18 @@ export interface Scenario extends Asking {
 
   // Processes
 
-  /** Ends the process at once; what it had not synced is lost, or, of a sync that is under way, may be. */
+  /** Kills the process at once. Unsynced writes are lost; writes of a sync in progress may be lost. */
   crash(choices: NodeChoices): void;
   /** Starts the process on the disk that it left. */
   restart(choices: NodeChoices): Promise<void>;
-  /** Makes the process stand still. What comes meanwhile waits for it, and its clocks go on. */
+  /** Pauses the process. Messages wait for it, and its clocks keep running. */
   pause(choices: NodeChoices): void;
   resume(choices: NodeChoices): void;
   /** All other faults of the simulator: disks, clocks, slow nodes. */
   readonly faults: FaultControl;
   /**
-   * Begins a fault as `--faults` has them: the name of a bundled one, or a `FaultKind` of your own. `plan` is its plan, or
-   * a shape for which the scenario's seed draws one. Nodes that the scenario itself has crashed or paused count as running.
+   * Begins a fault of `--faults`: the name of a bundled one, or a `FaultKind` of your own. `plan` is its plan, or a shape for which the
+   * scenario's seed draws a plan. Nodes that the scenario itself has crashed or paused count as running.
    */
   inflict(fault: string | FaultKind, plan: FaultPlan | string): Promise<InflictedFault>;
 
@@ -90,21 +90,21 @@ export interface Scenario extends Asking {
 
   /** The client of this name, for reads and for commands that are sent once. */
   client(name: string): ScenarioClient;
-  /** The same, with a session, in which a command may be sent again. */
+  /** The client of this name with a session, in which a command may be sent again. */
   session(name: string): Promise<ScenarioClient>;
 
   // Time
 
   /**
-   * Lets these things happen, one after the other, as `clew explore` has found them: they stand in `schedule.json`. What can't happen,
-   * since the protocol is another one now, is left out and noted. Only where the scenario is `still`.
+   * Plays the steps that `clew explore` has found, which are in `schedule.json`. A step that is impossible because the protocol has changed
+   * is skipped and noted. Needs the option `still`.
    */
   follow(steps: readonly Step[]): Promise<void>;
   /** Lets time pass. */
   runFor(duration: Duration): Promise<void>;
   /**
-   * Lets time pass until `condition`, which is looked at after every event, gives something else than false and no
-   * statement in it fails; gives that. Fails after `within` (default 10 s).
+   * Calls `condition` after every event, until no assertion in it fails and it returns something other than false; returns that value.
+   * Fails after `within` (default 10 s).
    */
   until<T>(condition: () => T, within?: Duration): Promise<Exclude<T, false>>;
 }
@@ -112,7 +112,7 @@ export interface Scenario extends Asking {
 /** A fault in force. */
 export interface InflictedFault {
   readonly plan: FaultPlan;
-  /** Ends it; resolves when nothing is left of it. */
+  /** Ends the fault, and resolves once it is fully undone. */
   end(): Promise<void>;
 }
 

@@ -1,15 +1,15 @@
 /**
- * Typed faces for programs: each is one thing that a service keeps under a name, such as a lock. All of them stand on one way to
- * ask, which `protocolClient` gives, and which is all that they need.
+ * The base of the typed clients. Each stands for one named object of a service, such as a lock, and needs only a `ServiceClient`, such as
+ * that of `protocolClient`.
  *
- * A method resolves with what the service answered. It rejects with `Refused` if nothing has happened and nothing will, and with
- * `InDoubt` if nobody knows: it may have happened, or happen yet.
+ * A method resolves with the service's answer. It rejects with `Refused` if nothing has happened and nothing will. It rejects with
+ * `InDoubt` if the operation may have happened, or may happen later.
  */
 
 import type { Json, Request } from '../../systems/protocol.ts';
 import { Refused } from '../../systems/server.ts';
 
-/** What became of a request, in the three ways in which operations end. */
+/** The outcome of a request: `ok`, `fail` or `info`. */
 export interface Answer {
   readonly type: 'ok' | 'fail' | 'info';
   readonly value: Json;
@@ -24,12 +24,12 @@ export interface ServiceClient {
   command(request: Request): Promise<Answer>;
 }
 
-/** Nobody knows whether it happened, and it may happen even later. */
+/** The outcome is unknown: the operation may have happened, or may happen later. */
 export class InDoubt extends Error {
   override readonly name = 'InDoubt';
 }
 
-/** What the faces have in common: a client, and the name under which the service keeps the thing. */
+/** The base class of the typed clients: a `ServiceClient`, and the name of the object at the service. */
 export abstract class Face {
   readonly #client: ServiceClient;
   readonly name: string;

@@ -15,7 +15,7 @@ export interface HistoryPromise {
   readonly statement: string;
   /** Why `history` breaks it, with the evidence; null where it does not. */
   problem(history: History): string | null;
-  /** The same of a history that may say too little to decide. Absent: every history does. */
+  /** The promise for a history that may be too short to decide. Absent: every history is enough. */
   readonly ifDecided?: HistoryPromise;
 }
 
@@ -42,7 +42,7 @@ export function notRefuted(checker: Checker): HistoryPromise {
   };
 }
 
-/** The promise of an order that `model` allows, in which each operation has a place between its call and its answer. */
+/** The promise that the history is linearizable for `model`. */
 export function linearizableAs<State>(model: Model<State>): HistoryPromise {
   return { statement: linearizable, problem: (history) => misfit(history, model) };
 }

@@ -26,7 +26,7 @@ export interface ProtocolClientOptions {
 
 export const clientDefaults: ProtocolClientOptions = { attemptMs: 600, operationMs: 2500, backoffMs: 40 };
 
-/** What became of a request. The value is what nodes speak, plain JSON, so that the next request can contain it. */
+/** The outcome of a request. The value is plain JSON, so that the next request can contain it. */
 export interface Answered extends Completion {
   readonly value: Json;
 }
@@ -86,7 +86,7 @@ function makeLines(cluster: Pick<Cluster, 'clock' | 'connect'>) {
   return { open, sending, close: connections.close };
 }
 
-/** A client bound to `home`: that is where it asks first, and again whenever it is lost. */
+/** A client that asks the node `home` first, and again whenever it knows no leader. */
 export function protocolClient(
   cluster: Pick<Cluster, 'nodes' | 'clock' | 'connect'>,
   home: NodeId,

@@ -31,8 +31,8 @@ export function serviceClient(cluster: Cluster, home: NodeId, process: number): 
 }
 
 /**
- * Sends each operation as a request of the same name, key and value: `read` as a query, everything else as a command. Of systems
- * that survive traitors it asks all nodes, and of servers the one that it belongs to.
+ * Sends each operation as a request with the same name, key and value: `read` as a query, everything else as a command. For a Byzantine
+ * system it asks all nodes; for a server, only its own node.
  */
 export function requestClient(cluster: Cluster, home: NodeId, process: number): Client {
   if (cluster.runsServers === true) return serverClient(cluster, home);

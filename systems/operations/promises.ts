@@ -1,6 +1,6 @@
 /**
- * A service by its own operations, and the class that says what they have to answer: one that answers as the service should if one client
- * after the other called it.
+ * The types for a service that is defined by its own operations, and by a class that answers as the service should when clients call it one
+ * at a time.
  */
 
 import type { Arbitrary } from 'fast-check';
@@ -13,12 +13,12 @@ export interface RequestOptions {
 }
 
 /**
- * Requests to the node that a client is bound to. They resolve to the body of the answer: what JSON it is, or else its text. An answer with
- * a status of 400 or more ends the call; see `httpClient`.
+ * Requests to the client's node. Each resolves to the response body, parsed if it is JSON. A status of 400 or more ends the call; see
+ * `httpClient`.
  */
 export interface Http {
   readonly node: ServerNode;
-  /** Who calls: each client of a run is somebody else, and stays so. */
+  /** The name of this client. It is unique in the run, and never changes. */
   readonly user: string;
   // The compiler can't know what a service answers.
   /* eslint-disable @typescript-eslint/no-explicit-any */
@@ -38,64 +38,64 @@ export type AnswerOf<Call> = Call extends (...given: never[]) => infer Answer ? 
 
 type Arguments<Given extends readonly unknown[]> = { readonly [Index in keyof Given]: Arbitrary<Given[Index]> };
 
-/** One of the operations. `Given` are the types of its arguments, which those of the class's method say. */
+/** One operation of a service. `Given` are the types of its arguments, taken from the class's method. */
 export type ServiceOperation<Given extends readonly unknown[] = readonly unknown[], Each extends string = string> = {
   /**
-   * Asks the service. What it returns, or its promise resolves to, is the answer. After what it throws nobody knows whether it happened,
-   * unless that is a `Refused`: then it did not, and the class does not hear of it.
+   * Calls the service, and returns or resolves to the answer. If it throws a `Refused`, the operation did not happen and the class is not
+   * called. After any other error the outcome is unknown.
    */
   readonly call: (client: Http & Readonly<Record<Each, string>>, ...given: Given) => unknown;
-  /** How often it is called beside the others. Default 1. */
+  /** How often the operation is called, relative to the others. Default 1. */
   readonly weight?: number;
-  /** The service may do it once more by itself, later: a job that is handed out at least once. */
+  /** The service may repeat the operation by itself later, such as a job that is delivered at least once. */
   readonly mayHappenAgain?: boolean;
   /**
-   * Whether it is asked again when all faults are over, until nothing new is answered. By default operations are that only look; jobs have to be
-   * taken, for `inTheEnd` to know whether one is lost.
+   * Whether Clew calls the operation again after the faults, until the answers stop changing. Default: true for read-only operations. Set
+   * it for an operation that takes jobs, so that `inTheEnd` can tell whether a job was lost.
    */
   readonly atTheEnd?: boolean;
 } & ([] extends Given
   ? { readonly arguments?: Arguments<Given> }
   : {
-      /** How to draw each argument. */
+      /** A fast-check arbitrary for each argument, or `resultOf(…)`. */
       readonly arguments: Arguments<Given>;
     });
 
-/** A call as clients saw it, for statements about many. */
+/** One call as its client saw it, for `inTheEnd` and `sometimes`. */
 export interface Seen {
   readonly name: string;
   readonly given: readonly Json[];
-  /** Undefined if it was refused, and if nobody heard an answer. */
+  /** Undefined if the call was refused or got no answer. */
   readonly answer: Json | undefined;
   readonly refused: boolean;
-  /** Nobody heard an answer: it may have happened, or happen yet. */
+  /** The call got no answer: it may have happened, or may happen later. */
   readonly isUnknown: boolean;
-  /** It was called when all faults were over, and work in the background had had its time. */
+  /** The call was made after the faults, once background work had had time to finish. */
   readonly atTheEnd: boolean;
   readonly user: string;
 }
 
-/** Weaker promises are those of the same class. */
+/** The values of `holds`, the default first. */
 export const holdings = ['one at a time', 'own changes', 'in the end'] as const;
 
-/** What the operations and the class are part of. */
+/** The fields of a definition that say what a service does and what it promises. */
 export interface Promises<Model = object, Each extends string = string> {
   readonly operations: { readonly [Name in MethodsOf<Model>]?: ServiceOperation<GivenTo<Model[Name]>, Each> };
-  /** Answers as the service should if one client after the other called it. A method that throws has refused. */
+  /** A class that answers as the service should when clients call it one at a time. A method refuses by throwing. */
   readonly promise: new () => Model;
   /**
-   * There are many of what the class is: `show`. Clew makes up names, starts a fresh one now and then, and hands `call` the name
-   * under this one.
+   * What one object of the class stands for, if the service has many: `'show'`, say. Clew makes up names for them, starts a fresh one now
+   * and then, and passes the name to `call` in a field of this name.
    */
   readonly each?: Each;
   /**
-   * How much of the class clients can rely on:
-   * - `one at a time` (default): all answers are as if one client after the other had called it.
-   * - `own changes`: each user sees what he has done himself, and may or may not see what others have.
-   * - `in the end`: until all faults are over, answers of operations that change nothing may be old.
+   * How closely the service follows the class:
+   * - `one at a time` (default): all answers are as if clients had called the class one at a time.
+   * - `own changes`: each client sees its own changes, and may or may not see those of others.
+   * - `in the end`: read-only operations may give stale answers until all faults are over.
    */
   readonly holds?: (typeof holdings)[number];
-  /** Sentences that hold of every answer, by operation. */
+  /** Named properties of every answer, with a predicate for each operation. */
   readonly always?: Readonly<
     Record<
       string,
@@ -107,9 +107,12 @@ export interface Promises<Model = object, Each extends string = string> {
       }
     >
   >;
-  /** Sentences that hold of all calls of one show, say, once all faults are over. A text says what is wrong: `order 7 was never packed`. */
+  /**
+   * Named properties of all calls to one object, checked after the faults. Return a string to say what is wrong: `order 7 was never
+   * packed`.
+   */
   readonly inTheEnd?: Readonly<Record<string, (seen: readonly Seen[]) => boolean | string>>;
-  /** What has to come about in some run of a campaign, or that has not tested much. */
+  /** Named situations that some run of a campaign should reach. The campaign lists those that no run reached. */
   readonly sometimes?: Readonly<Record<string, (seen: readonly Seen[]) => boolean>>;
 }
 
@@ -129,14 +132,14 @@ export interface AnyOperation {
   readonly atTheEnd?: boolean;
 }
 
-/** An answer that says no. The class says the same by throwing. */
+/** The service's refusal of an operation. The class refuses by throwing. */
 export type Refusal = {
-  /** A status such as 409, which is compared with `status` of what the class throws, or else words, which are not. */
+  /** A status such as 409, which must match the `status` of the class's error; or a text, which is not compared. */
   readonly refused: number | string;
   readonly why?: string;
 };
 
-/** For `call`, where it is not by http that the service says no: `return refusal('taken')`. */
+/** Reports a refusal from a `call` that does not use the HTTP helpers: `return refusal('taken')`. */
 export const refusal = (refused: number | string, why?: string): Refusal =>
   why === undefined ? { refused } : { refused, why };
 

@@ -1,15 +1,15 @@
-/** From a definition by operations to one by clients and workloads, as all others are. */
+/** Turns a definition with `operations` into one with a client and a workload. */
 
 import type { ServerDefinition } from '../server.ts';
 import { callingClient } from './client.ts';
 import type { AnyPromises, Promises } from './promises.ts';
 
-/** A service by its own operations: Clew makes clients and a workload of them. */
+/** The argument of `defineSystem` for a service with `operations`. Clew makes the client and the workload from them. */
 export type ServiceDefinition<Model, Each extends string> = Omit<ServerDefinition, 'promise' | 'client' | 'workloads'> &
   Partial<Pick<ServerDefinition, 'client' | 'workloads'>> &
   Promises<Model, Each>;
 
-/** What a service's own operations come to: clients that do them, and the workload that asks for them. */
+/** Adds the client that calls a service's operations, and the workload that draws them. */
 export function withClients<Model, Each extends string>(definition: ServiceDefinition<Model, Each>): ServerDefinition {
   const { operations, promise, each, holds, always, inTheEnd, sometimes, ...others } = definition;
   const promises = { operations, promise, each, holds, always, inTheEnd, sometimes } as unknown as AnyPromises;

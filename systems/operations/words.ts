@@ -1,4 +1,6 @@
-/** What definitions of services say besides types: arguments that stand for earlier answers, and what the class leaves open. */
+/**
+ * Helpers for definitions of services: `resultOf` for arguments, and `newId` and `oneOf` for choices that the class leaves to the service.
+ */
 
 import { createRequire } from 'node:module';
 import type * as FastCheck from 'fast-check';
@@ -16,7 +18,7 @@ export interface ResultOf {
 
 const require = createRequire(import.meta.url);
 
-/** An argument: what an earlier call answered, such as the id of a booking. `part` is a field of the answer. */
+/** An argument that is the answer of an earlier call, such as the id of a booking. `part` picks a field of that answer. */
 // The compiler can't know what a service answers.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 export function resultOf(operation: string, part = ''): Arbitrary<any> {
@@ -53,6 +55,6 @@ export const newId = (): string =>
   // A class that is called by itself, as in a test of its own, gets some.
   (shared[choosing]?.newId() ?? `id${++made}`) as string;
 
-/** For the class: one of these, whichever the service takes. `oneOf([true, false])` also says whether a time is over. */
+/** For the class: the service may choose any of these values. `oneOf([true, false])` can also say whether something has expired. */
 export const oneOf = <Choice>(choices: readonly Choice[]): Choice =>
   (shared[choosing] === undefined ? choices[0] : shared[choosing].oneOf(choices)) as Choice;

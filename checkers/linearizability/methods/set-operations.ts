@@ -74,9 +74,9 @@ export function shownBy({ columns, output }: Part, place: number): readonly Json
 }
 
 /**
- * Of each element, the limits between which it has come into the set, as far as the operations on it alone tell:
- * after somebody had begun to add it; before an add of it returned, or a test that found it. Positions, and the places
- * that set them (`NO_PLACE` for what was there at first).
+ * For each element, the earliest and latest position at which it can have been added, by the operations on it alone. The earliest is the
+ * first invocation of an add. The latest is the first return of an add, or of a test that found the element. Each position comes with the
+ * place of its operation (`NO_PLACE` for an initial element).
  */
 export interface Arrivals {
   readonly adds: Int32Array;

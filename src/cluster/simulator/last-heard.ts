@@ -20,7 +20,7 @@ export interface LastHeard {
   arrived(link: Link): void;
   /** Begins to ping. */
   start(): void;
-  /** The next round of pings begins, or one has come to the end of its link. No node notices: it is no news. */
+  /** Starts the next round of pings, or delivers one. Returns false: nodes don't see pings. */
   perform(event: PingEvent): false;
   /** For each peer ms since `node` heard it last; one never heard counts from the start. */
   heardMs(node: Peer): Readonly<Record<NodeId, number>>;

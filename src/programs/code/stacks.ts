@@ -30,7 +30,7 @@ const between = /\(node:(?:async_hooks|internal\/process\/task_queues):|^(?:Asyn
 const isTurn = (name: string): boolean => isOwn(name) && /\bprocess\.[jt]s$/.test(name);
 const isAwaited = (frame: NodeJS.CallSite): boolean => (frame as { isAsync?: () => boolean }).isAsync?.() === true;
 
-/** Below a turn of the process is what drives the world; only what was awaited is the program's again. */
+/** Frames below `process.ts` are the simulator's. Async frames there are the program's. */
 export function programStack(error: unknown, all: readonly NodeJS.CallSite[]): string {
   const kept: string[] = [];
   let isBelow = false;

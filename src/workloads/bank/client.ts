@@ -12,9 +12,9 @@ type Step = readonly [f: 'r' | 'is' | 'w', key: string, value: Json];
 
 /** What a program may do in a transaction. */
 export interface Scope {
-  /** The value of the key, as this transaction has it; null if it was never written. */
+  /** The value of the key as this transaction sees it; null if it was never written. */
   read(key: string): Promise<Json>;
-  /** Shows to others at the end, together with all other writes. */
+  /** Buffers a write. Others see it at the commit, together with all other writes. */
   write(key: string, value: Json): void;
 }
 

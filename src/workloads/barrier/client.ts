@@ -2,7 +2,7 @@
 
 import { Face, type ServiceClient } from '../face.ts';
 
-/** One program's face of the barrier `name`, which takes `size` programs. All of them have to name the same number. */
+/** A client of the barrier `name`, which waits for `size` programs. All of them have to name the same size. */
 export class Barrier extends Face {
   readonly size: number;
 

@@ -6,7 +6,7 @@
 import type { Json } from '../../../systems/protocol.ts';
 import { Face, type ServiceClient } from '../face.ts';
 
-/** What the faces have in common. `type` is how the system calls the type, and the state is what a program reads. */
+/** The base of these clients. `type` is the system's name for the data type, and `State` is what a program reads. */
 abstract class Replicated<State extends Json> extends Face {
   readonly #key: string;
 
@@ -73,14 +73,14 @@ abstract class ShrinkingSet extends Replicated<readonly string[]> {
   }
 }
 
-/** What was removed never comes back, also if it is added again. */
+/** A removed element never comes back, even if it is added again. */
 export class TwoPhaseSet extends ShrinkingSet {
   constructor(client: ServiceClient, name: string) {
     super(client, '2p-set', name);
   }
 }
 
-/** What one program adds while another one removes it stays. */
+/** An add wins over a concurrent remove. */
 export class OrSet extends ShrinkingSet {
   constructor(client: ServiceClient, name: string) {
     super(client, 'or-set', name);

@@ -1,14 +1,11 @@
-/**
- * What is held for a time, and lost if nobody renews it: locks, with tokens that keep out whoever has lost one without knowing, and
- * permits of a semaphore.
- */
+/** Clients for leases, which expire unless they are renewed: locks with fencing tokens, and the permits of a semaphore. */
 
 import type { Json } from '../../../systems/protocol.ts';
 import { Refused } from '../../../systems/server.ts';
 import { Face, type ServiceClient } from '../face.ts';
 
 export interface LeaseOptions {
-  /** How long the service leaves it to a holder that does not renew it. Default: 2000. */
+  /** How long a lease lasts without renewal. Default: 2000. */
   readonly leaseMs?: number;
   /** Milliseconds by a clock that never goes back. Default: that of this process. */
   readonly now?: () => number;
@@ -37,7 +34,7 @@ export abstract class Leased extends Face {
     return token;
   }
 
-  /** Begins the lease anew. `Refused`: it was over. */
+  /** Renews the lease. `Refused`: it had expired. */
   async renew(): Promise<void> {
     await this.#lease('renew', this.token);
   }
@@ -50,15 +47,15 @@ export abstract class Leased extends Face {
     await this.command('release', token);
   }
 
-  /** That of the last `acquire`, also once its lease is over. `Refused`: there was none. */
+  /** The token of the last `acquire`, even after its lease has expired. Throws `Refused` if there was no `acquire`. */
   get token(): number {
     if (this.#token === null) throw new Refused(`${this.name} was not acquired`);
     return this.#token;
   }
 
   /**
-   * Whether it can't be lost yet. True for half of the lease after it was last asked for: clocks may run at rates of up to 2 to 1. After
-   * a long wait it is false until `renew`.
+   * Whether the lease certainly still holds. True for half of the lease, counted from the last request for it, since one clock may run
+   * twice as fast as another. After a long wait in `acquire`, it is false until `renew`.
    */
   get isHeld(): boolean {
     return this.#now() < this.#sureUntil;
@@ -73,7 +70,7 @@ export abstract class Leased extends Face {
   }
 }
 
-/** One program's face of the lock `name`, of services that keep nothing under it. */
+/** A client of the lock `name`, for services whose locks protect no value. */
 export class Mutex extends Leased {
   /** Waits for the lock and returns its token, which is larger than that of every holder before. */
   async acquire(): Promise<number> {
@@ -84,7 +81,7 @@ export class Mutex extends Leased {
 /** Whoever holds a lock. */
 export interface Holder {
   readonly token: number;
-  /** What it said of itself. */
+  /** The value that the holder passed to `acquire`. */
   readonly as: Json;
 }
 
@@ -94,7 +91,7 @@ export interface GuardedValue {
   readonly value: Json;
 }
 
-/** One program's face of the lock `name`. */
+/** A client of the lock `name`. */
 export class Lock extends Leased {
   /**
    * Waits for the lock and returns its token, which is larger than that of every holder before. Clients get `as` when they ask for
@@ -120,7 +117,7 @@ export class Lock extends Leased {
   }
 }
 
-/** One program's face of the semaphore `name`, which has `size` permits. All programs have to name the same number. */
+/** A client of the semaphore `name`, which has `size` permits. All programs have to name the same size. */
 export class Semaphore extends Leased {
   readonly size: number;
 
@@ -129,7 +126,7 @@ export class Semaphore extends Leased {
     this.size = size;
   }
 
-  /** Waits until so many permits are free, and nobody has waited for longer. What this program had before is given back. */
+  /** Waits until `permits` permits are free, first come first served. Permits that this program held before are released. */
   async acquire(permits = 1): Promise<number> {
     return this.take({ permits, of: this.size });
   }

@@ -1,6 +1,7 @@
 /**
- * Stores where several nodes take writes: a write replaces what its client had read, and nothing else. So a read at a node shows all that
- * the node has acknowledged, but for what was replaced, and nothing that was replaced by a write which the node has acknowledged.
+ * Stores where several nodes take writes: a write replaces what its client had read, and nothing else. So a read at a node must show
+ * every write that the node has acknowledged and nobody has replaced. It must not show a value that was replaced by a write
+ * which the node has acknowledged.
  *
  * A read without a list is of a store that keeps one of the values that were written at the same time. The others are lost there, which is
  * counted.

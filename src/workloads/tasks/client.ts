@@ -17,7 +17,7 @@ export interface Task {
   readonly value: Json;
 }
 
-/** One program's face of the queue `name`. */
+/** A client of the queue `name`. */
 export class TaskQueue extends Face {
   readonly #leaseMs: number;
 
@@ -40,7 +40,7 @@ export class TaskQueue extends Face {
     await this.command('done', { id, lease });
   }
 
-  /** How many tasks are not done, those that somebody has included. */
+  /** How many tasks are not done, including leased ones. */
   async count(): Promise<number> {
     return Number(await this.query('count'));
   }
