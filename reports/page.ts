@@ -38,6 +38,7 @@ import { leadersCard } from './leaders.ts';
 import { focusOn, recordsOf, type Focused } from './program/focus.ts';
 import type { Action } from './program/actions.ts';
 import { programView } from './program/section.ts';
+import { spansView } from './program/spans.ts';
 import { faultSpans } from './space-time/fault-spans.ts';
 import { spaceTime, violationOf, type Violation } from './space-time/section.ts';
 import { spectrumIn } from './spectrum.ts';
@@ -319,6 +320,11 @@ function course({
   ];
 }
 
+function traced({ subject: { recording }, focused }: View): Section | null {
+  const body = recording === null || focused === null ? null : spansView(recording.records, focused.actions);
+  return body === null ? null : { id: 'spans', title: 'Spans of these requests', body };
+}
+
 function narrated({ subject: { recording }, summary, narrative, violation, quoted }: View): Section | null {
   if (recording === null || narrative === null || violation === null) return null;
   const faults = faultSpans(recording.test, summary.faults);
@@ -521,6 +527,7 @@ async function render(subject: ReportSubject): Promise<string> {
     isFirst ? logged : null,
     transactions(view),
     lines,
+    traced(view),
     narrated(view),
     causality(view),
     cut(view),

@@ -212,6 +212,7 @@ h3.node { margin-top: 18px; }
 .beside-good { display: grid; grid-template-columns: repeat(auto-fit, minmax(24rem, 1fr)); gap: 8px 28px; margin-top: 10px; } .beside-good .events { padding-left: 0; list-style: none; } .beside-good li { padding: 2px 0; border-bottom: 1px solid var(--rule); color: var(--muted); } .beside-good .own { color: var(--text); } .beside-good .own code { font-weight: 700; } .beside-good h4 { margin: 0; } ul + h3 { margin-top: 22px; }
 .program td { padding-top: 6px; padding-bottom: 6px; } .program td:last-child { width: 100%; } .program td div { font-size: .88rem; color: var(--muted); } .program td div code { color: var(--text); } .program .code { font-weight: 600; } .program .logged { white-space: pre-line; }
 .program.narrative td { padding-top: 3px; padding-bottom: 3px; font-size: .9rem; } .narrative .failed td { color: var(--invalid); }
+.spans td { padding-top: 3px; padding-bottom: 3px; font-size: .9rem; } .spans .request td { padding-top: 12px; } .spans .lasts { width: 30%; min-width: 8em; } .spans .lasts svg { width: 100%; height: .7em; overflow: visible; fill: var(--muted); } .spans .failed svg { fill: var(--invalid); } .spans .lost { color: var(--invalid); }
 .program .lost { color: var(--invalid); } .program .trouble td { color: var(--info); } .program .failed td div, .program .failed td div code { color: var(--invalid); }
 footer { margin-top: 64px; padding-top: 18px; padding-bottom: 40px; font-size: .84rem; color: var(--muted); border-top: 1px solid var(--rule); }
 

@@ -1,14 +1,17 @@
 /** Hears what machines say to each other by TCP, for traces. Changes nothing. */
 
 import type { Json } from '../../systems/protocol.ts';
-import { fileEvent, type NodeEvent, type Origin } from '../cluster/cluster.ts';
+import { fileEvent, spanEvent, type NodeEvent, type Origin } from '../cluster/cluster.ts';
 import { given } from '../core/given.ts';
 import { makeOrigins, type Origins } from './origins.ts';
+import { exportReader } from './spans/exports.ts';
+import type { Span } from './spans/formats.ts';
 import { isGreeting, reader, sessionIn } from './talk.ts';
 
-/** A machine, by its name. */
+/** A machine. */
 interface Place {
   readonly name: string;
+  wallUs(): number;
 }
 
 /** Something that one machine says to another. */
@@ -121,6 +124,13 @@ function ofClient(name: string, fate: Fate, words: Words, origin: Pick<Told, 'or
     fate === 'send' ? null : [to.name, { kind: fate === 'drop' ? 'refuse' : 'request', name, detail, ...origin }];
 }
 
+/** Traces have the true time, and the clock of a machine may be wrong: so a span says how long ago it began. */
+function ofSpan(host: Place, { name, startNs, endNs, ...span }: Span): Note {
+  const agoMs = (host.wallUs() - Number(startNs / 1000n)) / 1000;
+  const detail = { ...span, agoMs, durationMs: Number(endNs - startNs) / 1e6 };
+  return () => [host.name, { kind: spanEvent, name, detail }];
+}
+
 export function makeEar({ isClients, nowUs, directory }: EarOptions): Ear {
   const origins = makeOrigins(directory);
   const askers = askersOf(origins);
@@ -165,9 +175,17 @@ export function makeEar({ isClients, nowUs, directory }: EarOptions): Ear {
       return [say(asked, asking, text, question.text, { ...origins.now(), number: question.number })];
     };
     const [questionsIn, answersIn] = [reader(), reader()];
+    const spansIn = exportReader();
     const whom = (): string | null => askingFor;
     return {
       says(from, chunk) {
+        const spans = from === asking ? spansIn(chunk) : null;
+        if (spans !== null) {
+          // The export itself is no news, and neither is its answer.
+          answered = null;
+          notes.push(...spans.map((span) => ofSpan(from, span)));
+          return [];
+        }
         if (from === asking) return questionsIn(chunk).flatMap(ask);
         session ??= sessionIn(chunk);
         return answersIn(chunk).flatMap(answer);

@@ -2,6 +2,7 @@
 
 import { open, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { fieldsOf } from '../core/json.ts';
 import { RunError, UsageError } from '../core/errors.ts';
 import type { History } from '../history/operation.ts';
 import { readHistoryFile } from '../history/reader.ts';
@@ -92,7 +93,7 @@ function recordKeeper(keep: (record: TraceRecord) => boolean, untilNs: number | 
     keep(record: TraceRecord): boolean {
       if (wentWrong(record)) endNs = Math.min(endNs, record.time);
       // Messages that arrive a moment later tell what became of the last ones.
-      const isLate = record.time > endNs + afterNs;
+      const isLate = beganAt(record) > endNs + afterNs;
       if (!isLate || (goesOn && messages < messagesMax)) {
         kept.push(record);
         if (saidByNetwork(record) && ++messages > messagesMax) cut();
@@ -104,6 +105,10 @@ function recordKeeper(keep: (record: TraceRecord) => boolean, untilNs: number | 
 }
 
 const afterNs = 0.2e9;
+
+/** A tracer sends a span some seconds after the work that it describes. */
+const beganAt = ({ kind, time, detail = null }: TraceRecord): number =>
+  kind === 'span' ? time - Number(fieldsOf(detail)['agoMs']) * 1e6 : time;
 
 const testFields = ['runId', 'startedAt', 'system', 'workload', 'cluster', 'nodes', 'seed', 'command'] as const;
 

@@ -1,0 +1,1 @@
+export const made = [1, 2].map((n) => n * 2);
