@@ -1,1 +1,0 @@
-export const made = [1, 2].map((n) => n * 2);
