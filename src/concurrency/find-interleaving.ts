@@ -5,6 +5,7 @@ import { checkLinearizable } from '../../checkers/linearizability/linearizable.t
 import type { Model } from '../../checkers/models/model.ts';
 import { canonical } from '../core/json.ts';
 import type { Json } from '../history/operation.ts';
+import { checkProperty } from './check-property.ts';
 import { machineEventLoop, type EventLoop } from './event-loop.ts';
 import { execute, type Execution } from './execution.ts';
 import { judgeOf, type Judge } from './judgement.ts';
@@ -47,7 +48,7 @@ export async function findInterleaving<Subject, State>(
       return false;
     }
   });
-  const details = await fc.check(property, {
+  const details = await checkProperty(property, {
     numRuns,
     ...(settings.seed === undefined ? {} : { seed: settings.seed }),
     ...(settings.path === undefined ? {} : { path: settings.path }),

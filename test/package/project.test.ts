@@ -26,17 +26,28 @@ it('the project that init makes passes its own checks and tests', async () => {
   expect(await inProject('npm', 'test')).toMatch(/Tests +3 passed/);
 });
 
-it('so does the one with a service, for a user who has Node 24 and gets no other; it runs on real processes, too', async () => {
+const ofCounter = `import { checkConcurrent } from 'clew/concurrency';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { counterTest, naiveCounter } from './counter.ts';
+test('an update is lost', async () => {
+  const { counterexample } = await checkConcurrent({ ...counterTest(naiveCounter, fc.integer({ min: 1, max: 9 })), seed: 1 });
+  expect(counterexample?.text).toContain('possible was 2');
+});`;
+
+it('so does the one with a service, with fast-check 5 and the Node 24 of its user; it runs on real processes, too', async () => {
   const service = join(folder, 'my service');
   const theirNode = join(folder, 'their node');
   await mkdir(theirNode);
   await symlink(process.execPath, join(theirNode, 'node'));
   const inService = outside(service, theirNode);
   await outside(project, theirNode)('npx', 'clew', 'init', '--service', service);
-  await inService('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund');
+  await inService('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--save-dev', 'fast-check@5.0.1');
+  await copyFile(resolve(import.meta.dirname, '../../examples/counter.ts'), join(service, 'counter.ts'));
+  await writeFile(join(service, 'counter.test.ts'), ofCounter);
   expect(await readdir(join(service, 'node_modules'))).not.toContain('node');
   await inService('npm', 'run', 'check');
-  expect(await inService('npm', 'test')).toMatch(/Tests +2 passed/);
+  expect(await inService('npm', 'test')).toMatch(/Tests +3 passed/);
   const words = ['--cluster', 'netns', '--time-limit', '5', '--faults', 'kill'];
   expect(await inService('npx', 'clew', 'test', ...words)).toContain('✓ VALID');
 });

@@ -26,8 +26,11 @@ const plain = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null)
 /** The arguments of the `ordinal`-th call, as they were drawn: some may stand for earlier answers. */
 export function drawArguments({ arguments: drawn = [] }: AnyOperation, seed: number, ordinal: number): readonly Json[] {
   if (drawn.length === 0) return [];
-  const { sample, tuple } = fastCheck();
-  const [values = []] = sample(tuple(...drawn), { seed: key(seed, 'arguments', ordinal) | 0, numRuns: 1 });
+  const fc = fastCheck();
+  let values: readonly unknown[] = [];
+  // Not by `sample`, which is asynchronous from version 5 on.
+  const taking = fc.property(fc.tuple(...drawn), (one) => void (values = one));
+  fc.assert(taking, { seed: key(seed, 'arguments', ordinal) | 0, numRuns: 1 });
   return values.map(plain);
 }
 

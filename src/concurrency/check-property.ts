@@ -1,0 +1,18 @@
+/** `check` of fast-check 4, also where version 5 is installed, which tells how a property fared only to plugins. */
+
+import * as fc from 'fast-check';
+
+type Details<Values> = Pick<fc.RunDetails<Values>, 'numRuns' | 'seed' | 'counterexamplePath'>;
+
+export async function checkProperty<Values>(
+  property: fc.IAsyncProperty<Values>,
+  parameters: fc.Parameters<Values>,
+): Promise<Details<Values>> {
+  const { check } = fc as Partial<typeof fc>;
+  if (check !== undefined) return check(property, parameters);
+  const { promise, resolve } = Promise.withResolvers<Details<Values>>();
+  // The default plugin would throw where the property fails.
+  const telling = { noDefaultPlugins: true, plugins: [() => ({ onAllRunsComplete: resolve })] };
+  await fc.assert(property, { ...parameters, ...telling });
+  return promise;
+}
