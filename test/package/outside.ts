@@ -7,7 +7,16 @@ export function outside(
 ): (program: string, ...words: readonly string[]) => Promise<string> {
   // Without what npm and Vitest have set for this checkout, its own Node in PATH included.
   const PATH = (process.env['PATH'] ?? '').split(':').filter((one) => !one.includes('node_modules'));
-  const env = { PATH: [...first, ...PATH].join(':'), HOME: process.env['HOME'] ?? '', NO_COLOR: '1' };
+  // Without these, npm may not reach its registry.
+  const network = Object.entries(process.env).filter(([name]) =>
+    /^(NODE_EXTRA_CA_CERTS|(https?|no)_proxy)$/i.test(name),
+  );
+  const env = {
+    ...Object.fromEntries(network),
+    PATH: [...first, ...PATH].join(':'),
+    HOME: process.env['HOME'] ?? '',
+    NO_COLOR: '1',
+  };
   return async (program, ...words) =>
     (await execa(program, words, { cwd: directory, env, extendEnv: false, all: true })).all;
 }
