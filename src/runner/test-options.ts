@@ -209,7 +209,7 @@ export const testOptions = {
   },
   cluster: {
     flag: '--cluster <kind>',
-    help: 'auto, docker, netns or sim',
+    help: 'auto, docker, netns or sim; local for nodes of Maelstrom',
     usual: 'auto',
     again: ({ cluster }) => cluster,
   },
