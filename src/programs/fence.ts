@@ -85,8 +85,11 @@ export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): ()
   }
   const kernel = bindingOf('fs') as Record<string, Call>;
   for (const [name, value] of Object.entries(kernel)) {
-    const isClass = typeof value !== 'function' || /^[A-Z]/.test(name);
-    if (!isClass) guard(kernel, name, files[name] ?? null, `the real machine (fs.${name})`);
+    if (typeof value !== 'function') continue;
+    // A job of a later version of Node goes to the disk when it is run.
+    if (/^[A-Z]/.test(name))
+      guard(value.prototype as Record<string, Call>, 'run', null, `the real machine (fs.${name})`);
+    else guard(kernel, name, files[name] ?? null, `the real machine (fs.${name})`);
   }
   return () => {
     for (const one of undo) one();

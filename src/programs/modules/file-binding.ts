@@ -153,11 +153,46 @@ function asAsked(name: Name): Call {
 const simulated = Object.fromEntries((Object.keys(operations) as readonly Name[]).map((name) => [name, asAsked(name)]));
 
 /** What Node's `FileHandle` stands on. */
-async function openFileHandle(...given: readonly unknown[]): Promise<object> {
-  const fd = await simulated['open']?.(...given);
-  const close = (): unknown => simulated['close']?.(fd, kUsePromises);
+function FileHandle(fd: unknown): object {
+  const close = (): unknown => promised('close', fd);
   return { fd, close, closeSync: () => simulated['close']?.(fd), getAsyncId: () => 0 };
 }
+const promised = (name: Name, ...given: readonly unknown[]): unknown => simulated[name]?.(...given, kUsePromises);
+
+/** Later versions of Node hand several steps to the kernel at once. Here each takes its own time, and faults come between them. */
+const job = (steps: (...given: readonly unknown[]) => Promise<readonly unknown[]>) =>
+  function (this: { run?: () => void; ondone: Call }, ...given: readonly unknown[]): void {
+    const done = (...result: readonly unknown[]): void => caller().tick(() => this.ondone(...result), []);
+    this.run = () => void steps(...given).then((result) => done(null, ...result), done);
+  };
+
+/** Classes of Node's binding. */
+export const kernelClasses = {
+  FileHandle,
+  // With a descriptor and a size, Node reads on by itself.
+  ReadFileJob: job(async (path, flags) => {
+    const fd = await promised('open', path, flags, 0o666);
+    const [, mode = 0, , , , , , , size] = (await promised('fstat', fd, false)) as Float64Array;
+    return [undefined, fd, (mode & constants.S_IFMT) === constants.S_IFREG ? size : 0];
+  }),
+  CpDirJob: job(async (from, to, ...options) => {
+    await promised('mkdir', to, 0o777, false);
+    copying.cpSyncCopyDir(from as string, to as string, ...(options as boolean[]));
+    return [];
+  }),
+  WriteFileJob: job(async (path, flags, mode, data) => {
+    const fd = await promised('open', path, flags, mode);
+    try {
+      await promised('writeBuffers', fd, [data], null);
+    } finally {
+      await promised('close', fd);
+    }
+    return [];
+  }),
+};
+
+const openFileHandle = async (...given: readonly unknown[]): Promise<object> =>
+  FileHandle(await simulated['open']?.(...given));
 
 /** By the names in Node's binding. */
 export const kernel: Readonly<Record<string, Call>> = { ...simulated, openFileHandle };

@@ -5,7 +5,7 @@ import { Interface } from 'node:readline';
 import { bindingOf } from '../fence.ts';
 import { caller, type Process } from '../process.ts';
 import { Request } from './disk-time.ts';
-import { kernel } from './file-binding.ts';
+import { kernel, kernelClasses } from './file-binding.ts';
 import { folders } from './folders.ts';
 import { basicsOf, natives, type Exports, type Require } from './natives/index.ts';
 import { FSEvent, StatWatcher } from './watchers.ts';
@@ -52,7 +52,7 @@ const filesOf = natives('fs', (process) => ({
     }),
   },
   bindings: {
-    fs: () => ({ ...bindingOf('fs'), ...kernel, StatWatcher, FSReqCallback: Request }),
+    fs: () => ({ ...bindingOf('fs'), ...kernel, ...kernelClasses, StatWatcher, FSReqCallback: Request }),
     fs_dir: () => folders,
     // Node adds to the class.
     fs_event_wrap: () => ({ FSEvent: class extends FSEvent {} }),

@@ -8,7 +8,7 @@ import { errnoOf } from '../system-error.ts';
 
 const { TCP } = bindingOf('tcp_wrap') as unknown as { readonly TCP: { readonly prototype: object } };
 const { streamBaseState, ...at } = bindingOf('stream_wrap') as unknown as Readonly<
-  Record<'kReadBytesOrError' | 'kArrayBufferOffset' | 'kBytesWritten' | 'kLastWriteWasAsync', number>
+  Record<'kReadBytesOrError' | 'kArrayBufferOffset' | 'kBytesWritten' | 'kLastWriteWasAsync' | 'kLastWriteErr', number>
 > & { readonly streamBaseState: Int32Array };
 
 /** One of the private symbols by which Node keeps something in an object. */
@@ -24,6 +24,8 @@ export const ownerSymbol = ((): symbol => {
 
 /** An operation of Node's that waits for its end. */
 export interface Request {
+  /** How it has ended before Node could listen. */
+  writeStatus?: number | null;
   oncomplete?: (this: Request, status: number, ...more: readonly unknown[]) => void;
 }
 
@@ -84,31 +86,39 @@ export abstract class StreamHandle {
     };
   }
 
-  writeBuffer(request: Request, data: Uint8Array, passed?: unknown): number {
+  /** Later versions of Node bring no request, and get one if the write has to wait. */
+  #dispatch(request: Request | null, chunk: Buffer, passed?: unknown): number | Request {
+    if (request !== null) return this.write(request, chunk, passed);
+    const own: Request = { writeStatus: null, oncomplete: (status) => void (own.writeStatus = status) };
+    const status = this.write(own, chunk);
+    streamBaseState[at.kLastWriteErr] = 0;
+    return status === 0 && lastWriteWaits() ? own : status;
+  }
+  writeBuffer(request: Request, data: Uint8Array, passed?: unknown): number | Request {
     // The program may use its buffer again.
-    return this.write(request, Buffer.from(data), passed);
+    return this.#dispatch(request, Buffer.from(data), passed);
   }
-  writeUtf8String(request: Request, text: string, passed?: unknown): number {
-    return this.write(request, Buffer.from(text), passed);
+  writeUtf8String(request: Request, text: string, passed?: unknown): number | Request {
+    return this.#dispatch(request, Buffer.from(text), passed);
   }
-  writeLatin1String(request: Request, text: string): number {
-    return this.write(request, Buffer.from(text, 'latin1'));
+  writeLatin1String(request: Request, text: string): number | Request {
+    return this.#dispatch(request, Buffer.from(text, 'latin1'));
   }
-  writeAsciiString(request: Request, text: string): number {
-    return this.write(request, Buffer.from(text, 'latin1'));
+  writeAsciiString(request: Request, text: string): number | Request {
+    return this.#dispatch(request, Buffer.from(text, 'latin1'));
   }
-  writeUcs2String(request: Request, text: string): number {
-    return this.write(request, Buffer.from(text, 'utf16le'));
+  writeUcs2String(request: Request, text: string): number | Request {
+    return this.#dispatch(request, Buffer.from(text, 'utf16le'));
   }
   /** Buffers, or texts and their encodings in turns. */
-  writev(request: Request, chunks: readonly unknown[], isBuffers: boolean): number {
-    if (isBuffers) return this.write(request, Buffer.concat(chunks as readonly Buffer[]));
+  writev(request: Request, chunks: readonly unknown[], isBuffers: boolean): number | Request {
+    if (isBuffers) return this.#dispatch(request, Buffer.concat(chunks as readonly Buffer[]));
     const all: Buffer[] = [];
     for (let i = 0; i < chunks.length; i += 2) {
       const chunk = chunks[i];
       all.push(typeof chunk === 'string' ? Buffer.from(chunk, chunks[i + 1] as BufferEncoding) : (chunk as Buffer));
     }
-    return this.write(request, Buffer.concat(all));
+    return this.#dispatch(request, Buffer.concat(all));
   }
 }
 // Node checks the class of a handle.

@@ -1,6 +1,7 @@
 /** `node:test` is Node's own, evaluated for each process that asks for it. Mocks of timers and modules, and `run`, need more of its insides. */
 
 import assert from 'node:assert';
+import type { AsyncLocalStorage } from 'node:async_hooks';
 import { Readable, Transform } from 'node:stream';
 import type { Process } from '../process.ts';
 import { natives, type Exports } from './natives/index.ts';
@@ -9,11 +10,26 @@ import { refusal } from './refused.ts';
 const noLoader = (): object => ({ Module: {} });
 const unused = ['modules/cjs/loader', 'modules/customization_hooks', 'modules/esm/loader'];
 
+/** By this later versions of Node know the present test: one value of one storage. */
+class Frame {
+  readonly enter: () => Frame;
+  constructor(storage: AsyncLocalStorage<unknown>, value: unknown) {
+    this.enter = () => {
+      const before = new Frame(storage, storage.getStore());
+      storage.enterWith(value);
+      return before;
+    };
+  }
+  static readonly exchange = (frame: Frame): Frame => frame.enter();
+  static readonly set = this.exchange;
+}
+
 const testingOf = natives('test', () => ({
   own: ['test'],
   modules: {
     ...Object.fromEntries(unused.map((id) => [`internal/${id}`, noLoader])),
     'internal/abort_controller': () => ({ AbortController, AbortSignal }),
+    'internal/async_context_frame': () => Frame,
     'internal/assert/utils': () => ({ innerOk: (_call: unknown, ...given: [unknown]) => assert.ok(...given) }),
     'internal/process/task_queues': () => ({ queueMicrotask }),
     'internal/streams/readable': () => Readable,

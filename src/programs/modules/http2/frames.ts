@@ -1,5 +1,7 @@
 /** Frames, errors and settings of HTTP/2 (RFC 9113), and the arrays through which Node's `http2` hands settings over. */
 
+import { sourceOf } from '../natives/index.ts';
+
 export const types = {
   ...{ data: 0, headers: 1, priority: 2, reset: 3, settings: 4, promise: 5, ping: 6, goaway: 7, window: 8 },
   ...{ continuation: 9, altsvc: 10, origin: 12 },
@@ -131,7 +133,9 @@ export const settingsIn = (body: Buffer): Settings =>
   );
 
 /** The options of the next session, by their places in Node's array; the last place has a bit for each that is set. */
-export const optionsBuffer = new Uint32Array(14);
+/** The last place says which of the others are set. It moves when Node gets another option. */
+const flagsPlace = /IDX_OPTIONS_FLAGS = (\d+)/.exec(sourceOf('internal/http2/util'))?.[1];
+export const optionsBuffer = new Uint32Array(Number(flagsPlace ?? 13) + 1);
 const optionPlaces = {
   blockMax: 2,
   peerStreams: 3,

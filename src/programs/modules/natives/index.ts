@@ -23,11 +23,15 @@ const sources = bindingOf('natives') as unknown as Readonly<Record<string, strin
 type Evaluate = (...given: readonly unknown[]) => void;
 const compiled = new Map<string, Evaluate>();
 
-function compile(id: string): Evaluate {
+export function sourceOf(id: string): string {
   const source = sources[id];
   if (source === undefined) throw new Error(`Node.js ${process.version} has no module ${id}`);
+  return source;
+}
+
+function compile(id: string): Evaluate {
   const names = ['exports', 'require', 'module', 'process', 'internalBinding', 'primordials'];
-  const made = compiled.get(id) ?? (vm.compileFunction(source, names, { filename: `node:${id}` }) as Evaluate);
+  const made = compiled.get(id) ?? (vm.compileFunction(sourceOf(id), names, { filename: `node:${id}` }) as Evaluate);
   compiled.set(id, made);
   return made;
 }

@@ -37,6 +37,7 @@ const asyncIdSymbol = symbolNamed(new realNet.Socket(), 'async_id_symbol');
 export const standIns: Readonly<Record<string, (load: Require) => unknown>> = {
   'internal/async_hooks': () => ({
     symbols: { owner_symbol: ownerSymbol, async_id_symbol: asyncIdSymbol },
+    ...{ emitBefore: silent, emitAfter: silent, hasAsyncIdStack: silent },
     defaultTriggerAsyncIdScope: (_id: number, action: Call, ...given: readonly unknown[]) => action(...given),
   }),
   async_hooks: () => asyncHooks,

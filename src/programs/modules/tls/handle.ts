@@ -100,7 +100,7 @@ export class TlsHandle extends StreamHandle {
   }
 
   get writeQueueSize(): unknown {
-    return Reflect.get(this.#lower, 'writeQueueSize');
+    return Reflect.get(this.#lower, 'writeQueueSize') as unknown;
   }
 
   /** The client begins. */
@@ -325,8 +325,9 @@ export class TlsHandle extends StreamHandle {
   }
 }
 
+/** Later versions of Node have no such field, and make a certificate of its bytes. */
 const insideOf = (certificate?: X509Certificate): unknown =>
-  certificate === undefined ? undefined : Reflect.get(certificate, symbolNamed(certificate, 'kHandle'));
+  certificate && (Reflect.get(certificate, symbolNamed(certificate, 'kHandle')) ?? certificate.raw);
 
 const ofConnections = [
   ...['ref', 'unref', 'bind', 'bind6', 'connect', 'connect6', 'getsockname', 'getpeername'],
