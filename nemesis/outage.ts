@@ -1,61 +1,93 @@
 /**
- * A server that the nodes need is down for longer than their clients go on trying. Clients of databases hide a short outage by queues and
- * retries, so only a long one shows what a program does with a command that has failed.
+ * A server that the nodes need is away for longer than their clients go on trying. Clients of databases hide a short outage by queues and
+ * retries, so only a long one shows what a program does with a command that has failed, or that never gets an answer.
  */
 
 import type { NodeId } from '../systems/protocol.ts';
-import { background } from './background.ts';
-import { planNode, planNumber } from './fault-plan.ts';
-import type { FaultKind } from './fault.ts';
+import { background, type Pause } from './background.ts';
+import { planNode, planNumber, unknownShape } from './fault-plan.ts';
+import type { FaultKind, FaultPlan, NemesisTarget, Release } from './fault.ts';
 import { endAll } from './hold.ts';
-import { hitting } from './host.ts';
 import { weigh, type Finding } from './measure.ts';
-import { findReturn, killNode, type Victim } from './victim.ts';
+import { findReturn, killNode } from './victim.ts';
 
-/** Clients give up after some seconds, or after a minute and more: ioredis 6 after about 75 s. */
-const lengthsMs = [15_000, 40_000, 90_000, 90_000] as const;
+/** Clients give up after a minute and more: ioredis 6 after about 75 s. */
+const downMs = 90_000;
 /** Until then the nodes work, so that something is under way. */
 const latestMs = 4000;
 
-const anywhere: FaultKind = {
-  name: 'outage',
-  description: 'keeps a server that the nodes need down until their clients give up',
-  colour: '#9c3848',
-  needs: ['kill', 'timeouts'],
-  isLate: true,
-  isForCampaigns: true,
-  isLong: true,
-  takesMs: Math.max(...lengthsMs) + latestMs + 1000,
-  shapes: (_nodes, { kill, timeouts }) => (kill === true && timeouts === true ? ['kill'] : []),
-  draw: (random, nodes, shape) => ({
-    ...{ shape, node: random.pick(nodes) },
-    ...{ afterMs: random.int(latestMs), downMs: random.pick(lengthsMs) },
-  }),
-  apply(plan, target) {
-    const node = planNode(plan, 'node', target.nodes);
-    const [afterMs, downMs] = [planNumber(plan, 'afterMs'), planNumber(plan, 'downMs')];
-    const held = new Set<Victim>();
-    let finding: Finding = { effect: 'unknown', detail: 'was not killed' };
-    const work = background(target.clock, async (pause) => {
-      if (!(await pause(afterMs))) return;
-      const victim = await killNode(target, node);
-      held.add(victim);
-      await pause(downMs);
-      await victim.release();
-      held.delete(victim);
-      finding = await findReturn(target, victim);
-    });
-    return Promise.resolve({
-      done: { nodes: [node], afterMs, downMs },
-      async observe() {
-        await work.stop();
-        return weigh([{ subject: node, finding }]);
-      },
-      undo: () => endAll(work, held),
-    });
-  },
-};
+/** `kill`: the server is down. `cut`: one node can't reach it, while the others can. */
+const shapes = ['kill', 'cut'] as const;
 
 /** Only systems that name it in `survives` have it unasked. */
-export const outage = (servers: readonly NodeId[]): FaultKind =>
-  hitting(anywhere, (nodes) => nodes.filter((node) => servers.includes(node)));
+export function outage(servers: readonly NodeId[]): FaultKind {
+  const [isServer, isNode] = [(one: NodeId) => servers.includes(one), (one: NodeId) => !servers.includes(one)];
+  return {
+    name: 'outage',
+    description: 'keeps a server that the nodes need down, or out of reach, until their clients give up',
+    colour: '#9c3848',
+    needs: ['kill', 'cut', 'timeouts'],
+    isLate: true,
+    isForCampaigns: true,
+    isLong: true,
+    isSolitary: true,
+    takesMs: downMs + latestMs + 1000,
+    shapes(nodes, { kill, cut, timeouts }) {
+      if (kill !== true || cut !== true || timeouts !== true || !nodes.some(isServer)) return [];
+      return nodes.some(isNode) ? shapes : ['kill'];
+    },
+    draw: (random, nodes, shape) => ({
+      ...{ shape, node: random.pick(nodes.filter(isServer)), afterMs: random.int(latestMs), downMs },
+      ...(shape === 'cut' ? { from: random.pick(nodes.filter(isNode)) } : {}),
+    }),
+    async apply(plan, target) {
+      if (!shapes.some((shape) => shape === plan.shape)) throw unknownShape('outage', plan, shapes);
+      const node = planNode(plan, 'node', target.nodes);
+      const from = plan.shape === 'cut' ? planNode(plan, 'from', target.nodes) : null;
+      const afterMs = planNumber(plan, 'afterMs');
+      const held = new Set<{ readonly release: Release }>();
+      let finding: Finding = { effect: 'unknown', detail: 'was never away' };
+      const work = background(target.clock, async (pause) => {
+        if (await pause(afterMs)) finding = await keepAway({ plan, node, from }, target, pause, held);
+      });
+      return {
+        done: { nodes: from === null ? [node] : [from, node], afterMs },
+        async observe() {
+          await work.stop();
+          return weigh([{ subject: node, finding }]);
+        },
+        undo: () => endAll(work, held),
+      };
+    },
+  };
+}
+
+async function keepAway(
+  { plan, node, from }: { readonly plan: FaultPlan; readonly node: NodeId; readonly from: NodeId | null },
+  target: NemesisTarget,
+  pause: Pause,
+  held: Set<{ readonly release: Release }>,
+): Promise<Finding> {
+  const forMs = planNumber(plan, 'downMs');
+  if (from === null) {
+    const victim = await killNode(target, node);
+    held.add(victim);
+    await pause(forMs);
+    await victim.release();
+    return findReturn(target, victim);
+  }
+  const release = await target.addCut([
+    [from, node],
+    [node, from],
+  ]);
+  held.add({ release });
+  const since = target.clock.now();
+  await pause(forMs);
+  const heardMs = (await target.observe(node))?.heardMs[from];
+  await release();
+  if (heardMs === undefined) return { effect: 'unknown', detail: `did not say when it had heard ${from}` };
+  // What was on its way arrives after the cut has begun.
+  return heardMs > (target.clock.now() - since) / 2
+    ? { effect: 'observed', detail: `heard nothing of ${from}` }
+    : { effect: 'absent', detail: `still heard ${from}` };
+}

@@ -142,6 +142,12 @@ it('an outage hits a server that the nodes need, and ends by itself', async () =
   expect([states, evidence.effect]).toEqual([['running', 'dead', 'running'], 'observed']);
 });
 
+it('an outage may cut one node off from such a server', async () => {
+  const plan = kindOf('outage').draw(random(1), nodesOf(3), 'cut');
+  const { evidence } = await inflict('outage', { ...plan, afterMs: 0, downMs: 900 }, { nodes: 3, forMs: 1000 });
+  expect(evidence.detail).toMatch(/n3 heard nothing of n[12]/);
+});
+
 it('a node that a failed sync has ended comes back, also where a pause outlasts that fault', async () => {
   const { served } = await inflict(
     'disk',
