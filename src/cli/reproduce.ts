@@ -8,7 +8,7 @@ import { isServerSystem } from '../../systems/server.ts';
 import { exitCodes, RunError, UsageError } from '../core/errors.ts';
 import { planOfRun, toExplain } from '../fuzz/explain/explain.ts';
 import { shrinkListed } from '../fuzz/work.ts';
-import { CannotForce, libraryOf, playOf, shownFor } from '../libraries/play.ts';
+import { CannotForce, forcible, libraryOf, playOf, shownFor } from '../libraries/play.ts';
 import { endedWords, scriptOf } from '../libraries/script.ts';
 import { subjectOf } from '../runner/extensions.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
@@ -40,8 +40,8 @@ export function reproduceCommand(): Command {
 
 const say = (line: string): void => stderr.write(`${line}\n`);
 
-/** By how many ms faults last longer than in the simulator, attempt by attempt. */
-const margins = [0, 2000, 5000];
+/** By how many ms faults last longer than in the simulator, attempt by attempt. After a cut, TCP waits before it sends again. */
+const margins = [0, 500, 1000, 2000, 5000];
 /** Beyond what a script waits by itself. */
 const spareMs = 120_000;
 
@@ -65,11 +65,13 @@ async function reproduce(path: string, words: Words, signal: AbortSignal): Promi
     ? plan
     : (await shrinkListed(plan, subject, failure, budgetMs, quiet, signal)).plan;
   if (course.kind !== 'listed') throw new CannotForce('the failure has no list of operations and faults');
+  // Shrinking keeps a fault that only changes the words of a crash. Real processes tell whether it is needed.
+  const { course: forced, lacks } = forcible(course);
   const attempt = `${out}.${process.pid}.mjs`;
   await mkdir(dirname(out), { recursive: true });
   try {
     for (const longerMs of margins) {
-      const play = playOf(library, module, { nodes, course, shows }, longerMs);
+      const play = playOf(library, module, { nodes, course: forced, shows }, longerMs);
       const adapter = `./${relative(dirname(out), play.adapter).replaceAll(sep, '/')}`;
       await writeFile(attempt, scriptOf({ ...play, adapter }));
       const verdict = await verdictOf(
@@ -87,6 +89,7 @@ async function reproduce(path: string, words: Words, signal: AbortSignal): Promi
   } finally {
     await rm(attempt, { force: true });
   }
+  if (lacks !== null) throw lacks;
   throw new CannotForce(
     `real processes did not show the failure in ${margins.length} attempts; it may take a moment that timers can't hit`,
   );

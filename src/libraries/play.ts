@@ -23,10 +23,11 @@ type Wrong = readonly [begin: string, end: string, subject: string];
 /** A fault that does nothing to nodes and Redis has none. */
 function wrongsOf(fault: FaultRecord, servers: readonly string[]): readonly Wrong[] {
   const edges = 'edges' in fault ? fault.edges : 'clogged' in fault ? fault.clogged : null;
+  // TCP sends nothing without acknowledgements, so a cut in one direction stops both.
   if (edges !== null)
     return edges
       .filter(([from, to]) => servers.includes(from) !== servers.includes(to))
-      .map(([from, to]) => ['cut', 'join', `${from} > ${to}`]);
+      .map(([from, to]) => ['cut', 'join', servers.includes(to) ? `${from} to ${to}` : `${to} to ${from}`]);
   // Redis syncs each write here, and the libraries of these promises keep nothing on disk: a power cut is a kill.
   if (fault.kind === 'kill' || fault.kind === 'power')
     return [['kill', servers.includes(fault.node) ? 'startRedis' : 'startNode', fault.node]];
@@ -80,6 +81,21 @@ function faultSteps(
   return [...together.values()].flatMap((same) =>
     same.slice(0, 1).map(({ atMs, does }) => ({ atMs, does, given: same.map(({ subject }) => subject) })),
   );
+}
+
+/** The course without the faults that a script can't make, and why it can't make the first of these. */
+export function forcible(course: ListedCourse): { readonly course: ListedCourse; readonly lacks: CannotForce | null } {
+  const refusals = course.faults.map((fault) => {
+    try {
+      wrongsOf(fault, []);
+      return null;
+    } catch (thrown) {
+      if (thrown instanceof CannotForce) return thrown;
+      throw thrown;
+    }
+  });
+  const faults = course.faults.filter((_, i) => refusals[i] === null);
+  return { course: { ...course, faults }, lacks: refusals.find((refusal) => refusal !== null) ?? null };
 }
 
 /** What a script has to show for a class of failure; throws for classes that it can't show. */

@@ -172,15 +172,15 @@ async function pass(from, to, link) {
     to.write(data);
   }
 }
-const proxy = (name, server) => listen(createServer((near, far = connect(ports[server], host)) => {
-  const both = [pass(near, far, \`\${name} > \${server}\`), pass(far, near, \`\${server} > \${name}\`)];
-  Promise.race(both).catch(ignore).then(() => [near, far].forEach((socket) => socket.destroy()));
+const proxy = (name, server) => listen(createServer((near) => {
+  const [far, link] = [connect(ports[server], host), \`\${name} to \${server}\`];
+  Promise.race([pass(near, far, link), pass(far, near, link)]).catch(ignore).then(() => (near.destroy(), far.destroy()));
 }));`;
 
 /** How a script says that a node has crashed. */
 export const endedWords = 'ended by itself';
 
-const literal = (value: string): string => (/^[\w >./-]*$/.test(value) ? `'${value}'` : JSON.stringify(value));
+const literal = (value: string): string => (/^[\w ./-]*$/.test(value) ? `'${value}'` : JSON.stringify(value));
 
 /** So many repetitions of a step become a loop. */
 const loopsFrom = 2;

@@ -2,7 +2,7 @@ import { parse } from 'acorn';
 import { expect, it } from 'vitest';
 import type { FaultRecord } from '../../nemesis/troubles.ts';
 import { Claims } from '../../src/libraries/claims.ts';
-import { libraryOf, playOf, shownFor } from '../../src/libraries/play.ts';
+import { forcible, libraryOf, playOf, shownFor } from '../../src/libraries/play.ts';
 import { scriptOf } from '../../src/libraries/script.ts';
 import {
   cachesAgree,
@@ -62,12 +62,12 @@ const faults: readonly FaultRecord[] = [
 it('a script does operations and faults in the order of the plan', () => {
   expect(play(oneHolder, faults).steps.map(({ atMs, does, given }) => [atMs, does, ...given].join(' '))).toEqual([
     ...[
-      '10 cut n1 > redis',
+      '10 cut n1 to redis',
       '20 hold n2',
       '20 holdAtOnce',
       '30 kill redis',
       '1040 startRedis redis',
-      '1500 join n1 > redis',
+      '1500 join n1 to redis',
     ],
   ]);
 });
@@ -86,14 +86,15 @@ it('faults that overlap are one, and links that are cut together are one step', 
   const both = [
     ['n1', 'redis'],
     ['redis', 'n1'],
+    ['redis', 'n2'],
   ] as const;
   const overlapping: readonly FaultRecord[] = [
     { kind: 'partition', edges: both, atMs: 0, untilMs: 5 },
     { kind: 'packet', clogged: both, atMs: 900, untilMs: 1000 },
   ];
   expect(play(eachJobRuns, overlapping).steps.filter(({ does }) => does !== 'addJob')).toEqual([
-    { atMs: 0, does: 'cut', given: ['n1 > redis', 'redis > n1'] },
-    { atMs: 2000, does: 'join', given: ['n1 > redis', 'redis > n1'] },
+    { atMs: 0, does: 'cut', given: ['n1 to redis', 'n2 to redis'] },
+    { atMs: 2000, does: 'join', given: ['n1 to redis', 'n2 to redis'] },
   ]);
 });
 
@@ -111,6 +112,9 @@ it('what a script cannot do is named', () => {
     'the fault "clock"',
   );
   expect(() => play(eachJobRuns, [], { needs: { db: postgres() } })).toThrow('can start Redis, and not "db"');
+  const answer = { kind: 'answer', node: 'redis', share: 1, atMs: 0, untilMs: 1 } as never;
+  const { course, lacks } = forcible({ kind: 'listed', operations: [], faults: [answer, ...faults], healMs: [] });
+  expect([course.faults, lacks?.message]).toEqual([faults, expect.stringContaining('the fault "answer"')]);
   expect(() => shownFor('progress: no-progress')).toThrow('a crash or a broken promise');
   expect(() => libraryOf(null, { settings: {} })).toThrow('this system is none');
 });
