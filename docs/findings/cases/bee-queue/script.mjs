@@ -2,6 +2,7 @@
 // The connection to Redis breaks during a check for stalled jobs, which has a callback for its errors.
 import { setTimeout as sleep } from 'node:timers/promises';
 import Queue from 'bee-queue';
+import { Redis } from 'ioredis';
 import { proxy, startRedis, verdict } from '../servers.mjs';
 
 let checks = 0;
@@ -19,4 +20,13 @@ await queue.ready();
 await new Promise((failed) => queue.checkStalledJobs(200, (error) => error && failed()));
 await sleep(500);
 verdict(unhandled !== null, `the callback got the error, and the unhandled rejection is ${unhandled}`);
+
+// Redis forgets its scripts when it restarts, as it does here.
+await new Redis(redis).script('FLUSH');
+await sleep(1000);
+const refusal = await queue
+  .createJob({})
+  .save()
+  .then(() => null, String);
+verdict(refusal !== null, `Redis has lost its scripts, and saving a job fails with ${refusal}`);
 process.exit();
