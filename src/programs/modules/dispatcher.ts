@@ -163,7 +163,10 @@ function seeded({ headers, body, ...more }: Sent, { random }: Process): Sent {
 
 // Node sets its global dispatcher for the whole thread at the first access to one of these classes.
 Reflect.get(globalThis, 'Response');
-const place = Symbol.for('undici.globalDispatcher.1');
+// From undici 8 on, which Node 26 has, the first place only serves older packages.
+const place = Symbol.for(
+  `undici.globalDispatcher.${Number.parseInt(process.versions['undici'] ?? '', 10) < 8 ? 1 : 2}`,
+);
 const real = Reflect.get(globalThis, place) as Dispatcher;
 const Agent = real.constructor as new (options: object) => Dispatcher;
 
