@@ -23,10 +23,12 @@ function specifiersOf(text: string): readonly Token[] {
   const tokens: Token[] = [];
   parse(text, { ecmaVersion: 'latest', sourceType: 'module', onToken: tokens });
   const word = (i: number): string => text.slice(tokens[i]?.start ?? 0, tokens[i]?.end ?? 0);
+  // `import(…)`, `require(…)`, and `createRequire(import.meta.url)(…)`.
+  const isLoading = (i: number): boolean => ['import', 'require'].includes(word(i)) || word(i - 7) === 'createRequire';
   return tokens.filter(
     ({ type }, i) =>
       type === tokTypes.string &&
-      (['from', 'import'].includes(word(i - 1)) || (word(i - 1) === '(' && word(i - 2) === 'import')),
+      (['from', 'import'].includes(word(i - 1)) || (word(i - 1) === '(' && isLoading(i - 2))),
   );
 }
 

@@ -1,6 +1,6 @@
 /** Clew as its users have it: packed, installed into a project of its own, and called there. */
 
-import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { copyFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -35,11 +35,11 @@ test('an update is lost', async () => {
   expect(counterexample?.text).toContain('possible was 2');
 });`;
 
-it('so does the one with a service, with fast-check 5 and the Node 24 of its user; it runs on real processes, too', async () => {
+it('so does the one with a service, with fast-check 5 and the Node 26 of its user; it runs on real processes, too', async () => {
   const service = join(folder, 'my service');
-  const theirNode = join(folder, 'their node');
-  await mkdir(theirNode);
-  await symlink(process.execPath, join(theirNode, 'node'));
+  const node = `node-linux-${process.arch}`;
+  await outside(folder)('npm', 'install', '--prefix', 'node 26', '--prefer-offline', '--no-audit', `${node}@26.15.1`);
+  const theirNode = join(folder, 'node 26/node_modules', node, 'bin');
   const inService = outside(service, theirNode);
   await outside(project, theirNode)('npx', 'clew', 'init', '--service', service);
   await inService('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--save-dev', 'fast-check@5.0.1');
@@ -48,6 +48,8 @@ it('so does the one with a service, with fast-check 5 and the Node 24 of its use
   expect(await readdir(join(service, 'node_modules'))).not.toContain('node');
   await inService('npm', 'run', 'check');
   expect(await inService('npm', 'test')).toMatch(/Tests +3 passed/);
+  const twice = ['--seeds', '1..2', '--jobs', '1', '--check-determinism'];
+  expect(await inService('npx', 'clew', 'fuzz', ...twice)).toContain('the same, event by event');
   const words = ['--cluster', 'netns', '--time-limit', '5', '--faults', 'kill'];
   expect(await inService('npx', 'clew', 'test', ...words)).toContain('✓ VALID');
 });
@@ -86,6 +88,11 @@ it('the bundled libraries load, come with their licences, and ask Docker as thos
   const ofDocker = (text: string) => /^.*\bdocker +.*$/m.exec(text)?.[0] ?? 'no line';
   const own = await inProject(process.execPath, launcher, 'doctor');
   expect(own).toContain(ofDocker(await inProject('npx', 'clew', 'doctor')));
+});
+
+it('a history in CSV is read by a bundled library, too', async () => {
+  await writeFile(join(folder, 'h.csv'), 'process,type,f,value\n0,invoke,write,1\n0,ok,write,1\n');
+  expect(await inProject('npx', 'clew', 'check', '../h.csv', '--model', 'register')).toContain('✓ VALID');
 });
 
 it('the installed package makes projects, too, and never in a folder that has something in it', async () => {
