@@ -16,7 +16,9 @@ export type LineOf = (position: number) => number;
 
 /** `lines 3 and 4`; `line 3` for an operation that never completed. */
 const linesOf = (invoked: number, completed: number, lineOf: LineOf): string =>
-  completed === NEVER ? `line ${lineOf(invoked)}` : `lines ${lineOf(invoked)} and ${lineOf(completed)}`;
+  completed === NEVER || lineOf(completed) === lineOf(invoked)
+    ? `line ${lineOf(invoked)}`
+    : `lines ${lineOf(invoked)} and ${lineOf(completed)}`;
 
 /** What the description of an operation leaves open, by number in `outcomes`. */
 const outcomeNotes = ['', ', outcome unknown', '', ', failed'] as const;

@@ -15,7 +15,7 @@ import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { shortPath, printLoss } from './run-output.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
-import { parseCount, parseNumber, withExtensions } from './option-values.ts';
+import { parseCount, parseSeconds, withExtensions } from './option-values.ts';
 import { stderr, stdout, joinLines } from './terminal.ts';
 
 interface Words extends NamedExtensions {
@@ -36,7 +36,7 @@ export function explainCommand(): Command {
       40,
     )
     .option('--budget <time>', 'start no more futures after this time, such as 30s or 5m', '60s')
-    .option('--shrink-budget <s>', 'seconds to shrink a long run first', parseNumber, 60)
+    .option('--shrink-budget <s>', 'seconds to shrink a long run first', parseSeconds, 60)
     .option('--json', 'print the result as one JSON document; progress and errors go to stderr')
     .option('--store <dir>', 'directory for the shrunk run (default: store)')
     .action(explainRun);

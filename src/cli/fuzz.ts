@@ -22,7 +22,7 @@ import { printError } from './error-line.ts';
 import { onStderr } from './live-line.ts';
 import type { MatrixWords } from './matrix.ts';
 import { shortPath, printLoss, addToStepSummary } from './run-output.ts';
-import { parseCount, parseFaults, parseNumber, parseOmission, parseSetting, requiredSystem } from './option-values.ts';
+import { parseCount, parseFaults, parseSeconds, parseOmission, parseSetting, requiredSystem } from './option-values.ts';
 import { stderr, stdout } from './terminal.ts';
 import { twice } from './twice.ts';
 
@@ -77,7 +77,7 @@ export function fuzzCommand(): Command {
     .option('--without <checks>', 'invariants: judge only by what clients see', parseOmission)
     .option('--fail-fast', 'start no more runs after the first failure')
     .option('--no-shrink', 'do not shrink failures')
-    .option('--shrink-budget <s>', 'seconds to shrink each class of failure (default: 60)', parseNumber)
+    .option('--shrink-budget <s>', 'seconds to shrink each class of failure (default: 60)', parseSeconds)
     .option('--check-determinism', 'run each seed twice and report the first divergence')
     .option('--resume <campaign>', 'continue the stopped campaign in this directory')
     .option('--shard <n/of>', 'run one of several equal parts of the seeds, such as 3/20; see --merge')

@@ -103,7 +103,7 @@ async function write(path: string, example: string, directory: string, clew: str
 async function dependency(directory: string): Promise<string> {
   const version = packageVersion();
   if (await isFromRegistry()) return `^${version}`;
-  if (isCheckout) stderr.write('building and packing this checkout of Clew; that takes some seconds\n');
+  if (isCheckout) stderr.write('building and packing this checkout of Clew; that takes up to half a minute\n');
   const words = ['pack', packageRoot, '--pack-destination', directory, ...(isCheckout ? [] : ['--ignore-scripts'])];
   try {
     // From elsewhere, npm would build it twice.

@@ -174,7 +174,7 @@ export async function inspect(run: RunProgram, root: boolean): Promise<readonly 
       name: 'node',
       there: Number(process.versions.node.split('.')[0]) >= 24,
       detail: `${process.version} at ${process.execPath}`,
-      neededFor: 'everything; 24 or newer',
+      neededFor: 'everything; 24 or newer, and the simulator is tested with 24 and 26',
       get: 'npm ci in a checkout brings its own',
     },
     { name: 'kernel', there: kernel.ok, detail: kernel.text, neededFor: 'netns wants Linux', get: '' },

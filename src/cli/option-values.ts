@@ -25,6 +25,12 @@ export function parseNumber(text: string): number {
   return value;
 }
 
+/** `90`, or with a unit as `--budget` has it: `90s`, `10m`, `1h`. */
+export function parseSeconds(text: string): number {
+  const [, number = text, unit = 's'] = /^(.*\d)([smh])$/.exec(text) ?? [];
+  return parseNumber(number) * 60 ** 'smh'.indexOf(unit);
+}
+
 /** A whole number from 1. */
 export function parseCount(text: string): number {
   const value = parseNumber(text);

@@ -49,7 +49,10 @@ function samenessOf({ original, runs, found }: Repeated): ReturnType<typeof same
   );
   const isGone = found !== undefined && runs.length > 0 && runs.every(({ valid }) => valid === true);
   if (compared !== null || !isGone) return compared;
-  return { same: false, sentence: `not the same run: it failed with "${found.failure}"; has the code changed since?` };
+  return {
+    same: false,
+    sentence: `it failed with "${found.failure}" before, and passes now: the code has changed since`,
+  };
 }
 
 export function replayCommand(): Command {

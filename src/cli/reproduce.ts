@@ -13,7 +13,7 @@ import { endedWords, scriptOf } from '../libraries/script.ts';
 import { subjectOf } from '../runner/extensions.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
 import { interruptible } from './interrupt.ts';
-import { parseNumber, withExtensions } from './option-values.ts';
+import { parseSeconds, withExtensions } from './option-values.ts';
 import { stderr, stdout } from './terminal.ts';
 
 interface Words extends NamedExtensions {
@@ -25,7 +25,7 @@ export function reproduceCommand(): Command {
   return withExtensions(new Command('reproduce'))
     .argument('<failure>', 'the directory of a failure of a campaign, or its schedule file')
     .option('--out <file>', 'where the script goes', 'reproduce.mjs')
-    .option('--shrink-budget <s>', 'seconds to shrink the failure first', parseNumber, 60)
+    .option('--shrink-budget <s>', 'seconds to shrink the failure first', parseSeconds, 60)
     .action(async (failure: string, words: Words) => {
       try {
         const verdict = await interruptible((signal) => reproduce(failure, words, signal), say);

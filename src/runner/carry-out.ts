@@ -55,7 +55,8 @@ export async function carryOut(
 async function conduct(run: Run): Promise<void> {
   const { plan, cluster, onlooker, time, tell, ending, notes } = run;
   tell({ kind: 'phase', phase: 'start', detail: count(plan.nodes.length, 'node') });
-  await cluster.start(traitorsOf(plan));
+  // In the simulator nobody waits.
+  await cluster.start(traitorsOf(plan), cluster.kind === 'sim' ? {} : given({ signal: onlooker.signal, say: run.say }));
   tell({ kind: 'phase', phase: 'run' });
   time.start();
   notes.start();

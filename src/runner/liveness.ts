@@ -36,11 +36,13 @@ interface Stand {
 }
 
 /** `n1 follows n3 in term 4`. */
-function standInWords(node: NodeId, { role, term, leader }: Stand): string {
+function standInWords(node: NodeId, { role, term, leader }: Stand, isServer: boolean): string {
   const inTerm = term === undefined ? '' : ` in term ${term}`;
   if (isLeading(role)) return `${node} leads${inTerm}`;
   if (leader !== undefined && leader !== null) return `${node} waits for ${leader}${inTerm}`;
-  return `${node} ${role === undefined ? 'says nothing' : `is ${role} without a leader`}${inTerm}`;
+  if (role !== undefined) return `${node} is ${role} without a leader${inTerm}`;
+  // Most servers have no roles to tell.
+  return `${node} ${isServer ? 'is up' : 'says nothing'}${inTerm}`;
 }
 
 /** So many successes are progress. */
@@ -75,7 +77,7 @@ function standsOf(quorum: readonly NodeId[], isServers: boolean) {
       const all = new Set([...quorum, ...[...stands.values()].flatMap(({ leader }) => leader ?? [])]);
       return [...all].sort().map((node) => {
         const stand = stands.get(node);
-        return stand === undefined ? `${node} is down` : standInWords(node, stand);
+        return stand === undefined ? `${node} is down` : standInWords(node, stand, isServers);
       });
     },
   };
@@ -270,7 +272,11 @@ export function progressWatch(phase: ProgressPhase, { isServers = false, updates
       const isNobodyServed = late.wereInVain(1, able);
       const [update, vain] = isNobodyServed ? ['operation', { late }] : (watched.inVain(able) ?? ['', null]);
       if (vain !== null) {
-        const reason = `${vain.late.inWords(update)} ${span}: ${stands.inWords().join(', ')}${refused.inWords()}`;
+        const never =
+          isServers && lastOk === null
+            ? '; none succeeded before, either: "test --faults none --logs" shows what the nodes print'
+            : '';
+        const reason = `${vain.late.inWords(update)} ${span}: ${stands.inWords().join(', ')}${refused.inWords()}${never}`;
         const ended = isNobodyServed ? [endOfProgress(lastOk), ...leaders.inWords()] : [];
         const steps = [...ended, ...stands.inWords(), ...refused.each()];
         const others = lastOk === null || !isNobodyServed ? [] : [lastOk.invocation.index];

@@ -65,6 +65,11 @@ describe('clew check', () => {
     expect(code).toBe(0);
   });
 
+  it('names --read where the fields are not known', async () => {
+    const { stderr } = await clew(['check', '-', '--model', 'register'], {}, 'worker,action\nw1,SET\n');
+    expect(stderr).toMatch(/expected a history in a known format.*--read takes a function/);
+  });
+
   it('names the command that lists the models where none is given', async () => {
     const { code, stderr } = await clew(['check', file('good.jsonl')]);
     expect(stderr).toContain('(npx clew list models)');

@@ -11,7 +11,7 @@ import { clew } from './clew.ts';
 const folder = temporaryFolder('failed-starts');
 let count = 0;
 
-function project(source: string, command = ['node', 'server.js']): string {
+function project(source: string, command = ['node', 'server.js'], path = '/'): string {
   const cwd = join(folder, String(count++));
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{}');
@@ -19,7 +19,7 @@ function project(source: string, command = ['node', 'server.js']): string {
   const definition = `import { defineSystem } from 'clew/system';
     export const system = defineSystem({
       name: 'mine', sizes: [2], port: 8080, run: () => ({ command: ${JSON.stringify(command)} }),
-      operations: { get: { call: ({ get }) => get('/') } }, promise: class { get() { return 1; } },
+      operations: { get: { call: ({ get }) => get('${path}') } }, promise: class { get() { return 1; } },
     });`;
   writeFileSync(join(cwd, 'mine.clew.ts'), definition);
   return cwd;
@@ -71,4 +71,17 @@ it.each([
   const cwd = project('');
   writeFileSync(join(cwd, 'mine.clew.ts'), `${first}\nexport const system = {};`);
   expect(linesOf(await clew(['fuzz', './mine.clew.ts'], {}, undefined, cwd))).toEqual([expect.stringMatching(line)]);
+});
+
+it('a service that starts, and never answers', async () => {
+  const server =
+    'require("http").createServer((request, response) => request.url === "/never" || response.end()).listen(8080)';
+  const cwd = project(server, undefined, '/never');
+  const ran = await clew(
+    ['fuzz', './mine.clew.ts', '--seeds', '1..3', '--jobs', '1', '--no-shrink'],
+    {},
+    undefined,
+    cwd,
+  );
+  expect(ran.stdout).toMatch(/n1 is up.*none succeeded before, either/);
 });

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { listNames, listText, rowsOf } from '../../src/cli/catalogue.ts';
-import { parseFaults, parseNumber } from '../../src/cli/option-values.ts';
+import { parseFaults, parseNumber, parseSeconds } from '../../src/cli/option-values.ts';
 import { noFeatures } from '../../src/cluster/namespaces.ts';
 import { machineCapabilities } from '../../src/cluster/netns/platform.ts';
 import { UsageError } from '../../src/core/errors.ts';
@@ -209,4 +209,9 @@ describe('bad input', () => {
     expect(code).toBe(254);
     await expect(rm(join(folder, 'store'))).rejects.toThrow('ENOENT');
   });
+});
+
+it('seconds may have a unit', () => {
+  expect(['90', '0.5s', '2m', '1h'].map(parseSeconds)).toEqual([90, 0.5, 120, 3600]);
+  expect(() => parseSeconds('soon')).toThrow('expected a number');
 });

@@ -124,6 +124,15 @@ describe('a server', () => {
     expect(order).toEqual(['start n1', 'join n1', 'start n2', 'join n2', 'restart n1']);
   });
 
+  it('that listens nowhere is waited for with a word, until the user gives up', async () => {
+    const user = new AbortController();
+    const lines: string[] = [];
+    const say = (line: string): void => void (lines.push(line), user.abort());
+    const cluster = started({ run: () => ({ command: ['sleep', '60'] }), port: 1 });
+    await expect(cluster.start({}, { say, signal: user.signal })).rejects.toThrow('stopped while it started');
+    expect(lines).toEqual([expect.stringMatching(/^n1 is not ready yet.*ECONNREFUSED/)]);
+  });
+
   it('that can not start quotes the first error of each node', async () => {
     const failing = `if [ $0 = n1 ]; then sleep 60; fi; echo started; echo "fatal: no licence"; seq 20; exit 3`;
     const run = ({ name }: ServerNode) => ({ command: ['sh', '-c', failing, name] });

@@ -57,7 +57,7 @@ describe('where nobody is served', () => {
 
   it('the reason says what clients were told, and what servers said before they restarted', () => {
     expect(refused(['n1', 'n2'], true)?.reason).toMatch(
-      /^none of 16 operations succeeded .*: n1 is follower without a leader, n2 is follower without a leader; clients were told "seat 11000 is taken" \(16 times\)$/,
+      /^none of 16 operations succeeded .*: n1 is follower without a leader, n2 is follower without a leader; clients were told "seat 11000 is taken" \(16 times\); none succeeded before, either: .*--logs/,
     );
   });
 

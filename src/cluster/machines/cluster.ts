@@ -4,7 +4,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
 import { given } from '../../core/given.ts';
 import { newKeys } from '../../node/keys.ts';
-import type { Cluster, ClusterOptions, Traitors } from '../cluster.ts';
+import type { Cluster, ClusterOptions, Traitors, Waiting } from '../cluster.ts';
 import type { FaultControl, Skew } from '../faults.ts';
 import { nodeEvents, wordsOf } from '../node-log.ts';
 import { nothingPrinted, quoted, withLine, type Printed } from '../printed.ts';
@@ -67,7 +67,7 @@ export function machineCluster<Own extends Machines>(
     if (problem !== null) throw new RunError(`${node} ${problem}; ${quoted(state.printed)}`);
     await applySkew(state, platform, software);
   };
-  const begin = async (traitors: Traitors): Promise<void> => {
+  const begin = async (traitors: Traitors, waiting: Waiting): Promise<void> => {
     events.open();
     opening = platform.open({
       line(node, text, origin) {
@@ -94,7 +94,7 @@ export function machineCluster<Own extends Machines>(
       states.set(machine.name, { machine, ...untouched, onEnd: () => undefined });
     }
     await software.start({
-      ...{ clock, machines, keys, traitors, launch },
+      ...{ clock, machines, keys, traitors, waiting, launch },
       // Nodes that are being stopped seem to fail: these events would mislead.
       emit(...event) {
         if (stopping === null) emit(...event);
@@ -112,7 +112,7 @@ export function machineCluster<Own extends Machines>(
     clock,
     faults: faultControl({ nodes, platform, software, stateOf, network, launch }),
     traitorsMax: software.traitorsMax,
-    start: (traitors = {}) => begin(traitors),
+    start: (traitors = {}, waiting = {}) => begin(traitors, waiting),
     connect: (node, client) => software.connect(stateOf(node).machine, client),
     sign: keys.sign,
     onEvent: events.onEvent,

@@ -3,7 +3,7 @@
 import type { Json, NodeId } from '../../../systems/protocol.ts';
 import type { ClusterKeys } from '../../node/keys.ts';
 import type { Clock } from '../clock.ts';
-import type { Cluster, Connection, NodeEvent, Traitors } from '../cluster.ts';
+import type { Cluster, Connection, NodeEvent, Traitors, Waiting } from '../cluster.ts';
 import type { FaultControl, Observation, Skew } from '../faults.ts';
 import type { Printed } from '../printed.ts';
 import type { Machines } from './platform.ts';
@@ -45,6 +45,7 @@ export interface Site<Own extends Machines = Machines> {
   readonly machines: Own;
   readonly keys: ClusterKeys;
   readonly traitors: Traitors;
+  readonly waiting: Waiting;
   /** Starts the node, and resolves when it answers. */
   launch(node: NodeId): Promise<void>;
   look(node: NodeId): NodeStatus;

@@ -36,12 +36,16 @@ export function endedAtStart(name: string, printed: Printed): string {
   return `${name} has ended; ${quoted(printed)}`;
 }
 
-/** `problem` is what the last attempt to ask it came to. */
-export function notReady(name: string, printed: Printed, problem: string, withinMs: number): string {
+/** `problem` is what the last attempt to ask the server came to. */
+export function whyNotReady(problem: string): string {
   const port = /ECONNREFUSED \S+:(\d+)/.exec(problem)?.[1];
-  const why =
-    port === undefined
-      ? problem
-      : `nothing listens on its port ${port} (${problem}): mend "port" in the definition, or let the server listen on 0.0.0.0`;
-  return `${name} was not ready within ${withinMs / 1000} s: ${why}; ${quoted(printed)}`;
+  if (port === undefined) return problem;
+  return `nothing listens on its port ${port} (${problem}): mend the port in the definition, or let the server listen on 0.0.0.0`;
+}
+
+export function notReady(name: string, printed: Printed, problem: string, withinMs: number): string {
+  const why = whyNotReady(problem);
+  // A server that listens elsewhere says so last, if at all.
+  const words = why === problem ? printed : { ...printed, last: printed.last.slice(-1), error: null };
+  return `${name} was not ready within ${withinMs / 1000} s: ${why}; ${quoted(words)}`;
 }

@@ -8,9 +8,11 @@ import type { Site } from '../machines/software.ts';
 import { quoted } from '../printed.ts';
 import type { Driver } from './calls.ts';
 import type { Parts } from './parts.ts';
-import { endedAtStart, notReady } from './start-problem.ts';
+import { endedAtStart, notReady, whyNotReady } from './start-problem.ts';
 
 const askEveryMs = 50;
+/** After so long, the user hears what a node is being waited for. */
+const patienceMs = 10_000;
 
 export interface StartOptions {
   readonly system: ServerSystem;
@@ -103,7 +105,14 @@ async function untilReady(
   const { name } = machine;
   const connected = await driver;
   const isReady = (): Promise<unknown> => connected.call({ what: 'ready', node: name }, connectsWithinMs);
+  let hintMs = site.clock.now() + patienceMs;
   await retried(system, site, isReady, (thrown) => {
+    if (site.clock.now() > hintMs) {
+      hintMs = Infinity;
+      site.waiting.say?.(
+        `${name} is not ready yet, and has ${startsWithinMs / 1000} s: ${whyNotReady(messageOf(thrown))}`,
+      );
+    }
     if (!machine.runs()) return endedAtStart(name, site.look(name).printed);
     if (site.clock.now() <= deadline) return null;
     return notReady(name, site.look(name).printed, messageOf(thrown), startsWithinMs);
@@ -140,7 +149,8 @@ async function retried<Value>(
     try {
       return await work();
     } catch (thrown) {
-      if (site.isOver()) throw new RunError('the cluster was stopped while it started');
+      if (site.isOver() || site.waiting.signal?.aborted === true)
+        throw new RunError('the cluster was stopped while it started');
       checkPackages(system, thrown);
       const why = problem(thrown);
       if (why !== null) throw new RunError(why);

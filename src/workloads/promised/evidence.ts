@@ -39,7 +39,8 @@ const toldMax = 3;
 
 /** `book("A1", "ben") answered 'b7', though book("A1", "anna") answered 'a4'; right would have been a refusal (taken)` */
 function reasonOf(wrong: ClientCall, others: readonly ClientCall[], possible: Possible, user: string | null): string {
-  const answers = [...new Set(others.toSorted((a, b) => a.from - b.from).map(inWords))];
+  const apart = (text: string): string => (text === inWords(wrong) ? `another ${text}` : text);
+  const answers = [...new Set(others.toSorted((a, b) => a.from - b.from).map(inWords))].map(apart);
   const [last = '', ...before] = answers.toReversed();
   const proof = before.length === 0 ? last : `${before.reverse().join(', ')} and ${last}`;
   const though =
