@@ -22,7 +22,27 @@ await mkdir(place, { recursive: true });
 const store = `test/compat/releases/${version}/store`;
 process.chdir(join(here, '../..'));
 const short = ['--cluster', 'sim', '--nodes', '3', '--rate', '20', '--time-limit', '5', '--store', store];
+const service = './test/compat/programs/service/system.ts';
 const kept = [
+  [
+    'service',
+    [
+      'test',
+      service,
+      '--seed',
+      '1',
+      '--faults',
+      'kill',
+      '--cluster',
+      'sim',
+      '--rate',
+      '5',
+      '--time-limit',
+      '5',
+      '--store',
+      store,
+    ],
+  ],
   ['valid', ['test', system, '--seed', '1', '--faults', 'kill,partition', ...short]],
   ['invalid', ['test', system, '--seed', '1', '--mutant', 'hasty', '--runs', '50', '--fail-fast', ...short]],
   [
@@ -45,13 +65,14 @@ const kept = [
 ] as const;
 for (const [name, words] of kept) {
   const { stderr } = await clew(words);
-  const runs = await readdir(join(store, 'registers'));
+  const folder = join(store, name === 'service' ? 'seats' : 'registers');
+  const runs = await readdir(folder);
   const newest = runs
     .filter((run) => run.startsWith('campaign-') === (name === 'campaign'))
     .sort()
     .at(-1);
   if (newest === undefined) throw new Error(`no ${name} was kept: ${stderr}`);
-  await cp(join(store, 'registers', newest), join(place, name), {
+  await cp(join(folder, newest), join(place, name), {
     recursive: true,
     // Reports are made again from the rest.
     filter: (path) => !/(report\.html|junit\.xml)$/.test(path),
@@ -65,7 +86,9 @@ for (const file of await readdir(place, { recursive: true })) {
   await writeFile(join(place, file), text.replaceAll(`${process.cwd()}/`, ''));
 }
 const runs = await Promise.all(
-  ['valid', 'invalid'].map(async (name) => [name, contentsOf(await readRun(join(place, name)))] as const),
+  ['valid', 'invalid', 'service'].map(async (name) => [name, contentsOf(await readRun(join(place, name)))] as const),
 );
 const release: Release = { exports: exported(), options: await optionsOf(), runs: Object.fromEntries(runs) };
 await writeFile(join(place, 'release.json'), `${JSON.stringify(release, null, 2)}\n`);
+// The processes that ran the commands would keep this one alive.
+process.exit();

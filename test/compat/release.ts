@@ -20,10 +20,25 @@ export const contentsOf = ({ history, trace, results, test }: RunData) => ({
   faults: test.schedule.length,
 });
 
-const commands = ['test', 'fuzz', 'check', 'replay', 'explain', 'report', 'list', 'doctor', 'init', 'work'];
+const commands = [
+  'test',
+  'fuzz',
+  'check',
+  'replay',
+  'explain',
+  'report',
+  'list',
+  'doctor',
+  'init',
+  'work',
+  'explore',
+  'ui',
+  'reproduce',
+  'maelstrom test',
+];
 
 export async function optionsOf(): Promise<Readonly<Record<string, readonly string[]>>> {
-  const said = await Promise.all(commands.map((command) => clew([command, '--help'])));
+  const said = await Promise.all(commands.map((command) => clew([...command.split(' '), '--help'])));
   return Object.fromEntries(
     said.map(({ stdout }, i): [string, string[]] => [
       commands[i] ?? '',

@@ -54,6 +54,12 @@ describe.each(readdirSync(releases))('what %s promised', (version) => {
     }
   });
 
+  it.runIf('service' in release.runs)('the run of a service replays', async () => {
+    const service = join(import.meta.dirname, 'programs/service/system.ts');
+    const words = ['--system', service, '--store', join(copy, 'store')];
+    expect((await clew(['replay', join(copy, 'service'), ...words])).code).toBe(0);
+  });
+
   it('runs replay, and a campaign goes on, with its failures', async () => {
     const named = ['--system', system, '--store', join(copy, 'store')];
     expect((await clew(['replay', join(copy, 'valid'), ...named])).code).toBe(0);
