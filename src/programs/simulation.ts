@@ -18,6 +18,7 @@ import { makeDrive } from './drive.ts';
 import { makeHost, type SimulatedHost } from './host.ts';
 import { makeEar } from './ear.ts';
 import { treeOf } from './packages.ts';
+import { countTurn, watchTurns } from './watchdog.ts';
 import { makeWires, type WiresOptions } from './wires.ts';
 import type { Task, World } from './world.ts';
 
@@ -44,6 +45,7 @@ export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep
   const clientNet = simulatedNetwork(chance, names, { ...knobs.network, ...knobs.client, ...streams });
   const causes = makeCauses(chance);
   const driving = makeDrive();
+  watchTurns();
   /** What services and what they need say to each other, where the trace is to have it. */
   const ear =
     knobs.trace === 'full'
@@ -128,9 +130,11 @@ function turnTo({ hash, causes }: World, host: SimulatedHost, task: Task): true 
   hash.integer(detail);
   host.begins(task);
   const before = causes.enter(cause);
+  countTurn();
   try {
     owner.perform(task);
   } finally {
+    countTurn();
     causes.leave(before);
   }
   host.ends();

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { clew } from './clew.ts';
+import { clew, clewAlone } from './clew.ts';
 
 const folder = temporaryFolder('failed-starts');
 let count = 0;
@@ -84,4 +84,16 @@ it('a service that starts, and never answers', async () => {
     cwd,
   );
   expect(ran.stdout).toMatch(/n1 is up.*none succeeded before, either/);
+});
+
+it('a service that loops without end', async () => {
+  const cwd = project('require("http").createServer(() => {\n  for (;;);\n}).listen(8080)');
+  const ran = await clewAlone(
+    ['test', './mine.clew.ts', '--cluster', 'sim'],
+    { CLEW_TURN_LIMIT: '12' },
+    undefined,
+    cwd,
+  );
+  expect(ran.stderr).toMatch(/may loop without end at \S+server\.js:2\n+clew: gave up after 12 s/);
+  expect(ran.code).toBe(255);
 });
