@@ -49,14 +49,16 @@ export async function runAndReport<T extends RunResult>(
   const data = worst === undefined || worst.isVerdictOnly === true ? null : await dataOf(worst);
   if (json)
     stdout.write(`${JSON.stringify({ ...(await resultJson(result, data, interrupted)), ...jsonFields(result) })}\n`);
-  else if ((worst?.broke ?? null) === null || interrupted) await printText(result, data, interrupted);
-  // Of a run that broke there is only the reason to tell, and that goes to stderr.
-  else if (result.runs.length > 1) stdout.write(`${runsInWords(result.runs, result.asked)}\n`);
+  else await printText(result, isWorthShowing(worst, interrupted) ? data : null, interrupted);
   if (data !== null) await addToStepSummary(async () => (await import('../../reports/github.ts')).renderGithub(data));
   tellWhyEnded(result, interrupted);
   process.exitCode = result.exitCode;
   return result;
 }
+
+/** Of a run that broke there is only the reason to tell, and that goes to stderr. */
+const isWorthShowing = (run: RunSummary | undefined, interrupted: boolean): boolean =>
+  interrupted || run?.broke === null;
 
 /** Where not all data could be kept, that in memory is whole. */
 async function dataOf({ directory, lost }: RunSummary): Promise<RunData> {
@@ -76,7 +78,8 @@ async function printText(result: RunResult, worst: RunData | null, interrupted: 
     const colours = coloursOf(process.stdout);
     stdout.write(`${renderTerminal(worst, { colours, report: reportOf(worst), history, explained, interrupted })}\n`);
   } else if (interrupted) stdout.write('interrupted: no run was begun\n');
-  if (result.asked > 1 || (worst === null && !interrupted)) stdout.write(`${runsInWords(result.runs, result.asked)}\n`);
+  const isUntold = worst === null && !interrupted && result.runs.every(({ broke }) => broke === null);
+  if (result.asked > 1 || isUntold) stdout.write(`${runsInWords(result.runs, result.asked)}\n`);
 }
 
 /** On stderr: why there are no more runs, and where the data is. */

@@ -127,7 +127,10 @@ describe('a server', () => {
   it('that listens nowhere is waited for with a word, until the user gives up', async () => {
     const user = new AbortController();
     const lines: string[] = [];
-    const say = (line: string): void => void (lines.push(line), user.abort());
+    const say = (line: string): void => {
+      lines.push(line);
+      user.abort();
+    };
     const cluster = started({ run: () => ({ command: ['sleep', '60'] }), port: 1 });
     await expect(cluster.start({}, { say, signal: user.signal })).rejects.toThrow('stopped while it started');
     expect(lines).toEqual([expect.stringMatching(/^n1 is not ready yet.*ECONNREFUSED/)]);
