@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { describe, expect, it } from 'vitest';
 import { checkOf } from '../../src/runner/failures.ts';
 import { survivedFaults } from '../../nemesis/index.ts';

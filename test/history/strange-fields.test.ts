@@ -1,5 +1,7 @@
 /** A field or an operation that somebody invents tomorrow never turns a verdict round: in any form, for any model or checker. */
 
+// @module-tag long
+
 import { describe, expect, test } from 'vitest';
 import { notKnown } from '../../checkers/data/data-checker.ts';
 import { checkLinearizable } from '../../checkers/linearizability/linearizable.ts';

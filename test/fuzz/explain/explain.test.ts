@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { describe, expect, it } from 'vitest';
 import { explainFailure, planOfRun, toExplain } from '../../../src/fuzz/explain/explain.ts';
 import { runTranscript } from '../../../src/fuzz/explain/run-transcript.ts';
