@@ -5,9 +5,9 @@ import { basename, delimiter, dirname, join, relative, resolve } from 'node:path
 import { Command } from 'commander';
 import { execa } from 'execa';
 import { messageOf, RunError, UsageError } from '../core/errors.ts';
-import { isCheckout, packageRoot, packageVersion } from '../core/package.ts';
+import { isCheckout, leastNode, packageRoot, packageVersion } from '../core/package.ts';
 import { clewCommand, quote } from '../runner/shell.ts';
-import { leastNode, writeLeanPackage } from './lean-package.ts';
+import { writeLeanPackage } from './lean-package.ts';
 import { stderr, stdout } from './terminal.ts';
 
 /** Files of a new project, and where they are among the examples. */

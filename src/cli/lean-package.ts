@@ -8,9 +8,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { extract, pack } from 'tar-stream';
-
-/** The oldest Node that Clew runs on; the launcher, which can import nothing, has the number too. */
-export const leastNode = 24;
+import { leastNode } from '../core/package.ts';
 
 /** Writes the package that npm has packed at `from` to `to`, which may be the same file, without the Node that it would install. */
 export async function writeLeanPackage(from: string, to: string): Promise<void> {

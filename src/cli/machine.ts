@@ -2,6 +2,7 @@
 
 import { execa } from 'execa';
 import { messageOf } from '../core/errors.ts';
+import { leastNode } from '../core/package.ts';
 
 /** One thing that is there or not. */
 export interface MachineFinding {
@@ -172,7 +173,7 @@ export async function inspect(run: RunProgram, root: boolean): Promise<readonly 
   return [
     {
       name: 'node',
-      there: Number(process.versions.node.split('.')[0]) >= 24,
+      there: Number(process.versions.node.split('.')[0]) >= leastNode,
       detail: `${process.version} at ${process.execPath}`,
       neededFor: 'everything; 24 or newer, and the simulator is tested with 24 and 26',
       get: 'npm ci in a checkout brings its own',
