@@ -147,7 +147,7 @@ export function eachMessageArrives(options: LibraryOptions): LibraryDefinition {
 
 export const givenOnce = 'a lock is given to one at a time';
 
-/** A lock is given to one at a time, and a holder that has lost it is told. */
+/** Mutual exclusion: only one process holds the lock at a time. The library notifies a holder that loses the lock. */
 export function oneHolder(options: LockOptions): LibraryDefinition {
   const { processes = 1, needs = {} } = options;
   const rivals = rivalsFor(Object.keys(needs));

@@ -1,4 +1,4 @@
-/** A service that does not start: the reason is told once, in a line that says what to do. */
+/** When a service fails to start, Clew prints one line with the cause and the fix. */
 
 // @module-tag long
 
