@@ -7,6 +7,7 @@ import { execa } from 'execa';
 import { messageOf, RunError, UsageError } from '../core/errors.ts';
 import { isCheckout, leastNode, packageRoot, packageVersion } from '../core/package.ts';
 import { clewCommand, quote } from '../runner/shell.ts';
+import { surroundingsOf, workflowFor, workflowPath } from './init-workflow.ts';
 import { writeLeanPackage } from './lean-package.ts';
 import { stderr, stdout } from './terminal.ts';
 
@@ -22,7 +23,6 @@ const protocol = {
   'system.test.ts': 'one-copy.test.ts',
   'clew.config.ts': 'clew.config.ts',
   'README.md': 'project/README.md',
-  '.github/workflows/test.yml': 'project/.github/workflows/test.yml',
   ...shared,
 };
 const service = {
@@ -31,7 +31,6 @@ const service = {
   'system.test.ts': 'service/system.test.ts',
   'clew.config.ts': 'service/clew.config.ts',
   'README.md': 'service/README.md',
-  '.github/workflows/test.yml': 'service/.github/workflows/test.yml',
   ...shared,
 };
 
@@ -42,24 +41,41 @@ export function initCommand(): Command {
     .action(async (folder: string, words: { readonly service?: true }) => {
       const directory = resolve(folder);
       await makeEmpty(directory);
-      const clew = await dependency(directory);
-      const files: Readonly<Record<string, string>> = words.service === true ? service : protocol;
-      for (const [path, example] of Object.entries(files)) await write(join(directory, path), example, directory, clew);
-      const here = relative(process.cwd(), directory);
-      const lines = [
-        `made ${here === '' ? 'a project here' : here}: ${Object.keys(files).join(', ')}`,
-        ...(clew.startsWith('file:')
-          ? [`The project has a copy of this Clew, ${clew.slice('file:'.length)}: commit that, too.`]
-          : []),
-        '',
-        'next:',
-        ...(here === '' ? [] : [`  cd ${quote(here)}`]),
-        '  npm install',
-        '  npm test',
-        '  npx clew test',
-      ];
+      const lines = await writeProject(directory, words.service === true, await dependency(directory));
       stdout.write(`${lines.join('\n')}\n`);
     });
+}
+
+/** Fills the folder, and returns what to tell the user. `clew` is what package.json says of Clew. */
+export async function writeProject(directory: string, isService: boolean, clew: string): Promise<readonly string[]> {
+  const files: Readonly<Record<string, string>> = isService ? service : protocol;
+  for (const [path, example] of Object.entries(files))
+    await write(join(directory, path), await textOf(example, directory, clew));
+  const around = await surroundingsOf(directory);
+  const workflow = workflowPath(around);
+  const example = `${isService ? 'service' : 'project'}/.github/workflows/test.yml`;
+  await write(workflow, workflowFor(await textOf(example, directory, clew), around));
+
+  const here = relative(process.cwd(), directory);
+  const isAlone = around.root === around.project;
+  const made = [...Object.keys(files), ...(isAlone ? [relative(around.project, workflow)] : [])];
+  const { name, exec } = around.manager;
+  return [
+    `made ${here === '' ? 'a project here' : here}: ${made.join(', ')}`,
+    ...(isAlone
+      ? []
+      : [`Its workflow is ${relative(process.cwd(), workflow)}: GitHub runs only those at the root of a repository.`]),
+    ...(clew.startsWith('file:')
+      ? [`The project has a copy of this Clew, ${clew.slice('file:'.length)}: commit that, too.`]
+      : []),
+    '',
+    'next:',
+    ...(here === '' ? [] : [`  cd ${quote(here)}`]),
+    `  ${name} install`,
+    // "bun test" would be Bun's own test runner.
+    `  ${name} ${name === 'bun' ? 'run ' : ''}test`,
+    `  ${exec} clew test`,
+  ];
 }
 
 /** A folder under version control counts as empty when nothing else is in it. */
@@ -79,15 +95,19 @@ async function makeEmpty(directory: string): Promise<void> {
   }
 }
 
-async function write(path: string, example: string, directory: string, clew: string): Promise<void> {
+/** A file of the examples, as the project in `directory` has it. */
+async function textOf(example: string, directory: string, clew: string): Promise<string> {
   const name = basename(directory)
     .toLowerCase()
     .replaceAll(/[^a-z0-9-]+/g, '-')
     .replaceAll(/^-+|-+$/g, '');
-  const text = (await readFile(join(packageRoot, 'examples', example), 'utf8'))
+  return (await readFile(join(packageRoot, 'examples', example), 'utf8'))
     .replaceAll('one-copy.ts', 'system.ts')
     .replaceAll('my-system', name === '' ? 'my-system' : name)
     .replace('"clew": "*"', `"clew": "${clew}"`);
+}
+
+async function write(path: string, text: string): Promise<void> {
   try {
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, text, { flag: 'wx' });

@@ -1,0 +1,156 @@
+/** The workflow of a new project. GitHub runs only those at the root of a repository, and the project may lie anywhere in one. */
+
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, posix, relative, sep } from 'node:path';
+import { execa } from 'execa';
+import { parse, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
+import { attempt } from '../core/errors.ts';
+import { fieldsOf, listOf, type Fields } from '../core/json.ts';
+import type { Json } from '../history/operation.ts';
+
+/** The commands of a package manager. */
+interface Manager {
+  readonly name: string;
+  readonly lockfiles: readonly string[];
+  /** Puts it on a machine that has only Node. */
+  readonly setUp?: string;
+  /** Installs what the lockfile says. */
+  readonly install: string;
+  /** Runs a program of a package. */
+  readonly exec: string;
+}
+
+const npm: Manager = {
+  name: 'npm',
+  lockfiles: ['package-lock.json', 'npm-shrinkwrap.json'],
+  install: 'npm ci',
+  exec: 'npx',
+};
+const pnpm: Manager = {
+  name: 'pnpm',
+  lockfiles: ['pnpm-lock.yaml'],
+  setUp: 'corepack enable',
+  install: 'pnpm install --frozen-lockfile',
+  exec: 'pnpm exec',
+};
+const yarn: Manager = {
+  name: 'yarn',
+  lockfiles: ['yarn.lock'],
+  setUp: 'corepack enable',
+  // Later versions call it --immutable, and still take this name.
+  install: 'yarn install --frozen-lockfile',
+  exec: 'yarn run',
+};
+const bun: Manager = {
+  name: 'bun',
+  lockfiles: ['bun.lock', 'bun.lockb'],
+  setUp: 'npm install --global bun',
+  install: 'bun install --frozen-lockfile',
+  exec: 'bun run',
+};
+const managers = [pnpm, yarn, bun, npm];
+
+/** Where a project lies. All paths are real ones. */
+export interface Surroundings {
+  readonly project: string;
+  /** The root of its repository; the project itself where it is in none. */
+  readonly root: string;
+  /** The folder of its lockfile: that of the workspaces if it is one of them, else its own. */
+  readonly installed: string;
+  readonly manager: Manager;
+}
+
+/** The folder has to exist. */
+export async function surroundingsOf(directory: string): Promise<Surroundings> {
+  const project = realpathSync(directory);
+  const above = upFrom(project);
+  const repository = above.find((folder) => existsSync(join(folder, '.git')));
+  const within = repository === undefined ? above : above.slice(0, above.indexOf(repository) + 1);
+  const workspaces = within.slice(1).find((folder) => hasWorkspace(folder, project));
+  const installed = workspaces ?? project;
+  const root = repository === undefined || (await isIgnored(project, repository)) ? installed : repository;
+  return { project, root, installed, manager: workspaces === undefined ? npm : managerOf(workspaces) };
+}
+
+const upFrom = (folder: string): readonly string[] =>
+  dirname(folder) === folder ? [folder] : [folder, ...upFrom(dirname(folder))];
+
+/** With `/` on every system, as patterns and workflows have it. */
+const pathFrom = (folder: string, path: string): string => relative(folder, path).replaceAll(sep, '/') || '.';
+
+/** GitHub never gets a folder that the repository ignores. One in a home folder often ignores nearly all. */
+async function isIgnored(project: string, repository: string): Promise<boolean> {
+  const words = ['check-ignore', '--quiet', '--', join(project, 'package.json')];
+  return project !== repository && (await execa('git', words, { cwd: repository, reject: false })).exitCode === 0;
+}
+
+/** None where the file is missing or broken. */
+const fieldsIn = (folder: string, file: string, read: (text: string) => unknown): Fields =>
+  attempt(() => fieldsOf(read(readFileSync(join(folder, file), 'utf8').replace(/^\uFEFF/, '')) as Json), {});
+
+function hasWorkspace(folder: string, project: string): boolean {
+  const { workspaces = null } = fieldsIn(folder, 'package.json', JSON.parse);
+  const listed = fieldsIn(folder, 'pnpm-workspace.yaml', parse)['packages'] ?? fieldsOf(workspaces)['packages'];
+  const patterns = listOf(listed ?? workspaces).filter((pattern) => typeof pattern === 'string');
+  const manifest = `${pathFrom(folder, project)}/package.json`;
+  const matching = patterns.filter((pattern) =>
+    posix.matchesGlob(manifest, posix.join(pattern.replace(/^!/, ''), 'package.json')),
+  );
+  return matching.length > 0 && !matching.some((pattern) => pattern.startsWith('!'));
+}
+
+function managerOf(folder: string): Manager {
+  const { packageManager } = fieldsIn(folder, 'package.json', JSON.parse);
+  const has = (file: string): boolean => existsSync(join(folder, file));
+  return (
+    managers.find(({ name }) => typeof packageManager === 'string' && packageManager.startsWith(`${name}@`)) ??
+    (has('pnpm-workspace.yaml') ? pnpm : managers.find(({ lockfiles }) => lockfiles.some(has))) ??
+    npm
+  );
+}
+
+/** A path that no other workflow has. */
+export function workflowPath({ project, root }: Surroundings): string {
+  const words = pathFrom(root, project).match(/[\p{L}\p{N}]+/gu) ?? [];
+  const name = project === root ? 'test' : ['clew', ...words].join('-').toLowerCase();
+  for (let i = 1; ; i++) {
+    const path = join(root, '.github/workflows', `${name}${i === 1 ? '' : `-${i}`}.yml`);
+    if (!existsSync(path)) return path;
+  }
+}
+
+/** The workflow `text`, which is for a project at the root of its repository, for this one. */
+export function workflowFor(text: string, { project, root, installed, manager }: Surroundings): string {
+  if (project === root) return text;
+  const folder = pathFrom(root, project);
+  const workflow = parseDocument(text);
+  workflow.set('name', `test ${folder}`);
+  const job = workflow.getIn(['jobs', 'test']) as YAMLMap;
+  const steps = job.get('steps') as YAMLSeq<YAMLMap>;
+  // Before the steps, which come last.
+  job.items.splice(-1, 0, workflow.createPair('defaults', { run: { 'working-directory': folder } }));
+
+  const [lockfile = ''] = [
+    ...manager.lockfiles.filter((file) => existsSync(join(installed, file))),
+    ...manager.lockfiles,
+  ];
+  const installing = [manager.setUp ?? [], manager.install].flat();
+  steps.items = steps.items.flatMap((step) => {
+    const { run, uses = '' } = step.toJSON() as { readonly run?: string; readonly uses?: string };
+    if (run === npm.install) {
+      const where = installed === project ? {} : { 'working-directory': pathFrom(root, installed) };
+      return installing.map((command) => workflow.createNode({ run: command, ...where }));
+    }
+    if (run !== undefined && manager !== npm)
+      step.set('run', run.replace(/^npm (?:run )?/, `${manager.name} run `).replace(/^npx/, manager.exec));
+    // Actions take their paths from the root, whatever the working directory is.
+    if (uses.startsWith('actions/upload-artifact')) step.setIn(['with', 'path'], `${folder}/store`);
+    if (uses.startsWith('actions/setup-node')) {
+      // To cache for another manager, the action would have to run it before it is there.
+      if (manager === npm) step.setIn(['with', 'cache-dependency-path'], pathFrom(root, join(installed, lockfile)));
+      else step.deleteIn(['with', 'cache']);
+    }
+    return [step];
+  });
+  return workflow.toString({ lineWidth: 0 });
+}
