@@ -10,6 +10,8 @@
  * | `txn` | `[["r", key, null], ["w", key, value], ["append", key, element], …]` | the same with what was read |
  *
  * A list shows all that was appended. A register shows only its last value: whether an earlier one was lost, no read can tell.
+ *
+ * An update is lost when no node has it. Whether all nodes have it is a matter of consistency, which another checker judges.
  */
 
 import { addTo } from '../../src/core/arrays.ts';
@@ -99,6 +101,14 @@ function missingFrom(key: KeyHistory, answers: readonly Update[]): readonly Upda
   return key.appends.filter((append) => isKept(append) && !seen.has(idOf(append.value)));
 }
 
+/** Whether the nodes hold different things of the key. The order of elements is no matter here. */
+function differ({ appends }: KeyHistory, answers: readonly Update[]): boolean {
+  const [first = new Set(), ...others] = answers.map(
+    ({ value }) => new Set((appends.length === 0 ? [value] : listOf(value)).map(idOf)),
+  );
+  return others.some((held) => held.size !== first.size || [...held].some((id) => !first.has(id)));
+}
+
 /** Elements that a read shows more often than they were appended, or though nobody had appended them; each once. */
 function wrongElements({ appends, reads, isErased }: KeyHistory): readonly Finding[] {
   const findings = new Map<Id, Finding>();
@@ -129,7 +139,7 @@ function wrongElements({ appends, reads, isErased }: KeyHistory): readonly Findi
   return [...findings.values()];
 }
 
-type Counted = 'acknowledged' | 'missing' | 'replaced' | 'unread';
+type Counted = 'acknowledged' | 'missing' | 'replaced' | 'read' | 'unread' | 'differing';
 
 const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
   description: 'updates that are lost in the end, were done twice, or that nobody made; whatever the system promises',
@@ -143,7 +153,7 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
         .map(homeOf),
     );
     const findings: Finding[] = [];
-    const counts = { acknowledged: 0, missing: 0, replaced: 0, unread: 0 };
+    const counts = { acknowledged: 0, missing: 0, replaced: 0, read: 0, unread: 0, differing: 0 };
     let doubt: string | null = null;
     for (const [name, key] of byKey(operations)) {
       const where = name === '' ? '' : `${name}: `;
@@ -152,7 +162,8 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
       counts.replaced += Math.max(0, key.writes.filter(({ by }) => isOk(by)).length - 1);
       for (const finding of wrongElements(key)) findings.push({ ...finding, reason: `${where}${finding.reason}` });
       const answers = lastAnswers(key);
-      if (acknowledged > 0 && answers.size === 0) counts.unread++;
+      if (acknowledged > 0) counts[answers.size === 0 ? 'unread' : 'read']++;
+      if (differ(key, [...answers.values()])) counts.differing++;
       const missing = missingFrom(key, [...answers.values()]);
       counts.missing += missing.length;
       if (mayLose || missing.length === 0) continue;
@@ -171,12 +182,17 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
   },
   tested: 'acknowledged',
   untested: 'no update was acknowledged',
-  summary({ acknowledged, missing, replaced, unread }) {
+  summary({ acknowledged, missing, replaced, read, unread, differing }) {
+    const updated = count(acknowledged, 'acknowledged update');
+    if (read === 0) return `${updated}: no read came late enough to show a loss.`;
     const lost =
-      missing === 0 ? 'none was lost in the end' : `${missing} were lost in the end, which the system says may happen`;
+      missing === 0
+        ? 'none has vanished from all nodes'
+        : `${missing} were lost in the end, which the system says may happen`;
+    const apart = differing === 0 ? '' : `, but the nodes differ on ${count(differing, 'key')}`;
     const hidden = replaced === 0 ? '' : `; of ${count(replaced, 'value')} that others have replaced, no read can tell`;
-    const never = unread === 0 ? '' : `; ${count(unread, 'key was', 'keys were')} not read in the end`;
-    return `${count(acknowledged, 'acknowledged update')}: ${lost}${hidden}${never}.`;
+    const never = unread === 0 ? '' : `; ${count(unread, 'key was', 'keys were')} not read late enough to tell`;
+    return `${updated}: ${lost}${apart}${hidden}${never}.`;
   },
 };
 
