@@ -70,6 +70,27 @@ describe('clew check', () => {
     expect(stderr).toMatch(/expected a history in a known format.*--read takes a function/);
   });
 
+  it.each([
+    ['lines', '{"process":0,"type":"start","f":"read"}\n', ['--model', 'register']],
+    ['a list', '[{"process":0,"type":"start","f":"read"}]', ['--consistency', 'spectrum']],
+    ['a table', 'process,type,f\n0,maybe,read\n', ['--checker', 'set']],
+    ['a table without known columns', 'worker,job\nw1,SET\n', ['--format', 'csv', '--show', '1']],
+  ])('names --read for %s, too', async (_, text, words) => {
+    await writeFile(file('own'), text);
+    expect((await clew(['check', file('own'), ...words])).stderr).toContain('--read takes a function');
+  });
+
+  it('does not name --read because of the words in a message', async () => {
+    const { stderr } = await check(file('expected type to be'));
+    expect(stderr).toMatch(/there is no such file$/);
+  });
+
+  it('says that a file is missing before it asks for a model', async () => {
+    const { code, stderr } = await clew(['check', file('good.jsonl'), 'no-such-file.edn']);
+    expect(stderr).toBe('clew: cannot read the history no-such-file.edn: there is no such file');
+    expect(code).toBe(254);
+  });
+
   it('names the command that lists the models where none is given', async () => {
     const { code, stderr } = await clew(['check', file('good.jsonl')]);
     expect(stderr).toContain('(npx clew list models)');

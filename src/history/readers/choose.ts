@@ -87,7 +87,7 @@ export function chooseReader(head: string, options: Reading): Chosen {
     const expected = `a history in a known format (${formats.join(', ')})`;
     const found = start === '' ? 'nothing but white space' : foundAt(start, 0);
     const { line, column } = after({ line: 1, column: 1 }, head.slice(0, head.length - start.length));
-    throw problemAt(source, line, column, { expected, found });
+    throw problemAt(source, line, column, { expected, found, isUnknownForm: true });
   }
   if (options.keyed === true && !keyedFormats.includes(format)) {
     throw new UsageError(
@@ -158,7 +158,7 @@ function readerOf(
       const header = headerIn(head);
       if (header === null) {
         const expected = 'a row with the names of columns, such as client, op, value, start and end';
-        throw problemAt(source, 1, 1, { expected, found: 'none' });
+        throw problemAt(source, 1, 1, { expected, found: 'none', isUnknownForm: true });
       }
       const taken = takenAs({ order: areIntervals(header.names) ? 'times' : 'either' });
       return by(taken, (rows, how) => csv(rows, header, how));

@@ -12,7 +12,7 @@ import type { Json } from '../operation.ts';
 import type { Intake } from './intake.ts';
 import { areIntervals, takeObject } from './intervals.ts';
 import { parseJson, type Field } from './json-text.ts';
-import { SyntaxProblem, problemAt, quoted, type SequenceProblem } from './problem.ts';
+import { ForeignRecord, SyntaxProblem, problemAt, quoted, type SequenceProblem } from './problem.ts';
 import type { ScanOptions, Scanner } from './scanner.ts';
 import { plainName, type Fields } from './told.ts';
 import { callNames } from './usual-names.ts';
@@ -107,6 +107,7 @@ export function csv(
       throw problemAt(source, at, 1, {
         expected: thrown.expected,
         found: thrown.found ?? quoted(record.join(delimiter)),
+        isUnknownForm: thrown instanceof ForeignRecord,
       });
     }
   };

@@ -8,7 +8,7 @@ import type { Intake } from './intake.ts';
 import { takeObject } from './intervals.ts';
 import { objectEnd, parseFields } from './json-text.ts';
 import { placeKeeper, type Place, type ScanOptions, type Scanner } from './scanner.ts';
-import { SyntaxProblem, foundAt, problemAt, type SequenceProblem } from './problem.ts';
+import { ForeignRecord, SyntaxProblem, foundAt, problemAt, type SequenceProblem } from './problem.ts';
 import type { Fields } from './told.ts';
 import { withUsualNames } from './usual-names.ts';
 
@@ -54,6 +54,7 @@ export function jsonObjects(
       throw problemAt(source, line, column, {
         expected: thrown.expected,
         found: thrown.found ?? foundAt(text, thrown.at),
+        isUnknownForm: thrown instanceof ForeignRecord,
       });
     }
   };

@@ -10,7 +10,7 @@ import { canonical, jsonText } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
 import { OK, types, type Intake } from './intake.ts';
 import { parseFields, type Field } from './json-text.ts';
-import { SyntaxProblem, quoted, foundAt, problemAt, type SequenceProblem } from './problem.ts';
+import { ForeignRecord, SyntaxProblem, quoted, foundAt, problemAt, type SequenceProblem } from './problem.ts';
 import { NEMESIS, NO_PROCESS } from './processes.ts';
 import type { Left } from './told.ts';
 import { named, timeInNs } from './usual-names.ts';
@@ -59,7 +59,8 @@ export function operationOf(given: ReadonlyMap<string, Field>, start: number): O
   const wrong = (name: string, expected: string): SyntaxProblem => {
     const value = fields.get(name)?.value;
     const found = value === undefined ? 'nothing' : typeof value === 'string' ? quoted(value) : clipped(value);
-    return new SyntaxProblem(at(name), `${name} to be ${expected}`, found);
+    // The type is the one field that every operation has.
+    return new (name === 'type' ? ForeignRecord : SyntaxProblem)(at(name), `${name} to be ${expected}`, found);
   };
   const field = <T>(name: string, expected: string, read: (value: Json | undefined) => T | undefined): T => {
     const value = read(fields.get(name)?.value);
@@ -139,7 +140,8 @@ export function takeLine(
     if (!(thrown instanceof SyntaxProblem)) throw thrown;
     const { at, expected, found = foundAt(text, at) } = thrown;
     const cut = isLast && thrown.found === undefined && at >= text.trimEnd().length;
-    if (!cut || !tolerateCut) throw problemAt(source, line, at + 1, { expected, found, cut });
+    const isUnknownForm = thrown instanceof ForeignRecord;
+    if (!cut || !tolerateCut) throw problemAt(source, line, at + 1, { expected, found, cut, isUnknownForm });
     note(`${source}:${line}: the last line is cut off and was left out.`);
     return null;
   }

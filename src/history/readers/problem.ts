@@ -19,15 +19,29 @@ export class SyntaxProblem extends Error {
   }
 }
 
+/** A record whose fields are not those of an operation. */
+export class ForeignRecord extends SyntaxProblem {}
+
+/** A history in a form that Clew does not know, which a function of the user's could translate. */
+export class UnknownForm extends UsageError {}
+
+interface Problem {
+  readonly expected: string;
+  readonly found: string;
+  readonly cut?: boolean;
+  readonly isUnknownForm?: boolean;
+}
+
 /** The error for a place in a file; lines and columns count from 1. */
 export function problemAt(
   source: string,
   line: number,
   column: number,
-  { expected, found, cut = false }: { expected: string; found: string; cut?: boolean },
+  { expected, found, cut = false, isUnknownForm = false }: Problem,
 ): UsageError {
   const what = cut ? 'the history is cut off: ' : '';
-  return new UsageError(`${source}:${line}:${column}: ${what}expected ${expected}, found ${found}`);
+  const message = `${source}:${line}:${column}: ${what}expected ${expected}, found ${found}`;
+  return isUnknownForm ? new UnknownForm(message) : new UsageError(message);
 }
 
 const shownMax = 24;
