@@ -1,7 +1,7 @@
 /** Builds Go programs for the simulator or for this machine, and keeps them until their sources change. */
 
-import { hash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import type { Program } from '../../systems/server.ts';
@@ -9,6 +9,7 @@ import { userCache } from '../core/cache-folders.ts';
 import { attempt, UsageError } from '../core/errors.ts';
 import { modulePath } from '../core/package.ts';
 import { goRunOf, isPublished, programName, type GoSource } from './command.ts';
+import { inDraft } from './draft.ts';
 import { limitsOf, whyNotBuilt } from './limits.ts';
 import { isBelow, linkTo, overlayFiles, writeOverlay } from './overlay.ts';
 import { isCurrent, sourcePaths, stampsOf, type Stamps } from './stamps.ts';
@@ -84,11 +85,9 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
 
   tell(`building ${name}${target === 'wasm' ? ' for the simulator' : ''}; the first build may take minutes`);
   // Another process may build the same, or run it.
-  const draft = join(home, `.draft-${randomUUID()}`);
-  mkdirSync(draft, { recursive: true });
-  try {
+  return inDraft(home, async (draft, signal) => {
     const made = join(draft, basename(output));
-    const asked = { path, folder: source.folder, env: source.env };
+    const asked = { path, folder: source.folder, env: source.env, signal };
     const [tool, targets] = isPublished(source)
       ? await fetched({ ...asked, folder: draft }, source)
       : [asked, source.targets];
@@ -98,11 +97,9 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
     const lasting = Object.fromEntries(Object.entries(stamps).filter(([file]) => !isBelow(file, draft)));
     writeFileSync(recordFile(output), JSON.stringify({ stamps: lasting, folders }));
     return output;
-  } catch (thrown) {
+  }).catch((thrown: unknown) => {
     throw thrown instanceof GoComplaint ? new UsageError(`${words} does not build:\n${thrown.message}`) : thrown;
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Makes a module that requires a published program. `go run` itself refuses those whose go.mod replaces modules, as that of etcd does. */

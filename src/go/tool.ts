@@ -4,7 +4,7 @@ import { execFile, type ExecFileException } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
-import { UsageError } from '../core/errors.ts';
+import { RunError, UsageError } from '../core/errors.ts';
 
 const execute = promisify(execFile);
 
@@ -20,18 +20,23 @@ export interface Tool {
   readonly path: string;
   readonly folder: string;
   readonly env: Readonly<Record<string, string>>;
+  /** Ends `go`, which then rejects with the signal's reason. */
+  readonly signal: AbortSignal;
 }
 
 /** `go` has ended with an error; the message is what it printed. */
 export class GoComplaint extends UsageError {}
 
 /** Resolves to what it prints. */
-export async function go({ path, folder, env }: Tool, ...words: readonly string[]): Promise<string> {
-  const options = { cwd: folder, env: { ...process.env, PWD: folder, ...env }, maxBuffer: 2 ** 28 };
+export async function go({ path, folder, env, signal }: Tool, ...words: readonly string[]): Promise<string> {
+  const options = { cwd: folder, env: { ...process.env, PWD: folder, ...env }, maxBuffer: 2 ** 28, signal };
   try {
     return (await execute(path, words, options)).stdout;
   } catch (thrown) {
-    const { stderr = '', message } = thrown as ExecFileException;
+    signal.throwIfAborted();
+    const { stderr = '', message, signal: endedBy } = thrown as ExecFileException;
+    // The program is not to blame. A Ctrl-C may reach `go` before it reaches this process.
+    if (typeof endedBy === 'string') throw new RunError(`the build was interrupted by ${endedBy}`);
     const lines = stderr.split('\n').filter((line) => !/^go: (?:downloading|finding)|^$/.test(line));
     throw new GoComplaint(lines.join('\n') || message);
   }
