@@ -10,6 +10,7 @@ import { operation, outcome } from '../words.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import { coneOf, type Cone, type ConeInput } from './cone.ts';
 import { compare, messagesOf, type Message, type Moment, uneventful, vainRequests } from './messages.ts';
+import { followSessions } from './no-sessions.ts';
 import { messagesAbout, wordsIn } from './named.ts';
 import { lostReplies } from './replies.ts';
 import { changesIn, wholeText, withoutExpiry } from './talk.ts';
@@ -161,6 +162,7 @@ function clientArrows(
   isAnswered: (client: string, ns: number) => boolean,
 ): readonly MessageArrow[] {
   const before = new Set<string>();
+  const noSessions = records.map(followSessions());
   return records.flatMap(({ time: ns, node, kind, name: client, detail }, seq): readonly MessageArrow[] => {
     if ((kind !== 'request' && kind !== 'reply' && kind !== 'refuse') || silent.has(seq) || !isWanted(seq)) return [];
     const { body, latencyMs } = fieldsOf(detail);
@@ -172,7 +174,8 @@ function clientArrows(
       const fate = isLost ? 'lost' : 'delivered';
       const words = fieldsOf(body);
       // What its client never heard, no bar says.
-      const own = isLost && typeof words['text'] === 'string' ? words['text'] : replyLabel(words);
+      const reply = noSessions[seq] === true ? 'no sessions' : replyLabel(words);
+      const own = isLost && typeof words['text'] === 'string' ? words['text'] : reply;
       // A client that asked several nodes gets several answers. Only the first one counts.
       const label = isAnswered(client, ns + way) && typeof words['text'] !== 'string' ? `${own} again` : own;
       return [{ kind: 'reply', from: node, to: client, sent: { seq, ns }, arrived, fate, label, title }];

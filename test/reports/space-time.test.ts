@@ -420,6 +420,14 @@ describe('a diagram', () => {
     ]);
   });
 
+  it('shows no error where a system only says that it has no sessions', () => {
+    const records = [
+      record(11, 'b', 'request', 'process 0', { body: { f: 'open-session' }, latencyMs: 1 }),
+      record(12, 'b', 'reply', 'process 0', { body: { type: 'fail', error: 'unknown operation' }, latencyMs: 1 }),
+    ];
+    expect(diagramOf(told(records))?.arrows.map(({ label }) => label)).toEqual(['open session', 'no sessions']);
+  });
+
   it('names a lane after the process with the wrong answer, not after the one that began there', () => {
     const calls = pairs(history(...did(0, 'write', 1), ...did(5, 'read', null, 2)));
     const [, wrong] = calls;

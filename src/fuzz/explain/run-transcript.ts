@@ -4,6 +4,7 @@ import type { ClusterState, Json, NodeId, NodeView } from '../../../systems/prot
 import { faultInWords } from '../../../nemesis/troubles.ts';
 import { shortenWords } from '../../../reports/around.ts';
 import { originInWords } from '../../../reports/program/origins.ts';
+import { followSessions } from '../../../reports/space-time/no-sessions.ts';
 import { wholeText as saidIn } from '../../../reports/space-time/talk.ts';
 import { count, operation as operationInWords, value as valueInWords } from '../../../reports/words.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
@@ -51,6 +52,7 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
   };
   const fold = (): unknown => isOver || entries.push('fold');
   const quotes = makeQuotes();
+  const saysNoSessions = followSessions();
   const seen = observer({ idiom, view, stamp, write: note, fold, answer: answerText, quote: quotes.quote });
   const tell = (who: string, kind: Kind, text: string): void => {
     seen.settle();
@@ -60,17 +62,9 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
   const answers = makeAnswers(stamp);
   const asked = new Map<Operation['process'], Operation>();
   const onClient = (operation: Operation): void => {
-    const { process, type, node, key, error } = operation;
-    const who = `p${process}`;
-    const prefix = key === undefined ? '' : `${key}: `;
-    if (type === 'invoke') {
-      asked.set(process, operation);
-      tell(who, '?', `${prefix}${operationInWords(operation, null)}${node === undefined ? '' : `, at ${node}`}`);
-      return;
-    }
-    const words = operationInWords(asked.get(process) ?? operation, operation);
-    const why = error === undefined ? '' : ` (${error})`;
-    tell(who, '.', `${prefix}${words}: ${type === 'ok' ? 'ok' : type === 'fail' ? `failed${why}` : `unknown${why}`}`);
+    const { process, type } = operation;
+    if (type === 'invoke') asked.set(process, operation);
+    tell(`p${process}`, type === 'invoke' ? '?' : '.', clientText(asked.get(process) ?? operation, operation));
   };
   const onFault = ({ f, value }: Operation): void => {
     if (f === 'heal') {
@@ -104,6 +98,7 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
       trace.add(event, atMs);
       follow(event);
       quotes.hear(event);
+      if (saysNoSessions(event)) return;
       if (!isOver) answers.event(event, atMs);
       seen.event(event);
       // What nodes did before the test started is told when it does, one after the other.
@@ -125,6 +120,17 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
     /** The lines as text; `notes` go before what happened at their time. */
     text: (notes: readonly Note[] = []): string => textOf(transcript(titleOf(plan), machines), entries, notes),
   };
+}
+
+/** `operation` is the invocation itself, or its completion. */
+function clientText(invocation: Operation, operation: Operation): string {
+  const { type, node, key, error } = operation;
+  const prefix = key === undefined ? '' : `${key}: `;
+  if (type === 'invoke')
+    return `${prefix}${operationInWords(operation, null)}${node === undefined ? '' : `, at ${node}`}`;
+  const why = error === undefined ? '' : ` (${error})`;
+  const outcome = type === 'ok' ? 'ok' : type === 'fail' ? `failed${why}` : `unknown${why}`;
+  return `${prefix}${operationInWords(invocation, operation)}: ${outcome}`;
 }
 
 /** Which nodes are up, and what their probes have said since they started. */
