@@ -28,6 +28,14 @@ export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
 
+/**
+ * The package that Node's message, of `import` or of `require`, says is missing; null for any other text. A path or an alias such as `@/lib`
+ * is no package. `require` says the same of a missing file within a package that is there.
+ */
+export function missingPackageIn(text: string): string | null {
+  return /Cannot find (?:package|module) '((?:@[\w.-]+\/)?\w[\w.-]*)(?:\/[^']*)?'/.exec(text)?.[1] ?? null;
+}
+
 /** What `work` returns, or `otherwise` where it throws, whatever the reason. */
 export function attempt<Value>(work: () => Value, otherwise: NoInfer<Value>): Value {
   try {

@@ -1,9 +1,11 @@
 /** Loads modules of the user's. */
 
-import { relative } from 'node:path';
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { BuildFailure, Message } from 'esbuild';
-import { messageOf, UsageError } from '../core/errors.ts';
+import { messageOf, missingPackageIn, UsageError } from '../core/errors.ts';
 import { provideEntries } from '../core/their-modules.ts';
 import { messageWithPlace, ParseError } from '../core/user-code.ts';
 
@@ -20,7 +22,7 @@ export async function importModule(path: string): Promise<Readonly<Record<string
 /** Why it can't be, with the place and, where it does not parse, the line itself. */
 async function loadFailure(module: string, thrown: unknown): Promise<UsageError> {
   const name = relative(process.cwd(), module);
-  const advice = adviceOn(messageOf(thrown));
+  const advice = adviceOn(messageOf(thrown), module);
   if (advice !== null) return new UsageError(`cannot load ${name}: ${advice}`);
   if (!(thrown instanceof SyntaxError)) return new UsageError(`cannot load ${name}: ${messageWithPlace(thrown)}`);
   // Node says neither the line nor the file, which may be one that the module imports.
@@ -32,13 +34,17 @@ async function loadFailure(module: string, thrown: unknown): Promise<UsageError>
 }
 
 /** What to do about an import that is often wrong; null for other errors. */
-function adviceOn(message: string): string | null {
-  const missing = /^Cannot find package '([^']+)'/.exec(message)?.[1];
-  if (missing !== undefined) return `it needs the package "${missing}": npm install --save-dev ${missing}`;
+function adviceOn(message: string, module: string): string | null {
+  const missing = missingPackageIn(message);
+  if (missing !== null && !isInstalled(missing, module))
+    return `it needs the package "${missing}": npm install --save-dev ${missing}`;
   if (message.includes("module 'fast-check' does not provide an export named 'default'"))
     return `fast-check 5 has no default export: write "import * as fc from 'fast-check'"`;
   return null;
 }
+
+const isInstalled = (name: string, module: string): boolean =>
+  (createRequire(module).resolve.paths(name) ?? []).some((folder) => existsSync(join(folder, name)));
 
 async function syntaxError(module: string): Promise<Message | undefined> {
   const { build } = await import('esbuild');

@@ -1,13 +1,10 @@
 /** Why a server did not start, in one sentence: the usual mistakes with what to do about them, all else in the server's own words. */
 
+import { missingPackageIn } from '../../core/errors.ts';
 import { quoted, type Printed } from '../printed.ts';
 
 /** What Node.js prints of a usual mistake, and what to say instead. */
 const mistakes: readonly (readonly [printed: RegExp, advice: (found: string) => string])[] = [
-  [
-    /Cannot find (?:package|module) '((?:@[\w.-]+\/)?\w[\w.-]*)(?:\/[^']*)?'/,
-    (name) => `needs the package "${name}": npm install ${name}`,
-  ],
   [
     /Cannot find module '(\/[^']+)'(?! imported from)/,
     (path) => `has no script ${path}: build it first, or mend the command that "run" returns`,
@@ -24,8 +21,16 @@ const mistakes: readonly (readonly [printed: RegExp, advice: (found: string) => 
   ],
 ];
 
+/** Null where `text` is not about a missing package. */
+export function needsPackage(name: string, text: string): string | null {
+  const missing = missingPackageIn(text);
+  return missing === null ? null : `${name} needs the package "${missing}": npm install ${missing}`;
+}
+
 export function endedAtStart(name: string, printed: Printed): string {
   const text = [printed.error, ...printed.last].join('\n');
+  const needs = needsPackage(name, text);
+  if (needs !== null) return needs;
   for (const [pattern, advice] of mistakes) {
     const found = pattern.exec(text)?.[1];
     if (found !== undefined) return `${name} ${advice(found)}`;

@@ -8,7 +8,7 @@ import type { Site } from '../machines/software.ts';
 import { quoted } from '../printed.ts';
 import type { Driver } from './calls.ts';
 import type { Parts } from './parts.ts';
-import { endedAtStart, notReady, whyNotReady } from './start-problem.ts';
+import { endedAtStart, needsPackage, notReady, whyNotReady } from './start-problem.ts';
 
 const askEveryMs = 50;
 /** After so long, the user hears what a node is being waited for. */
@@ -161,6 +161,6 @@ async function retried<Value>(
 
 /** A UsageError where the user's module needs a package that is not installed: waiting would not help. */
 function checkPackages({ name }: ServerSystem, thrown: unknown): void {
-  const [, missing] = /Cannot find package '([^']+)'/.exec(messageOf(thrown)) ?? [];
-  if (missing !== undefined) throw new UsageError(`${name} needs the package "${missing}": npm install ${missing}`);
+  const needs = needsPackage(name, messageOf(thrown));
+  if (needs !== null) throw new UsageError(needs);
 }
