@@ -14,6 +14,11 @@ export interface Finding {
   readonly operation: number;
   /** The operations that prove it. */
   readonly others: readonly number[];
+  /**
+   * A statement about all operations that does not hold in the end. Then no single answer is wrong: `operation` and `others` are only the
+   * last that were looked at.
+   */
+  readonly unmet?: string;
   /** Relations between these operations. */
   readonly arrows?: readonly FindingArrow[];
   /** A sub-history that shows the violation by itself; null if none was found. */

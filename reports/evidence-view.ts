@@ -57,6 +57,7 @@ const drawn: ReadonlySet<string> = new Set([
   'around',
   'known',
   'misses',
+  'unmet',
 ]);
 const withoutDrawn = (finding: Fields): Fields =>
   Object.fromEntries(Object.entries(finding).filter(([name]) => !drawn.has(name)));

@@ -44,13 +44,13 @@ export interface FailureContext {
 }
 
 /**
- * The operations of a picture as a table; `failedNote` says in words what stands out in it. `indexOf`: where in the whole history
+ * The operations of a picture as a table; `failedNote` says in words what stands out in it, and is null where nothing does. `indexOf`: where in the whole history
  * an operation of a part of it is, by its index there.
  */
 export function operationsTable(
   shown: readonly Call[],
   failed: Call,
-  failedNote: string,
+  failedNote: string | null,
   { hasTimes, lineOf, rows }: Pick<FailureContext, 'hasTimes' | 'lineOf' | 'rows'>,
   indexOf: (index: number) => number = (index) => index,
 ): Html {
@@ -63,7 +63,7 @@ export function operationsTable(
       ['Operation', 'Process', 'Answered by', ...(hasTimes ? ['Line'] : []), 'Began', 'Ended', 'Outcome'],
       shown.map((call) => {
         const { invocation, completion } = call;
-        const isFailed = call === failed;
+        const isFailed = call === failed && failedNote !== null;
         return html`<tr class="${isFailed ? 'failed' : ''}" ${rowId(rows, indexOf(invocation.index))}>
           <td><code>${operation(invocation, completion, keyed)}</code></td>
           <td class="process">${String(invocation.process)}</td>
@@ -105,16 +105,17 @@ interface PictureOptions {
 
 /**
  * The operations as lanes, with arrows where there are any and else with the faults that were in force. `failedNote` says what the
- * red one is.
+ * red one is; null where no answer is wrong, and none is red.
  */
 export function picture(
   shown: readonly Call[],
   failed: Call,
   { faults, hasTimes, answeredBy, rows }: Pick<FailureContext, 'faults' | 'hasTimes' | 'answeredBy' | 'rows'>,
-  failedNote: string,
+  failedNote: string | null,
   { links = [], indexOf = (index) => index, about = '', behind = { moments: [], gone: [] } }: PictureOptions = {},
 ): Html {
   const linked = (call: Call, mark: Html): Html => linkTo(rows, indexOf(call.invocation.index), mark);
+  const isBlamed = failedNote !== null;
   const from = shown[0]?.invocation.time ?? 0;
   const to = Math.max(failed.completion?.time ?? failed.invocation.time, ...shown.map((call) => call.invocation.time));
   // Where it is known who did it, faults only distract.
@@ -128,16 +129,16 @@ export function picture(
     shown,
     failed,
     links.length > 0
-      ? { links, hasTimes, answeredBy, linked, about }
-      : { faults: inForce, hasTimes, answeredBy, linked, about, ...behind },
+      ? { links, hasTimes, answeredBy, linked, about, isBlamed }
+      : { faults: inForce, hasTimes, answeredBy, linked, about, isBlamed, ...behind },
   );
   return html`<figure class="lanes told">
-    ${story(shown, failed, { faults: links.length > 0 ? [] : inForce, hasTimes, linked })}
+    ${story(shown, failed, { faults: links.length > 0 ? [] : inForce, hasTimes, linked, isBlamed })}
     ${laneFrame(drawn, 'Operations around the failure')}
     <figcaption>
       Each bar is an operation, from its call to its answer.
-      ${shown.some((call) => answeringNode(call) !== null) && '‘at’ names the node that answered.'} The
-      <span class="key failed">red</span> operation ${failedNote}.
+      ${shown.some((call) => answeringNode(call) !== null) && '‘at’ names the node that answered.'}
+      ${isBlamed ? html`The <span class="key failed">red</span> operation ${failedNote}.` : 'No single answer is wrong: the statement is about all calls, and these are the last.'}
       ${ofType('info').length > 0 && html`<span class="key info">Dashed</span>: no answer had come by then, so it may have taken effect at any time since its call, or not at all.`}
       ${refused.length > 0 && html`<span class="key fail">Grey ⊘</span>: ${refused.every(isComparison) ? 'it compared, found another value' : 'it was refused'}, and must not have changed anything.`}
       ${behind.gone.length > 0 && html`<span class="key fail">Grey †</span>: the client gave up, and was gone from then on.`}

@@ -59,20 +59,22 @@ function smallestShown(
 
 /** What the finding names of the whole history, or else what came before it. */
 function beside(finding: Finding, { calls, byIndex, behind }: FailureContext): Shown | null {
-  const { operation, others, around } = finding;
+  const { operation, others, around, unmet } = finding;
   const failed = byIndex.get(operation);
   if (failed === undefined) return null;
   const { key, index } = failed.invocation;
   const cause = behind(finding);
   // If the cause is known, the other operations of that time are left out.
   const named = cause.calls.length > 0 ? others : (around ?? others);
+  const earlier = (than: number): readonly Call[] =>
+    calls.filter(({ invocation }) => invocation.key === key && invocation.index < than).slice(-before);
   const wanted = new Set([
     failed,
+    // The last answers mean little without the calls that they should reflect.
+    ...(unmet === undefined ? [] : earlier(Math.min(index, ...others))),
     ...cause.calls,
     ...cause.gone,
-    ...(named.length > 0
-      ? named.map((other) => byIndex.get(other))
-      : calls.filter(({ invocation }) => invocation.key === key && invocation.index < index).slice(-before)),
+    ...(named.length > 0 ? named.map((other) => byIndex.get(other)) : earlier(index)),
   ]);
   return { calls: calls.filter((call) => wanted.has(call)), failed, indexOf: (at) => at };
 }
@@ -104,7 +106,9 @@ function operationsOf(finding: Finding, context: FailureContext, isDrawn: boolea
   const few = smallestShown(finding, context);
   const main = few ?? whole;
   if (main === null) return null;
-  const note = finding.kind === notLinearizable ? 'has no place in any order' : wrongInWords(main.failed, finding.kind);
+  const blame =
+    finding.kind === notLinearizable ? 'has no place in any order' : wrongInWords(main.failed, finding.kind);
+  const note = finding.unmet === undefined ? blame : null;
   const drawn = ({ calls, failed, indexOf }: Shown): Html => {
     const byPosition = new Map(calls.map((call) => [indexOf(call.invocation.index), call]));
     const links = linksOf(finding, few === null ? context.byIndex : byPosition);
@@ -185,6 +189,10 @@ interface CardOptions {
   readonly more?: Html | null;
 }
 
+/** `Key shop0: “each order was packed” does not hold in the end`. */
+const unmetTitle = (unmet: string, key: string | null): Html =>
+  html`${key !== null && html`Key <code>${key}</code>: `}“${unmet}” does not hold in the end`;
+
 /** One finding: the sentence, the picture, the argument, what was possible, and the operations as a table. */
 function findingCard(
   finding: Finding,
@@ -192,15 +200,16 @@ function findingCard(
   { title, isDrawn = true, more = null }: CardOptions,
 ): Html {
   const { lineOf, alreadyShown, byIndex } = context;
-  const { steps = [], possible, orders = [], known, repeats = 1 } = finding;
+  const { steps = [], possible, orders = [], known, unmet, repeats = 1 } = finding;
   const wrong = byIndex.get(finding.operation);
   const [named] = asToldBy(finding, wrong === undefined ? [] : [wrong]);
   const { key = wrong?.invocation.key ?? null } = finding;
   const reason = inLines(finding.reason, lineOf);
   const by = finding.smallest === undefined || wrong === undefined ? null : context.answeredBy(wrong);
+  const heading = title ?? (unmet === undefined ? undefined : unmetTitle(unmet, key));
   return html`<article class="failure-card">
     <h3>
-      ${title ?? (named === undefined ? `Operation ${number(finding.operation)}, which the history no longer has` : titleOf(named, key, context, reason))}
+      ${heading ?? (named === undefined ? `Operation ${number(finding.operation)}, which the history no longer has` : titleOf(named, key, context, reason))}
     </h3>
     ${!alreadyShown.includes(reason) && html`<p class="explanation">${sentence(reason)}</p>`}
     ${by?.includes(',') === true && !alreadyShown.includes(by) && html`<p class="explanation">Answered by ${by}.</p>`}

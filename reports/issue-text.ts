@@ -51,7 +51,7 @@ function shownBy(
     const few = callsOf(part, history);
     return { calls: few, wrong: few.find((call) => part.positions[call.invocation.index] === finding.operation), kind };
   }
-  const wrong = byIndex.get(finding.operation);
+  const wrong = finding.unmet === undefined ? byIndex.get(finding.operation) : undefined;
   const all = new Set([...finding.others, finding.operation].flatMap((index) => byIndex.get(index) ?? []));
   return { calls: [...all].sort((a, b) => a.invocation.index - b.invocation.index), wrong, kind };
 }

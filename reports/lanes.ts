@@ -55,6 +55,8 @@ export interface LaneOptions {
   readonly answeredBy?: (call: Call) => string | null;
   /** The sentence that the picture shows: of long transactions, bars have what it names. */
   readonly about?: string;
+  /** False where no answer is wrong: nothing stands out then. */
+  readonly isBlamed?: boolean;
   /** Makes the bar of an operation a link to its row. */
   readonly linked?: (call: Call, bar: Html) => Html;
 }
@@ -299,8 +301,10 @@ function draw(
     answeredBy = answeringNode,
     linked = (_, bar) => bar,
     about = '',
+    isBlamed = true,
   }: LaneOptions,
 ): Lanes {
+  const blamed = isBlamed ? failed : null;
   const spacing = links.length > 0 ? linkedRowHeight : rowHeight;
   const keyed = ofSeveralKeys(shown);
   const wordsOf: LabelOf = ({ invocation, completion }) => operation(invocation, completion, keyed);
@@ -314,7 +318,7 @@ function draw(
   const labelOf: LabelOf = (call) => {
     const node = nodeOf.get(call.invocation.process) === null ? answeringNode(call) : null;
     const sign =
-      call === failed
+      call === blamed
         ? '✗ '
         : gone.includes(call)
           ? '† '
@@ -353,7 +357,7 @@ function draw(
     aria-hidden="true"
   >
     ${strips.map((label, i) => html`<text class="fault-name" x="0" y="${axis + i * faultHeight + 12}">${shorten(label, namesMax)}</text>`)}
-    ${processes.map(({ process, node }, i) => nameOf(process, node, top + i * spacing, process === failed.invocation.process))}
+    ${processes.map(({ process, node }, i) => nameOf(process, node, top + i * spacing, process === blamed?.invocation.process))}
   </svg>`;
 
   const drawing = html`<svg
@@ -379,12 +383,12 @@ function draw(
             { label: labelOf(call), words: wordsOf(call), by: answeredBy(call), end: endOf(call) },
             places,
             y,
-            call === failed ? 'failed' : gone.includes(call) ? 'gone' : 'usual',
+            call === blamed ? 'failed' : gone.includes(call) ? 'gone' : 'usual',
           ),
         ),
       );
     })}
-    ${links.length === 0 && moments.every(({ ns }) => ns < (failed.completion?.time ?? Infinity)) && html`<path class="failure" d="M${failedAt.toFixed(1)} ${hasAxis ? 18 : 0}V${height}" />`}
+    ${isBlamed && links.length === 0 && moments.every(({ ns }) => ns < (failed.completion?.time ?? Infinity)) && html`<path class="failure" d="M${failedAt.toFixed(1)} ${hasAxis ? 18 : 0}V${height}" />`}
   </svg>`;
   return { names, drawing, width: namesWidth + Math.ceil(places.width) };
 }

@@ -475,6 +475,7 @@ const afterNs = 0.2e9;
 function focusOf({ quoted, summary }: View): { readonly untilNs: number; readonly what: string } | null {
   const ended = summary.byIndex.get(quoted?.operation ?? -1)?.completion;
   if (ended !== undefined && ended !== null) {
+    if (quoted?.unmet !== undefined) return { untilNs: ended.time + afterNs, what: 'the last answer' };
     // What was acknowledged, and is lost, was mostly lost by the fault that came next.
     const [next] = quoted?.kind === 'lost' ? summary.faults.filter(({ toNs }) => toNs > ended.time) : [];
     return next === undefined

@@ -21,10 +21,12 @@ export function story(
     faults,
     hasTimes,
     linked,
+    isBlamed,
   }: {
     readonly faults: readonly LaneFault[];
     readonly hasTimes: boolean;
     readonly linked: (call: Call, mark: Html) => Html;
+    readonly isBlamed: boolean;
   },
 ): Html {
   const keyed = ofSeveralKeys(calls);
@@ -33,8 +35,9 @@ export function story(
   const called = calls.map((call): Event => {
     const { invocation, completion } = call;
     const node = answeringNode(call);
-    const kind = call === failed ? 'failed' : (completion?.type ?? 'open');
-    const sign = call === failed ? '✗ ' : signs[completion?.type ?? 'open'];
+    const isWrong = isBlamed && call === failed;
+    const kind = isWrong ? 'failed' : (completion?.type ?? 'open');
+    const sign = isWrong ? '✗ ' : signs[completion?.type ?? 'open'];
     const who = html`process ${String(invocation.process)}${node !== null && `, at ${node}`}`;
     const shown = linked(call, html`<code>${sign}${operation(invocation, completion, keyed)}</code>`);
     const text = html`${shown} <small>${who}</small>`;

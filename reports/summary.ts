@@ -153,6 +153,7 @@ function answeredInWords(
     const [seen] = more.flatMap(({ verdict }) => findingsIn(verdict));
     return seen === undefined ? null : sentence(`clients noticed: ${inLines(seen.reason, lineOf)}`);
   }
+  if (first.unmet !== undefined) return null;
   const call = byIndex.get(first.operation);
   // The node that answered explains nothing if there is only one, or if the operation was acknowledged correctly and got lost later.
   const isKnown = stories.length < 2 || (call !== undefined && isLostUpdate(call, first.kind));

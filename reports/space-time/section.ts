@@ -194,8 +194,9 @@ export function violationOf(
     found.push({ at: { seq: last, ns: records.at(-1)?.time ?? 0 }, text: otherwise, shownBy: [], lostBy: null });
   }
   const first = found.sort((a, b) => compare(a.at, b.at))[0] ?? null;
+  const blaming = findings.filter(({ unmet }) => unmet === undefined);
   return {
-    failed: new Set(findings.map(({ operation }) => byIndex.get(operation)?.invocation.index ?? operation)),
+    failed: new Set(blaming.map(({ operation }) => byIndex.get(operation)?.invocation.index ?? operation)),
     violated: first,
     shownBy: first?.shownBy ?? [],
     lostBy: first?.lostBy ?? null,

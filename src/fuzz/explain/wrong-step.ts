@@ -35,7 +35,11 @@ export async function wrongStep(run: FailedRun): Promise<WrongStep | null> {
   const quoted = quotedFinding([verdict]);
   const named = callsByIndex(pairs(history)).get(quoted?.operation ?? -1);
   if (named === undefined || named.completion === null || named.completion.type === 'info') return null;
-  return amongAnswers(named, await wrongAnswers(run, named), records);
+  const wrong = await wrongAnswers(run, named);
+  if (quoted?.unmet === undefined) return amongAnswers(named, wrong, records);
+  // Without its last answers a run has no end, and passes: that does not make them wrong.
+  const last = new Set([quoted.operation, ...quoted.others]);
+  return amongAnswers(named, wrong?.filter(({ invocation }) => !last.has(invocation.index)) ?? [], records);
 }
 
 function atNode({ check, kind }: RunFailure, records: readonly TraceRecord[]): WrongStep | null {

@@ -57,6 +57,7 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
           findings.push({
             kind: sentence,
             reason,
+            unmet: sentence,
             operation: last.at,
             others: atTheEnd.slice(0, -1).map(({ at }) => at),
           });
