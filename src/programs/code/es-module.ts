@@ -3,7 +3,9 @@
  * there for ever.
  */
 
-import { parse, version, type AnyNode, type Identifier, type Node, type Options, type Pattern } from 'acorn';
+import { parse, version, type AnyNode, type Node, type Options, type Program } from 'acorn';
+import { fullAncestor } from 'acorn-walk';
+import { analyze, version as scopesVersion } from 'eslint-scope';
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -34,10 +36,10 @@ export interface EsModule extends Edited {
 /** Of the function, after the modules that were asked for, in their order. */
 const parameters = ['__meta', '__import', '__export'];
 
-const options: Options = { ecmaVersion: 'latest', sourceType: 'module', allowHashBang: true };
+const options: Options = { ecmaVersion: 'latest', sourceType: 'module', allowHashBang: true, ranges: true };
 
-/** This file, and the parser. */
-const maker = `${hash('sha1', readFileSync(fileURLToPath(import.meta.url)))} ${version}`;
+/** This file, and the libraries that read the source. */
+const maker = `${hash('sha1', readFileSync(fileURLToPath(import.meta.url)))} ${version} ${scopesVersion}`;
 
 /** Throws a SyntaxError of the parser's, with `loc`. */
 export function esModule(source: string): EsModule {
@@ -46,7 +48,11 @@ export function esModule(source: string): EsModule {
 }
 
 function parsed(source: string): Omit<EsModule, keyof Edited> & { readonly edits: readonly Edit[] } {
-  const { body } = parse(source, options);
+  const tree = parse(source, options);
+  const { body } = tree;
+  // What `eval` declares stays inside it, since modules are strict.
+  const scopes = analyze(tree as never, { ecmaVersion: 2026, sourceType: 'module', ignoreEval: true });
+  const top = scopes.acquire(tree as never, true);
   const edits: Edit[] = [];
   const requests: { from: string; isJson: boolean; names: string[] }[] = [];
   const stars: number[] = [];
@@ -89,11 +95,8 @@ function parsed(source: string): Omit<EsModule, keyof Edited> & { readonly edits
       case 'ExportNamedDeclaration': {
         const { declaration, specifiers, source: other } = node;
         if (declaration !== null && declaration !== undefined) {
-          const names =
-            declaration.type === 'VariableDeclaration'
-              ? declaration.declarations.flatMap(({ id }) => namesIn(id))
-              : [declaration.id.name];
-          for (const name of names) exported.set(name, name);
+          for (const { name, scope } of scopes.getDeclaredVariables(declaration as never))
+            if (scope === top) exported.set(name, name);
           replace({ start: node.start, end: declaration.start }, '');
           break;
         }
@@ -127,7 +130,12 @@ function parsed(source: string): Omit<EsModule, keyof Edited> & { readonly edits
     }
   }
 
-  const { assigned, isAsync } = rename(source, body, imported, edits);
+  const uses = (top?.variables ?? []).flatMap(({ references }) => references);
+  const assigned = new Set(uses.filter((use) => use.isWrite() && !use.init).map(({ identifier }) => identifier.name));
+  const meant = new Map<object, string | undefined>(
+    uses.map(({ identifier }) => [identifier, imported.get(identifier.name)]),
+  );
+  const isAsync = rewrite(tree, meant, edits);
   const getters = [...exported].map(([name, value]) => `${JSON.stringify(name)}: () => ${value}`);
   const head = `${isAsync ? 'async ' : ''}function* (${[...requests.map((_, i) => `__m${i}`), ...parameters].join(', ')}) {`;
   // Others may want the functions before this module's own turn to be evaluated has come.
@@ -150,7 +158,7 @@ function importsIn(source: string): readonly Edit[] {
   const edits: Edit[] = [];
   const script = { ...options, sourceType: 'script', allowReturnOutsideFunction: true } as const;
   try {
-    rename(source, parse(source, script).body, new Map(), edits);
+    rewrite(parse(source, script), new Map(), edits);
   } catch (thrown) {
     // V8 compiles the text next, and reports the error in Node's words. The text may be an ES module.
     if (!(thrown instanceof SyntaxError)) throw thrown;
@@ -163,220 +171,51 @@ const member = (owner: string, name: string): string =>
 const nameOf = (node: AnyNode): string =>
   node.type === 'Identifier' ? node.name : String((node as { value?: unknown }).value);
 
-function namesIn(pattern: Pattern): readonly string[] {
-  switch (pattern.type) {
-    case 'Identifier':
-      return [pattern.name];
-    case 'ObjectPattern':
-      return pattern.properties.flatMap((one) => namesIn(one.type === 'Property' ? one.value : one.argument));
-    case 'ArrayPattern':
-      return pattern.elements.flatMap((one) => (one === null ? [] : namesIn(one)));
-    case 'RestElement':
-      return namesIn(pattern.argument);
-    case 'AssignmentPattern':
-      return namesIn(pattern.left);
-    default:
-      return [];
-  }
-}
-
-/** Names that statements declare where they stand; with `var`, also those in blocks within. */
-function declaredIn(nodes: readonly (AnyNode | null | undefined)[], isFunction = false): readonly string[] {
-  return nodes.flatMap((node) => {
-    if (node === null || node === undefined) return [];
-    if (node.type === 'VariableDeclaration') return node.declarations.flatMap(({ id }) => namesIn(id));
-    if (node.type === 'ClassDeclaration' || node.type === 'FunctionDeclaration')
-      return node.id === null ? [] : [node.id.name];
-    return isFunction ? varsIn(node) : [];
-  });
-}
-function varsIn(node: AnyNode): readonly string[] {
-  if (node.type === 'VariableDeclaration')
-    return node.kind === 'var' ? node.declarations.flatMap(({ id }) => namesIn(id)) : [];
-  return /Function|Class|Expression/.test(node.type) ? [] : childrenOf(node).flatMap(varsIn);
-}
-
-function childrenOf(node: AnyNode): readonly AnyNode[] {
-  const children: AnyNode[] = [];
-  for (const value of Object.values(node) as readonly unknown[]) {
-    for (const one of Array.isArray(value) ? (value as readonly unknown[]) : [value]) {
-      if (typeof one === 'object' && one !== null && typeof (one as Node).type === 'string')
-        children.push(one as AnyNode);
-    }
-  }
-  return children;
-}
-
-/** The names that a node declares for what is in it. */
-function scopeOf(node: AnyNode): readonly string[] {
-  switch (node.type) {
-    case 'FunctionExpression':
-    case 'FunctionDeclaration':
-    case 'ArrowFunctionExpression': {
-      const own = node.type === 'FunctionExpression' && node.id ? [node.id.name] : [];
-      const body = node.body.type === 'BlockStatement' ? declaredIn(node.body.body, true) : [];
-      return [...own, ...node.params.flatMap(namesIn), ...body];
-    }
-    case 'ClassExpression':
-      return node.id ? [node.id.name] : [];
-    case 'BlockStatement':
-    case 'StaticBlock':
-      return declaredIn(node.body, node.type === 'StaticBlock');
-    case 'SwitchStatement':
-      return declaredIn(node.cases.flatMap(({ consequent }) => consequent));
-    case 'ForStatement':
-      return declaredIn([node.init]);
-    case 'ForInStatement':
-    case 'ForOfStatement':
-      return declaredIn([node.left]);
-    case 'CatchClause':
-      return node.param ? namesIn(node.param) : [];
-    default:
-      return [];
-  }
-}
-
-/** Names of variables that the node itself gives another value. */
-function assignedBy(node: AnyNode): readonly string[] {
-  switch (node.type) {
-    case 'AssignmentExpression':
-      return /Pattern|Identifier/.test(node.left.type) ? namesIn(node.left) : [];
-    case 'UpdateExpression':
-      return node.argument.type === 'Identifier' ? [node.argument.name] : [];
-    case 'ForInStatement':
-    case 'ForOfStatement':
-      return node.left.type === 'VariableDeclaration' ? [] : namesIn(node.left);
-    default:
-      return [];
-  }
-}
-
 const isAwaiting = (node: AnyNode): boolean =>
   node.type === 'AwaitExpression' ||
   (node.type === 'ForOfStatement' && node.await) ||
   (node.type === 'VariableDeclaration' && (node.kind as string) === 'await using');
 
-/** Whether what ends at `end` would go on with the statement, since that now begins with a bracket. */
-const goesOnWith = (source: string, end: number, { type, start }: AnyNode, made: readonly Edit[]): boolean =>
-  type === 'ExpressionStatement' &&
-  source[end - 1] !== ';' &&
-  made.some((edit) => edit.start === start && edit.text.startsWith('('));
+/** By its node, the text for each use of a name that was imported. */
+type Meant = ReadonlyMap<object, string | undefined>;
 
 /**
  * For `Owner.prototype[key] = value`, by which ioredis adds 800 methods at each start of a process. V8 makes a longer copy of the
  * prototype's layout for each of them, 7 MB in all, unless an object with that prototype was made right before.
  */
-function fillingPrototype(node: AnyNode, textOf: (owner: Identifier) => string): readonly Edit[] {
+function fillingPrototype(node: AnyNode, meant: Meant): readonly Edit[] {
   if (node.type !== 'AssignmentExpression' || node.left.type !== 'MemberExpression' || !node.left.computed) return [];
   const { object, property: key } = node.left;
   if (object.type !== 'MemberExpression' || object.computed || object.object.type !== 'Identifier') return [];
   if (nameOf(object.property) !== 'prototype') return [];
-  return [{ start: key.start, end: key.start, text: `{ __proto__: ${textOf(object.object)}.prototype }, ` }];
+  const owner = meant.get(object.object) ?? object.object.name;
+  return [{ start: key.start, end: key.start, text: `{ __proto__: ${owner}.prototype }, ` }];
 }
 
-/** Puts `imported` in the place of names, and finds what is assigned to, and whether something is awaited. */
-function rename(
-  source: string,
-  body: readonly AnyNode[],
-  imported: ReadonlyMap<string, string>,
-  edits: Edit[],
-): { readonly assigned: ReadonlySet<string>; readonly isAsync: boolean } {
-  const assigned = new Set<string>();
+/** What takes the place of an imported name. `path` leads down to it. */
+function inPlace(node: AnyNode, text: string, path: readonly AnyNode[]): string {
+  const above = path.at(-2);
+  if (above?.type === 'Property' && above.shorthand) return `${nameOf(node)}: ${text}`;
+  const called =
+    above?.type === 'CallExpression' ? above.callee : above?.type === 'TaggedTemplateExpression' && above.tag;
+  if (called !== node) return text;
+  // What is called must not get the module as its `this`, and the bracket must not go on with the statement before.
+  const place = path.findLastIndex(({ type, start }) => type === 'ExpressionStatement' && start === node.start);
+  const isInList = /^(?:Program|BlockStatement|StaticBlock|SwitchCase)$/.test(path[place - 1]?.type ?? '');
+  return `${isInList ? ';' : ''}(0, ${text})`;
+}
+
+/** Adds the edits for all that is no declaration of an import or export. Returns whether something is awaited outside of functions. */
+function rewrite(tree: Program, meant: Meant, edits: Edit[]): boolean {
   let isAsync = false;
-
-  /** The text for a name; undefined if it is not one that was imported. */
-  const meant = (node: AnyNode, hidden: ReadonlySet<string>): string | undefined =>
-    node.type === 'Identifier' && !hidden.has(node.name) ? imported.get(node.name) : undefined;
-  const visitAll = (nodes: readonly (AnyNode | null)[], hidden: ReadonlySet<string>, depth: number): void => {
-    for (const node of nodes) if (node !== null) visit(node, hidden, depth);
-  };
-  /** What is called must not get the module as its `this`. */
-  const visitCalled = (node: AnyNode, hidden: ReadonlySet<string>, depth: number): void => {
-    const text = meant(node, hidden);
-    if (text === undefined) visit(node, hidden, depth);
-    else edits.push({ start: node.start, end: node.end, text: `(0, ${text})` });
-  };
-  const visitStatements = (nodes: readonly AnyNode[], hidden: ReadonlySet<string>, depth: number): void => {
-    nodes.forEach((node, i) => {
-      const known = edits.length;
-      visit(node, hidden, depth);
-      const end = nodes[i - 1]?.end ?? 0;
-      if (i > 0 && goesOnWith(source, end, node, edits.slice(known))) edits.push({ start: end, end, text: ';' });
-    });
-  };
-
-  const visit = (node: AnyNode, outside: ReadonlySet<string>, depth: number): void => {
-    const own = imported.size === 0 ? [] : scopeOf(node).filter((name) => imported.has(name));
-    const hidden = own.length === 0 ? outside : new Set([...outside, ...own]);
-    for (const name of assignedBy(node)) assigned.add(name);
-    if (depth === 0 && isAwaiting(node)) isAsync = true;
-    edits.push(...fillingPrototype(node, (owner) => meant(owner, hidden) ?? owner.name));
-    switch (node.type) {
-      case 'Identifier': {
-        const text = meant(node, hidden);
-        if (text !== undefined) edits.push({ start: node.start, end: node.end, text });
-        return;
-      }
-      case 'ImportDeclaration':
-      case 'ExportAllDeclaration':
-      case 'BreakStatement':
-      case 'ContinueStatement':
-        return;
-      case 'ExportNamedDeclaration':
-        if (node.declaration) visit(node.declaration, hidden, depth);
-        return;
-      case 'LabeledStatement':
-        visit(node.body, hidden, depth);
-        return;
-      case 'MetaProperty':
-        if (node.meta.name === 'import') edits.push({ start: node.start, end: node.end, text: '__meta' });
-        return;
-      case 'ImportExpression':
-        edits.push({ start: node.start, end: node.start + 'import'.length, text: '__import' });
-        visitAll([node.source, node.options ?? null], hidden, depth);
-        return;
-      case 'MemberExpression':
-        visit(node.object, hidden, depth);
-        if (node.computed) visit(node.property, hidden, depth);
-        return;
-      case 'Property': {
-        const text = node.shorthand ? meant(node.value, hidden) : undefined;
-        if (text === undefined) visitAll([node.computed ? node.key : null, node.value], hidden, depth);
-        else edits.push({ start: node.end, end: node.end, text: `: ${text}` });
-        return;
-      }
-      case 'MethodDefinition':
-      case 'PropertyDefinition':
-        if (node.computed) visit(node.key, hidden, depth);
-        // What a field begins with is a function of its own.
-        if (node.value) visit(node.value, hidden, depth + 1);
-        return;
-      case 'CallExpression':
-        visitCalled(node.callee, hidden, depth);
-        visitAll(node.arguments, hidden, depth);
-        return;
-      case 'TaggedTemplateExpression':
-        visitCalled(node.tag, hidden, depth);
-        visit(node.quasi, hidden, depth);
-        return;
-      case 'Program':
-      case 'BlockStatement':
-      case 'StaticBlock':
-        visitStatements(node.body, hidden, depth);
-        return;
-      case 'SwitchCase':
-        if (node.test) visit(node.test, hidden, depth);
-        visitStatements(node.consequent, hidden, depth);
-        return;
-      case 'FunctionDeclaration':
-      case 'FunctionExpression':
-      case 'ArrowFunctionExpression':
-        visitAll([...node.params, node.body], hidden, depth + 1);
-        return;
-      default:
-    }
-    visitAll(childrenOf(node), hidden, depth);
-  };
-  visitStatements(body, new Set(), 0);
-  return { assigned, isAsync };
+  fullAncestor(tree, (node, _state, path) => {
+    const { start, end } = node;
+    const text = meant.get(node);
+    if (text !== undefined) edits.push({ start, end, text: inPlace(node, text, path) });
+    if (node.type === 'MetaProperty' && node.meta.name === 'import') edits.push({ start, end, text: '__meta' });
+    if (node.type === 'ImportExpression') edits.push({ start, end: start + 'import'.length, text: '__import' });
+    edits.push(...fillingPrototype(node, meant));
+    isAsync ||= isAwaiting(node) && !path.some(({ type }) => type.includes('Function'));
+  });
+  return isAsync;
 }
