@@ -1,5 +1,7 @@
 /** Spans as OpenTelemetry (OTLP, in JSON and protobuf) and dd-trace (MessagePack) write them. These functions throw on anything else. */
 
+import { decode } from '@msgpack/msgpack';
+
 export interface Span {
   readonly name: string;
   readonly trace: string;
@@ -72,39 +74,16 @@ export function ofOtlpProtobuf(body: Buffer): readonly Span[] {
   }));
 }
 
-/** MessagePack without extensions. Whole numbers are bigints. */
-function unpacked(body: Buffer): unknown {
-  let at = 0;
-  const bytes = (size: number): Buffer => body.subarray(at, (at += size));
-  const whole = (size: number): bigint => BigInt(`0x${bytes(size).toString('hex')}`);
-  const list = (length: number): unknown[] => Array.from({ length }, next);
-  const map = (length: number): object => Object.fromEntries(Array.from({ length }, () => [next(), next()])) as object;
-  function next(): unknown {
-    const type = body.readUInt8(at++);
-    /** Types of a kind differ in the size of the number that follows. */
-    const number = (first: number): bigint => whole(2 ** (type - first));
-    if (type < 0x80 || type >= 0xe0) return BigInt.asIntN(8, BigInt(type));
-    if (type < 0xa0) return (type < 0x90 ? map : list)(type % 16);
-    if (type < 0xc0) return bytes(type % 32).toString();
-    if (type < 0xc4) return type === 0xc0 ? null : type === 0xc3;
-    if (type < 0xca) return bytes(Number(number(0xc4)));
-    if (type < 0xcc) return type === 0xca ? bytes(4).readFloatBE() : bytes(8).readDoubleBE();
-    if (type < 0xd9) return type < 0xd0 ? number(0xcc) : BigInt.asIntN(8 * 2 ** (type - 0xd0), number(0xd0));
-    if (type < 0xdc) return bytes(Number(number(0xd9))).toString();
-    return type < 0xde ? list(Number(number(0xdb))) : map(Number(number(0xdd)));
-  }
-  return next();
-}
-
+/** Numbers of 64 bits come as bigints. */
 type DatadogSpan = Readonly<
-  Record<'trace_id' | 'span_id' | 'start' | 'duration', bigint> &
-    Partial<Record<'parent_id' | 'error', bigint>> & { name: string; resource: string; meta?: object }
+  Record<'trace_id' | 'span_id' | 'start' | 'duration', bigint | number> &
+    Partial<Record<'parent_id' | 'error', bigint | number>> & { name: string; resource: string; meta?: object }
 >;
 
 export const ofDatadog = (body: Buffer): readonly Span[] =>
-  (unpacked(body) as DatadogSpan[][]).flat().map(({ name, resource, start, duration, meta = {}, ...span }) => ({
+  (decode(body, { useBigInt64: true }) as DatadogSpan[][]).flat().map(({ name, resource, meta = {}, ...span }) => ({
     name: resource === name ? name : `${name} ${resource}`,
     ...{ trace: String(span.trace_id), id: String(span.span_id), parent: span.parent_id ? String(span.parent_id) : '' },
-    ...{ startNs: start, endNs: start + duration, isError: Boolean(span.error) },
+    ...{ startNs: BigInt(span.start), endNs: BigInt(span.start) + BigInt(span.duration), isError: Boolean(span.error) },
     attributes: plain(Object.entries(meta).filter(([key]) => !key.startsWith('_dd.'))),
   }));
