@@ -1,43 +1,20 @@
-/** Primes from the seed, about as quickly as OpenSSL finds its own: a sieve leaves few candidates, and OpenSSL tests those. */
+/** Primes from the seed. Division by small primes leaves few candidates, and OpenSSL tests those. */
 
 import realCrypto, { constants } from 'node:crypto';
 import { bitsOf, complain, drawBytes, toBytes, toInteger } from './chance.ts';
 
-/** More would take longer than the tests that they save. */
-const smallest = ((): readonly number[] => {
-  const isOut = new Uint8Array(2 ** 14);
-  const primes: number[] = [];
-  for (let value = 2; value < isOut.length; value++) {
-    if (isOut[value] === 1) continue;
-    primes.push(value);
-    for (let multiple = value * value; multiple < isOut.length; multiple += value) isOut[multiple] = 1;
-  }
-  return primes;
-})();
+const smallBits = 14;
+const divisors: { readonly product: bigint; readonly primes: readonly number[] }[] = [];
 
-/** What small primes leave of a number. One division serves as many primes as a product without rounding has. */
-function remainders(value: bigint): readonly number[] {
-  const result: number[] = [];
-  for (let at = 0; at < smallest.length; at = result.length) {
-    let product = 1;
-    let end = at;
-    for (let next = smallest[end]; next !== undefined && product * next < 2 ** 53; next = smallest[++end]) {
-      product *= next;
-    }
-    const rest = Number(value % BigInt(product));
-    for (const prime of smallest.slice(at, end)) result.push(rest % prime);
-  }
-  return result;
-}
-
-/** How often `step` has to be added to `first` until `prime` divides the sum. */
-function stepsUntil(first: number, step: number, prime: number): number {
-  let [before, rest, last, factor] = [prime, step, 0, 1];
-  while (rest > 0) {
-    const times = Math.floor(before / rest);
-    [before, rest, last, factor] = [rest, before - times * rest, factor, last - times * factor];
-  }
-  return ((prime - first) * (last < 0 ? last + prime : last)) % prime;
+/** The odd primes of so few bits, in threes: one long division serves each three. More would take longer than the tests that they save. */
+function smallPrimes(): typeof divisors {
+  if (divisors.length > 0) return divisors;
+  const all: number[] = [];
+  for (let value = 3; value < 2 ** smallBits; value += 2)
+    if (all.every((prime) => value % prime !== 0)) all.push(value);
+  for (let primes; (primes = all.splice(0, 3)).length > 0;)
+    divisors.push({ product: BigInt(primes.reduce((one, other) => one * other)), primes });
+  return divisors;
 }
 
 /** OpenSSL raises to such powers for public keys only up to so many bits. */
@@ -71,25 +48,13 @@ const candidates = 4096;
 
 /** The first prime from a beginning on, or null. */
 function primeFrom(first: bigint, step: bigint, bits: number, isSafe: boolean): bigint | null {
-  const isOut = new Uint8Array(candidates);
-  const [rests, steps] = [remainders(first), remainders(step)];
   // A candidate may be a small prime itself.
-  const known = smallest.filter((prime) => prime < 2 ** (bits - 2));
-  for (const [index, prime] of known.entries()) {
-    const [rest, move] = [rests[index] ?? 0, steps[index] ?? 0];
-    // Two more than a multiple, less one, has a half that the prime divides.
-    for (const bad of isSafe && prime > 2 ? [0, 1] : [0]) {
-      const from = (rest - bad + prime) % prime;
-      if (move === 0 && from !== 0) continue;
-      const every = move === 0 ? 1 : prime;
-      for (let at = move === 0 ? 0 : stepsUntil(from, move, prime); at < candidates; at += every) isOut[at] = 1;
-    }
-  }
-  const end = 1n << BigInt(bits);
-  for (let at = 0; at < candidates; at++) {
-    if (isOut[at] === 1) continue;
-    const value = first + BigInt(at) * step;
-    if (value >= end) return null;
+  const known = bits > smallBits + 2 ? smallPrimes() : [];
+  // Where a prime leaves 1 of a number, it divides the number's half.
+  const isOut = (rest: number, primes: readonly number[]): boolean =>
+    primes.some((one) => rest % one <= Number(isSafe));
+  for (let at = 0, value = first; at < candidates && value >> BigInt(bits) === 0n; at++, value += step) {
+    if (known.some(({ product, primes }) => isOut(Number(value % product), primes))) continue;
     if ((!isSafe || isPrime(value >> 1n)) && isPrime(value)) return value;
   }
   return null;
