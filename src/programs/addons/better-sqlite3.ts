@@ -1,7 +1,7 @@
 /** The classes of the addon in `better-sqlite3`, by SQLite as WebAssembly. */
 
 import type { MakeAddon } from './index.ts';
-import { Connection, hasMore, NoStatement, refusing, SqliteFailure, type Prepared, type Value } from './sqlite.ts';
+import { Connection, hasMore, refusing, type Failure, type Prepared, type Value } from './sqlite.ts';
 
 type ErrorClass = new (message: string, code: string) => Error;
 type Mode = 'flat' | 'pluck' | 'expand' | 'raw';
@@ -35,15 +35,7 @@ function valuesFor(parameters: readonly (string | null)[], given: readonly unkno
 /** Each process has this module for itself. */
 const own = { wasm: null as unknown, SqliteError: Error as unknown as ErrorClass };
 
-/** Errors become those of the package. */
-function attempt<Made>(action: () => Made): Made {
-  try {
-    return action();
-  } catch (thrown) {
-    if (thrown instanceof NoStatement) throw new RangeError('The supplied SQL string contains no statements');
-    throw thrown instanceof SqliteFailure ? new own.SqliteError(thrown.message, thrown.extendedCode) : thrown;
-  }
-}
+const errorOf = ({ message, extendedCode }: Failure): Error => new own.SqliteError(message, extendedCode);
 
 class Statement {
   readonly #prepared: Prepared;
@@ -60,7 +52,7 @@ class Statement {
   constructor(owner: Database, source: string, database: unknown, isPragma: boolean) {
     this.#owner = owner;
     if (hasMore(source)) throw new RangeError('The supplied SQL string contains more than one statement');
-    this.#prepared = attempt(() => owner.connection.prepare(source));
+    this.#prepared = owner.connection.prepare(source);
     this.#hasBigInts = owner.hasBigInts;
     this.source = source;
     this.database = database;
@@ -77,39 +69,30 @@ class Statement {
     const { names } = this.#prepared;
     if (this.#mode === 'pluck') return row[0];
     if (this.#mode === 'raw') return row;
-    if (this.#mode === 'flat') return Object.fromEntries(names.map((name, i) => [name, row[i]]));
+    if (this.#mode === 'flat') return this.#prepared.recordOf(row);
     const tables: Record<string, Record<string, unknown>> = {};
     names.forEach((name, i) => ((tables[this.#prepared.tableOf(i) || '$'] ??= {})[name] = row[i]));
     return tables;
   }
-  #reads(): void {
-    if (!this.reader) throw new TypeError('This statement does not return data. Use run() instead');
-  }
   run(...given: readonly unknown[]): object {
     this.#begin(given);
-    const { changes, lastId } = attempt(() => this.#prepared.run());
+    const { changes, lastId } = this.#prepared.run();
     return { changes, lastInsertRowid: this.#hasBigInts ? lastId : Number(lastId) };
-  }
-  get(...given: readonly unknown[]): unknown {
-    this.#reads();
-    this.#begin(given);
-    return attempt(() => {
-      for (const row of this.#prepared.rows(this.#hasBigInts)) return this.#shaped(row);
-      return undefined;
-    });
-  }
-  all(...given: readonly unknown[]): readonly unknown[] {
-    this.#reads();
-    this.#begin(given);
-    return attempt(() => Array.from(this.#prepared.rows(this.#hasBigInts), (row) => this.#shaped(row)));
   }
   *#shapedRows(): Generator {
     for (const row of this.#prepared.rows(this.#hasBigInts)) yield this.#shaped(row);
   }
   iterate(...given: readonly unknown[]): Generator {
-    this.#reads();
+    if (!this.reader) throw new TypeError('This statement does not return data. Use run() instead');
     this.#begin(given);
     return this.#shapedRows();
+  }
+  get(...given: readonly unknown[]): unknown {
+    const [first] = this.iterate(...given);
+    return first;
+  }
+  all(...given: readonly unknown[]): readonly unknown[] {
+    return [...this.iterate(...given)];
   }
   bind(...given: readonly unknown[]): this {
     if (this.#bound !== null) throw new TypeError('The bind() method can only be invoked once per statement object');
@@ -160,7 +143,7 @@ class Database {
     const [readOnly, fileMustExist, , verbose, ...images] = more as [boolean, boolean, number, Database['verbose']];
     if ((images as readonly unknown[]).some((one) => (one ?? null) !== null))
       refuse('a database from a buffer or a file descriptor')();
-    this.connection = attempt(() => new Connection(own.wasm, path, { readOnly, fileMustExist }));
+    this.connection = new Connection(own.wasm, path, { readOnly, fileMustExist }, errorOf);
     [this.name, this.memory, this.readonly, this.verbose] = [name, memory, readOnly, verbose];
   }
   get inTransaction(): boolean {
@@ -176,7 +159,7 @@ class Database {
   exec(sql: string): void {
     this.check();
     this.verbose?.(sql);
-    attempt(() => this.connection.exec(sql));
+    this.connection.exec(sql);
   }
   close(): void {
     if (this.open) this.connection.close();

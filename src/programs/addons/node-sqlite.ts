@@ -1,7 +1,7 @@
 /** `node:sqlite`, by SQLite as WebAssembly. */
 
 import type { MakeAddon } from './index.ts';
-import { Connection, extendedNumber, refusing, SqliteFailure, type Prepared, type Value } from './sqlite.ts';
+import { Connection, failureOf, refusing, type Failure, type Prepared, type Value } from './sqlite.ts';
 
 const refuse = refusing('node:sqlite');
 const failure = (code: string, message: string, Class = Error): Error => Object.assign(new Class(message), { code });
@@ -12,19 +12,8 @@ const texts: Readonly<Record<number, string>> = {
   ...{ 13: 'database or disk is full', 14: 'unable to open database file', 19: 'constraint failed' },
 };
 
-/** Errors become those of Node. */
-function attempt<Made>(action: () => Made): Made {
-  try {
-    return action();
-  } catch (thrown) {
-    if (!(thrown instanceof SqliteFailure)) throw thrown;
-    const { message, errno } = thrown;
-    throw Object.assign(failure('ERR_SQLITE_ERROR', message), {
-      errcode: extendedNumber(thrown),
-      errstr: texts[errno] ?? message,
-    });
-  }
-}
+const errorOf = ({ message, errno, extendedNumber }: Failure): Error =>
+  Object.assign(failure('ERR_SQLITE_ERROR', message), { errcode: extendedNumber, errstr: texts[errno] ?? message });
 
 function checked(value: unknown, place: number): unknown {
   if (value === null || /^(?:number|string|bigint)$/.test(typeof value) || value instanceof Uint8Array) return value;
@@ -66,7 +55,7 @@ class StatementSync {
     }
     const free = parameters.flatMap((name, place) => (name === null || /^\d/.test(name) ? [place] : []));
     given.slice(hasNames ? 1 : 0).forEach((value, i) => {
-      if (free[i] === undefined) throw new SqliteFailure('column index out of range', 25);
+      if (free[i] === undefined) throw errorOf(failureOf('column index out of range', 25));
       values[free[i]] = checked(value, free[i]);
     });
     this.#prepared.bind(values, false);
@@ -82,21 +71,15 @@ class StatementSync {
     );
   }
   *#rows(): Generator<object> {
-    const rows = this.#prepared.rows(true);
-    try {
-      for (let next; (next = attempt(() => rows.next())).done !== true;) {
-        const values = next.value.map((value) => this.#shown(value));
-        const named = this.#prepared.names.map((name, i) => [name, values[i]] as const);
-        yield this.#manners.returnArrays === true
-          ? values
-          : (Object.setPrototypeOf(Object.fromEntries(named), null) as object);
-      }
-    } finally {
-      rows.return(undefined);
+    for (const row of this.#prepared.rows(true)) {
+      const values = row.map((value) => this.#shown(value));
+      yield this.#manners.returnArrays
+        ? values
+        : (Object.setPrototypeOf(this.#prepared.recordOf(values), null) as object);
     }
   }
   iterate(...given: readonly unknown[]): Generator<object> {
-    attempt(() => this.#bind(given));
+    this.#bind(given);
     return this.#rows();
   }
   all(...given: readonly unknown[]): readonly object[] {
@@ -107,7 +90,8 @@ class StatementSync {
     return first;
   }
   run(...given: readonly unknown[]): object {
-    const { changes, lastId } = attempt(() => (this.#bind(given), this.#prepared.run()));
+    this.#bind(given);
+    const { changes, lastId } = this.#prepared.run();
     return { changes: this.#shown(BigInt(changes)), lastInsertRowid: this.#shown(lastId) };
   }
   setReadBigInts(isWanted: boolean): void {
@@ -162,7 +146,7 @@ class DatabaseSync {
   open(): void {
     if (this.isOpen) throw failure('ERR_INVALID_STATE', 'database is already open');
     const { readOnly = false, enableForeignKeyConstraints = true } = this.#options;
-    this.#connection = attempt(() => new Connection(own.wasm(), this.#path, { readOnly }));
+    this.#connection = new Connection(own.wasm(), this.#path, { readOnly }, errorOf);
     this.exec(`pragma foreign_keys = ${enableForeignKeyConstraints ? 'on' : 'off'}`);
   }
   get isOpen(): boolean {
@@ -176,10 +160,10 @@ class DatabaseSync {
     return path === '' ? null : path;
   }
   exec(sql: string): void {
-    attempt(() => this.#open.exec(sql));
+    this.#open.exec(sql);
   }
   prepare(sql: string, manners: Manners = {}): StatementSync {
-    const prepared = attempt(() => this.#open.prepare(sql));
+    const prepared = this.#open.prepare(sql);
     this.#statements.push(prepared);
     return new StatementSync(this, prepared, sql, { ...this.#options, ...manners });
   }

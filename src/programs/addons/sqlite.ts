@@ -25,11 +25,10 @@ interface RawDatabase {
   function(name: string, action: (...given: readonly Value[]) => unknown, options: object): unknown;
   close(): void;
 }
+type Opening = Readonly<Partial<Record<'fileMustExist' | 'readOnly', boolean>>>;
+
 interface Wasm {
-  readonly Database: new (
-    path: string,
-    options: { readonly fileMustExist?: boolean; readonly readOnly?: boolean },
-  ) => RawDatabase;
+  readonly Database: new (path: string, options: Opening) => RawDatabase;
   cwrap(name: string, result: string, parameters: readonly string[]): (...given: readonly number[]) => string;
   _sqlite3_reset(statement: number): number;
   _sqlite3_clear_bindings(statement: number): number;
@@ -50,64 +49,45 @@ export const codes: Readonly<Record<number, string>> = {
 };
 const constraint = 19;
 
-/** Which constraint it was, as extended result codes say it. */
-const constraints: readonly (readonly [RegExp, string])[] = [
-  [/^UNIQUE constraint failed/, 'UNIQUE'],
-  [/^NOT NULL constraint failed/, 'NOTNULL'],
-  [/^CHECK constraint failed/, 'CHECK'],
-  [/^FOREIGN KEY constraint failed/, 'FOREIGNKEY'],
-  [/^cannot store /, 'DATATYPE'],
-  [/./, 'TRIGGER'],
+/** Which constraint it was, with its name and number among the extended result codes. */
+const constraints: readonly (readonly [message: RegExp, name: string, number: number])[] = [
+  [/^UNIQUE constraint failed/, 'UNIQUE', 8],
+  [/^NOT NULL constraint failed/, 'NOTNULL', 5],
+  [/^CHECK constraint failed/, 'CHECK', 1],
+  [/^FOREIGN KEY constraint failed/, 'FOREIGNKEY', 3],
+  [/^cannot store /, 'DATATYPE', 12],
+  [/./, 'TRIGGER', 7],
 ];
 
-export class SqliteFailure extends Error {
+export interface Failure {
+  readonly message: string;
   readonly errno: number;
   /** Such as `SQLITE_CONSTRAINT_UNIQUE`. */
   readonly extendedCode: string;
-  constructor(message: string, errno: number, detail = '') {
-    super(message);
-    this.errno = errno;
-    this.extendedCode = `SQLITE_${codes[errno] ?? 'ERROR'}${detail}`;
-  }
+  readonly extendedNumber: number;
 }
 
-const details: Readonly<Record<string, number>> = {
-  CHECK: 1,
-  FOREIGNKEY: 3,
-  NOTNULL: 5,
-  PRIMARYKEY: 6,
-  TRIGGER: 7,
-  UNIQUE: 8,
-  DATATYPE: 12,
-};
-
-/** Its extended result code as a number. */
-export const extendedNumber = ({ errno, extendedCode }: SqliteFailure): number =>
-  errno + 256 * (details[extendedCode.replace('SQLITE_CONSTRAINT_', '')] ?? 0);
-
-/** Text to prepare that has nothing but comments. */
-export class NoStatement extends Error {}
+export function failureOf(message: string, errno: number, detail?: string, number = 0): Failure {
+  const extendedCode = `SQLITE_${codes[errno] ?? 'ERROR'}${detail === undefined ? '' : `_${detail}`}`;
+  return { message, errno, extendedCode, extendedNumber: errno + 256 * number };
+}
 
 /** For functions of an addon that have no counterpart here. */
 export const refusing = (addon: string) => (what: string) => (): never => {
   throw new Error(`${what} of ${addon} can't be simulated`);
 };
 
-export interface Changes {
-  readonly changes: number;
-  readonly lastId: bigint;
-}
-
 const quoted = String.raw`'(?:[^']|'')*'|"(?:[^"]|"")*"|\`(?:[^\`]|\`\`)*\`|\[[^\]]*\]`;
 const comment = String.raw`--.*|/\*[^]*?(?:\*/|$)`;
 const wordsOf = new RegExp(String.raw`${quoted}|${comment}|[A-Za-z_][\w$]*|(\?\d*|[:@$]\w+)`, 'g');
 const asides = new RegExp(`(${quoted})|${comment}`, 'g');
 
+/** Without comments, and with a letter in the place of what is quoted. */
+const plainOf = (sql: string): string => sql.replaceAll(asides, (_, text?: string) => (text === undefined ? ' ' : 'x'));
+
 /** Whether something follows the first statement. */
-export function hasMore(sql: string): boolean {
-  const plain = sql.replaceAll(asides, (_, text?: string) => (text === undefined ? ' ' : 'x'));
-  return !/^\s*create\s+(?:temp\w*\s+)?trigger\b/i.test(plain) && /;\s*[^\s;]/.test(plain);
-}
+export const hasMore = (sql: string): boolean =>
+  /^(?!\s*create\s+(?:temp\w*\s+)?trigger\b)[^]*;\s*[^\s;]/i.test(plainOf(sql));
 
 /** Of a statement, in the order in which SQLite numbers them: names without their sign, null for `?`. */
 function parametersIn(sql: string): readonly (string | null)[] {
@@ -175,7 +155,12 @@ export class Prepared {
       this.#wasm._sqlite3_reset(this.#raw._ptr);
     }
   }
-  run(): Changes {
+  /** The row with the names of its columns. */
+  recordOf(row: readonly unknown[]): object {
+    return Object.fromEntries(this.names.map((name, i) => [name, row[i]]));
+  }
+
+  run(): { readonly changes: number; readonly lastId: bigint } {
     for (const _row of this.rows());
     const { _ptr: at } = this.#database;
     return {
@@ -201,14 +186,15 @@ export class Connection {
   /** What a function of the program has thrown inside a statement. */
   #thrown: { readonly error: unknown } | null = null;
 
-  constructor(wasm: unknown, path: string, options: { readonly fileMustExist?: boolean; readonly readOnly?: boolean }) {
+  /** `errorOf` makes what the addon throws, also for the statements of this connection. */
+  constructor(wasm: unknown, path: string, options: Opening, errorOf: (failure: Failure) => Error) {
     this.#wasm = wasm as Wasm;
     const isFile = path !== '' && path !== ':memory:';
     if (isFile) unlock(path);
     try {
       this.#raw = new this.#wasm.Database(path, options);
     } catch {
-      throw new SqliteFailure('unable to open database file', 14);
+      throw errorOf(failureOf('unable to open database file', 14));
     }
     const { _handleError: handle } = this.#raw;
     this.#raw._handleError = (code) => {
@@ -218,15 +204,15 @@ export class Connection {
       try {
         handle.call(this.#raw, code);
       } catch (error) {
-        throw this.#failure(code & 255, (error as Error).message);
+        throw errorOf(this.#failure(code & 255, (error as Error).message));
       }
     };
   }
-  #failure(code: number, message: string): SqliteFailure {
-    if (code !== constraint) return new SqliteFailure(message, code);
-    const kind = constraints.find(([pattern]) => pattern.test(message))?.[1] ?? '';
-    const isKey = kind === 'UNIQUE' && this.#isPrimaryKey(message);
-    return new SqliteFailure(message, code, `_${isKey ? 'PRIMARYKEY' : kind}`);
+  #failure(code: number, message: string): Failure {
+    if (code !== constraint) return failureOf(message, code);
+    const [, name, number] = constraints.find(([pattern]) => pattern.test(message)) ?? [];
+    const isKey = name === 'UNIQUE' && this.#isPrimaryKey(message);
+    return isKey ? failureOf(message, code, 'PRIMARYKEY', 6) : failureOf(message, code, name, number);
   }
   #isPrimaryKey(message: string): boolean {
     const columns = message.replace(/^[^:]*: /, '').split(', ');
@@ -250,7 +236,7 @@ export class Connection {
     this.#raw.exec(sql);
   }
   prepare(sql: string): Prepared {
-    if (sql.replaceAll(asides, (_, text?: string) => text ?? '').trim() === '') throw new NoStatement('no statement');
+    if (plainOf(sql).trim() === '') throw new RangeError('The supplied SQL string contains no statements');
     return new Prepared(this.#wasm, this.#raw, sql);
   }
   /** `count` is how many arguments it takes; -1: any number. */

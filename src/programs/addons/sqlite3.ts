@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events';
 import type { MakeAddon } from './index.ts';
-import { codes, Connection, refusing, SqliteFailure, type Prepared, type Value } from './sqlite.ts';
+import { codes, Connection, refusing, type Failure, type Prepared, type Value } from './sqlite.ts';
 
 type Callback = (this: unknown, thrown: Error | null, ...values: readonly unknown[]) => void;
 
@@ -11,9 +11,7 @@ const openFlags = {
   ...{ OPEN_FULLMUTEX: 65_536, OPEN_SHAREDCACHE: 131_072, OPEN_PRIVATECACHE: 262_144 },
 };
 
-const asError = (thrown: unknown): Error => {
-  if (!(thrown instanceof SqliteFailure)) return thrown as Error;
-  const { errno, message } = thrown;
+const errorOf = ({ errno, message }: Pick<Failure, 'errno' | 'message'>): Error => {
   const code = `SQLITE_${codes[errno] ?? 'ERROR'}`;
   return Object.assign(new Error(`${code}: ${message}`), { errno, code });
 };
@@ -69,27 +67,27 @@ class Database extends EventEmitter {
     this.later(done, () => {
       const readOnly = (this.mode & openFlags.OPEN_READWRITE) === 0;
       const fileMustExist = (this.mode & openFlags.OPEN_CREATE) === 0;
-      this.connection = new Connection(own.wasm, filename, { readOnly, fileMustExist });
+      this.connection = new Connection(own.wasm, filename, { readOnly, fileMustExist }, errorOf);
       this.open = true;
       this.connection.exec('pragma foreign_keys = off');
       setImmediate(() => this.emit('open'));
-      return [];
     });
   }
-  /** Runs `action` once all earlier ones have ended, and then calls the callback; `self` is its `this`. */
-  later(done: Callback | undefined, action: () => readonly unknown[], self: object = this): void {
+  /** Runs `action` once all earlier ones have ended, and then calls the callback with its value, if any; `self` is its `this`. */
+  later(done: Callback | undefined, action?: () => unknown, self: EventEmitter = this): this {
     this.#waiting.push(() => {
-      let values: readonly unknown[] = [];
-      let failure: Error | null = null;
+      let answer: Parameters<Callback>;
       try {
-        values = action();
+        const value = action?.();
+        answer = value === undefined ? [null] : [null, value];
       } catch (thrown) {
-        failure = asError(thrown);
+        answer = [thrown as Error];
       }
-      if (done !== undefined) done.call(self, failure, ...values);
-      else if (failure !== null) (self as EventEmitter).emit('error', failure);
+      if (done !== undefined) done.call(self, ...answer);
+      else if (answer[0] !== null) self.emit('error', answer[0]);
     });
     this.#goOn();
+    return this;
   }
   #goOn(): void {
     if (this.#isBusy || this.#waiting.length === 0) return;
@@ -102,29 +100,22 @@ class Database extends EventEmitter {
     });
   }
   opened(): Connection {
-    if (this.connection === null) throw new SqliteFailure('Database is not open', 21);
+    if (this.connection === null) throw errorOf({ message: 'Database is not open', errno: 21 });
     return this.connection;
   }
   exec(sql: string, done?: Callback): this {
-    this.later(done, () => {
-      this.opened().exec(sql);
-      return [];
-    });
-    return this;
+    return this.later(done, () => this.opened().exec(sql));
   }
   close(done?: Callback): this {
-    this.later(done, () => {
+    return this.later(done, () => {
       this.opened().close();
       this.connection = null;
       this.open = false;
       setImmediate(() => this.emit('close'));
-      return [];
     });
-    return this;
   }
   wait(done?: Callback): this {
-    this.later(done, () => []);
-    return this;
+    return this.later(done);
   }
   /** Everything is done one after the other anyway. */
   serialize(action?: () => void): this {
@@ -157,22 +148,18 @@ class Statement extends EventEmitter {
     super();
     this.#owner = owner;
     this.sql = sql;
-    const prepare = (): readonly unknown[] => {
-      this.#prepared = owner.opened().prepare(sql);
-      return [];
-    };
-    owner.later(done, prepare, this);
+    owner.later(done, () => void (this.#prepared = owner.opened().prepare(sql)), this);
   }
-  #later(given: readonly unknown[], action: (prepared: Prepared) => readonly unknown[]): this {
+  #later(given: readonly unknown[], action?: (prepared: Prepared) => unknown): this {
     const { values, done } = split(given);
-    const act = (): readonly unknown[] => {
+    const act = (): unknown => {
       const prepared = this.#prepared;
-      if (prepared === null) return [];
+      if (prepared === null) return undefined;
       if (values.length > 0) {
         this.#rows = null;
         prepared.bind(valuesFor(prepared.parameters, values).map(plain), true);
       }
-      return action(prepared);
+      return action?.(prepared);
     };
     // What could not be prepared has been told already.
     const tell: Callback = (thrown, ...all) => {
@@ -181,21 +168,17 @@ class Statement extends EventEmitter {
     this.#owner.later(done === undefined ? undefined : tell, act, this);
     return this;
   }
-  #recordsOf(prepared: Prepared, rows: Iterable<readonly Value[]>): readonly object[] {
-    return Array.from(rows, (row) => Object.fromEntries(prepared.names.map((name, i) => [name, row[i]])));
-  }
   bind(...given: readonly unknown[]): this {
-    return this.#later(given, () => []);
+    return this.#later(given);
   }
   run(...given: readonly unknown[]): this {
     return this.#later(given, (prepared) => {
       const { changes, lastId } = prepared.run();
       Object.assign(this, { lastID: Number(lastId), changes });
-      return [];
     });
   }
   all(...given: readonly unknown[]): this {
-    return this.#later(given, (prepared) => [this.#recordsOf(prepared, prepared.rows())]);
+    return this.#later(given, (prepared) => Array.from(prepared.rows(), (row) => prepared.recordOf(row)));
   }
   /** Each call gives the next row. */
   get(...given: readonly unknown[]): this {
@@ -203,7 +186,7 @@ class Statement extends EventEmitter {
       this.#rows ??= prepared.rows();
       const next = this.#rows.next();
       if (next.done === true) this.#rows = null;
-      return next.done === true ? [] : this.#recordsOf(prepared, [next.value]);
+      return next.done === true ? undefined : prepared.recordOf(next.value);
     });
   }
   each(...given: readonly unknown[]): this {
@@ -221,7 +204,6 @@ class Statement extends EventEmitter {
     return this.#later(done === undefined ? [] : [done], () => {
       this.#rows?.return(undefined);
       this.#rows = null;
-      return [];
     });
   }
   finalize(done?: () => void): Database {
@@ -229,14 +211,8 @@ class Statement extends EventEmitter {
       this.#rows?.return(undefined);
       this.#prepared?.finalize();
       this.#prepared = null;
-      return [];
     });
-    if (done !== undefined)
-      this.#owner.later(
-        () => done.call(this),
-        () => [],
-      );
-    return this.#owner;
+    return done === undefined ? this.#owner : this.#owner.later(() => done.call(this));
   }
 }
 
