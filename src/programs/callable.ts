@@ -2,6 +2,7 @@
 
 import { promisify } from 'node:util';
 
+export type Call = (this: unknown, ...given: readonly unknown[]) => unknown;
 type Constructor = abstract new (...given: never[]) => object;
 
 /** A class that can be called without `new`, as the older ones of Node can. */

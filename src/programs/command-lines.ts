@@ -4,16 +4,13 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import type { Program } from '../../systems/server.ts';
-import { packageOf, workspaceNamed } from './packages.ts';
+import { attempt } from '../core/errors.ts';
+import { described, packageOf, workspaceNamed } from './packages.ts';
 
 /** The file that `node` starts for a name, which may leave out its ending, and may be that of a folder. */
 export function mainFile(path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return path;
-  try {
-    return createRequire(path).resolve(path);
-  } catch {
-    return path;
-  }
+  return attempt(() => createRequire(path).resolve(path), path);
 }
 
 export interface NodeCommand {
@@ -103,11 +100,7 @@ function installed(tool: string, given: readonly string[], plain: Place): NodeCo
 /** The scripts of the package.json near `folder`, and the folder where they start. */
 function scriptsNear(folder: string) {
   const home = packageOf(join(folder, 'package.json'));
-  const file = join(home, 'package.json');
-  const { scripts = {} } = (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}) as {
-    scripts?: Readonly<Record<string, string>>;
-  };
-  return { home, scripts };
+  return { home, scripts: described(home).scripts ?? {} };
 }
 
 const needsShell = /[&|;<>$`(){}*?\\\n]/;

@@ -4,9 +4,9 @@
  */
 
 import realProcess from 'node:process';
+import type { Call } from './callable.ts';
 import { thread } from './thread.ts';
 
-type Call = (this: unknown, ...given: unknown[]) => unknown;
 type Binding = Record<string, Call | { readonly prototype: Record<string, Call> }>;
 
 /** Documented as deprecated, and there is no other way to these. */

@@ -12,7 +12,7 @@ import { SimulatedDate, localMethods } from './date.ts';
 import { definitions } from './definitions.ts';
 import { caller, Exited, owning, running, type Process } from './process.ts';
 import { fence } from './fence.ts';
-import { formatOf, intlClasses, localeMethods } from './locale.ts';
+import { locales } from './locale.ts';
 import { blobMethods, lastModified } from './modules/blob.ts';
 import { ownBuffer } from './modules/buffer.ts';
 import { clusters } from './modules/children/index.ts';
@@ -22,6 +22,7 @@ import { dispatching } from './modules/dispatcher.ts';
 import { kernel } from './modules/file-binding.ts';
 import { requests } from './modules/http.ts';
 import { sockets } from './modules/net.ts';
+import { hrtime } from './modules/process.ts';
 import { atomics } from './modules/threads/atomics.ts';
 import { timers } from './modules/timers.ts';
 import { secure } from './modules/tls/index.ts';
@@ -35,16 +36,12 @@ import {
   type Method,
   type Replaced,
 } from './replace.ts';
+import { onceEach } from './remembered.ts';
 import { forgetChanges, forgetLeftovers, shareLanguage } from './shared.ts';
 import { thread } from './thread.ts';
 
-const madeAt = new WeakMap<object, number>();
 /** Of an event: when a program has first asked. */
-function timeStamp(this: object): number {
-  const known = madeAt.get(this) ?? performance.now();
-  madeAt.set(this, known);
-  return known;
-}
+const timeStamp = onceEach(() => performance.now());
 
 const RealWeakRef = WeakRef;
 /** References that are empty only when the process has ended: when garbage is collected is not for the seed to say. */
@@ -93,11 +90,18 @@ export type OwnGlobals = Readonly<Record<string, (process: Process) => unknown>>
 
 /** Node's own modules look these up in the real `process` when they need them. */
 const ofNodesProcess = (): readonly Replaced[] => [
+  // For `console.time`.
+  replaceFunction(
+    process,
+    'hrtime',
+    Object.assign((since: unknown) => hrtime(caller(), since), { bigint: process.hrtime.bigint }),
+  ),
   replaceFunction(process, 'nextTick', (action, ...given) => running()?.tick(action as () => unknown, given)),
   replaceFunction(process, 'exit', (code) => {
     caller().exit(code);
     throw new Exited('the process has ended');
   }),
+  replaceFunction(process, 'cwd', () => running()?.directory),
   replaceFunction(process, '_rawDebug', (...given) => caller().say(format(...given))),
   replaceFunction(process, 'emit', (event, ...given) => owning()?.hears(event as string, given), owning),
 ];
@@ -119,16 +123,6 @@ function replaceAll(own: OwnGlobals): readonly Replaced[] {
       timers.setTimeout(late, ms).unref();
       return controller.signal;
     }),
-  ];
-  const places = [
-    replaceFunction(process, 'cwd', () => running()?.directory),
-    ...localeMethods.flatMap(([prototype, methods]) =>
-      Object.entries(methods).map(([name, method]) => replaceFunction(prototype, name, method)),
-    ),
-    replaceGetter(Intl.DateTimeFormat.prototype, 'format', formatOf),
-    ...Object.entries(intlClasses(() => running() !== null)).map(([name, value]) =>
-      replace(Intl, name, { value, writable: true }),
-    ),
   ];
   const functions = Object.entries(functionKinds).flatMap(([kind, Real]) => {
     const make = (given: readonly unknown[], as: unknown): object => {
@@ -185,7 +179,7 @@ function replaceAll(own: OwnGlobals): readonly Replaced[] {
     ...definitions(),
     ...compressors(),
     ...files,
-    ...places,
+    ...locales(),
     ...stacks,
     ...[...sockets(), ...names(), ...secure(), ...requests(), ...clusters(), dispatching()],
     ...values,

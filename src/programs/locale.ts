@@ -1,93 +1,50 @@
 /** What depends on the place and the language of a machine, as programs see it everywhere: their own time zone, and English. */
 
+import { running } from './process.ts';
+import { replace, replaceFunction, replaceGetter, type Method, type Replaced } from './replace.ts';
 import { zoneNow } from './zones.ts';
 
-type Method = (this: unknown, ...given: unknown[]) => unknown;
-
-const locale = 'en-US';
-const real = {
-  date: { ...methodsOf(Date.prototype, /^toLocale/) },
-  format: Object.getOwnPropertyDescriptor(Intl.DateTimeFormat.prototype, 'format')?.get as (this: unknown) => Method,
-  formatToParts: methodsOf(Intl.DateTimeFormat.prototype, /^formatToParts$/)['formatToParts'] as Method,
-};
-
-function methodsOf(prototype: object, wanted: RegExp): Readonly<Record<string, Method>> {
-  const names = Object.getOwnPropertyNames(prototype).filter((name) => wanted.test(name));
-  return Object.fromEntries(names.map((name) => [name, Reflect.get(prototype, name) as Method]));
+/** The arguments with a locale, which stands at `place`. Where a time is shown, the options behind it get a zone. */
+function localized(given: readonly unknown[], place: number, hasZone: boolean): unknown[] {
+  const all = [...given];
+  all[place] ??= 'en-US';
+  if (hasZone) all[place + 1] = { timeZone: zoneNow(), ...(all[place + 1] as object | undefined) };
+  return all;
 }
 
-/** The same with a locale, which stands at `place` of what is given. */
-const localized = (method: Method, place: number): Method =>
-  function (...given) {
-    while (given.length < place) given.push(undefined);
-    given[place] ??= locale;
-    return method.apply(this, given);
-  };
+const namesIn = (of: object, wanted: RegExp): readonly string[] =>
+  Object.getOwnPropertyNames(of).filter((name) => wanted.test(name));
 
-/** What takes the place of methods, by whose they are. */
-export const localeMethods: readonly (readonly [object, Readonly<Record<string, Method>>])[] = [
-  [
-    Date.prototype,
-    Object.fromEntries(
-      Object.entries(real.date).map(([name, method]): [string, Method] => [
-        name,
-        function (locales = locale, options = {}) {
-          return method.call(this, locales, { timeZone: zoneNow(), ...(options as object) });
-        },
-      ]),
-    ),
-  ],
-  ...[Number.prototype, BigInt.prototype].map(
-    (prototype) =>
-      [
-        prototype,
-        { toLocaleString: localized(methodsOf(prototype, /^toLocaleString$/).toLocaleString as Method, 0) },
-      ] as const,
-  ),
-  [
-    String.prototype,
-    Object.fromEntries(
-      Object.entries(methodsOf(String.prototype, /^(?:localeCompare|toLocale\w+)$/)).map(([name, method]) => [
-        name,
-        localized(method, name === 'localeCompare' ? 1 : 0),
-      ]),
-    ),
-  ],
-  [
-    Intl.DateTimeFormat.prototype,
-    {
-      formatToParts(date) {
-        return real.formatToParts.call(this, date ?? Date.now());
-      },
-    },
-  ],
+const methods = (prototype: object): readonly Replaced[] =>
+  namesIn(prototype, /^(?:localeCompare$|toLocale)/).map((name) => {
+    const real = Reflect.get(prototype, name) as Method;
+    return replaceFunction(prototype, name, function (...given) {
+      return real.apply(this, localized(given, name === 'localeCompare' ? 1 : 0, prototype === Date.prototype));
+    });
+  });
+
+/** A class of `Intl` begins with the locale of the machine if nobody names one. */
+function intlClass(name: string): Replaced {
+  const complete = (given: unknown[]): unknown[] =>
+    running() === null ? given : localized(given, 0, name === 'DateTimeFormat');
+  const value = new Proxy(Reflect.get(Intl, name) as Method, {
+    construct: (target, given, as) => Reflect.construct(target, complete(given), as) as object,
+    apply: (target, self, given) => Reflect.apply(target, self, complete(given)),
+  });
+  return replace(Intl, name, { value, writable: true });
+}
+
+const { prototype: formats } = Intl.DateTimeFormat;
+const { formatToParts } = formats;
+/** `format` is a function of its own for each. */
+const formatOf = Object.getOwnPropertyDescriptor(formats, 'format')?.get as (this: unknown) => Method;
+
+export const locales = (): readonly Replaced[] => [
+  ...[Date, Number, BigInt, String].flatMap(({ prototype }) => methods(prototype)),
+  // Without a date, these would look at the real clock.
+  replaceFunction(formats, 'formatToParts', function (date) {
+    return formatToParts.call(this, (date ?? Date.now()) as number);
+  }),
+  replaceGetter(formats, 'format', (of) => (date: unknown) => formatOf.call(of)(date ?? Date.now())),
+  ...namesIn(Intl, /^(?!Locale$)[A-Z]/).map(intlClass),
 ];
-
-/** `format` of a DateTimeFormat, which is a function of its own for each. */
-export function formatOf(this: unknown): Method {
-  const format = real.format.call(this);
-  return (date) => format(date ?? Date.now());
-}
-
-/** The classes of `Intl`, which begin with the locale of the machine if nobody names one. */
-export const intlClasses = (isProgram: () => boolean): Readonly<Record<string, unknown>> =>
-  Object.fromEntries(
-    Object.getOwnPropertyNames(Intl)
-      .map((name) => [name, Reflect.get(Intl, name) as unknown] as const)
-      .filter(([name, value]) => typeof value === 'function' && /^[A-Z]/.test(name) && name !== 'Locale')
-      .map(([name, value]) => {
-        const complete = ([locales, options]: readonly unknown[]): readonly unknown[] => {
-          if (!isProgram()) return [locales, options];
-          const zone = name === 'DateTimeFormat' ? { timeZone: zoneNow() } : {};
-          return [
-            locales ?? locale,
-            name === 'DisplayNames' ? options : { ...zone, ...(options as object | undefined) },
-          ];
-        };
-        const made = new Proxy(value as new () => object, {
-          construct: (target, given, as) => Reflect.construct(target, complete(given), as) as object,
-          apply: (target, self, given) => Reflect.apply(target as unknown as Method, self, complete(given)),
-        });
-        return [name, made];
-      }),
-  );

@@ -2,6 +2,8 @@
 
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { attempt } from '../core/errors.ts';
+import { remembered } from './remembered.ts';
 
 /** The nearest folder above the file that has a package.json; its own if there is none. */
 export function packageOf(file: string): string {
@@ -14,38 +16,38 @@ export function packageOf(file: string): string {
   return directory;
 }
 
-/** Whether packages of several folders are installed together from there. */
-function hasWorkspaces(folder: string): boolean {
-  if (existsSync(join(folder, 'pnpm-workspace.yaml'))) return true;
-  const file = join(folder, 'package.json');
-  return existsSync(file) && /"workspaces"\s*:/.test(readFileSync(file, 'utf8'));
+/** The innermost installed package that a file lies in: `ioredis` or `@redis/client`. */
+export const installedAs = (path: string): string | null =>
+  /.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(path)?.[1]?.replace('\\', '/') ?? null;
+
+interface Described {
+  readonly name?: string;
+  readonly scripts?: Readonly<Record<string, string>>;
+  readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
 }
+
+/** What the folder's package.json says. */
+export const described = (folder: string): Described => {
+  const file = join(folder, 'package.json');
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Described) : {};
+};
+
+/** Whether packages of several folders are installed together from there. */
+const hasWorkspaces = (folder: string): boolean =>
+  existsSync(join(folder, 'pnpm-workspace.yaml')) || attempt(() => 'workspaces' in described(folder), false);
 
 const trees = new Map<string, string>();
 
 /** The folder whose files a program can read next to this one: the repository, else the workspaces, else the package. */
-export function treeOf(file: string): string {
-  const folder = dirname(file);
-  const known = trees.get(folder);
-  if (known !== undefined) return known;
-  let found = packageOf(file);
-  for (let at = found; ; at = dirname(at)) {
-    const isRepository = existsSync(join(at, '.git'));
-    if (isRepository || hasWorkspaces(at)) found = at;
-    if (isRepository || at === dirname(at)) break;
-  }
-  trees.set(folder, found);
-  return found;
-}
-
-interface Described {
-  readonly name?: string;
-  readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
-}
-const described = (folder: string): Described => {
-  const file = join(folder, 'package.json');
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Described) : {};
-};
+export const treeOf = (file: string): string =>
+  remembered(trees, dirname(file), () => {
+    let found = packageOf(file);
+    for (let at = found; ; at = dirname(at)) {
+      const isRepository = existsSync(join(at, '.git'));
+      if (isRepository || hasWorkspaces(at)) found = at;
+      if (isRepository || at === dirname(at)) return found;
+    }
+  });
 
 /** The folder of a package of the monorepo, by its name or its path from `folder`; null if there is none. */
 export function workspaceNamed(name: string, folder: string): string | null {

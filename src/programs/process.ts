@@ -11,6 +11,7 @@ import { inspect } from 'node:util';
 import type { Origin } from '../cluster/cluster.ts';
 import type { Causes } from './causes.ts';
 import { originOf } from './code/stacks.ts';
+import { remembered } from './remembered.ts';
 import { OwnChanges } from './shared.ts';
 import { UnsimulatedThings, usualWhy, type Unsimulated } from './unsimulated.ts';
 import type { Host, Owner, Task, World } from './world.ts';
@@ -183,8 +184,7 @@ export class Process implements Owner {
 
   /** What the program needs one of, such as a module of Node's that it may change. */
   own<Value>(name: string, make: () => Value): Value {
-    if (!this.#own.has(name)) this.#own.set(name, make());
-    return this.#own.get(name) as Value;
+    return remembered(this.#own, name, make) as Value;
   }
 
   /** Does something on the process's turn after a true time, unless it has ended by then. Setting `action` to null takes it back. */
@@ -196,7 +196,17 @@ export class Process implements Owner {
     return task;
   }
 
-  /** The same after a time by the clock of its machine. */
+  /** The same for work that keeps the process alive until it is done. `type` is as in `ref`. */
+  awaits(delayUs: number, what: string, action: () => void, context?: AsyncResource, type?: string): void {
+    this.ref(type);
+    const done = (): void => {
+      this.unref(type);
+      action();
+    };
+    this.after(delayUs, what, done, 0, context);
+  }
+
+  /** As `after`, by the clock of its machine. */
   timer(us: number, what: string, action: () => void, context?: AsyncResource): Task {
     const task = this.after(this.host.lastsUs(us), what, action, 0, context);
     task.dueUs = this.host.monotonicUs() + us;

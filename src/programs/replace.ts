@@ -68,11 +68,11 @@ export function replaceValue(name: string, valueOf: (process: Process) => unknow
 }
 
 /** The same for a property that is looked up anew each time. */
-export function replaceGetter(target: object, name: string, simulated: (this: never) => unknown): Replaced {
+export function replaceGetter(target: object, name: string, simulated: (of: never) => unknown): Replaced {
   const real = Object.getOwnPropertyDescriptor(target, name)?.get;
   return replace(target, name, {
     get(this: never): unknown {
-      return running() === null ? real?.call(this) : simulated.call(this);
+      return running() === null ? real?.call(this) : simulated(this);
     },
   });
 }

@@ -3,6 +3,7 @@
 import { dirname, resolve, sep } from 'node:path';
 import type { Settings } from '../../systems/protocol.ts';
 import { neededBy, partsOf, programsOf, simulatedForm, type Program, type ServerSystem } from '../../systems/server.ts';
+import { attempt } from '../core/errors.ts';
 import { isCheckout, packageRoot } from '../core/package.ts';
 import { readsTypeScript } from '../core/typescript/registers.ts';
 import { fileOf } from './code/names.ts';
@@ -57,7 +58,7 @@ export const wasmOf = ({ command: [file = ''], cwd = '' }: Program, module: stri
   file.endsWith('.wasm') ? resolve(dirname(module), cwd, file) : null;
 
 /** Any system runs on so many nodes, which may have programs of their own. */
-const nodesMax = 7;
+const allNodes = Array.from({ length: 7 }, (_, i) => `n${i + 1}`);
 const ownFolder = resolve(packageRoot, isCheckout ? 'src' : 'dist') + sep;
 /** Whether a script comes with Clew. */
 export const isClews = (path: string): boolean => path.startsWith(ownFolder);
@@ -65,19 +66,13 @@ export const isClews = (path: string): boolean => path.startsWith(ownFolder);
 /** One that is missing is the program's to complain of. */
 const preloadedBy = (node: NodeOptions): readonly string[] =>
   preloadsIn(node).flatMap(({ name, value }) => {
-    try {
-      return readsTypeScript(value)
-        ? []
-        : [fileOf(value, resolve(node.folder, 'preload.mjs'), name === '--import' ? 'import' : 'require')];
-    } catch {
-      return [];
-    }
+    const verb = name === '--import' ? 'import' : 'require';
+    return readsTypeScript(value) ? [] : attempt(() => [fileOf(value, resolve(node.folder, 'preload.mjs'), verb)], []);
   });
 
 /** All scripts that nodes run under these settings, and what they need beside them, but for those of Clew. */
 export function scriptsOf(system: ServerSystem, module: string, settings: Settings): readonly string[] {
-  const names = [...Array.from({ length: nodesMax }, (_, i) => `n${i + 1}`), ...neededBy(system)];
-  const paths = programsAt(system, names, settings).flatMap((program) => {
+  const paths = programsAt(system, [...allNodes, ...neededBy(system)], settings).flatMap((program) => {
     const script = scriptOf(program, module);
     return script === null ? [] : [simulatedTool(script).path, ...preloadedBy(script.node)];
   });
@@ -86,11 +81,7 @@ export function scriptsOf(system: ServerSystem, module: string, settings: Settin
 
 /** What nodes run under these settings. */
 export const programsOfNodes = (system: ServerSystem, settings: Settings): readonly Program[] =>
-  programsAt(
-    system,
-    Array.from({ length: nodesMax }, (_, i) => `n${i + 1}`),
-    settings,
-  );
+  programsAt(system, allNodes, settings);
 
 function programsAt(
   system: ServerSystem,

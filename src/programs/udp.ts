@@ -1,6 +1,7 @@
 /** UDP of a simulated machine. A datagram that the network drops is lost. Methods return the name of an error, or null. */
 
 import { contextNow, type Process } from './process.ts';
+import { onceEach } from './remembered.ts';
 import type { Host } from './world.ts';
 
 /** The most that one datagram can hold over IPv4. */
@@ -14,12 +15,7 @@ export interface Endpoint {
 type Failure = 'EINVAL' | 'EADDRNOTAVAIL' | 'EADDRINUSE' | 'ENOTCONN' | 'EMSGSIZE' | 'EDESTADDRREQ' | null;
 
 /** The sockets of a machine by their ports. Of those that share one, the last that reads gets what comes. */
-const bound = new WeakMap<Host, Map<number, readonly UdpSocket[]>>();
-function portsOf(host: Host): Map<number, readonly UdpSocket[]> {
-  const known = bound.get(host) ?? new Map<number, readonly UdpSocket[]>();
-  bound.set(host, known);
-  return known;
-}
+const portsOf = onceEach((_host: Host) => new Map<number, readonly UdpSocket[]>());
 
 function socketAt(host: Host, port: number): UdpSocket | undefined {
   const all = portsOf(host).get(port);

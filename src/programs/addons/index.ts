@@ -4,6 +4,7 @@
  */
 
 import { modulePath } from '../../core/package.ts';
+import { installedAs } from '../packages.ts';
 
 export interface StandIn {
   /** The package that has the addon. */
@@ -26,15 +27,11 @@ const standIns: readonly StandIn[] = [
 
 export const nodeSqlite: StandIn = { addon: 'node:sqlite', by: 'node-sqlite3-wasm', file: 'node-sqlite' };
 
-/** Of the innermost package that a file lies in. */
-const ownerOf = (path: string): string | undefined =>
-  /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(path)?.[1]?.replace('\\', '/');
-
 /** What takes the place of a file; undefined for most. */
 export function standInFor(path: string): StandIn | undefined {
   const isAddon = path.endsWith('.node');
   if (!isAddon && !/[\\/]classic-level[\\/]index\.js$/.test(path)) return undefined;
-  const owner = ownerOf(path);
+  const owner = installedAs(path);
   return standIns.find(({ addon, isWhole = false }) => addon === owner && isWhole !== isAddon);
 }
 

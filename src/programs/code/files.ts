@@ -9,6 +9,7 @@ import { pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { withoutTypes } from '../../core/typescript/strip.ts';
 import { unguarded } from '../fence.ts';
+import { remembered } from '../remembered.ts';
 import type { Edited } from './edits.ts';
 import { esModule, withoutImports, type EsModule } from './es-module.ts';
 
@@ -54,11 +55,8 @@ export const constantsNow = (): readonly unknown[] =>
 
 const texts = new Map<string, string>();
 /** What is in a file of the program, read once in this thread. */
-export function textOf(path: string): string {
-  const text = texts.get(path) ?? unguarded(() => readFileSync(path, 'utf8'));
-  texts.set(path, text);
-  return text;
-}
+export const textOf = (path: string): string =>
+  remembered(texts, path, () => unguarded(() => readFileSync(path, 'utf8')));
 
 const values = new Map<string, { readonly text: string; readonly make: () => unknown }>();
 
@@ -165,17 +163,13 @@ function parsed(name: string, text: string): EsModule {
 const types = new Map<string, CodeFile['kind'] | undefined>();
 
 /** As the nearest package.json says; undefined if it does not. */
-function typeOf(folder: string): CodeFile['kind'] | undefined {
-  if (types.has(folder)) return types.get(folder);
-  let type: CodeFile['kind'] | undefined;
-  try {
-    const text = readFileSync(join(folder, 'package.json'), 'utf8');
-    const said = (JSON.parse(text) as { readonly type?: unknown }).type;
-    type = said === 'module' ? 'module' : said === 'commonjs' ? 'script' : undefined;
-  } catch {
-    const above = dirname(folder);
-    type = above === folder || folder.endsWith('node_modules') ? undefined : typeOf(above);
-  }
-  types.set(folder, type);
-  return type;
-}
+const typeOf = (folder: string): CodeFile['kind'] | undefined =>
+  remembered(types, folder, () => {
+    try {
+      const { type } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { readonly type?: unknown };
+      return type === 'module' ? 'module' : type === 'commonjs' ? 'script' : undefined;
+    } catch {
+      const above = dirname(folder);
+      return above === folder || folder.endsWith('node_modules') ? undefined : typeOf(above);
+    }
+  });

@@ -8,6 +8,7 @@ import { readsTypeScript } from '../../core/typescript/registers.ts';
 import { unguarded } from '../fence.ts';
 import { treeOf } from '../packages.ts';
 import { aside, type Process } from '../process.ts';
+import { remembered } from '../remembered.ts';
 import { nodeError } from '../system-error.ts';
 import type { Request } from './es-module.ts';
 import { codeOf as compiledCode, textOf, type CodeFile, type ModuleFile, type Scope } from './files.ts';
@@ -248,18 +249,16 @@ export class Loader {
     const [path, text] = [pathAt(url), textIn(read)];
     switch (read.format?.replace('-typescript', '')) {
       case 'builtin':
-        return this.#known(url, () => this.#fixed(() => this.#builtin(url)));
+        return this.#fixed(url, () => this.#builtin(url));
       case 'module':
         return this.#link(this.#moduleIn(url, read), url);
       case 'commonjs':
-        return this.#known(url, () => this.#fixed(() => this.scripts.load(path, undefined, text)));
+        return this.#fixed(url, () => this.scripts.load(path, undefined, text));
       case 'json': {
         const message = `Module "${url}" needs an import attribute of "type: json"`;
         if (!isJson) throw nodeError('ERR_IMPORT_ATTRIBUTE_MISSING', message, TypeError);
         const isFile = url.startsWith('file:') && !isHooked;
-        return this.#known(url, () =>
-          this.#fixed(() => (isFile ? this.scripts.load(path, undefined) : JSON.parse(text ?? '')), true),
-        );
+        return this.#fixed(url, () => (isFile ? this.scripts.load(path, undefined) : JSON.parse(text ?? '')), true);
       }
       default:
         throw nodeError(
@@ -269,13 +268,8 @@ export class Loader {
         );
     }
   }
-  #known(url: string, make: () => Loaded): Loaded {
-    const loaded = this.#imported.get(url) ?? make();
-    this.#imported.set(url, loaded);
-    return loaded;
-  }
   /** Of what is no ES module all names are there at once, and stay as they are. */
-  #fixed(valueOf: () => unknown, isOnlyDefault = false): Loaded {
+  #fixed(url: string, valueOf: () => unknown, isOnlyDefault = false): Loaded {
     const names = namespace();
     const begin = (): null => {
       const value = valueOf();
@@ -284,7 +278,7 @@ export class Loader {
       define(names, 'default', value);
       return null;
     };
-    return { ...linked, names, requests: [], begin };
+    return remembered(this.#imported, url, () => ({ ...linked, names, requests: [], begin }));
   }
 
   /** Finds all that a module asks for, before anything is evaluated. */

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { mappedFile, typedFile } from '../../core/typescript/tsconfig.ts';
 import { unguarded } from '../fence.ts';
+import { remembered } from '../remembered.ts';
 import { nodeError } from '../system-error.ts';
 
 interface Resolver {
@@ -30,14 +31,9 @@ const known = new Map<string, string>();
 
 /** The path of the file. Throws what Node throws if there is none. */
 export function fileOf(name: string, from: string, verb: Verb): string {
-  const key = `${verb} ${name}\n${from}`;
-  const before = known.get(key);
-  if (before !== undefined) return before;
   const find = (): string =>
     verb === 'import' && /^(?:\.\.?\/|\/|file:)/.test(name) ? exactFile(name, from) : searched(name, from, verb);
-  const found = unguarded(find);
-  known.set(key, found);
-  return found;
+  return remembered(known, `${verb} ${name}\n${from}`, () => unguarded(find));
 }
 
 function searched(name: string, from: string, verb: Verb): string {

@@ -7,6 +7,7 @@ import { tracingChannel } from 'node:diagnostics_channel';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { attempt } from '../../core/errors.ts';
 import { readsTypeScript } from '../../core/typescript/registers.ts';
 import { fileOfStandIn, standInFor, type MakeAddon, type StandIn } from '../addons/index.ts';
 import type { Process } from '../process.ts';
@@ -141,11 +142,8 @@ export class Scripts {
   /** The file that a name means in the first of these folders that has one. */
   foundIn(folders: readonly string[], name: string): string | null {
     for (const folder of folders) {
-      try {
-        return this.#sources.locate(name, join(folder, 'file.js'));
-      } catch {
-        // The next place may have it.
-      }
+      const found = attempt<string | null>(() => this.#sources.locate(name, join(folder, 'file.js')), null);
+      if (found !== null) return found;
     }
     return null;
   }
@@ -212,13 +210,7 @@ export class Scripts {
   /** The `require` that finds `by`, a package of the program that does the work of `what`. Throws where it is not installed. */
   #finding(by: string | null, what: string, near: readonly string[]): Require {
     const { process } = this.#sources;
-    const isThere = (require: Require): boolean => {
-      try {
-        return by === null || require.resolve(by) !== '';
-      } catch {
-        return false;
-      }
-    };
+    const isThere = (require: Require): boolean => attempt(() => by === null || require.resolve(by) !== '', false);
     const places = [process.command.argv[1] ?? this.#placeOf(), ...near];
     const require = places.map((from) => this.requireOf(from)).find(isThere);
     if (require === undefined) {

@@ -8,6 +8,8 @@ import type { SourceLine } from '../../cluster/cluster.ts';
 import { attempt } from '../../core/errors.ts';
 import { packageRoot } from '../../core/package.ts';
 import { unguarded } from '../fence.ts';
+import { installedAs } from '../packages.ts';
+import { onceEach, remembered } from '../remembered.ts';
 import { codeNamed, type CodeFile } from './files.ts';
 import { programFrames, type HeldStack } from './stacks.ts';
 
@@ -27,11 +29,7 @@ interface Compiled {
   readonly map: SourceMap;
   readonly folder: string;
 }
-const compiled = new Map<CodeFile, Compiled | null>();
-
-function compiledFrom(code: CodeFile): Compiled | null {
-  const known = compiled.get(code);
-  if (known !== undefined) return known;
+const compiledFrom = onceEach((code: CodeFile): Compiled | null => {
   const [, name] = /\n\/\/# sourceMappingURL=(\S+)\s*$/.exec(code.source) ?? [];
   const read = (): Compiled | null => {
     if (name === undefined) return null;
@@ -41,10 +39,8 @@ function compiledFrom(code: CodeFile): Compiled | null {
       inline === undefined ? unguarded(() => readFileSync(path, 'utf8')) : Buffer.from(inline, 'base64').toString();
     return { map: new SourceMap(JSON.parse(text) as SourceMapPayload), folder: dirname(path) };
   };
-  const found = attempt(read, null);
-  compiled.set(code, found);
-  return found;
-}
+  return attempt(read, null);
+});
 
 function writtenAt(code: CodeFile, line: number, column: number): Place {
   const plain = (): Place => ({ path: code.path, line, text: code.source.split('\n')[line - 1] ?? '' });
@@ -61,15 +57,11 @@ function writtenAt(code: CodeFile, line: number, column: number): Place {
   return { path, line: lineNumber, text: text.split('\n')[lineNumber - 1] ?? '' };
 }
 
-/** `ioredis` or `@redis/client`; null for what is in no package. */
-const packageOf = (path: string): string | null =>
-  /.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(path)?.[1]?.replace('\\', '/') ?? null;
-
 /** The package that has called Node or Clew. */
 export function libraryOn(stack: HeldStack): string | null {
   for (const frame of programFrames(stack)) {
     const code = codeNamed(frame.getFileName() ?? '');
-    const name = code === undefined ? null : packageOf(code.path);
+    const name = code === undefined ? null : installedAs(code.path);
     if (name !== null) return name;
   }
   return null;
@@ -85,16 +77,11 @@ export function sourceLines(directory: string): (stack: HeldStack) => readonly S
     if (code === undefined || code.path.includes(packages)) return null;
     const [line, column] = [frame.getLineNumber(), frame.getColumnNumber()];
     if (line === null || column === null) return null;
-    const key = `${name}:${line}:${column}`;
-    const before = known.get(key);
-    if (before !== undefined) return before;
-    let found: SourceLine | null = null;
-    if (isTheirs(code.path)) {
+    return remembered(known, `${name}:${line}:${column}`, () => {
+      if (!isTheirs(code.path)) return null;
       const { path, line: written, text } = writtenAt(code, ...code.before(line, column));
-      found = { at: `${relative(directory, path)}:${written}`, code: text.trim().slice(0, codeMax) };
-    }
-    known.set(key, found);
-    return found;
+      return { at: `${relative(directory, path)}:${written}`, code: text.trim().slice(0, codeMax) };
+    });
   };
   return (stack) => {
     const lines = programFrames(stack).flatMap((frame) => lineOf(frame) ?? []);

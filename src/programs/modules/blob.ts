@@ -1,6 +1,7 @@
 /** Blobs and files of the web. Threads of the real machine read them; what they have read comes as an event. */
 
 import { caller } from '../process.ts';
+import { remembered } from '../remembered.ts';
 
 type Method = (this: never, ...given: unknown[]) => unknown;
 
@@ -55,8 +56,4 @@ type BlobPart = ConstructorParameters<typeof RealFile>[0][number];
 type FilePropertyBag = ConstructorParameters<typeof RealFile>[2];
 
 /** Also of files that Node's own modules have made of something else. */
-export function lastModified(this: File): number {
-  const known = changedMs.get(this) ?? Date.now();
-  changedMs.set(this, known);
-  return known;
-}
+export const lastModified = (file: File): number => remembered(changedMs, file, () => Date.now());

@@ -1,9 +1,10 @@
 /** `node:crypto` with chance from the seed. What Node does on threads of the real machine is done at once. */
 
 import realCrypto, { KeyObject } from 'node:crypto';
+import type { Call } from '../callable.ts';
 import { caller, type Process } from '../process.ts';
 import { withCallbacks } from './crypto/answers.ts';
-import { complain, type Call } from './crypto/chance.ts';
+import { complain } from './crypto/chance.ts';
 import { publicEncrypt } from './crypto/encryption.ts';
 import { exchange } from './crypto/exchange.ts';
 import { generateKeyPairSync, generateKeySync } from './crypto/key-pairs.ts';

@@ -3,6 +3,7 @@
 import realHttp from 'node:http';
 import { caller } from '../process.ts';
 import { replaceMethod, type Method, type Replaced } from '../replace.ts';
+import { symbolNamed } from './stream-handle.ts';
 
 let lastDate = { second: NaN, text: '' };
 /** The present time by the clock of the machine, in the format of that header. */
@@ -13,9 +14,7 @@ export function dateNow(): string {
 }
 
 /** Where Node keeps the headers that were set one by one, each with its name as it was given. */
-const kept = Object.getOwnPropertySymbols(new realHttp.OutgoingMessage()).find(
-  ({ description }) => description === 'kOutHeaders',
-) as symbol;
+const kept = symbolNamed(new realHttp.OutgoingMessage(), 'kOutHeaders');
 
 type Headers = Record<string, unknown> | readonly unknown[] | null | undefined;
 interface Message {

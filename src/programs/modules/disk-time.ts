@@ -10,9 +10,7 @@ export class Request {
 /** Does it after the time that the disk needs, and completes the request. The page cache answers most calls; a sync waits for the disk. */
 export function later(name: string, action: () => unknown, request = new Request()): void {
   const process = caller();
-  process.ref('FSReqCallback');
-  process.after(process.host.disk.takesUs(name), `fs.${name}`, () => {
-    process.unref('FSReqCallback');
+  const complete = (): void => {
     let value: unknown;
     try {
       value = action();
@@ -24,5 +22,6 @@ export function later(name: string, action: () => unknown, request = new Request
     }
     if (value === undefined) request.oncomplete(null);
     else request.oncomplete(null, value);
-  });
+  };
+  process.awaits(process.host.disk.takesUs(name), `fs.${name}`, complete, undefined, 'FSReqCallback');
 }

@@ -8,6 +8,7 @@ import tls from 'node:tls';
 import { withoutStack } from '../../core/errors.ts';
 import { caller, contextNow, running, type Process } from '../process.ts';
 import type { Replaced } from '../replace.ts';
+import { symbolNamed } from './stream-handle.ts';
 import { hurried } from './timers.ts';
 
 export interface Dispatcher {
@@ -47,15 +48,11 @@ function late(what: string, code: string, more = ''): Error {
   );
 }
 
-const symbolOf = (of: object, name: string): symbol =>
-  Object.getOwnPropertySymbols(of).find(({ description }) => description === name) as symbol;
+const parserOf = (socket: Socket) => Reflect.get(socket, symbolNamed(socket, 'parser')) as Parser | null;
 
 /** The timeout error of this connection, for what the client has waited for too long; null if it is waiting for nothing. */
 function lateAt(socket: Socket): Error | null {
-  const parser = Reflect.get(socket, symbolOf(socket, 'parser')) as {
-    readonly timeoutType: number;
-    readonly paused: boolean;
-  } | null;
+  const parser = parserOf(socket);
   if (parser?.timeoutType === 3) return late('Headers', 'UND_ERR_HEADERS_TIMEOUT');
   return parser?.timeoutType === 5 && !parser.paused ? late('Body', 'UND_ERR_BODY_TIMEOUT') : null;
 }
@@ -64,6 +61,7 @@ type Resume = (isSync?: boolean) => void;
 
 /** What reads the answers of a connection; `type` says what it waits for. */
 interface Parser {
+  readonly paused: boolean;
   timeout: object | null;
   timeoutValue: number | null;
   timeoutType: number | null;
@@ -110,12 +108,12 @@ function keepLazily(socket: Socket, parser: Parser): void {
 
 /** The client gives other events a turn before and after each request. In a simulation these have turns of their own anyway. */
 function hurry(socket: Socket): void {
-  const client = Reflect.get(socket, symbolOf(socket, 'client')) as Record<symbol, Resume> | undefined;
+  const client = Reflect.get(socket, symbolNamed(socket, 'client')) as Record<symbol, Resume> | undefined;
   // It was closed meanwhile.
   if (client === undefined) return;
-  const resume = symbolOf(client, 'resume');
+  const resume = symbolNamed(client, 'resume');
   client[resume] = hurried(client[resume] as Resume);
-  keepLazily(socket, Reflect.get(socket, symbolOf(socket, 'parser')) as Parser);
+  keepLazily(socket, parserOf(socket) as Parser);
 }
 
 /** As Node connects by itself. */

@@ -18,11 +18,7 @@ class Request {
 
 function answer(request: Request, find: (process: Process) => readonly unknown[]): 0 {
   const process = caller();
-  process.ref();
-  process.after(takesUs, 'lookup', () => {
-    process.unref();
-    request.oncomplete(...find(process));
-  });
+  process.awaits(takesUs, 'lookup', () => request.oncomplete(...find(process)));
   return 0;
 }
 

@@ -4,6 +4,7 @@
  */
 
 import realFs, { constants } from 'node:fs';
+import type { Call } from '../callable.ts';
 import { bindingOf } from '../fence.ts';
 import { caller } from '../process.ts';
 import { fileError, type SystemError } from '../system-error.ts';
@@ -11,8 +12,6 @@ import { later, Request } from './disk-time.ts';
 import { copying } from './file-copies.ts';
 import { files as named } from './files.ts';
 import { accessOf, openFile } from './open-files.ts';
-
-export type Call = (...given: readonly unknown[]) => unknown;
 
 interface Operation {
   /** Errors have the kernel's name for it. */

@@ -24,19 +24,22 @@ const linksTo = (entry: Entry): number =>
     ? 2 + [...entry.entries.values()].filter((one) => one?.kind === 'directory').length
     : entry.links;
 
-const bytesOf = (values: readonly number[], isBig: boolean): StatsArray =>
-  isBig ? BigInt64Array.from(values, (value) => BigInt(value)) : Float64Array.from(values);
+export const numbersOf = (values: readonly (number | bigint)[], isBig: boolean): StatsArray =>
+  isBig ? BigInt64Array.from(values, BigInt) : Float64Array.from(values, Number);
 
 /** `null` is a pipe, such as the console. */
 export function statsOf(entry: Entry | null, isBig: boolean): StatsArray {
   if (entry === null) {
     const values = [1, constants.S_IFIFO | 0o600, 1, 0, 0, 0, 4096, 1, 0, 0];
-    return bytesOf([...values, ...Array.from({ length: 8 }, () => 0)], isBig);
+    return numbersOf([...values, ...Array.from({ length: 8 }, () => 0)], isBig);
   }
   const { id, mode, uid, gid, accessedMs, changedMs, statusMs, bornMs } = entry;
   // The file of a Unix socket has its type in its mode.
   const type = (mode & constants.S_IFMT) === 0 ? types[entry.kind] : 0;
   const size = sizeOf(entry);
   const times = [accessedMs, changedMs, statusMs, bornMs].flatMap(timeOf);
-  return bytesOf([1, mode | type, linksTo(entry), uid, gid, 0, 4096, id, size, Math.ceil(size / 512), ...times], isBig);
+  return numbersOf(
+    [1, mode | type, linksTo(entry), uid, gid, 0, 4096, id, size, Math.ceil(size / 512), ...times],
+    isBig,
+  );
 }

@@ -3,11 +3,12 @@
 import { isUtf8 } from 'node:buffer';
 import realFs, { constants } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { attempt } from '../../core/errors.ts';
 import type { Directory, Entry } from '../entries.ts';
 import { caller, type Process } from '../process.ts';
 import { fileError } from '../system-error.ts';
 import { accessOf, addFile, deviceAt, openFile, openFiles } from './open-files.ts';
-import { statsOf, type StatsArray } from './file-stats.ts';
+import { numbersOf, statsOf, type StatsArray } from './file-stats.ts';
 
 const { O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDONLY, O_TRUNC } = constants;
 const { COPYFILE_EXCL, X_OK } = constants;
@@ -168,14 +169,7 @@ export const files = {
     // Programs run as root, who may do everything but run a file without a right to execute it.
     if ((mode & X_OK) !== 0 && kind === 'file' && (bits & 0o111) === 0) fail('EACCES');
   },
-  existsSync(path: PathLike): boolean {
-    try {
-      entryAt(path);
-      return true;
-    } catch {
-      return false;
-    }
-  },
+  existsSync: (path: PathLike): boolean => attempt<Entry | null>(() => entryAt(path), null) !== null,
   /** 1 is a folder, 0 anything else, and less than that nothing. */
   internalModuleStat: (path: PathLike): number =>
     files.existsSync(path) ? Number(entryAt(path).kind === 'directory') : -2,
@@ -187,12 +181,11 @@ export const files = {
   lstat: (path: PathLike, isBig: boolean, _request?: unknown, mustBeThere?: boolean) =>
     stats(() => entryAt(path, false), isBig, mustBeThere),
   fstat: (fd: number, isBig: boolean) => stats(() => openFile(fd).entry, isBig, true),
-  statfs(path: PathLike, isBig: boolean): Float64Array | BigInt64Array {
+  statfs(path: PathLike, isBig: boolean): StatsArray {
     entryAt(path);
     const [type, size, blocks, free, names, freeNames] = [0xef53, 4096, 2 ** 24, 2 ** 23, 2 ** 20, 2 ** 19];
     const sizes = hasFragments ? [size, size] : [size];
-    const all = [type, ...sizes, blocks, free, free, names, freeNames];
-    return isBig ? BigInt64Array.from(all, BigInt) : Float64Array.from(all);
+    return numbersOf([type, ...sizes, blocks, free, free, names, freeNames], isBig);
   },
   readdir(path: PathLike, encoding: Encoding, withTypes: boolean): unknown {
     const found = diskOf().list(directoryAt(path));

@@ -2,7 +2,6 @@
  * `node:http` and `node:https` are Node's own, over simulated sockets. Each process has connections of its own, and timeouts by its own clock.
  */
 
-import { createRequire } from 'node:module';
 import realHttp, { type Agent, type Server } from 'node:http';
 import realHttps from 'node:https';
 import type { Socket } from 'node:net';
@@ -11,15 +10,13 @@ import realTls from 'node:tls';
 import { caller, running } from '../process.ts';
 import { replace, replaceMethod, type Replaced } from '../replace.ts';
 import { dates } from './dates.ts';
+import { real } from './refused.ts';
 import { Requests, type Parser } from './requests.ts';
 import type { StreamHandle } from './stream-handle.ts';
 import type { TcpHandle } from './tcp-handle.ts';
 
-const requireReal = createRequire(import.meta.url);
-const { setupConnectionsTracking } = requireReal('node:_http_server') as {
-  readonly setupConnectionsTracking: (this: Server) => void;
-};
-const agents = requireReal('node:_http_agent') as { readonly globalAgent: Agent };
+const setupConnectionsTracking = real('_http_server')['setupConnectionsTracking'] as (this: Server) => void;
+const agents = real('_http_agent') as { readonly globalAgent: Agent };
 
 /** The fields in which a server of Node's keeps its connections, and the timer that checks them. */
 const [connections, interval] = ((): readonly [symbol, symbol] => {
@@ -68,35 +65,32 @@ const tracking = (Class: { readonly prototype: object }): Replaced => {
  * has put its own there.
  */
 function globalAgent(module: { readonly globalAgent: Agent }, Own: new (options: object) => Agent): Replaced {
-  let real = module.globalAgent;
-  const { protocol } = real as Agent & { readonly protocol: string };
+  let usual = module.globalAgent;
+  const { protocol } = usual as Agent & { readonly protocol: string };
   const chosen = (): { agent: Agent | null } => caller().own(`chosen agent ${protocol}`, () => ({ agent: null }));
   const make = (): Agent => new Own({ keepAlive: true, scheduling: 'lifo', timeout: 5000, proxyEnv: undefined });
   return replace(module, 'globalAgent', {
     enumerable: true,
     get() {
-      if (running() === null) return real;
+      if (running() === null) return usual;
       return chosen().agent ?? caller().own(`global agent ${protocol} ${caller().user()}`, make);
     },
     set(agent: Agent) {
-      if (running() === null) real = agent;
+      if (running() === null) usual = agent;
       else chosen().agent = agent;
     },
   });
 }
 
-const { HTTPParser } = requireReal('node:_http_common') as {
-  readonly HTTPParser: { readonly prototype: object; readonly kOnExecute: number };
-};
+const HTTPParser = real('_http_common')['HTTPParser'] as { readonly prototype: object; readonly kOnExecute: number };
 
 /** Node's parser would take the bytes from the kernel's handle, and crash where there is none. */
 function consume(this: unknown, handle: unknown): void {
   const parser = this as Record<number, ((result: unknown) => void) | null> & { execute(chunk: Buffer): unknown };
-  const parse = (chunk: Buffer): void => {
+  (handle as StreamHandle).consume((chunk) => {
     const result = parser.execute(chunk);
     parser[HTTPParser.kOnExecute]?.(result);
-  };
-  (handle as StreamHandle).consume(parse, () => true);
+  });
 }
 
 /** What programs find in Node's classes and modules. */

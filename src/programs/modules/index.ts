@@ -3,7 +3,7 @@
 import { EventEmitter } from 'node:events';
 import { messageOf } from '../../core/errors.ts';
 import { nodeSqlite } from '../addons/index.ts';
-import { classOf } from '../callable.ts';
+import { classOf, type Call } from '../callable.ts';
 import { loaderOf } from '../code/load.ts';
 import { caller, type Process } from '../process.ts';
 import { asyncHooks } from './async-hooks.ts';
@@ -14,7 +14,7 @@ import { share, unshared } from '../shared.ts';
 import { timers } from './timers.ts';
 import { bufferModule } from './buffer.ts';
 import { childProcess, cluster } from './children/index.ts';
-import { consoleOf } from './console.ts';
+import { consoleOf } from './process.ts';
 import { diagnostics } from './diagnostics.ts';
 import { dns } from './dns.ts';
 import { fs, promises } from './fs.ts';
@@ -43,14 +43,12 @@ const pure = [
 /** The functions that are global, too, are the same ones. */
 const globalTimers = Object.keys(timers).filter((name) => name in globalThis);
 
-type Make = (...given: readonly unknown[]) => unknown;
-
 /** A carriage return and a line feed that come apart end one line, however long the real machine takes between them. */
 function lines(module: Module): Module {
   const createInterface = (first: object, ...more: readonly unknown[]): unknown => {
     const [output, completer, terminal] = more;
     const options = 'input' in first ? first : { input: first, output, completer, terminal };
-    return (module['createInterface'] as Make)({ ...options, crlfDelay: Infinity });
+    return (module['createInterface'] as Call)({ ...options, crlfDelay: Infinity });
   };
   return { ...module, createInterface };
 }

@@ -1,6 +1,7 @@
 /** The open files of a process, and the functions of the kernel that take descriptors. */
 
 import { constants } from 'node:fs';
+import { bytesIn } from '../bytes.ts';
 import type { Entry, File } from '../entries.ts';
 import { caller, type Outlet, type Process } from '../process.ts';
 import { fileError } from '../system-error.ts';
@@ -75,9 +76,6 @@ function writing(fd: number): OpenFile {
   return open;
 }
 
-const bytesOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Array =>
-  new Uint8Array(buffer, byteOffset, byteLength);
-
 type Position = number | bigint | null | undefined;
 /** Where the file stands, unless the program names a place. */
 const placeOf = (position: Position): number | null =>
@@ -127,7 +125,7 @@ function writeTo(open: OpenFile, chunk: Uint8Array, position: Position): number 
 const inTurn = (does: typeof read) => (fd: number, buffers: readonly ArrayBufferView[], position: Position) => {
   const place = placeOf(position);
   let done = 0;
-  for (const buffer of buffers) done += does(fd, bytesOf(buffer), place === null ? null : place + done);
+  for (const buffer of buffers) done += does(fd, bytesIn(buffer), place === null ? null : place + done);
   return done;
 };
 
@@ -144,10 +142,10 @@ export const openFiles = {
     descriptorsOf(caller()).delete(fd);
   },
   read: (fd: number, buffer: ArrayBufferView, offset: number, size: number, position: Position) =>
-    read(fd, bytesOf(buffer).subarray(offset, offset + size), position),
+    read(fd, bytesIn(buffer).subarray(offset, offset + size), position),
   readBuffers: inTurn(read),
   writeBuffer: (fd: number, buffer: ArrayBufferView, offset: number, size: number, position: Position) =>
-    write(fd, bytesOf(buffer).subarray(offset, offset + size), position),
+    write(fd, bytesIn(buffer).subarray(offset, offset + size), position),
   writeBuffers: inTurn(write),
   writeString: (fd: number, text: string, position: Position, encoding?: BufferEncoding) =>
     write(fd, Buffer.from(text, encoding), position),

@@ -4,6 +4,7 @@ import { constants } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Entry } from '../entries.ts';
 import { caller } from '../process.ts';
+import { onceEach } from '../remembered.ts';
 import { errnoOf, type SystemError } from '../system-error.ts';
 import type { Connection, Host } from '../world.ts';
 import type { Request } from './stream-handle.ts';
@@ -14,12 +15,7 @@ const firstPort = 100_000;
 const pathBytesMax = 108;
 
 /** Of each machine, by the file of a socket; by the name, where that begins with a zero byte and has no file. */
-const known = new WeakMap<Host, Map<Entry | string, number>>();
-function portsOf(host: Host): Map<Entry | string, number> {
-  const ports = known.get(host) ?? new Map<Entry | string, number>();
-  known.set(host, ports);
-  return ports;
-}
+const portsOf = onceEach((_host: Host) => new Map<Entry | string, number>());
 
 /** Makes a copy of a handle, on the turn of the process that gets it. */
 type Passed = () => unknown;

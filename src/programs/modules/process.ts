@@ -1,5 +1,6 @@
 /** `process` as a simulated program has it. */
 
+import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -8,6 +9,7 @@ import realProcess from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
+import type { Call } from '../callable.ts';
 import { Exited, type Process } from '../process.ts';
 import { errnoOf, fileError, invalidType, nodeError, signalNamed } from '../system-error.ts';
 import { credentials } from './credentials.ts';
@@ -17,7 +19,6 @@ import { reportOf } from './report.ts';
 import { activeSockets } from './tcp-handle.ts';
 import { warningCall } from './warnings.ts';
 
-type Call = (...given: readonly unknown[]) => unknown;
 type Finish = (of: object, event: string) => void;
 
 /** All that is put there becomes text. */
@@ -63,20 +64,29 @@ function output(process: Process, fd: number): Writable {
   return Object.assign(stream, { fd, _isStdio: true });
 }
 
+export const consoleOf = (process: Process): Console =>
+  process.own('console', () => {
+    const { stdout, stderr } = process.self as unknown as NodeJS.Process;
+    return Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console });
+  });
+
+const { hrtime: realHrtime } = realProcess;
+
+export function hrtime(process: Process, given: unknown): readonly [number, number] {
+  const since = given as [number, number] | undefined;
+  // Node complains of what is no time.
+  if (since !== undefined) realHrtime(since);
+  const us = process.clocks().monotonicUs() - (since === undefined ? 0 : since[0] * 1e6 + since[1] / 1000);
+  return [Math.floor(us / 1e6), Math.round((us % 1e6) * 1000)];
+}
+
 function clocks(process: Process) {
   const nowUs = (): number => process.clocks().monotonicUs();
   /** No time passes between two statements, but programs order their events by this clock. */
   let lastNs = -1;
-  const hrtime = (since?: readonly [number, number]): readonly [number, number] => {
-    // Node complains of what is no time.
-    if (since !== undefined) realProcess.hrtime(since as [number, number]);
-    const us = nowUs() - (since === undefined ? 0 : since[0] * 1e6 + since[1] / 1000);
-    return [Math.floor(us / 1e6), Math.round((us % 1e6) * 1000)];
-  };
+  const bigint = (): bigint => BigInt((lastNs = Math.max(Math.round(nowUs()) * 1000, lastNs + 1)));
   return {
-    hrtime: Object.assign(hrtime, {
-      bigint: () => BigInt((lastNs = Math.max(Math.round(nowUs()) * 1000, lastNs + 1))),
-    }),
+    hrtime: Object.assign((since?: unknown) => hrtime(process, since), { bigint }),
     uptime: () => (nowUs() - process.startedUs) / 1e6,
   };
 }

@@ -1,12 +1,11 @@
 /** What can't be simulated. It is refused by name when a program uses it, not when it is imported: many packages import what they never need. */
 
-import { createRequire } from 'node:module';
+import { getBuiltinModule } from 'node:process';
 import { caller } from '../process.ts';
 
 export type Module = Readonly<Record<string, unknown>>;
 
-const requireReal = createRequire(import.meta.url);
-export const real = (name: string): Module => requireReal(`node:${name}`) as Module;
+export const real = (name: string): Module => getBuiltinModule(`node:${name}`) as Module;
 
 /** In the place of a function or of a class. */
 export function refusal(what: string): () => never {

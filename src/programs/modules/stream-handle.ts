@@ -74,7 +74,7 @@ export abstract class StreamHandle {
     return this.onread(chunk?.buffer);
   }
   /** From now on a protocol gets the bytes, and not the socket. `ended` returns whether the socket hears of the end or the error, too. */
-  consume(data: (chunk: Buffer) => void, ended: (errno: number) => boolean): void {
+  consume(data: (chunk: Buffer) => void, ended = (_errno: number) => true): void {
     const { onread } = this;
     this.onread = (bytes) => {
       const count = streamBaseState[at.kReadBytesOrError] ?? 0;
@@ -105,7 +105,7 @@ export abstract class StreamHandle {
     return this.#dispatch(request, Buffer.from(text, 'latin1'));
   }
   writeAsciiString(request: Request, text: string): number | Request {
-    return this.#dispatch(request, Buffer.from(text, 'latin1'));
+    return this.writeLatin1String(request, text);
   }
   writeUcs2String(request: Request, text: string): number | Request {
     return this.#dispatch(request, Buffer.from(text, 'utf16le'));

@@ -2,11 +2,10 @@
 
 import realUrl from 'node:url';
 import realUtil from 'node:util';
+import type { Call } from '../callable.ts';
 import { caller } from '../process.ts';
 import { real, type Module } from './refused.ts';
 import { warnOutsidePackages } from './warnings.ts';
-
-type Call = (...given: unknown[]) => unknown;
 
 export function deprecate(action: Call, message: string, code?: string): Call {
   // Node complains of a code that is none.

@@ -1,11 +1,10 @@
 /** What Node says on stderr of its own accord. Some warnings it gives once in a thread; here each program hears them once. */
 
 import { getCallSites } from 'node:util';
+import type { Call } from '../callable.ts';
 import { optionOf } from '../node-options.ts';
 import { running, type Process } from '../process.ts';
 import { basicsOf } from './natives/index.ts';
-
-type Call = (...given: readonly unknown[]) => unknown;
 
 /** One of the functions of Node's `internal/process/warning`. */
 export const warningCall =

@@ -4,6 +4,8 @@
  */
 
 import { crc32 } from 'node:zlib';
+import { bytesIn } from '../bytes.ts';
+import { remembered } from '../remembered.ts';
 
 type Bytes = ArrayBuffer | ArrayBufferView;
 type Compiled = object;
@@ -18,13 +20,8 @@ const real = (globalThis as unknown as { readonly WebAssembly: Wasm }).WebAssemb
 const compiled = new Map<string, Compiled>();
 
 function moduleOf(source: Bytes): Compiled {
-  const bytes = ArrayBuffer.isView(source)
-    ? new Uint8Array(source.buffer, source.byteOffset, source.byteLength)
-    : new Uint8Array(source);
-  const key = `${bytes.length} ${crc32(bytes)}`;
-  const module = compiled.get(key) ?? new real.Module(bytes);
-  compiled.set(key, module);
-  return module;
+  const bytes = bytesIn(source);
+  return remembered(compiled, `${bytes.length} ${crc32(bytes)}`, () => new real.Module(bytes));
 }
 
 const simulated = {

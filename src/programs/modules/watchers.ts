@@ -6,7 +6,7 @@ import type { Entry } from '../entries.ts';
 import { Hold } from '../hold.ts';
 import { caller, contextNow } from '../process.ts';
 import { errnoOf, type SystemError } from '../system-error.ts';
-import type { StatsArray } from './file-stats.ts';
+import { numbersOf, type StatsArray } from './file-stats.ts';
 import { files } from './files.ts';
 import { Timeout } from './timers.ts';
 
@@ -75,23 +75,22 @@ export class FSEvent extends Hold {
 const traitsOf = (stats?: StatsArray): string => [1, 7, 8, 12, 13, 14, 15].map((place) => stats?.[place]).join();
 
 /** As libuv: it looks again and again. */
-export class StatWatcher {
+export class StatWatcher extends Hold {
   readonly #isBig: boolean;
   #timer: Timeout | null = null;
-  #isRef = true;
   onchange: (status: number, stats: StatsArray) => void = () => undefined;
 
   constructor(isBig?: boolean) {
+    super('StatWatcher');
     this.#isBig = isBig === true;
   }
   start(path: string, ms: number): number {
     const look = (): StatsArray | undefined => files.stat(path, this.#isBig, undefined, false);
-    const none = Array<unknown>(18).fill(this.#isBig ? 0n : 0);
+    const none = Array<number>(18).fill(0);
     let now = look();
     let before = now ?? none;
     const tell = (): void => {
-      const both = [...(now ?? none), ...before];
-      const stats = this.#isBig ? BigInt64Array.from(both as bigint[]) : Float64Array.from(both as number[]);
+      const stats = numbersOf([...(now ?? none), ...before], this.#isBig);
       before = now ?? before;
       if (this.#timer !== null) this.onchange(now === undefined ? errnoOf('ENOENT') : 0, stats);
     };
@@ -101,17 +100,12 @@ export class StatWatcher {
       if (traitsOf(now) !== last) tell();
     };
     if (now === undefined) setImmediate(tell);
-    this.#timer = new Timeout(poll, Math.max(1, ms), [], true, this.#isRef);
+    this.#timer = new Timeout(poll, Math.max(1, ms), [], true, false);
+    this.setActive(true);
     return 0;
   }
-  ref(): void {
-    this.#timer?.ref();
-  }
-  unref(): void {
-    this.#isRef = false;
-    this.#timer?.unref();
-  }
   close(): void {
+    this.setActive(false);
     this.#timer?.close();
     this.#timer = null;
   }

@@ -17,7 +17,6 @@ interface Compressor {
 const callbacks = new WeakMap<Compressor, () => void>();
 
 function write(this: Compressor, ...given: readonly unknown[]): void {
-  const process = caller();
   const { onerror } = this;
   let error: readonly unknown[] | null = null;
   this.onerror = (...all) => {
@@ -25,9 +24,7 @@ function write(this: Compressor, ...given: readonly unknown[]): void {
   };
   this.writeSync(...given);
   this.onerror = onerror;
-  process.ref();
-  process.after(takesUs, 'zlib', () => {
-    process.unref();
+  caller().awaits(takesUs, 'zlib', () => {
     if (error === null) callbacks.get(this)?.call(this);
     else onerror.apply(this, error as unknown[]);
   });

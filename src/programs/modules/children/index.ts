@@ -4,6 +4,7 @@ import realCluster from 'node:cluster';
 import realDgram from 'node:dgram';
 import realNet from 'node:net';
 import { deserialize, serialize } from 'node:v8';
+import type { Call } from '../../callable.ts';
 import { bindingOf } from '../../fence.ts';
 import { caller, running, type Process } from '../../process.ts';
 import { replace, type Replaced } from '../../replace.ts';
@@ -12,8 +13,6 @@ import { PipeHandle, type Passing } from '../pipe-handle.ts';
 import { symbolNamed } from '../stream-handle.ts';
 import { TcpHandle } from '../tcp-handle.ts';
 import { channelOf, processClass, spawnSync } from './spawn.ts';
-
-type Call = (...given: readonly unknown[]) => unknown;
 
 interface Udp {
   bind(address: string, port: number, flags: number): number;

@@ -4,29 +4,12 @@
  */
 
 import realCrypto from 'node:crypto';
-import { promisable } from '../../callable.ts';
+import { promisable, type Call } from '../../callable.ts';
 import { caller } from '../../process.ts';
-import { compute, isRefusal, type Call } from './chance.ts';
+import { compute, isRefusal } from './chance.ts';
 
 type Done = (thrown: unknown, ...values: readonly unknown[]) => void;
 const real = realCrypto as unknown as Readonly<Record<string, Call | undefined>>;
-
-/** Hands the value to a callback a little later, after `nothing` in the place of an error. */
-export function answer(make: () => unknown, done: unknown, takesUs: number, nothing: null | undefined): void {
-  const process = caller();
-  process.ref();
-  process.after(takesUs, 'crypto', () => {
-    process.unref();
-    let value: unknown;
-    try {
-      value = make();
-    } catch (thrown) {
-      (done as Done)(thrown);
-      return;
-    }
-    (done as Done)(nothing, value);
-  });
-}
 
 /** How long each takes by the simulated clock, in µs. */
 const threaded = {
@@ -52,42 +35,34 @@ function failureOf(name: string, given: readonly unknown[], thrown: unknown): un
   return new Error((thrown as Error).message);
 }
 
-function later(name: string, given: readonly unknown[], make: () => unknown, done: Done, takesUs: number): void {
-  let values: readonly unknown[] = [];
-  let failure: { readonly thrown: unknown } | null = null;
+/** `make` computes at once what comes to the callback, which stands at `place` of the arguments. */
+function later(name: string, all: readonly unknown[], place: number, make: Call | undefined, takesUs: number): unknown {
+  const [given, done] = [all.slice(0, place), all.at(place) as Done];
+  // Node says what is wrong.
+  if (typeof done !== 'function') return real[name]?.(...all);
+  let answer: Parameters<Done>;
   try {
-    const value = make();
-    values = name === 'generateKeyPair' ? Object.values(value as object) : [value];
+    const value = make?.(...given);
+    const values = name === 'generateKeyPair' ? Object.values(value as Record<string, unknown>) : [value];
+    answer = [name.endsWith('Prime') ? undefined : null, ...values];
   } catch (thrown) {
-    failure = { thrown: failureOf(name, given, thrown) };
+    answer = [failureOf(name, given, thrown)];
   }
-  const finish: Done = (nothing) => (failure === null ? done(nothing, ...values) : done(failure.thrown));
-  answer(() => null, finish, takesUs, name.endsWith('Prime') ? undefined : null);
+  caller().awaits(takesUs, 'crypto', () => done(...answer));
+  return undefined;
 }
 
 /** The functions of `sync`, which compute at once, and beside them those with callbacks. */
 export function withCallbacks(sync: Readonly<Record<string, Call | undefined>>): Readonly<Record<string, Call>> {
   const always = Object.entries(threaded).map(([name, takesUs]) => {
-    const call = (...given: readonly unknown[]): unknown => {
-      const done = given.at(-1);
-      // Node says what is wrong.
-      if (typeof done !== 'function') return real[name]?.(...given);
-      const before = given.slice(0, -1);
-      later(name, before, () => sync[`${name}Sync`]?.(...before), done as Done, takesUs);
-      return undefined;
-    };
+    const call: Call = (...given) => later(name, given, -1, sync[`${name}Sync`], takesUs);
     return [name, promisable(call, real[name])] as const;
   });
   const sometimes = Object.entries(either).map(([name, { takesUs, before }]) => {
-    const call = (...given: readonly unknown[]): unknown => {
-      const done = given[before];
-      const own = given.slice(0, before);
-      const make = (): unknown => sync[name]?.(...own);
-      if (done === undefined) return make();
-      if (typeof done !== 'function') return real[name]?.(...given);
-      later(name, own, make, done as Done, takesUs);
-      return undefined;
-    };
+    const call: Call = (...given) =>
+      given[before] === undefined
+        ? sync[name]?.(...given.slice(0, before))
+        : later(name, given, before, sync[name], takesUs);
     return [name, call] as const;
   });
   const known = [...always, ...sometimes].filter(([name]) => real[name] !== undefined);

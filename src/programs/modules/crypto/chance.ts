@@ -1,20 +1,19 @@
 /** Chance of the process that has its turn, as keys and signatures need it. */
 
+import { bytesIn } from '../../bytes.ts';
 import { aside, caller } from '../../process.ts';
-
-export type Call = (...given: readonly unknown[]) => unknown;
 
 export function fill<View extends ArrayBufferView>(view: View): View {
   const { random } = caller();
-  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+  const bytes = bytesIn(view);
   for (let i = 0; i < bytes.length; i++) bytes[i] = random.int(256);
   return view;
 }
 
 export const drawBytes = (size: number): Buffer => fill(Buffer.alloc(size));
 
-export const toInteger = (bytes: Uint8Array): bigint =>
-  bytes.length === 0 ? 0n : BigInt(`0x${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex')}`);
+export const toInteger = (bytes: ArrayBufferView | ArrayBuffer): bigint =>
+  BigInt(`0x0${bytesIn(bytes).toString('hex')}`);
 
 /** Big-endian, with zeros in front up to `size` bytes. */
 export function toBytes(value: bigint, size = 0): Buffer {

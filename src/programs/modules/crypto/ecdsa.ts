@@ -1,6 +1,7 @@
 /** Signatures on elliptic curves, whose nonces come from the seed. OpenSSL does the arithmetic of the curves. */
 
 import realCrypto, { type ECDH, type KeyObject } from 'node:crypto';
+import { onceEach, remembered } from '../../remembered.ts';
 import { compute, bitsOf, drawBelow, inverse, refused, toBytes, toInteger } from './chance.ts';
 import { integer, partAt, sequence } from './der.ts';
 
@@ -15,18 +16,14 @@ export interface Curve {
 const curves = new Map<string, Curve>();
 
 /** Keys say the order of their curve where they name its parameters. */
-export function curveOf(name: string): Curve {
-  let curve = curves.get(name);
-  if (curve === undefined) {
+export const curveOf = (name: string): Curve =>
+  remembered(curves, name, () => {
     const options = { namedCurve: name, paramEncoding: 'explicit' } as const;
     const { publicKey } = compute(() => realCrypto.generateKeyPairSync('ec', options));
     const order = toInteger(partAt(publicKey.export({ type: 'spki', format: 'der' }), 0, 0, 1, 4).body);
     const bits = bitsOf(order);
-    curve = { order, bits, size: Math.ceil(bits / 8), arithmetic: realCrypto.createECDH(name) };
-    curves.set(name, curve);
-  }
-  return curve;
-}
+    return { order, bits, size: Math.ceil(bits / 8), arithmetic: realCrypto.createECDH(name) };
+  });
 
 /** By what keys say of their curve: to ask Node for its name takes as long as to export a key. */
 const names = new Map<string, string>();
@@ -40,21 +37,10 @@ export function curveBehind(key: KeyObject, exported: Buffer): Curve {
   return curveOf(name);
 }
 
-interface Signer {
-  readonly curve: Curve;
-  readonly secret: bigint;
-}
-const signers = new WeakMap<KeyObject, Signer>();
-
-function signerOf(key: KeyObject): Signer {
-  let signer = signers.get(key);
-  if (signer === undefined) {
-    const exported = key.export({ type: 'pkcs8', format: 'der' });
-    signer = { curve: curveBehind(key, exported), secret: toInteger(partAt(exported, 0, 2, 0, 1).body) };
-    signers.set(key, signer);
-  }
-  return signer;
-}
+const signerOf = onceEach((key: KeyObject) => {
+  const exported = key.export({ type: 'pkcs8', format: 'der' });
+  return { curve: curveBehind(key, exported), secret: toInteger(partAt(exported, 0, 2, 0, 1).body) };
+});
 
 /** `isPlain`: two numbers of a fixed size (IEEE P1363), as JSON Web Tokens have them, instead of DER. */
 export function signDigest(key: KeyObject, digest: Buffer, isPlain: boolean): Buffer {

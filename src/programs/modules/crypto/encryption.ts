@@ -1,6 +1,8 @@
 /** `publicEncrypt`, whose padding comes from the seed. */
 
 import realCrypto, { constants } from 'node:crypto';
+import { attempt } from '../../../core/errors.ts';
+import { bytesIn, isBytes } from '../../bytes.ts';
 import { complain, drawBytes } from './chance.ts';
 import { keyFrom, optionsFrom, withKey } from './private-keys.ts';
 import { encryptOaep, encryptPkcs1, hashOf } from './rsa.ts';
@@ -15,17 +17,8 @@ interface Options {
 /** Undefined: it is none that Node takes. */
 function bytesOf(given: unknown, encoding?: BufferEncoding): Uint8Array | undefined {
   if (typeof given === 'string') return Buffer.from(given, encoding);
-  if (ArrayBuffer.isView(given)) return new Uint8Array(given.buffer, given.byteOffset, given.byteLength);
-  return given instanceof ArrayBuffer ? new Uint8Array(given) : undefined;
+  return isBytes(given) ? bytesIn(given) : undefined;
 }
-
-const isHash = (name: unknown): boolean => {
-  try {
-    return realCrypto.createHash(name as string) instanceof realCrypto.Hash;
-  } catch {
-    return false;
-  }
-};
 
 export function publicEncrypt(given: unknown, message: unknown): Buffer {
   const found = keyFrom(given, realCrypto.createPublicKey);
@@ -42,8 +35,9 @@ export function publicEncrypt(given: unknown, message: unknown): Buffer {
     case constants.RSA_PKCS1_PADDING:
       return encryptPkcs1(key, data) ?? complain(real, 'encryption of such a message');
     case constants.RSA_PKCS1_OAEP_PADDING: {
-      if (!isHash(oaepHash)) return complain(real, 'encryption with such a hash');
-      const seed = drawBytes(hashOf(oaepHash).length);
+      const seed = drawBytes(
+        attempt(() => hashOf(oaepHash).length, 0) || complain(real, 'encryption with such a hash'),
+      );
       return encryptOaep(key, data, { hash: oaepHash, label, seed }) ?? complain(real, 'encryption of such a message');
     }
   }

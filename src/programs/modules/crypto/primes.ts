@@ -1,7 +1,9 @@
 /** Primes from the seed. Division by small primes leaves few candidates, and OpenSSL tests those. */
 
-import realCrypto, { constants } from 'node:crypto';
+import realCrypto from 'node:crypto';
+import { isBytes } from '../../bytes.ts';
 import { bitsOf, complain, drawBytes, toBytes, toInteger } from './chance.ts';
+import { raised } from './rsa.ts';
 
 const smallBits = 14;
 const divisors: { readonly product: bigint; readonly primes: readonly number[] }[] = [];
@@ -31,14 +33,14 @@ function isPrime(value: bigint): boolean {
   const size = Math.ceil(bits / 8);
   const [n, e] = [value, value - 1n].map((one) => toBytes(one).toString('base64url')) as [string, string];
   const key = realCrypto.createPublicKey({ key: { kty: 'RSA', n, e }, format: 'jwk' });
-  return toInteger(realCrypto.publicEncrypt({ key, padding: constants.RSA_NO_PADDING }, toBytes(2n, size))) === 1n;
+  return toInteger(raised(key, toBytes(2n, size))) === 1n;
 }
 
 export interface Wanted {
   readonly bits: number;
   /** `prime % add === rem` */
-  readonly add?: bigint;
-  readonly rem?: bigint;
+  readonly add?: bigint | undefined;
+  readonly rem?: bigint | undefined;
   /** Half of it is a prime, too. */
   readonly isSafe?: boolean;
 }
@@ -85,8 +87,7 @@ interface Options {
 /** Undefined: it is no number that Node takes. */
 function given(value: unknown): bigint | undefined {
   if (typeof value === 'bigint') return value >= 0n ? value : undefined;
-  if (ArrayBuffer.isView(value)) return toInteger(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
-  return value instanceof ArrayBuffer ? toInteger(new Uint8Array(value)) : undefined;
+  return isBytes(value) ? toInteger(value) : undefined;
 }
 
 /** Whether OpenSSL has such primes. */
@@ -111,10 +112,6 @@ export function generatePrimeSync(size: unknown, options: unknown = {}): unknown
   if (!isKnown || !isPossible(bits, safe === true, step, rest)) {
     return complain(() => realCrypto.generatePrimeSync(bits, options as object), 'such a prime');
   }
-  const prime = drawPrime({
-    bits,
-    isSafe: safe === true,
-    ...(step === undefined ? {} : { add: step, ...(rest === undefined ? {} : { rem: rest }) }),
-  });
+  const prime = drawPrime({ bits, isSafe: safe === true, add: step, rem: step && rest });
   return bigint === true ? prime : new Uint8Array(toBytes(prime, Math.ceil(bits / 8))).buffer;
 }

@@ -2,6 +2,8 @@
 
 import realCrypto, { KeyObject, type webcrypto } from 'node:crypto';
 import realProcess from 'node:process';
+import { attempt } from '../../../core/errors.ts';
+import { onceEach } from '../../remembered.ts';
 import { drawBytes, fill, refused } from './chance.ts';
 import { partAt, tags } from './der.ts';
 import { hashOf } from './rsa.ts';
@@ -88,22 +90,16 @@ export type WebKey = webcrypto.CryptoKey;
 export const isKey = (value: unknown): value is KeyObject => value instanceof KeyObject;
 const isWebKey = (value: unknown): value is WebKey => value instanceof CryptoKey;
 
-const behind = new WeakMap<WebKey, KeyObject>();
-
 /** The key behind one of the Web's, which may be none that can be exported: Node warns of that. */
-export function keyBehind(key: WebKey): KeyObject {
-  const known = behind.get(key);
-  if (known !== undefined) return known;
+export const keyBehind = onceEach((key: WebKey): KeyObject => {
   const { noDeprecation = false } = realProcess;
   realProcess.noDeprecation = true;
   try {
-    const found = KeyObject.from(key);
-    behind.set(key, found);
-    return found;
+    return KeyObject.from(key);
   } finally {
     realProcess.noDeprecation = noDeprecation;
   }
-}
+});
 
 /** Node also loads private keys by their address, from files of the real machine. */
 export function refuseAddresses(given: unknown): void {
@@ -122,11 +118,7 @@ export function keyFrom(given: unknown, parse: (given: never) => KeyObject): Key
     if (isKey(one)) return one;
     if (isWebKey(one)) return keyBehind(one);
   }
-  try {
-    return parse(given as never);
-  } catch {
-    return null;
-  }
+  return attempt<KeyObject | null>(() => parse(given as never), null);
 }
 
 const isOptions = (given: unknown): given is { readonly key: unknown } =>

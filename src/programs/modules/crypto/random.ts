@@ -2,9 +2,10 @@
 
 import realCrypto from 'node:crypto';
 import { types } from 'node:util';
+import { bytesIn } from '../../bytes.ts';
+import type { Call } from '../../callable.ts';
 import { caller } from '../../process.ts';
-import { answer } from './answers.ts';
-import { complain, drawBytes, fill, type Call } from './chance.ts';
+import { complain, drawBytes, fill } from './chance.ts';
 
 function identifier(bytes: Buffer, version: number): string {
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | (version << 4);
@@ -33,7 +34,7 @@ function give(make: () => unknown, done: unknown, nothing: null | undefined): un
   if (done === undefined) return make();
   // Node says what is wrong with it.
   if (typeof done !== 'function') (realCrypto.randomBytes as Call)(0, done);
-  answer(make, done, takesUs, nothing);
+  caller().awaits(takesUs, 'crypto', () => (done as Call)(nothing, make()));
   return undefined;
 }
 
@@ -52,14 +53,11 @@ function randomBytes(size: number, done?: unknown): unknown {
 }
 
 const realFill = realCrypto.randomFillSync as Call;
-const isBuffer = (given: unknown): given is ArrayBuffer => types.isAnyArrayBuffer(given);
 
 /** The bytes that are asked for. Offset and size count elements. */
 function placeOf(given: unknown, offset: unknown = 0, size?: unknown): Uint8Array {
-  const isView = ArrayBuffer.isView(given);
-  if (!isView && !isBuffer(given)) realFill(given);
-  const view = given as ArrayBufferView;
-  const bytes = isView ? new Uint8Array(view.buffer, view.byteOffset, view.byteLength) : new Uint8Array(given as never);
+  if (!ArrayBuffer.isView(given) && !types.isAnyArrayBuffer(given)) realFill(given);
+  const bytes = bytesIn(given as ArrayBufferView);
   const each = (given as { readonly BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1;
   const begin = Number(offset) * each;
   const end = size === undefined ? bytes.length : begin + Number(size) * each;

@@ -1,6 +1,7 @@
 /** What RSA mixes with chance before it computes (RFC 8017): the bytes come from the seed, and OpenSSL does the arithmetic. */
 
 import realCrypto, { constants, type KeyObject } from 'node:crypto';
+import { onceEach } from '../../remembered.ts';
 import { drawBytes } from './chance.ts';
 import { partAt } from './der.ts';
 
@@ -26,7 +27,12 @@ function masked(bytes: Buffer, seed: Buffer, hash: string): Buffer {
 
 const modulusBits = (key: KeyObject): number => key.asymmetricKeyDetails?.modulusLength ?? 0;
 
-const withoutPadding = (key: KeyObject) => ({ key, padding: constants.RSA_NO_PADDING });
+/** The parts are one number, which has its padding by now. */
+export const raised = (key: KeyObject, ...parts: readonly Uint8Array[]): Buffer =>
+  realCrypto[key.type === 'private' ? 'privateEncrypt' : 'publicEncrypt'](
+    { key, padding: constants.RSA_NO_PADDING },
+    Buffer.concat(parts),
+  );
 
 export interface Oaep {
   readonly hash: string;
@@ -42,10 +48,7 @@ export function encryptOaep(key: KeyObject, message: Uint8Array, { hash, label, 
   if (room < 0) return null;
   const data = Buffer.concat([hashOf(hash, label), Buffer.alloc(room), Buffer.of(1), message]);
   const hidden = masked(data, seed, hash);
-  return realCrypto.publicEncrypt(
-    withoutPadding(key),
-    Buffer.concat([Buffer.of(0), masked(seed, hidden, hash), hidden]),
-  );
+  return raised(key, Buffer.of(0), masked(seed, hidden, hash), hidden);
 }
 
 /** The padding of PKCS#1 1.5. Null: the message is too long. */
@@ -54,25 +57,15 @@ export function encryptPkcs1(key: KeyObject, message: Uint8Array): Buffer | null
   if (room < 8) return null;
   // A zero would end the padding.
   const padding = drawBytes(room).map((byte) => (byte === 0 ? 1 : byte));
-  return realCrypto.publicEncrypt(
-    withoutPadding(key),
-    Buffer.concat([Buffer.of(0, 2), padding, Buffer.of(0), message]),
-  );
+  return raised(key, Buffer.of(0, 2), padding, Buffer.of(0), message);
 }
-
-const plainKeys = new WeakMap<KeyObject, KeyObject>();
 
 /** Keys of type `rsa-pss` do no plain arithmetic; the same numbers as a key of type `rsa` do. */
-function plainKey(key: KeyObject): KeyObject {
+const plainKey = onceEach((key: KeyObject): KeyObject => {
   if (key.asymmetricKeyType === 'rsa') return key;
-  let plain = plainKeys.get(key);
-  if (plain === undefined) {
-    const { body } = partAt(key.export({ type: 'pkcs8', format: 'der' }), 0, 2);
-    plain = realCrypto.createPrivateKey({ key: body, type: 'pkcs1', format: 'der' });
-    plainKeys.set(key, plain);
-  }
-  return plain;
-}
+  const { body } = partAt(key.export({ type: 'pkcs8', format: 'der' }), 0, 2);
+  return realCrypto.createPrivateKey({ key: body, type: 'pkcs1', format: 'der' });
+});
 
 export interface Pss {
   readonly digest: Buffer;
@@ -99,8 +92,5 @@ export function signPss(key: KeyObject, { digest, hash, maskHash, saltLength }: 
   hidden[0] = (hidden[0] ?? 0) & (0xff >> (8 * size - bits));
   // A byte more where the modulus begins with a single bit.
   const front = Buffer.alloc(Math.ceil(modulusBits(key) / 8) - size);
-  return realCrypto.privateEncrypt(
-    withoutPadding(plainKey(key)),
-    Buffer.concat([front, hidden, check, Buffer.of(0xbc)]),
-  );
+  return raised(plainKey(key), front, hidden, check, Buffer.of(0xbc));
 }

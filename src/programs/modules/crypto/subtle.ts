@@ -1,6 +1,8 @@
 /** `crypto.subtle`. The real one computes and checks what it is given; what has chance in it is made from the seed. */
 
 import realCrypto, { constants, type KeyObject } from 'node:crypto';
+import { attempt } from '../../../core/errors.ts';
+import { isBytes } from '../../bytes.ts';
 import { caller } from '../../process.ts';
 import { drawBytes, refused, toInteger } from './chance.ts';
 import { publicEncrypt } from './encryption.ts';
@@ -35,28 +37,17 @@ function algorithmOf(given: unknown): Algorithm {
 }
 const hashOf = ({ hash = '' }: Algorithm): string => (typeof hash === 'string' ? hash : hash.name);
 
-/** Null: it fails, and the real one can say why. */
-function attempt<Value>(make: () => Value): Value | null {
-  try {
-    return make();
-  } catch {
-    return null;
-  }
-}
-
 /** Whether the key may be used so, and for such data. */
 const allows = (key: unknown, { name }: Algorithm, usage: 'sign' | 'encrypt', data: unknown): key is WebKey =>
-  key instanceof CryptoKey &&
-  key.algorithm.name === name &&
-  key.usages.includes(usage) &&
-  (ArrayBuffer.isView(data) || data instanceof ArrayBuffer);
+  key instanceof CryptoKey && key.algorithm.name === name && key.usages.includes(usage) && isBytes(data);
 
 /** Does the rest beside the program, which has drawn its chance by then. */
 type Work = () => Promise<unknown>;
 type Method = (given: readonly unknown[]) => Work;
 
-/** What the seed has made. If it could not, the real one rejects, or programs can't have it. */
-function madeOr(made: Uint8Array | null, name: string, given: readonly unknown[]): Work {
+/** What the seed makes. If it can't, the real one says why, or programs can't have it. */
+function madeOr(name: string, given: readonly unknown[], make: () => Uint8Array | null): Work {
+  const made = attempt(make, null);
   const process = caller();
   return async () => {
     if (made !== null) return new Uint8Array(made).buffer;
@@ -69,25 +60,23 @@ function sign(given: readonly unknown[]): Work {
   const [asked, key, data] = given;
   const algorithm = algorithmOf(asked);
   const { name, saltLength } = algorithm;
-  const made = attempt(() => {
+  return madeOr('sign', given, () => {
     if (!allows(key, algorithm, 'sign', data)) return null;
     const own = { key: keyBehind(key) };
     if (name === 'ECDSA') return signNow(hashOf(algorithm), data, { ...own, dsaEncoding: 'ieee-p1363' });
     const padding = constants.RSA_PKCS1_PSS_PADDING;
     return signNow(hashOf(key.algorithm), data, { ...own, padding, saltLength });
   });
-  return madeOr(made, 'sign', given);
 }
 
 function encrypt(given: readonly unknown[]): Work {
   const [asked, key, data] = given;
   const algorithm = algorithmOf(asked);
-  const made = attempt(() => {
+  return madeOr('encrypt', given, () => {
     if (!allows(key, algorithm, 'encrypt', data)) return null;
     const options = { key: keyBehind(key), oaepHash: hashOf(key.algorithm), oaepLabel: algorithm.label };
     return publicEncrypt(options, data);
   });
-  return madeOr(made, 'encrypt', given);
 }
 
 /** As many bytes as the longest hash has. */
@@ -123,7 +112,7 @@ function generateKey(given: readonly unknown[]): Work {
   const [asked, ...more] = given;
   const process = caller();
   const algorithm = algorithmOf(asked);
-  const pair = attempt(() => pairOf(algorithm));
+  const pair = attempt(() => pairOf(algorithm), null);
   const seed = drawBytes(seedSize);
   const { modulusLength = 0 } = algorithm;
   const quick = modulusLength > 512 ? { ...algorithm, modulusLength: 512 } : asked;

@@ -132,31 +132,21 @@ export const settingsIn = (body: Buffer): Settings =>
     ]),
   );
 
-/** The options of the next session, by their places in Node's array; the last place has a bit for each that is set. */
-/** The last place says which of the others are set. It moves when Node gets another option. */
+/** The last place of Node's array of options says which of the others are set. It moves when Node gets another option. */
 const flagsPlace = /IDX_OPTIONS_FLAGS = (\d+)/.exec(sourceOf('internal/http2/util'))?.[1];
 export const optionsBuffer = new Uint32Array(Number(flagsPlace ?? 13) + 1);
-const optionPlaces = {
-  blockMax: 2,
-  peerStreams: 3,
-  pairsMax: 5,
-  pingsMax: 6,
-  settingsMax: 7,
-  keepsSpaces: 12,
-} as const;
-const usualOptions = {
-  blockMax: 65_536,
-  peerStreams: 100,
-  pairsMax: 128,
-  pingsMax: 10,
-  settingsMax: 10,
-  keepsSpaces: 0,
-};
+const optionAt = (place: number, usual: number): number =>
+  ((optionsBuffer.at(-1) ?? 0) >> place) & 1 ? (optionsBuffer[place] ?? usual) : usual;
 
-export function askedOptions(): typeof usualOptions {
-  const set = Object.entries(optionPlaces).filter(([, place]) => ((optionsBuffer.at(-1) ?? 0) >> place) & 1);
-  return { ...usualOptions, ...Object.fromEntries(set.map(([name, place]) => [name, optionsBuffer[place]])) };
-}
+/** Those of the next session. */
+export const askedOptions = () => ({
+  blockMax: optionAt(2, 65_536),
+  peerStreams: optionAt(3, 100),
+  pairsMax: optionAt(5, 128),
+  pingsMax: optionAt(6, 10),
+  settingsMax: optionAt(7, 10),
+  keepsSpaces: optionAt(12, 0),
+});
 
 export const sessionState = new Float64Array(9);
 export const streamState = new Float64Array(6);

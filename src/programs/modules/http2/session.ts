@@ -3,6 +3,7 @@
  * can't be used: it writes when the real event loop comes round.
  */
 
+import { bytesIn } from '../../bytes.ts';
 import { caller, contextNow } from '../../process.ts';
 import { lastWriteWaits, type Request, type StreamHandle } from '../stream-handle.ts';
 import * as wire from './frames.ts';
@@ -85,10 +86,7 @@ export class Session {
   }
   consume(socket: StreamHandle): void {
     this.#socket = socket;
-    socket.consume(
-      (chunk) => this.receive(chunk),
-      () => true,
-    );
+    socket.consume((chunk) => this.receive(chunk));
     socket.readStart();
   }
   #setting(side: Settings, name: keyof typeof settingIds): number {
@@ -188,14 +186,11 @@ export class Session {
     }
     const sinceUs = this.#process.host.monotonicUs();
     this.#pings.push({ done, sinceUs });
-    this.#say(types.ping, payload === undefined ? words(0, sinceUs) : copyOf(payload));
+    this.#say(types.ping, payload === undefined ? words(0, sinceUs) : Buffer.from(bytesIn(payload)));
     return true;
   }
-  goaway(code: number, lastId: number, data?: NodeJS.ArrayBufferView): void {
-    const body = Buffer.concat([
-      words(lastId > 0 ? lastId : this.#lastId, code),
-      data === undefined ? none : copyOf(data),
-    ]);
+  goaway(code: number, lastId: number, data: ArrayBufferView = none): void {
+    const body = Buffer.concat([words(lastId > 0 ? lastId : this.#lastId, code), bytesIn(data)]);
     this.#send([{ type: types.goaway, flags: 0, id: 0, body }], () => {
       this.#goesAway = 'sent';
       this.#refuseAfter(wire.idAt(body, 0), false);
@@ -364,6 +359,7 @@ export class Session {
     const stream = this.#streams.get(id);
     const isSet = (flag: number): boolean => (frame.flags & flag) !== 0;
     check(body.length >= (leastBytes[type] ?? 0) && (this.#begun !== null) === (type === types.continuation));
+    const content = (): Buffer => read(() => wire.contentOf(frame));
     switch (type) {
       case types.data:
         check(id !== 0);
@@ -371,22 +367,13 @@ export class Session {
           this.#say(types.window, words(this.#taken));
           this.#taken = 0;
         }
-        stream?.inContext(() =>
-          stream.receive(
-            read(() => wire.contentOf(frame)),
-            body.length,
-            isSet(flags.end),
-          ),
-        );
+        stream?.inContext(() => stream.receive(content(), body.length, isSet(flags.end)));
         return;
       case types.headers:
       case types.promise:
       case types.continuation: {
         const begun = this.#begun;
-        const whole = {
-          ...(begun ?? frame),
-          body: Buffer.concat([begun?.body ?? none, read(() => wire.contentOf(frame))]),
-        };
+        const whole = { ...(begun ?? frame), body: Buffer.concat([begun?.body ?? none, content()]) };
         this.#begun = isSet(flags.endHeaders) ? null : whole;
         if (this.#begun === null) this.#hearHeaders(whole);
         return;
@@ -515,9 +502,6 @@ function read<Value>(action: () => Value): Value {
     throw thrown instanceof RangeError ? new WrongFrame() : thrown;
   }
 }
-
-const copyOf = ({ buffer, byteOffset, byteLength }: NodeJS.ArrayBufferView): Buffer =>
-  Buffer.from(new Uint8Array(buffer, byteOffset, byteLength));
 
 function textsIn(body: Buffer): readonly string[] {
   const end = body.length === 0 ? 0 : 2 + body.readUInt16BE(0);

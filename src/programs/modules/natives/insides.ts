@@ -5,13 +5,13 @@ import { addAbortListener } from 'node:events';
 import realNet from 'node:net';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { format, inspect, types } from 'node:util';
+import type { Call } from '../../callable.ts';
 import { optionOf } from '../../node-options.ts';
 import { caller, running } from '../../process.ts';
 import { Immediate, Timeout } from '../timers.ts';
 import { ownerSymbol, symbolNamed } from '../stream-handle.ts';
 
 type Require = (id: string) => Record<string, unknown>;
-type Call = (...given: readonly unknown[]) => unknown;
 type Codes = Readonly<Record<string, new (...given: readonly unknown[]) => Error>>;
 
 const silent = Object.assign(() => undefined, { enabled: false });

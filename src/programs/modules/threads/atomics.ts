@@ -1,6 +1,7 @@
 /** Waiting for shared memory. Threads take turns, so that one can wait for another by a promise, but can't stand still for it. */
 
 import { caller, Exited, type Process } from '../../process.ts';
+import { onceEach } from '../../remembered.ts';
 import { replaceFunction, type Method, type Replaced } from '../../replace.ts';
 import type { Host, Task } from '../../world.ts';
 import { sharedMemory } from './channels.ts';
@@ -12,12 +13,7 @@ interface Waiter {
   readonly wake: () => void;
 }
 
-const waiters = new WeakMap<Host, Set<Waiter>>();
-function waitersOf(host: Host): Set<Waiter> {
-  const all = waiters.get(host) ?? new Set<Waiter>();
-  waiters.set(host, all);
-  return all;
-}
+const waitersOf = onceEach((_host: Host) => new Set<Waiter>());
 
 /** Each thread has objects of its own for the same memory, so only a change tells. */
 function isAt(waiter: Waiter, array: Int32Array, index: number): boolean {

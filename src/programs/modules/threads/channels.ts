@@ -75,12 +75,7 @@ class Target extends NodeEventTarget {
     target.#hold.unref().setActive(false);
     target.#end = end.wake = null;
     target.#process.open.delete(target.#closeAtEnd);
-    target.#process.ref();
-    const closed = (): void => {
-      target.#process.unref();
-      target.dispatchEvent(new Event('close'));
-    };
-    target.#process.after(0, 'message', closed, 0, target.#context);
+    target.#process.awaits(0, 'message', () => target.dispatchEvent(new Event('close')), target.#context);
   }
   /** Removes and returns the oldest message that no listener has received. */
   static take(target: Target): { readonly message: unknown; readonly ports: readonly MessagePort[] } | undefined {
