@@ -6,6 +6,8 @@ import { bindingOf } from '../fence.ts';
 import { caller, type Process } from '../process.ts';
 import { replaceMethod, type Method, type Replaced } from '../replace.ts';
 import { errnoOf } from '../system-error.ts';
+import type { Endpoint } from '../udp.ts';
+import { askServers, type Patience, type Result } from './name-servers.ts';
 import { natives, type Exports } from './natives/index.ts';
 
 /** How long a resolver takes that has the name. */
@@ -47,33 +49,51 @@ const real = bindingOf('cares_wrap');
 /** It is never asked for a name, and complains of wrong settings. */
 const checker = new realDns.Resolver();
 
-/** The one name server answers for all others. It knows the names and addresses of machines, and nothing else of them. */
+/** What the usual name server says. It knows the names and addresses of machines, and nothing else of them. */
+function usualResult(process: Process, call: string, name: string): Result {
+  const found = (call === 'getHostByAddr' ? nameOf : addressOf)(process, name);
+  if (found === undefined) return ['ENOTFOUND'];
+  if (call === 'queryAny') return [0, [{ address: found, ttl: 0, type: 'A' }]];
+  return call === 'queryA' || call === 'getHostByAddr' ? [0, [found], [0]] : ['ENODATA'];
+}
+
+/** The usual name server answers for all that are no machines of the run. */
 class Channel {
-  #servers: readonly (readonly [string, number])[] = [['10.0.0.254', 53]];
-  #cancelled = 0;
+  #servers: readonly Endpoint[] = [{ address: '10.0.0.254', port: 53 }];
+  readonly #patience: Patience;
+  /** What ends each question that is open. */
+  readonly #open = new Map<Request, (result: Result) => void>();
   readonly setLocalAddress = checker.setLocalAddress.bind(checker);
+
+  constructor(timeoutMs: number, rounds: number) {
+    this.#patience = { timeoutMs: timeoutMs < 0 ? 2000 : timeoutMs, rounds };
+  }
   getServers(): readonly unknown[] {
-    return this.#servers.map((server) => [...server]);
+    return this.#servers.map(({ address, port }) => [address, port]);
   }
   setServers(servers: readonly (readonly [number, string, number])[]): number {
-    const own = servers.find(([, address, port]) => address.startsWith('127.') && port !== 53);
-    if (own !== undefined) caller().refuse(`the name server ${own[1]}:${own[2]}`);
-    this.#servers = servers.map(([, address, port]) => [address, port]);
+    this.#servers = servers.map(([, address, port]) => ({ address, port }));
     return 0;
   }
   cancel(): void {
-    this.#cancelled++;
+    for (const end of this.#open.values()) caller().awaits(0, 'lookup', () => end(['ECANCELLED']));
   }
   ask(call: string, request: Request, name: string): number {
-    const before = this.#cancelled;
-    if (call === 'getHostByAddr' && isIP(name) === 0) return errnoOf('EINVAL');
-    return answer(request, (process) => {
-      const found = (call === 'getHostByAddr' ? nameOf : addressOf)(process, name);
-      if (before !== this.#cancelled) return ['ECANCELLED'];
-      if (found === undefined) return ['ENOTFOUND'];
-      if (call === 'queryAny') return [0, [{ address: found, ttl: 0, type: 'A' }]];
-      return call === 'queryA' || call === 'getHostByAddr' ? [0, [found], [0]] : ['ENODATA'];
-    });
+    const process = caller();
+    const isReverse = call === 'getHostByAddr';
+    if (isReverse && isIP(name) === 0) return errnoOf('EINVAL');
+    const done = (result: Result): void => void (this.#open.delete(request) && request.oncomplete(...result));
+    // Docker and systemd have the usual one at port 53 of the loopback.
+    const own = this.#servers.filter(({ address, port }) =>
+      address.startsWith('127.') ? port !== 53 : process.find(address),
+    );
+    if (isReverse && own.length > 0 && isIP(name) === 6) process.refuse('asking a name server for an address of IPv6');
+    const [type, asked] = isReverse
+      ? ['PTR', `${name.split('.').toReversed().join('.')}.in-addr.arpa`]
+      : [call.slice('query'.length).toUpperCase(), name];
+    this.#open.set(request, own.length === 0 ? done : askServers(own, type, asked, this.#patience, done));
+    if (own.length === 0) process.awaits(takesUs, 'lookup', () => done(usualResult(process, call, name)));
+    return 0;
   }
 }
 const { prototype } = real['ChannelWrap'] as { readonly prototype: object };
