@@ -57,10 +57,8 @@ export function openFile(fd: number, syscall = ''): OpenFile {
 export function deviceAt(path: string): OpenFile | undefined {
   if (path === '/dev/null') return { ...none, name: path, flags: 0 };
   const number = /^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1];
-  const all = descriptorsOf(caller());
-  return number === undefined
-    ? [...all.values()].find(({ entry, name }) => entry === null && name === path)
-    : all.get(Number(number));
+  const fd = number === undefined ? ['/dev/stdin', '/dev/stdout', '/dev/stderr'].indexOf(path) : Number(number);
+  return descriptorsOf(caller()).get(fd);
 }
 
 function reading(fd: number): OpenFile {

@@ -42,8 +42,10 @@ export class PipeHandle extends TcpHandle {
     // By their absence Node knows that there are no addresses.
     Object.assign(this, { getsockname: undefined, getpeername: undefined });
   }
+  /** For the process that has the turn, which may have inherited the connection. */
   static over(connection: Connection): PipeHandle {
     const handle = new PipeHandle();
+    if (connection.owner !== caller()) connection.moveTo(caller(), handle.context);
     handle.use(connection);
     connection.pause();
     return handle;

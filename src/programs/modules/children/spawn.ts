@@ -1,7 +1,7 @@
 /** What is below Node's own `child_process`: the kernel that starts a process, connects its descriptors, and tells of its end. */
 
 import { execFileSync } from 'node:child_process';
-import { writeSync } from 'node:fs';
+import realFs from 'node:fs';
 import realNet from 'node:net';
 import { constants } from 'node:os';
 import { resolve } from 'node:path';
@@ -14,7 +14,7 @@ import { aside, caller, contextFor, contextNow, type Outlet, type Process } from
 import { errnoOf, signalNamed } from '../../system-error.ts';
 import { pipeBetween } from '../../tcp.ts';
 import type { Connection } from '../../world.ts';
-import { outletTo } from '../open-files.ts';
+import { descriptorsOf, openFile, outletTo } from '../open-files.ts';
 import { PipeHandle, type Channel } from '../pipe-handle.ts';
 import type { TcpHandle } from '../tcp-handle.ts';
 import { whatRuns, type Asked, type Found, type Outcome } from './commands.ts';
@@ -119,6 +119,11 @@ function connect(
   if (type === 'ignore') child.outlets[fd] = () => undefined;
   else if (handle === undefined) {
     if (fd > 0) child.outlets[fd] = outletTo(from);
+    else if (openFile(from).entry === null) child.input = from === 0 ? parent.input : null;
+    else {
+      descriptorsOf(child).set(0, openFile(from));
+      child.input = () => (caller().builtin('fs') as typeof realFs).createReadStream('', { fd: 0, autoClose: false });
+    }
   } else if (type === 'wrap') {
     if (fd === 0) reads(() => handle.copy());
     else child.outlets[fd] = writesTo(handle.connection);
@@ -209,7 +214,7 @@ export function spawnSync(options: Options): object {
   const printed = ['', copies ? (stdio[0]?.input ?? '') : stdout, stderr].map((one) => Buffer.from(one));
   const output = stdio.map(({ type, fd: to }, fd) => {
     const chunk = printed[fd] ?? Buffer.alloc(0);
-    if (fd > 0 && to !== undefined && chunk.length > 0) writeSync(to, chunk);
+    if (fd > 0 && to !== undefined && chunk.length > 0) realFs.writeSync(to, chunk);
     return fd > 0 && type === 'pipe' ? chunk : null;
   });
   const pid = 100 + process.host.next('process');
