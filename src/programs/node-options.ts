@@ -103,8 +103,8 @@ export function startWith(
   { options, words, folder }: NodeOptions,
   process: Process,
   loader: Loader,
-  begin: () => Promise<unknown>,
-): Promise<unknown> {
+  begin: () => Promise<unknown> | null,
+): Promise<unknown> | null {
   const self = process.self as unknown as { execArgv: readonly string[]; loadEnvFile: (path: string) => void };
   self.execArgv = words.filter((word) => word !== '--');
   for (const [field, name] of Object.entries(fields)) if (optionOf(process, name)) Reflect.set(self, field, true);
@@ -114,7 +114,7 @@ export function startWith(
     if (process.host.disk.exists(path)) self.loadEnvFile(path);
     else if (name === '--env-file') process.exit(9, `node: ${value}: not found`);
   }
-  if (!process.isAlive) return Promise.resolve();
+  if (!process.isAlive) return null;
   const from = join(folder, 'preload.mjs');
   const named = (verb: string): readonly string[] =>
     options.flatMap(({ name, value }) => (name === verb && !readsTypeScript(value) ? [value] : []));

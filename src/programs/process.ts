@@ -169,10 +169,14 @@ export class Process implements Owner {
     host.processes.add(this);
   }
 
-  /** Begins the program. `main` resolves when its modules have been evaluated. */
-  start(main: () => Promise<unknown>, delayUs = 0): void {
+  /** Begins the program. `main` returns a promise only if its modules are not evaluated at once: hooks of the program would hear of it. */
+  start(main: () => Promise<unknown> | null, delayUs = 0): void {
     this.after(delayUs, 'start', () => {
-      void main().then(
+      this.#isEvaluated = true;
+      const evaluating = main();
+      if (evaluating === null) return;
+      this.#isEvaluated = false;
+      void evaluating.then(
         () => (this.#isEvaluated = true),
         (thrown: unknown) => {
           this.#isEvaluated = true;

@@ -55,7 +55,7 @@ export function startProgram(
   { program, command, node, provided = {} }: Start,
   parent: Parent,
 ): Process {
-  const main = (loader: Loader): Promise<unknown> => loader.run(program.code, program.isOwn);
+  const main: Offspring['main'] = (loader) => loader.run(program.code, program.isOwn);
   return startProcess(world, host, { command, main, delayUs: 0, ...(node && { node }) }, parent, provided);
 }
 
@@ -91,8 +91,7 @@ function startProcess(
     const builtin = (name: string): unknown => (name in provided ? provided[name] : builtinOf(process, name));
     const loader = new Loader({ process, scope, builtin });
     prepare?.();
-    const begin = (): Promise<unknown> => main(loader);
-    return node === undefined ? begin() : startWith(node, process, loader, begin);
+    return node === undefined ? main(loader) : startWith(node, process, loader, () => main(loader));
   }, delayUs);
   return process;
 }

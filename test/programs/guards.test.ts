@@ -139,6 +139,10 @@ test('what Node counts for a whole thread is the same in every run', async () =>
   expect((await simulated(program('numbers.cjs'))).lines).toEqual(lines);
 });
 
+test('hooks that the first file sets hear of no promise by which the simulator has started it', async () => {
+  expect((await simulated(program('promise-hooks.cjs'))).how).toBe('code 0');
+});
+
 test('a loop that waits for the clock sees it move', async () => {
   expect((await simulated(program('waits.cjs'))).lines).toEqual(['true 20']);
 });

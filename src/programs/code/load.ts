@@ -102,17 +102,23 @@ export class Loader {
   }
 
   /** Evaluates a program's first file. `isTrusted`: it was written by Clew. */
-  async run(code: CodeFile, isTrusted = false): Promise<unknown> {
+  run(code: CodeFile, isTrusted = false): Promise<unknown> | null {
     if (isTrusted) this.#trusted = code.path;
-    if (code.kind === 'script') return this.scripts.load(code.path, null, code.source);
+    if (code.kind === 'module') return this.#runModule(code);
+    this.scripts.load(code.path, null, code.source);
+    return null;
+  }
+
+  async #runModule(code: ModuleFile): Promise<unknown> {
     const url = hrefOf(code.path);
     if (this.hooks.hasAsync) await this.hooks.prepare(url, url, false, this.#isLinked);
     return this.#settle(this.#link(code, url, true));
   }
 
   /** The same for a child or a thread, whose first file may be one that a program has written. */
-  async runFile(path: string): Promise<unknown> {
-    return this.run(this.#codeOf(this.#locate(path, join(this.#process.directory, 'main.js'), 'require')));
+  runFile(asked: string): Promise<unknown> | null {
+    const path = this.#locate(asked, join(this.#process.directory, 'main.js'), 'require');
+    return this.run(codeOf(path, this.#textOf(path)));
   }
 
   /** Which file a name means. A place that the program has made up as it runs is one on its machine's disk. */
@@ -151,10 +157,6 @@ export class Loader {
     const file = this.#fromDisk.has(path) ? disk.find(path, 'open') : null;
     return file?.kind === 'file' ? file.data.toString('utf8', 0, file.size) : textOf(path);
   }
-  #codeOf(path: string): CodeFile {
-    return codeOf(path, this.#textOf(path));
-  }
-
   requireFrom(from: string): Require {
     return this.scripts.requireOf(from);
   }

@@ -44,7 +44,11 @@ function createHook(given: HookCallbacks): real.AsyncHook {
   process.announce('async_hooks.createHook', 'hooks hear of other resources and promises than in Node.js');
   const { init, before, after, destroy, promiseResolve, ...options } = given;
   const begins: HookCallbacks['init'] = (id, type, trigger, resource) =>
-    onTurn(process, () => init?.call(hook, numberIn(process, id), type, numberIn(process, trigger), resource));
+    onTurn(process, () => {
+      // As in Node, a cause has a lower number than what it leads to.
+      const cause = numberIn(process, trigger);
+      init?.call(hook, numberIn(process, id), type, cause, resource);
+    });
   const others = Object.entries({ before, after, destroy, promiseResolve }).flatMap(([name, hear]) => {
     const own = (id: number): void => onTurn(process, () => hear?.call(hook, numberIn(process, id)));
     return hear === undefined ? [] : [[name, own] as const];

@@ -14,7 +14,7 @@ export interface Offspring {
   readonly delayUs: number;
   /** On its first turn, before the modules that `node` preloads. */
   readonly prepare?: () => void;
-  readonly main: (loader: Loader) => Promise<unknown>;
+  readonly main: (loader: Loader) => Promise<unknown> | null;
 }
 export type Start = (offspring: Offspring, parent: Parent) => Process;
 
@@ -25,7 +25,7 @@ export const starterOf = (process: Process): Start =>
   });
 
 /** Evaluates a text as `node -e` does, where Node's modules are global names. */
-export function runText(loader: Loader, directory: string, text: string, type?: string): Promise<unknown> {
+export function runText(loader: Loader, directory: string, text: string, type?: string): Promise<unknown> | null {
   const path = join(resolve(directory), `[eval]${{ module: '.mjs', commonjs: '.cjs' }[type ?? ''] ?? ''}`);
   const require = loader.requireFrom(path);
   const { globalThis: own } = loader.maker().scope;

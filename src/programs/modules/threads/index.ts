@@ -4,12 +4,11 @@ import { EventEmitter } from 'node:events';
 import { isAbsolute, join, resolve } from 'node:path';
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import type { Loader } from '../../code/load.ts';
 import { Hold } from '../../hold.ts';
 import { optionsIn, unsimulatedOption } from '../../node-options.ts';
 import { caller, contextNow, type Process } from '../../process.ts';
 import { invalidType, nodeError } from '../../system-error.ts';
-import { runText, starterOf } from '../children/family.ts';
+import { runText, starterOf, type Offspring } from '../children/family.ts';
 import { descriptorsOf } from '../open-files.ts';
 import { refusing, type Module } from '../refused.ts';
 import * as channels from './channels.ts';
@@ -41,7 +40,7 @@ const environmentOf = (process: Process): Map<unknown, unknown> => process.own('
 const counterOf = (process: Process): { last: number } => process.own('last thread', () => ({ last: 0 }));
 
 /** Its `argv[1]`, and how it begins. */
-function scriptOf(asked: unknown, isText: boolean): readonly [string, (loader: Loader) => Promise<unknown>] {
+function scriptOf(asked: unknown, isText: boolean): readonly [string, Offspring['main']] {
   const { directory } = caller();
   if (isText && typeof asked === 'string') return ['[worker eval]', (loader) => runText(loader, directory, asked)];
   if (isText)
