@@ -8,7 +8,8 @@
  * Needs Linux, with `unshare` and `ip`.
  */
 
-import { appendFileSync, rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { simulator, type Outcome } from './simulator.ts';
@@ -36,14 +37,15 @@ const seconds = 180;
 const module = resolve(folder, 'node-test/nothing.clew.mjs');
 const env = { NODE_TEST_DIR: '/tmp', NODE_TEST_KNOWN_GLOBALS: '0', NODE_SKIP_FLAG_CHECK: '1', TZ: 'UTC', HOME: '/tmp' };
 
-type Verdict = 'pass' | 'skipped' | 'refused' | 'announced' | 'fail' | 'hang' | 'broken';
+type Verdict = 'pass' | 'skipped' | 'refused' | 'announced' | 'endless' | 'incomplete' | 'fail' | 'hang' | 'broken';
 
 /**
  * `refused`: by name, as something that the simulator does not have. `announced`: it fails, and the run has said that something it
- * uses differs from Node.js. `broken`: the simulator itself.
+ * uses differs from Node.js. `endless`: the run has said that the program lets no time pass. `broken`: the simulator itself.
  */
 function verdictOn({ how, error, lines }: Outcome): { readonly verdict: Verdict; readonly why: string } {
   const skipped = lines.find((line) => line.startsWith('1..0 # Skipped'));
+  if (error !== null && /may loop without end|run stands still/.test(error)) return { verdict: 'endless', why: error };
   if (error !== null)
     return {
       verdict: /simulated|real machine|for which nobody answers/.test(error) ? 'refused' : 'broken',
@@ -56,6 +58,16 @@ function verdictOn({ how, error, lines }: Outcome): { readonly verdict: Verdict;
   if (how === null) return { verdict: 'hang', why: lines.at(-1) ?? '' };
   const complaint = lines.find((line) => /^Mismatched|^\w*Error\b|^\w+ \[ERR|^Uncaught/.test(line)) ?? lines.at(-1);
   return { verdict: 'fail', why: `${how}: ${complaint ?? ''}` };
+}
+
+/** `incomplete` if Node.js itself ends with the same error, as where the folder lacks a key. */
+function besideNode(path: string, found: ReturnType<typeof verdictOn>): typeof found {
+  if (found.verdict !== 'fail' || !found.why.includes('Error')) return found;
+  const command = ['-rn', 'sh', '-c', 'ip link set lo up; exec "$0" "$1"', process.execPath, path];
+  const options = { env: { ...env, PATH: process.env['PATH'] }, encoding: 'utf8', timeout: 30_000 } as const;
+  const { status, stderr } = spawnSync('unshare', command, options);
+  const isSame = stderr.split('\n').some((line) => found.why === `code ${status}: ${line}`);
+  return isSame ? { ...found, verdict: 'incomplete' } : found;
 }
 
 const { files: all, passes } = suiteIn(folder, asked);
@@ -73,6 +85,12 @@ const sum = (counts: ReadonlyMap<string, number>): number =>
 const verdicts = new Map<string, number>();
 const lost: string[] = [];
 
+/** All of `src/programs`, with comments and blank lines, but for what runs WebAssembly. */
+const simulatorLines = (): number =>
+  globSync(resolve(import.meta.dirname, '../../src/programs/**/*.ts'))
+    .filter((path) => !path.includes('/programs/wasi/'))
+    .reduce((all, path) => all + readFileSync(path, 'utf8').split('\n').length - 1, 0);
+
 async function work(): Promise<void> {
   let machine = simulator(Number(values.limit) * 1000);
   const renew = (): void => {
@@ -81,9 +99,10 @@ async function work(): Promise<void> {
   };
   for (let one = waiting.shift(); one !== undefined; one = waiting.shift()) {
     if (machine.used() >= filesMax) renew();
-    const outcome = await machine.run({ path: resolve(folder as string, 'node-test', one.file), seconds, env, module });
-    const { verdict, why } = verdictOn(outcome);
-    if (verdict === 'broken') renew();
+    const path = resolve(folder as string, 'node-test', one.file);
+    const outcome = await machine.run({ path, seconds, env, module });
+    const { verdict, why } = besideNode(path, verdictOn(outcome));
+    if (verdict === 'broken' || verdict === 'endless') renew();
     add(verdicts, verdict);
     if (silent.has(verdict)) add(differing, one.group);
     if (verdict === 'pass') add(passed, one.group);
@@ -100,7 +119,16 @@ for (const [group, those] of Map.groupBy(files, ({ group: its }) => its)) {
   );
 }
 process.stdout.write(`${sum(passed)} of ${files.length}, ${sum(differing)} differ without a word\n`);
-const others = ['refused', 'announced', 'skipped'].map((verdict) => `${verdicts.get(verdict) ?? 0} ${verdict}`);
+const others = Object.entries({
+  ...{ refused: 'refused', announced: 'announced', skipped: 'skipped' },
+  ...{ endless: 'said to loop without end', incomplete: 'fail in Node.js too' },
+}).map(([verdict, words]) => `${verdicts.get(verdict) ?? 0} ${words}`);
 process.stdout.write(`${others.join(', ')}\n`);
+if (files.length === all.length && asked.length === 0) {
+  const lines = simulatorLines();
+  process.stdout.write(
+    `${lines} lines simulate Node.js: ${(lines / sum(passed)).toFixed(2)} for each file that passes\n`,
+  );
+}
 for (const one of lost) process.stdout.write(`no longer passes: ${one}\n`);
 if (lost.length > 0) process.exitCode = 1;

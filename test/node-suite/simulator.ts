@@ -47,10 +47,11 @@ export function simulator(limitMs: number) {
     used: () => used,
     async run(order: Order): Promise<Outcome> {
       used++;
+      words = '';
       const outcome = Promise.withResolvers<Outcome>();
       tell = outcome.resolve;
       const timer = setTimeout(() => {
-        broken(`it takes more than ${limitMs / 1000} s`);
+        broken(`it takes more than ${limitMs / 1000} s: ${words}`);
         child.kill('SIGKILL');
       }, limitMs);
       if (child.connected) child.send(order);
