@@ -55,7 +55,7 @@ export function openFile(fd: number, syscall = ''): OpenFile {
 
 /** The open file that a path names: `/dev/stdout`, or `/dev/fd/3`. */
 export function deviceAt(path: string): OpenFile | undefined {
-  if (path === '/dev/null') return { ...none, name: path, flags: 0 };
+  if (path === '/dev/null') return { ...none, name: path, flags: O_RDWR };
   const number = /^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1];
   const fd = number === undefined ? ['/dev/stdin', '/dev/stdout', '/dev/stderr'].indexOf(path) : Number(number);
   return descriptorsOf(caller()).get(fd);

@@ -10,7 +10,9 @@ const ways = {
   'an option of a thread': () => new Worker('0', { eval: true, execArgv: ['--expose-internals'] }),
   'a program of the machine': () => child.spawn('touch', [FILE]),
   'a process that is waited for': () => child.execSync(`touch ${FILE}`),
-  'a shell': () => child.exec(`echo > ${FILE}`),
+  'a shell': () => child.exec(`echo $(touch ${FILE})`),
+  'a later program of a shell': () => child.exec(`true && touch ${FILE}`),
+  'a shell that is waited for': () => child.execSync(`echo > ${FILE}`),
   'a descriptor': () => net.createServer().listen({ fd: 0 }),
   'an addon': () => process.dlopen({ exports: {} }, FILE),
 };

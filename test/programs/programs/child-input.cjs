@@ -1,5 +1,5 @@
 // What a child reads where its standard input is a file, or that of its parent.
-const { spawn } = require('node:child_process');
+const { spawn, spawnSync } = require('node:child_process');
 const { once } = require('node:events');
 const { openSync, readFileSync, writeFileSync } = require('node:fs');
 const { text } = require('node:stream/consumers');
@@ -12,6 +12,7 @@ const roles = {
   between: () => start('stream', 'inherit'),
   async first() {
     writeFileSync('input', 'from a file');
+    console.log('at once:', String(spawnSync('cat', { stdio: [openSync('input')] }).stdout));
     for (const role of ['stream', 'descriptor', 'device', 'between'])
       await once(start(role, openSync('input')), 'exit');
     start('between', 'pipe').stdin.end('from a pipe');

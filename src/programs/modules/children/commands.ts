@@ -1,12 +1,13 @@
 /** What a child process runs: a program for Node.js, or one of a few commands whose answers the simulator knows. */
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import type realOs from 'node:os';
 import { basename, resolve } from 'node:path';
 import { asNode } from '../../command-lines.ts';
 import { unguarded } from '../../fence.ts';
 import type { Process } from '../../process.ts';
 import { os as simulatedOs } from '../os.ts';
+import { expanded, stepsIn, type Step } from './shell.ts';
 
 export interface Asked {
   /** The program and its arguments. */
@@ -69,47 +70,48 @@ const commands: Readonly<Record<string, Command>> = {
   exit: ([code = '0']) => ({ code: Number(code) }),
   false: () => ({ code: 1 }),
   hostname: without((_asked, { host }) => line(host.name)),
+  id: ([option = '', ...more]) => (/^-[ugG]$/.test(option) && more.length === 0 ? line('0') : null),
+  ls: without(({ directory }) => ({
+    stdout: readdirSync(directory)
+      .flatMap((name) => (name.startsWith('.') ? [] : `${name}\n`))
+      .join(''),
+  })),
   pwd: without(({ directory }) => line(directory)),
   sleep: ([seconds, ...more]) =>
     Number(seconds) >= 0 && more.length === 0 ? { takesMs: Number(seconds) * 1000 } : null,
   true: () => ({}),
+  whoami: without(() => line('root')),
 };
 
-/** The words of a command for a shell; null if it is more than one program with its arguments. */
-function wordsOf(text: string, env: Asked['env']): readonly string[] | null {
-  const part = /'[^']*'|"(?:[^"\\`]|\\[^])*"|\\.|\$\{\w+\}|[^\s'"\\&|;<>`(){}*?[~#]/g;
-  const word = new RegExp(`(?:${part.source})+`, 'g');
-  if (text.trim().replace(word, '').replace(/[ \t]/g, '') !== '' || text.replace(/'[^']*'/g, '').includes('$('))
-    return null;
-  const expanded = (inner: string, escaped: RegExp): string =>
-    inner.replace(/\\([^])|\$(\w+)|\$\{(\w+)\}/g, (all, sign?: string, name?: string, braced?: string) => {
-      if (sign === undefined) return env[name ?? braced ?? ''] ?? '';
-      return escaped.test(sign) ? sign : all;
-    });
-  return (text.match(word) ?? []).map((one) =>
-    one.replace(/'([^']*)'|"((?:[^"\\]|\\[^])*)"|(?:\\.|[^'"])+/g, (bare, single?: string, double?: string) => {
-      return single ?? (double === undefined ? expanded(bare, /./) : expanded(double, /["\\$`]/));
-    }),
-  );
-}
-
 /** `words` of `node` are those after its name. */
-export type Found = { readonly node: Asked } | { readonly outcome: Outcome };
+export type Found = { readonly node: Asked } | { readonly outcome: Outcome } | { readonly steps: readonly Step[] };
+
+/** A shell that has one program to run becomes that program. */
+function inShell(text: string, { words: [shell], env, directory: first }: Asked, process: Process): Found {
+  const refuse = (): never => process.refuse(`the shell command "${text}"`);
+  const steps = stepsIn(text) ?? refuse();
+  let directory = first;
+  // All are looked at now, so that the caller gets the error for what can't be simulated.
+  const all = steps.map((step): Found => {
+    const words = step.words.map((word) => expanded(word, env));
+    const place = words.findIndex((word) => !/^\w+=/.test(word));
+    if (place < 0 && words.length > 0 && steps.length > 1) refuse();
+    if (words[0] === 'cd') directory = resolve(directory, words[1] ?? '/root');
+    if (place < 0 || words[0] === 'cd') return { outcome: {} };
+    const more = Object.fromEntries(words.slice(0, place).map((word) => word.split(/=(.*)/s, 2) as [string, string]));
+    const outcome = { stderr: `${shell}: 1: ${words[place]}: not found\n`, code: 127 };
+    return whatRuns({ words: words.slice(place), env: { ...env, ...more }, directory }, process) ?? { outcome };
+  });
+  const isOne = steps.length === 1 && steps[0]?.redirections.length === 0 && directory === first;
+  return isOne ? (all[0] as Found) : { steps };
+}
 
 /** Null if there is no such file. Anything else that can't be simulated is refused by its name. */
 export function whatRuns(asked: Asked, process: Process): Found | null {
   const { words, env, directory } = asked;
   const [file = '', ...given] = words;
   const name = basename(file);
-  if (/^(?:ba|da)?sh$/.test(name) && given[0] === '-c') {
-    const text = given[1] ?? '';
-    const all = wordsOf(text, env) ?? process.refuse(`the shell command "${text}"`);
-    const first = all.findIndex((word) => !/^\w+=/.test(word));
-    if (first < 0) return { outcome: {} };
-    const more = Object.fromEntries(all.slice(0, first).map((word) => word.split(/=(.*)/s, 2) as [string, string]));
-    const outcome = { stderr: `${file}: 1: ${all[first]}: not found\n`, code: 127 };
-    return whatRuns({ words: all.slice(first), env: { ...env, ...more }, directory }, process) ?? { outcome };
-  }
+  if (/^(?:ba|da)?sh$/.test(name) && given[0] === '-c') return inShell(given[1] ?? '', asked, process);
   const node = unguarded(() => asNode({ command: words, env }, directory));
   if (node !== null) {
     if (/^(?:-v|--version)$/.test(node.command[1] ?? '')) return { outcome: line(globalThis.process.version) };

@@ -6,7 +6,7 @@ import realNet from 'node:net';
 import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import realProcess from 'node:process';
-import type { Loader } from '../../code/load.ts';
+import { text as textOf } from 'node:stream/consumers';
 import { unguarded } from '../../fence.ts';
 import { Hold } from '../../hold.ts';
 import { optionsIn, unsimulatedOption } from '../../node-options.ts';
@@ -19,6 +19,7 @@ import { PipeHandle, type Channel } from '../pipe-handle.ts';
 import type { TcpHandle } from '../tcp-handle.ts';
 import { whatRuns, type Asked, type Found, type Outcome } from './commands.ts';
 import { runText, starterOf, type Offspring } from './family.ts';
+import { runSteps } from './shell.ts';
 
 /** A descriptor of the child, as Node asks for it. */
 interface Stdio {
@@ -70,23 +71,34 @@ function nodeProgram({ words, env, directory }: Asked, prepare: () => void): Off
   const all = [...more, ...options].filter(({ name }) => !/^--(?:eval|print|input-type)$/.test(name));
   const node = { words: words.slice(0, place), options: all, folder: directory };
   const [first = '', ...given] = words.slice(place);
-  const lacking = unsimulatedOption(node) ?? (text === undefined && first === '' ? 'no script' : null);
+  const lacking = unsimulatedOption(node);
   if (lacking !== null) caller().refuse(`node with ${lacking}`);
-  const path = resolve(directory, first);
-  const argv = ['/usr/bin/node', ...(text === undefined ? [path, ...given] : words.slice(place))];
-  const main = (loader: Loader) => (text === undefined ? loader.runFile(path) : runText(loader, directory, text, type));
+  const path = text === undefined && first !== '' ? resolve(directory, first) : null;
+  const argv = ['/usr/bin/node', ...(path === null ? words.slice(place) : [path, ...given])];
+  const main: Offspring['main'] = (loader) => {
+    const run = (code: string) => runText(loader, directory, code, type);
+    if (path !== null) return loader.runFile(path);
+    return text === undefined ? textOf(process.stdin).then(run) : run(text);
+  };
   return { command: { argv, env, directory }, node, delayUs: startsUs.node, prepare, main };
 }
 
-function command({ words, env, directory }: Asked, outcome: Outcome): Offspring {
-  const main = async (): Promise<void> => {
-    const { stdin, stdout, stderr } = caller().self as unknown as NodeJS.Process;
-    if (outcome.copies) stdin.pipe(stdout, { end: false });
-    if (outcome.stdout?.length) stdout.write(outcome.stdout);
-    if (outcome.stderr) stderr.write(outcome.stderr);
-    if (outcome.takesMs) setTimeout(() => undefined, outcome.takesMs);
-    caller().self.exitCode = outcome.code;
-  };
+function print(outcome: Outcome): null {
+  const { stdin, stdout, stderr } = process;
+  if (outcome.copies) stdin.pipe(stdout, { end: false });
+  if (outcome.stdout?.length) stdout.write(outcome.stdout);
+  if (outcome.stderr) stderr.write(outcome.stderr);
+  if (outcome.takesMs) setTimeout(() => undefined, outcome.takesMs);
+  process.exitCode = outcome.code;
+  return null;
+}
+
+function offspringOf(
+  { asked: { words, env, directory }, ...found }: Found & { asked: Asked },
+  prepare: () => void,
+): Offspring {
+  if ('node' in found) return nodeProgram(found.node, prepare);
+  const main = () => ('steps' in found ? runSteps(found.steps) : print(found.outcome));
   return { command: { argv: words, env, directory }, delayUs: startsUs.command, main };
 }
 
@@ -174,8 +186,7 @@ export const processClass = (prepare: () => void, passing: Channel['passing']): 
         // After what it has written last.
         if (process.isAlive) process.after(200, 'child ends', () => this.onexit(code, signal), 0, context);
       };
-      const offspring = 'node' in found ? nodeProgram(found.node, prepare) : command(found.asked, found.outcome);
-      const child = starterOf(process)(offspring, { line: process.parent.line, exit });
+      const child = starterOf(process)(offspringOf(found, prepare), { line: process.parent.line, exit });
       Object.assign(child.self, { ppid: process.pid, argv0: options.args?.[0] });
       options.stdio.forEach((one, fd) => connect(process, child, one, fd, passing));
       this.#child = child;
@@ -207,11 +218,13 @@ export function spawnSync(options: Options): object {
   const found = find(options);
   if (found === null) return { error: errnoOf('ENOENT'), status: null, signal: null, output: null, pid: 0 };
   if ('node' in found) return process.refuse('a program for Node.js that is started by spawnSync or execSync');
+  if ('steps' in found) return process.refuse(`the shell command "${options.args?.[2]}" by spawnSync or execSync`);
   const { copies, stdout = '', stderr = '', code = 0, takesMs = 0 } = found.outcome;
   const { stdio, timeout = 0, maxBuffer = Infinity, killSignal = constants.signals.SIGTERM } = options;
   const isLate = timeout > 0 && timeout < takesMs;
   process.host.stands(startsUs.command + 1000 * (isLate ? timeout : takesMs));
-  const printed = ['', copies ? (stdio[0]?.input ?? '') : stdout, stderr].map((one) => Buffer.from(one));
+  const { fd: from, input = copies && from !== undefined ? realFs.readFileSync(from) : '' } = stdio[0] ?? {};
+  const printed = ['', copies ? input : stdout, stderr].map((one) => Buffer.from(one));
   const output = stdio.map(({ type, fd: to }, fd) => {
     const chunk = printed[fd] ?? Buffer.alloc(0);
     if (fd > 0 && to !== undefined && chunk.length > 0) realFs.writeSync(to, chunk);
