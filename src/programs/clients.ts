@@ -1,11 +1,10 @@
 /** The user's clients in a simulated process of their own, on a machine that reaches all nodes whatever is cut. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { dirname, extname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Json } from '../../systems/protocol.ts';
 import type { ServerSystem } from '../../systems/server.ts';
 import { messageOf, RunError, withoutStack } from '../core/errors.ts';
+import { modulePath } from '../core/package.ts';
 import {
   CallFailed,
   type answering,
@@ -28,8 +27,7 @@ type Answering = typeof answering;
 type FailureOf = (thrown: unknown) => CallFailed;
 
 const provided = 'clew:clients';
-const here = fileURLToPath(import.meta.url);
-const calls = join(dirname(here), '..', 'cluster', 'servers', `calls${extname(here)}`);
+const calls = modulePath(import.meta.url, '../cluster/servers/calls');
 
 /** The user's module with what answers calls, as one program. */
 export const compileClients = (module: string): Promise<Program> =>

@@ -57,15 +57,6 @@ class LastingRef {
     return this.#target.deref();
   }
 }
-class NeverFinal {
-  register(): void {
-    // The program never hears of it.
-  }
-  unregister(): boolean {
-    return false;
-  }
-}
-
 /** How stacks are written. Programs may have a way of their own. */
 function stackWriter(): PropertyDescriptor {
   const real = (Error as unknown as Readonly<Record<string, unknown>>)['prepareStackTrace'];
@@ -144,8 +135,7 @@ function replaceAll(own: OwnGlobals): readonly Replaced[] {
   const chance = [
     replaceFunction(Math, 'random', () => running()?.random.next()),
     replaceValue('WeakRef', () => LastingRef),
-    replaceValue('FinalizationRegistry', () => NeverFinal),
-    // That of Node's own modules is the real one.
+    // Nobody ever hears that something was collected.
     replaceMethod(FinalizationRegistry.prototype, 'register', () => undefined),
   ];
   const stacks = [

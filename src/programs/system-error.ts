@@ -1,7 +1,7 @@
 /** Errors of the kernel and of Node's modules, as Node throws them. */
 
 import { constants } from 'node:os';
-import { getSystemErrorMap, inspect } from 'node:util';
+import { getSystemErrorMap } from 'node:util';
 
 const errors = new Map([...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }] as const));
 
@@ -46,21 +46,3 @@ type ErrorClass = new (message: string) => Error;
 /** `RangeError [ERR_OUT_OF_RANGE]: …` */
 export const nodeError = (code: string, message: string, Class: ErrorClass = Error): Error =>
   Object.defineProperty(Object.assign(new Class(message), { code }), isNodeError, { value: true });
-
-/** What was given instead, as Node says it. */
-export function received(value: unknown): string {
-  if (value === undefined || value === null) return `Received ${value}`;
-  if (typeof value === 'function') return `Received function ${value.name}`;
-  if (typeof value !== 'object') {
-    const text = inspect(value, { colors: false });
-    return `Received type ${typeof value} (${text.length > 28 ? `${text.slice(0, 25)}...` : text})`;
-  }
-  const { name } = (value.constructor as { readonly name?: string } | undefined) ?? {};
-  return name === undefined ? `Received ${inspect(value, { depth: -1 })}` : `Received an instance of ${name}`;
-}
-
-/** `expected` is `of type string`, say. */
-export const invalidType = (name: string, expected: string, value: unknown): Error => {
-  const what = name.includes('.') ? 'property' : 'argument';
-  return nodeError('ERR_INVALID_ARG_TYPE', `The "${name}" ${what} must be ${expected}. ${received(value)}`, TypeError);
-};

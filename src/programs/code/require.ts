@@ -4,14 +4,13 @@
  */
 
 import { tracingChannel } from 'node:diagnostics_channel';
-import { isBuiltin } from 'node:module';
+import RealModule, { isBuiltin } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { attempt } from '../../core/errors.ts';
 import { readsTypeScript } from '../../core/typescript/registers.ts';
 import { fileOfStandIn, standInFor, type MakeAddon, type StandIn } from '../addons/index.ts';
 import type { Process } from '../process.ts';
-import { invalidType } from '../system-error.ts';
 import { jsonOf, type CodeFile, type ModuleFile, type ScriptFile } from './files.ts';
 import type { Hooks } from './hooks.ts';
 
@@ -105,7 +104,8 @@ export class Scripts {
     });
     Object.assign(Module.prototype, {
       require(this: ScriptModule, name: string): unknown {
-        if (typeof (name as unknown) !== 'string') throw invalidType('id', 'of type string', name);
+        // Node complains of it.
+        if (typeof (name as unknown) !== 'string') RealModule.prototype.require(name);
         if (!traced.hasSubscribers) return Module._load(name, this, false);
         return traced.traceSync(() => Module._load(name, this, false), { parentFilename: this.filename, id: name });
       },

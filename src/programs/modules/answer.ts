@@ -80,27 +80,14 @@ class Answer extends Base {
   }
 }
 
-Object.defineProperty(Answer.prototype, 'type', { value: 'basic' });
+Object.defineProperties(Answer.prototype, { type: { value: 'basic' }, constructor: { value: Response } });
 for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(Response.prototype))) {
-  if (name !== 'constructor' && Object.hasOwn(Answer.prototype, name)) continue;
-  const asked = (of: Answer): unknown => Reflect.get(fullOf(of), name);
-  Object.defineProperty(
-    Answer.prototype,
-    name,
-    name === 'constructor'
-      ? { value: Response }
-      : get === undefined
-        ? {
-            value(this: Answer, ...given: unknown[]): unknown {
-              return Reflect.apply(asked(this) as () => unknown, fullOf(this), given);
-            },
-          }
-        : {
-            get(this: Answer) {
-              return asked(this);
-            },
-          },
-  );
+  function ofFull(this: Answer, ...given: unknown[]): unknown {
+    const found = Reflect.get(fullOf(this), name) as () => unknown;
+    return get === undefined ? Reflect.apply(found, fullOf(this), given) : found;
+  }
+  if (!Object.hasOwn(Answer.prototype, name))
+    Object.defineProperty(Answer.prototype, name, get === undefined ? { value: ofFull } : { get: ofFull });
 }
 
 export function answerOf(answered: Answered): Response {

@@ -82,7 +82,9 @@ class Channel {
     const process = caller();
     const isReverse = call === 'getHostByAddr';
     if (isReverse && isIP(name) === 0) return errnoOf('EINVAL');
-    const done = (result: Result): void => void (this.#open.delete(request) && request.oncomplete(...result));
+    const done = (result: Result): void => {
+      if (this.#open.delete(request)) request.oncomplete(...result);
+    };
     // Docker and systemd have the usual one at port 53 of the loopback.
     const own = this.#servers.filter(({ address, port }) =>
       address.startsWith('127.') ? port !== 53 : process.find(address),

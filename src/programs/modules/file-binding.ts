@@ -11,69 +11,26 @@ import { fileError, type SystemError } from '../system-error.ts';
 import { later, Request } from './disk-time.ts';
 import { copying } from './file-copies.ts';
 import { files as named } from './files.ts';
-import { accessOf, openFile } from './open-files.ts';
-
-interface Operation {
-  /** Errors have the kernel's name for it. */
-  readonly syscall: string;
-  /** So many of the arguments are paths, which errors have, too. */
-  readonly paths: 0 | 1 | 2;
-  /** The position of the request among the arguments; null for calls that always return at once. */
-  readonly request: number | null;
-}
-
-const operation = (syscall: string, paths: Operation['paths'], request: number | null = null): Operation => ({
-  ...{ syscall, paths, request },
-});
+import { accessOf, openFile, openFiles } from './open-files.ts';
 
 const files = { ...named, ...copying };
 type Name = keyof typeof files;
 
-const operations: Readonly<Record<Name, Operation>> = {
-  access: operation('access', 1, 2),
-  chmod: operation('chmod', 1, 2),
-  chown: operation('chown', 1, 3),
-  close: operation('close', 0, 1),
-  copyFile: operation('copyfile', 2, 3),
-  cpSyncCheckPaths: operation('cp', 0),
-  cpSyncCopyDir: operation('cp', 0),
-  cpSyncOverrideFile: operation('cp', 0),
-  existsSync: operation('access', 1),
-  fchmod: operation('fchmod', 0, 2),
-  fchown: operation('fchown', 0, 3),
-  fdatasync: operation('fdatasync', 0, 1),
-  fstat: operation('fstat', 0, 2),
-  fsync: operation('fsync', 0, 1),
-  ftruncate: operation('ftruncate', 0, 2),
-  futimes: operation('futime', 0, 3),
-  internalModuleStat: operation('stat', 1),
-  lchown: operation('lchown', 1, 3),
-  link: operation('link', 2, 2),
-  lstat: operation('lstat', 1, 2),
-  lutimes: operation('lutime', 1, 3),
-  mkdir: operation('mkdir', 1, 3),
-  mkdtemp: operation('mkdtemp', 1, 2),
-  open: operation('open', 1, 3),
-  read: operation('read', 0, 5),
-  readBuffers: operation('read', 0, 3),
-  readFileUtf8: operation('open', 1),
-  readdir: operation('scandir', 1, 3),
-  readdirRecursive: operation('scandir', 1, 3),
-  readlink: operation('readlink', 1, 2),
-  realpath: operation('realpath', 1, 2),
-  rename: operation('rename', 2, 2),
-  rmSync: operation('rm', 1),
-  rmdir: operation('rmdir', 1, 1),
-  stat: operation('stat', 1, 2),
-  statfs: operation('statfs', 1, 2),
-  symlink: operation('symlink', 2, 3),
-  unlink: operation('unlink', 1, 1),
-  utimes: operation('utime', 1, 3),
-  writeBuffer: operation('write', 0, 5),
-  writeBuffers: operation('write', 0, 3),
-  writeFileUtf8: operation('open', 1),
-  writeString: operation('write', 0, 4),
+/** Errors have the kernel's name for a call. Most are Node's in small letters. */
+const syscalls: Partial<Readonly<Record<Name, string>>> = {
+  ...{ existsSync: 'access', internalModuleStat: 'stat', readdir: 'scandir', readdirRecursive: 'scandir' },
+  ...{ readFileUtf8: 'open', writeFileUtf8: 'open', utimes: 'utime', futimes: 'futime', lutimes: 'lutime' },
 };
+const syscallOf = (name: Name): string => syscalls[name] ?? name.replace(/(?:Sync|Buffer|String).*/, '').toLowerCase();
+
+/** Their first argument is a descriptor. */
+const isForDescriptor = (name: Name): boolean => name in openFiles || /^f(?:chmod|chown|stat|utimes)$/.test(name);
+
+/** So many of the arguments are paths, which errors have, too. */
+function pathsOf(name: Name): number {
+  if (isForDescriptor(name) || name in copying) return 0;
+  return /^(?:copyFile|link|rename|symlink)$/.test(name) ? 2 : 1;
+}
 
 const opening = (flags: unknown): string => {
   if (accessOf(flags as number) === constants.O_RDONLY) return 'reads';
@@ -103,8 +60,7 @@ function checkDescriptor(fd: unknown): void {
 
 /** Errors name files as the program did. */
 function atOnce(name: Name): Call {
-  const { syscall, paths } = operations[name];
-  const [does, eventOf] = [files[name] as Call, events[name]];
+  const [does, eventOf, syscall, paths] = [files[name] as Call, events[name], syscallOf(name), pathsOf(name)];
   return (...given) => {
     const { world, host } = caller();
     try {
@@ -121,25 +77,25 @@ function atOnce(name: Name): Call {
   };
 }
 
-/** In place of a request, this asks for a promise. */
-const { kUsePromises } = bindingOf('fs') as unknown as { readonly kUsePromises: symbol };
+/** In place of a request, `kUsePromises` asks for a promise. */
+const { kUsePromises, FSReqCallback } = bindingOf('fs') as unknown as { kUsePromises: symbol; FSReqCallback: Call };
+const isRequest = (one: unknown): boolean =>
+  one instanceof Request || one === kUsePromises || one instanceof FSReqCallback;
 
 /** What the program prints is there at once. */
 const isPrinted = (name: Name, fd: unknown): boolean =>
   /^write(?:Buffers?|String)$/.test(name) && (fd === 1 || fd === 2) && openFile(fd).isShown;
 
 function asAsked(name: Name): Call {
-  const { request: place, paths } = operations[name];
-  const run = atOnce(name);
-  const isForDescriptor = paths === 0 && !name.startsWith('cp');
+  const [run, hasDescriptor] = [atOnce(name), isForDescriptor(name)];
   return (...given) => {
-    if (isForDescriptor) checkDescriptor(given[0]);
-    const request = place === null ? undefined : given[place];
+    if (hasDescriptor) checkDescriptor(given[0]);
+    const request = given.find(isRequest);
     if (request === undefined) return run(...given);
     const printed = isPrinted(name, given[0]) ? run(...given) : undefined;
     const perform = (): unknown => printed ?? run(...given);
     // The real module would go on with the kernel's functions, which it took before they were replaced.
-    if (!(request instanceof Request) && request !== kUsePromises) caller().refuse(`the real machine (fs.${name})`);
+    if (request instanceof FSReqCallback) caller().refuse(`the real machine (fs.${name})`);
     const own = request instanceof Request ? request : new Request();
     later(name, perform, own);
     if (own === request) return undefined;
@@ -149,7 +105,7 @@ function asAsked(name: Name): Call {
   };
 }
 
-const simulated = Object.fromEntries((Object.keys(operations) as readonly Name[]).map((name) => [name, asAsked(name)]));
+const simulated = Object.fromEntries((Object.keys(files) as readonly Name[]).map((name) => [name, asAsked(name)]));
 
 /** What Node's `FileHandle` stands on. */
 function FileHandle(fd: unknown): object {

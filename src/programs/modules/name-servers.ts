@@ -22,8 +22,6 @@ const failures: Readonly<Record<number, string>> = {
   4: 'ENOTIMP',
   5: 'EREFUSED',
 };
-/** After these the next server is asked. */
-const ofServers = new Set<unknown>(['ESERVFAIL', 'ENOTIMP', 'EREFUSED']);
 /** In the order in which `resolveAny` lists them. */
 const types = ['A', 'CNAME', 'AAAA', 'MX', 'NS', 'TXT', 'SRV', 'PTR'];
 
@@ -65,9 +63,7 @@ export function askServers(
     if (packet?.id !== id) return;
     if (packet.flag_tc)
       process.announce('an answer of a name server that is cut short', 'it is not asked for again by TCP');
-    const result = resultOf(type, packet);
-    if (ofServers.has(result[0])) ask(result);
-    else end(result);
+    end(resultOf(type, packet));
   });
   let timer: Timeout | undefined;
   const close = (): void => socket.close();
@@ -77,17 +73,15 @@ export function askServers(
     timer?.close();
     done(result);
   };
-  let tries = 0;
-  const ask = (last: Result = ['ETIMEOUT']): void => {
+  const ask = (tries: number): void => {
     const round = Math.floor(tries / servers.length);
-    timer?.close();
     if (round < rounds) {
-      socket.send(question, servers[tries++ % servers.length]);
-      timer = new Timeout(ask, timeoutMs * 2 ** round);
-    } else end(last);
+      socket.send(question, servers[tries % servers.length]);
+      timer = new Timeout(ask, timeoutMs * 2 ** round, [tries + 1]);
+    } else end(['ETIMEOUT']);
   };
   process.open.add(close);
   socket.isReceiving = true;
-  ask();
+  ask(0);
   return end;
 }

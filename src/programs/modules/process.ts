@@ -11,10 +11,10 @@ import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import type { Call } from '../callable.ts';
 import { Exited, type Process } from '../process.ts';
-import { errnoOf, fileError, invalidType, nodeError, signalNamed } from '../system-error.ts';
+import { errnoOf, fileError, nodeError, signalNamed } from '../system-error.ts';
 import { credentials } from './credentials.ts';
 import { maskOf } from './files.ts';
-import { natives } from './natives/index.ts';
+import { errorOf, natives, validate } from './natives/index.ts';
 import { reportOf } from './report.ts';
 import { activeSockets } from './tcp-handle.ts';
 import { warningCall } from './warnings.ts';
@@ -195,7 +195,8 @@ export function makeSelf(process: Process): Process['self'] {
   const self: Process['self'] = new named.process();
   const refusal = (name: string) => () => process.refuse(`process.${name}`);
   const exit = (code: unknown): never => {
-    if (!Number.isInteger(Number(code ?? 0)) || code === '') throw invalidType('code', 'of type number', code);
+    if (!Number.isInteger(Number(code ?? 0)) || code === '')
+      throw errorOf('ERR_INVALID_ARG_TYPE', 'code', 'number', code);
     process.exit(code ?? self.exitCode);
     throw new Exited('the process has ended');
   };
@@ -214,7 +215,7 @@ export function makeSelf(process: Process): Process['self'] {
     cwd: () => process.directory,
     ...userOf(process).getters,
     nextTick(action: (...given: readonly unknown[]) => unknown, ...given: readonly unknown[]) {
-      if (typeof (action as unknown) !== 'function') throw invalidType('callback', 'of type function', action);
+      if (typeof (action as unknown) !== 'function') validate('Function', action, 'callback');
       process.tick(action, given);
     },
     constrainedMemory: () => 0,
@@ -224,7 +225,7 @@ export function makeSelf(process: Process): Process['self'] {
     dlopen: refusal('dlopen'),
     abort: () => process.sendSignal('SIGABRT'),
     getBuiltinModule(name: string) {
-      if (typeof (name as unknown) !== 'string') throw invalidType('id', 'of type string', name);
+      validate('String', name, 'id');
       return isBuiltin(name) ? process.builtin(name) : undefined;
     },
     setUncaughtExceptionCaptureCallback: (capture: Process['capture']) => void (process.capture = capture),

@@ -1,16 +1,17 @@
 /** Timers as Node has them, on the clock of the process that sets them. */
 
+import realTimers from 'node:timers';
 import { promisify } from 'node:util';
 import { Hold } from '../hold.ts';
 import { caller, contextNow, type Ending, type Process } from '../process.ts';
-import { invalidType } from '../system-error.ts';
 import type { Task } from '../world.ts';
 
 type Action = (...given: readonly unknown[]) => unknown;
 
 function checked(action: unknown): Action {
-  if (typeof action === 'function') return action as Action;
-  throw invalidType('callback', 'of type function', action);
+  // Node complains of it.
+  if (typeof action !== 'function') realTimers.setTimeout(action as never);
+  return action as Action;
 }
 
 const longestMs = 2 ** 31 - 1;

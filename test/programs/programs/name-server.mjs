@@ -52,7 +52,7 @@ const failing = createSocket('udp4').on('message', (bytes, { address, port }) =>
 await once(failing.bind(0, '127.0.0.1'), 'listening');
 const two = new Resolver();
 two.setServers([failing, server].map((one) => `127.0.0.1:${one.address().port}`));
-console.log('the second of two', await two.resolve4('a.test'));
+console.log('the first of two fails:', await two.resolve4('a.test').catch(({ code }) => code));
 failing.close();
 
 const resolver = new Resolver();

@@ -11,7 +11,7 @@ import { bindingOf } from '../../fence.ts';
 import type { Process } from '../../process.ts';
 import { isNodeError } from '../../system-error.ts';
 import { symbolNamed } from '../stream-handle.ts';
-import { commonBindings, standIns } from './insides.ts';
+import { commonBindings, failure, standIns } from './insides.ts';
 import { performanceBinding } from './performance.ts';
 
 export type Exports = Record<string, unknown>;
@@ -84,6 +84,11 @@ const requireCommon: Require = requireIn({
   module: (id) => (id.startsWith('internal/') ? standIns[id]?.(requireCommon) : process.getBuiltinModule(id)),
   bindings: {},
 });
+
+/** Node's own checks of arguments, and its errors with their texts. */
+export const validate = (type: 'Array' | 'Function' | 'String', value: unknown, name: string): void =>
+  (requireCommon('internal/validators')[`validate${type}`] as Evaluate)(value, name);
+export const errorOf = (code: string, ...given: readonly unknown[]): Error => failure(requireCommon, code, ...given);
 
 export interface Natives {
   /** Public modules that are evaluated; of others it gets what the program gets. */

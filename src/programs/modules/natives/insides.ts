@@ -16,7 +16,7 @@ type Codes = Readonly<Record<string, new (...given: readonly unknown[]) => Error
 
 const silent = Object.assign(() => undefined, { enabled: false });
 
-const failure = (load: Require, code: string, ...given: readonly unknown[]): Error =>
+export const failure = (load: Require, code: string, ...given: readonly unknown[]): Error =>
   new ((load('internal/errors')['codes'] as Codes)[code] as Codes[string])(...given);
 
 const timers = (load: Require) => ({

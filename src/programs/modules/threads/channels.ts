@@ -4,7 +4,7 @@ import { isSharedArrayBuffer } from 'node:util/types';
 import { MessagePort as RealPort } from 'node:worker_threads';
 import { Hold } from '../../hold.ts';
 import { caller, contextNow, type Process } from '../../process.ts';
-import { invalidType, nodeError } from '../../system-error.ts';
+import { nodeError } from '../../system-error.ts';
 import { symbolNamed } from '../stream-handle.ts';
 
 type Listener = (value: unknown) => void;
@@ -135,6 +135,7 @@ for (const name of ['onmessage', 'onmessageerror']) {
   Object.defineProperty(Target.prototype, name, Object.getOwnPropertyDescriptor(RealPort.prototype, name) ?? {});
 }
 
+const wrongType = (message: string): Error => nodeError('ERR_INVALID_ARG_TYPE', message, TypeError);
 const uncloneable = (message: string): DOMException => new DOMException(message, 'DataCloneError');
 
 /** The ports that go along with what is being copied; null while nothing is. */
@@ -199,7 +200,7 @@ function noteShared(one: object): undefined {
 }
 
 export function pack(message: unknown, transferred?: Transferred): Parcel {
-  if (typeof (transferred ?? {}) !== 'object') throw invalidType('transferList', 'an iterable', transferred);
+  if (typeof (transferred ?? {}) !== 'object') throw wrongType('Optional transferList argument must be an iterable');
   const asked = transferred ?? [];
   const all = [...(Symbol.iterator in asked ? asked : (asked.transfer ?? []))];
   if (all.some((one) => (one as { constructor?: { name: string } } | null)?.constructor?.name === 'FileHandle'))
@@ -249,7 +250,7 @@ export class BroadcastChannel extends Target {
 
 /** The next message that has come and was not heard. */
 export function receiveMessageOnPort(port: MessagePort): { readonly message: unknown } | undefined {
-  if (!((port as unknown) instanceof Target)) throw invalidType('port', 'a MessagePort instance', port);
+  if (!((port as unknown) instanceof Target)) throw wrongType('The "port" argument must be a MessagePort instance');
   const next = Target.take(port);
   return next && { message: next.message };
 }

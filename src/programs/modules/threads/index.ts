@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { Hold } from '../../hold.ts';
 import { optionsIn, unsimulatedOption } from '../../node-options.ts';
 import { caller, contextNow, type Process } from '../../process.ts';
-import { invalidType, nodeError } from '../../system-error.ts';
 import { runText, starterOf, type Offspring } from '../children/family.ts';
+import { errorOf, validate } from '../natives/index.ts';
 import { descriptorsOf } from '../open-files.ts';
 import { refusing, type Module } from '../refused.ts';
 import * as channels from './channels.ts';
@@ -44,41 +44,34 @@ function scriptOf(asked: unknown, isText: boolean): readonly [string, Offspring[
   const { directory } = caller();
   if (isText && typeof asked === 'string') return ['[worker eval]', (loader) => runText(loader, directory, asked)];
   if (isText)
-    throw nodeError(
-      'ERR_INVALID_ARG_VALUE',
-      "The property 'options.eval' must be false when 'filename' is not a string",
-      TypeError,
-    );
+    throw errorOf('ERR_INVALID_ARG_VALUE', 'options.eval', true, "must be false when 'filename' is not a string");
   if (asked instanceof URL && asked.protocol === 'data:') {
     return [asked.href, (loader) => loader.importFrom(join(directory, 'worker.mjs'))(asked.href)];
   }
   const name = asked instanceof URL ? fileURLToPath(asked) : asked;
-  if (typeof name !== 'string') throw invalidType('filename', 'of type string or an instance of URL', asked);
-  if (!isAbsolute(name) && !/^\.\.?\//.test(name)) {
-    const rule =
-      "The worker script or module filename must be an absolute path or a relative path starting with './' or '../'.";
-    throw nodeError('ERR_WORKER_PATH', `${rule} Received "${name}"`, TypeError);
-  }
+  if (typeof name !== 'string') throw errorOf('ERR_INVALID_ARG_TYPE', 'filename', ['string', 'URL'], asked);
+  if (!isAbsolute(name) && !/^\.\.?\//.test(name)) throw errorOf('ERR_WORKER_PATH', name);
   const path = resolve(directory, name);
   return [path, (loader) => loader.runFile(path)];
 }
 
 function check({ env, argv, execArgv, name }: Options): void {
-  if (env !== undefined && env !== SHARE_ENV && typeof env !== 'object') {
-    throw invalidType('options.env', 'of type object or one of undefined, null, or worker_threads.SHARE_ENV', env);
-  }
-  for (const [option, list] of Object.entries({ argv, execArgv })) {
-    if (list !== undefined && !Array.isArray(list))
-      throw invalidType(`options.${option}`, 'an instance of Array', list);
-  }
-  if (name !== undefined && typeof (name as unknown) !== 'string')
-    throw invalidType('options.name', 'of type string', name);
+  if (env !== undefined && env !== SHARE_ENV && typeof env !== 'object')
+    throw errorOf(
+      'ERR_INVALID_ARG_TYPE',
+      'options.env',
+      ['object', 'undefined', 'null', 'worker_threads.SHARE_ENV'],
+      env,
+    );
+  if (argv !== undefined) validate('Array', argv, 'options.argv');
+  if (execArgv !== undefined) validate('Array', execArgv, 'options.execArgv');
+  if (name !== undefined) validate('String', name, 'options.name');
 }
 
 /** What concerns the whole process is for its first thread alone. */
 function restrict(self: Record<string, unknown>): void {
   const disabled = (what: string) => (): never => {
-    throw nodeError('ERR_WORKER_UNSUPPORTED_OPERATION', `${what} is not supported in workers`, TypeError);
+    throw errorOf('ERR_WORKER_UNSUPPORTED_OPERATION', what);
   };
   const ids = ['setuid', 'seteuid', 'setgid', 'setegid', 'setgroups', 'initgroups'];
   const hasChannel = 'NODE_CHANNEL_FD' in (self['env'] as object);
