@@ -206,10 +206,9 @@ function courseOf(test: TestRecord): readonly Line[] {
     return [['Schedule', `${count(plan.course.steps.length, 'step')} in schedule.json, and nothing happens besides`]];
   }
   if (plan?.course.kind === 'listed') {
-    const { operations, faults } = plan.course;
-    return [
-      ['Schedule', `${count(operations.length, 'operation')} and ${count(faults.length, 'fault')} in schedule.json`],
-    ];
+    const { operations, faults, settles } = plan.course;
+    const listed = `${count(operations.length, 'operation')} and ${count(faults.length, 'fault')} in schedule.json`;
+    return [['Schedule', settles ? `${listed}; then the last questions, until their answers stay the same` : listed]];
   }
   const often = faultIntervalS > 0 ? `, one about every ${number(faultIntervalS)} s` : ', as the plan says';
   return [

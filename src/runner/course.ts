@@ -8,7 +8,17 @@ import { NoAnswer } from '../cluster/cluster.ts';
 import { stepMs, type RequestStep } from '../cluster/steps.ts';
 import { RunError } from '../core/errors.ts';
 import { given } from '../core/given.ts';
-import { any, clients, lift, nemesis as onNemesis, phases, scheduled, stagger, timeLimit } from '../generator/index.ts';
+import {
+  any,
+  clients,
+  lift,
+  nemesis as onNemesis,
+  phases,
+  scheduled,
+  sleep,
+  stagger,
+  timeLimit,
+} from '../generator/index.ts';
 import type { Generator } from '../generator/generator.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { isTimed, type DrawnCourse, type ListedCourse, type OperationRecord, type StepsCourse } from '../store/plan.ts';
@@ -38,20 +48,36 @@ export function courseOf(run: Run): Generator {
   }
 }
 
-/** Clients and faults; healing of all but what is to stay broken, and of that, too; then, once, a read of every key that was used. */
-function drawnCourse(run: Run, course: DrawnCourse): Generator {
-  const { plan, cluster, faults, notes } = run;
-  const { workload, system } = run.subject;
-  const { isConvergence, isLess, settling } = run.demands;
+const heal = { f: 'heal', value: null };
+
+function optionsOf({ plan, subject: { system }, demands }: Run, mix: DrawnCourse['mix']): WorkloadOptions {
+  const { isConvergence, isLess, settling } = demands;
   const { seed, concurrency, nodes } = plan;
   const hostile = shareOf(Object.keys(traitorsOf(plan)), nodes, system.budget?.power?.(nodes.length));
   const promised = { isConvergence, isLess: isLess && isServerSystem(system), ...settling };
-  const options: WorkloadOptions = { seed, concurrency, nodes, mix: course.mix, hostile, ...promised };
+  return { seed, concurrency, nodes, mix, hostile, ...promised };
+}
+
+/** Made when its turn comes, for the keys that were used by then. */
+const lastQuestions = ({ subject, notes }: Run, options: WorkloadOptions): Generator =>
+  clients(
+    lift((_context, ordinal) =>
+      ordinal === 0 ? subject.workload.finalGenerator(options, [...notes.watched.keys]) : null,
+    ),
+  );
+
+const recoversWithinS = ({ subject: { system } }: Run): number =>
+  isServerSystem(system) ? (system.recoversWithinS ?? 0) : 0;
+
+/** Clients and faults; healing of all but what is to stay broken, and of that, too; then, once, a read of every key that was used. */
+function drawnCourse(run: Run, course: DrawnCourse): Generator {
+  const { plan, cluster, faults } = run;
+  const { workload } = run.subject;
+  const options = optionsOf(run, course.mix);
   const all = workload.generator(options);
   const operations = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
   const paced = course.rate > 0 ? stagger(1 / course.rate, operations) : operations;
   const { healAtMs, calls } = isTimed(course) ? forTime(run, course, paced) : untilProgress(run, course, paced);
-  const heal = { f: 'heal', value: null };
   // Kills that wait for their moment delay the faults after them, and those must not outlast the time for faults.
   const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
   const broken = unless(() => mayBeLate && run.time.nowMs() >= healAtMs, faults.nemesis.generator());
@@ -60,17 +86,14 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   return phases(
     any(clients(heard), onNemesis(phases(broken, scheduled([{ atMs: healAtMs, template: heal }])))),
     ...(isTimed(course) ? [] : [onNemesis(lift([heal]))]),
-    clients(
-      lift((_context, ordinal) => (ordinal === 0 ? workload.finalGenerator(options, [...notes.watched.keys]) : null)),
-    ),
+    lastQuestions(run, options),
   );
 }
 
 /** Clients call something for the whole time limit, and for longer if the system needs longer to recover. */
-function forTime({ subject }: Run, { timeLimitS }: { readonly timeLimitS: number }, operations: Generator) {
-  const { recoversWithinS = 0 } = isServerSystem(subject.system) ? subject.system : {};
+function forTime(run: Run, { timeLimitS }: { readonly timeLimitS: number }, operations: Generator) {
   const healAtMs = timeLimitS * 1000 - recoveryMs(timeLimitS);
-  return { healAtMs, calls: timeLimit(Math.max(timeLimitS, healAtMs / 1000 + recoversWithinS), operations) };
+  return { healAtMs, calls: timeLimit(Math.max(timeLimitS, healAtMs / 1000 + recoversWithinS(run)), operations) };
 }
 
 function untilProgress({ plan, notes, time }: Run, { schedule }: DrawnCourse, operations: Generator) {
@@ -117,7 +140,15 @@ function listedCourse(run: Run, course: ListedCourse): Generator {
   }
   const endMs = Math.max(0, plan.progress === null ? 0 : progressEndMs(plan.progress), ...course.healMs);
   const operations = listedOperations(course.operations.toSorted((a, b) => a.atMs - b.atMs));
-  return clients(any(operations, until(endMs)));
+  if (course.settles === undefined) return clients(any(operations, until(endMs)));
+  const lastFaultMs = course.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
+  // As long as clients of a long drawn run go on after healing.
+  const calmS = Math.max(recoveryMs(Infinity) / 1000, recoversWithinS(run));
+  return phases(
+    clients(any(operations, until(Math.max(endMs, lastFaultMs)))),
+    onNemesis(phases(lift([heal]), sleep(calmS))),
+    lastQuestions(run, optionsOf(run, {})),
+  );
 }
 
 /** Each operation at its time, or as soon after it as its thread is free. They are in the order of their times. */

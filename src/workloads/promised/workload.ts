@@ -7,7 +7,7 @@ import { keyOf, mixedKeys, unfolded, useSlot, type Progress, type What } from '.
 import { passes, type HistoryPromise } from '../promises.ts';
 import type { Workload } from '../workload.ts';
 import { callingClient } from './calling.ts';
-import { userOf } from './calls.ts';
+import { askedIn, userOf } from './calls.ts';
 import { promiseChecker } from './checker.ts';
 import { callDrawer } from './drawing.ts';
 import { lastQuestions } from './questions.ts';
@@ -53,6 +53,13 @@ export function promisedWorkload(promises: AnyPromises): Workload {
       return unfolded<State>({ ordinal: 0, used: [], answered: new Set() }, next, { hear });
     },
     finalGenerator: (options, keys) => lastQuestions(promises, options, keys),
+    settledFor(failure) {
+      const { inTheEnd = {}, holds } = promises;
+      const isOfEnd = failure.startsWith('statements: ')
+        ? Object.hasOwn(inTheEnd, failure.slice('statements: '.length))
+        : holds === 'in the end' && failure.startsWith('promise');
+      return isOfEnd ? ({ value }) => askedIn(value).round !== undefined : null;
+    },
     open: callingClient,
     promise: keeps(checkers(scenarioBudgetMs)),
     checkers,
