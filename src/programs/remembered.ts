@@ -7,6 +7,8 @@ export function remembered<Key, Value>(
   make: () => NoInfer<Value>,
 ): Value {
   const all = table as Map<Key, Value>;
+  const known = all.get(key);
+  if (known !== undefined) return known;
   if (!all.has(key)) all.set(key, make());
   return all.get(key) as Value;
 }

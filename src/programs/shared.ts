@@ -73,7 +73,7 @@ function canBePatched(value: unknown): value is object {
 
 /** Programs share it from now on, and what it holds to this depth. */
 export function share(value: unknown, depth: number): void {
-  if (!canBePatched(value) || seen.has(value)) return;
+  if (isShared(value) || !canBePatched(value)) return;
   seen.add(value);
   const shared = look(value);
   all.push(shared);

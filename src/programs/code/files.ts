@@ -81,11 +81,11 @@ const byName = new Map<string, CodeFile>();
 /** The file as stacks name it. */
 export const codeNamed = (name: string): CodeFile | undefined => byName.get(name);
 
-/** `source` is what a program has put there, or its hooks have made of it; these may say its `kind`, too. */
-export function codeOf(path: string, source = textOf(path), kind?: CodeFile['kind']): CodeFile {
+/** `source` is what a program has put there, or its hooks have made of it; these may say its `kind`, too. `apart` runs the compiler. */
+export function codeOf(path: string, source = textOf(path), kind?: CodeFile['kind'], apart = unguarded): CodeFile {
   const all = files.get(path) ?? [];
   const known = all.find((one) => one.source === source && one.kind === (kind ?? one.kind));
-  const made = known ?? unguarded(() => compile(path, source, kind));
+  const made = known ?? apart(() => compile(path, source, kind));
   if (known === undefined) files.set(path, [made, ...all].slice(0, textsMax));
   byName.set(made.name, made);
   return made;

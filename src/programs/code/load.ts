@@ -18,7 +18,8 @@ import { fileOf, type Verb } from './names.ts';
 import { isProvided, Scripts, type Require } from './require.ts';
 
 /** Compilers are no part of the program: they have the real clock, files and threads. */
-const codeOf: typeof compiledCode = (...given) => aside(() => compiledCode(...given));
+const codeOf = (path: string, source: string, kind?: CodeFile['kind']): CodeFile =>
+  compiledCode(path, source, kind, (compile) => aside(() => unguarded(compile)));
 
 type Names = Record<string, unknown>;
 

@@ -27,13 +27,15 @@ const isSource = import.meta.url.endsWith('.ts');
 const own = fileURLToPath(import.meta.url);
 const conditions = new Set(['node', 'import', 'module-sync', 'node-addons', ...(isSource ? ['clew-source'] : [])]);
 
-const known = new Map<string, string>();
+/** By the file that asks, and then by the name: to join these to one key would take longer than to look them up. */
+const known = { import: new Map<string, Map<string, string>>(), require: new Map<string, Map<string, string>>() };
 
 /** The path of the file. Throws what Node throws if there is none. */
 export function fileOf(name: string, from: string, verb: Verb): string {
   const find = (): string =>
     verb === 'import' && /^(?:\.\.?\/|\/|file:)/.test(name) ? exactFile(name, from) : searched(name, from, verb);
-  return remembered(known, `${verb} ${name}\n${from}`, () => unguarded(find));
+  const names = remembered(known[verb], from, () => new Map<string, string>());
+  return remembered(names, name, () => unguarded(find));
 }
 
 function searched(name: string, from: string, verb: Verb): string {

@@ -128,10 +128,9 @@ export class Scripts {
     const { Module, main } = this;
     const module = typeof from === 'string' ? Object.assign(new Module(from), { filename: from }) : from;
     const resolve = (name: string, options?: Places): string => Module._resolveFilename(name, module, false, options);
-    return Object.assign((name: string) => module.require(name), {
-      resolve: Object.assign(resolve, { paths: () => pathsOf(this.#placeOf(module)) }),
-      ...{ main, extensions: Module._extensions, cache: Module._cache },
-    });
+    resolve.paths = () => pathsOf(this.#placeOf(module));
+    const require = (name: string): unknown => module.require(name);
+    return Object.assign(require, { resolve, main, extensions: Module._extensions, cache: Module._cache });
   }
   #placeOf(module?: Partial<ScriptModule> | null): string {
     return module?.filename ?? join(this.#sources.process.directory, 'file.js');

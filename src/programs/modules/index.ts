@@ -143,11 +143,11 @@ export function builtinOf(process: Process, asked: string): unknown {
   if (Object.hasOwn(evaluated, name)) return evaluated[name]?.(process);
   return process.own(`node:${name}`, () => {
     const module = (makers[name] ?? (() => refusedModule(name)))();
+    const own = typeof module === 'function' ? {} : Object.getOwnPropertyDescriptors(module);
     if (typeof module === 'function') share(module, 2);
-    else for (const { value } of Object.values(Object.getOwnPropertyDescriptors(module))) share(value, 1);
+    for (const { value } of Object.values(own)) share(value, 1);
     // Functions, classes and emitters are what they are. Of others the program may replace parts.
     if (typeof module === 'function' || module instanceof EventEmitter) return module;
-    const own = Object.getOwnPropertyDescriptors(module);
     for (const part of partsOf(name)) {
       if (typeof module[part] === 'object') own[part] = { ...own[part], value: builtinOf(process, `${name}/${part}`) };
     }
