@@ -7,12 +7,13 @@ import { UsageError } from '../../core/errors.ts';
 import { isObject, type Json } from '../../core/json.ts';
 import { family, key, uniform } from '../../core/random.ts';
 
-const require = createRequire(import.meta.url);
+/** With hooks of modules, Node searches the disk at each `require`: too much for each call. */
+let loaded: typeof FastCheck | undefined;
 
 /** It is there where a definition has arbitraries, and only then it is needed. */
 function fastCheck(): typeof FastCheck {
   try {
-    return require('fast-check') as typeof FastCheck;
+    return (loaded ??= createRequire(import.meta.url)('fast-check') as typeof FastCheck);
   } catch (thrown) {
     throw new UsageError('arguments are drawn by the package fast-check: npm install --save-dev fast-check', {
       cause: thrown,
