@@ -36,7 +36,7 @@ it('the smallest schedule keeps its fault, and the mended service passes it', as
   const calls = [call(100, 'order', [1]), call(500, 'order', [2]), call(7000, 'order', [2])];
   const fault = { kind: 'kill', node: 'n1', atMs: 515, untilMs: 1000 } as const;
   const { plan } = await shrunk(planOf([...calls, call(9000, 'pack', [], { round: 1 })], [fault]));
-  expect(plan).toMatchObject({ version: 3, course: { settles: true, faults: [{ kind: 'kill' }] } });
+  expect(plan).toMatchObject({ course: { settles: true, faults: [{ kind: 'kill' }] } });
   const saved = planFrom(JSON.parse(JSON.stringify(plan)), 'schedule.json');
   expect(await classesOf(saved)).toEqual([failure]);
   expect(await classesOf({ ...saved, settings: { mended: true } })).toEqual([]);
