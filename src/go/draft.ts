@@ -12,8 +12,8 @@ const remove = (draft: string): void =>
   attempt(() => rmSync(draft, { recursive: true, force: true, maxRetries: 2 }), undefined);
 
 /**
- * Runs `work` in a new folder within `home`, which is the folder of one program among those of others. Its signal aborts, with a RunError, when
- * this process is told to end.
+ * Runs `work` in a new folder within `home`, the cache folder of one program. When this process gets SIGINT, SIGTERM or SIGHUP, the
+ * `AbortSignal` of `work` aborts with a RunError.
  */
 export async function inDraft<Made>(
   home: string,

@@ -87,7 +87,7 @@ const methods: Readonly<Record<string, Method>> = {
   },
 };
 
-/** In place of the methods of Node's handle for a socket. What is not here is refused by name. */
+/** These functions replace the methods of Node's UDP handle while a program runs. `fence.ts` installs them. */
 export const datagrams = Object.fromEntries(
   Object.entries(methods).map(([name, method]) => {
     function call(this: Handle, ...given: never[]): unknown {
