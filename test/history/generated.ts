@@ -131,7 +131,9 @@ function ednOf(value: Json, separator: string): string {
   if (typeof value !== 'object') return String(value);
   if (Array.isArray(value)) return `[${value.map((item: Json) => ednOf(item, separator)).join(separator)}]`;
   const entries = Object.entries(value as Readonly<Record<string, Json>>);
-  return `{${entries.map(([name, field]) => `:${name} ${ednOf(field, separator)}`).join(separator)}}`;
+  // The keyword `:nil` is read as nil.
+  const keyOf = (name: string): string => (name === 'nil' ? ednString(name) : `:${name}`);
+  return `{${entries.map(([name, field]) => `${keyOf(name)} ${ednOf(field, separator)}`).join(separator)}}`;
 }
 
 /** JSON has the escapes of EDN and more. */

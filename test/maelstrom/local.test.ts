@@ -36,6 +36,7 @@ describe('plain processes', { tags: ['long'] }, () => {
           system: 'maelstrom',
           workload: 'broadcast',
           storeDirectory: store,
+          seed: 1,
           nodes: 3,
           rate: 20,
           timeLimitS: 1,
@@ -48,9 +49,13 @@ describe('plain processes', { tags: ['long'] }, () => {
     const { checkers } = JSON.parse(readFileSync(join(runs[0]?.directory ?? '', 'results.json'), 'utf8')) as {
       readonly checkers: { readonly stats: StatsVerdict; readonly messages: MessagesVerdict };
     };
+    const broadcasts = checkers.stats.byF['broadcast']?.ok ?? NaN;
     // Each message passes both links of the line once.
-    expect(checkers.messages.messages).toBe(2 * (checkers.stats.byF['broadcast']?.ok ?? NaN));
-    expect(shown).toContainEqual(expect.stringMatching(/^n0: sent .*"dest":"n1"/));
+    expect(checkers.messages.messages).toBe(2 * broadcasts);
+    // The clients decide which way a message passes a link.
+    const overFirstLink = shown.filter((text) => /^n0: sent .*"dest":"n1"|^n1: sent .*"dest":"n0"/.test(text));
+    expect(overFirstLink).toHaveLength(broadcasts);
+    expect(broadcasts).toBeGreaterThan(0);
   });
 
   it('a program that prints what is no message is told so', async () => {
