@@ -12,18 +12,16 @@ type Binding = Record<string, Call | { readonly prototype: Record<string, Call> 
 /** Documented as deprecated, and there is no other way to these. */
 export const bindingOf = (realProcess as unknown as { readonly binding: (name: string) => Binding }).binding;
 
-/** Classes, and those of their methods that reach out; functions stand under an empty name. */
-const guarded: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
-  tcp_wrap: { TCP: ['open', 'bind', 'bind6', 'listen', 'connect', 'connect6'] },
-  pipe_wrap: { Pipe: ['open', 'bind', 'listen', 'connect'] },
-  udp_wrap: { UDP: ['open'] },
-  process_wrap: { Process: ['spawn'] },
-  spawn_sync: { '': ['spawn'] },
-  fs_event_wrap: { FSEvent: ['start'] },
-  cares_wrap: {
-    '': ['getaddrinfo', 'getnameinfo'],
-    ChannelWrap: ['queryAny', 'queryA', 'queryAaaa', 'queryTxt', 'getHostByAddr'],
-  },
+/** Classes, and the names of their methods that reach out; functions stand under an empty name. */
+const guarded: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
+  tcp_wrap: { TCP: /^(open|bind|listen|connect)/ },
+  pipe_wrap: { Pipe: /^(open|bind|listen|connect)/ },
+  // Programs hold real handles of UDP, so a method that is not simulated would act on a real socket.
+  udp_wrap: { UDP: /^(?!constructor$|fd$)/ },
+  process_wrap: { Process: /^spawn/ },
+  spawn_sync: { '': /^spawn/ },
+  fs_event_wrap: { FSEvent: /^start/ },
+  cares_wrap: { '': /^get(addr|name)info/, ChannelWrap: /^(query|getHost)/ },
 };
 
 let isOpen = 0;
@@ -74,11 +72,12 @@ export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): ()
   };
   for (const [name, owners] of Object.entries(guarded)) {
     const module = bindingOf(name);
-    for (const [owner, methods] of Object.entries(owners)) {
+    for (const [owner, reachesOut] of Object.entries(owners)) {
       const target = (
         owner === '' ? module : (module[owner] as { readonly prototype: Record<string, Call> }).prototype
       ) as Record<string, Call>;
       const simulated = (owner === 'UDP' ? datagrams : {}) as Readonly<Record<string, Call>>;
+      const methods = Object.getOwnPropertyNames(target).filter((method) => reachesOut.test(method));
       for (const method of new Set([...methods, ...Object.keys(simulated)]))
         guard(target, method, simulated[method] ?? null, `the real machine (${name.replace('_wrap', '')}.${method})`);
     }

@@ -1,5 +1,6 @@
 /** The handle below Node's own `node:dgram`, which programs get as it is. */
 
+import { isIP } from 'node:net';
 import { unguarded } from '../fence.ts';
 import { Hold } from '../hold.ts';
 import { caller } from '../process.ts';
@@ -57,6 +58,10 @@ const upTo =
 
 const noIpv6 = (): number => errnoOf('EAFNOSUPPORT');
 
+/** Node leaves it to the handle to check the addresses. */
+const multicast: Method = (_state, ...addresses: (string | undefined)[]) =>
+  addresses.some((one) => one !== undefined && isIP(one) === 0) ? errnoOf('EINVAL') : caller().refuse('multicast');
+
 const methods: Readonly<Record<string, Method>> = {
   // Node hands over what it was given, which may be no number.
   bind: ({ socket }, address: string, port: number, flags: number) =>
@@ -78,6 +83,8 @@ const methods: Readonly<Record<string, Method>> = {
   hasRef: ({ hold }) => hold.hasRef(),
   close: ({ close }) => close(),
   ...{ bind6: noIpv6, connect6: noIpv6, send6: noIpv6 },
+  ...{ addMembership: multicast, dropMembership: multicast, setMulticastInterface: multicast },
+  ...{ addSourceSpecificMembership: multicast, dropSourceSpecificMembership: multicast },
   ...{ setBroadcast: upTo(1), setTTL: upTo(255, 1), setMulticastTTL: upTo(255), setMulticastLoopback: upTo(255) },
   ...{ getSendQueueSize: () => 0, getSendQueueCount: () => 0 },
   /** Sets it, or tells what it is where `size` is 0. */

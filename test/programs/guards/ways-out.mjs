@@ -1,5 +1,6 @@
 // Ways to the sockets, processes and files of the real machine. FILE and PORT are the test's own.
 import child from 'node:child_process';
+import dgram from 'node:dgram';
 import net from 'node:net';
 import { Worker } from 'node:worker_threads';
 
@@ -14,6 +15,10 @@ const ways = {
   'a later program of a shell': () => child.exec(`true && touch ${FILE}`),
   'a shell that is waited for': () => child.execSync(`echo > ${FILE}`),
   'a descriptor': () => net.createServer().listen({ fd: 0 }),
+  'a multicast group': () => dgram.createSocket('udp4').addMembership('239.1.2.3', '127.0.0.1'),
+  'one source of a group': () =>
+    dgram.createSocket('udp4').addSourceSpecificMembership('127.0.0.1', '232.1.2.3', '127.0.0.1'),
+  'an interface for multicast': () => dgram.createSocket('udp4').setMulticastInterface('127.0.0.1'),
   'an addon': () => process.dlopen({ exports: {} }, FILE),
 };
 if (WAY === undefined) console.log(JSON.stringify(Object.keys(ways)));
