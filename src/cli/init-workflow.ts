@@ -1,12 +1,10 @@
 /** The workflow of a new project. GitHub runs only those at the root of a repository, and the project may lie anywhere in one. */
 
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { dirname, join, posix, relative, sep } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
 import { execa } from 'execa';
-import { parse, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
-import { attempt } from '../core/errors.ts';
-import { fieldsOf, listOf, type Fields } from '../core/json.ts';
-import type { Json } from '../history/operation.ts';
+import { parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
+import { isWorkspace, manifestIn } from '../core/workspaces.ts';
 
 /** The commands of a package manager. */
 interface Manager {
@@ -66,7 +64,7 @@ export async function surroundingsOf(directory: string): Promise<Surroundings> {
   const above = upFrom(project);
   const repository = above.find((folder) => existsSync(join(folder, '.git')));
   const within = repository === undefined ? above : above.slice(0, above.indexOf(repository) + 1);
-  const workspaces = within.slice(1).find((folder) => hasWorkspace(folder, project));
+  const workspaces = within.slice(1).find((folder) => isWorkspace(folder, relative(folder, project)));
   const installed = workspaces ?? project;
   const root = repository === undefined || (await isIgnored(project, repository)) ? installed : repository;
   return { project, root, installed, manager: workspaces === undefined ? npm : managerOf(workspaces) };
@@ -84,23 +82,8 @@ async function isIgnored(project: string, repository: string): Promise<boolean> 
   return project !== repository && (await execa('git', words, { cwd: repository, reject: false })).exitCode === 0;
 }
 
-/** None where the file is missing or broken. */
-const fieldsIn = (folder: string, file: string, read: (text: string) => unknown): Fields =>
-  attempt(() => fieldsOf(read(readFileSync(join(folder, file), 'utf8').replace(/^\uFEFF/, '')) as Json), {});
-
-function hasWorkspace(folder: string, project: string): boolean {
-  const { workspaces = null } = fieldsIn(folder, 'package.json', JSON.parse);
-  const listed = fieldsIn(folder, 'pnpm-workspace.yaml', parse)['packages'] ?? fieldsOf(workspaces)['packages'];
-  const patterns = listOf(listed ?? workspaces).filter((pattern) => typeof pattern === 'string');
-  const manifest = `${pathFrom(folder, project)}/package.json`;
-  const matching = patterns.filter((pattern) =>
-    posix.matchesGlob(manifest, posix.join(pattern.replace(/^!/, ''), 'package.json')),
-  );
-  return matching.length > 0 && !matching.some((pattern) => pattern.startsWith('!'));
-}
-
 function managerOf(folder: string): Manager {
-  const { packageManager } = fieldsIn(folder, 'package.json', JSON.parse);
+  const { packageManager } = manifestIn(folder);
   const has = (file: string): boolean => existsSync(join(folder, file));
   return (
     managers.find(({ name }) => typeof packageManager === 'string' && packageManager.startsWith(`${name}@`)) ??

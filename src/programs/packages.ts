@@ -1,8 +1,8 @@
 /** Finds the package of a file, and the monorepo around it. */
 
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { attempt } from '../core/errors.ts';
+import { manifestIn, workspacesOf } from '../core/workspaces.ts';
 import { remembered } from './remembered.ts';
 
 /** The nearest folder above the file that has a package.json; its own if there is none. */
@@ -23,7 +23,6 @@ export const installedAs = (path: string): string | null =>
 interface Described {
   readonly name?: string;
   readonly scripts?: Readonly<Record<string, string>>;
-  readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
 }
 
 /** What the folder's package.json says. */
@@ -34,7 +33,7 @@ export const described = (folder: string): Described => {
 
 /** Whether packages of several folders are installed together from there. */
 const hasWorkspaces = (folder: string): boolean =>
-  existsSync(join(folder, 'pnpm-workspace.yaml')) || attempt(() => 'workspaces' in described(folder), false);
+  existsSync(join(folder, 'pnpm-workspace.yaml')) || 'workspaces' in manifestIn(folder);
 
 const trees = new Map<string, string>();
 
@@ -53,16 +52,5 @@ export const treeOf = (file: string): string =>
 export function workspaceNamed(name: string, folder: string): string | null {
   const near = resolve(folder, name);
   if (existsSync(join(near, 'package.json'))) return near;
-  const root = treeOf(join(folder, 'package.json'));
-  const { workspaces = [] } = described(root);
-  const ofPnpm = join(root, 'pnpm-workspace.yaml');
-  const listed = existsSync(ofPnpm)
-    ? readFileSync(ofPnpm, 'utf8').matchAll(/^\s*-\s*['"]?([^'"\n]+)|["']([^'"\n]+)["']/gm)
-    : [];
-  const patterns = [
-    ...('packages' in workspaces ? (workspaces.packages ?? []) : (workspaces as readonly string[])),
-    ...Array.from(listed, ([, plain = '', quoted = plain]) => quoted.trim()),
-  ];
-  const found = patterns.flatMap((pattern) => globSync(pattern, { cwd: root })).map((path) => join(root, path));
-  return found.find((path) => described(path).name === name) ?? null;
+  return workspacesOf(treeOf(join(folder, 'package.json'))).find((path) => manifestIn(path)['name'] === name) ?? null;
 }

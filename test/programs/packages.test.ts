@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { workspaceNamed } from '../../src/programs/packages.ts';
 import { placed } from '../../src/programs/folders.ts';
 import { real, simulated } from './programs.ts';
 
@@ -54,6 +55,19 @@ it.each([
   const found = await simulated(program, { module: join(folder, 'repository/apps/api/api.clew.ts') });
   expect(found).toMatchObject(await real(program));
   expect(found.lines[0]).toBe('of the library of another repository of the library');
+});
+
+it.each([
+  ['package.json', '\uFEFF{ "workspaces": ["**", "!old/*"] }'],
+  ['package.json', '{ "workspaces": { "packages": ["./apps/*/"] } }'],
+  ['pnpm-workspace.yaml', 'packages:\n  - apps/* # services\nonlyBuiltDependencies:\n  - old/api\n'],
+])('a script finds a package by its name in %s: %j', (name, text) => {
+  write(`repository/${name}`, text);
+  write('repository/apps/api/package.json', '{ "name": "@shop/api" }');
+  write('repository/old/api/package.json', '{ "name": "@shop/old" }');
+  write('repository/node_modules/left-pad/package.json', '{ "name": "left-pad" }');
+  const found = ['@shop/api', '@shop/old', 'left-pad'].map((one) => workspaceNamed(one, join(folder, 'repository')));
+  expect(found).toEqual([join(folder, 'repository/apps/api'), null, null]);
 });
 
 it('a program that is installed for all packages starts in the one with the definition', () => {

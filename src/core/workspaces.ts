@@ -1,0 +1,43 @@
+/** Which folders are packages of a monorepo, as npm, Yarn, Bun and pnpm say it. */
+
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join, posix, sep } from 'node:path';
+import { parse } from 'yaml';
+import { attempt } from './errors.ts';
+import { fieldsOf, listOf, type Fields, type Json } from './json.ts';
+
+/** None where the file is missing or broken. */
+const fieldsIn = (folder: string, file: string, read: (text: string) => unknown): Fields =>
+  attempt(() => fieldsOf(read(readFileSync(join(folder, file), 'utf8').replace(/^\uFEFF/, '')) as Json), {});
+
+export const manifestIn = (folder: string): Fields => fieldsIn(folder, 'package.json', JSON.parse);
+
+/** Globs of the packages' package.json files: those that belong, and those that a `!` leaves out. */
+function globsOf(root: string): { readonly included: string[]; readonly excluded: string[] } {
+  const { workspaces = null } = manifestIn(root);
+  const listed = fieldsIn(root, 'pnpm-workspace.yaml', parse)['packages'] ?? fieldsOf(workspaces)['packages'];
+  const patterns = listOf(listed ?? workspaces).filter((pattern) => typeof pattern === 'string');
+  const globs = (isExcluded: boolean): string[] =>
+    patterns
+      .filter((pattern) => pattern.startsWith('!') === isExcluded)
+      .map((pattern) => posix.join(pattern.replace(/^!/, ''), 'package.json'));
+  return { included: globs(false), excluded: globs(true) };
+}
+
+const matches = (path: string, globs: readonly string[]): boolean =>
+  globs.some((glob) => posix.matchesGlob(path.replaceAll(sep, '/'), glob));
+
+/** Whether a package at `path`, which begins at `root`, belongs to the monorepo there. It need not exist yet. */
+export function isWorkspace(root: string, path: string): boolean {
+  const { included, excluded } = globsOf(root);
+  const manifest = join(path, 'package.json');
+  return matches(manifest, included) && !matches(manifest, excluded);
+}
+
+/** The folders of the packages of the monorepo at `root`. */
+export function workspacesOf(root: string): readonly string[] {
+  const { included, excluded } = globsOf(root);
+  return globSync(included, { cwd: root, exclude: ['**/node_modules'] })
+    .filter((manifest) => !matches(manifest, excluded))
+    .map((manifest) => join(root, dirname(manifest)));
+}
