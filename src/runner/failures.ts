@@ -29,6 +29,9 @@ export function checkOf(failure: string): string {
   return failure.split(': ', 1)[0] ?? failure;
 }
 
+/** What tells this class from the others of its checker; empty where the checker has one class. */
+export const kindOfClass = (failure: string): string => failure.slice(checkOf(failure).length + ': '.length);
+
 /** The class with the most failures, the first of them where several have as many; null without failures. */
 export function mostFrequent(failures: readonly string[]): string | null {
   const classes = [...Map.groupBy(failures, (failure) => failure)];

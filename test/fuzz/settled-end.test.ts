@@ -6,7 +6,7 @@ import { DoesNotFail } from '../../src/fuzz/shrink-plan.ts';
 import { simulate } from '../../src/fuzz/simulate.ts';
 import { shrinkListed } from '../../src/fuzz/work.ts';
 import { subjectOf } from '../../src/runner/extensions.ts';
-import { classOf } from '../../src/runner/failures.ts';
+import { checkOf, classOf, kindOfClass } from '../../src/runner/failures.ts';
 import type { ListedCourse, RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { promisedWorkload } from '../../src/workloads/promised/workload.ts';
@@ -46,7 +46,8 @@ it('only failures that rest on the last answers need them settled', () => {
   const promises = { operations: {}, promise: Object as never, always: { sane: {} }, inTheEnd: { done: () => true } };
   const needs = (more: object): readonly boolean[] =>
     ['statements: done', 'statements: sane', 'promise', 'crashes'].map(
-      (one) => (promisedWorkload({ ...promises, ...more }).settledFor?.(one) ?? null) !== null,
+      (one) =>
+        (promisedWorkload({ ...promises, ...more }).settledFor?.(checkOf(one), kindOfClass(one)) ?? null) !== null,
     );
   expect(needs({})).toEqual([true, false, false, false]);
   expect(needs({ holds: 'in the end' })).toEqual([true, false, true, false]);

@@ -53,11 +53,10 @@ export function promisedWorkload(promises: AnyPromises): Workload {
       return unfolded<State>({ ordinal: 0, used: [], answered: new Set() }, next, { hear });
     },
     finalGenerator: (options, keys) => lastQuestions(promises, options, keys),
-    settledFor(failure) {
+    settledFor(check, kind) {
       const { inTheEnd = {}, holds } = promises;
-      const isOfEnd = failure.startsWith('statements: ')
-        ? Object.hasOwn(inTheEnd, failure.slice('statements: '.length))
-        : holds === 'in the end' && failure.startsWith('promise');
+      const isOfEnd =
+        check === 'statements' ? Object.hasOwn(inTheEnd, kind) : check === 'promise' && holds === 'in the end';
       return isOfEnd ? ({ value }) => askedIn(value).round !== undefined : null;
     },
     open: callingClient,
