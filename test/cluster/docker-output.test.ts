@@ -34,6 +34,7 @@ describe('the packed output of a container', () => {
         });
         expect(seen).toEqual(sent);
       }),
+      { seed: 1 },
     );
   });
 

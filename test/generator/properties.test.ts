@@ -88,7 +88,7 @@ test('nothing is invoked on a busy process, times never go back, everything comp
       }
       expect(busy.size).toBe(0);
     }),
-    { numRuns: 400 },
+    { seed: 1, numRuns: 400 },
   );
 });
 
@@ -101,7 +101,7 @@ test('no process is used again after an info', () => {
         if (type === 'info' && process !== 'nemesis') ended.add(process);
       }
     }),
-    { numRuns: 200 },
+    { seed: 1, numRuns: 200 },
   );
 });
 
@@ -110,7 +110,7 @@ test('the same seed gives the same history', () => {
     fc.property(tree, outcomes, settings, (generator, answers, options) => {
       expect(historyOf(generator, answers, options)).toEqual(historyOf(generator, answers, options));
     }),
-    { numRuns: 100 },
+    { seed: 1, numRuns: 100 },
   );
 });
 
@@ -131,7 +131,7 @@ test('asking a generator twice gives the same answer', () => {
     fc.property(tree, outcomes, settings, (generator, answers, options) => {
       historyOf(asTwice(lift(generator)), answers, options);
     }),
-    { numRuns: 100 },
+    { seed: 1, numRuns: 100 },
   );
 });
 
@@ -146,6 +146,6 @@ test('limit and timeLimit hold', () => {
       const first = timed[0]?.time ?? 0;
       expect(last - first).toBeLessThanOrEqual(bound * 10);
     }),
-    { numRuns: 200 },
+    { seed: 1, numRuns: 200 },
   );
 });

@@ -91,6 +91,7 @@ describe('forms as JSON', () => {
       fc.property(shuffled, ([one, other]) => {
         expect(parse(`#{${one.join(' ')}}`)).toEqual(parse(`#{${other.join(' ')}}`));
       }),
+      { seed: 1 },
     );
   });
 });

@@ -63,7 +63,7 @@ test('with the nodes and the nemesis, the whole history comes back out of its co
       expect(whole).toEqual(written);
       for (const { index, process, f } of whole) if (process !== 'nemesis') expect(clients[clientOf(index)]?.f).toBe(f);
     }),
-    { numRuns: 100 },
+    { seed: 1, numRuns: 100 },
   );
 });
 

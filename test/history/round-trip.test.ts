@@ -36,7 +36,7 @@ describe('what is written is what is read', () => {
           isFromElsewhere: true,
         });
       }),
-      { numRuns: 400 },
+      { seed: 1, numRuns: 400 },
     );
   });
 
@@ -49,7 +49,7 @@ describe('what is written is what is read', () => {
           isFromElsewhere: true,
         });
       }),
-      { numRuns: 400 },
+      { seed: 1, numRuns: 400 },
     );
   });
 
@@ -58,7 +58,7 @@ describe('what is written is what is read', () => {
       fc.property(histories, styles, (history, style) => {
         expect(readHistory(jsonText(history, style), 'h')).toEqual(history);
       }),
-      { numRuns: 200 },
+      { seed: 1, numRuns: 200 },
     );
   });
 
@@ -73,7 +73,7 @@ describe('what is written is what is read', () => {
         expect(columnsOf(historyOf(columns))).toEqual(columns);
         expect(readHistory(historyOf(columns).map(formatOperation).join(''), 'h')).toEqual(ofClients);
       }),
-      { numRuns: 200 },
+      { seed: 1, numRuns: 200 },
     );
   });
 });

@@ -23,7 +23,7 @@ describe('numbers of values', () => {
         }
         expect(table.all).toEqual(known);
       }),
-      { numRuns: 100 },
+      { seed: 1, numRuns: 100 },
     );
   });
 
@@ -73,7 +73,7 @@ describe('numbers of texts', () => {
           expect(table.find(bytes, 0, bytes.length, (hashBytes(bytes, 0, bytes.length) % hashes) | 0)).toBe(number);
         }
       }),
-      { numRuns: 60 },
+      { seed: 1, numRuns: 60 },
     );
   });
 

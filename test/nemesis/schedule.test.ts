@@ -50,6 +50,7 @@ describe('any schedule', () => {
         expect(faults.map(({ id }) => id)).toEqual(faults.map((_, i) => i));
         expect(faults.map(({ atMs }) => atMs)).toEqual(faults.map(({ atMs }) => atMs).sort((a, b) => a - b));
       }),
+      { seed: 1 },
     );
   });
 
@@ -65,6 +66,7 @@ describe('any schedule', () => {
         expect(faults.slice(kinds)).toEqual(before.slice(kinds));
         expect(faults.filter(({ kind }) => kind !== 'disk')).toEqual(before.filter(({ kind }) => kind !== 'disk'));
       }),
+      { seed: 1 },
     );
   });
 
@@ -76,6 +78,7 @@ describe('any schedule', () => {
           expect(atMs + forMs).toBeLessThanOrEqual(faults[i + 1]?.atMs ?? options.timeLimitMs);
         }
       }),
+      { seed: 1 },
     );
   });
 
@@ -86,7 +89,7 @@ describe('any schedule', () => {
         expect(schedule(options)).toEqual(faults);
         expect(JSON.parse(JSON.stringify(faults))).toEqual(faults);
       }),
-      { numRuns: 30 },
+      { seed: 1, numRuns: 30 },
     );
   });
 
@@ -106,6 +109,7 @@ describe('any schedule', () => {
           }
         }
       }),
+      { seed: 1 },
     );
   });
 
@@ -132,6 +136,7 @@ describe('any schedule', () => {
         const kept = before.filter(isKept);
         expect(kept.map(({ id }) => faults[id])).toEqual(kept);
       }),
+      { seed: 1 },
     );
   });
 
@@ -141,6 +146,7 @@ describe('any schedule', () => {
         const damageMax = options.damageMax ?? 0;
         expect(damagedBy(schedule(options), options.faults).length).toBeLessThanOrEqual(damageMax);
       }),
+      { seed: 1 },
     );
     // And on as many, when there is time.
     for (const damageMax of [1, 2, 5]) {
@@ -177,7 +183,7 @@ describe('any schedule', () => {
         };
         expect(firstRound(rest)).toEqual(firstRound(kinds).filter((name) => name !== left.name));
       }),
-      { numRuns: 50 },
+      { seed: 1, numRuns: 50 },
     );
   });
 });

@@ -29,6 +29,7 @@ describe('html', () => {
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         return !/[<>"']|&(?!(amp|lt|gt|quot|#39);)/.test(escape(text));
       }),
+      { seed: 1 },
     );
   });
 

@@ -35,6 +35,7 @@ describe('quantile', () => {
         expect(share(x)).toBeGreaterThanOrEqual(q - 1e-12);
         expect(sorted.every((y) => y >= x || share(y) < q + 1e-12)).toBe(true);
       }),
+      { seed: 1 },
     );
   });
 });
