@@ -36,7 +36,25 @@ describe.skipIf(process.platform !== 'linux')('a build', { timeout: 60_000 }, ()
     const { ended, pid } = await building('fuzz');
     expect(drafts()).toHaveLength(1);
     process.kill(-pid, 'SIGINT');
+    // Either process may get it first. The next two tests have each order.
+    const { signal, exitCode } = await ended;
+    expect(['SIGINT', 255]).toContain(signal ?? exitCode);
+    expect(drafts()).toEqual([]);
+  });
+
+  it('lets the signal end the command where Clew gets it first', async () => {
+    const { ended, pid } = await building('fuzz');
+    process.kill(pid, 'SIGINT');
     expect((await ended).signal).toBe('SIGINT');
+    expect(drafts()).toEqual([]);
+  });
+
+  it('does not blame the program where go gets the signal first', async () => {
+    const { ended, go } = await building('fuzz');
+    process.kill(go, 'SIGINT');
+    const { exitCode, stderr } = await ended;
+    expect(stderr).toContain('clew: the build was interrupted by SIGINT');
+    expect(exitCode).toBe(255);
     expect(drafts()).toEqual([]);
   });
 
