@@ -66,6 +66,8 @@ const quick: Readonly<Record<string, readonly string[]>> = {
   shards: ['serves-on'],
 };
 const seedsMax = 60;
+/** Seeds to try first, where the search from 1 takes long. */
+const knownSeeds: Readonly<Record<string, readonly number[]>> = { 'drops-what-is-read': [228] };
 
 const cases = systems.flatMap(({ name: system, mutants }) =>
   mutants
@@ -103,7 +105,8 @@ describe('the check that a mutant names', () => {
     async (options) => {
       const draw = await drawFor((await resolveFuzz(options)).asked);
       // A campaign of a minute makes some hundred runs.
-      for (let seed = 1; seed <= 5 * seedsMax; seed++) {
+      const seeds = Array.from({ length: 5 * seedsMax }, (_, i) => i + 1);
+      for (const seed of [...(knownSeeds[options.mutant] ?? []), ...seeds]) {
         if ((await runSeed(draw, seed)).failures.length === 0) continue;
         expect((await runSeed((same) => ({ ...draw(same), mutant: null }), seed)).failures).toEqual([]);
         return;

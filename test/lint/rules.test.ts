@@ -1,7 +1,14 @@
 import { ESLint } from 'eslint';
 import { describe, expect, it } from 'vitest';
 
-const eslint = new ESLint();
+// The rules are the project's. Types come from the files that are linted here: to load those of all files takes half a minute.
+const parserOptions = {
+  projectService: false,
+  project: 'test/lint/tsconfig.linted.json',
+  // In CI the parser would expect each file once, as it is on disk.
+  disallowAutomaticSingleRunInference: true,
+};
+const eslint = new ESLint({ overrideConfig: { languageOptions: { parserOptions } } });
 
 /** The rules that report `text`, were it the text of `file` (which exists: type-aware rules want a file of the project). */
 async function reported(file: string, text: string): Promise<readonly string[]> {

@@ -285,7 +285,7 @@ it('of a planted bug, says which command was decided twice', async () => {
 });
 
 it('a service on the same protocol has the picture, and one on another has none', async () => {
-  const on = (order: string) => reportOf({ system: 'locks', settings: { order }, timeLimitS: 3, faults: [] });
+  const on = (order: string) => reportOf({ system: 'locks', seed: 1, settings: { order }, timeLimitS: 3, faults: [] });
   expect((await on('epaxos')).section).toContain('acquire');
   expect((await on('raft')).section).toBe('');
 });

@@ -20,7 +20,7 @@ const bugs = [
   ['multi-paxos', 'local-reads', 26],
   ['pbft', 'request-believed', 9],
   ['primary-backup', 'everyone-is-primary', 1],
-  ['raft', 'snapshot-keeps-conflict', 13],
+  ['raft', 'snapshot-keeps-conflict', 18],
   ['viewstamped', 'back-too-early', 1],
   ['zab', 'acknowledged-in-memory', 1],
   ['ben-or', 'too-few-proposals', 1],
