@@ -21,7 +21,6 @@ export const installedAs = (path: string): string | null =>
   /.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(path)?.[1]?.replace('\\', '/') ?? null;
 
 interface Described {
-  readonly name?: string;
   readonly scripts?: Readonly<Record<string, string>>;
 }
 
