@@ -4,6 +4,7 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { platformTags } from './test/platform.ts';
 import { skipReporter } from './test/skip-reporter.ts';
+import { v8Flags } from './test/v8-flags.ts';
 
 /** `clew` is the source here, as in tsconfig.json. The others are Vite's defaults. */
 const ssr = { resolve: { conditions: ['clew-source', 'module', 'node', 'development|production'] } };
@@ -52,6 +53,7 @@ class LongFirst extends BaseSequencer {
 }
 
 const anywhere = {
+  execArgv: [...byNode.execArgv, ...v8Flags],
   // Many small files: most of them take less time than a process of their own.
   isolate: false,
   setupFiles: ['test/setup.ts'],

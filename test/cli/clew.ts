@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { execa } from 'execa';
+import { v8Flags } from '../v8-flags.ts';
 
 export const main = resolve(import.meta.dirname, '../../src/cli/clew.mjs');
 
@@ -32,7 +33,7 @@ const idle: Host[] = [];
 
 function newHost(): Host {
   const program = resolve(import.meta.dirname, 'command-host.ts');
-  const host = spawn(process.execPath, [program], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] }) as Host;
+  const host = spawn(process.execPath, [...v8Flags, program], { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] }) as Host;
   for (const stream of [host.stdout, host.stderr]) stream.setEncoding('utf8');
   return host;
 }

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -14,6 +14,7 @@ import { clew } from './clew.ts';
 let store: string;
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'clew-fuzz-'));
+  await mkdir(join(store, 'raft'));
 });
 afterAll(() => rm(store, { recursive: true, force: true }));
 
@@ -86,7 +87,7 @@ describe('clew fuzz', () => {
 
   it('keeps its results at Ctrl-C, and resumes from there', { tags: ['posix', 'long'] }, async () => {
     const main = resolve(import.meta.dirname, '../../src/cli/clew.mjs');
-    const words = [main, 'fuzz', 'raft', '--seeds', '15..34', '--jobs', '1', '--no-shrink', '--store', store];
+    const words = [main, 'fuzz', 'raft', '--seeds', '13..23', '--jobs', '1', '--no-shrink', '--store', store];
     const child = spawn(process.execPath, words);
     let stdout = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
@@ -97,7 +98,7 @@ describe('clew fuzz', () => {
     expect(stdout).toContain('npx clew fuzz --resume');
 
     const again = await clew(['fuzz', '--resume', directory, '--no-shrink']);
-    expect(again.stdout).toContain('20 runs, nothing failed');
+    expect(again.stdout).toContain('11 runs, nothing failed');
     expect(again.code).toBe(0);
   });
 

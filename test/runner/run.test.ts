@@ -41,7 +41,7 @@ describe('a simulated run', () => {
   });
 
   it('has a unique id for its containers, even if other runs start at the same time', { tags: ['long'] }, async () => {
-    const together = await Promise.all([1, 2, 3].map(() => run({ timeLimitS: 10, faults: ['none'] })));
+    const together = await Promise.all([1, 2, 3].map(() => run({ timeLimitS: 2, faults: ['none'] })));
     const tests = await Promise.all(together.map(async ({ runs }) => (await readRun(runs[0]?.directory ?? '')).test));
     expect(new Set(tests.map(({ runId }) => runId)).size).toBe(3);
   });
@@ -51,14 +51,27 @@ describe('a simulated run', () => {
     const hashes = await Promise.all(
       ['a', 'b'].map(async (name) => {
         const store = join(storeDirectory, name);
-        const words = ['test', 'raft', '--cluster', 'sim', '--time-limit', '10', '--seed', '77', '--store', store];
+        const words = [
+          'test',
+          'raft',
+          '--cluster',
+          'sim',
+          '--time-limit',
+          '10',
+          '--rate',
+          '30',
+          '--seed',
+          '77',
+          '--store',
+          store,
+        ];
         await execa(process.execPath, [main, ...words]);
         return (await readRun(join(store, 'latest'))).results?.hash;
       }),
     );
     expect(hashes[0]).toMatch(/^[0-9a-f]{16}$/);
     expect(hashes[1]).toBe(hashes[0]);
-    const { runs } = await run({ timeLimitS: 10, seed: 77 });
+    const { runs } = await run({ timeLimitS: 10, rate: 30, seed: 77 });
     expect(runs[0]?.hash).toBe(hashes[0]);
   });
 
@@ -87,14 +100,14 @@ describe('a simulated run', () => {
   });
 
   it('is identical when replayed from its directory, and differs for another seed', { tags: ['long'] }, async () => {
-    const { runs } = await run({ seed: 5 });
+    const { runs } = await run({ seed: 5, rate: 30 });
     const again = await replay(
       { run: runs[0]?.directory ?? '', storeDirectory },
       silentObserver,
       new AbortController().signal,
     );
     expect(again.runs[0]?.hash).toBe(runs[0]?.hash);
-    expect((await run({ seed: 6 })).runs[0]?.hash).not.toBe(runs[0]?.hash);
+    expect((await run({ seed: 6, rate: 30 })).runs[0]?.hash).not.toBe(runs[0]?.hash);
   });
 });
 

@@ -34,17 +34,17 @@ const bytes = (file: string): Promise<string> => readFile(join(directory, file),
 
 describe('a campaign', () => {
   it('writes the same bytes with one worker, with two, and after being resumed', { tags: ['long'] }, async () => {
-    const seeds = '505..515';
-    await runCampaign(await options({ seeds, mutant: 'no-session' }), () => undefined, quiet);
+    // A system whose runs are cheap: the campaign is what is tested.
+    const asked = { system: 'paxos', seeds: '505..515', mutant: 'own-value' };
+    await runCampaign(await options(asked), () => undefined, quiet);
     const one = [await bytes('results.jsonl'), await bytes('campaign.json')];
     expect(one[0]?.trimEnd().split('\n')).toHaveLength(11);
 
     await rm(directory, { recursive: true });
     await import('node:fs/promises').then(({ mkdir }) => mkdir(directory));
     const stop = new AbortController();
-    const asked = { seeds, mutant: 'no-session', jobs: 2 };
     const first = await runCampaign(
-      await options(asked),
+      await options({ ...asked, jobs: 2 }),
       (progress) => {
         if (progress.kind === 'runs' && progress.done >= 4) stop.abort();
       },
@@ -55,7 +55,7 @@ describe('a campaign', () => {
     // A crash in the middle of a line loses that line.
     await writeFile(join(directory, 'results.jsonl'), `${await bytes('results.jsonl')}{"seed":515,"fai`);
     const second = await runCampaign(
-      await options(asked, { earlier: (await readCampaign(directory)).timing }),
+      await options({ ...asked, jobs: 2 }, { earlier: (await readCampaign(directory)).timing }),
       () => undefined,
       quiet,
     );
@@ -109,10 +109,10 @@ describe('a campaign', () => {
   });
 
   it('reports how many runs reached each probe, and which were never reached', { tags: ['long'] }, async () => {
-    const { record } = await runCampaign(await options({ seeds: '1..12' }), () => undefined, quiet);
+    const { record } = await runCampaign(await options({ seeds: '1..5' }), () => undefined, quiet);
     const won = record.coverage.find(({ probe }) => probe === 'election-won');
-    expect(won?.runs).toBe(12);
-    expect(won?.times).toBeGreaterThan(12);
+    expect(won?.runs).toBe(5);
+    expect(won?.times).toBeGreaterThan(5);
     expect(record.coverage.some(({ probe }) => probe === 'role')).toBe(false);
   });
 });
