@@ -7,6 +7,8 @@
  * has been replaced answers reads from its own copy until it notices. So a read here writes back what it has found, on
  * the condition that this is still the last message.
  *
+ * Campaigns find a bug of NATS itself: docs/findings/nats.md.
+ *
  * From NATS 2.10 on, `--set sync=always` syncs each write.
  */
 
