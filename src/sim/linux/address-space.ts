@@ -91,7 +91,7 @@ export class AddressSpace {
     return bytes;
   }
   writeSlot(slot: number, offset: number, bytes: Buffer): void {
-    this.stub.transfer('write', slots.address + slot * slots.bytes + offset, bytes);
+    this.stub.store(slots.address + slot * slots.bytes + offset, bytes);
   }
   register(slot: number, register: number): number {
     return getLong(this.readSlot(slot, slots.xsaveOffset), 8 * register);
@@ -131,6 +131,11 @@ export class AddressSpace {
   /** Returns 0, which is the result of most calls that end with a write. */
   write(address: number, bytes: Uint8Array): 0 {
     if (bytes.length === 0) return 0;
+    const mapping = this.mappingAt(address);
+    if (mapping?.file === null && has(mapping.protection, PROT.WRITE) && address + bytes.length <= mapping.end) {
+      this.stub.store(address, bytes);
+      return 0;
+    }
     const isDone = this.isMapped(address, bytes.length, PROT.WRITE) && this.stub.transfer('write', address, bytes);
     return isDone ? 0 : fail('EFAULT');
   }

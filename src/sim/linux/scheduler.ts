@@ -85,16 +85,35 @@ export class Scheduler {
 
   #run(): void {
     const { kernel } = this;
-    const { host, random } = this.#owner;
+    const { host } = this.#owner;
     const hostNs = bootNs + Math.round(host.monotonicUs() * 1000);
     const wallOffsetUs = host.wallUs() - Math.round(hostNs / 1000);
     // The two clocks are rounded separately. That must not make the wall clock step back.
     if (Math.abs(wallOffsetUs - kernel.wallOffsetUs) > 2) kernel.wallOffsetUs = wallOffsetUs;
     kernel.nowNs = Math.max(kernel.nowNs, hostNs);
+    const isTraced = this.#owner.world.tracer !== null;
     while (this.#owner.isAlive) {
-      let dueNs = Infinity;
-      for (const timer of kernel.timers) if (timer.dueNs <= kernel.nowNs) timer.expire();
-      for (const timer of kernel.timers) dueNs = Math.min(dueNs, timer.dueNs);
+      const thread = this.#choose(hostNs);
+      if (thread === null) return;
+      this.#current = thread;
+      if (isTraced) traced(thread, () => this.#step(thread));
+      else this.#step(thread);
+    }
+  }
+  /** The thread that runs next; null if other events of the simulation come first. */
+  #choose(hostNs: number): Thread | null {
+    const { kernel } = this;
+    const { random } = this.#owner;
+    for (;;) {
+      let dueNs = kernel.timers.size === 0 ? Infinity : this.#expireTimers();
+      const current = this.#current;
+      const mayGoOn = current?.wait === null && current.isAlive && !current.process.isStopped;
+      if (mayGoOn && kernel.nowNs > hostNs + aheadNs) {
+this.#setAlarm(kernel.nowNs, hostNs);
+return null;
+}
+      // Asking every blocked thread whether it is ready costs more than most system calls.
+      if (mayGoOn && (kernel.threads.length === 1 || random.next() >= preemption.switchShare)) return current;
       const runnable: Thread[] = [];
       for (const thread of kernel.threads) {
         if (thread.process.isStopped) continue;
@@ -103,18 +122,20 @@ export class Scheduler {
       }
       const nextNs = runnable.length > 0 ? kernel.nowNs : dueNs;
       if (nextNs > hostNs + aheadNs) {
-        this.#setAlarm(nextNs, hostNs);
-        return;
-      }
+this.#setAlarm(nextNs, hostNs);
+return null;
+}
       kernel.nowNs = nextNs;
-      if (runnable.length === 0) continue;
-      const goesOn =
-        runnable.includes(this.#current as Thread) &&
-        (runnable.length === 1 || random.next() >= preemption.switchShare);
-      if (!goesOn) this.#current = runnable[random.int(runnable.length)] as Thread;
-      const thread = this.#current as Thread;
-      traced(thread, () => this.#step(thread));
+      if (runnable.length > 0) return runnable[runnable.length === 1 ? 0 : random.int(runnable.length)] as Thread;
     }
+  }
+  /** Returns when the next timer is due. */
+  #expireTimers(): number {
+    const { timers, nowNs } = this.kernel;
+    let dueNs = Infinity;
+    for (const timer of timers) if (timer.dueNs <= nowNs) timer.expire();
+    for (const timer of timers) dueNs = Math.min(dueNs, timer.dueNs);
+    return dueNs;
   }
   #setAlarm(dueNs: number, hostNs: number): void {
     if (this.#alarm?.dueNs === dueNs) return;
@@ -150,8 +171,9 @@ export class Scheduler {
     const mayRace = kernel.threads.length > 1 && host.ports.size > 0;
     const isStepped = mayRace && this.#stepShare > 0 && random.next() < this.#stepShare;
     const steps = isStepped ? 1 + random.int(preemption.stepsMax >> random.int(8)) : 0;
-    const { slot, result, memory } = thread;
-    memory.stub.run({ slot, result, nowNs: kernel.nowNs, wallOffsetUs: kernel.wallOffsetUs, steps });
+    const { slot, result, memory, process, tid } = thread;
+    const { nowNs, wallOffsetUs } = kernel;
+    memory.stub.run({ slot, result, nowNs, wallOffsetUs, steps, pid: process.pid, tid });
     thread.result = null;
     this.#account(thread);
     const reason = lastStop.reason();
@@ -178,9 +200,11 @@ export class Scheduler {
   #syscall(thread: Thread, mayRace: boolean): void {
     thread.syscall = lastStop.int(REG.rax);
     const { name, isInt, handler } = syscallNumbered(thread.syscall);
-    const args = argumentRegisters.map((register, i) =>
-      isInt[i] === true ? lastStop.int(register) : lastStop.long(register),
-    );
+    const args: Arguments = [0, 0, 0, 0, 0, 0];
+    for (let i = 0; i < args.length; i++) {
+      const register = argumentRegisters[i] as number;
+      args[i] = i < isInt.length && isInt[i] === true ? lastStop.int(register) : lastStop.long(register);
+    }
     if (this.#straceFile !== undefined)
       this.#strace(
         thread,
@@ -191,7 +215,7 @@ export class Scheduler {
       );
     let outcome: ReturnType<Syscall>;
     try {
-      outcome = handler(thread, ...(args as Arguments));
+      outcome = handler(thread, args[0], args[1], args[2], args[3], args[4], args[5]);
     } catch (thrown) {
       outcome = resultOf(thrown);
     }
@@ -208,7 +232,11 @@ export class Scheduler {
     try {
       const next = call.next(wakeup);
       if (next.done === true) this.#finish(thread, next.value);
-      else [thread.call, thread.wait, thread.busyCalls, thread.yields] = [call, next.value, 0, 0];
+      else {
+        thread.call = call;
+        thread.wait = next.value;
+        thread.busyCalls = thread.yields = 0;
+      }
     } catch (thrown) {
       this.#finish(thread, resultOf(thrown));
     }

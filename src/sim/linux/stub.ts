@@ -1,6 +1,7 @@
 /**
  * The real process behind one address space. It runs `stub/stub.c`, and only while Clew waits for it. Commands that
- * have no result are queued, and travel with the next one that has.
+ * have no result are queued, and travel with the next one that has. Real system calls are most of the cost of a simulated
+ * one, so small writes to its memory are queued too, and a stop brings along the memory that its call is likely to need.
  */
 
 import { spawn } from 'node:child_process';
@@ -8,11 +9,12 @@ import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs';
 import realProcess from 'node:process';
 import { messageOf, RunError } from '../../core/errors.ts';
 import { aside } from '../os/process.ts';
-import { getLong, setLong } from './abi.ts';
 import { stubFile } from './support.ts';
 
-const commands = { run: 1, syscall: 2, mapFile: 3, fork: 4, memfd: 5, flush: 6 } as const;
-const commandBytes = 72;
+const commands = { run: 1, syscall: 2, mapFile: 3, fork: 4, memfd: 5, flush: 6, store: 7 } as const;
+const commandBytes = 80;
+const queueBytes = 24_576;
+const storeBytesMax = 8192;
 const SYS_close = 3;
 
 /** Why a thread has stopped, besides the numbers of the signals for faults. */
@@ -27,17 +29,40 @@ export const REG = {
 /** Where the stub keeps the registers of threads. */
 export const slots = { address: 0x6e0000000000, bytes: 16_384, xsaveOffset: 256, max: 16_384 } as const;
 
-const report = Buffer.alloc(216);
-const registersOffset = 32;
+/** `struct stop`, and behind it the contents of its windows into the program's memory. */
+const report = Buffer.alloc(4096);
+const reportInts = new Int32Array(report.buffer, report.byteOffset, report.length / 4);
+/** In longs. */
+const [registersIndex, windowsIndex] = [4, 27];
+const stopBytes = 248;
+/** The process whose memory the windows show; null if there are none, or that memory may have changed. */
+let windowsPid: number | null = null;
+
+const reported = (index: number): number =>
+  (reportInts[2 * index + 1] as number) * 2 ** 32 + ((reportInts[2 * index] as number) >>> 0);
+
+/** Returns false unless a window has all the bytes. */
+function readWindows(address: number, bytes: Uint8Array): boolean {
+  for (let index = windowsIndex, at = stopBytes; index < windowsIndex + 4; index += 2) {
+    const offset = address - reported(index);
+    const length = reported(index + 1);
+    if (offset >= 0 && offset + bytes.length <= length) {
+      bytes.set(new Uint8Array(report.buffer, report.byteOffset + at + offset, bytes.length));
+      return true;
+    }
+    at += length;
+  }
+  return false;
+}
 
 /** The last report of any stub. It is valid until the next command. */
 export const lastStop = {
-  reason: (): number => getLong(report, 0),
-  code: (): number => getLong(report, 8),
-  address: (): number => getLong(report, 16),
-  nowNs: (): number => getLong(report, 24),
-  long: (register: number): number => getLong(report, registersOffset + 8 * register),
-  int: (register: number): number => report.readInt32LE(registersOffset + 8 * register),
+  reason: (): number => reported(0),
+  code: (): number => reported(1),
+  address: (): number => reported(2),
+  nowNs: (): number => reported(3),
+  long: (register: number): number => reported(registersIndex + register),
+  int: (register: number): number => reportInts[2 * (registersIndex + register)] as number,
 };
 
 export interface RunOptions {
@@ -48,6 +73,9 @@ export interface RunOptions {
   readonly wallOffsetUs: number;
   /** Stops after this many instructions at the latest; 0 for no limit. */
   readonly steps: number;
+  /** The stub answers `getpid` and `gettid` itself. */
+  readonly pid: number;
+  readonly tid: number;
 }
 
 export interface Root {
@@ -59,11 +87,14 @@ export interface Root {
 }
 
 /** Errors of the real machine must not look like errors of the program's system call. */
+const uncontrolled = (thrown: unknown): RunError =>
+  new RunError(`its real process can't be controlled (${messageOf(thrown)})`);
+
 function onRealMachine<Value>(action: () => Value): Value {
   try {
     return action();
   } catch (thrown) {
-    throw new RunError(`its real process can't be controlled (${messageOf(thrown)})`);
+    throw uncontrolled(thrown);
   }
 }
 
@@ -74,8 +105,13 @@ export class Stub {
   readonly #commands: number;
   readonly #stops: number;
   readonly #memory: number;
-  readonly #queue = Buffer.allocUnsafeSlow(16_384);
+  readonly #queue = Buffer.allocUnsafeSlow(queueBytes);
+  readonly #queueView = new DataView(this.#queue.buffer);
   #queued = 0;
+  /** The queued writes to its memory. */
+  readonly #stores: { readonly address: number; readonly length: number }[] = [];
+  /** A queued command may change its mappings. */
+  #isRemapping = false;
 
   private constructor(pid: number, commandsFd: number, stopsFd: number) {
     const open = (file: string, flags: string): number => onRealMachine(() => openSync(`/proc/${pid}/${file}`, flags));
@@ -113,16 +149,18 @@ export class Stub {
     for (const fd of [this.#commands, this.#stops, this.#memory]) closeSync(fd);
   }
   /** Runs a thread until it stops. `lastStop` then says why. */
-  run({ slot, result, nowNs, wallOffsetUs, steps }: RunOptions): void {
-    this.#request(commands.run, [slot, result === null ? 0 : 1, result ?? 0, nowNs, wallOffsetUs, steps]);
+  run({ slot, result, nowNs, wallOffsetUs, steps, pid, tid }: RunOptions): void {
+    this.#request(commands.run, [slot, result === null ? 0 : 1, result ?? 0, nowNs, wallOffsetUs, steps, pid, tid]);
   }
   /** Queues a real system call that must not fail. */
   syscall(...numberAndArgs: readonly number[]): void {
     this.#enqueue(commands.syscall, numberAndArgs);
+    this.#isRemapping = true;
   }
   /** `args`: the address, length, protection, flags and offset for `mmap`, and the flags for `open`. */
   mapFile(path: string, args: readonly number[]): void {
     this.#enqueue(commands.mapFile, args, Buffer.from(`${path}\0`));
+    this.#isRemapping = true;
   }
   /** Makes a real file in memory, and returns Clew's descriptor for it. Node.js has no `memfd_create`. */
   createMemoryFile(): number {
@@ -137,39 +175,72 @@ export class Stub {
     if (this.#queued > 0) this.#request(commands.flush);
   }
 
+  /** Writes to memory that is certain to be there and writable, and that no other process sees. */
+  store(address: number, bytes: Uint8Array): void {
+    const { length } = bytes;
+    if (length > storeBytesMax) this.transfer('write', address, bytes);
+    else {
+      this.#enqueue(commands.store, [address], bytes);
+      this.#stores.push({ address, length });
+    }
+  }
   /** Returns false if a page is not there, as beyond the end of a mapped file. */
   transfer(direction: 'read' | 'write', address: number, bytes: Uint8Array): boolean {
-    this.flush();
+    const { length } = bytes;
+    if (this.#isRemapping || this.#hasStoreWithin(address, length)) this.flush();
+    if (direction === 'write') windowsPid = null;
+    else if (windowsPid === this.#pid && readWindows(address, bytes)) return true;
     try {
-      const { length } = bytes;
       if (direction === 'read') return readSync(this.#memory, bytes, 0, length, address) === length;
       return writeSync(this.#memory, bytes, 0, length, address) === length;
     } catch {
       return false;
     }
   }
+  #hasStoreWithin(address: number, length: number): boolean {
+    for (const store of this.#stores)
+      if (store.address < address + length && address < store.address + store.length) return true;
+    return false;
+  }
 
-  #enqueue(kind: number, args: readonly number[], path?: Buffer): void {
-    const pathBytes = path?.length ?? 0;
+  #enqueue(kind: number, args: readonly number[], data?: Uint8Array): void {
+    const dataBytes = data?.length ?? 0;
     // There is always room left for the flush itself.
-    if (kind !== commands.flush && this.#queued + 2 * commandBytes + pathBytes > this.#queue.length) this.flush();
-    const [queue, at] = [this.#queue, this.#queued];
-    setLong(queue, at, kind);
-    setLong(queue, at + 8, pathBytes);
-    for (let i = 0; i < 7; i++) setLong(queue, at + 16 + 8 * i, args[i] ?? 0);
-    path?.copy(queue, at + commandBytes);
-    this.#queued += commandBytes + pathBytes;
+    if (kind !== commands.flush && this.#queued + 2 * commandBytes + dataBytes > queueBytes) this.flush();
+    const at = this.#queued;
+    this.#setLong(at, kind);
+    this.#setLong(at + 8, dataBytes);
+    for (let i = 0; i < 8; i++) this.#setLong(at + 16 + 8 * i, i < args.length ? (args[i] as number) : 0);
+    if (data !== undefined) this.#queue.set(data, at + commandBytes);
+    this.#queued += commandBytes + dataBytes;
+  }
+  #setLong(at: number, value: number): void {
+    this.#queueView.setInt32(at, value | 0, true);
+    this.#queueView.setInt32(at + 4, Math.floor(value / 2 ** 32) | 0, true);
   }
   #request(kind: number, args: readonly number[] = []): void {
     this.#enqueue(kind, args);
     const length = this.#queued;
     this.#queued = 0;
-    onRealMachine(() => writeSync(this.#commands, this.#queue, 0, length));
+    this.#isRemapping = false;
+    if (this.#stores.length > 0) this.#stores.length = 0;
+    try {
+      writeSync(this.#commands, this.#queue, 0, length);
+    } catch (thrown) {
+      throw uncontrolled(thrown);
+    }
     this.#receive();
   }
   #receive(): void {
-    if (onRealMachine(() => readSync(this.#stops, report, 0, report.length, null)) === 0)
-      throw new RunError('its real process has died; the machine may be out of memory');
+    let length: number;
+    try {
+      length = readSync(this.#stops, report, 0, report.length, null);
+    } catch (thrown) {
+      throw uncontrolled(thrown);
+    }
+    if (length === 0) throw new RunError('its real process has died; the machine may be out of memory');
+    const hasWindows = length > stopBytes && length === stopBytes + reported(windowsIndex + 1) + reported(windowsIndex + 3);
+    windowsPid = hasWindows ? this.#pid : null;
     if (lastStop.reason() === stopReasons.failed)
       throw new RunError(`the real system call ${lastStop.address()} has failed with errno ${-lastStop.code()}`);
     if (lastStop.reason() === stopReasons.runaway)

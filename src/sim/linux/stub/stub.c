@@ -16,16 +16,17 @@
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <sys/uio.h>
 #include <ucontext.h>
 
 /* A test compares it with the hash of this file. */
 __attribute__((used)) static const char source[] = "source " SOURCE;
 
-enum { RUN = 1, SYSCALL, MAP_FILE_AT, FORK, MEMFD, FLUSH };
+enum { RUN = 1, SYSCALL, MAP_FILE_AT, FORK, MEMFD, FLUSH, STORE };
 /* Reasons for a stop, besides the numbers of signals. */
 enum { FAILED = -1, RUNAWAY = -2, POLLS_CLOCK = 100, STEPPED, SPINS };
-struct command { long kind, path_bytes, args[7]; };
-struct stop { long reason, code, address, now_ns; greg_t registers[NGREG]; };
+struct command { long kind, data_bytes, args[8]; };
+struct stop { long reason, code, address, now_ns; greg_t registers[NGREG]; struct iovec windows[2]; };
 struct slot { greg_t registers[NGREG]; long fs_base, padding[8]; char xsave[16384 - 256]; };
 
 #define SLOTS ((struct slot *)0x6e0000000000)
@@ -34,6 +35,8 @@ struct slot { greg_t registers[NGREG]; long fs_base, padding[8]; char xsave[1638
 #define SA_RESTORER 0x04000000
 #define CLOCK_READ_NS 50
 #define CLOCK_READS_MAX 200
+#define STACK_WINDOW 512
+#define BUFFER_WINDOW 3072
 #define TICK_US 10000
 #define TICKS_MAX 3000
 #define CYCLE_MAX 500
@@ -49,7 +52,7 @@ __asm__(".globl _start\n_start: mov 16(%rsp), %rdi\n and $-16, %rsp\n call start
 #define real(...) GATE(__VA_ARGS__, 0, 0, 0, 0, 0, 0)
 
 static int commands, stops, clews_ends[2], is_root = 1;
-static long root_pid, current, now_ns, wall_offset_us, clock_reads, steps_left, stop_count;
+static long root_pid, current, pid, tid, now_ns, wall_offset_us, clock_reads, steps_left, stop_count;
 
 static void copy(void *to, const void *from, long bytes) {
   __asm__ volatile("rep movsb" : "+D"(to), "+S"(from), "+c"(bytes) : : "memory");
@@ -57,10 +60,29 @@ static void copy(void *to, const void *from, long bytes) {
 
 /* The protocol. */
 
+/* The memory outside the stack that Clew will most likely read for this call. A wrong guess only costs time. */
+static struct iovec buffer_of(const greg_t *registers) {
+  unsigned long first = registers[REG_RDI], second = registers[REG_RSI], length = registers[REG_RDX];
+  switch (registers[REG_RAX]) {
+  case SYS_futex: return (struct iovec){(void *)first, 4};
+  case SYS_rt_sigprocmask: return (struct iovec){(void *)second, second ? 8 : 0};
+  case SYS_openat: case SYS_newfstatat: length = 4096 - second % 4096 < 256 ? 4096 - second % 4096 : 256; break;
+  case SYS_write: case SYS_pwrite64: case SYS_sendto: break;
+  default: length = 0;
+  }
+  return (struct iovec){(void *)second, length <= BUFFER_WINDOW ? length : 0};
+}
 static void report(long reason, long code, long address, const greg_t *registers) {
   static struct stop stop;
   stop.reason = reason, stop.code = code, stop.address = address, stop.now_ns = now_ns;
-  if (registers) copy(stop.registers, registers, sizeof stop.registers);
+  if (registers) {
+    copy(stop.registers, registers, sizeof stop.registers);
+    stop.windows[0] = (struct iovec){(void *)registers[REG_RSP], STACK_WINDOW};
+    stop.windows[1] = buffer_of(registers);
+    /* A pipe takes up to a page at once, or nothing if an address is bad. */
+    struct iovec parts[] = {{&stop, sizeof stop}, stop.windows[0], stop.windows[1]};
+    if (reason == SIGSYS && real(SYS_writev, stops, parts, 3) > 0) return;
+  }
   if (real(SYS_write, stops, &stop, sizeof stop) < 0 || reason < 0) real(SYS_exit_group, 1);
 }
 static long checked(long result, long number) {
@@ -98,10 +120,10 @@ static void die_with(long parent) {
 static void fork_stub(void) {
   int ends[4];
   make_pipes(ends);
-  long pid = checked(real(SYS_clone, SIGCHLD | (is_root ? 0 : CLONE_PARENT)), SYS_clone);
-  if (pid != 0) {
+  long child = checked(real(SYS_clone, SIGCHLD | (is_root ? 0 : CLONE_PARENT)), SYS_clone);
+  if (child != 0) {
     for (int i = 0; i < 4; i++) real(SYS_close, ends[i]);
-    report(pid, ends[1], ends[2], 0);
+    report(child, ends[1], ends[2], 0);
     return;
   }
   is_root = 0;
@@ -127,14 +149,16 @@ static void serve(int reason, const siginfo_t *info, ucontext_t *context) {
   long *args = command.args;
   for (;;) {
     copy(&command, receive(sizeof command), sizeof command);
-    const char *path = receive(command.path_bytes);
+    const char *data = receive(command.data_bytes);
     if (command.kind == RUN) break;
-    if (command.kind == SYSCALL) checked(real(args[0], args[1], args[2], args[3], args[4], args[5], args[6]), args[0]);
+    if (command.kind == STORE) copy((void *)args[0], data, command.data_bytes);
+    else if (command.kind == SYSCALL)
+      checked(real(args[0], args[1], args[2], args[3], args[4], args[5], args[6]), args[0]);
     else if (command.kind == FORK) fork_stub();
     else if (command.kind == MEMFD) report(0, checked(real(SYS_memfd_create, "clew"), SYS_memfd_create), 0, 0);
     else if (command.kind == FLUSH) report(0, xsave_bytes, 0, 0);
     else {
-      long fd = checked(real(SYS_open, path, args[5]), SYS_open);
+      long fd = checked(real(SYS_open, data, args[5]), SYS_open);
       checked(real(SYS_mmap, args[0], args[1], args[2], args[3], fd, args[4]), SYS_mmap);
       real(SYS_close, fd);
     }
@@ -144,7 +168,7 @@ static void serve(int reason, const siginfo_t *info, ucontext_t *context) {
   copy(xsave, slot->xsave, xsave_bytes);
   __asm__ volatile("wrfsbase %0" : : "r"(slot->fs_base));
   if (args[1]) registers[REG_RAX] = args[2];
-  now_ns = args[3], wall_offset_us = args[4], steps_left = args[5], clock_reads = 0;
+  now_ns = args[3], wall_offset_us = args[4], steps_left = args[5], pid = args[6], tid = args[7], clock_reads = 0;
   if (steps_left > 0) registers[REG_EFL] |= TRAP_FLAG;
 }
 
@@ -276,6 +300,14 @@ static void on_signal(int reason, siginfo_t *info, ucontext_t *context) {
     if (clock_reads <= CLOCK_READS_MAX) return;
     reason = POLLS_CLOCK;
   }
+  /* Allocators and loggers ask for these all the time. A loop that does nothing else still comes to Clew. */
+  int asks_id = reason == SIGSYS && (registers[REG_RAX] == SYS_getpid || registers[REG_RAX] == SYS_gettid);
+  if (asks_id && pid != 0 && ++clock_reads <= CLOCK_READS_MAX) {
+    registers[REG_RAX] = registers[REG_RAX] == SYS_getpid ? pid : tid;
+    registers[REG_R11] = registers[REG_EFL] & ~TRAP_FLAG;
+    probe.left = 0;
+    return;
+  }
   /* The program must not see whether it was being probed. */
   stop_count++, probe.left = 0;
   registers[REG_EFL] &= ~TRAP_FLAG;
@@ -294,9 +326,9 @@ static void install_filter(void) {
   unsigned long at = (unsigned long)after_gate;
   struct sock_filter rules[] = {
       LOAD(instruction_pointer, 0), REQUIRE((unsigned)at), LOAD(instruction_pointer, 4), REQUIRE(at >> 32), LOAD(nr, 0),
-      ALLOW(read), ALLOW(write), ALLOW(rt_sigreturn), ALLOW(mmap), ALLOW(munmap), ALLOW(mprotect), ALLOW(madvise),
-      ALLOW(open), ALLOW(close), ALLOW(pipe2), ALLOW(clone), ALLOW(prctl), ALLOW(getppid), ALLOW(setitimer),
-      ALLOW(memfd_create), ALLOW(exit_group), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
+      ALLOW(read), ALLOW(writev), ALLOW(rt_sigreturn), ALLOW(write), ALLOW(mmap), ALLOW(munmap), ALLOW(mprotect),
+      ALLOW(madvise), ALLOW(open), ALLOW(close), ALLOW(pipe2), ALLOW(clone), ALLOW(prctl), ALLOW(getppid),
+      ALLOW(setitimer), ALLOW(memfd_create), ALLOW(exit_group), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
   };
   struct sock_fprog filter = {sizeof rules / sizeof *rules, rules};
   real(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1);
