@@ -1,6 +1,7 @@
 /**
  * etcd, a key-value store on Raft. Clients use its JSON gateway, in which keys and values are base64, so no package is
  * needed. `--set reads=serializable` reads a member's local state without asking the others, which may be stale.
+ * The simulator builds etcd from its source; with `--set etcd=installed` it runs this machine's as a Linux program.
  */
 
 import { defineSystem } from '../define.ts';
@@ -76,7 +77,7 @@ export const system = defineSystem({
         : ['--initial-cluster', joined, '--initial-cluster-state', 'existing']),
     ];
     const simulated = { command: ['go', 'run', source, ...given], env: { ETCD_UNSUPPORTED_ARCH: 'wasm' } };
-    return { command: ['etcd', ...given], simulated };
+    return { command: ['etcd', ...given], ...(node.settings['etcd'] === 'installed' ? {} : { simulated }) };
   },
   async join(node, cluster) {
     const before = await membersAt(cluster);

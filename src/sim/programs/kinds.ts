@@ -2,7 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import type { Settings } from '../../../systems/protocol.ts';
-import { hasRoles } from '../../../systems/roles.ts';
+import { definitionsOf } from '../../../systems/roles.ts';
 import { neededBy, type Program, type ServerSystem } from '../../../systems/server.ts';
 import { builtForm, type Target } from '../../cluster/go/build.ts';
 import { goRunOf } from '../../cluster/go/command.ts';
@@ -54,7 +54,8 @@ const linux: ProgramKind = {
     const needed = Object.values(system.needs ?? {}).flatMap((one) =>
       typeof one === 'function' ? [] : (one.paths ?? []),
     );
-    const paths = [...(system.paths ?? []), ...needed, ...(program.env?.['PATH']?.split(':') ?? [])];
+    const own = definitionsOf(system).flatMap((one) => one.paths ?? []);
+    const paths = [...own, ...needed, ...(program.env?.['PATH']?.split(':') ?? [])];
     if (missingProgram({ run: () => program, paths }) === null) return null;
     const hint = system.install === undefined ? '' : ` (to install it: ${system.install})`;
     return `it runs "${name}", which is not on this machine${hint}`;
@@ -96,9 +97,7 @@ function whyNoKind(program: Program, module: string): string {
 
 /** Why a system can't be simulated; null if it can. */
 export function whyNotSimulated(system: ServerSystem, module: string): string | null {
-  const { run, compose } = system;
-  if (hasRoles(system)) return 'it has roles, which the simulator lacks';
-  if (run === undefined || compose !== undefined) return 'it runs in containers';
+  if (system.compose !== undefined || definitionsOf(system).some(({ run }) => run === undefined)) return 'it runs in containers';
   const reasons = programsAt(system, ['n1', ...neededBy(system)], {}).map((program) => {
     const kind = kindOf(program, module);
     return kind === undefined ? whyNoKind(program, module) : (kind.whyNot?.(program, module, system) ?? null);

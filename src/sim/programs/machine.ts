@@ -13,17 +13,20 @@ import type { SimulatedHost } from '../os/host.ts';
 import { launchOf } from './kinds.ts';
 import type { Launch } from './launch.ts';
 import type { Parent } from '../os/process.ts';
+import { prepared } from './prepared.ts';
+import { isNative } from './scripts.ts';
 import type { Simulation } from './simulation.ts';
 
 /** Applies a fault, and adds it to the run's hash. */
 export type Act = (name: string, detail: unknown, action: () => void) => Promise<void>;
 
 export function serverMachine(
-  { world, receipts, module, startUs, pathsAt }: Simulation,
+  simulation: Simulation,
   act: Act,
   host: SimulatedHost,
   listener: Listener,
 ): ServerMachine & { readonly end: () => void } {
+  const { world, receipts, module, startUs, pathsAt } = simulation;
   const { time, rng, causes } = world;
   const { name, address, disk } = host;
   const directory = `/nodes/${name}`;
@@ -31,6 +34,8 @@ export function serverMachine(
   let starts = 0;
   const onLine = (text: string, origin?: Origin): void => listener.line(name, text, origin);
   let files: Readonly<Record<string, string>> = {};
+  /** The number of commands since `write`, as long as each of them was `prepared`. */
+  let preparedCount: number | null = null;
   /** Real folders in which programs have started. */
   const folders = new Set<string>();
   const writeInto = (folder: string): void => {
@@ -82,10 +87,11 @@ export function serverMachine(
       // /tmp overlays the real one, because users keep projects there too.
       for (const path of ['/tmp', '/nodes', directory])
         if (!disk.exists(path)) disk.mkdir(path, undefined, path === '/tmp' ? path : undefined);
-      files = given;
+      [files, preparedCount] = [given, 0];
       writeInto(directory);
     },
     async run(programs) {
+      preparedCount = null;
       const ready = await Promise.all(programs.map(launchFor));
       host.boot();
       const family = rng.family('start', name);
@@ -95,6 +101,12 @@ export function serverMachine(
     async execute(program) {
       const launch = await launchFor(program);
       const printed = keptLines(onLine);
+      if (preparedCount !== null && launch.folder === undefined && isNative(program, module)) {
+        const lines = await prepared(simulation, { node: name, files, program }, preparedCount++ === 0);
+        for (const line of lines ?? []) printed.line(line);
+        if (lines !== null) return printed.text();
+      }
+      preparedCount = null;
       const how = await new Promise<string>((ended) => start(launch, ended, printed.line));
       if (how !== 'code 0') throw new RunError(`${program.command.join(' ')} ended with ${how}`);
       return printed.text();

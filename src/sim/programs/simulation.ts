@@ -7,6 +7,7 @@
 import { dirname, resolve } from 'node:path';
 import { isModelFree } from '../../../systems/operations/promises.ts';
 import { secretsOf } from '../../../systems/operations/secrets.ts';
+import { definitionAt } from '../../../systems/roles.ts';
 import { UsageError } from '../../core/errors.ts';
 import { packageRoot } from '../../core/package.ts';
 import type { ServerOptions } from '../../cluster/cluster.ts';
@@ -39,7 +40,7 @@ export type Simulation = ReturnType<typeof makeSimulation>;
 
 const clientsName = 'clients';
 
-export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep }: ServicePlatformOptions) {
+export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep }: Pick<ServicePlatformOptions, 'nodes' | 'seed' | 'deployment' | 'simulator' | 'onStep'>) {
   const { system, module } = deployment;
   const { needs = {} } = system;
   const knobs = withDefaults(simulator);
@@ -129,9 +130,9 @@ export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep
   const receipts = lastReceived(time, net, machines, knobs.pingEveryUs);
 
   return {
-    ...{ world, machines, clients, net, receipts, module, startUs: knobs.process.startUs },
+    ...{ world, machines, clients, net, receipts, deployment, module, startUs: knobs.process.startUs },
     pathsAt(name: string): readonly string[] {
-      const runs = needs[name] ?? system;
+      const runs = needs[name] ?? definitionAt(system, name);
       return typeof runs === 'function' ? [] : (runs.paths ?? []);
     },
     hostOf: (name: string): SimulatedHost => byName.get(name) as SimulatedHost,

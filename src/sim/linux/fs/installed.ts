@@ -7,6 +7,7 @@ import { homedir, tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import type { Disk } from '../../os/fs/disk.ts';
 import type { Host, World } from '../../os/world.ts';
+import { keptInMemory } from './inodes.ts';
 
 const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/opt', '/etc', '/nix', '/snap'];
 const emptyFolders = ['/etc', '/dev', '/dev/shm', '/run', '/var', '/var/tmp', '/var/log', '/var/lib', '/root'];
@@ -48,8 +49,9 @@ export function prepareDisk({ hosts }: World, host: Host): void {
   if (lastCuts !== undefined) {
     // Shared memory does not survive a power cut.
     disk.remove('/dev/shm', 'rmdir');
-    disk.mkdir('/dev/shm', 0o1777);
-    disk.sync(disk.find('/dev', ''));
+    keptInMemory(disk.mkdir('/dev/shm', 0o1777));
+    // Not `sync`, which would block the machine outside of any turn.
+    disk.syncAll();
     return;
   }
   for (const folder of systemFolders) disk.show(folder);
@@ -57,6 +59,8 @@ export function prepareDisk({ hosts }: World, host: Host): void {
   disk.restore('/usr/bin/node');
   for (const folder of emptyFolders) if (!disk.exists(folder)) disk.mkdir(folder, undefined, folder);
   for (const folder of ['/tmp', '/var/tmp', '/dev/shm']) if (disk.exists(folder)) disk.find(folder, '').mode = 0o1777;
+  // MariaDB never syncs a log that is on the same device as /dev/shm.
+  keptInMemory(disk.find('/dev/shm', ''));
   if (!disk.exists('/var/run', false)) disk.symlink('/run', '/var/run');
   const others = hosts.filter((one) => one.name !== 'localhost').map((one) => `${one.address} ${one.name}\n`);
   // The settings that differ between real machines. Without `localtime`, the time zone is UTC.
