@@ -4,7 +4,7 @@ import { lacksHere, settingsHere } from '../../../systems/server.ts';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import type { Settings, SystemFace } from '../../../systems/protocol.ts';
-import { isServerSystem, neededBy } from '../../../systems/server.ts';
+import { isServerSystem, machinesWithoutClients, nodeNames } from '../../../systems/server.ts';
 import { simulatedCapabilities } from '../../sim/programs/capabilities.ts';
 import { UsageError } from '../../core/errors.ts';
 import { given } from '../../core/given.ts';
@@ -117,8 +117,8 @@ async function faultsOf(
   nodes: number | null,
 ): Promise<readonly string[]> {
   const { kinds, modules } = await chooseFaults(asked, system, workload);
-  const most = Array.from({ length: nodes ?? Math.max(nodesMost, ...(system.sizes ?? [])) }, (_, i) => `n${i + 1}`);
-  const machines = [...most, ...neededBy(system)];
+  const most = nodeNames(system, nodes ?? Math.max(nodesMost, ...(system.sizes ?? [])));
+  const machines = [...most, ...machinesWithoutClients(system, {})];
   if (asked[0] !== 'all')
     requireInjectable(kinds, { kind: 'sim', machines, capabilities: simulatedCapabilities(system) });
   return kinds.map(({ name }) => modules[name] ?? name);

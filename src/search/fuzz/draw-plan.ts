@@ -14,7 +14,14 @@ import { damagedBy, schedule, type Pace } from '../../../nemesis/schedule.ts';
 import { within } from '../../../nemesis/shares.ts';
 import { deaf, edgesOf, mute } from '../../../nemesis/topology.ts';
 import type { NodeId, System } from '../../../systems/protocol.ts';
-import { defaultRecoveryS, isServerSystem, neededBy, nodeNames, type ServerSystem } from '../../../systems/server.ts';
+import {
+  defaultRecoveryS,
+  isServerSystem,
+  machinesWithoutClients,
+  neededBy,
+  nodeNames,
+  type ServerSystem,
+} from '../../../systems/server.ts';
 import { simulatedCapabilities, simulatedWorld } from '../../sim/programs/capabilities.ts';
 import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { drawKnobs } from '../../sim/engine/draw-knobs.ts';
@@ -91,9 +98,10 @@ export function drawPlan(given: SwarmOptions, seed: number): RunPlan {
   const mutants = isServerSystem(system) ? [] : system.mutants;
   const mutant = mutants.find(({ name }) => name === mutantName);
   const isAmnesia = hasProfile(seed, 'amnesia') && system.budget?.amnesia !== undefined;
-  const count = given.nodes ?? drawSize(sizesOf(system, seed), isAmnesia, draw('nodes'));
-  const nodes = nodeNames(system, count, settings);
-  const needs = neededBy(system);
+  const size = given.nodes ?? drawSize(sizesOf(system, seed), isAmnesia, draw('nodes'));
+  const nodes = nodeNames(system, size, settings);
+  const count = nodes.length;
+  const needs = machinesWithoutClients(system, settings);
   const all = [...nodes, ...needs];
   const special = isOwnRun(given, seed, 'faultsOfWorkloads') ? workloadOfFaults(system) : undefined;
   const chosen = given.workload ?? drawWorkload(system, mutant?.workload ?? special, draw('workload'));

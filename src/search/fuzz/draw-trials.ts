@@ -6,7 +6,7 @@ import { isServerSystem, neededBy } from '../../../systems/server.ts';
 import { given } from '../../core/given.ts';
 import { random } from '../../core/random.ts';
 import { systemUnder } from '../../runner/extensions.ts';
-import type { RunPlan, Trials } from '../../store/plan.ts';
+import { machinesOf, type RunPlan, type Trials } from '../../store/plan.ts';
 import { drawPlan, type SwarmOptions } from './draw-plan.ts';
 import { swarm } from './swarm.ts';
 
@@ -74,7 +74,7 @@ export function drawTrials(options: SwarmOptions, seed: number): RunPlan | null 
   const ofNeeds = Object.entries(system.needs ?? {}).map(
     ([name, need]) => [name, kinds.filter((kind) => needSurvives(need, kind))] as const,
   );
-  const faults = Object.fromEntries([...nodes.map((node) => [node, kinds] as const), ...ofNeeds]);
+  const faults = Object.fromEntries([...machinesOf(long).map((node) => [node, kinds] as const), ...ofNeeds]);
   const trials: Trials = {
     count,
     violations: seed > every ? violations : 1,

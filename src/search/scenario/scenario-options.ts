@@ -4,6 +4,7 @@ import { titleOf } from '../../../checkers/spectrum/lattice.ts';
 import { consistency } from '../../../checkers/spectrum/spectrum.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
 import type { DiskImage, Idiom, Json, NodeId, System } from '../../../systems/protocol.ts';
+import { hasRoles } from '../../../systems/roles.ts';
 import { isServerSystem, neededBy, type ServerSystem } from '../../../systems/server.ts';
 import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -126,6 +127,7 @@ export function scenarioSettings({
   if (!Number.isSafeInteger(nodes) || nodes < 1 || nodes > nodesMax) {
     throw new UsageError(`a scenario has from 1 to ${nodesMax} nodes, not ${nodes}`);
   }
+  if (hasRoles(system)) throw new UsageError(`${system.name} has roles, which scenarios lack: use fuzz, or test`);
   return {
     ids: Array.from({ length: nodes }, (_, i) => `n${i + 1}`),
     needs: neededBy(system),

@@ -3,8 +3,6 @@
  * on, and where one is preempted. Computing takes no virtual time; system calls do.
  */
 
-import { appendFileSync } from 'node:fs';
-import realProcess from 'node:process';
 import { RunError } from '../../core/errors.ts';
 import { choose } from '../engine/prng.ts';
 import { unguarded } from '../os/isolation/fence.ts';
@@ -15,6 +13,7 @@ import { longs, resultOf } from './abi.ts';
 import { Kernel, type Blocking, type Syscall, type Thread, type Wait, type Wakeup } from './kernel.ts';
 import { deliverSignals, raiseFault } from './signal-frames.ts';
 import { deliverable, isKilled } from './signals.ts';
+import { openStrace } from './strace.ts';
 import { lastStop, REG, stopReasons } from './stub.ts';
 import { syscallNumbered } from './syscalls.ts';
 import { traced, tracePreemption } from './tracing.ts';
@@ -51,8 +50,7 @@ export class Scheduler {
   #current: Thread | null = null;
   #alarm: { readonly task: Task; readonly dueNs: number } | null = null;
   #isAwake = false;
-  /** `CLEW_STRACE` names a file that gets a line for each system call. */
-  readonly #straceFile = realProcess.env['CLEW_STRACE'];
+  readonly #strace = openStrace();
 
   constructor(owner: Process) {
     const { rng } = owner.world;
@@ -109,9 +107,9 @@ export class Scheduler {
       const current = this.#current;
       const mayGoOn = current?.wait === null && current.isAlive && !current.process.isStopped;
       if (mayGoOn && kernel.nowNs > hostNs + aheadNs) {
-this.#setAlarm(kernel.nowNs, hostNs);
-return null;
-}
+        this.#setAlarm(kernel.nowNs, hostNs);
+        return null;
+      }
       // Asking every blocked thread whether it is ready costs more than most system calls.
       if (mayGoOn && (kernel.threads.length === 1 || random.next() >= preemption.switchShare)) return current;
       const runnable: Thread[] = [];
@@ -122,9 +120,9 @@ return null;
       }
       const nextNs = runnable.length > 0 ? kernel.nowNs : dueNs;
       if (nextNs > hostNs + aheadNs) {
-this.#setAlarm(nextNs, hostNs);
-return null;
-}
+        this.#setAlarm(nextNs, hostNs);
+        return null;
+      }
       kernel.nowNs = nextNs;
       if (runnable.length > 0) return runnable[runnable.length === 1 ? 0 : random.int(runnable.length)] as Thread;
     }
@@ -205,14 +203,7 @@ return null;
       const register = argumentRegisters[i] as number;
       args[i] = i < isInt.length && isInt[i] === true ? lastStop.int(register) : lastStop.long(register);
     }
-    if (this.#straceFile !== undefined)
-      this.#strace(
-        thread,
-        `${name}(${args
-          .slice(0, isInt.length)
-          .map((value) => (value > 0xffff ? `0x${value.toString(16)}` : value))
-          .join(', ')})`,
-      );
+    this.#strace?.call(thread, args);
     let outcome: ReturnType<Syscall>;
     try {
       outcome = handler(thread, args[0], args[1], args[2], args[3], args[4], args[5]);
@@ -244,7 +235,7 @@ return null;
   #finish(thread: Thread, result: number): void {
     thread.result = result;
     this.#owner.world.hash.integer(result | 0);
-    if (this.#straceFile !== undefined) this.#strace(thread, `  ${syscallNumbered(thread.syscall).name} = ${result}`);
+    this.#strace?.result(thread, result);
   }
   #fault(thread: Thread, signal: number): void {
     const address = lastStop.address();
@@ -266,11 +257,5 @@ return null;
   /** For a thread that waits by polling. */
   #backOff(thread: Thread): void {
     this.#delay(thread, syscallNs * 2 ** Math.min(backoffMax, thread.yields++));
-  }
-  #strace({ tid }: Thread, text: string): void {
-    appendFileSync(
-      this.#straceFile ?? '',
-      `${this.#owner.host.name} ${(this.kernel.nowNs / 1e9).toFixed(6)} ${tid} ${text}\n`,
-    );
   }
 }

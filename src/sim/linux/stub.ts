@@ -239,7 +239,8 @@ export class Stub {
       throw uncontrolled(thrown);
     }
     if (length === 0) throw new RunError('its real process has died; the machine may be out of memory');
-    const hasWindows = length > stopBytes && length === stopBytes + reported(windowsIndex + 1) + reported(windowsIndex + 3);
+    const hasWindows =
+      length > stopBytes && length === stopBytes + reported(windowsIndex + 1) + reported(windowsIndex + 3);
     windowsPid = hasWindows ? this.#pid : null;
     if (lastStop.reason() === stopReasons.failed)
       throw new RunError(`the real system call ${lastStop.address()} has failed with errno ${-lastStop.code()}`);

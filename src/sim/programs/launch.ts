@@ -54,7 +54,10 @@ export async function launchWasi(context: LaunchContext, requested: Program): Pr
 
 const nobody = 65_534;
 
-export async function launchLinux({ world, host, paths }: Pick<LaunchContext, 'world' | 'host' | 'paths'>, requested: Program): Promise<Launch> {
+export async function launchLinux(
+  { world, host, paths }: Pick<LaunchContext, 'world' | 'host' | 'paths'>,
+  requested: Program,
+): Promise<Launch> {
   const { command, env: own = {}, unprivileged = false, cwd } = requested;
   const path = nativePath(requested, paths);
   if (path === null) throw new UsageError(`the program "${command[0]}" is not on this machine`);

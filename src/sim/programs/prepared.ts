@@ -86,7 +86,8 @@ async function runAlone(outer: Simulation, { node, files, program }: Request, st
   const directory = `/nodes/${node}`;
   if (!disk.exists(directory)) {
     disk.mkdir(directory);
-    for (const [name, text] of Object.entries(files)) disk.write(disk.create(`${directory}/${name}`, 0o644), Buffer.from(text), 0);
+    for (const [name, text] of Object.entries(files))
+      disk.write(disk.create(`${directory}/${name}`, 0o644), Buffer.from(text), 0);
   }
   disk.show = (folder) => {
     shown.add(folder);
@@ -122,7 +123,13 @@ const runs = new WeakMap<World, { readonly stages: Map<string, Stage>; last: Pro
 async function resultOf(simulation: Simulation, request: Request, stages: ReadonlyMap<string, Stage>) {
   const { module, machines, pathsAt } = simulation;
   const before = [...stages].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, stage]) => stage);
-  const inputs = [module, machines.map(({ name }) => name), pathsAt(request.node), request, before.map(({ key }) => key)];
+  const inputs = [
+    module,
+    machines.map(({ name }) => name),
+    pathsAt(request.node),
+    request,
+    before.map(({ key }) => key),
+  ];
   const key = createHash('sha256').update(JSON.stringify(inputs)).digest('hex');
   let result = results.get(key);
   if (result === undefined || (result !== null && result.versions !== versionsOf(result.usage)))

@@ -151,6 +151,8 @@ export class Contents {
   *sync(entry: Entry, isDataOnly: boolean): Blocking {
     if (isInMemory(entry)) return 0;
     if (entry.kind === 'file') this.#collect(entry);
+    // A database that recovers syncs all its files, and nearly all are clean.
+    if (!this.#kernel.host.disk.needsSync(entry, isDataOnly)) return 0;
     return yield* this.waitForDisk(isDataOnly ? 'fdatasync' : 'fsync', () =>
       this.#kernel.host.disk.sync(entry, isDataOnly),
     );

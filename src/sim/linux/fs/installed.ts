@@ -63,19 +63,21 @@ export function prepareDisk({ hosts }: World, host: Host): void {
   keptInMemory(disk.find('/dev/shm', ''));
   if (!disk.exists('/var/run', false)) disk.symlink('/run', '/var/run');
   const others = hosts.filter((one) => one.name !== 'localhost').map((one) => `${one.address} ${one.name}\n`);
-  // The settings that differ between real machines. Without `localtime`, the time zone is UTC.
+  // The settings that differ between real machines.
   const settings = {
     hosts: `127.0.0.1 localhost\n${others.join('')}`,
     hostname: `${name}\n`,
     'nsswitch.conf': 'hosts: files\npasswd: files\ngroup: files\n',
     'resolv.conf': 'nameserver 127.0.0.1\n',
     timezone: 'Etc/UTC\n',
-    localtime: null,
   };
   for (const [file, text] of Object.entries(settings)) {
     const path = `/etc/${file}`;
     if (disk.exists(path, false)) disk.remove(path, 'unlink');
-    if (text !== null) disk.write(disk.create(path, 0o644), Buffer.from(text), 0);
+    disk.write(disk.create(path, 0o644), Buffer.from(text), 0);
   }
+  // Without the link, programs search all time zones for the one that matches.
+  if (disk.exists('/etc/localtime', false)) disk.remove('/etc/localtime', 'unlink');
+  disk.symlink('/usr/share/zoneinfo/Etc/UTC', '/etc/localtime');
   disk.syncAll();
 }

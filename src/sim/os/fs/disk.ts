@@ -35,7 +35,10 @@ export type Change =
   | { readonly kind: 'name'; readonly directory: Directory; readonly name: string; readonly entry: Entry | null }
   | { readonly kind: 'content'; readonly entry: Entry };
 
-export interface Disk extends Pick<Durability, 'syncAll' | 'interrupt' | 'settle' | 'unsynced' | 'losePower'> {
+export interface Disk extends Pick<
+  Durability,
+  'needsSync' | 'syncAll' | 'interrupt' | 'settle' | 'unsynced' | 'losePower'
+> {
   /** The entry at an absolute path. Follows symlinks; the last one only if `follows`. */
   find(path: string, syscall: string, follows?: boolean): Entry;
   /** Follows symlinks; the last one only if `follows`. */
@@ -245,6 +248,7 @@ export function makeDisk(options: DiskOptions): Disk {
       find(path, syscall, false);
       put(path, syscall, null);
     },
+    needsSync: (entry, isDataOnly) => durability.needsSync(entry, isDataOnly),
     syncAll: () => durability.syncAll(),
     interrupt: () => durability.interrupt(),
     settle: () => durability.settle(),
