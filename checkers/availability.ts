@@ -56,7 +56,9 @@ function recovery(history: History): AvailabilityVerdict {
   const ofClients = history.filter(({ process }) => process !== 'nemesis');
   if (healed === undefined) return { valid: true, before: longest(ofClients), after: null, recoveredAfterMs: null };
 
-  const before = longest([...ofClients.filter(({ index }) => index < healed.index), healed]);
+  const underFaults = ofClients.filter(({ index }) => index < healed.index);
+  // A fault may outlast the clients. If their last operation succeeded, nothing shows an outage after it.
+  const before = longest(underFaults.at(-1)?.type === 'ok' ? underFaults : [...underFaults, healed]);
   const since = ofClients.filter(({ index }) => index > healed.index);
   const after = longest([healed, ...since]);
   const firstOk = since.find(({ type }) => type === 'ok');

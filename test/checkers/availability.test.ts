@@ -28,7 +28,7 @@ test('without healing, the longest outage is measured over the whole history', (
   });
 });
 
-test('the time before the first ok, and from the last ok to the healing, counts as an outage', () => {
+test('the time before the first ok, and from the last ok over failures to the healing, counts as an outage', () => {
   const late = history(
     [0, 'invoke', 'read', null, at(0)],
     [0, 'ok', 'read', 1, at(700)],
@@ -40,11 +40,18 @@ test('the time before the first ok, and from the last ok to the healing, counts 
   const early = history(
     [0, 'invoke', 'read', null, at(0)],
     [0, 'ok', 'read', 1, at(100)],
+    [0, 'invoke', 'read', null, at(110)],
+    [0, 'fail', 'read', null, at(200)],
     ...heal(1000),
     [0, 'invoke', 'read', null, at(1010)],
     [0, 'ok', 'read', 1, at(1020)],
   );
-  expect(availability().check(early).before).toMatchObject({ ms: 900, startIndex: 1, endIndex: 3 });
+  expect(availability().check(early).before).toMatchObject({ ms: 900, startIndex: 1, endIndex: 5 });
+});
+
+test('the time in which a fault outlasts the clients is no outage', () => {
+  const lines = history(...outage, ...heal(30_000), [0, 'invoke', 'read', null, at(30_010)], [0, 'ok', 'read', 1, at(30_020)]);
+  expect(availability().check(lines).before).toMatchObject({ ms: 1000 });
 });
 
 test('the outage after healing is measured from the completion of the healing', () => {
