@@ -1,11 +1,12 @@
 /** What runs with native Linux programs say beyond their verdict, and which of their plans may be replayed. */
 
 import type { Verdict } from '../../checkers/verdict.ts';
-import type { SystemFace } from '../../systems/protocol.ts';
+import type { Json, SystemFace } from '../../systems/protocol.ts';
 import { isServerSystem } from '../../systems/server.ts';
 import type { Installation, NativeUsage } from '../cluster/cluster.ts';
 import { UsageError } from '../core/errors.ts';
 import type { RunPlan } from '../store/plan.ts';
+import { isModulePath } from './modules.ts';
 
 const shownMax = 3;
 
@@ -57,9 +58,17 @@ export function withInstallation(
   return { ...plan, installation };
 }
 
+/** Numbers, switches and the usual levels of durability: no command or path can be made of these. */
+const isHarmless = ([name, value]: readonly [string, Json]): boolean =>
+  /^[\w.-]+$/.test(name) &&
+  (typeof value === 'number' ||
+    typeof value === 'boolean' ||
+    (typeof value === 'string' && /^(?:\d+|on|off|always|local|remote_write|remote_apply)$/i.test(value)));
+
 /**
- * Settings can become arguments and configuration files, by which a native program starts other commands. The simulator
- * is no sandbox for hostile machine code, so a stored plan may not choose them. Throws a UsageError if it does.
+ * Settings can become arguments and configuration files, by which a native program starts other commands. Neither the
+ * simulator nor a namespace is a sandbox for hostile machine code, so a stored plan may not choose them. Throws a
+ * UsageError if it does. On real clusters, a user's own definition decides what its settings may do.
  */
 export async function refuseChosenCommands(
   { settings, cluster = 'sim', system: reference }: Pick<RunPlan, 'settings' | 'cluster' | 'system'>,
@@ -67,9 +76,12 @@ export async function refuseChosenCommands(
   source: string,
   option = '--system',
 ): Promise<void> {
-  if (cluster !== 'sim' || !isServerSystem(system) || Object.keys(settings).length === 0) return;
+  const isSimulated = cluster === 'sim';
+  const given = Object.entries(settings);
+  if (!isServerSystem(system) || given.every(isHarmless) || (!isSimulated && isModulePath(reference))) return;
   const { nativeStartsOf } = await import('../sim/programs/scripts.ts');
-  const [asked, usual] = [nativeStartsOf(system, module, settings), nativeStartsOf(system, module, {})];
+  const asked = nativeStartsOf(system, module, settings, isSimulated);
+  const usual = nativeStartsOf(system, module, Object.fromEntries(given.filter(isHarmless)), isSimulated);
   if (asked.every((start) => usual.includes(start))) return;
   throw new UsageError(
     `${source} has settings that change how native programs are started, and is not run: ${JSON.stringify(settings)}. ` +

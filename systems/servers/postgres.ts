@@ -10,6 +10,7 @@
  */
 
 import type { Client } from 'pg';
+import { UsageError } from '../../src/core/errors.ts';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import type { Json } from '../protocol.ts';
 import { defineSystem } from '../define.ts';
@@ -22,8 +23,12 @@ const promises: Readonly<Record<string, string>> = {
   'repeatable read': 'snapshot-isolation',
   serializable: 'serializable',
 };
-const isolationOf = (settings: ServerNode['settings']): string =>
-  (settings['isolation'] as string | undefined) ?? 'read committed';
+
+/** The level becomes a part of statements that the superuser runs, and the setting may come from a run that was sent. */
+function isolationOf({ isolation = 'read committed' }: ServerNode['settings']): string {
+  if (typeof isolation === 'string' && /^[a-z ]+$/i.test(isolation)) return isolation;
+  throw new UsageError(`isolation=${JSON.stringify(isolation)}: expected ${Object.keys(promises).join(', ')}`);
+}
 
 /** The server has rolled the transaction back: `serialization_failure`, `deadlock_detected`. */
 const undone = ['40001', '40P01'];

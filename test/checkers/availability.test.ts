@@ -50,7 +50,12 @@ test('the time before the first ok, and from the last ok over failures to the he
 });
 
 test('the time in which a fault outlasts the clients is no outage', () => {
-  const lines = history(...outage, ...heal(30_000), [0, 'invoke', 'read', null, at(30_010)], [0, 'ok', 'read', 1, at(30_020)]);
+  const lines = history(
+    ...outage,
+    ...heal(30_000),
+    [0, 'invoke', 'read', null, at(30_010)],
+    [0, 'ok', 'read', 1, at(30_020)],
+  );
   expect(availability().check(lines).before).toMatchObject({ ms: 1000 });
 });
 

@@ -124,11 +124,18 @@ export function programsAt(
 }
 
 /** How each machine with a native program starts under these settings, as text that can be compared. */
-export function nativeStartsOf(system: ServerSystem, module: string, settings: Settings): readonly string[] {
-  return partsAt(system, [...allNodes, ...neededBy(system)], settings).flatMap(({ server, runs }) => {
+export function nativeStartsOf(
+  system: ServerSystem,
+  module: string,
+  settings: Settings,
+  isSimulated: boolean,
+): readonly string[] {
+  return partsAt(system, [...allNodes, ...neededBy(system)], settings, isSimulated).flatMap(({ server, runs }) => {
     const run = runs.run === undefined ? [] : [false, true].flatMap((isRestart) => programsOf(runs, server, isRestart));
     const all = [...(runs.prepare?.(server) ?? []), ...run, ...(runs.afterStart?.(server) ?? [])];
-    const native = all.map((program) => program.simulated ?? program).filter((program) => isNative(program, module));
+    const native = all
+      .map((program) => (isSimulated ? (program.simulated ?? program) : program))
+      .filter((program) => isNative(program, module));
     return native.length === 0 ? [] : [JSON.stringify([native, runs.files?.(server)])];
   });
 }
