@@ -1,116 +1,91 @@
 /**
  * Runs test suites of CPython and Go on Linux and in the simulator. Each test that passes on Linux then passes in the
- * simulator, is refused by name, or differs silently.
+ * simulator, is refused by name, or differs silently. All of it runs in a network namespace that has only the loopback.
  *
- * npm run conformance:linux -- [python:test_os go:sync ...]
+ * npm run conformance:linux -- [python:test_os go:sync ...] [--keep FOLDER [--retry]] [--write docs/linux-system-calls.md]
  *
- * Needs `python3` with its tests (Debian: libpython3-testsuite; PYTHON names another one), `go`, `unshare` and `ip`.
+ * --keep   keeps builds and results in a folder, and takes the results of Linux from there if it has them
+ * --retry  runs only the tests that have not passed according to that folder
+ * --write  replaces the generated tables in this page
+ *
+ * Exits with 1 if fewer than 90 % pass, or if `causes.ts` does not explain a silent difference. Needs `python3` with its
+ * tests (Debian: libpython3-testsuite; PYTHON names another one), `go`, `unshare` and `ip`.
  */
 
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { UsageError } from '../../src/core/errors.ts';
-import { environment, simulated } from '../sim/linux/simulated.ts';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { inSimulator, passedOnLinux } from './compare.ts';
+import { causeOf, countsOf, tablesOf, type Results } from './report.ts';
+import { prepareSuite, suiteNames } from './suites.ts';
 
-const all = [
-  ...['socket', 'selectors', 'threading', 'signal', 'subprocess', 'os'].map((name) => `python:test_${name}`),
-  ...['net', 'os', 'sync', 'time'].map((name) => `go:${name}`),
-];
+const passShareMin = 0.9;
 
-interface Suite {
-  /** The command that runs these tests. Without names it runs all. */
-  command(names: readonly string[]): readonly string[];
-  /** A real folder with the data of the tests. */
-  readonly directory?: string;
-}
-
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    keep: { type: 'string' },
+    retry: { type: 'boolean' },
+    write: { type: 'string' },
+    isolated: { type: 'boolean' },
+  },
+});
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
-const scratch = mkdtempSync(join(tmpdir(), 'clew-suites-'));
-const output = (program: string, ...args: readonly string[]): string =>
-  execFileSync(program, args, { encoding: 'utf8' }).trim();
 
-function pythonSuite(module: string): Suite {
-  const python = output(process.env['PYTHON'] ?? 'python3', '-c', 'import sys; print(sys.executable)');
-  return { command: (names) => [python, '-B', join(import.meta.dirname, 'run_unittest.py'), module, ...names] };
+async function run(name: string, folder: string): Promise<Results> {
+  const suite = prepareSuite(name, folder);
+  const file = join(folder, `${name.replace(':', '-')}.json`);
+  const kept = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Results).outcomes : null;
+  const expected = kept === null ? passedOnLinux(suite) : Object.keys(kept);
+  if (expected.length === 0) throw new Error(`no test of ${name} passes on Linux: is the suite installed?`);
+  const due = expected.filter((test) => values.retry !== true || kept?.[test]?.kind !== 'pass');
+  const results = { name, version: suite.version, outcomes: { ...kept, ...(await inSimulator(suite, due)) } };
+  writeFileSync(file, JSON.stringify(results, null, 1));
+  return results;
 }
 
-function goSuite(name: string): Suite {
-  const folder = mkdtempSync(join(scratch, 'go-'));
-  const [program, directory] = [join(folder, 'suite'), join(folder, 'data')];
-  execFileSync('go', ['test', '-c', '-vet=off', '-o', program, name], { env: { ...process.env, CGO_ENABLED: '0' } });
-  execFileSync('cp', ['-r', join(output('go', 'env', 'GOROOT'), 'src', name), directory]);
-  const flags = ['-test.v', '-test.short', ...(name === 'net' ? ['-external=false'] : [])];
-  const only = (names: readonly string[]): readonly string[] =>
-    names.length === 0 ? [] : [`-test.run=^(${names.join('|')})$`];
-  return { directory, command: (names) => [program, ...flags, ...only(names)] };
-}
-
-const testsIn = (lines: readonly string[], pattern: RegExp): readonly string[] =>
-  lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
-const passedIn = (lines: readonly string[]): readonly string[] => testsIn(lines, /^--- PASS: ([^\s/]+)(?: |$)/);
-
-/** In a network namespace that has only the loopback. */
-function passedOnLinux({ command, directory }: Suite): readonly string[] {
-  const isolated = ['-rn', 'sh', '-c', 'ip link set lo up; exec "$@"', 'sh', ...command([])];
-  const cwd = directory ?? mkdtempSync(join(scratch, 'real-'));
-  const { stdout } = spawnSync('unshare', isolated, { cwd, env: environment, encoding: 'utf8', maxBuffer: 2 ** 28 });
-  return [...new Set(passedIn(stdout.split('\n')))];
-}
-
-async function inSimulator({ command, directory }: Suite, names: readonly string[]) {
-  const lines: string[] = [];
-  const options = {
-    limitS: 900,
-    onLine: (line: string) => void lines.push(line),
-    ...(directory === undefined ? {} : { directory }),
-  };
-  const refused = await simulated(command(names), options).then(
-    ({ usage }) => [...usage.unsupported],
-    (thrown: unknown) => {
-      if (!(thrown instanceof UsageError)) throw thrown;
-      lines.push(thrown.message.split('\n').slice(0, 2).join(' '));
-      return thrown.message.includes('Clew has a bug') ? [] : [thrown.message];
-    },
-  );
-  return { lines, refused };
-}
-
-async function compare(name: string): Promise<readonly [passed: number, refused: number, different: number]> {
-  const [language, part = ''] = name.split(':');
-  const suite = language === 'go' ? goSuite(part) : pythonSuite(part);
-  const expected = passedOnLinux(suite);
-  const passed = new Set<string>();
-  // A test that hangs or crashes ends its run, so the next run begins after it.
-  for (let left = expected; left.length > 0;) {
-    const { lines } = await inSimulator(suite, left);
-    for (const one of passedIn(lines)) passed.add(one);
-    const begun = new Set(testsIn(lines, /^=== RUN +([^\s/]+)$/));
-    left = begun.size === 0 ? [] : left.filter((one) => !begun.has(one));
+async function runAll(folder: string): Promise<boolean> {
+  const all: Results[] = [];
+  let unexplained = 0;
+  for (const name of positionals.length > 0 ? positionals : suiteNames) {
+    const results = await run(name, folder);
+    all.push(results);
+    const { pass, refused, different } = countsOf([results]);
+    say(`${name}: ${pass} pass, ${refused} refused by name, ${different} silently different`);
+    for (const [test, outcome] of Object.entries(results.outcomes)) {
+      if (outcome.kind === 'pass') continue;
+      const cause = causeOf(name, test, outcome);
+      if (cause === null) unexplained++;
+      say(`  ${outcome.kind}: ${test}: ${cause ?? `UNEXPLAINED: ${outcome.output.at(-1)?.trim().slice(0, 200)}`}`);
+    }
   }
-  let [refusedCount, differentCount] = [0, 0];
-  for (const one of expected.filter((test) => !passed.has(test))) {
-    const { lines, refused } = await inSimulator(suite, [one]);
-    if (passedIn(lines).includes(one)) continue;
-    if (refused.length > 0) refusedCount++;
-    else differentCount++;
-    const last =
-      lines.findLast((line) => !/^(?:--- |=== |FAIL|PASS|\s*$)/.test(line)) ?? 'it was skipped, or did not end';
-    say(
-      refused.length > 0
-        ? `  refused: ${one}: ${refused.join(', ')}`
-        : `  different: ${one}: ${last.trim().slice(0, 200)}`,
+  if (values.write !== undefined) {
+    const page = readFileSync(values.write, 'utf8');
+    writeFileSync(
+      values.write,
+      page.replace(/(?<=<!-- generated -->\n)[^]*(?=<!-- end -->)/, () => `\n${tablesOf(all)}\n`),
     );
   }
-  return [expected.length - refusedCount - differentCount, refusedCount, differentCount];
+  const { pass, total } = countsOf(all);
+  say(`${pass} of ${total} pass; ${unexplained} differences have no listed cause`);
+  return unexplained === 0 && pass >= passShareMin * total;
 }
 
-try {
-  for (const name of process.argv.length > 2 ? process.argv.slice(2) : all) {
-    const [passed, refused, different] = await compare(name);
-    say(`${name}: ${passed} pass, ${refused} refused by name, ${different} silently different`);
+if (values.isolated === true) {
+  const folder = resolve(values.keep ?? mkdtempSync(join(tmpdir(), 'clew-suites-')));
+  mkdirSync(folder, { recursive: true });
+  try {
+    process.exitCode = (await runAll(folder)) ? 0 : 1;
+  } finally {
+    if (values.keep === undefined) rmSync(folder, { recursive: true, force: true });
   }
-} finally {
-  rmSync(scratch, { recursive: true, force: true });
+} else {
+  // In the user namespace the tests are root, as in the simulator, but can't change the machine's name or clock.
+  const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--isolated'];
+  const args = ['-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...self];
+  const { status, error } = spawnSync('unshare', args, { stdio: 'inherit' });
+  if (error !== undefined) throw error;
+  process.exitCode = status ?? 1;
 }

@@ -2,6 +2,7 @@
 
 import importlib
 import os
+import socket
 import sys
 import unittest
 
@@ -10,6 +11,10 @@ from test import support
 # No test that needs the Internet, or much time or memory.
 support.use_resources = []
 support.verbose = 0
+
+# A network namespace confines neither vsock, which leads to the hypervisor, nor QRTR. Their tests are then skipped.
+for name in ("AF_VSOCK", "IOCTL_VM_SOCKETS_GET_LOCAL_CID", "AF_QIPCRTR"):
+    vars(socket).pop(name, None)
 
 
 def say(text):
@@ -29,11 +34,11 @@ class Result(unittest.TestResult):
 
     def stopTest(self, test):
         problems = self.failures + self.errors
-        for _, text in problems:
+        for _, text in problems + self.skipped:
             say(text)
         say(f"--- {'FAIL' if problems else 'SKIP' if self.skipped else 'PASS'}: {test.id()}")
 
 
-module, *names = sys.argv[1:]
+module, names = sys.argv[1], set(sys.argv[2:])
 tests = flatten(unittest.defaultTestLoader.loadTestsFromModule(importlib.import_module(f"test.{module}")))
 unittest.TestSuite(test for test in tests if not names or test.id() in names).run(Result())

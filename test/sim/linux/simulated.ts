@@ -1,7 +1,7 @@
 /** Runs one command on a simulated machine, without a system around it. */
 
 import { startLinux } from '../../../src/sim/linux/start.ts';
-import { recordUsage } from '../../../src/sim/linux/usage.ts';
+import { recordUsage, type Usage } from '../../../src/sim/linux/usage.ts';
 import { makeSimulation } from '../../../src/sim/programs/simulation.ts';
 import type { SimulatedHost } from '../../../src/sim/os/host.ts';
 
@@ -11,13 +11,14 @@ export interface SimulatedOptions {
   readonly seed?: number;
   /** A real folder. By default the command starts in an empty one. */
   readonly directory?: string;
-  /** The machine is killed after this much virtual time. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The machine is killed after this much virtual time without a line of output. */
   readonly limitS?: number;
-  readonly onLine?: (line: string) => void;
+  readonly onLine?: (line: string, usage: Usage) => void;
 }
 
 export async function simulated(argv: readonly string[], options: SimulatedOptions = {}) {
-  const { seed = 1, directory = '/work-here', limitS = 3600, onLine } = options;
+  const { seed = 1, directory = '/work-here', env = environment, limitS = 3600, onLine } = options;
   const deployment = { system: { name: 'the test' }, module: '/nowhere/definition.ts' };
   const { world, machines, drive } = makeSimulation({ nodes: ['n1'], seed, deployment } as never);
   const host = machines[0] as SimulatedHost;
@@ -25,12 +26,14 @@ export async function simulated(argv: readonly string[], options: SimulatedOptio
   if (options.directory === undefined) host.disk.mkdir(directory);
   else host.disk.show(directory);
   const lines: string[] = [];
+  let cancelKill = world.time.control(limitS * 1e6, host.kill);
   const line = (text: string): void => {
+    cancelKill();
+    cancelKill = world.time.control(limitS * 1e6, host.kill);
     lines.push(text);
-    onLine?.(text);
+    onLine?.(text, recordUsage(world));
   };
-  const command = { path: argv[0] ?? '', argv, env: environment, directory, uid: 0 };
-  world.time.control(limitS * 1e6, host.kill);
+  const command = { path: argv[0] ?? '', argv, env, directory, uid: 0 };
   try {
     const how = await drive(() => new Promise<string>((exit) => startLinux(world, host, command, { line, exit })));
     return { how, lines, hash: world.hash.digest(), usage: recordUsage(world), host };
