@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../src/core/errors.ts';
+import type { Usage } from '../../src/sim/linux/usage.ts';
 import { simulated } from '../sim/linux/simulated.ts';
 import type { Suite } from './suites.ts';
 
@@ -15,6 +16,8 @@ export interface Outcome {
   /** The end of what a test that did not pass has printed. */
   readonly output: readonly string[];
 }
+
+type OnOutput = (line: string) => void;
 
 /** Subtests count as a part of their test. */
 const beginning = /^=== (?:RUN|CONT|NAME) +([^\s/]+)/;
@@ -35,7 +38,7 @@ export function passedOnLinux({ command, directory, env }: Suite): readonly stri
 }
 
 /** Returns the outcomes of the tests that have ended, and of one that has hung or crashed. */
-async function runOnce({ command, directory, env }: Suite, names: readonly string[]): Promise<Map<string, Outcome>> {
+async function runOnce({ command, directory, env }: Suite, names: readonly string[], onOutput: OnOutput): Promise<Map<string, Outcome>> {
   const outcomes = new Map<string, Outcome>();
   const logs = new Map<string, { readonly refusals: Set<string>; readonly output: string[] }>();
   const logOf = (name: string) => {
@@ -50,13 +53,19 @@ async function runOnce({ command, directory, env }: Suite, names: readonly strin
     outcomes.set(name, hasPassed ? { kind: 'pass', refusals: [], output: [] } : failure);
   };
   let current = '';
-  const onLine = (line: string, { unsupported }: { readonly unsupported: Set<string> }): void => {
-    for (const what of unsupported) logOf(current).refusals.add(what);
+  let recent: readonly string[] = [];
+  let lastUs = -1;
+  const onLine = (line: string, { unsupported }: Usage, nowUs: number): void => {
+    // The lines of one instant come together, after its refusals. These count for each test that ran in it.
+    if (nowUs !== lastUs) [recent, lastUs] = [[...unsupported], nowUs];
     unsupported.clear();
+    const before = current;
+    current = beginning.exec(line)?.[1] ?? current;
+    for (const test of [before, current]) for (const what of recent) logOf(test).refusals.add(what);
     const [, result, name] = ending.exec(line) ?? [];
     if (name !== undefined) end(name, result === 'PASS');
     else if (!line.startsWith('=== ') && line.trim() !== '') logOf(current).output.push(line);
-    current = beginning.exec(line)?.[1] ?? current;
+    onOutput(line);
   };
   const options = { env, limitS: silenceMaxS, onLine, ...(directory === undefined ? {} : { directory }) };
   try {
@@ -74,10 +83,10 @@ async function runOnce({ command, directory, env }: Suite, names: readonly strin
 }
 
 /** Each test has one attempt. One that hangs or crashes ends its run, and the next run has the rest. */
-export async function inSimulator(suite: Suite, names: readonly string[]): Promise<Readonly<Record<string, Outcome>>> {
+export async function inSimulator(suite: Suite, names: readonly string[], onOutput: OnOutput): Promise<Readonly<Record<string, Outcome>>> {
   const outcomes: Record<string, Outcome> = {};
   for (let left = names; left.length > 0; left = left.filter((name) => !(name in outcomes))) {
-    const ended = await runOnce(suite, left);
+    const ended = await runOnce(suite, left, onOutput);
     if (!left.some((name) => ended.has(name))) throw new Error(`the suite ran other tests than ${left.join(', ')}`);
     for (const [name, outcome] of ended) if (left.includes(name)) outcomes[name] = outcome;
   }

@@ -4,7 +4,7 @@
  *
  * npm run conformance:linux -- [python:test_os go:sync ...] [--keep FOLDER [--retry]] [--write docs/linux-system-calls.md]
  *
- * --keep   keeps builds and results in a folder, and takes the results of Linux from there if it has them
+ * --keep   keeps builds, results and output (with Clew's CPU seconds) in a folder, and reuses Linux's results from there
  * --retry  runs only the tests that have not passed according to that folder
  * --write  replaces the generated tables in this page
  *
@@ -13,7 +13,7 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -41,7 +41,11 @@ async function run(name: string, folder: string): Promise<Results> {
   const expected = kept === null ? passedOnLinux(suite) : Object.keys(kept);
   if (expected.length === 0) throw new Error(`no test of ${name} passes on Linux: is the suite installed?`);
   const due = expected.filter((test) => values.retry !== true || kept?.[test]?.kind !== 'pass');
-  const results = { name, version: suite.version, outcomes: { ...kept, ...(await inSimulator(suite, due)) } };
+  const log = file.replace(/json$/, 'log');
+  writeFileSync(log, '');
+  const cpuS = (): string => ((process.cpuUsage().user + process.cpuUsage().system) / 1e6).toFixed(1);
+  const outcomes = await inSimulator(suite, due, (line) => appendFileSync(log, `${cpuS()} ${line}\n`));
+  const results = { name, version: suite.version, outcomes: { ...kept, ...outcomes } };
   writeFileSync(file, JSON.stringify(results, null, 1));
   return results;
 }

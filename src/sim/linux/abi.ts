@@ -72,8 +72,13 @@ export const timespec = (ns: number): Buffer => longs(Math.floor(ns / 1e9), ns %
 export const timeval = (ns: number): Buffer => longs(Math.floor(ns / 1e9), Math.floor((ns % 1e9) / 1000));
 
 /** File names are bytes. Those that are not UTF-8 become lone surrogates, so that they survive the round trip. */
-export const decodeName = (bytes: Buffer): string =>
-  isUtf8(bytes) ? bytes.toString() : String.fromCharCode(...Array.from(bytes, (b) => (b < 128 ? b : 0xdc00 + b)));
+export function decodeName(bytes: Buffer): string {
+  if (isUtf8(bytes)) return bytes.toString();
+  // A name must be the same alone and within a path.
+  const parts = bytes.toString('latin1').split('/');
+  if (parts.length > 1) return parts.map((part) => decodeName(Buffer.from(part, 'latin1'))).join('/');
+  return Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xdc00 + byte)).join('');
+}
 
 export const encodeName = (name: string): Buffer =>
   name.isWellFormed()
@@ -91,17 +96,22 @@ export const O = {
 
 // prettier-ignore
 export const S = {
-  IFMT: 0o170000, IFSOCK: 0o140000, IFLNK: 0o120000, IFREG: 0o100000, IFDIR: 0o40000, IFCHR: 0o20000, IFIFO: 0o10000,
+  IFMT: 0o170000, IFSOCK: 0o140000, IFLNK: 0o120000, IFREG: 0o100000, IFBLK: 0o60000, IFDIR: 0o40000,
+  IFCHR: 0o20000, IFIFO: 0o10000,
 } as const;
 
 export const POLL = { IN: 1, PRI: 2, OUT: 4, ERR: 8, HUP: 0x10, NVAL: 0x20, RDHUP: 0x2000 } as const;
 export const PROT = { READ: 1, WRITE: 2, EXEC: 4 } as const;
-export const AT = { FDCWD: -100, SYMLINK_NOFOLLOW: 0x100, REMOVEDIR: 0x200, SYMLINK_FOLLOW: 0x400, EMPTY_PATH: 0x1000 };
+// prettier-ignore
+export const AT = {
+  FDCWD: -100, SYMLINK_NOFOLLOW: 0x100, REMOVEDIR: 0x200, EACCESS: 0x200, SYMLINK_FOLLOW: 0x400, NO_AUTOMOUNT: 0x800,
+  EMPTY_PATH: 0x1000,
+} as const;
 
 // prettier-ignore
 export const SIG = {
   KILL: 9, SEGV: 11, PIPE: 13, ALRM: 14, CHLD: 17, CONT: 18, STOP: 19, TSTP: 20, TTIN: 21, TTOU: 22, URG: 23,
-  VTALRM: 26, PROF: 27, WINCH: 28, SYS: 31, RTMIN: 32, RTMAX: 64,
+  VTALRM: 26, PROF: 27, WINCH: 28, IO: 29, SYS: 31, RTMIN: 32, RTMAX: 64,
 } as const;
 
 /** What every simulated machine reports, whatever the real one has. */

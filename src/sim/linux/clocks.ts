@@ -8,6 +8,10 @@ export const TIMER_ABSTIME = 1;
 
 /** With its coarse and alarm forms, and `CLOCK_TAI`. */
 const isWallClock = (clock: number): boolean => clock === CLOCK.REALTIME || clock === 5 || clock === 8 || clock === 11;
+export const isCpuClock = (clock: number): boolean =>
+  clock < 0 || clock === CLOCK.PROCESS_CPUTIME || clock === CLOCK.THREAD_CPUTIME;
+/** Computing takes no virtual time, so such a timer would never expire. */
+export const refuseCpuTimer = ({ kernel }: Thread): never => kernel.refuse('a timer of CPU time', 'EINVAL');
 export const checkClock = (clock: number): number => (clock > 11 || clock === 10 ? fail('EINVAL') : clock);
 
 /** A `timespec`, or a `timeval` if `unitNs` is 1000, in nanoseconds after `sinceUs`. */
@@ -21,6 +25,22 @@ export function decodeTime(bytes: Buffer, at = 0, unitNs = 1, sinceUs = 0): numb
 /** An absolute `timespec` on any clock, as a time on the monotonic one. */
 export const decodeDeadline = ({ wallOffsetUs }: Kernel, clock: number, bytes: Buffer, at = 0): number =>
   decodeTime(bytes, at, 1, isWallClock(clock) ? wallOffsetUs : 0);
+
+export interface Timeout {
+  /** On the monotonic clock. */
+  readonly deadlineNs: number;
+}
+
+/** Like `decodeDeadline`, but it moves when the wall clock is set. */
+export function absoluteWait(kernel: Kernel, clock: number, bytes: Buffer): Timeout {
+  const [dueNs, offsetUs] = [decodeDeadline(kernel, clock, bytes), kernel.wallOffsetUs];
+  if (!isWallClock(clock)) return { deadlineNs: dueNs };
+  return {
+    get deadlineNs() {
+      return dueNs - (kernel.wallOffsetUs - offsetUs) * 1000;
+    },
+  };
+}
 
 /** The deadline for a pointer to a relative timeout, which may be null. */
 export const deadlineAfter = ({ kernel, memory }: Thread, address: number, unitNs = 1): number =>
@@ -44,9 +64,9 @@ function cpuTimeNs(thread: Thread, clock: number): number {
   return owner?.cpuNs ?? fail('EINVAL');
 }
 
-function* sleep({ kernel, memory }: Thread, deadlineNs: number, remainingAt: number): Blocking {
-  if ((yield { deadlineNs }) === 'timeout') return 0;
-  memory.writeOptional(remainingAt, timespec(Math.max(0, deadlineNs - kernel.nowNs)));
+function* sleep({ kernel, memory }: Thread, wait: Timeout, remainingAt: number): Blocking {
+  if ((yield wait) === 'timeout') return 0;
+  memory.writeOptional(remainingAt, timespec(Math.max(0, wait.deadlineNs - kernel.nowNs)));
   return E.EINTR;
 }
 
@@ -54,8 +74,7 @@ export const clockCalls: Syscalls = {
   clock_gettime(thread, clock, at) {
     const { kernel, memory } = thread;
     if (isWallClock(checkClock(clock))) return memory.write(at, longs(...wallTime(kernel)));
-    const isCpu = clock < 0 || clock === CLOCK.PROCESS_CPUTIME || clock === CLOCK.THREAD_CPUTIME;
-    return memory.write(at, timespec(isCpu ? cpuTimeNs(thread, clock) : kernel.nowNs));
+    return memory.write(at, timespec(isCpuClock(clock) ? cpuTimeNs(thread, clock) : kernel.nowNs));
   },
   clock_getres({ memory }, clock, at) {
     checkClock(clock);
@@ -71,16 +90,13 @@ export const clockCalls: Syscalls = {
     memory.writeOptional(at, longs(seconds));
     return seconds;
   },
-  // Only the nemesis sets clocks.
-  clock_settime: () => E.EPERM,
-  settimeofday: () => E.EPERM,
   nanosleep: (thread, at, remainingAt) =>
-    sleep(thread, at === 0 ? fail('EFAULT') : deadlineAfter(thread, at), remainingAt),
+    sleep(thread, { deadlineNs: at === 0 ? fail('EFAULT') : deadlineAfter(thread, at) }, remainingAt),
   clock_nanosleep(thread, clock, flags, at, remainingAt) {
     const { kernel, memory } = thread;
     const time = memory.read(at, 16);
-    checkClock(clock);
-    if (has(flags, TIMER_ABSTIME)) return sleep(thread, decodeDeadline(kernel, clock, time), 0);
-    return sleep(thread, kernel.nowNs + decodeTime(time), remainingAt);
+    if (isCpuClock(checkClock(clock))) refuseCpuTimer(thread);
+    if (has(flags, TIMER_ABSTIME)) return sleep(thread, absoluteWait(kernel, clock, time), 0);
+    return sleep(thread, { deadlineNs: kernel.nowNs + decodeTime(time) }, remainingAt);
   },
 };

@@ -1,22 +1,28 @@
 /** The system calls that manage descriptors: `close`, `dup`, `fcntl`, `ioctl` and locks. */
 
-import { E, ERESTARTSYS, fail, getLong, has, ints, longs, O, shorts, struct } from './abi.ts';
+import { E, ERESTARTSYS, fail, getLong, has, ints, longs, O, POLL, shorts, SIG, struct } from './abi.ts';
 import { DiskFile } from './fs/disk-file.ts';
-import { conflictWith, lock, unlock, type Lock } from './fs/locks.ts';
+import { awaited, conflictWith, isDeadlock, lock, unlock, type Lock } from './fs/locks.ts';
+import { delivered } from './io.ts';
 import type { Blocking, Syscalls, Thread } from './kernel.ts';
-import { interfaceIoctl } from './net/interfaces.ts';
+import { socketIoctl } from './net/interfaces.ts';
 import { Socket } from './net/socket.ts';
 import type { OpenFile } from './open-file.ts';
 import { PipeEnd } from './pipes.ts';
+import { sendSignal, SI } from './signals.ts';
 
 // prettier-ignore
 const F = {
-  DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, GETLK: 5, SETLK: 6, SETLKW: 7, SETOWN: 8, GETOWN: 9, OFD_GETLK: 36,
-  OFD_SETLK: 37, OFD_SETLKW: 38, DUPFD_CLOEXEC: 1030, SETPIPE_SZ: 1031, GETPIPE_SZ: 1032, RDLCK: 0, WRLCK: 1, UNLCK: 2,
+  DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, GETLK: 5, SETLK: 6, SETLKW: 7, SETOWN: 8, GETOWN: 9, SETSIG: 10,
+  GETSIG: 11, GETOWN_EX: 16, OFD_GETLK: 36, OFD_SETLK: 37, OFD_SETLKW: 38, DUPFD_CLOEXEC: 1030, SETPIPE_SZ: 1031,
+  GETPIPE_SZ: 1032, SET_RW_HINT: 1036, RDLCK: 0, WRLCK: 1, UNLCK: 2,
 } as const;
 const LOCK = { SH: 1, EX: 2, NB: 4, UN: 8 } as const;
 const FIO = { NREAD: 0x541b, NBIO: 0x5421, NCLEX: 0x5450, CLEX: 0x5451, ASYNC: 0x5452 } as const;
-const CLOSE_RANGE_CLOEXEC = 4;
+const CLOSE_RANGE = { UNSHARE: 2, CLOEXEC: 4 } as const;
+const F_OWNER = { PID: 1, PGRP: 2 } as const;
+const [POLL_IN, POLL_OUT] = [1, 2];
+const commandsForPaths: readonly number[] = [F.DUPFD, F.DUPFD_CLOEXEC, F.GETFD, F.SETFD, F.GETFL];
 const settableFlags = O.APPEND | O.NONBLOCK | O.DIRECT | O.NOATIME;
 
 function dup3({ files }: Thread, fd: number, target: number, flags: number): number {
@@ -31,7 +37,15 @@ function* acquire({ entry }: OpenFile, wanted: Lock, mayBlock: boolean): Blockin
   const isReady = (): boolean => conflictWith(entry, wanted) === undefined;
   if (!isReady()) {
     if (!mayBlock) return E.EAGAIN;
-    if ((yield { isReady }) === 'signal') return ERESTARTSYS;
+    // Linux looks for deadlocks only among POSIX locks.
+    if (wanted.kind === 'range' && wanted.pid !== -1 && isDeadlock(entry, wanted)) return E.EDEADLK;
+    const wait = { entry, wanted };
+    awaited.set(wanted.owner, wait);
+    try {
+      if ((yield { isReady }) === 'signal') return ERESTARTSYS;
+    } finally {
+      if (awaited.get(wanted.owner) === wait) awaited.delete(wanted.owner);
+    }
   }
   lock(entry, wanted);
   return 0;
@@ -60,15 +74,33 @@ function lockRange({ files, memory, process }: Thread, file: OpenFile, command: 
   return acquire(file, wanted, command === F.SETLKW || command === F.OFD_SETLKW);
 }
 
-function refuseSigio({ kernel }: Thread): number {
-  kernel.unsupported('signal-driven I/O (O_ASYNC)', 'EINVAL');
-  return E.EINVAL;
+/** The state of signal-driven I/O. */
+function signallingOf({ kernel }: Thread, fd: number, file: OpenFile): NonNullable<OpenFile['signalling']> {
+  return (file.signalling ??= {
+    owner: 0,
+    signal: 0,
+    send(events) {
+      const { owner, signal } = this;
+      const [code, band] = has(events, POLL.IN) ? [POLL_IN, 0x41] : [POLL_OUT, 0x304];
+      const info = { signal: signal || SIG.IO, code: signal === 0 ? SI.KERNEL : code, fields: longs(band, fd) };
+      for (const one of kernel.processes.values()) if (one.pid === owner || one.pgid === -owner) sendSignal(one, info);
+    },
+  });
+}
+
+/** Only pipes and sockets send SIGIO. */
+function setAsync(thread: Thread, fd: number, file: OpenFile, isOn: boolean): boolean {
+  if (!(file instanceof PipeEnd || file instanceof Socket)) return !isOn;
+  if (isOn) signallingOf(thread, fd, file);
+  file.flags = isOn ? file.flags | O.ASYNC : file.flags & ~O.ASYNC;
+  return true;
 }
 
 function fcntl(thread: Thread, fd: number, command: number, argument: number): number | Blocking {
   const { files, kernel } = thread;
   const descriptor = files.descriptor(fd);
   const [{ file }, value] = [descriptor, argument | 0];
+  if (has(file.flags, O.PATH) && !commandsForPaths.includes(command)) return E.EBADF;
   switch (command) {
     case F.DUPFD:
     case F.DUPFD_CLOEXEC:
@@ -81,7 +113,7 @@ function fcntl(thread: Thread, fd: number, command: number, argument: number): n
     case F.GETFL:
       return file.flags;
     case F.SETFL:
-      if (has(value, O.ASYNC)) return refuseSigio(thread);
+      setAsync(thread, fd, file, has(value, O.ASYNC));
       file.flags = (file.flags & ~settableFlags) | (value & settableFlags);
       return 0;
     case F.GETLK:
@@ -91,30 +123,43 @@ function fcntl(thread: Thread, fd: number, command: number, argument: number): n
     case F.OFD_SETLK:
     case F.OFD_SETLKW:
       return lockRange(thread, file, command, argument);
-    // The owner matters only for SIGIO and SIGURG, which are never sent.
     case F.SETOWN:
+      if (value > 0 && !kernel.processes.has(value)) return E.ESRCH;
+      signallingOf(thread, fd, file).owner = value;
+      return 0;
     case F.GETOWN:
+      return file.signalling?.owner ?? 0;
+    case F.GETOWN_EX: {
+      const owner = file.signalling?.owner ?? 0;
+      return thread.memory.write(argument, ints(owner < 0 ? F_OWNER.PGRP : F_OWNER.PID, Math.abs(owner)));
+    }
+    case F.SETSIG:
+      if (value < 0 || value > SIG.RTMAX) return E.EINVAL;
+      signallingOf(thread, fd, file).signal = value;
+      return 0;
+    case F.GETSIG:
+      return file.signalling?.signal ?? 0;
+    case F.SET_RW_HINT:
       return 0;
     case F.GETPIPE_SZ:
       return files.getAs(fd, PipeEnd, 'EBADF').pipe.capacity;
     case F.SETPIPE_SZ:
-      return (files.getAs(fd, PipeEnd, 'EBADF').pipe.capacity = 2 ** Math.ceil(Math.log2(Math.max(4096, value))));
+      return files.getAs(fd, PipeEnd, 'EBADF').pipe.resize(value >>> 0);
     default:
-      kernel.unsupported(`the fcntl command ${command}`, 'EINVAL');
-      return E.EINVAL;
+      return kernel.refuse(`the fcntl command ${command}`, 'EINVAL');
   }
 }
 
 export const descriptorCalls: Syscalls = {
-  close({ files }, fd) {
-    files.get(fd);
-    files.close(fd);
-    return 0;
+  close(thread, fd) {
+    const file = thread.files.get(fd);
+    thread.files.close(fd);
+    return file.deliveryUs === 0 ? 0 : delivered(thread, file, 0);
   },
   close_range({ files }, first, last, flags) {
-    if (first >>> 0 > last >>> 0) return E.EINVAL;
+    if (first >>> 0 > last >>> 0 || has(flags, ~(CLOSE_RANGE.UNSHARE | CLOSE_RANGE.CLOEXEC))) return E.EINVAL;
     for (const fd of files.numbers().filter((one) => one >= first >>> 0 && one <= last >>> 0)) {
-      if (has(flags, CLOSE_RANGE_CLOEXEC)) files.descriptor(fd).closesOnExec = true;
+      if (has(flags, CLOSE_RANGE.CLOEXEC)) files.descriptor(fd).closesOnExec = true;
       else files.close(fd);
     }
     return 0;
@@ -125,7 +170,7 @@ export const descriptorCalls: Syscalls = {
   dup3,
   fcntl,
   flock({ files, process }, fd, operation) {
-    const file = files.get(fd);
+    const file = files.getOpened(fd);
     const mode = operation & ~LOCK.NB;
     if (mode !== LOCK.SH && mode !== LOCK.EX && mode !== LOCK.UN) return E.EINVAL;
     const wanted: Lock = {
@@ -142,7 +187,7 @@ export const descriptorCalls: Syscalls = {
   },
   ioctl(thread, fd, request, at) {
     const { files, memory } = thread;
-    const file = files.get(fd);
+    const file = files.getOpened(fd);
     switch (request) {
       case FIO.NREAD:
         return memory.write(at, ints(file.readableBytes()));
@@ -154,10 +199,10 @@ export const descriptorCalls: Syscalls = {
         files.descriptor(fd).closesOnExec = request === FIO.CLEX;
         return 0;
       case FIO.ASYNC:
-        return memory.readInt(at) === 0 ? 0 : refuseSigio(thread);
+        return setAsync(thread, fd, file, memory.readInt(at) !== 0) ? 0 : E.ENOTTY;
       default:
         // No file is a terminal.
-        return file instanceof Socket ? interfaceIoctl(thread, request, at) : E.ENOTTY;
+        return file instanceof Socket ? socketIoctl(thread, request, at) : E.ENOTTY;
     }
   },
 };

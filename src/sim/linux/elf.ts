@@ -3,7 +3,6 @@
 import { fail, getLong, has, ints, longs, padded, pageBytes, pageDown, pageUp, PROT, shorts, struct } from './abi.ts';
 import { anonymous, highestAddress, type AddressSpace, type MappedFile } from './address-space.ts';
 import type { Credentials } from './kernel.ts';
-import { stackBytes } from './limits.ts';
 import { REG, Stub } from './stub.ts';
 
 const ET = { EXEC: 2, DYN: 3 } as const;
@@ -107,13 +106,14 @@ export interface Image {
   readonly argv: readonly Buffer[];
   readonly env: readonly Buffer[];
   readonly credentials: Credentials;
+  readonly stackBytes: number;
   /** 16 bytes for `AT_RANDOM`. */
   readonly random: Buffer;
 }
 
 /** The thread in `slot` can then run. */
 export function loadImage(memory: AddressSpace, slot: number, image: Image): void {
-  const { program, interpreter, argv, env, credentials, random } = image;
+  const { program, interpreter, argv, env, credentials, stackBytes, random } = image;
   const base = program.isMovable ? programBase : 0;
   mapSegments(memory, program, base);
   memory.heap = { start: base + program.end, end: base + program.end };

@@ -1,20 +1,22 @@
 /** `execve`. The program gets a fresh address space; no real program is ever executed. */
 
 import { basename } from 'node:path';
-import { AT, decodeName, encodeName, fail, has, S } from './abi.ts';
+import { AT, decodeName, encodeName, fail, has, noBytes, S } from './abi.ts';
 import { AddressSpace } from './address-space.ts';
 import { loadImage, parseElf, type Elf, type Executable } from './elf.ts';
 import { exitThread } from './exit.ts';
 import { Contents } from './fs/contents.ts';
 import { typeOf } from './fs/inodes.ts';
 import { showInstallation } from './fs/installed.ts';
-import { ACCESS, checkAccess, locate, pathOf, walk } from './fs/lookup.ts';
+import { ACCESS, checkAccess, locate, walk } from './fs/lookup.ts';
+import { pathOf } from './fs/parents.ts';
 import { releaseFutexes } from './futex.ts';
 import type { Syscalls, Thread } from './kernel.ts';
+import { stackBytesOf } from './limits.ts';
 import { SIG_IGN } from './signals.ts';
 
 const interpretersMax = 4;
-const argumentBytesMax = 2 ** 21;
+const [argumentBytesMax, stringBytesMax] = [2 ** 21, 2 ** 17];
 
 function openExecutable(thread: Thread, path: string): Executable {
   const { kernel, process } = thread;
@@ -50,8 +52,9 @@ function resolveProgram(
 /** Replaces the program of the thread's process. If it fails, nothing has changed. */
 export function execute(thread: Thread, path: string, given: readonly Buffer[], env: readonly Buffer[]): null {
   const { kernel, process, files } = thread;
+  if ([...given, ...env].some(({ length }) => length >= stringBytesMax)) fail('E2BIG');
   if ([...given, ...env].reduce((sum, { length }) => sum + length + 9, 0) > argumentBytesMax) fail('E2BIG');
-  const [program, argv] = resolveProgram(thread, path, given);
+  const [program, argv] = resolveProgram(thread, path, given.length > 0 ? given : [noBytes]);
   const interpreter = program.interpreter === null ? null : parseElf(openExecutable(thread, program.interpreter));
 
   const memory = new AddressSpace();
@@ -63,6 +66,7 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
       argv,
       env,
       credentials: process.credentials,
+      stackBytes: stackBytesOf(process),
       random: kernel.randomBytes(16),
     });
   } catch (thrown) {
@@ -74,6 +78,8 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
   thread.memory.freeSlot(thread.slot);
   Object.assign(thread, { memory, slot, tid: process.pid, name: basename(path).slice(0, 15) });
   thread.signalStack = { address: 0, size: 0 };
+  const { uids, gids } = process.credentials;
+  process.credentials = { ...process.credentials, uids: [uids[0], uids[1], uids[1]], gids: [gids[0], gids[1], gids[1]] };
   process.program = { path: program.executable.path, argv, env };
   process.actions = process.actions.map((action) => (action?.handler === SIG_IGN ? action : undefined));
   for (const fd of files.numbers()) if (files.descriptor(fd).closesOnExec) files.close(fd);

@@ -3,9 +3,12 @@
 import { E, ERESTARTSYS, fail, has, ints, padded, SIG, timeval } from './abi.ts';
 import { releaseFutexes } from './futex.ts';
 import type { Blocking, Kernel, LinuxProcess, Syscalls, Thread } from './kernel.ts';
+import { PidFile } from './pidfd.ts';
 import { childInfo, continuedStatus, handlerOf, SA, sendSignal, sentBy, SIG_IGN, siginfoOf } from './signals.ts';
 
-const W = { NOHANG: 1, STOPPED: 2, EXITED: 4, CONTINUED: 8, NOWAIT: 0x1000000 } as const;
+const W = { NOHANG: 1, STOPPED: 2, EXITED: 4, CONTINUED: 8, NOWAIT: 0x1000000, THREADS: 0xe0000000 } as const;
+
+const P = { ALL: 0, PID: 1, PIDFD: 3 } as const;
 
 export const rusageOf = (cpuNs: number): Buffer => padded(144, timeval(cpuNs));
 
@@ -26,24 +29,28 @@ export function exitThread(thread: Thread): void {
 
 /** `status` is as for `wait4`. */
 export function exitProcess(kernel: Kernel, process: LinuxProcess, status: number): void {
-  const { files, parent, pid } = process;
+  const { files } = process;
   for (const thread of [...process.threads]) exitThread(thread);
   for (const fd of files.numbers()) files.close(fd);
   for (const action of process.onExec.splice(0)) action();
   process.exitStatus = status;
+  let reaper = process.parent;
+  while (reaper !== null && !reaper.isSubreaper) reaper = reaper.parent;
   for (const child of kernel.processes.values()) {
     if (child.parent !== process) continue;
-    child.parent = null;
-    if (child.exitStatus !== null) kernel.processes.delete(child.pid);
+    child.parent = reaper;
+    if (child.exitStatus !== null) notifyParent(kernel, child, child.exitStatus);
     else sendSignal(child, sentBy(process, child.parentDeathSignal));
   }
-  const isUnwaited =
-    parent === null ||
-    handlerOf(parent, SIG.CHLD) === SIG_IGN ||
-    has(parent.actions[SIG.CHLD]?.flags ?? 0, SA.NOCLDWAIT);
-  if (isUnwaited) kernel.processes.delete(pid);
-  if (parent !== null) sendSignal(parent, childInfo(process, status));
+  notifyParent(kernel, process, status);
   process.onExit?.(status);
+}
+
+function notifyParent(kernel: Kernel, process: LinuxProcess, status: number): void {
+  const { parent } = process;
+  const isIgnored = parent === null || handlerOf(parent, SIG.CHLD) === SIG_IGN;
+  if (isIgnored || has(parent.actions[SIG.CHLD]?.flags ?? 0, SA.NOCLDWAIT)) kernel.processes.delete(process.pid);
+  if (!isIgnored) sendSignal(parent, childInfo(process, status));
 }
 
 /** The change of state that these options wait for; null if the child has none. */
@@ -73,7 +80,10 @@ function* waitForChild(
   const status = statusFor(child, options) as number;
   if (!has(options, W.NOWAIT)) {
     child.jobStatus = null;
-    if (child.exitStatus !== null) kernel.processes.delete(child.pid);
+    if (child.exitStatus !== null) {
+      kernel.processes.delete(child.pid);
+      process.childrenCpuNs += child.cpuNs + child.childrenCpuNs;
+    }
   }
   return [child, status];
 }
@@ -89,6 +99,7 @@ export const exitCalls: Syscalls = {
     return null;
   },
   *wait4(thread, pid, statusAt, options, usageAt) {
+    if (has(options, ~(W.NOHANG | W.STOPPED | W.CONTINUED | W.THREADS))) return E.EINVAL;
     const found = yield* waitForChild(thread, pid, options | W.EXITED);
     if (typeof found === 'number') return found;
     const [child, status] = found;
@@ -98,7 +109,10 @@ export const exitCalls: Syscalls = {
   },
   *waitid(thread, idType, id, infoAt, options, usageAt) {
     if (!has(options, W.EXITED | W.STOPPED | W.CONTINUED)) return E.EINVAL;
-    const found = yield* waitForChild(thread, [-1, id, -id][idType] ?? fail('EINVAL'), options);
+    const pidOf = (fd: number): number => thread.files.getAs(fd, PidFile, 'EBADF').process.pid;
+    const pid = idType === P.PIDFD ? pidOf(id) : ([-1, id, -id][idType] ?? fail('EINVAL'));
+    if (idType !== P.ALL && (id < 0 || (idType === P.PID && id === 0))) return E.EINVAL;
+    const found = yield* waitForChild(thread, pid, options);
     if (typeof found === 'number') return found < 0 ? found : thread.memory.writeOptional(infoAt, Buffer.alloc(28));
     thread.memory.writeOptional(usageAt, rusageOf(found[0].cpuNs));
     return thread.memory.writeOptional(infoAt, siginfoOf(childInfo(...found)).subarray(0, 28));

@@ -1,8 +1,8 @@
 /** Futexes, with priority-inheriting and robust ones. Threads have no priorities, so inheritance changes nothing. */
 
-import { E, ERESTARTSYS, fail, has, ints, resultOf } from './abi.ts';
+import { E, ERESTARTSYS, fail, has, ints, longs, resultOf } from './abi.ts';
 import type { AddressSpace } from './address-space.ts';
-import { CLOCK, deadlineAfter, decodeDeadline } from './clocks.ts';
+import { absoluteWait, CLOCK, deadlineAfter, type Timeout } from './clocks.ts';
 import type { Blocking, Syscalls, Thread } from './kernel.ts';
 
 // prettier-ignore
@@ -53,13 +53,18 @@ function wake(thread: Thread, address: number, count: number, bitset = anyBit): 
   return woken.length;
 }
 
-function* wait({ kernel, memory, tid }: Thread, address: number, bitset: number, deadlineNs: number): Blocking {
+function* wait({ kernel, memory, tid }: Thread, address: number, bitset: number, timeout: Timeout): Blocking {
   const waiters = kernel.subsystem(Waiters);
   const waiter = { tid, key: keyOf(memory, address), bitset };
   waiters.add(waiter);
   try {
-    const wakeup = yield { isReady: () => !waiters.has(waiter), deadlineNs };
-    if (wakeup === 'signal') return deadlineNs === Infinity ? ERESTARTSYS : E.EINTR;
+    const wakeup = yield {
+      isReady: () => !waiters.has(waiter),
+      get deadlineNs() {
+        return timeout.deadlineNs;
+      },
+    };
+    if (wakeup === 'signal') return timeout.deadlineNs === Infinity ? ERESTARTSYS : E.EINTR;
     return wakeup === 'ready' ? 0 : E.ETIMEDOUT;
   } finally {
     waiters.delete(waiter);
@@ -85,7 +90,7 @@ function applyOperation({ memory }: Thread, address: number, encoded: number): b
   return outcomes[(encoded >> 24) & 15] ?? fail('ENOSYS');
 }
 
-function* lockPi(thread: Thread, address: number, deadlineNs: number | null): Blocking {
+function* lockPi(thread: Thread, address: number, timeout: Timeout | null): Blocking {
   const { memory, tid } = thread;
   for (;;) {
     const word = memory.readInt(address);
@@ -93,9 +98,9 @@ function* lockPi(thread: Thread, address: number, deadlineNs: number | null): Bl
     if (owner === tid) return E.EDEADLK;
     const others = waitersAt(thread, address).length > 0 ? FUTEX_WAITERS : 0;
     if (owner === 0) return memory.write(address, ints(tid | others | (word & FUTEX_OWNER_DIED)));
-    if (deadlineNs === null) return E.EAGAIN;
+    if (timeout === null) return E.EAGAIN;
     memory.write(address, ints(word | FUTEX_WAITERS));
-    const result = yield* wait(thread, address, anyBit, deadlineNs);
+    const result = yield* wait(thread, address, anyBit, timeout);
     if ((memory.readInt(address) & FUTEX_TID_MASK) === tid) return 0;
     if (result !== 0) return result;
   }
@@ -110,7 +115,7 @@ function unlockPi(thread: Thread, address: number): number {
   return memory.write(address, ints(next === undefined ? 0 : next.tid | FUTEX_WAITERS));
 }
 
-const robustListMax = 2048;
+const [robustListMax, robustHeadBytes] = [2048, 24];
 
 /** When a thread ends: marks the robust mutexes that it holds, and wakes the thread that joins it. */
 export function releaseFutexes(thread: Thread): void {
@@ -145,14 +150,14 @@ export const futexCalls: Syscalls = {
     const { kernel, memory } = thread;
     const command = operation & ~(FUTEX.PRIVATE | FUTEX.CLOCK_REALTIME);
     const isWall = has(operation, FUTEX.CLOCK_REALTIME) || command === FUTEX.LOCK_PI;
-    const deadline = (): number =>
+    const deadline = (): Timeout =>
       timeoutAt === 0
-        ? Infinity
-        : decodeDeadline(kernel, isWall ? CLOCK.REALTIME : CLOCK.MONOTONIC, memory.read(timeoutAt, 16));
+        ? { deadlineNs: Infinity }
+        : absoluteWait(kernel, isWall ? CLOCK.REALTIME : CLOCK.MONOTONIC, memory.read(timeoutAt, 16));
     const isExpected = (expected: number): boolean => memory.readInt(address) === expected;
     switch (command) {
       case FUTEX.WAIT:
-        return isExpected(value) ? wait(thread, address, anyBit, deadlineAfter(thread, timeoutAt)) : E.EAGAIN;
+        return isExpected(value) ? wait(thread, address, anyBit, { deadlineNs: deadlineAfter(thread, timeoutAt) }) : E.EAGAIN;
       case FUTEX.WAIT_BITSET:
         if (third === 0) return E.EINVAL;
         return isExpected(value) ? wait(thread, address, third, deadline()) : E.EAGAIN;
@@ -176,11 +181,15 @@ export const futexCalls: Syscalls = {
       case FUTEX.UNLOCK_PI:
         return unlockPi(thread, address);
       default:
-        kernel.unsupported(`the futex operation ${command}`, 'ENOSYS');
-        return E.ENOSYS;
+        return kernel.refuse(`the futex operation ${command}`, 'ENOSYS');
     }
   },
-  set_robust_list(thread, address) {
+  get_robust_list({ kernel, memory, tid }, id, at, lengthAt) {
+    const { robustList } = kernel.threads.find((one) => one.tid === (id || tid)) ?? fail('ESRCH');
+    return memory.write(lengthAt, longs(robustHeadBytes)) + memory.write(at, longs(robustList));
+  },
+  set_robust_list(thread, address, length) {
+    if (length !== robustHeadBytes) return E.EINVAL;
     thread.robustList = address;
     return 0;
   },

@@ -1,9 +1,11 @@
 /** Reading and writing, for all kinds of open file. */
 
 import { crc32 } from 'node:zlib';
-import { E, ERESTARTSYS, fail, getLong, has, longs, O, POLL, SIG } from './abi.ts';
+import { E, ERESTARTSYS, fail, getLong, has, O, POLL, SIG } from './abi.ts';
 import { DiskFile } from './fs/disk-file.ts';
+import { Device } from './fs/devices.ts';
 import type { Blocking, Syscalls, Thread } from './kernel.ts';
+import { SOCK, Socket } from './net/socket.ts';
 import type { OpenFile } from './open-file.ts';
 import { sendSignal, sentBy } from './signals.ts';
 import { traceFile } from './tracing.ts';
@@ -13,8 +15,8 @@ export type Vectors = readonly (readonly [address: number, length: number])[];
 
 const IOV_MAX = 1024;
 /** A stream takes less than this at a time, so a longer write is copied in pieces. */
-const pieceBytes = 2 ** 20;
-const RWF = { DSYNC: 2, SYNC: 4 } as const;
+export const pieceBytes = 2 ** 20;
+const RWF = { DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 0x10, ALL: 0x1f } as const;
 
 export function readVectors({ memory }: Thread, address: number, count: number): Vectors {
   if (count < 0 || count > IOV_MAX) fail('EINVAL');
@@ -59,6 +61,7 @@ export function* retrying(
   mayBlock = true,
 ): Blocking {
   let result = attempt();
+  if (result === E.EAGAIN && events === POLL.OUT) file.awaitsRoom = true;
   if (result !== E.EAGAIN || !mayBlock || has(file.flags, O.NONBLOCK)) return result;
   const deadlineNs = kernel.nowNs + file.timeoutNs(events);
   file.retain();
@@ -76,6 +79,27 @@ export function* retrying(
   } finally {
     file.release();
   }
+}
+
+/**
+ * Linux handles a packet on the loopback within the call that sends it, so the peer has it when that call returns. The
+ * simulated loopback takes time, and the sender waits for it.
+ */
+export function* delivered({ kernel }: Thread, file: OpenFile, result: number): Blocking {
+  const { deliveryUs } = file;
+  if (deliveryUs === 0) return result;
+  file.deliveryUs = 0;
+  let isDone = false;
+  kernel.owner.after(deliveryUs, 'loopback', () => {
+    isDone = true;
+    kernel.wake();
+  });
+  yield { isReady: () => isDone, isUninterruptible: true };
+  return result;
+}
+
+export function raiseSigpipe(thread: Thread, result: number): void {
+  if (result === E.EPIPE) sendSignal(thread.process, sentBy(thread.process, SIG.PIPE), thread);
 }
 
 export interface WriteOptions {
@@ -97,61 +121,58 @@ export function* writeStream(thread: Thread, file: OpenFile, vectors: Vectors, o
       () => write(gather(thread, vectors, done, pieceBytes)),
       mayBlock,
     );
-    if (count === E.EPIPE && raisesSigpipe) sendSignal(thread.process, sentBy(thread.process, SIG.PIPE), thread);
-    if (count < 0) return done > 0 ? done : count;
+    const isQuiet = file instanceof Socket && (done > 0 || file.type !== SOCK.STREAM);
+    if (raisesSigpipe && !isQuiet) raiseSigpipe(thread, count);
+    if (count < 0 && done > 0) break;
+    if (count < 0) return count;
     done += count;
   } while (done < total);
-  return done;
+  return file.deliveryUs === 0 ? done : yield* delivered(thread, file, done);
 }
 
-const readable = ({ files }: Thread, fd: number): OpenFile =>
+export const readable = ({ files }: Thread, fd: number): OpenFile =>
   files.get(fd).isReadable ? files.get(fd) : fail('EBADF');
-const writable = ({ files }: Thread, fd: number): OpenFile =>
+export const writable = ({ files }: Thread, fd: number): OpenFile =>
   files.get(fd).isWritable ? files.get(fd) : fail('EBADF');
-const seekable = (file: OpenFile, offset: number): DiskFile =>
+export const seekable = (file: OpenFile, offset: number): DiskFile =>
   offset < 0 ? fail('EINVAL') : file instanceof DiskFile ? file : fail('ESPIPE');
 
-/** `offset` is null for the file's own. */
-function read(thread: Thread, fd: number, vectors: Vectors, offset: number | null = null): number | Blocking {
+/** `offset` is null for the file's own. A device ignores it. */
+function read(thread: Thread, fd: number, vectors: Vectors, offset: number | null = null, flags = 0): number | Blocking {
+  if (offset !== null && !(thread.files.getOpened(fd) instanceof Device)) seekable(thread.files.get(fd), offset);
   const [file, length] = [readable(thread, fd), totalLength(vectors)];
-  if (offset !== null) return scatter(thread, vectors, seekable(file, offset).readAt(offset, length));
-  if (length === 0) return 0;
-  return retrying(thread, file, POLL.IN, () => {
+  if (has(flags, ~RWF.ALL)) return E.EOPNOTSUPP;
+  if (offset !== null && file instanceof DiskFile) return scatter(thread, vectors, file.readAt(offset, length));
+  if (length === 0 && file.entry.kind !== 'directory') return 0;
+  const attempt = (): number => {
     const bytes = file.read(length);
     thread.serving = file.accepted ?? thread.serving;
     return typeof bytes === 'number' ? bytes : scatter(thread, vectors, bytes);
-  });
+  };
+  return retrying(thread, file, POLL.IN, attempt, !has(flags, RWF.NOWAIT));
 }
 
-function* write(thread: Thread, fd: number, vectors: Vectors, offset: number | null = null, flags = 0): Blocking {
-  const file = writable(thread, fd);
-  if (offset === null && !(file instanceof DiskFile))
-    return yield* writeStream(thread, file, vectors, { write: (bytes) => file.write(bytes) });
-  const open = seekable(file, offset ?? 0);
-  const bytes = gather(thread, vectors, 0, totalLength(vectors));
-  const count = offset === null ? open.write(bytes) : open.writeAt(offset, bytes);
+/** Ends a write to a file: with `O_DSYNC` or `O_SYNC`, it waits for the disk. */
+export function* written(thread: Thread, open: DiskFile, count: number, flags = 0): Blocking {
   traceFile(thread, 'writes', open);
   if (!has(open.flags, O.DSYNC) && !has(flags, RWF.DSYNC | RWF.SYNC)) return count;
   return (yield* open.contents.sync(open.entry, !has(open.flags, O.SYNC) && !has(flags, RWF.SYNC))) || count;
 }
 
-/** `sendfile` and `copy_file_range`. The offsets are pointers, or null for those of the files. */
-function* copy(thread: Thread, from: number, fromAt: number, to: number, toAt: number, count: number): Blocking {
-  const { memory } = thread;
-  const [source, target] = [readable(thread, from), writable(thread, to)];
-  if (!(source instanceof DiskFile) || has(target.flags, O.APPEND) || count < 0) return E.EINVAL;
-  const offset = fromAt === 0 ? source.offset : memory.readLong(fromAt);
-  const bytes = Buffer.from(seekable(source, offset).readAt(offset, Math.min(count, pieceBytes)));
-  if (bytes.length === 0) return 0;
-  const targetOffset = toAt === 0 ? 0 : memory.readLong(toAt);
-  const attempt = (): number =>
-    toAt === 0 ? target.write(bytes) : seekable(target, targetOffset).writeAt(targetOffset, bytes);
-  const done = yield* retrying(thread, target, POLL.OUT, attempt);
-  if (done < 0) return done;
-  if (fromAt === 0) source.offset += done;
-  memory.writeOptional(fromAt, longs(offset + done));
-  memory.writeOptional(toAt, longs(targetOffset + done));
-  return done;
+function* write(thread: Thread, fd: number, vectors: Vectors, offset: number | null = null, flags = 0): Blocking {
+  if (offset !== null && !(thread.files.getOpened(fd) instanceof Device)) seekable(thread.files.get(fd), offset);
+  const file = writable(thread, fd);
+  if (has(flags, ~RWF.ALL)) return E.EOPNOTSUPP;
+  if (!(file instanceof DiskFile)) {
+    const put = (bytes: Buffer): number => (file instanceof Socket ? file.send({ bytes }, thread) : file.write(bytes));
+    const options = { write: put, mayBlock: !has(flags, RWF.NOWAIT) };
+    return yield* writeStream(thread, file, vectors, options);
+  }
+  const bytes = gather(thread, vectors, 0, totalLength(vectors));
+  const appends = has(flags, RWF.APPEND);
+  if (appends && offset === null) file.offset = file.size;
+  const count = offset === null ? file.write(bytes) : file.writeAt(appends ? file.size : offset, bytes);
+  return yield* written(thread, file, count, flags);
 }
 
 export const ioCalls: Syscalls = {
@@ -159,16 +180,13 @@ export const ioCalls: Syscalls = {
   readv: (thread, fd, at, count) => read(thread, fd, readVectors(thread, at, count)),
   pread64: (thread, fd, at, length, offset) => read(thread, fd, [[at, length]], offset),
   preadv: (thread, fd, at, count, offset) => read(thread, fd, readVectors(thread, at, count), offset),
-  preadv2: (thread, fd, at, count, offset) =>
-    read(thread, fd, readVectors(thread, at, count), offset === -1 ? null : offset),
+  preadv2: (thread, fd, at, count, offset, _high, flags) =>
+    read(thread, fd, readVectors(thread, at, count), offset === -1 ? null : offset, flags),
   write: (thread, fd, at, length) => write(thread, fd, [[at, length]]),
   writev: (thread, fd, at, count) => write(thread, fd, readVectors(thread, at, count)),
   pwrite64: (thread, fd, at, length, offset) => write(thread, fd, [[at, length]], offset),
   pwritev: (thread, fd, at, count, offset) => write(thread, fd, readVectors(thread, at, count), offset),
   pwritev2: (thread, fd, at, count, offset, _high, flags) =>
     write(thread, fd, readVectors(thread, at, count), offset === -1 ? null : offset, flags),
-  lseek: ({ files }, fd, offset, whence) => files.get(fd).seek(offset, whence),
-  sendfile: (thread, to, from, offsetAt, count) => copy(thread, from, offsetAt, to, 0, count),
-  copy_file_range: (thread, from, fromAt, to, toAt, count) =>
-    thread.files.get(to) instanceof DiskFile ? copy(thread, from, fromAt, to, toAt, count) : E.EINVAL,
+  lseek: ({ files }, fd, offset, whence) => files.getOpened(fd).seek(offset, whence),
 };

@@ -6,6 +6,7 @@
 import type { Directory, Entry, File } from '../os/fs/entries.ts';
 import type { Process } from '../os/process.ts';
 import type { Connection, Host } from '../os/world.ts';
+import { fail, type ErrorName } from './abi.ts';
 import type { AddressSpace } from './address-space.ts';
 import { memoryInode } from './fs/inodes.ts';
 import type { DescriptorTable } from './open-file.ts';
@@ -74,6 +75,8 @@ export interface Inherited {
   pgid: number;
   sid: number;
   nice: number;
+  /** What `sched_setaffinity`, `prctl` and the like have set. It is only remembered. */
+  settings: Readonly<Record<string, number>>;
 }
 
 /** A thread group. */
@@ -93,6 +96,10 @@ export interface LinuxProcess extends Inherited {
   parentDeathSignal: number;
   /** The virtual time that its threads have run. */
   cpuNs: number;
+  /** That of the children that it has waited for. */
+  childrenCpuNs: number;
+  /** `PR_SET_CHILD_SUBREAPER`. */
+  isSubreaper: boolean;
   /** Called once, at the next `execve` or at its exit. */
   readonly onExec: (() => void)[];
   /** For a program that Clew has started. */
@@ -183,7 +190,7 @@ export class Kernel {
     const process: LinuxProcess = {
       ...inherited,
       ...{ pid, parent, threads: [], pending: [], exitStatus: null, isStopped: false, jobStatus: null },
-      ...{ parentDeathSignal: 0, cpuNs: 0, onExec: [] },
+      ...{ parentDeathSignal: 0, cpuNs: 0, childrenCpuNs: 0, isSubreaper: false, onExec: [] },
     };
     this.processes.set(pid, process);
     return process;
@@ -197,5 +204,10 @@ export class Kernel {
   unsupported(what: string, error: string): void {
     this.usage.unsupported.add(`${what} (${error})`);
     this.owner.refusal(what, `which is not simulated: it fails with ${error}`);
+  }
+  /** Like `unsupported`, and ends the current system call with that error. */
+  refuse(what: string, error: ErrorName): never {
+    this.unsupported(what, error);
+    return fail(error);
   }
 }

@@ -10,8 +10,9 @@ import type { Kernel, Syscall, Syscalls, Thread } from './kernel.ts';
 const MAP = { SHARED: 1, PRIVATE: 2, FIXED: 0x10, ANONYMOUS: 0x20, BIT32: 0x40, HUGETLB: 0x40000, FIXED_NOREPLACE: 0x100000 } as const;
 const MREMAP = { MAYMOVE: 1, FIXED: 2 } as const;
 const MADV = { DONTNEED: 4, FREE: 8, REMOVE: 9, WIPEONFORK: 18, LAST: 25 } as const;
-const MS_SYNC = 4;
-const IPC = { PRIVATE: 0, RMID: 0, SET: 1, STAT: 2, CREAT: 0o1000, EXCL: 0o2000 } as const;
+const MS = { ASYNC: 1, INVALIDATE: 2, SYNC: 4 } as const;
+const [PROT_SEM, PROT_GROWSDOWN] = [8, 0x1000000];
+export const IPC = { PRIVATE: 0, RMID: 0, SET: 1, STAT: 2, CREAT: 0o1000, EXCL: 0o2000 } as const;
 const SHM_RDONLY = 0o10000;
 const [readWrite, anyAccess] = [PROT.READ | PROT.WRITE, PROT.READ | PROT.WRITE | PROT.EXEC];
 
@@ -89,6 +90,7 @@ const mremap: Syscall = ({ memory }, address, oldSize, newSize, flags, target) =
 
 interface Segment {
   key: number;
+  isRemoved: boolean;
   readonly size: number;
   readonly file: MemoryFile;
 }
@@ -101,8 +103,18 @@ class Segments extends Map<number, Segment> {
   }
 }
 
-const segmentOf = ({ kernel }: Thread, id: number): Segment => kernel.subsystem(Segments).get(id) ?? fail('EINVAL');
-const succeed: Syscall = () => 0;
+function attachments({ threads }: Kernel, { file }: Segment): number {
+  const spaces = [...new Set(threads.map((one) => one.memory))];
+  return spaces.flatMap(({ mappings }) => mappings.filter((one) => one.file === file && one.offset === 0)).length;
+}
+
+/** A removed segment lasts while it is attached. */
+function segmentOf({ kernel }: Thread, id: number): Segment {
+  const segment = kernel.subsystem(Segments).get(id);
+  return segment === undefined || (segment.isRemoved && attachments(kernel, segment) === 0) ? fail('EINVAL') : segment;
+}
+
+const lockPages: Syscall = ({ memory }, address, length) => (memory.isMapped(address, length) ? 0 : E.ENOMEM);
 
 export const memoryCalls: Syscalls = {
   mmap,
@@ -113,6 +125,7 @@ export const memoryCalls: Syscalls = {
     return 0;
   },
   mprotect(thread, address, length, protection) {
+    if (has(protection, ~(anyAccess | PROT_GROWSDOWN | PROT_SEM))) return E.EINVAL;
     if (length !== 0) thread.memory.protect(address, mappedEnd(thread, address, length), protection & anyAccess);
     return 0;
   },
@@ -126,16 +139,19 @@ export const memoryCalls: Syscalls = {
     return end;
   },
   madvise(thread, address, length, advice) {
-    if (advice < 0 || advice > MADV.LAST || advice === MADV.REMOVE || advice === MADV.WIPEONFORK) return E.EINVAL;
+    if (advice === MADV.REMOVE) thread.kernel.refuse('MADV_REMOVE', 'EINVAL');
+    // Libraries probe for `MADV_WIPEONFORK`.
+    if (advice < 0 || advice > MADV.LAST || [5, 6, 7, MADV.WIPEONFORK].includes(advice)) return E.EINVAL;
     const end = mappedEnd(thread, address, length);
     // After `MADV_FREE` the real kernel would take the pages at a time that the seed does not control.
     if (end > address && (advice === MADV.DONTNEED || advice === MADV.FREE)) thread.memory.discard(address, end);
     return 0;
   },
   *msync(thread, address, length, flags) {
+    if (has(flags, ~(MS.ASYNC | MS.INVALIDATE | MS.SYNC)) || (has(flags, MS.ASYNC) && has(flags, MS.SYNC))) return E.EINVAL;
     const contents = thread.kernel.subsystem(Contents);
     for (const { file, isShared } of thread.memory.within(address, mappedEnd(thread, address, length))) {
-      const entry = isShared && has(flags, MS_SYNC) ? contents.fileBehind(file) : undefined;
+      const entry = isShared && has(flags, MS.SYNC) ? contents.fileBehind(file) : undefined;
       const result = entry === undefined ? 0 : yield* contents.sync(entry, true);
       if (result !== 0) return result;
     }
@@ -144,11 +160,11 @@ export const memoryCalls: Syscalls = {
   mincore: (thread, address, length, at) =>
     thread.memory.write(at, Buffer.alloc((mappedEnd(thread, address, length) - address) / pageBytes, 1)),
   // Nothing is ever swapped out, and only one thread runs at a time.
-  mlock: succeed,
-  mlock2: succeed,
-  munlock: succeed,
-  mlockall: succeed,
-  munlockall: succeed,
+  mlock: lockPages,
+  mlock2: lockPages,
+  munlock: lockPages,
+  mlockall: (_thread, flags) => (flags === 0 || has(flags, ~7) ? E.EINVAL : 0),
+  munlockall: () => 0,
   membarrier: (_thread, command) => (command === 0 ? 0x7f : 0),
 
   shmget({ kernel }, key, size, flags) {
@@ -160,7 +176,7 @@ export const memoryCalls: Syscalls = {
     }
     if (key !== IPC.PRIVATE && !has(flags, IPC.CREAT)) return E.ENOENT;
     if (size <= 0) return E.EINVAL;
-    segments.set(segments.nextId, { key, size, file: new MemoryFile(kernel, pageUp(size)) });
+    segments.set(segments.nextId, { key, size, isRemoved: false, file: new MemoryFile(kernel, pageUp(size)) });
     return segments.nextId++;
   },
   shmat(thread, id, address, flags) {
@@ -178,11 +194,11 @@ export const memoryCalls: Syscalls = {
   },
   shmctl(thread, id, command, at) {
     const { kernel, memory, process } = thread;
-    const { key, size, file } = segmentOf(thread, id);
-    if (command === IPC.RMID) segmentOf(thread, id).key = IPC.PRIVATE;
+    const segment = segmentOf(thread, id);
+    const { key, size } = segment;
+    if (command === IPC.RMID) [segment.key, segment.isRemoved] = [IPC.PRIVATE, true];
     if (command !== IPC.STAT) return command === IPC.RMID || command === IPC.SET ? 0 : E.EINVAL;
-    const spaces = [...new Set(kernel.threads.map((one) => one.memory))];
-    const attached = spaces.flatMap(({ mappings }) => mappings.filter((one) => one.file === file)).length;
+    const attached = attachments(kernel, segment);
     const [uid, gid] = [process.credentials.uids[1], process.credentials.gids[1]];
     return memory.write(
       at,

@@ -16,6 +16,12 @@ export class OpenFile {
   readonly isPollable: boolean = true;
   /** The connection, if this is a socket that a listener has accepted. */
   accepted: Connection | null = null;
+  /** The time that the loopback needs for what the current call has sent. See `delivered`. */
+  deliveryUs = 0;
+  /** `F_SETOWN` and `F_SETSIG`, and the function that sends this signal while the file has `O_ASYNC`. */
+  signalling: { owner: number; signal: number; send(events: number): void } | null = null;
+  /** A write has found no room, and none has come since. */
+  awaitsRoom = false;
   #references = 0;
   #readEvents = 0;
   #writeEvents = 0;
@@ -64,6 +70,9 @@ export class OpenFile {
   notify(events: number = POLL.IN | POLL.OUT): void {
     if (has(events, POLL.IN)) this.#readEvents++;
     if (has(events, POLL.OUT)) this.#writeEvents++;
+    const signalled = this.awaitsRoom ? events : events & ~POLL.OUT;
+    if (has(events, POLL.OUT)) this.awaitsRoom = false;
+    if (has(this.flags, O.ASYNC) && signalled !== 0) this.signalling?.send(signalled);
   }
   /** Grows with each edge that matters to a waiter for these events. */
   edges(events: number): number {
@@ -80,6 +89,10 @@ export class OpenFile {
     this.close();
   }
 }
+
+/** The flags that most calls take for a new descriptor. */
+export const checkCreationFlags = (flags: number): number =>
+  has(flags, ~(O.CLOEXEC | O.NONBLOCK)) ? fail('EINVAL') : flags;
 
 interface Descriptor {
   readonly file: OpenFile;
@@ -122,9 +135,14 @@ export class DescriptorTable {
   get(fd: number): OpenFile {
     return this.descriptor(fd).file;
   }
+  /** For the calls that take no descriptor with `O_PATH`. */
+  getOpened(fd: number): OpenFile {
+    const file = this.get(fd);
+    return has(file.flags, O.PATH) ? fail('EBADF') : file;
+  }
   /** Fails with `otherwise` if the file is of another class. */
   getAs<Kind>(fd: number, kind: abstract new (...args: never[]) => Kind, otherwise: ErrorName): Kind {
-    const file = this.get(fd);
+    const file = this.getOpened(fd);
     return file instanceof kind ? file : fail(otherwise);
   }
   close(fd: number): void {
@@ -132,7 +150,7 @@ export class DescriptorTable {
     if (file === undefined) return;
     this.#all[fd] = undefined;
     // Closing any descriptor of a file drops the process's POSIX locks on it.
-    unlockAll(file.entry, this);
+    if (!has(file.flags, O.PATH)) unlockAll(file.entry, this);
     file.release();
   }
 }

@@ -3,9 +3,11 @@
 import type { Entry } from '../os/fs/entries.ts';
 import { E, has, ints, noBytes, O, POLL, S, unsignedLong } from './abi.ts';
 import type { Kernel, Syscalls, Thread } from './kernel.ts';
-import { ByteQueue, OpenFile } from './open-file.ts';
+import { ByteQueue, checkCreationFlags, OpenFile } from './open-file.ts';
 
 const PIPE_BUF = 4096;
+/** `fs.pipe-max-size`. */
+const capacityMax = 2 ** 20;
 
 export class Pipe {
   readonly queue = new ByteQueue();
@@ -14,6 +16,15 @@ export class Pipe {
   readonly writers = new Set<OpenFile>();
   /** How often each end was opened. Opening a FIFO waits for the other end. */
   readonly opened = { readers: 0, writers: 0 };
+
+  /** `F_SETPIPE_SZ`. */
+  resize(bytes: number): number {
+    if (bytes > capacityMax) return bytes > 2 ** 31 ? E.EINVAL : E.EPERM;
+    const capacity = 2 ** Math.ceil(Math.log2(Math.max(PIPE_BUF, bytes)));
+    if (capacity < this.queue.length) return E.EBUSY;
+    for (const writer of this.writers) writer.notify(POLL.OUT);
+    return (this.capacity = capacity);
+  }
 }
 
 const pipes = new WeakMap<Entry, Pipe>();
@@ -103,7 +114,8 @@ export function addPair({ files, memory }: Thread, pair: readonly OpenFile[], at
 }
 
 function pipe(thread: Thread, at: number, flags: number): number {
-  if (has(flags, ~(O.CLOEXEC | O.NONBLOCK))) return E.EINVAL;
+  if (has(flags, O.DIRECT)) thread.kernel.refuse('a pipe with O_DIRECT', 'EINVAL');
+  checkCreationFlags(flags);
   const entry = thread.kernel.newInode(S.IFIFO | 0o600);
   return addPair(thread, [new PipeEnd(entry, O.RDONLY), new PipeEnd(entry, O.WRONLY)], at, flags);
 }
@@ -112,5 +124,6 @@ export const pipeCalls: Syscalls = {
   pipe: (thread, at) => pipe(thread, at, 0),
   pipe2: pipe,
   eventfd: ({ kernel, files }, count) => files.add(new EventFile(kernel, count, 0)),
-  eventfd2: ({ kernel, files }, count, flags) => files.add(new EventFile(kernel, count, flags), flags),
+  eventfd2: ({ kernel, files }, count, flags) =>
+    files.add(new EventFile(kernel, count, flags), checkCreationFlags(flags & ~EFD_SEMAPHORE)),
 };

@@ -1,6 +1,6 @@
 /** `poll`, `select` and epoll. */
 
-import { E, fail, has, ints, O, POLL, struct, timespec, timeval } from './abi.ts';
+import { E, fail, has, ints, longs, O, POLL, struct, timespec, timeval } from './abi.ts';
 import { deadlineAfter, deadlineAfterMs } from './clocks.ts';
 import type { Blocking, Kernel, Syscalls, Thread } from './kernel.ts';
 import { OpenFile } from './open-file.ts';
@@ -78,6 +78,9 @@ function* counting(
   call: (deadlineNs: number) => Blocking,
 ): Blocking {
   const { kernel, memory } = thread;
+  // `select` takes microseconds beyond a second.
+  const excessS = unitNs === 1 || timeoutAt === 0 ? 0 : Math.max(0, Math.floor(memory.readLong(timeoutAt + 8) / 1e6));
+  if (excessS > 0) memory.write(timeoutAt, longs(memory.readLong(timeoutAt) + excessS, memory.readLong(timeoutAt + 8) % 1e6));
   const deadlineNs = deadlineAfter(thread, timeoutAt, unitNs);
   const result = yield* call(deadlineNs);
   if (timeoutAt !== 0)

@@ -1,8 +1,9 @@
 /** The system calls that create processes and threads, and those for their ids and attributes. */
 
-import { cString, E, fail, hardware, has, ints, longs, padded, SIG, timespec } from './abi.ts';
+import { cString, E, fail, has, ints, longs, O, padded, SIG } from './abi.ts';
 import { rusageOf } from './exit.ts';
-import { Thread, type Blocking, type LinuxProcess, type Syscall, type Syscalls } from './kernel.ts';
+import { Thread, type Blocking, type LinuxProcess, type Syscalls } from './kernel.ts';
+import { PidFile } from './pidfd.ts';
 import { REG } from './stub.ts';
 
 // prettier-ignore
@@ -12,15 +13,24 @@ const CLONE = {
 } as const;
 // prettier-ignore
 const PR = {
-  SET_PDEATHSIG: 1, GET_PDEATHSIG: 2, GET_DUMPABLE: 3, SET_DUMPABLE: 4, SET_KEEPCAPS: 8, SET_NAME: 15, GET_NAME: 16,
-  SET_TIMERSLACK: 29, SET_NO_NEW_PRIVS: 38, SET_THP_DISABLE: 41,
+  SET_PDEATHSIG: 1, GET_PDEATHSIG: 2, SET_NAME: 15, GET_NAME: 16, SET_SECCOMP: 22, CAPBSET_READ: 23,
+  SET_CHILD_SUBREAPER: 36, GET_CHILD_SUBREAPER: 37,
 } as const;
+/** Settings of `prctl` without an effect here. */
+const prctlSettings = [
+  { name: 'dumpable', get: 3, set: 4, initial: 1 },
+  { name: 'keepcaps', get: 7, set: 8, initial: 0 },
+  { name: 'timerslack', get: 30, set: 29, initial: 50_000 },
+  { name: 'no_new_privs', get: 39, set: 38, initial: 0 },
+  { name: 'thp_disable', get: 42, set: 41, initial: 0 },
+] as const;
+const CAP_LAST_CAP = 40;
 const ARCH = { SET_FS: 0x1002, GET_FS: 0x1003 } as const;
 const RUSAGE = { CHILDREN: -1, THREAD: 1 } as const;
 
 function forkProcess({ kernel, process }: Thread, flags: number): LinuxProcess {
-  const { directory, umask, credentials, program, actions, limits, pgid, sid, nice, files } = process;
-  const inherited = { directory, umask, credentials, program, limits, pgid, sid, nice };
+  const { directory, umask, credentials, program, actions, limits, pgid, sid, nice, settings, files } = process;
+  const inherited = { directory, umask, credentials, program, limits, pgid, sid, nice, settings };
   const parent = has(flags, CLONE.PARENT) ? process.parent : process;
   return kernel.addProcess(parent, { ...inherited, actions: [...actions], files: files.copy() });
 }
@@ -32,13 +42,14 @@ function* clone(thread: Thread, flags: number, stack = 0, parentTidAt = 0, child
     kernel.unsupported('clone with namespaces, or with descriptors that are not those of its process', 'EINVAL');
     return E.EINVAL;
   }
-  // Go probes for pidfds this way.
-  if (has(flags, CLONE.PIDFD) || (isThread && !has(flags, CLONE.VM))) return E.EINVAL;
+  if (isThread && (has(flags, CLONE.PIDFD) || !has(flags, CLONE.VM))) return E.EINVAL;
+  if (has(flags, CLONE.PIDFD)) thread.memory.write(parentTidAt, ints(thread.files.nextFree()));
   const memory = has(flags, CLONE.VM) ? thread.memory : thread.memory.fork(thread.slot);
   const slot = has(flags, CLONE.VM) ? memory.allocateSlot(thread.slot) : thread.slot;
   const process = isThread ? thread.process : forkProcess(thread, flags);
   const child = new Thread(kernel, process, isThread ? kernel.nextPid() : process.pid, memory, slot);
   const { tid } = child;
+  if (has(flags, CLONE.PIDFD)) thread.files.add(new PidFile(kernel, process), O.CLOEXEC);
   Object.assign(child, { result: 0, name: thread.name, blocked: thread.blocked });
   if (!has(flags, CLONE.VM) || has(flags, CLONE.VFORK)) child.signalStack = thread.signalStack;
   if (stack !== 0) memory.setRegister(slot, REG.rsp, stack);
@@ -55,16 +66,47 @@ function* clone(thread: Thread, flags: number, stack = 0, parentTidAt = 0, child
 }
 
 /** 0 is the caller. The id of a thread stands for its process. */
-const processOf = ({ kernel, process }: Thread, id: number): LinuxProcess =>
+export const processOf = ({ kernel, process }: Thread, id: number): LinuxProcess =>
   id === 0
     ? process
     : (kernel.processes.get(id) ?? kernel.threads.find(({ tid }) => tid === id)?.process ?? fail('ESRCH'));
 
-/** Accepted for any existing process, and without effect: the seed schedules all threads. */
-const schedulingHint: Syscall = (thread, pid) => {
-  processOf(thread, pid);
+export function remember(process: LinuxProcess, name: string, value: number): 0 {
+  process.settings = { ...process.settings, [name]: value };
   return 0;
-};
+}
+
+function prctl(thread: Thread, operation: number, argument: number): number {
+  const { kernel, memory, process } = thread;
+  const setting = prctlSettings.find(({ get, set }) => operation === get || operation === set);
+  if (operation === setting?.get) return process.settings[setting.name] ?? setting.initial;
+  if (setting !== undefined) return remember(process, setting.name, argument);
+  switch (operation) {
+    case PR.SET_PDEATHSIG:
+      if (argument < 0 || argument > SIG.RTMAX) return E.EINVAL;
+      process.parentDeathSignal = argument;
+      return 0;
+    case PR.GET_PDEATHSIG:
+      return memory.write(argument, ints(process.parentDeathSignal));
+    case PR.SET_NAME:
+      thread.name = memory.readString(argument).slice(0, 15);
+      return 0;
+    case PR.GET_NAME:
+      return memory.write(argument, padded(16, cString(thread.name)));
+    case PR.SET_CHILD_SUBREAPER:
+      process.isSubreaper = argument !== 0;
+      return 0;
+    case PR.GET_CHILD_SUBREAPER:
+      return memory.write(argument, ints(Number(process.isSubreaper)));
+    case PR.CAPBSET_READ:
+      return argument < 0 || argument > CAP_LAST_CAP ? E.EINVAL : 1;
+    case PR.SET_SECCOMP:
+      return kernel.refuse('seccomp', 'EINVAL');
+    default:
+      // As on a kernel that was built without the feature.
+      return E.EINVAL;
+  }
+}
 
 export const processCalls: Syscalls = {
   clone,
@@ -94,59 +136,18 @@ export const processCalls: Syscalls = {
     memory.setRegister(slot, REG.fsBase, address);
     return 0;
   },
-  prctl(thread, operation, argument) {
-    const { memory, process } = thread;
-    switch (operation) {
-      case PR.SET_PDEATHSIG:
-        if (argument < 0 || argument > SIG.RTMAX) return E.EINVAL;
-        process.parentDeathSignal = argument;
-        return 0;
-      case PR.GET_PDEATHSIG:
-        return memory.write(argument, ints(process.parentDeathSignal));
-      case PR.SET_NAME:
-        thread.name = memory.readString(argument).slice(0, 15);
-        return 0;
-      case PR.GET_NAME:
-        return memory.write(argument, padded(16, cString(thread.name)));
-      case PR.GET_DUMPABLE:
-        return 1;
-      case PR.SET_DUMPABLE:
-      case PR.SET_KEEPCAPS:
-      case PR.SET_TIMERSLACK:
-      case PR.SET_NO_NEW_PRIVS:
-      case PR.SET_THP_DISABLE:
-        return 0;
-      default:
-        // As on a kernel that was built without the feature.
-        return E.EINVAL;
-    }
-  },
+  prctl,
   getrusage({ memory, process, cpuNs }, who, at) {
     if (who < RUSAGE.CHILDREN || who > RUSAGE.THREAD) return E.EINVAL;
-    return memory.write(at, rusageOf(who === RUSAGE.CHILDREN ? 0 : who === RUSAGE.THREAD ? cpuNs : process.cpuNs));
+    return memory.write(at, rusageOf(who === RUSAGE.CHILDREN ? process.childrenCpuNs : who === RUSAGE.THREAD ? cpuNs : process.cpuNs));
   },
   times({ kernel, memory, process }, at) {
-    memory.writeOptional(at, longs(Math.floor(process.cpuNs / 1e7), 0, 0, 0));
+    memory.writeOptional(at, longs(Math.floor(process.cpuNs / 1e7), 0, Math.floor(process.childrenCpuNs / 1e7), 0));
     return Math.floor(kernel.nowNs / 1e7);
   },
-  getpriority: (thread, _which, pid) => 20 - processOf(thread, pid).nice,
-  setpriority(thread, _which, pid, nice) {
-    processOf(thread, pid).nice = Math.max(-20, Math.min(19, nice));
-    return 0;
+  personality({ process }, persona) {
+    const old = process.settings['personality'] ?? 0;
+    if (persona !== -1) remember(process, 'personality', persona);
+    return old;
   },
-  sched_getaffinity(thread, pid, size, at) {
-    processOf(thread, pid);
-    return size < 8 ? E.EINVAL : thread.memory.write(at, longs(2 ** hardware.processors - 1)) + 8;
-  },
-  sched_setaffinity: schedulingHint,
-  sched_setscheduler: schedulingHint,
-  sched_getscheduler: schedulingHint,
-  sched_setparam: schedulingHint,
-  sched_getparam: ({ memory }, _pid, at) => memory.write(at, ints(0)),
-  sched_get_priority_max: (_thread, policy) => (policy === 1 || policy === 2 ? 99 : 0),
-  sched_get_priority_min: (_thread, policy) => (policy === 1 || policy === 2 ? 1 : 0),
-  sched_rr_get_interval: ({ memory }, _pid, at) => memory.write(at, timespec(4e6)),
-  // The scheduler acts on it.
-  sched_yield: () => 0,
-  getcpu: ({ memory }, cpuAt, nodeAt) => memory.writeOptional(cpuAt, ints(0)) + memory.writeOptional(nodeAt, ints(0)),
 };

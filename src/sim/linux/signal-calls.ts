@@ -1,20 +1,18 @@
 /** The system calls for signals. */
 
-import { E, fail, getLong, has, ints, longs, O, padded, POLL, SIG, struct, unsignedLong } from './abi.ts';
+import { E, fail, getLong, ints, longs, O, padded, POLL, SIG, struct, unsignedLong } from './abi.ts';
 import { deadlineAfter } from './clocks.ts';
 import type { Blocking, Kernel, LinuxProcess, SignalInfo, Syscalls, Thread } from './kernel.ts';
-import { OpenFile } from './open-file.ts';
+import { checkCreationFlags, OpenFile } from './open-file.ts';
 import { isOnSignalStack, signalStackOf, sigreturn } from './signal-frames.ts';
 import * as signals from './signals.ts';
 import { REG } from './stub.ts';
 
-const { SI, dequeue, pendingIn, readMask, sendSignal, sentBy } = signals;
+const { SI, checkSignal: checked, dequeue, pendingIn, readInfo, readMask, sentBy, signalProcess } = signals;
 
 const SS_DISABLE = 2;
 const MINSIGSTKSZ = 2048;
 const signalfdInfoBytes = 128;
-
-const checked = (signal: number): number => (signal < 0 || signal > SIG.RTMAX ? fail('EINVAL') : signal);
 
 /** Reads the signals of the process that made it. */
 class SignalFile extends OpenFile {
@@ -55,21 +53,15 @@ class SignalFile extends OpenFile {
 function signalfd(thread: Thread, fd: number, maskAt: number, flags: number): number {
   const { kernel, process, files } = thread;
   const file = fd === -1 ? new SignalFile(kernel, process) : files.getAs(fd, SignalFile, 'EINVAL');
+  checkCreationFlags(flags);
   file.mask = readMask(thread, maskAt);
   return fd === -1 ? files.add(file, flags) : fd;
 }
 
-function signalThread({ kernel }: Thread, pid: number | null, tid: number, info: SignalInfo): number {
+function signalThread(thread: Thread, pid: number | null, tid: number, info: SignalInfo): number {
   if (tid <= 0 || (pid !== null && pid <= 0)) return E.EINVAL;
-  const target = kernel.threads.find((one) => one.tid === tid && (pid === null || one.process.pid === pid));
-  if (target === undefined) return E.ESRCH;
-  sendSignal(target.process, info, target);
-  return 0;
-}
-
-function readInfo({ memory }: Thread, signal: number, address: number): SignalInfo {
-  const bytes = memory.read(address, 48);
-  return { signal: checked(signal), code: bytes.readInt32LE(8), fields: bytes.subarray(16) };
+  const target = thread.kernel.threads.find((one) => one.tid === tid && (pid === null || one.process.pid === pid));
+  return target === undefined ? E.ESRCH : signalProcess(thread, target.process, info, target);
 }
 
 function* pause(): Blocking {
@@ -93,7 +85,8 @@ export const signalCalls: Syscalls = {
     }
     return memory.writeOptional(oldAt, struct(longs(handler, flags, restorer), unsignedLong(mask)));
   },
-  rt_sigprocmask(thread, how, at, oldAt) {
+  rt_sigprocmask(thread, how, at, oldAt, maskBytes) {
+    if (maskBytes !== 8) return E.EINVAL;
     const old = thread.blocked;
     if (at !== 0) {
       const mask = readMask(thread, at);
@@ -111,7 +104,9 @@ export const signalCalls: Syscalls = {
     const old = signalStackOf(thread, rsp);
     if (at !== 0) {
       const bytes = memory.read(at, 24);
-      const isDisabled = has(bytes.readInt32LE(8), SS_DISABLE);
+      const mode = bytes.readInt32LE(8) & 0x7fffffff;
+      const isDisabled = mode === SS_DISABLE;
+      if (mode > SS_DISABLE) return E.EINVAL;
       if (isOnSignalStack(thread, rsp)) return E.EPERM;
       if (!isDisabled && getLong(bytes, 16) < MINSIGSTKSZ) return E.ENOMEM;
       thread.signalStack = isDisabled ? { address: 0, size: 0 } : { address: getLong(bytes), size: getLong(bytes, 16) };
@@ -135,24 +130,22 @@ export const signalCalls: Syscalls = {
   },
   signalfd: (thread, fd, maskAt) => signalfd(thread, fd, maskAt, 0),
   signalfd4: (thread, fd, maskAt, _size, flags) => signalfd(thread, fd, maskAt, flags),
-  kill({ kernel, process }, pid, signal) {
+  kill(thread, pid, signal) {
+    const { kernel, process } = thread;
     const matches = (other: LinuxProcess): boolean => {
       if (pid > 0) return other.pid === pid || other.threads.some(({ tid }) => tid === pid);
       return pid === -1 ? other !== process : other.pgid === (pid === 0 ? process.pgid : -pid);
     };
     const targets = [...kernel.processes.values()].filter(matches);
     // Init exists, and ignores all signals.
-    if (targets.length === 0) return pid === 1 ? 0 : E.ESRCH;
-    for (const target of targets) sendSignal(target, sentBy(process, checked(signal)));
-    return 0;
+    if (targets.length === 0) return pid !== 1 ? E.ESRCH : process.credentials.uids[1] === 0 ? 0 : E.EPERM;
+    return Math.max(...targets.map((target) => signalProcess(thread, target, sentBy(process, checked(signal)))));
   },
   tkill: (thread, tid, signal) => signalThread(thread, null, tid, sentBy(thread.process, checked(signal), SI.TKILL)),
   tgkill: (thread, pid, tid, signal) =>
     signalThread(thread, pid, tid, sentBy(thread.process, checked(signal), SI.TKILL)),
-  rt_sigqueueinfo(thread, pid, signal, infoAt) {
-    sendSignal(thread.kernel.processes.get(pid) ?? fail('ESRCH'), readInfo(thread, signal, infoAt));
-    return 0;
-  },
+  rt_sigqueueinfo: (thread, pid, signal, infoAt) =>
+    signalProcess(thread, thread.kernel.processes.get(pid) ?? fail('ESRCH'), readInfo(thread, signal, infoAt)),
   rt_tgsigqueueinfo: (thread, pid, tid, signal, infoAt) =>
     signalThread(thread, pid, tid, readInfo(thread, signal, infoAt)),
 };

@@ -1,6 +1,6 @@
 /** Sending signals, and which thread takes one. No signal is real. `signal-frames.ts` runs the handlers. */
 
-import { has, ints, padded, SIG } from './abi.ts';
+import { E, fail, has, ints, padded, SIG } from './abi.ts';
 import type { LinuxProcess, SignalInfo, Thread } from './kernel.ts';
 
 export const [SIG_DFL, SIG_IGN] = [0, 1];
@@ -82,6 +82,23 @@ export function sendSignal(process: LinuxProcess, info: SignalInfo, thread?: Thr
   const target = thread ?? process;
   if (signal < SIG.RTMIN && target.pending.some((one) => one.signal === signal)) return;
   target.pending = [...target.pending, info].toSorted((a, b) => a.signal - b.signal);
+}
+
+export const checkSignal = (signal: number): number => (signal < 0 || signal > SIG.RTMAX ? fail('EINVAL') : signal);
+
+export function readInfo({ memory }: Thread, signal: number, address: number): SignalInfo {
+  const bytes = memory.read(address, 48);
+  return { signal: checkSignal(signal), code: bytes.readInt32LE(8), fields: bytes.subarray(16) };
+}
+
+/** Like `sendSignal`, for a signal from a program, which needs the permission. */
+export function signalProcess({ process }: Thread, target: LinuxProcess, info: SignalInfo, thread?: Thread): number {
+  const [[real, effective], [targetReal, , targetSaved]] = [process.credentials.uids, target.credentials.uids];
+  const isSameUser = [real, effective].some((uid) => uid === targetReal || uid === targetSaved);
+  const continues = info.signal === SIG.CONT && process.sid === target.sid;
+  if (effective !== 0 && !isSameUser && !continues && target !== process) return E.EPERM;
+  sendSignal(target, info, thread);
+  return 0;
 }
 
 export const isKilled = ({ pending }: Thread): boolean => pending[0]?.signal === SIG.KILL;

@@ -5,7 +5,9 @@ import { clockCalls } from './clocks.ts';
 import { descriptorCalls } from './descriptor-calls.ts';
 import { execCalls } from './exec.ts';
 import { exitCalls } from './exit.ts';
+import { attributeCalls } from './fs/attributes.ts';
 import { inodeCalls } from './fs/inode-calls.ts';
+import { inotifyCalls } from './fs/inotify.ts';
 import { pathCalls } from './fs/path-calls.ts';
 import { futexCalls } from './futex.ts';
 import { ioCalls } from './io.ts';
@@ -13,10 +15,14 @@ import type { Syscall, Syscalls } from './kernel.ts';
 import { limitCalls } from './limits.ts';
 import { memoryCalls } from './memory-calls.ts';
 import { socketCalls } from './net/socket-calls.ts';
+import { pidfdCalls } from './pidfd.ts';
 import { pipeCalls } from './pipes.ts';
 import { pollCalls } from './poll.ts';
 import { processCalls } from './process-calls.ts';
+import { schedulingCalls } from './scheduling-calls.ts';
+import { semaphoreCalls } from './semaphores.ts';
 import { signalCalls } from './signal-calls.ts';
+import { spliceCalls } from './splice.ts';
 import { signatures, type Signature } from './syscall-names.ts';
 import { systemCalls } from './system-calls.ts';
 import { timerCalls } from './timers.ts';
@@ -25,11 +31,10 @@ import { timerCalls } from './timers.ts';
  * C libraries and runtimes probe for these at every start, and do without them as they do on an older kernel. So they
  * return ENOSYS without a notice.
  */
-const probed = [
+export const probed = [
   'rseq',
   'clone3',
   'statx',
-  'pidfd_open',
   'io_uring_setup',
   'fchmodat2',
   'openat2',
@@ -42,7 +47,8 @@ const probed = [
 export const implemented: Syscalls = {
   ...{ ...processCalls, ...execCalls, ...exitCalls, ...limitCalls, ...systemCalls, ...memoryCalls, ...futexCalls },
   ...{ ...signalCalls, ...clockCalls, ...timerCalls, ...descriptorCalls, ...ioCalls, ...pipeCalls, ...pollCalls },
-  ...{ ...pathCalls, ...inodeCalls, ...socketCalls },
+  ...{ ...pathCalls, ...inodeCalls, ...socketCalls, ...spliceCalls, ...attributeCalls, ...inotifyCalls },
+  ...{ ...pidfdCalls, ...schedulingCalls, ...semaphoreCalls },
 };
 
 export interface TableEntry extends Signature {

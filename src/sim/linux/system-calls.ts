@@ -26,14 +26,21 @@ function idCalls(letter: 'u' | 'g', kind: Ids): Syscalls {
       for (const [i, id] of idsOf(thread).entries()) thread.memory.write(addresses[i] as number, ints(id));
       return 0;
     },
-    [`set${letter}id`]: (thread, id) => setIds(thread, kind, isRoot(thread) ? [id, id, id] : [-1, id, -1]),
-    [`setre${letter}id`]: (thread, real, effective) =>
-      setIds(thread, kind, [real, effective, real === -1 ? -1 : effective]),
+    [`set${letter}id`]: (thread, id) =>
+      id === -1 ? E.EINVAL : setIds(thread, kind, isRoot(thread) ? [id, id, id] : [-1, id, -1]),
+    [`setre${letter}id`](thread, real, effective) {
+      const old = idsOf(thread);
+      const savesEffective = real !== -1 || (effective !== -1 && effective !== old[0]);
+      if (!isRoot(thread) && ![-1, old[0], old[1]].includes(real)) return E.EPERM;
+      return setIds(thread, kind, [real, effective, savesEffective ? (effective === -1 ? old[1] : effective) : -1]);
+    },
     [`setres${letter}id`]: (thread, real, effective, saved) => setIds(thread, kind, [real, effective, saved]),
   };
 }
 
-const randomBytesMax = 2 ** 25;
+const [randomBytesMax, groupsMax] = [2 ** 25, 65_536];
+/** The versions of `capget`, and how many words each set of capabilities has in them. */
+const capabilityWords: Readonly<Record<number, number>> = { 0x19980330: 1, 0x20071026: 2, 0x20080522: 2 };
 
 export const systemCalls: Syscalls = {
   ...idCalls('u', 'uids'),
@@ -47,16 +54,19 @@ export const systemCalls: Syscalls = {
   setgroups(thread, count, at) {
     const { process, memory } = thread;
     if (!isRoot(thread)) return E.EPERM;
+    if (count < 0 || count > groupsMax) return E.EINVAL;
     const bytes = memory.read(at, 4 * count);
     process.credentials = {
       ...process.credentials,
-      groups: Array.from({ length: count }, (_, i) => bytes.readUInt32LE(4 * i)),
+      groups: Array.from({ length: count }, (_, i) => bytes.readUInt32LE(4 * i)).toSorted((a, b) => a - b),
     };
     return 0;
   },
-  capget(thread, _headerAt, at) {
+  capget(thread, headerAt, at) {
+    const words = capabilityWords[thread.memory.readInt(headerAt)];
+    if (words === undefined) return thread.memory.write(headerAt, ints(0x20080522)) + (at === 0 ? 0 : E.EINVAL);
     const [low, high] = isRoot(thread) ? [-1, 0x1ff] : [0, 0];
-    return thread.memory.writeOptional(at, ints(low, low, 0, high, high, 0));
+    return thread.memory.writeOptional(at, ints(low, low, 0, high, high, 0).subarray(0, 12 * words));
   },
   uname({ kernel, memory }, at) {
     const fields = ['Linux', kernel.host.name, hardware.release, '#1 SMP', 'x86_64', '(none)'];

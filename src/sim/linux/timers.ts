@@ -1,9 +1,9 @@
 /** Interval timers: `setitimer`, POSIX timers and `timerfd`. */
 
-import { E, fail, getLong, has, ints, longs, noBytes, O, POLL, SIG, struct, timespec, timeval } from './abi.ts';
-import { checkClock, CLOCK, decodeDeadline, decodeTime, TIMER_ABSTIME } from './clocks.ts';
+import { E, fail, has, ints, longs, noBytes, O, POLL, SIG, struct, timespec, timeval } from './abi.ts';
+import { checkClock, CLOCK, decodeDeadline, decodeTime, isCpuClock, refuseCpuTimer, TIMER_ABSTIME } from './clocks.ts';
 import type { Kernel, LinuxProcess, Syscalls, Thread, Timer } from './kernel.ts';
-import { OpenFile } from './open-file.ts';
+import { checkCreationFlags, OpenFile } from './open-file.ts';
 import { sendSignal, SI } from './signals.ts';
 
 const SIGEV = { NONE: 1, THREAD_ID: 4 } as const;
@@ -97,12 +97,6 @@ function timersOf({ kernel, process }: Thread): ProcessTimers {
   return timers;
 }
 
-/** Computing takes no virtual time, so timers of CPU time would never expire. */
-function refuseCpuTimer({ kernel }: Thread): never {
-  kernel.unsupported('a timer of CPU time', 'EINVAL');
-  return fail('EINVAL');
-}
-
 const posixTimer = (thread: Thread, id: number): IntervalTimer => timersOf(thread).posix.get(id) ?? fail('EINVAL');
 const timerFile = ({ files }: Thread, fd: number): TimerFile => files.getAs(fd, TimerFile, 'EINVAL');
 
@@ -127,7 +121,7 @@ export const timerCalls: Syscalls = {
     return thread.memory.writeOptional(oldAt, old);
   },
   timer_create(thread, clock, eventAt, idAt) {
-    if (clock < 0 || clock === CLOCK.PROCESS_CPUTIME || clock === CLOCK.THREAD_CPUTIME) refuseCpuTimer(thread);
+    if (isCpuClock(clock)) refuseCpuTimer(thread);
     const { kernel, process, memory } = thread;
     const timers = timersOf(thread);
     const id = timers.nextId++;
@@ -136,16 +130,16 @@ export const timerCalls: Syscalls = {
     const target =
       how === SIGEV.THREAD_ID ? (process.threads.find((one) => one.tid === tid) ?? fail('EINVAL')) : undefined;
     if (how !== SIGEV.NONE && (signal < 1 || signal > SIG.RTMAX)) return E.EINVAL;
-    const timer = new IntervalTimer(kernel, clock, (count) => {
-      const isQueued = (target ?? process).pending.some(
-        (one) => one.code === SI.TIMER && one.fields.readInt32LE() === id,
-      );
-      if (how === SIGEV.NONE || isQueued) return;
-      sendSignal(
-        process,
-        { signal, code: SI.TIMER, fields: struct(ints(id, count - 1), longs(getLong(event))) },
-        target,
-      );
+    const timer: IntervalTimer = new IntervalTimer(kernel, clock, (count) => {
+      if (how === SIGEV.NONE) return;
+      const queued = (target ?? process).pending.find((one) => one.code === SI.TIMER && one.fields.readInt32LE() === id);
+      if (queued === undefined) {
+        const fields = struct(ints(id, count - 1), event.subarray(0, 8));
+        sendSignal(process, { signal, code: SI.TIMER, fields }, target);
+      } else {
+        timer.overruns = Math.min(2 ** 31 - 1, queued.fields.readInt32LE(4) + count);
+        queued.fields.writeInt32LE(timer.overruns, 4);
+      }
     });
     timers.posix.set(id, timer);
     process.onExec.push(() => {
@@ -162,7 +156,8 @@ export const timerCalls: Syscalls = {
     timersOf(thread).posix.delete(id);
     return 0;
   },
-  timerfd_create: ({ kernel, files }, clock, flags) => files.add(new TimerFile(kernel, clock), flags),
+  timerfd_create: ({ kernel, files }, clock, flags) =>
+    isCpuClock(clock) ? E.EINVAL : files.add(new TimerFile(kernel, clock), checkCreationFlags(flags)),
   timerfd_settime(thread, fd, flags, at, oldAt) {
     const file = timerFile(thread, fd);
     file.expirations = 0;

@@ -2,7 +2,7 @@
 
 import { relative } from 'node:path';
 import type { Thread } from './kernel.ts';
-import { pathOfDirectory } from './fs/lookup.ts';
+import { pathOfDirectory } from './fs/parents.ts';
 import type { OpenFile } from './open-file.ts';
 
 /** Runs a step of the thread. A native program has no source lines. */

@@ -38,8 +38,9 @@ describe.runIf(canSimulate)('a simulated Linux program', () => {
   });
 
   it('loses in a power cut what it has not synced', async () => {
-    const { host } = await simulated(sh('echo a > kept; sync kept; echo b >> kept'));
+    const { host } = await simulated(sh('echo a > all; sync; echo a > kept; sync kept; echo b | tee -a kept all'));
     host.losePower();
+    expect(host.disk.find('/work-here/all', '')).toMatchObject({ size: 2 });
     expect(host.disk.find('/work-here/kept', '')).toMatchObject({ size: 2 });
   });
 

@@ -14,7 +14,7 @@ export interface SimulatedOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The machine is killed after this much virtual time without a line of output. */
   readonly limitS?: number;
-  readonly onLine?: (line: string, usage: Usage) => void;
+  readonly onLine?: (line: string, usage: Usage, nowUs: number) => void;
 }
 
 export async function simulated(argv: readonly string[], options: SimulatedOptions = {}) {
@@ -31,7 +31,7 @@ export async function simulated(argv: readonly string[], options: SimulatedOptio
     cancelKill();
     cancelKill = world.time.control(limitS * 1e6, host.kill);
     lines.push(text);
-    onLine?.(text, recordUsage(world));
+    onLine?.(text, recordUsage(world), world.time.nowUs());
   };
   const command = { path: argv[0] ?? '', argv, env, directory, uid: 0 };
   try {

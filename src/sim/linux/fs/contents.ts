@@ -7,11 +7,12 @@ import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs
 import realProcess from 'node:process';
 import { resize } from '../../os/fs/contents.ts';
 import type { Entry, File } from '../../os/fs/entries.ts';
-import { fail, noBytes, pageBytes, resultOf } from '../abi.ts';
+import { noBytes, pageBytes, resultOf } from '../abi.ts';
 import type { MappedFile } from '../address-space.ts';
 import type { Blocking, Kernel } from '../kernel.ts';
 import { Stub } from '../stub.ts';
 import { isInMemory } from './inodes.ts';
+import { Watches } from './inotify.ts';
 
 /** The simulated disk keeps each file in one buffer. */
 const fileBytesMax = 2 ** 32;
@@ -44,6 +45,7 @@ const unchangedPath = (file: File): string | undefined =>
 export class Contents {
   readonly #kernel: Kernel;
   readonly #copies = new Map<File, MemoryFile>();
+  readonly #mappedReal = new Map<File, MappedFile>();
   /** Installed files are read in pieces: a JVM reads a few pages of an archive that has 100 MB. */
   readonly #realFiles = new Map<string, number>();
 
@@ -81,11 +83,22 @@ export class Contents {
     return path === undefined ? file.data.subarray(at, at + length) : readReal(this.#openReal(path), at, length);
   }
   write(file: File, at: number, bytes: Buffer): number {
-    if (at + bytes.length > fileBytesMax) fail('EFBIG');
+    this.#beforeChange(file, at + bytes.length);
     const count = this.#store(file, at, bytes);
     const copy = this.#copies.get(file);
     if (copy !== undefined) writeSync(copy.fd, bytes, 0, count, at);
+    this.#kernel.subsystem(Watches).modified(file);
     return count;
+  }
+  /** A shared mapping of an installed file shows the real one, which will lack the change. So it moves to a copy. */
+  #beforeChange(file: File, size: number): void {
+    if (size > fileBytesMax) this.#kernel.refuse('a file of more than 4 GiB', 'EFBIG');
+    const real = this.#mappedReal.get(file);
+    if (real === undefined) return;
+    this.#mappedReal.delete(file);
+    for (const memory of new Set(this.#kernel.threads.map((thread) => thread.memory)))
+      for (const mapping of memory.mappings.filter((one) => one.file === real && one.isShared))
+        memory.map({ ...mapping, file: this.mappable(file, true) });
   }
   #store(file: File, at: number, bytes: Buffer): number {
     if (!isInMemory(file)) return this.#kernel.host.disk.write(file, bytes, at);
@@ -93,11 +106,13 @@ export class Contents {
     return bytes.copy(file.data, at);
   }
   truncate(file: File, size: number): void {
-    if (size > fileBytesMax) fail('EFBIG');
+    this.#beforeChange(file, size);
     if (isInMemory(file)) resize(file, size);
     else this.#kernel.host.disk.truncate(file, size);
+    file.changedMs = file.statusMs = this.#kernel.host.wallMs();
     const copy = this.#copies.get(file);
     if (copy !== undefined) ftruncateSync(copy.fd, size);
+    this.#kernel.subsystem(Watches).modified(file);
   }
 
   /** The real file behind a mapping. `mayWrite`: the mapping is shared, and the file is open for writing. */
@@ -108,11 +123,14 @@ export class Contents {
     if (realPath !== undefined && !mayWrite) {
       // Fails with EACCES here, and not in the stub.
       this.#openReal(realPath);
-      return { realPath, isWritable: false };
+      const real = this.#mappedReal.get(file) ?? { realPath, isWritable: false };
+      this.#mappedReal.set(file, real);
+      return real;
     }
     copy = new MemoryFile(this.#kernel, file.size);
     writeSync(copy.fd, file.data, 0, file.size, 0);
     this.#copies.set(file, copy);
+    this.#beforeChange(file, 0);
     return copy;
   }
   fileBehind(mapped: MappedFile | null): File | undefined {

@@ -6,23 +6,27 @@ import { writeAssertions } from '../../os/fs/assertions-device.ts';
 import { E, noBytes, O, POLL, S } from '../abi.ts';
 import type { Kernel } from '../kernel.ts';
 import { OpenFile } from '../open-file.ts';
+import { deviceNumbers } from './inodes.ts';
 
 interface Driver {
+  /** Under the major number 1. */
+  readonly minor: number;
   readonly read: (kernel: Kernel, length: number) => Buffer;
   readonly write?: (kernel: Kernel, bytes: Buffer) => number;
 }
 
 const zeros: Driver['read'] = (_kernel, length) => Buffer.alloc(length);
-const random: Driver = { read: (kernel, length) => kernel.randomBytes(length) };
+const random: Driver['read'] = (kernel, length) => kernel.randomBytes(length);
 
 /** By their names in /dev. */
 export const drivers = {
-  null: { read: () => noBytes },
-  zero: { read: zeros },
-  full: { read: zeros, write: () => E.ENOSPC },
-  random,
-  urandom: random,
+  null: { minor: 3, read: () => noBytes },
+  zero: { minor: 5, read: zeros },
+  full: { minor: 7, read: zeros, write: () => E.ENOSPC },
+  random: { minor: 8, read: random },
+  urandom: { minor: 9, read: random },
   'clew-assertions': {
+    minor: 255,
     read: () => noBytes,
     write({ owner }, bytes) {
       writeAssertions(owner, bytes);
@@ -30,6 +34,11 @@ export const drivers = {
     },
   },
 } as const satisfies Readonly<Record<string, Driver>>;
+
+export function asDevice(entry: Entry, name: keyof typeof drivers): Entry {
+  deviceNumbers.set(entry, 0x100 + drivers[name].minor);
+  return entry;
+}
 
 const readBytesMax = 2 ** 25;
 
@@ -42,7 +51,7 @@ export class Device extends OpenFile {
     kernel: Kernel,
     name: keyof typeof drivers,
     flags: number,
-    entry: Entry = kernel.newInode(S.IFCHR | 0o666),
+    entry = asDevice(kernel.newInode(S.IFCHR | 0o666), name),
   ) {
     super(entry, flags, `/dev/${name}`);
     [this.#kernel, this.#driver] = [kernel, drivers[name]];

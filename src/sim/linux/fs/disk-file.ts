@@ -5,6 +5,7 @@ import { E, fail, has, O } from '../abi.ts';
 import type { Kernel } from '../kernel.ts';
 import { OpenFile } from '../open-file.ts';
 import { Contents } from './contents.ts';
+import { Watches } from './inotify.ts';
 
 const SEEK = { SET: 0, CUR: 1, END: 2, DATA: 3, HOLE: 4 } as const;
 
@@ -14,10 +15,11 @@ export class DiskFile extends OpenFile {
   /** A snapshot of the directory, from when the program began to read it. */
   listing: readonly (readonly [name: string, entry: Entry])[] = [];
   readonly contents: Contents;
+  readonly #kernel: Kernel;
 
   constructor(kernel: Kernel, entry: Entry, flags: number, path: string) {
     super(entry, flags, path);
-    this.contents = kernel.subsystem(Contents);
+    [this.#kernel, this.contents] = [kernel, kernel.subsystem(Contents)];
   }
   get file(): File {
     return this.entry.kind === 'file' ? this.entry : fail('EISDIR');
@@ -40,6 +42,7 @@ export class DiskFile extends OpenFile {
     return bytes;
   }
   override write(bytes: Buffer): number {
+    if (bytes.length === 0) return 0;
     const count = this.writeAt(this.offset, bytes);
     this.offset = has(this.flags, O.APPEND) ? this.size : this.offset + count;
     return count;
@@ -50,6 +53,9 @@ export class DiskFile extends OpenFile {
     // Files have no holes.
     const target = [offset, this.offset + offset, size + offset, offset, size][whence] ?? -1;
     return target < 0 ? E.EINVAL : (this.offset = target);
+  }
+  protected override close(): void {
+    if (this.isWritable) this.#kernel.subsystem(Watches).closed(this);
   }
   override readableBytes(): number {
     return Math.max(0, this.size - this.offset);

@@ -23,6 +23,7 @@ export const inodeFields = (id: number, mode: number) => ({
 export const memoryInode = (id: number, mode: number, data = noBytes): File =>
   keptInMemory({ kind: 'file', ...inodeFields(id, mode), data, size: data.length, durable: noBytes, durableSize: 0 });
 
+const rootId = 2;
 const types = { file: S.IFREG, directory: S.IFDIR, link: S.IFLNK } as const;
 
 export const typeOf = ({ kind, mode }: Entry): number => mode & S.IFMT || types[kind];
@@ -34,23 +35,45 @@ export function inodeNumber(entry: Entry): number {
   return 2 ** 44 + (hashString(path) >>> 0) * 4096 + (hashString(`${path}/`) & 4095);
 }
 
-const timeOf = (ms: number): readonly number[] => [
-  Math.floor(ms / 1000),
-  Math.round((ms - Math.floor(ms / 1000) * 1000) * 1e6),
-];
+/** The device numbers of character devices. */
+export const deviceNumbers = new WeakMap<Entry, number>();
+
+type Timespec = readonly [seconds: number, ns: number];
+
+/** The disk keeps milliseconds in a double, which is too coarse for the times that programs set. */
+const exactTimes = new WeakMap<Entry, readonly Timespec[]>();
+const msOf = ([seconds, ns]: Timespec): number => seconds * 1000 + ns / 1e6;
+
+/** Returns the time in milliseconds. `stat` reports it exactly while the inode has it. */
+export function rememberTime(entry: Entry, time: Timespec): number {
+  const current = (exactTimes.get(entry) ?? []).filter((one) => [entry.accessedMs, entry.changedMs].includes(msOf(one)));
+  exactTimes.set(entry, [time, ...current]);
+  return msOf(time);
+}
+
+const timeOf = (entry: Entry, ms: number): Timespec =>
+  exactTimes.get(entry)?.find((one) => msOf(one) === ms) ?? [
+    Math.floor(ms / 1000),
+    Math.round((ms - Math.floor(ms / 1000) * 1000) * 1e6),
+  ];
+
+/** A directory with one link tells programs that its subdirectories are not counted, as on btrfs. */
+function linksOf(entry: Entry): number {
+  if (entry.kind !== 'directory') return entry.links;
+  return entry.links === 0 && entry.id > rootId && entry.shows === null ? 0 : 1;
+}
 
 /** `struct stat`. Root's files appear to belong to `rootsId`. */
 export function statOf(entry: Entry, rootsId: number): Buffer {
-  const { kind, mode, uid, gid, links, accessedMs, changedMs, statusMs } = entry;
+  const { kind, mode, uid, gid, accessedMs, changedMs, statusMs } = entry;
   const size = kind === 'file' ? entry.size : kind === 'link' ? Buffer.byteLength(entry.target) : 4096;
   // Python and Java validate their caches by the real times of installed files.
   const isUnchanged = kind === 'file' && changedMs === entry.bornMs;
   const modifiedMs = isUnchanged ? Math.floor(entry.realChangedMs ?? changedMs) : changedMs;
-  // A directory with one link tells programs that its subdirectories are not counted, as on btrfs.
-  const count = kind === 'directory' && entry.shows !== null ? 1 : links;
+  const times = [accessedMs, modifiedMs, statusMs].flatMap((ms) => timeOf(entry, ms));
   return struct(
-    longs(isInMemory(entry) ? 0x16 : 0x801, inodeNumber(entry), count),
+    longs(isInMemory(entry) ? 0x16 : 0x801, inodeNumber(entry), linksOf(entry)),
     ints(typeOf(entry) | mode, uid || rootsId, gid || rootsId, 0),
-    longs(0, size, 4096, 8 * Math.ceil(size / 4096), ...[accessedMs, modifiedMs, statusMs].flatMap(timeOf), 0, 0, 0),
+    longs(deviceNumbers.get(entry) ?? 0, size, 4096, 8 * Math.ceil(size / 4096), ...times, 0, 0, 0),
   );
 }

@@ -67,7 +67,7 @@ export function prepareDisk({ hosts }: World, host: Host): void {
   const settings = {
     hosts: `127.0.0.1 localhost\n${others.join('')}`,
     hostname: `${name}\n`,
-    'nsswitch.conf': 'hosts: files\npasswd: files\ngroup: files\n',
+    'nsswitch.conf': 'hosts: files dns\npasswd: files\ngroup: files\n',
     'resolv.conf': 'nameserver 127.0.0.1\n',
     timezone: 'Etc/UTC\n',
   };

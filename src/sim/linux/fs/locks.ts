@@ -26,6 +26,21 @@ export const conflictWith = (entry: Entry, { kind, owner, start, end, isExclusiv
         (held.isExclusive || isExclusive),
     );
 
+/** The lock that each blocked owner waits for. */
+export const awaited = new WeakMap<object, { readonly entry: Entry; readonly wanted: Lock }>();
+
+const deadlockStepsMax = 10;
+
+/** Whether the holder of the lock waits, through any others, for the owner that wants it. */
+export function isDeadlock(entry: Entry, wanted: Lock): boolean {
+  let holder = conflictWith(entry, wanted)?.owner;
+  for (let i = 0; holder !== undefined && holder !== wanted.owner && i < deadlockStepsMax; i++) {
+    const wait = awaited.get(holder);
+    holder = wait && conflictWith(wait.entry, wait.wanted)?.owner;
+  }
+  return holder === wanted.owner;
+}
+
 export function unlock(entry: Entry, { kind, owner, start, end }: Lock): void {
   const rest = (locks.get(entry) ?? []).flatMap((held) => {
     if (held.kind !== kind || held.owner !== owner) return [held];
@@ -38,10 +53,16 @@ export function unlock(entry: Entry, { kind, owner, start, end }: Lock): void {
   locks.set(entry, rest);
 }
 
-/** Replaces what the owner holds in the range. */
+/** Replaces what the owner holds in the range, and merges the lock with its neighbours of the same type. */
 export function lock(entry: Entry, wanted: Lock): void {
   unlock(entry, wanted);
-  locks.set(entry, [...(locks.get(entry) ?? []), wanted]);
+  const all = locks.get(entry) ?? [];
+  const alike = all.filter(
+    ({ kind, owner, isExclusive }) => kind === wanted.kind && owner === wanted.owner && isExclusive === wanted.isExclusive,
+  );
+  const [before, after] = [alike.find(({ end }) => end === wanted.start), alike.find(({ start }) => start === wanted.end)];
+  const merged = { ...wanted, start: (before ?? wanted).start, end: (after ?? wanted).end };
+  locks.set(entry, [...all.filter((held) => held !== before && held !== after), merged]);
 }
 
 export function unlockAll(entry: Entry, owner: object): void {

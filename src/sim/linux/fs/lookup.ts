@@ -1,12 +1,14 @@
 /** Path resolution, one component at a time as in Linux: `..` leads up from where a symbolic link has led. */
 
 import type { Directory, Entry } from '../../os/fs/entries.ts';
-import { AT, fail, has } from '../abi.ts';
+import { AT, encodeName, fail, has } from '../abi.ts';
 import type { Thread } from '../kernel.ts';
 import type { OpenFile } from '../open-file.ts';
+import { isRemoved, parents, pathOf } from './parents.ts';
 import { isPseudoDirectory, linkedFiles, pseudoChild, pseudoNames } from './pseudo-files.ts';
 
-const [symlinksMax, nameMax, pathMax] = [40, 255, 4096];
+const [symlinksMax, nameMax] = [40, 255];
+export const pathMax = 4096;
 
 /** A name in a directory, and what it refers to. */
 export interface Location {
@@ -19,27 +21,10 @@ export interface Location {
   readonly openFile?: OpenFile;
 }
 
-/** Where each directory was last seen. The simulated disk has no links to parents. */
-const parents = new WeakMap<Directory, Pick<Location, 'directory' | 'name'>>();
-
-export function pathOfDirectory(directory: Directory): string {
-  const parent = parents.get(directory);
-  return parent === undefined ? '/' : pathOf(parent);
-}
-
-export function pathOf({ directory, name }: Pick<Location, 'directory' | 'name'>): string {
-  const above = pathOfDirectory(directory);
-  if (name === '.') return above;
-  if (name === '..') return pathOfDirectory(parents.get(directory)?.directory ?? directory);
-  return above === '/' ? `/${name}` : `${above}/${name}`;
-}
-
-export const isRemoved = (directory: Directory): boolean => directory.links === 0 && parents.has(directory);
-
 export function childOf(thread: Thread, directory: Directory, name: string): Entry | undefined {
   if (name === '.') return directory;
   if (name === '..') return parents.get(directory)?.directory ?? directory;
-  if (name.length > nameMax) fail('ENAMETOOLONG');
+  if (name.length * 3 > nameMax && encodeName(name).length > nameMax) fail('ENAMETOOLONG');
   const { root, host } = thread.kernel;
   const isPseudo = isPseudoDirectory(directory);
   let entry = isPseudo || directory === root ? pseudoChild(thread, directory, name) : undefined;
@@ -57,24 +42,34 @@ export function listDirectory(thread: Thread, directory: Directory): readonly (r
   });
 }
 
-/** Only the last component may be missing. `follows`: a symbolic link there is followed. */
-export function walk(thread: Thread, start: Directory, path: string, follows: boolean): Location {
+/**
+ * Whether a symbolic link in the last component is followed. With `false`, a trailing slash still follows it.
+ * `name` is for calls that add or remove the name itself.
+ */
+export type Follows = boolean | 'name';
+
+/** Only the last component may be missing. `creates`: for `O_CREAT`. */
+export function walk(thread: Thread, start: Directory, path: string, follows: Follows, creates = false): Location {
   if (path === '') fail('ENOENT');
   if (path.length >= pathMax) fail('ENAMETOOLONG');
   const { root } = thread.kernel;
   const namesIn = (text: string): string[] => text.split('/').filter(Boolean).toReversed();
-  const mustBeDirectory = path.endsWith('/');
+  let mustBeDirectory = path.endsWith('/');
   const remaining = namesIn(path);
   let directory = path.startsWith('/') ? root : start;
   for (let symlinks = 0; ;) {
     const name = remaining.pop() ?? '.';
     const isLast = remaining.length === 0;
+    if (thread.process.credentials.uids[1] !== 0) checkAccess(thread, directory, ACCESS.EXECUTE);
+    if (isLast && creates && mustBeDirectory && name !== '.' && name !== '..') fail('EISDIR');
     let entry = childOf(thread, directory, name);
-    if (entry?.kind === 'link' && (follows || !isLast || mustBeDirectory)) {
+    if (isLast && follows === 'name') return { directory, name, entry, mustBeDirectory };
+    if (entry?.kind === 'link' && (follows === true || !isLast || mustBeDirectory)) {
       const openFile = linkedFiles.get(entry);
       if (openFile === undefined) {
         if (++symlinks > symlinksMax) fail('ELOOP');
         remaining.push(...namesIn(entry.target));
+        mustBeDirectory ||= isLast && entry.target.endsWith('/');
         if (entry.target.startsWith('/')) directory = root;
         continue;
       }
@@ -90,10 +85,10 @@ export function walk(thread: Thread, start: Directory, path: string, follows: bo
 export const asDirectory = (entry: Entry): Directory => (entry.kind === 'directory' ? entry : fail('ENOTDIR'));
 
 /** Resolves the arguments `dirfd` and `pathname` of a system call. */
-export function locate(thread: Thread, dirfd: number, pathAt: number, follows: boolean): Location {
+export function locate(thread: Thread, dirfd: number, pathAt: number, follows: Follows, creates = false): Location {
   const path = thread.memory.readString(pathAt);
-  const isFromCwd = dirfd === AT.FDCWD || path.startsWith('/');
-  return walk(thread, isFromCwd ? thread.process.directory : asDirectory(thread.files.get(dirfd).entry), path, follows);
+  const isFromCwd = dirfd === AT.FDCWD || path.startsWith('/') || path === '';
+  return walk(thread, isFromCwd ? thread.process.directory : asDirectory(thread.files.get(dirfd).entry), path, follows, creates);
 }
 
 /** The inode that must exist there. `flags` may have `AT_SYMLINK_NOFOLLOW` and `AT_EMPTY_PATH`. */
@@ -105,20 +100,30 @@ export function entryAt(thread: Thread, dirfd: number, pathAt: number, flags = 0
 
 export const ACCESS = { READ: 4, WRITE: 2, EXECUTE: 1 } as const;
 
-/** Fails with EACCES unless the thread may access the inode in all these ways. */
-export function checkAccess({ process }: Thread, { kind, mode, uid, gid }: Entry, wanted: number): void {
+/** Fails with EACCES unless the thread may access the inode in all these ways. `access` asks with the real ids. */
+export function checkAccess({ process }: Thread, { kind, mode, uid, gid }: Entry, wanted: number, isReal = false): void {
   const { uids, gids, groups, rootsId } = process.credentials;
+  const [user, group] = isReal ? [uids[0], gids[0]] : [uids[1], gids[1]];
   let granted = mode;
-  if (uids[1] === 0) granted = kind === 'directory' || has(mode, 0o111) ? 7 : 6;
-  else if ((uid || rootsId) === uids[1]) granted = mode >> 6;
-  else if ([gids[1], ...groups].includes(gid || rootsId)) granted = mode >> 3;
+  if (user === 0) granted = kind === 'directory' || has(mode, 0o111) ? 7 : 6;
+  else if ((uid || rootsId) === user) granted = mode >> 6;
+  else if ([group, ...groups].includes(gid || rootsId)) granted = mode >> 3;
   if ((granted & wanted) !== wanted) fail('EACCES');
 }
+
+export function isOwner({ process: { credentials } }: Thread, { uid }: Entry): boolean {
+  return credentials.uids[1] === 0 || credentials.uids[1] === (uid || credentials.rootsId);
+}
+
+const S_ISVTX = 0o1000;
 
 /** The path of a name that the thread is about to add or remove. */
 export function pathToChange(thread: Thread, location: Location): string {
   if (isPseudoDirectory(location.directory)) fail('EACCES');
   if (isRemoved(location.directory)) fail('ENOENT');
-  checkAccess(thread, location.directory, ACCESS.WRITE);
+  const { directory, entry } = location;
+  checkAccess(thread, directory, ACCESS.WRITE);
+  if (entry !== undefined && has(directory.mode, S_ISVTX) && !isOwner(thread, entry) && !isOwner(thread, directory))
+    fail('EPERM');
   return pathOf(location);
 }

@@ -1,5 +1,6 @@
 /** The system calls that open files and change names, on the machine's simulated disk. No real file is ever written. */
 
+import type { Disk } from '../../os/fs/disk.ts';
 import type { Entry, File } from '../../os/fs/entries.ts';
 import { AT, cString, E, encodeName, ERESTARTSYS, fail, has, O, S } from '../abi.ts';
 import type { Blocking, Syscalls, Thread } from '../kernel.ts';
@@ -7,12 +8,16 @@ import { PipeEnd } from '../pipes.ts';
 import { Contents } from './contents.ts';
 import { DiskFile } from './disk-file.ts';
 import { isInMemory, keptInMemory, typeOf } from './inodes.ts';
+import { Watches } from './inotify.ts';
 import * as lookup from './lookup.ts';
+import { isRemoved, pathOf, pathOfDirectory } from './parents.ts';
 import { openers } from './pseudo-files.ts';
 
-const { ACCESS, asDirectory, checkAccess, entryAt, locate, pathOf, pathToChange } = lookup;
+const { ACCESS, asDirectory, checkAccess, entryAt, locate, pathToChange } = lookup;
 
-const RENAME_NOREPLACE = 1;
+const [RENAME_NOREPLACE, RENAME_EXCHANGE] = [1, 2];
+const MFD = { CLOEXEC: 1, ALLOW_SEALING: 2 } as const;
+const pathFlags = O.PATH | O.CLOEXEC | O.DIRECTORY | O.NOFOLLOW;
 const creationFlags = O.CREAT | O.EXCL | O.NOCTTY | O.TRUNC | O.CLOEXEC;
 
 function own<Kind extends Entry>({ process }: Thread, entry: Kind): Kind {
@@ -21,13 +26,18 @@ function own<Kind extends Entry>({ process }: Thread, entry: Kind): Kind {
   return entry;
 }
 
-const newPath = (thread: Thread, location: lookup.Location): string =>
-  location.entry === undefined ? pathToChange(thread, location) : fail('EEXIST');
+const naming = <Result>({ kernel }: Thread, action: (disk: Disk) => Result): Result =>
+  kernel.subsystem(Watches).naming(() => action(kernel.host.disk));
+
+function newPath(thread: Thread, location: lookup.Location, isDirectory = false): string {
+  if (location.entry !== undefined) fail('EEXIST');
+  return location.mustBeDirectory && !isDirectory ? fail('ENOENT') : pathToChange(thread, location);
+}
 
 /** `mode` may have the type bits of a FIFO or a socket. */
 export function createFile(thread: Thread, location: lookup.Location, mode: number): File {
   const path = newPath(thread, location);
-  const file = own(thread, thread.kernel.host.disk.create(path, mode & ~thread.process.umask));
+  const file = own(thread, naming(thread, (disk) => disk.create(path, mode & ~thread.process.umask)));
   return path.startsWith('/dev/shm/') ? keptInMemory(file) : file;
 }
 
@@ -48,91 +58,106 @@ function* openFifo({ files }: Thread, entry: Entry, flags: number, path: string)
   }
 }
 
-function open(thread: Thread, dirfd: number, pathAt: number, flags: number, mode: number): number | Blocking {
+function open(thread: Thread, dirfd: number, pathAt: number, given: number, mode: number): number | Blocking {
   const { kernel, files } = thread;
+  const flags = has(given, O.PATH) ? given & pathFlags : given;
+  // As on a file system without it. Programs then create a file and unlink it.
   if (has(flags, O.TMPFILE)) return E.EOPNOTSUPP;
   const mustBeNew = has(flags, O.CREAT) && has(flags, O.EXCL);
-  const location = locate(thread, dirfd, pathAt, !has(flags, O.NOFOLLOW) && !mustBeNew);
+  const follows = !has(flags, O.NOFOLLOW) && !mustBeNew;
+  const location = locate(thread, dirfd, pathAt, follows, has(flags, O.CREAT));
   const { entry, openFile } = location;
-  const [path, status] = [openFile?.name ?? pathOf(location), (flags & ~creationFlags) | O.LARGEFILE];
+  const [path, status] = [openFile?.name ?? pathOf(location), (flags & ~creationFlags) | (has(flags, O.PATH) ? 0 : O.LARGEFILE)];
   files.nextFree();
   if (entry === undefined || mustBeNew) {
     if (!has(flags, O.CREAT)) return E.ENOENT;
-    if (location.mustBeDirectory) return E.EISDIR;
     return files.add(new DiskFile(kernel, createFile(thread, location, mode & 0o7777), status, path), flags);
   }
   if (has(flags, O.DIRECTORY) && entry.kind !== 'directory') return E.ENOTDIR;
   if (has(flags, O.PATH)) return files.add(new DiskFile(kernel, entry, status, path), flags);
   if (entry.kind === 'link') return E.ELOOP;
   const access = flags & O.ACCMODE;
-  if (entry.kind === 'directory' && (access !== O.RDONLY || has(flags, O.CREAT))) return E.EISDIR;
+  if (entry.kind === 'directory' && (access !== O.RDONLY || has(flags, O.CREAT | O.TRUNC))) return E.EISDIR;
   if (openFile !== undefined && !(openFile instanceof DiskFile) && !(openFile instanceof PipeEnd))
     return typeOf(entry) === S.IFSOCK ? E.ENXIO : files.add(openFile, flags & O.CLOEXEC);
   checkAccess(thread, entry, [ACCESS.READ, ACCESS.WRITE][access] ?? ACCESS.READ | ACCESS.WRITE);
+  if (has(flags, O.TRUNC)) checkAccess(thread, entry, ACCESS.WRITE);
   // Files in /proc take no writes, even from root.
   if (access !== O.RDONLY && isInMemory(entry) && !has(entry.mode, 0o222)) return E.EACCES;
   const opener = openers.get(entry);
   if (opener !== undefined) return files.add(opener(status), flags);
   if (typeOf(entry) === S.IFSOCK) return E.ENXIO;
-  if (typeOf(entry) === S.IFIFO)
-    return openFifo(thread, entry, openFile === undefined ? flags : flags & ~O.TRUNC, path);
+  if (typeOf(entry) === S.IFIFO) return openFifo(thread, entry, flags | O.LARGEFILE, path);
   if (has(flags, O.TRUNC) && entry.kind === 'file') kernel.subsystem(Contents).truncate(entry, 0);
   return files.add(new DiskFile(kernel, entry, status, path), flags);
 }
 
 function mkdir(thread: Thread, dirfd: number, pathAt: number, mode: number): number {
-  const path = newPath(thread, locate(thread, dirfd, pathAt, false));
-  own(thread, thread.kernel.host.disk.mkdir(path, mode & 0o1777 & ~thread.process.umask));
+  const path = newPath(thread, locate(thread, dirfd, pathAt, 'name'), true);
+  own(thread, naming(thread, (disk) => disk.mkdir(path, mode & 0o1777 & ~thread.process.umask)));
   return 0;
 }
 
 function mknod(thread: Thread, dirfd: number, pathAt: number, mode: number): number {
   const type = mode & S.IFMT || S.IFREG;
-  if (type !== S.IFREG && type !== S.IFIFO && type !== S.IFSOCK) return E.EPERM;
-  createFile(thread, locate(thread, dirfd, pathAt, false), mode & (type === S.IFREG ? 0o7777 : 0o177777));
+  if (type === S.IFCHR || type === S.IFBLK) thread.kernel.refuse('making a device file', 'EPERM');
+  if (type !== S.IFREG && type !== S.IFIFO && type !== S.IFSOCK) return type === S.IFDIR ? E.EPERM : E.EINVAL;
+  createFile(thread, locate(thread, dirfd, pathAt, 'name'), mode & (type === S.IFREG ? 0o7777 : 0o177777));
   return 0;
 }
 
 const isDots = ({ name }: lookup.Location): boolean => name === '.' || name === '..';
 
 function unlink(thread: Thread, dirfd: number, pathAt: number, flags: number): number {
-  const location = locate(thread, dirfd, pathAt, false);
-  const { disk } = thread.kernel.host;
+  if (has(flags, ~AT.REMOVEDIR)) return E.EINVAL;
+  const location = locate(thread, dirfd, pathAt, 'name');
+  const { host, root } = thread.kernel;
   const entry = location.entry ?? fail('ENOENT');
-  if (has(flags, AT.REMOVEDIR)) {
-    if (location.name === '.') return E.EINVAL;
-    if (location.name === '..' || disk.list(asDirectory(entry)).length > 0) return E.ENOTEMPTY;
-  } else if (entry.kind === 'directory') return E.EISDIR;
-  disk.remove(pathToChange(thread, location), '');
+  const isRmdir = has(flags, AT.REMOVEDIR);
+  if (isDots(location) && !isRmdir) return E.EISDIR;
+  if (isDots(location)) return location.name === '..' ? E.ENOTEMPTY : entry === root ? E.EBUSY : E.EINVAL;
+  const path = pathToChange(thread, location);
+  if (isRmdir || location.mustBeDirectory) asDirectory(entry);
+  if (entry.kind === 'directory' && !isRmdir) return E.EISDIR;
+  if (entry.kind === 'directory' && host.disk.list(entry).length > 0) return E.ENOTEMPTY;
+  naming(thread, (disk) => disk.remove(path, ''));
+  entry.statusMs = host.wallMs();
   return 0;
 }
 
 function rename(thread: Thread, fromFd: number, fromAt: number, toFd: number, toAt: number, flags: number): number {
-  const [from, to] = [locate(thread, fromFd, fromAt, false), locate(thread, toFd, toAt, false)];
-  // As on a file system without `RENAME_EXCHANGE`.
+  const [from, to] = [locate(thread, fromFd, fromAt, 'name'), locate(thread, toFd, toAt, 'name')];
+  if (flags === RENAME_EXCHANGE) thread.kernel.refuse('RENAME_EXCHANGE', 'EINVAL');
   if (has(flags, ~RENAME_NOREPLACE)) return E.EINVAL;
   if (from.entry === undefined) return E.ENOENT;
   if (isDots(from) || isDots(to)) return E.EBUSY;
   if (has(flags, RENAME_NOREPLACE) && to.entry !== undefined) return E.EEXIST;
-  if (to.mustBeDirectory && from.entry.kind !== 'directory') return E.ENOTDIR;
-  thread.kernel.host.disk.rename(pathToChange(thread, from), pathToChange(thread, to));
+  if ((from.mustBeDirectory || to.mustBeDirectory) && from.entry.kind !== 'directory') return E.ENOTDIR;
+  const [fromPath, toPath] = [pathToChange(thread, from), pathToChange(thread, to)];
+  if (fromPath.startsWith(`${toPath}/`)) return E.ENOTEMPTY;
+  naming(thread, (disk) => disk.rename(fromPath, toPath));
   // Open descriptors of a directory follow it.
   lookup.childOf(thread, to.directory, to.name);
   return 0;
 }
 
 function link(thread: Thread, fromFd: number, fromAt: number, toFd: number, toAt: number, flags: number): number {
+  if (has(flags, ~(AT.SYMLINK_FOLLOW | AT.EMPTY_PATH))) return E.EINVAL;
   const from = locate(thread, fromFd, fromAt, has(flags, AT.SYMLINK_FOLLOW));
   if (from.entry === undefined) return E.ENOENT;
-  const to = newPath(thread, locate(thread, toFd, toAt, false));
+  const to = newPath(thread, locate(thread, toFd, toAt, 'name'));
   if (from.entry.kind === 'directory') return E.EPERM;
-  thread.kernel.host.disk.link(from.openFile?.name ?? pathOf(from), to);
+  naming(thread, (disk) => disk.link(from.openFile?.name ?? pathOf(from), to));
+  from.entry.statusMs = thread.kernel.host.wallMs();
   return 0;
 }
 
 function symlink(thread: Thread, targetAt: number, dirfd: number, pathAt: number): number {
   const target = thread.memory.readString(targetAt) || fail('ENOENT');
-  thread.kernel.host.disk.symlink(target, newPath(thread, locate(thread, dirfd, pathAt, false)));
+  if (encodeName(target).length >= lookup.pathMax) return E.ENAMETOOLONG;
+  const location = locate(thread, dirfd, pathAt, 'name');
+  naming(thread, (disk) => disk.symlink(target, newPath(thread, location)));
+  own(thread, lookup.childOf(thread, location.directory, location.name) as Entry);
   return 0;
 }
 
@@ -175,8 +200,8 @@ export const pathCalls: Syscalls = {
   chdir: (thread, at) => chdir(thread, entryAt(thread, cwd, at)),
   fchdir: (thread, fd) => chdir(thread, thread.files.get(fd).entry),
   getcwd({ process, memory }, at, room) {
-    if (lookup.isRemoved(process.directory)) return E.ENOENT;
-    const path = cString(lookup.pathOfDirectory(process.directory));
+    if (isRemoved(process.directory)) return E.ENOENT;
+    const path = cString(pathOfDirectory(process.directory));
     if (path.length > room) return E.ERANGE;
     memory.write(at, path);
     return path.length;
@@ -188,6 +213,6 @@ export const pathCalls: Syscalls = {
   },
   memfd_create({ kernel, files, memory }, nameAt, flags) {
     const file = new DiskFile(kernel, kernel.newInode(0o777), O.RDWR, `/memfd:${memory.readString(nameAt)} (deleted)`);
-    return files.add(file, has(flags, 1) ? O.CLOEXEC : 0);
+    return has(flags, ~(MFD.CLOEXEC | MFD.ALLOW_SEALING)) ? E.EINVAL : files.add(file, has(flags, MFD.CLOEXEC) ? O.CLOEXEC : 0);
   },
 };

@@ -1,13 +1,16 @@
 /** /proc, /sys and /dev. Their entries are made at each lookup, and describe the simulated machine, never the real one. */
 
+import { createHash } from 'node:crypto';
 import { hashString } from '../../../core/random.ts';
 import type { Directory, Entry } from '../../os/fs/entries.ts';
-import { hardware, PROT, S, struct } from '../abi.ts';
+import { fail, hardware, PROT, S, struct } from '../abi.ts';
 import type { Mapping } from '../address-space.ts';
 import type { Kernel, LinuxProcess, Thread } from '../kernel.ts';
+import { limitsTable } from '../limits.ts';
 import type { OpenFile } from '../open-file.ts';
-import { Device, drivers } from './devices.ts';
+import { asDevice, Device, drivers } from './devices.ts';
 import { inodeFields, keptInMemory, memoryInode } from './inodes.ts';
+import { pathOfDirectory } from './parents.ts';
 
 /** A file's content, a directory, or a function that makes either or an inode. */
 type Node = string | Buffer | Tree | ((id: number) => string | Buffer | Tree | Made);
@@ -58,6 +61,7 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
   };
   return {
     exe: link(program.path),
+    cwd: (inode) => link(pathOfDirectory(process.directory))(inode),
     root: link('/'),
     cmdline: () => cStrings(program.argv),
     environ: () => cStrings(program.env),
@@ -80,7 +84,10 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
         ...[`Uid:\t${ids(credentials.uids)}`, `Gid:\t${ids(credentials.gids)}`, `VmSize:\t${bytes() / 1024} kB`],
         ...[`VmRSS:\t${4 * residentPages} kB`, `Threads:\t${threads.length}`],
       ),
-    limits: lines(`Max open files            ${files.limit}                ${files.limit}                files`),
+    limits: () => limitsTable(process),
+    io: lines(...['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes'].map((field) => `${field}: 0`)),
+    oom_score_adj: '0\n',
+    net: link('../net'),
     mounts: lines('/dev/sda1 / ext4 rw 0 0'),
     mountinfo: lines('1 1 8:1 / / rw - ext4 /dev/sda1 rw'),
     cgroup: lines('0::/'),
@@ -94,10 +101,18 @@ const cpuinfoOf = (i: number): string =>
     ...['flags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 lm constant_tsc', ''],
   );
 
-const procTree = ({ kernel, process }: Thread): Tree => ({
+function uuidOf(bytes: Buffer): string {
+  const hex = bytes.toString('hex');
+  return lines([hex.slice(0, 8), hex.slice(8, 12), `4${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`, hex.slice(20)].join('-'));
+}
+
+const procTree = ({ kernel, process, tid }: Thread): Tree => ({
   ...Object.fromEntries(Array.from(kernel.processes, ([pid, other]) => [pid, () => processTree(other)])),
   self: link(String(process.pid)),
+  'thread-self': link(`${process.pid}/task/${tid}`),
   mounts: link('self/mounts'),
+  filesystems: lines('nodev\tproc', 'nodev\tsysfs', 'nodev\ttmpfs', '\text4'),
+  net: { if_inet6: lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`) },
   cpuinfo: () => processors.map(cpuinfoOf).join(''),
   meminfo: lines(
     ...[`MemTotal: ${memoryKb} kB`, `MemFree: ${memoryKb / 2} kB`, `MemAvailable: ${memoryKb / 2} kB`],
@@ -119,7 +134,14 @@ const procTree = ({ kernel, process }: Thread): Tree => ({
       osrelease: lines(hardware.release),
       pid_max: '4194304\n',
       ngroups_max: '65536\n',
+      ostype: 'Linux\n',
+      'threads-max': '32768\n',
+      random: {
+        uuid: () => uuidOf(kernel.randomBytes(16)),
+        boot_id: () => uuidOf(createHash('md5').update(`${kernel.host.name} ${kernel.host.cuts}`).digest()),
+      },
     },
+    fs: { 'file-max': '1048576\n', nr_open: '1048576\n', 'pipe-max-size': '1048576\n' },
     vm: { overcommit_memory: '1\n', max_map_count: '262144\n' },
     net: { core: { somaxconn: '4096\n' }, ipv4: { ip_local_port_range: '32768\t60999\n' } },
   },
@@ -130,14 +152,22 @@ const sysTree: Tree = {
   devices: { system: { cpu: { online: allProcessors, possible: allProcessors, present: allProcessors } } },
 };
 
+const unopenable = (opener: () => never) => (id: number) => {
+  const entry = memoryInode(id, S.IFCHR | 0o666);
+  openers.set(entry, opener);
+  return new Made(entry);
+};
+
 function devTree(kernel: Kernel): Tree {
   const device = (name: keyof typeof drivers) => (id: number) => {
-    const entry = memoryInode(id, S.IFCHR | 0o666);
+    const entry = asDevice(memoryInode(id, S.IFCHR | 0o666), name);
     openers.set(entry, (flags) => new Device(kernel, name, flags, entry));
     return new Made(entry);
   };
   return {
     ...treeOf(Object.keys(drivers) as (keyof typeof drivers)[], device),
+    tty: unopenable(() => fail('ENXIO')),
+    ptmx: unopenable(() => kernel.refuse('a pseudoterminal', 'ENOENT')),
     fd: link('/proc/self/fd'),
     stdin: link('/proc/self/fd/0'),
     stdout: link('/proc/self/fd/1'),

@@ -1,8 +1,9 @@
 /** The network interfaces of a machine, as netlink and `ioctl` describe them: the loopback and one Ethernet card. */
 
+import { ipv6Loopback } from '../../os/net/ports.ts';
 import { cString, E, fail, ints, padded, POLL, shorts, struct } from '../abi.ts';
 import type { Kernel, Thread } from '../kernel.ts';
-import { addressBytes, AF, encodeEndpoint, SOCK, Socket, type Message } from './socket.ts';
+import { addressBytes, AF, encodeEndpoint, ipv6Bytes, SOCK, Socket, type Message } from './socket.ts';
 
 function interfacesOf({ host: { address } }: Kernel) {
   const loopback = { index: 1, name: 'lo', type: 772, flags: 0x49, mtu: 65_536, mac: Buffer.alloc(6) };
@@ -78,6 +79,10 @@ export class NetlinkSocket extends Socket {
         attribute(IFA.LABEL, cString(name)),
       );
     });
+    if (request === RTM.GETADDR && bytes[16] !== AF.INET) {
+      const head = struct(Buffer.of(AF.INET6, 128, 0x80, 254), ints(1));
+      replies.push(message(RTM.NEWADDR, head, attribute(IFA.ADDRESS, ipv6Bytes(ipv6Loopback))));
+    }
     if (replies.length > 0) this.#queue.push(struct(...replies));
     this.#queue.push(message(NLMSG_DONE, ints(0)));
     this.notify(POLL.IN);
@@ -90,10 +95,13 @@ const SIOCGIF = {
   NAME: 0x8910, CONF: 0x8912, FLAGS: 0x8913, ADDR: 0x8915, BRDADDR: 0x8919, NETMASK: 0x891b, MTU: 0x8921,
   HWADDR: 0x8927, INDEX: 0x8933,
 } as const;
+const [SIOCOUTQ, SIOCATMARK] = [0x5411, 0x8905];
 const [nameBytes, ifreqBytes] = [16, 40];
 const sockaddr = (address: string): Buffer => encodeEndpoint(AF.INET, { address, port: 0 });
 
-export function interfaceIoctl({ kernel, memory }: Thread, request: number, at: number): number {
+export function socketIoctl({ kernel, memory }: Thread, request: number, at: number): number {
+  // Sent data counts as acknowledged at once, and none is urgent.
+  if (request === SIOCOUTQ || request === SIOCATMARK) return memory.write(at, ints(0));
   if (!Object.values<number>(SIOCGIF).includes(request)) return E.ENOTTY;
   const all = interfacesOf(kernel);
   if (request === SIOCGIF.CONF) {

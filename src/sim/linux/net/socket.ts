@@ -1,24 +1,28 @@
 /** What all sockets have in common, and Internet addresses. */
 
-import { anyAddress } from '../../os/net/ports.ts';
+import { anyAddress, ipv6Loopback } from '../../os/net/ports.ts';
 import type { Endpoint } from '../../os/net/udp.ts';
-import { E, fail, getLong, has, ints, longs, O, padded, POLL, S, shorts, struct } from '../abi.ts';
+import { E, fail, getLong, has, ints, longs, O, padded, POLL, S, shorts, struct, type ErrorName } from '../abi.ts';
 import type { Kernel, Thread } from '../kernel.ts';
 import { OpenFile } from '../open-file.ts';
+import { optionValue, SO, SOL } from './options.ts';
 
-export const AF = { UNSPEC: 0, UNIX: 1, INET: 2, INET6: 10, NETLINK: 16 } as const;
+export const AF = { UNSPEC: 0, UNIX: 1, INET: 2, INET6: 10, NETLINK: 16, LAST: 45 } as const;
 export const SOCK = { STREAM: 1, DGRAM: 2, RAW: 3, SEQPACKET: 5 } as const;
-export const SOL = { IP: 0, SOCKET: 1, TCP: 6, UDP: 17, IPV6: 41 } as const;
-// prettier-ignore
-export const SO = {
-  REUSEADDR: 2, TYPE: 3, ERROR: 4, SNDBUF: 7, RCVBUF: 8, KEEPALIVE: 9, LINGER: 13, REUSEPORT: 15, PEERCRED: 17,
-  RCVTIMEO: 20, SNDTIMEO: 21, ACCEPTCONN: 30, PROTOCOL: 38, DOMAIN: 39,
-} as const;
 export const SHUT = { RD: 0, WR: 1, RDWR: 2 } as const;
 const IPV6_V6ONLY = 26;
+/** The time of one packet on the loopback, and of the reply that it may cause. */
+export const loopbackRoundTripUs = 61;
 
 /** The default size of a socket's buffers. */
 export const bufferBytes = 212_992;
+
+/** A `cmsghdr` with its data. */
+export interface Control {
+  readonly level: number;
+  readonly type: number;
+  readonly data: Buffer;
+}
 
 export interface Message {
   /** A datagram is whole here, even if the caller has less room. */
@@ -27,6 +31,8 @@ export interface Message {
   readonly address?: Buffer | undefined;
   /** `SCM_RIGHTS`. The message holds a reference to each. */
   readonly files?: readonly OpenFile[];
+  /** Other ancillary data. */
+  readonly controls?: readonly Control[];
 }
 
 const keyOf = (level: number, name: number): number => level * 1000 + name;
@@ -55,6 +61,12 @@ export abstract class Socket extends OpenFile {
   abstract receive(length: number, peeks: boolean): Message | number;
   abstract send(message: Message, thread?: Thread): number;
 
+  /** The levels of its options, besides `SOL_SOCKET`. */
+  get levels(): readonly number[] {
+    if (this.family === AF.UNIX) return [];
+    if (this.family === AF.NETLINK) return [SOL.NETLINK];
+    return [SOL.IP, this.type === SOCK.STREAM ? SOL.TCP : SOL.UDP, ...(this.family === AF.INET6 ? [SOL.IPV6] : [])];
+  }
   get isListening(): boolean {
     return this.backlog !== null;
   }
@@ -88,11 +100,12 @@ export abstract class Socket extends OpenFile {
   setOption(level: number, name: number, value: Buffer): number {
     const isOwn = level === SOL.SOCKET;
     if (isOwn && value.length < this.#defaultOf(name).length) return E.EINVAL;
+    const stored = optionValue(this, level, name, value);
     // Linux doubles the size, for its own bookkeeping.
     const isSize = isOwn && (name === SO.SNDBUF || name === SO.RCVBUF);
     this.options.set(
       keyOf(level, name),
-      isSize ? ints(2 * Math.max(2304, Math.min(value.readInt32LE(), bufferBytes))) : value,
+      isSize ? ints(2 * Math.max(2304, Math.min(value.readInt32LE(), bufferBytes))) : stored,
     );
     return 0;
   }
@@ -111,6 +124,8 @@ export abstract class Socket extends OpenFile {
       [SO.DOMAIN]: this.family,
       [SO.PROTOCOL]: isInternet ? (this.type === SOCK.STREAM ? SOL.TCP : SOL.UDP) : 0,
       [SO.ACCEPTCONN]: Number(this.isListening),
+      [SO.RCVLOWAT]: 1,
+      [SO.SNDLOWAT]: 1,
       [SO.SNDBUF]: bufferBytes,
       [SO.RCVBUF]: bufferBytes,
     };
@@ -120,26 +135,50 @@ export abstract class Socket extends OpenFile {
 
 export const addressBytes = (address: string): Buffer => Buffer.from(address.split('.').map(Number));
 const mappedPrefix = Buffer.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff);
+const loopbackBytes = struct(Buffer.alloc(15), Buffer.of(1));
 export const unbound: Endpoint = { address: anyAddress, port: 0 };
+
+export function ipv6Bytes(address: string): Buffer {
+  if (address === anyAddress) return Buffer.alloc(16);
+  return address === ipv6Loopback ? loopbackBytes : struct(mappedPrefix, addressBytes(address));
+}
 
 export function encodeEndpoint(family: number, { address, port }: Endpoint): Buffer {
   const head = struct(shorts(family), Buffer.of(port >> 8, port & 0xff));
   if (family === AF.INET) return padded(16, head, addressBytes(address));
-  return address === anyAddress ? padded(28, head) : padded(28, head, ints(0), mappedPrefix, addressBytes(address));
+  return padded(28, head, ints(0), ipv6Bytes(address));
 }
 
-/** Machines have no IPv6 addresses, as with `disable_ipv6`. An IPv6 socket can use `::` and mapped IPv4 addresses. */
-export function decodeEndpoint({ family }: Socket, bytes: Buffer): Endpoint {
-  if (bytes.length < (family === AF.INET ? 16 : 24)) fail('EINVAL');
-  if (bytes.readUInt16LE() !== family) fail('EAFNOSUPPORT');
+/** The only IPv6 address of a machine is `::1`. `otherwise` is the error for any other that is not a mapped one of IPv4. */
+export function decodeEndpoint(socket: Socket, bytes: Buffer, otherwise: ErrorName): Endpoint {
+  const { family } = socket;
+  // A UDP socket of IPv6 also takes addresses of IPv4.
+  const isIPv4 = family === AF.INET || (socket.type === SOCK.DGRAM && bytes[0] === AF.INET && !isOnlyIPv6(socket));
+  if (bytes.length < (isIPv4 ? 16 : 24)) fail('EINVAL');
+  if (bytes.readUInt16LE() !== (isIPv4 ? AF.INET : AF.INET6)) fail('EAFNOSUPPORT');
   const port = bytes.readUInt16BE(2);
-  if (family === AF.INET) return { address: bytes.subarray(4, 8).join('.'), port };
-  if (bytes.subarray(8, 24).every((byte) => byte === 0)) return { address: anyAddress, port };
-  return bytes.subarray(8, 20).equals(mappedPrefix)
-    ? { address: bytes.subarray(20, 24).join('.'), port }
-    : fail('EADDRNOTAVAIL');
+  if (isIPv4) return { address: bytes.subarray(4, 8).join('.'), port };
+  const address = bytes.subarray(8, 24);
+  if (address.every((byte) => byte === 0)) return { address: anyAddress, port };
+  if (address.equals(loopbackBytes)) return { address: ipv6Loopback, port };
+  if (!address.subarray(0, 12).equals(mappedPrefix)) fail(otherwise);
+  if (isOnlyIPv6(socket)) fail(otherwise === 'EADDRNOTAVAIL' ? 'EINVAL' : otherwise);
+  return { address: address.subarray(12).join('.'), port };
 }
 
-/** Nothing ever arrives at such a socket. */
+/** As a destination, the wildcard address means the loopback. */
+export function decodeDestination(socket: Socket, bytes: Buffer): Endpoint {
+  const { address, port } = decodeEndpoint(socket, bytes, 'ENETUNREACH');
+  if (address !== anyAddress) return { address, port };
+  return { address: bytes[0] === AF.INET6 && bytes[19] === 0 ? ipv6Loopback : '127.0.0.1', port };
+}
+
 export const isOnlyIPv6 = (socket: Socket): boolean =>
   socket.family === AF.INET6 && socket.isSet(SOL.IPV6, IPV6_V6ONLY);
+
+/** Where a socket that is bound to `address` takes its port. */
+export const addressTaken = (socket: Socket, address: string): string =>
+  address === anyAddress && isOnlyIPv6(socket) ? ipv6Loopback : address;
+
+/** Within `ip_local_port_range`. */
+export const ephemeralPort = ({ host }: Kernel): number => 32_768 + (host.next('port') % 28_000);

@@ -1,27 +1,20 @@
 /** TCP sockets, on the simulated network. */
 
-import { anyAddress } from '../../os/net/ports.ts';
+import { anyAddress, ipv6Loopback, isLoopback } from '../../os/net/ports.ts';
 import { connectTo } from '../../os/net/tcp-connect.ts';
 import type { Endpoint } from '../../os/net/udp.ts';
 import { contextFor } from '../../os/process.ts';
 import type { Connection, Listening } from '../../os/world.ts';
-import { E, ints, noBytes, padded, POLL, type ErrorName } from '../abi.ts';
+import { E, fail, ints, noBytes, padded, POLL, type ErrorName } from '../abi.ts';
 import type { Kernel } from '../kernel.ts';
 import { ByteQueue } from '../open-file.ts';
-import {
-  decodeEndpoint,
-  encodeEndpoint,
-  isOnlyIPv6,
-  SHUT,
-  SO,
-  SOCK,
-  Socket,
-  SOL,
-  unbound,
-  type Message,
-} from './socket.ts';
+import { SO, SOL } from './options.ts';
+import * as sockets from './socket.ts';
+import { AF, encodeEndpoint, SHUT, SOCK, Socket, unbound, type Message } from './socket.ts';
 
-const TCP = { MAXSEG: 2, KEEPIDLE: 4, KEEPINTVL: 5, KEEPCNT: 6, INFO: 11 } as const;
+const { addressTaken, decodeDestination, decodeEndpoint, ephemeralPort, loopbackRoundTripUs } = sockets;
+
+const TCP = { MAXSEG: 2, KEEPIDLE: 4, KEEPINTVL: 5, KEEPCNT: 6, INFO: 11, CONGESTION: 13 } as const;
 const tcpDefaults: Readonly<Record<number, number>> = {
   [TCP.MAXSEG]: 1448,
   [TCP.KEEPIDLE]: 7200,
@@ -56,33 +49,43 @@ export class TcpSocket extends Socket {
   #isWriteShut = false;
   /** A `connect` has returned EINPROGRESS, and no later one has reported the outcome. */
   #isConnectPending = false;
+  /** The peer is on this machine. */
+  #isLocal = false;
 
   constructor(kernel: Kernel, family: number) {
     super(kernel, family, SOCK.STREAM);
   }
 
   bind(address: Buffer): number {
-    return this.#own.port !== 0 ? E.EINVAL : this.#bindTo(decodeEndpoint(this, address));
+    const endpoint = decodeEndpoint(this, address, 'EADDRNOTAVAIL');
+    return this.#own.port !== 0 || this.#connection !== null ? E.EINVAL : this.#bindTo(endpoint);
   }
   #bindTo({ address, port }: Endpoint): number {
     const { owner, host } = this.kernel;
     if (owner.find(address) !== host) return E.EADDRNOTAVAIL;
     let own = { address, port };
     if (port !== 0 && this.#conflictsAt(own)) return E.EADDRINUSE;
-    while (own.port === 0 || this.#conflictsAt(own)) own = { address, port: 32_768 + (host.next('port') % 28_000) };
+    while (own.port === 0 || this.#conflictsAt(own)) own = { address, port: ephemeralPort(this.kernel) };
     this.#own = own;
     this.kernel.subsystem(BoundSockets).add(this);
     return 0;
   }
+  /** Whether a socket that is bound to `own` gets connections to the address that another one has taken. */
+  #covers(own: string, taken: string): boolean {
+    const address = addressTaken(this, own);
+    return address === taken || (address === anyAddress && (this.family === AF.INET6 || taken !== ipv6Loopback));
+  }
   #conflictsAt({ address, port }: Endpoint): boolean {
     const both = (other: TcpSocket, name: number): boolean =>
       this.isSet(SOL.SOCKET, name) && other.isSet(SOL.SOCKET, name);
-    const rivals = [...this.kernel.subsystem(BoundSockets)].filter((other) => {
-      const overlaps = other.#own.address === address || [address, other.#own.address].includes(anyAddress);
-      return other !== this && other.#own.port === port && overlaps && isOnlyIPv6(other) === isOnlyIPv6(this);
-    });
+    const others = [...this.kernel.subsystem(BoundSockets)].filter((one) => one !== this && one.#own.port === port);
     // The port may also belong to a program of another kind.
-    if (rivals.length === 0) return !isOnlyIPv6(this) && this.kernel.host.ports.isTaken(port, address);
+    if (others.length === 0) return this.kernel.host.ports.isTaken(port, addressTaken(this, address));
+    const rivals = others.filter(
+      (other) =>
+        this.#covers(address, addressTaken(other, other.#own.address)) ||
+        other.#covers(other.#own.address, addressTaken(this, address)),
+    );
     return rivals.some((other) => !both(other, SO.REUSEPORT) && (other.isListening || !both(other, SO.REUSEADDR)));
   }
 
@@ -93,22 +96,32 @@ export class TcpSocket extends Socket {
     if (this.#conflictsAt(this.#own)) return E.EADDRINUSE;
     const { owner, host } = this.kernel;
     const listener: Listening = {
-      ...{ ...this.#own, owner, context: contextFor(owner, 'TCPWRAP'), backlog: backlog >>> 0, queued: 0 },
-      accepted: (connection) => {
-        const socket = new TcpSocket(this.kernel, this.family);
-        socket.options = new Map(this.options);
-        socket.accepted = connection;
-        socket.#attach(connection);
-        socket.#establish();
-        this.#acceptQueue.push(socket);
-        // It counts against the backlog until the program accepts it.
-        listener.queued++;
-        this.#changed(POLL.IN);
-      },
+      ...{ address: addressTaken(this, this.#own.address), port: this.#own.port, isIPv4: this.family === AF.INET },
+      ...{ owner, context: contextFor(owner, 'TCPWRAP'), backlog: backlog >>> 0, queued: 0 },
+      accepted: (connection) => this.#nextListener().#enqueue(connection),
     };
     [this.#state, this.#listener, this.backlog] = ['listening', listener, backlog];
-    if (!isOnlyIPv6(this)) host.ports.add(listener);
+    host.ports.add(listener);
     return 0;
+  }
+  /** Linux spreads connections among the listeners with `SO_REUSEPORT` by a hash with a secret key. */
+  #nextListener(): TcpSocket {
+    if (!this.isSet(SOL.SOCKET, SO.REUSEPORT)) return this;
+    const group = [...this.kernel.subsystem(BoundSockets)].filter(
+      (one) => one.#own.port === this.#own.port && one.#listener?.address === this.#listener?.address,
+    );
+    return group.length > 1 ? (group[this.kernel.owner.random.int(group.length)] as TcpSocket) : this;
+  }
+  #enqueue(connection: Connection): void {
+    const socket = new TcpSocket(this.kernel, this.family);
+    socket.options = new Map(this.options);
+    socket.accepted = connection;
+    socket.#attach(connection);
+    socket.#establish();
+    this.#acceptQueue.push(socket);
+    // It counts against the backlog until the program accepts it.
+    (this.#listener as Listening).queued++;
+    this.#changed(POLL.IN);
   }
   override accept(): Socket | number {
     if (this.#listener === null) return E.EINVAL;
@@ -123,32 +136,54 @@ export class TcpSocket extends Socket {
   }
 
   connect(address: Buffer): number {
+    if (address.length < 2) return E.EINVAL;
+    if (address.readUInt16LE() === AF.UNSPEC) return this.#disconnect();
     if (this.#state === 'connecting') return E.EALREADY;
     if (this.#isConnectPending) {
       this.#isConnectPending = false;
       if (this.#state === 'established') return 0;
-      [this.#state, this.#connection, this.#hasFailed, this.#isReadShut, this.#isWriteShut] = [
-        'new',
-        null,
-        false,
-        false,
-        false,
-      ];
-      return this.takeError() || E.ECONNABORTED;
+      const error = this.takeError() || E.ECONNABORTED;
+      this.#disconnect();
+      return error;
     }
     if (this.#state !== 'new') return E.EISCONN;
-    const target = decodeEndpoint(this, address);
+    const { address: to, port } = decodeDestination(this, address);
     const { owner } = this.kernel;
-    const to = target.address === anyAddress ? '127.0.0.1' : target.address;
-    const host = owner.find(to);
-    if (host === undefined || isOnlyIPv6(this)) return E.ENETUNREACH;
-    const localPort = this.#own.port === 0 ? undefined : this.#own.port;
-    this.#attach(connectTo(owner.world, owner, contextFor(owner, 'TCPWRAP'), host, target.port, to, localPort));
+    const host = owner.find(to) ?? fail('ENETUNREACH');
     [this.#state, this.#isConnectPending] = ['connecting', true];
+    if (to === ipv6Loopback && host.ports.matching(port, to)[0]?.isIPv4 !== false) {
+      this.#fail('ECONNREFUSED');
+      this.#isReadShut = true;
+      this.notify();
+      return E.EINPROGRESS;
+    }
+    const localPort = this.#own.port === 0 ? this.#freePort() : this.#own.port;
+    this.#attach(connectTo(owner.world, owner, contextFor(owner, 'TCPWRAP'), host, port, to, localPort));
+    // The handshake has three packets.
+    this.#sent(2);
     return E.EINPROGRESS;
+  }
+  #freePort(): number {
+    const taken = Array.from(this.kernel.subsystem(BoundSockets), (one) => one.#own.port);
+    for (;;) {
+      const port = ephemeralPort(this.kernel);
+      if (!taken.includes(port)) return port;
+    }
+  }
+  #disconnect(): number {
+    this.#connection?.close(true);
+    this.#stopListening();
+    [this.#state, this.#connection, this.#hasFailed, this.#isConnectPending] = ['new', null, false, false];
+    [this.#isReadShut, this.#isWriteShut, this.#hasRoom] = [false, false, false];
+    if (this.#received.length > 0) this.#received.take(this.#received.length);
+    return 0;
+  }
+  #sent(roundTrips = 1): void {
+    if (this.#isLocal) this.deliveryUs = roundTrips * loopbackRoundTripUs;
   }
   #attach(connection: Connection): void {
     this.#connection = connection;
+    this.#isLocal = isLoopback(connection.remoteAddress) || connection.remoteAddress === this.kernel.host.address;
     this.#applyKeepAlive();
     connection.handler = {
       pollsAfterEnd: true,
@@ -225,11 +260,11 @@ export class TcpSocket extends Socket {
     );
   }
   override readableBytes(): number {
-    return this.#received.length;
+    return this.isListening ? fail('EINVAL') : this.#received.length;
   }
   receive(length: number, peeks: boolean): Message | number {
     const received = this.#received;
-    if (this.#connection === null) return E.ENOTCONN;
+    if (this.#state === 'new' || this.#state === 'listening') return E.ENOTCONN;
     if (received.length === 0) {
       if (!this.#isReadShut) return E.EAGAIN;
       // EPIPE: the peer's FIN came before its RST.
@@ -237,7 +272,7 @@ export class TcpSocket extends Socket {
     }
     const wasFull = received.length >= receiveBytes;
     const bytes = received.take(length, peeks);
-    if (wasFull && received.length < receiveBytes) this.#connection.resume();
+    if (wasFull && received.length < receiveBytes) this.#connection?.resume();
     return { bytes };
   }
   send({ bytes }: Message): number {
@@ -247,18 +282,18 @@ export class TcpSocket extends Socket {
     if (!this.#hasRoom) return E.EAGAIN;
     const taken = bytes.subarray(0, sendBytes);
     if (taken.length > 0) this.#hasRoom = this.#connection.write(taken);
+    this.#sent();
     return taken.length;
   }
   override shutdown(how: number): number {
-    if (this.isListening) {
-      if (how === SHUT.WR) return 0;
-      this.#stopListening();
-      this.#state = 'new';
-    } else {
-      if (this.#state !== 'established') return E.ENOTCONN;
+    if (this.isListening && how === SHUT.WR) return 0;
+    if (this.isListening || this.#state === 'connecting') this.#disconnect();
+    else if (this.#state !== 'established') return E.ENOTCONN;
+    else {
       this.#isReadShut ||= how !== SHUT.WR;
       this.#isWriteShut ||= how !== SHUT.RD;
       if (how !== SHUT.RD) this.#connection?.end();
+      this.#sent();
     }
     this.notify();
     return 0;
@@ -266,6 +301,7 @@ export class TcpSocket extends Socket {
   protected override close(): void {
     // Linux resets a connection that is closed with unread data, or with a linger time of 0.
     this.#connection?.close(this.#received.length > 0 || this.option(SOL.SOCKET, SO.LINGER).equals(ints(1, 0)));
+    this.#sent();
     this.#stopListening();
     this.kernel.subsystem(BoundSockets).delete(this);
   }
@@ -280,6 +316,7 @@ export class TcpSocket extends Socket {
   override option(level: number, name: number): Buffer {
     if (level === SOL.TCP && name === TCP.INFO) return padded(232, Buffer.of(states[this.#state]));
     const value = super.option(level, name);
+    if (level === SOL.TCP && name === TCP.CONGESTION) return padded(16, value.equals(ints(0)) ? Buffer.from('cubic') : value);
     return level === SOL.TCP && value.equals(ints(0)) ? ints(tcpDefaults[name] ?? 0) : value;
   }
   #applyKeepAlive(isChange = false): void {

@@ -1,31 +1,29 @@
 /** UDP sockets, on the simulated network. */
 
-import { anyAddress, isLoopback } from '../../os/net/ports.ts';
-import { UdpSocket as Transport } from '../../os/net/udp.ts';
-import { E, noBytes, POLL, type ErrorName } from '../abi.ts';
+import { anyAddress, ipv6Loopback, isLoopback } from '../../os/net/ports.ts';
+import { UdpSocket as Transport, type Endpoint } from '../../os/net/udp.ts';
+import { E, fail, ints, noBytes, POLL, struct, type ErrorName } from '../abi.ts';
 import type { Kernel } from '../kernel.ts';
-import {
-  AF,
-  decodeEndpoint,
-  encodeEndpoint,
-  isOnlyIPv6,
-  SO,
-  SOCK,
-  Socket,
-  SOL,
-  unbound,
-  type Message,
-} from './socket.ts';
+import { SO, SOL } from './options.ts';
+import * as sockets from './socket.ts';
+import { AF, encodeEndpoint, SHUT, SOCK, Socket, unbound, type Control, type Message } from './socket.ts';
+
+const { addressBytes, addressTaken, decodeDestination, decodeEndpoint, ephemeralPort, ipv6Bytes } = sockets;
 
 /** A datagram is dropped if this many are waiting. */
 const queuedMax = 256;
+const [IP_PKTINFO, IPV6_RECVPKTINFO, IPV6_PKTINFO] = [8, 49, 50];
 
 const resultOf = (code: ErrorName | null): number => (code === null ? 0 : E[code]);
+const isForMany = (address: string): boolean => Number.parseInt(address) >= 224 || address.endsWith('.255.255');
 
 export class UdpSocket extends Socket {
   readonly #transport: Transport;
   readonly #queue: Message[] = [];
-  #isShut = false;
+  #isReadShut = false;
+  #isWriteShut = false;
+  /** As the program has bound it. */
+  #address = anyAddress;
 
   constructor(kernel: Kernel, family: number) {
     super(kernel, family, SOCK.DGRAM);
@@ -33,34 +31,62 @@ export class UdpSocket extends Socket {
       this.notify(POLL.IN);
       kernel.wake();
     };
-    this.#transport = new Transport(
-      kernel.owner,
-      (bytes, from) => {
-        if (this.#queue.length < queuedMax) this.#queue.push({ bytes, address: encodeEndpoint(family, from) });
-        changed();
-      },
-      changed,
-    );
+    const onDatagram = (bytes: Buffer, from: Endpoint, to: Endpoint): void => {
+      const { peer } = this.#transport;
+      const isForeign = family === AF.INET && to.address === ipv6Loopback;
+      const isStranger = peer !== null && kernel.owner.find(peer.address) !== kernel.owner.find(from.address);
+      if (this.#queue.length >= queuedMax || isForeign || isStranger) return;
+      this.#queue.push({ bytes, address: encodeEndpoint(family, from), controls: this.#controlsFor(to) });
+      changed();
+    };
+    this.#transport = new Transport(kernel.owner, onDatagram, changed);
     this.#transport.isReceiving = true;
   }
+  #controlsFor({ address }: Endpoint): readonly Control[] {
+    const [index, controls] = [ints(isLoopback(address) ? 1 : 2), [] as Control[]];
+    if (this.isSet(SOL.IPV6, IPV6_RECVPKTINFO))
+      controls.push({ level: SOL.IPV6, type: IPV6_PKTINFO, data: struct(ipv6Bytes(address), index) });
+    if (this.isSet(SOL.IP, IP_PKTINFO) && address !== ipv6Loopback)
+      controls.push({ level: SOL.IP, type: IP_PKTINFO, data: struct(index, addressBytes(address), addressBytes(address)) });
+    return controls;
+  }
   bind(address: Buffer): number {
-    const endpoint = decodeEndpoint(this, address);
-    if (isOnlyIPv6(this)) return 0;
-    const reuses = this.isSet(SOL.SOCKET, SO.REUSEADDR) || this.isSet(SOL.SOCKET, SO.REUSEPORT);
-    return resultOf(this.#transport.bind(endpoint, reuses));
+    const endpoint = decodeEndpoint(this, address, 'EADDRNOTAVAIL');
+    if (isForMany(endpoint.address)) this.kernel.refuse('multicast or broadcast', 'EADDRNOTAVAIL');
+    return this.#bindTo(endpoint);
+  }
+  #bindTo({ address, port }: Endpoint): number {
+    const reuses = port !== 0 && (this.isSet(SOL.SOCKET, SO.REUSEADDR) || this.isSet(SOL.SOCKET, SO.REUSEPORT));
+    for (;;) {
+      const taken = { address: addressTaken(this, address), port: port || ephemeralPort(this.kernel) };
+      // IPv4 and IPv6 have separate ports, but the simulated network has one table.
+      const code = this.#transport.bind(taken, reuses || (port !== 0 && taken.address !== address));
+      if (code === null) this.#address = address;
+      if (code !== 'EADDRINUSE' || port !== 0) return resultOf(code);
+    }
+  }
+  /** Also binds the socket, if the program has not. */
+  #destination(address: Buffer): Endpoint {
+    const to = decodeDestination(this, address);
+    if (isForMany(to.address)) this.kernel.refuse('multicast or broadcast', 'ENETUNREACH');
+    if (this.#transport.own === null) this.#bindTo(unbound);
+    return to;
   }
   connect(address: Buffer): number {
     if (address.length < 2 || address.readUInt16LE() !== AF.UNSPEC)
-      return resultOf(this.#transport.connect(decodeEndpoint(this, address)));
+      return resultOf(this.#transport.connect(this.#destination(address)));
     this.#transport.peer = null;
     return 0;
   }
   /** Programs connect a UDP socket to learn their own address. */
   ownAddress(): Buffer {
     const { own, peer } = this.#transport;
-    if (own?.address !== anyAddress || peer === null) return encodeEndpoint(this.family, own ?? unbound);
-    const address = isLoopback(peer.address) ? '127.0.0.1' : this.kernel.host.address;
-    return encodeEndpoint(this.family, { address, port: own.port });
+    let address = this.#address;
+    if (address === anyAddress && peer !== null) {
+      const loopback = peer.address === ipv6Loopback ? ipv6Loopback : '127.0.0.1';
+      address = isLoopback(peer.address) ? loopback : this.kernel.host.address;
+    }
+    return encodeEndpoint(this.family, { address, port: own?.port ?? 0 });
   }
   peerAddress(): Buffer | null {
     const { peer } = this.#transport;
@@ -70,8 +96,13 @@ export class UdpSocket extends Socket {
     return resultOf(this.#transport.takeError());
   }
   override poll(): number {
-    const isReadable = this.#queue.length > 0 || this.#isShut;
-    return POLL.OUT | (isReadable ? POLL.IN : 0) | (this.#transport.error === null ? 0 : POLL.ERR);
+    return (
+      POLL.OUT |
+      (this.#queue.length > 0 ? POLL.IN : 0) |
+      (this.#isReadShut ? POLL.IN | POLL.RDHUP : 0) |
+      (this.#isReadShut && this.#isWriteShut ? POLL.HUP : 0) |
+      (this.#transport.error === null ? 0 : POLL.ERR)
+    );
   }
   override readableBytes(): number {
     return this.#queue[0]?.bytes.length ?? 0;
@@ -79,15 +110,22 @@ export class UdpSocket extends Socket {
   receive(_length: number, peeks: boolean): Message | number {
     return (
       this.takeError() ||
-      ((peeks ? this.#queue[0] : this.#queue.shift()) ?? (this.#isShut ? { bytes: noBytes } : E.EAGAIN))
+      ((peeks ? this.#queue[0] : this.#queue.shift()) ?? (this.#isReadShut ? { bytes: noBytes } : E.EAGAIN))
     );
   }
   send({ bytes, address }: Message): number {
-    return resultOf(this.#transport.send(bytes, address && decodeEndpoint(this, address))) || bytes.length;
+    const to = address === undefined ? (this.#transport.peer ?? fail('EDESTADDRREQ')) : this.#destination(address);
+    if (to.port === 0) return E.EINVAL;
+    if (this.#isWriteShut) return E.EPIPE;
+    const error = resultOf(this.#transport.send(bytes, to));
+    if (error !== 0) return error;
+    if (this.kernel.owner.find(to.address) === this.kernel.host) this.deliveryUs = sockets.loopbackRoundTripUs;
+    return bytes.length;
   }
   /** It wakes a blocked reader even where it fails. */
-  override shutdown(): number {
-    this.#isShut = true;
+  override shutdown(how: number): number {
+    this.#isReadShut ||= how !== SHUT.WR;
+    this.#isWriteShut ||= how !== SHUT.RD;
     this.notify();
     return this.#transport.peer === null ? E.ENOTCONN : 0;
   }

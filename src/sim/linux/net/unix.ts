@@ -2,11 +2,13 @@
 
 import type { Entry } from '../../os/fs/entries.ts';
 import { decodeName, E, fail, ints, noBytes, POLL, S, shorts, struct } from '../abi.ts';
-import { walk } from '../fs/lookup.ts';
+import { ACCESS, checkAccess, walk } from '../fs/lookup.ts';
 import { createFile } from '../fs/path-calls.ts';
 import type { Kernel, Thread } from '../kernel.ts';
-import { AF, bufferBytes, SHUT, SO, SOCK, Socket, SOL, type Message } from './socket.ts';
+import { SO, SOL } from './options.ts';
+import { AF, bufferBytes, SHUT, SOCK, Socket, type Message } from './socket.ts';
 
+const SCM_CREDENTIALS = 2;
 const unnamed = shorts(AF.UNIX);
 /** What a message costs in its buffer besides its bytes. It limits the number of small ones. */
 const overheadBytes = 768;
@@ -62,7 +64,7 @@ export class UnixSocket extends Socket {
       if (names.has(name)) return E.EADDRINUSE;
       [this.#key, this.#address] = [name, address.length > 2 ? address : struct(unnamed, Buffer.from(name))];
     } else {
-      const location = walk(thread, thread.process.directory, name, false);
+      const location = walk(thread, thread.process.directory, name, 'name');
       if (location.entry !== undefined) return E.EADDRINUSE;
       this.#key = createFile(thread, location, S.IFSOCK | 0o777);
       const path = struct(address.subarray(2), Buffer.of(0));
@@ -76,6 +78,7 @@ export class UnixSocket extends Socket {
     const key = name.startsWith('\0')
       ? name
       : (walk(thread, thread.process.directory, name, true).entry ?? fail('ENOENT'));
+    if (typeof key !== 'string') checkAccess(thread, key, ACCESS.WRITE);
     const socket = this.kernel.subsystem(Names).get(key) ?? fail('ECONNREFUSED');
     return socket.type === this.type ? socket : fail('EPROTOTYPE');
   }
@@ -86,17 +89,24 @@ export class UnixSocket extends Socket {
     return 0;
   }
   connect(address: Buffer, thread: Thread): number {
+    if (this.type === SOCK.DGRAM && address.length >= 2 && address.readUInt16LE() === AF.UNSPEC) {
+      this.#peer = null;
+      return 0;
+    }
     const target = this.#find(address, thread);
     if (this.type === SOCK.DGRAM) {
+      if (target.#peer !== null && target.#peer !== this) return E.EPERM;
       this.#peer = target;
       return 0;
     }
-    if (this.#peer !== null) return E.EISCONN;
     if (target.backlog === null || target.#isReadShut) return E.ECONNREFUSED;
+    if (this.#peer !== null || this.isListening) return this.isListening ? E.EINVAL : E.EISCONN;
     if (target.#acceptQueue.length > target.backlog) return this.#waitFor(target);
     const accepted = new UnixSocket(this.kernel, this.type);
     [accepted.#address, accepted.#credentials, accepted.#peer] = [target.#address, target.#credentials, this];
     [this.#peer, this.#credentials] = [accepted, credentialsOf(thread)];
+    accepted.options = new Map(target.isSet(SOL.SOCKET, SO.PASSCRED) ? target.options : []);
+    this.notify(POLL.OUT);
     target.#acceptQueue.push(accepted);
     target.notify(POLL.IN);
     return 0;
@@ -142,26 +152,34 @@ export class UnixSocket extends Socket {
       (isReadable ? POLL.IN : 0) |
       (this.isListening || (this.#peer !== null && this.#peer.#isFull) ? 0 : POLL.OUT) |
       (this.#isReadShut ? POLL.IN | POLL.RDHUP : 0) |
-      ((this.#isReadShut && this.#isWriteShut) || (isUnconnected && this.#key === null) ? POLL.HUP : 0) |
+      ((this.#isReadShut && this.#isWriteShut) || isUnconnected ? POLL.HUP : 0) |
       (this.#error === 0 ? 0 : POLL.ERR)
     );
   }
   override readableBytes(): number {
+    if (this.isListening) fail('EINVAL');
     return this.type === SOCK.DGRAM ? (this.#queue[0]?.bytes.length ?? 0) : this.#queuedBytes;
   }
   send({ bytes, address, files = [] }: Message, thread?: Thread): number {
+    if (address !== undefined && this.type === SOCK.STREAM) return this.#peer === null ? E.EOPNOTSUPP : E.EISCONN;
     const isAddressed = this.type === SOCK.DGRAM && address !== undefined && thread !== undefined;
     const target = isAddressed ? this.#find(address, thread) : this.#peer;
     if (target === null) return E.ENOTCONN;
     if (this.#isWriteShut || target.#isReadShut) return E.EPIPE;
-    if (target.#isGone) return E.ECONNREFUSED;
+    if (target.#isGone) {
+      this.#peer = null;
+      return E.ECONNREFUSED;
+    }
+    if (target.#peer !== null && target.#peer !== this) return E.EPERM;
     const isStream = this.type === SOCK.STREAM;
     if (isStream && bytes.length === 0) return 0;
     if (!isStream && bytes.length > bufferBytes) return E.EMSGSIZE;
     if (target.#isFull) return this.#waitFor(target);
     const taken = isStream ? bytes.subarray(0, bufferBytes - target.#queuedBytes) : bytes;
     const from = this.#address === unnamed ? undefined : this.#address;
-    target.#queue.push({ bytes: taken, address: from, files: files.map((file) => file.retain()) });
+    const data = thread === undefined ? this.#credentials : credentialsOf(thread);
+    const controls = [{ level: SOL.SOCKET, type: SCM_CREDENTIALS, data }];
+    target.#queue.push({ bytes: taken, address: from, files: files.map((file) => file.retain()), controls });
     target.#queuedBytes += taken.length;
     target.notify(POLL.IN);
     // It may be full now, and then its next read is an edge for this socket.
@@ -184,12 +202,14 @@ export class UnixSocket extends Socket {
     }
     const all = Buffer.concat(parts.map(({ bytes }) => bytes));
     const bytes = this.type === SOCK.STREAM ? all.subarray(0, length) : all;
-    if (peeks) return { bytes, address: first.address };
-    const rest = bytes.length < size ? [{ bytes: all.subarray(length), address: first.address }] : [];
+    const { address } = first;
+    const [files, controls] = [parts.at(-1)?.files ?? [], this.isSet(SOL.SOCKET, SO.PASSCRED) ? (first.controls ?? []) : []];
+    if (peeks) return { bytes, address, controls, files: files.map((file) => file.retain()) };
+    const rest = bytes.length < size ? [{ ...parts.at(-1), bytes: all.subarray(length), files: [] }] : [];
     this.#queue.splice(0, parts.length, ...rest);
     this.#queuedBytes -= bytes.length;
     this.#wakeSenders();
-    return { bytes, address: first.address, files: parts.at(-1)?.files ?? [] };
+    return { bytes, address, controls, files };
   }
   override shutdown(how: number): number {
     const peer = this.type === SOCK.DGRAM ? null : this.#peer;

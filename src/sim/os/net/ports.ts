@@ -3,6 +3,9 @@
 /** `INADDR_ANY`. */
 export const anyAddress = '0.0.0.0';
 
+/** The network has only IPv4. Linux programs get this address of the loopback for `::1`. */
+export const ipv6Loopback = '127.255.255.254';
+
 export const isLoopback = (address: string): boolean => address.startsWith('127.');
 
 export interface Bound {

@@ -1,7 +1,7 @@
 /** UDP sockets of a simulated machine. A datagram that the network drops is lost. Methods return an error code, or null. */
 
 import type { Cause } from '../causes.ts';
-import { anyAddress, isLoopback, PortTable, type Bound } from './ports.ts';
+import { anyAddress, ipv6Loopback, isLoopback, PortTable, type Bound } from './ports.ts';
 import { contextNow, type Process } from '../process.ts';
 import type { Host } from '../world.ts';
 
@@ -32,11 +32,11 @@ export class UdpSocket {
   #binding: Binding | null = null;
   readonly #process: Process;
   readonly #context = contextNow('UDPWRAP');
-  readonly #onDatagram: (bytes: Buffer, from: Endpoint) => void;
+  readonly #onDatagram: (bytes: Buffer, from: Endpoint, to: Endpoint) => void;
   readonly #onError: (() => void) | undefined;
 
   /** Both callbacks run in a task of the process. `onError` signals that `error` was set. */
-  constructor(process: Process, onDatagram: (bytes: Buffer, from: Endpoint) => void, onError?: () => void) {
+  constructor(process: Process, onDatagram: (bytes: Buffer, from: Endpoint, to: Endpoint) => void, onError?: () => void) {
     this.#process = process;
     this.#onDatagram = onDatagram;
     this.#onError = onError;
@@ -97,6 +97,7 @@ export class UdpSocket {
     const { host, world } = this.#process;
     if (remote !== host) return host.address;
     if (world.os.revision === 1) return '127.0.0.1';
+    if (to.address === ipv6Loopback) return ipv6Loopback;
     const bound = this.#binding?.address ?? anyAddress;
     if (bound !== anyAddress) return bound;
     return isLoopback(to.address) || to.address === anyAddress ? '127.0.0.1' : host.address;
@@ -145,7 +146,7 @@ export class UdpSocket {
     const read = (): void => {
       // If this socket was closed meanwhile, another one may share its port.
       const successor = this.#binding === null ? this.#receiverAt(this.#process.host, to) : undefined;
-      if (this.isReceiving) this.#onDatagram(bytes, from);
+      if (this.isReceiving) this.#onDatagram(bytes, from, to);
       else if (successor !== undefined) successor.#receive(bytes, from, to);
     };
     this.#process.after(0, 'datagram', read, bytes.length, this.#context);

@@ -1,8 +1,8 @@
 /*
- * Each program here prints the results of its system calls, and the test compares the output on Linux with that in the
- * simulator. So it prints nothing that differs between two runs on Linux. With an argument it runs the case of that
- * name; without one it lists its cases.
+ * Each case prints the results of its system calls, and the test compares the output on Linux with that in the
+ * simulator. So a case prints nothing that differs between two runs on Linux, or between its versions and file systems.
  */
+#pragma once
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -26,10 +26,17 @@ static long show(const char *call, long result, int is_exact) {
   else printf("%s: ok\n", call);
   return result;
 }
+/* In the simulator's list of calls, those between this mark and the next output are the ones whose result is compared. */
+#define MARK syscall(SYS_close, -77)
 /* Prints the result, or the error. */
-#define SHOW(call) show(#call, (long)(call), 1)
+#define SHOW(call) (MARK, show(#call, (long)(call), 1))
 /* For results such as pids and addresses. */
-#define OK(call) show(#call, (long)(call), 0)
+#define OK(call) (MARK, show(#call, (long)(call), 0))
+/* For calls that the C library makes in another way, or not at all. */
+#define RAW(name, ...) (MARK, show(#name "(" #__VA_ARGS__ ")", syscall(SYS_##name, ##__VA_ARGS__), 1))
+#define RAW_OK(name, ...) (MARK, show(#name "(" #__VA_ARGS__ ")", syscall(SYS_##name, ##__VA_ARGS__), 0))
+/* Ends a case that this machine can't run. The simulator must run all. */
+#define NEEDS(condition) if (!(condition)) puts("skipped: needs " #condition), _exit(0)
 /* Runs the statements in a child, and prints its status. */
 #define IN_CHILD(...)                               \
   do {                                              \
@@ -52,7 +59,7 @@ static inline int events_of(int fd, int events, int ms) {
 #define NOW(fd) events_of(fd, 0, 0)
 #define WHEN(fd, events) events_of(fd, events, -1)
 
-static struct { const char *name; void (*run)(void); } cases[64];
+static struct { const char *name; void (*run)(void); } cases[128];
 static int case_count;
 #define CASE(id)                                                    \
   static void id(void);                                             \
@@ -61,12 +68,16 @@ static int case_count;
   }                                                                 \
   static void id(void)
 
+/* Each case has a process and a directory of its own. The arguments name the cases; without any, all run. */
 int main(int count, char **arguments) {
   setvbuf(stdout, NULL, _IONBF, 0);
   umask(022);
   for (int i = 0; i < case_count; i++) {
-    if (count == 1) puts(cases[i].name);
-    else if (strcmp(arguments[1], cases[i].name) == 0) cases[i].run();
+    int is_named = count == 1;
+    for (int j = 1; j < count; j++) is_named |= strcmp(arguments[j], cases[i].name) == 0;
+    if (!is_named) continue;
+    printf("=== %s\n", cases[i].name);
+    IN_CHILD(mkdir(cases[i].name, 0755), chdir(cases[i].name), cases[i].run());
   }
   return 0;
 }

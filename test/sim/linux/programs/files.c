@@ -114,5 +114,60 @@ CASE(devices_and_proc) {
   int fd = open("a", O_CREAT | O_RDWR, 0666);
   dup2(fd, 50), SHOW(write(fd, "abc", 3)), unlink("a"), SHOW(read(open("/proc/self/fd/50", 0), buffer, 9));
   memset(buffer, 0, 4096), OK(readlink("/proc/self/exe", buffer, 4096)), puts(strrchr(buffer, '/'));
-  fd = memfd_create("x", 0), SHOW(write(fd, "abc", 3)), SHOW(pread(fd, buffer, 9, 1));
+  fd = OK(memfd_create("x", 0)), SHOW(write(fd, "abc", 3)), SHOW(pread(fd, buffer, 9, 1));
+}
+
+CASE(vectors_with_flags) {
+  int fd = open("a", O_CREAT | O_RDWR, 0666), ends[2];
+  struct iovec part = {"abc", 3}, room = {buffer, 9};
+  SHOW(pwritev2(fd, &part, 1, -1, RWF_DSYNC)), SHOW(pwritev2(fd, &part, 1, 0, RWF_APPEND)), SHOW(lseek(fd, 0, SEEK_CUR));
+  SHOW(preadv2(fd, &room, 1, 1, 0)), SHOW(preadv2(fd, &room, 1, -1, 0)), SHOW(preadv2(fd, &room, 1, 0, 1 << 20));
+  RAW(preadv, fd, &room, 1, 2L, 0L), RAW(pwritev, fd, &part, 1, 9L, 0L);
+  SHOW(pread(open("/dev/zero", 0), buffer, 3, 5)), SHOW(pwrite(open("/dev/null", O_WRONLY), "x", 1, 5));
+  RAW(pipe, ends), SHOW(pread(ends[0], buffer, 1, 0)), SHOW(pwrite(ends[0], "x", 1, 0)), SHOW(read(open(".", 0), buffer, 0));
+}
+
+CASE(splicing) {
+  int fd = open("a", O_CREAT | O_RDWR, 0666), first[2], second[2];
+  off_t offset = 2;
+  pipe(first), pipe(second), write(fd, "0123456789", 10);
+  SHOW(splice(fd, &offset, first[1], NULL, 5, 0)), SHOW(offset), SHOW(splice(fd, NULL, first[1], NULL, 5, 0));
+  SHOW(tee(first[0], second[1], 3, 0)), SHOW(splice(first[0], NULL, second[1], NULL, 1, 0));
+  SHOW(splice(first[0], NULL, fd, NULL, 99, 0)), SHOW(splice(first[0], NULL, fd, NULL, 99, SPLICE_F_NONBLOCK));
+  SHOW(read(second[0], buffer, 99)), SHOW(pread(fd, buffer + 4, 99, 0)), puts(buffer);
+  SHOW(splice(fd, NULL, fd, NULL, 1, 0)), SHOW(splice(first[0], &offset, fd, NULL, 1, 0)), SHOW(tee(fd, first[1], 1, 0));
+  close(first[1]), SHOW(splice(first[0], NULL, fd, NULL, 99, 0));
+  off_t from = 0, to = 2;
+  SHOW(copy_file_range(fd, &from, fd, &to, 4, 0)), SHOW(copy_file_range(fd, &from, second[1], NULL, 4, 0));
+  SHOW(copy_file_range(fd, &from, open("a", O_WRONLY | O_APPEND), NULL, 1, 0));
+  close(second[0]);
+  IN_CHILD(sendfile(second[1], fd, &from, 1));
+}
+
+CASE(pipe_sizes) {
+  int ends[2];
+  SHOW(pipe2(ends, O_APPEND)), SHOW(pipe2(ends, O_NONBLOCK)), SHOW(fcntl(ends[0], F_SETPIPE_SZ, 5000));
+  SHOW(write(ends[1], buffer, 99999)), SHOW(fcntl(ends[0], F_SETPIPE_SZ, 1)), SHOW(fcntl(ends[1], F_GETPIPE_SZ));
+}
+
+CASE(durability_and_hints) {
+  int fd = open("a", O_CREAT | O_RDWR, 0666), ends[2];
+  pipe(ends), write(fd, "0123456789", 10);
+  SHOW(sync_file_range(fd, 0, 10, SYNC_FILE_RANGE_WRITE)), SHOW(sync_file_range(ends[0], 0, 0, 0)), SHOW(fsync(ends[0]));
+  SHOW(posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED)), SHOW(posix_fadvise(ends[0], 0, 0, 0));
+  SHOW(readahead(fd, 0, 10)), SHOW(readahead(ends[0], 0, 1)), SHOW(syncfs(ends[0])), SHOW(syncfs(-1));
+  SHOW(fallocate(fd, FALLOC_FL_PUNCH_HOLE, 2, 2)), SHOW(fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 2, 2));
+  SHOW(pread(fd, buffer, 99, 0)), SHOW(buffer[3]), SHOW(buffer[4]), SHOW(fallocate(ends[1], 0, 0, 1));
+}
+
+CASE(lock_deadlocks) {
+  int fd = open("a", O_CREAT | O_RDWR, 0666), ends[2], status;
+  struct flock first = {F_WRLCK, SEEK_SET, 0, 1}, next = {F_WRLCK, SEEK_SET, 1, 1}, other = {F_WRLCK, SEEK_SET, 5, 1};
+  pipe(ends), fcntl(fd, F_SETLK, &first), fcntl(fd, F_SETLK, &next), close(open("a", O_PATH));
+  IN_CHILD(fcntl(fd, F_GETLK, &next), SHOW(next.l_start), SHOW(next.l_len));
+  /* Whichever of the two waits last gets the error. */
+  if (fork() == 0) fcntl(fd, F_SETLK, &other), write(ends[1], "x", 1), _exit(fcntl(fd, F_SETLKW, &first) < 0 ? errno : 0);
+  read(ends[0], buffer, 1);
+  int error = fcntl(fd, F_SETLKW, &other) < 0 ? errno : 0;
+  close(fd), wait(&status), SHOW(error + WEXITSTATUS(status) == EDEADLK);
 }

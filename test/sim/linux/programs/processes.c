@@ -1,10 +1,12 @@
 #include "check.h"
 #include <linux/futex.h>
+#include <sched.h>
 #include <semaphore.h>
 #include <setjmp.h>
 #include <spawn.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/sem.h>
 #include <sys/shm.h>
 #include <sys/signalfd.h>
 #include <sys/time.h>
@@ -210,4 +212,94 @@ CASE(limits) {
   SHOW(setrlimit(RLIMIT_NOFILE, &limit)), SHOW(fcntl(1, F_DUPFD, 29)), SHOW(fcntl(1, F_DUPFD, 29)), SHOW(dup2(1, 30));
   limit.rlim_cur = 50, SHOW(setrlimit(RLIMIT_NOFILE, &limit)), getrlimit(RLIMIT_NOFILE, &limit), SHOW(limit.rlim_cur);
   SHOW(syscall(999));
+}
+
+static int recurse(int depth) {
+  volatile char frame[1 << 16];
+  frame[0] = 1;
+  return depth == 0 ? 0 : recurse(depth - 1) + frame[0];
+}
+CASE(stack_limit) {
+  struct rlimit limit;
+  RAW(getrlimit, RLIMIT_STACK, &limit), RAW(getrlimit, 99, &limit), limit.rlim_cur = 32 << 20;
+  RAW(setrlimit, RLIMIT_STACK, &limit), SHOW(recurse(300));
+}
+
+CASE(starting_processes) {
+  int status, pid;
+  if ((pid = (MARK, syscall(SYS_fork))) == 0) RAW(exit, 3);
+  OK(waitpid(pid, &status, 0)), SHOW(status), SHOW(waitpid(-1, &status, 0x100));
+  MARK;
+  if (vfork() == 0) _exit(4);
+  OK(wait(&status)), SHOW(status);
+  IN_CHILD(RAW(exit_group, 5));
+  char *arguments[] = {"sh", "-c", "exit 6", NULL};
+  IN_CHILD(RAW(execveat, open("/bin/sh", O_PATH), "", arguments, NULL, AT_EMPTY_PATH));
+  arguments[2] = memset(calloc(1, 200000), 'x', 199999), SHOW(execv("/bin/sh", arguments));
+}
+
+CASE(pidfds) {
+  int pid, fd = -1;
+  siginfo_t info;
+  if ((pid = (MARK, syscall(SYS_clone, CLONE_PIDFD | SIGCHLD, 0L, &fd, 0L, 0L))) == 0) for (;;) pause();
+  int other = RAW_OK(pidfd_open, pid, 0);
+  SHOW(fcntl(fd, F_GETFD)), SHOW(NOW(fd)), RAW(pidfd_send_signal, other, SIGTERM, NULL, 0), SHOW(WHEN(fd, POLLIN) & POLLIN);
+  SHOW(waitid(P_PIDFD, fd, &info, WEXITED)), SHOW(info.si_status), RAW(pidfd_send_signal, fd, 0, NULL, 0);
+  RAW(pidfd_open, pid, 0), RAW(pidfd_send_signal, 1, 0, NULL, 0);
+}
+
+CASE(sending_signals) {
+  sigset_t set, pending;
+  siginfo_t info = {.si_code = SI_QUEUE};
+  handle(SIGUSR1, count, 0), RAW(tkill, gettid(), SIGUSR1), SHOW(last_code), RAW(tgkill, getpid(), gettid(), SIGUSR1);
+  RAW(tgkill, getppid(), gettid(), 0), RAW(rt_sigqueueinfo, getpid(), SIGUSR1, &info), SHOW(last_code);
+  RAW(rt_tgsigqueueinfo, getpid(), gettid(), SIGUSR1, &info), SHOW(caught);
+  set = block(SIGUSR1), SHOW(sigprocmask(9, &set, NULL)), RAW(rt_sigprocmask, SIG_BLOCK, &set, NULL, 4L), raise(SIGUSR1);
+  SHOW(sigpending(&pending)), SHOW(sigismember(&pending, SIGUSR1));
+  SHOW(NOW(RAW_OK(signalfd, -1, &set, 8L))), SHOW(signalfd(1, &set, 0)), SHOW(signalfd(-1, &set, 1));
+  SHOW(sigaltstack(&(stack_t){buffer, 0, 100}, NULL)), SHOW(sigaltstack(&(stack_t){buffer, 9, sizeof buffer}, NULL));
+}
+
+CASE(clocks_and_intervals) {
+  struct timeval now;
+  struct itimerval interval = {{5, 0}, {1000, 0}};
+  struct itimerspec setting = {{0, 1000}, {0, 1000}};
+  long seconds = RAW_OK(time, NULL);
+  RAW(gettimeofday, &now, NULL), SHOW(now.tv_sec - seconds < 1000), RAW(clock_getres, CLOCK_MONOTONIC, &setting.it_value);
+  RAW(clock_getres, 99, NULL), RAW(nanosleep, &setting.it_interval, NULL), RAW(nanosleep, NULL, NULL);
+  SHOW(setitimer(ITIMER_REAL, &interval, NULL)), SHOW(getitimer(ITIMER_REAL, &interval)), SHOW(interval.it_interval.tv_sec);
+  SHOW(getitimer(9, &interval)), SHOW(timerfd_create(CLOCK_THREAD_CPUTIME_ID, 0)), SHOW(timerfd_create(CLOCK_MONOTONIC, 1));
+  int fd = timerfd_create(CLOCK_REALTIME, 0);
+  timerfd_settime(fd, 0, &(struct itimerspec){{7}, {1000}}, NULL), SHOW(timerfd_gettime(fd, &setting)), SHOW(setting.it_interval.tv_sec);
+  timer_t timer;
+  siginfo_t info;
+  sigset_t set = block(SIGUSR1);
+  timer_create(CLOCK_MONOTONIC, &(struct sigevent){.sigev_signo = SIGUSR1}, &timer), SHOW(timer_getoverrun(timer));
+  SHOW(timer_settime(timer, 0, &(struct itimerspec){{0, 1000000}, {0, 1}}, NULL)), SHOW(timer_gettime(timer, &setting));
+  WHEN(signalfd(-1, &set, 0), POLLIN), usleep(5000), sigwaitinfo(&set, &info), SHOW(info.si_overrun >= 3);
+}
+
+CASE(memory_hints) {
+  char *pages = mmap(0, 2 * 4096, READ_WRITE, ANONYMOUS, -1, 0);
+  unsigned char resident[2];
+  pages[0] = 1, munmap(pages + 4096, 4096);
+  SHOW(mincore(pages, 4096, resident)), SHOW(resident[0] & 1), SHOW(mincore(pages, 8192, resident)), SHOW(madvise(pages, 1, 6));
+  SHOW(mlock(pages, 1)), RAW(mlock2, pages, 1L, 0), SHOW(munlock(pages, 1)), SHOW(munlock(pages + 4096, 1));
+  SHOW(mlockall(0)), SHOW(munlockall()), SHOW(msync(pages, 1, MS_SYNC | MS_ASYNC)), SHOW(mprotect(pages, 1, 0x100));
+  RAW_OK(membarrier, 0, 0, 0), SHOW(syscall(SYS_brk, 1L) == (long)sbrk(0));
+  int id = OK(shmget(IPC_PRIVATE, 1, 0600));
+  pages = (char *)OK(shmat(id, NULL, 0)), SHOW(shmctl(id, IPC_RMID, NULL)), shmdt(pages), SHOW(shmat(id, NULL, 0));
+}
+
+CASE(semaphores) {
+  int id = OK(semget(IPC_PRIVATE, 2, 0600));
+  unsigned short values[] = {1, 0};
+  struct sembuf both[] = {{0, -1, IPC_NOWAIT}, {1, -1, IPC_NOWAIT}}, take = {1, -1}, give = {1, 1}, borrow = {0, -1, SEM_UNDO};
+  SHOW(semctl(id, 0, SETALL, values)), RAW(semop, id, both, 2L), SHOW(semctl(id, 0, GETVAL)), SHOW(semctl(id, 2, GETVAL));
+  SHOW(semtimedop(id, &take, 1, &(struct timespec){0, 1000})), SHOW(semctl(id, 1, SETVAL, 40000));
+  IN_CHILD(semop(id, &borrow, 1), SHOW(semctl(id, 0, GETVAL)));
+  SHOW(semctl(id, 0, GETVAL));
+  if (fork() == 0) usleep(1000), _exit(semop(id, &give, 1));
+  SHOW(semop(id, &take, 1)), SHOW(semctl(id, 1, GETPID) == getpid()), wait(NULL);
+  SHOW(semctl(id, 0, IPC_RMID)), SHOW(semop(id, &give, 1));
 }

@@ -102,7 +102,7 @@ CASE(tcp_streams) {
   close(server);
   long total = 0;
   for (long count; (count = read(client, buffer, sizeof buffer)) > 0;) total += count;
-  SHOW(total), SHOW(NOW(client));
+  SHOW(total), SHOW(NOW(client)), wait(NULL);
 }
 
 CASE(tcp_resets) {
