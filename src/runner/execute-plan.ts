@@ -24,7 +24,7 @@ import { courseOf, operationRecords } from './course.ts';
 import type { Subject } from './extensions.ts';
 import { failureOf, failuresOf, leadingWith, type RunFailure } from './failures.ts';
 import { interpret, type InterpretOptions } from './interpreter.ts';
-import { noteUnsupported } from './native-programs.ts';
+import { noteUnsupported, withUnsupported } from './native-programs.ts';
 import type { Judged } from './races/judge-run.ts';
 import { prepare, type Run } from './run.ts';
 import type { RunHooks } from './run-events.ts';
@@ -292,7 +292,7 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   return {
     verdicts: ordered,
     /** One for each class, the most informative first; empty if all checks passed. */
-    failures,
+    failures: failures.map((one) => ({ ...one, reason: withUnsupported(one.reason, cluster.native?.()) })),
     /** Why the verdict is unknown; null if it is known. */
     unknown: failures.length > 0 || undecided === undefined ? null : (undecided.reason ?? 'a checker could not decide'),
     /** By checker, ms of real time. */

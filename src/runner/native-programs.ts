@@ -21,12 +21,18 @@ function unsupportedIn(usage: NativeUsage | null | undefined): string | null {
   return calls.length === 0 ? null : `not simulated, so the program got an error: ${calls.join(', ')}`;
 }
 
-/** Adds that note to the verdicts, and to the reason of each violation, which may have come from it. */
+/** A reason with that note, since the failure may have come from such an error. */
+export function withUnsupported(reason: string, usage: NativeUsage | null | undefined): string {
+  const note = unsupportedIn(usage);
+  return note === null || reason.includes(note) ? reason : `${reason} (${note})`;
+}
+
+/** Adds that note to the verdicts, and to the reason of each that is invalid or unknown. */
 export function noteUnsupported(verdicts: Record<string, Verdict>, usage: NativeUsage | null | undefined): void {
   const note = unsupportedIn(usage);
   if (note === null) return;
   for (const [name, verdict] of Object.entries(verdicts))
-    if (verdict.valid === false) verdicts[name] = { ...verdict, reason: `${verdict.reason ?? name} (${note})` };
+    if (verdict.valid !== true) verdicts[name] = { ...verdict, reason: withUnsupported(verdict.reason ?? name, usage) };
   verdicts['system-calls'] = { valid: true, reason: note };
 }
 

@@ -38,7 +38,11 @@ export function passedOnLinux({ command, directory, env }: Suite): readonly stri
 }
 
 /** Returns the outcomes of the tests that have ended, and of one that has hung or crashed. */
-async function runOnce({ command, directory, env }: Suite, names: readonly string[], onOutput: OnOutput): Promise<Map<string, Outcome>> {
+async function runOnce(
+  { command, directory, env }: Suite,
+  names: readonly string[],
+  onOutput: OnOutput,
+): Promise<Map<string, Outcome>> {
   const outcomes = new Map<string, Outcome>();
   const logs = new Map<string, { readonly refusals: Set<string>; readonly output: string[] }>();
   const logOf = (name: string) => {
@@ -78,12 +82,17 @@ async function runOnce({ command, directory, env }: Suite, names: readonly strin
   }
   if (current !== '' && !outcomes.has(current)) end(current, false);
   // No test has begun, so none ever will.
-  if (outcomes.size === 0) for (const name of names) outcomes.set(name, { ...logOf(''), kind: 'different', refusals: [] });
+  if (outcomes.size === 0)
+    for (const name of names) outcomes.set(name, { ...logOf(''), kind: 'different', refusals: [] });
   return outcomes;
 }
 
 /** Each test has one attempt. One that hangs or crashes ends its run, and the next run has the rest. */
-export async function inSimulator(suite: Suite, names: readonly string[], onOutput: OnOutput): Promise<Readonly<Record<string, Outcome>>> {
+export async function inSimulator(
+  suite: Suite,
+  names: readonly string[],
+  onOutput: OnOutput,
+): Promise<Readonly<Record<string, Outcome>>> {
   const outcomes: Record<string, Outcome> = {};
   for (let left = names; left.length > 0; left = left.filter((name) => !(name in outcomes))) {
     const ended = await runOnce(suite, left, onOutput);

@@ -79,7 +79,11 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
   Object.assign(thread, { memory, slot, tid: process.pid, name: basename(path).slice(0, 15) });
   thread.signalStack = { address: 0, size: 0 };
   const { uids, gids } = process.credentials;
-  process.credentials = { ...process.credentials, uids: [uids[0], uids[1], uids[1]], gids: [gids[0], gids[1], gids[1]] };
+  process.credentials = {
+    ...process.credentials,
+    uids: [uids[0], uids[1], uids[1]],
+    gids: [gids[0], gids[1], gids[1]],
+  };
   process.program = { path: program.executable.path, argv, env };
   process.actions = process.actions.map((action) => (action?.handler === SIG_IGN ? action : undefined));
   for (const fd of files.numbers()) if (files.descriptor(fd).closesOnExec) files.close(fd);

@@ -157,7 +157,9 @@ export const futexCalls: Syscalls = {
     const isExpected = (expected: number): boolean => memory.readInt(address) === expected;
     switch (command) {
       case FUTEX.WAIT:
-        return isExpected(value) ? wait(thread, address, anyBit, { deadlineNs: deadlineAfter(thread, timeoutAt) }) : E.EAGAIN;
+        return isExpected(value)
+          ? wait(thread, address, anyBit, { deadlineNs: deadlineAfter(thread, timeoutAt) })
+          : E.EAGAIN;
       case FUTEX.WAIT_BITSET:
         if (third === 0) return E.EINVAL;
         return isExpected(value) ? wait(thread, address, third, deadline()) : E.EAGAIN;

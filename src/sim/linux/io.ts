@@ -138,7 +138,13 @@ export const seekable = (file: OpenFile, offset: number): DiskFile =>
   offset < 0 ? fail('EINVAL') : file instanceof DiskFile ? file : fail('ESPIPE');
 
 /** `offset` is null for the file's own. A device ignores it. */
-function read(thread: Thread, fd: number, vectors: Vectors, offset: number | null = null, flags = 0): number | Blocking {
+function read(
+  thread: Thread,
+  fd: number,
+  vectors: Vectors,
+  offset: number | null = null,
+  flags = 0,
+): number | Blocking {
   if (offset !== null && !(thread.files.getOpened(fd) instanceof Device)) seekable(thread.files.get(fd), offset);
   const [file, length] = [readable(thread, fd), totalLength(vectors)];
   if (has(flags, ~RWF.ALL)) return E.EOPNOTSUPP;

@@ -148,7 +148,8 @@ export const memoryCalls: Syscalls = {
     return 0;
   },
   *msync(thread, address, length, flags) {
-    if (has(flags, ~(MS.ASYNC | MS.INVALIDATE | MS.SYNC)) || (has(flags, MS.ASYNC) && has(flags, MS.SYNC))) return E.EINVAL;
+    if (has(flags, ~(MS.ASYNC | MS.INVALIDATE | MS.SYNC)) || (has(flags, MS.ASYNC) && has(flags, MS.SYNC)))
+      return E.EINVAL;
     const contents = thread.kernel.subsystem(Contents);
     for (const { file, isShared } of thread.memory.within(address, mappedEnd(thread, address, length))) {
       const entry = isShared && has(flags, MS.SYNC) ? contents.fileBehind(file) : undefined;

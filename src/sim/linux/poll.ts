@@ -80,7 +80,8 @@ function* counting(
   const { kernel, memory } = thread;
   // `select` takes microseconds beyond a second.
   const excessS = unitNs === 1 || timeoutAt === 0 ? 0 : Math.max(0, Math.floor(memory.readLong(timeoutAt + 8) / 1e6));
-  if (excessS > 0) memory.write(timeoutAt, longs(memory.readLong(timeoutAt) + excessS, memory.readLong(timeoutAt + 8) % 1e6));
+  if (excessS > 0)
+    memory.write(timeoutAt, longs(memory.readLong(timeoutAt) + excessS, memory.readLong(timeoutAt + 8) % 1e6));
   const deadlineNs = deadlineAfter(thread, timeoutAt, unitNs);
   const result = yield* call(deadlineNs);
   if (timeoutAt !== 0)

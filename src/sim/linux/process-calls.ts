@@ -139,7 +139,10 @@ export const processCalls: Syscalls = {
   prctl,
   getrusage({ memory, process, cpuNs }, who, at) {
     if (who < RUSAGE.CHILDREN || who > RUSAGE.THREAD) return E.EINVAL;
-    return memory.write(at, rusageOf(who === RUSAGE.CHILDREN ? process.childrenCpuNs : who === RUSAGE.THREAD ? cpuNs : process.cpuNs));
+    return memory.write(
+      at,
+      rusageOf(who === RUSAGE.CHILDREN ? process.childrenCpuNs : who === RUSAGE.THREAD ? cpuNs : process.cpuNs),
+    );
   },
   times({ kernel, memory, process }, at) {
     memory.writeOptional(at, longs(Math.floor(process.cpuNs / 1e7), 0, Math.floor(process.childrenCpuNs / 1e7), 0));

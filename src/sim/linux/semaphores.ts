@@ -87,7 +87,11 @@ export const semaphoreCalls: Syscalls = {
     }
     if (key !== IPC.PRIVATE && !has(flags, IPC.CREAT)) return E.ENOENT;
     if (count === 0) return E.EINVAL;
-    const semaphores = Array.from({ length: count }, (): Semaphore => ({ value: 0, lastPid: 0, adjustments: new Map() }));
+    const semaphores = Array.from({ length: count }, (): Semaphore => ({
+      value: 0,
+      lastPid: 0,
+      adjustments: new Map(),
+    }));
     sets.set(sets.nextId, { key, semaphores });
     return sets.nextId++;
   },

@@ -132,7 +132,9 @@ export const timerCalls: Syscalls = {
     if (how !== SIGEV.NONE && (signal < 1 || signal > SIG.RTMAX)) return E.EINVAL;
     const timer: IntervalTimer = new IntervalTimer(kernel, clock, (count) => {
       if (how === SIGEV.NONE) return;
-      const queued = (target ?? process).pending.find((one) => one.code === SI.TIMER && one.fields.readInt32LE() === id);
+      const queued = (target ?? process).pending.find(
+        (one) => one.code === SI.TIMER && one.fields.readInt32LE() === id,
+      );
       if (queued === undefined) {
         const fields = struct(ints(id, count - 1), event.subarray(0, 8));
         sendSignal(process, { signal, code: SI.TIMER, fields }, target);

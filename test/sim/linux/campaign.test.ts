@@ -41,6 +41,7 @@ describe.runIf(canCompile)('a server in C', () => {
     const first = await simulate(plan, subject);
     const again = await simulate(plan, subject, { trace: 'full', onEvent: ({ name }) => files.push(name) });
     expect(first.failures).toMatchObject([{ check: 'unique-ids', kind: 'duplicate' }]);
+    expect(first.failures[0]?.reason).toContain('the program got an error: the system call 999 (ENOSYS)');
     expect(again.hash).toBe(first.hash);
     expect(files).toContain('syncs log');
   });

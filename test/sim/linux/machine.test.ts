@@ -46,9 +46,13 @@ describe.runIf(canSimulate)('a simulated Linux program', () => {
 
   it('gets ENOSYS for an unknown system call, which the verdict names', async () => {
     const { how, usage } = await simulated(sh('chroot / true'));
-    const verdicts: Record<string, Verdict> = { linear: { valid: false, reason: 'a stale read' } };
+    const verdicts: Record<string, Verdict> = {
+      linear: { valid: false, reason: 'a stale read' },
+      stats: { valid: 'unknown' },
+    };
     noteUnsupported(verdicts, usage);
     expect(how).toBe('code 125');
+    expect(verdicts['stats']?.reason).toContain('chroot');
     expect(verdicts['linear']?.reason).toMatch(/^a stale read .*the system call chroot \(ENOSYS\)/);
   });
 

@@ -40,13 +40,19 @@ const callsFor = (prefix: string, find: (thread: Thread, first: number) => Entry
     const [attributes, key] = [attributesOf(entry), nameAt(thread, entry, name, ACCESS.WRITE)];
     if (has(flags, ~(XATTR.CREATE | XATTR.REPLACE))) return E.EINVAL;
     if (size < 0 || size > valueMax) return E.E2BIG;
-    if (has(flags, attributes.has(key) ? XATTR.CREATE : XATTR.REPLACE)) return attributes.has(key) ? E.EEXIST : E.ENODATA;
+    if (has(flags, attributes.has(key) ? XATTR.CREATE : XATTR.REPLACE))
+      return attributes.has(key) ? E.EEXIST : E.ENODATA;
     attributes.set(key, thread.memory.read(at, size));
     return 0;
   },
   [`${prefix}getxattr`](thread, first, name, at, room) {
     const entry = find(thread, first);
-    return copyOut(thread, attributesOf(entry).get(nameAt(thread, entry, name, ACCESS.READ)) ?? fail('ENODATA'), at, room);
+    return copyOut(
+      thread,
+      attributesOf(entry).get(nameAt(thread, entry, name, ACCESS.READ)) ?? fail('ENODATA'),
+      at,
+      room,
+    );
   },
   [`${prefix}listxattr`]: (thread, first, at, room) =>
     copyOut(thread, Buffer.concat(Array.from(attributesOf(find(thread, first)).keys(), cString)), at, room),

@@ -63,7 +63,10 @@ function setTimes(thread: Thread, entry: Entry, times: Buffer | null, unitNs: nu
     if (fractions.some((ns) => ns !== UTIME_NOW)) return E.EPERM;
     checkAccess(thread, entry, ACCESS.WRITE);
   }
-  for (const [offset, field] of [[0, 'accessedMs'], [16, 'changedMs']] as const) {
+  for (const [offset, field] of [
+    [0, 'accessedMs'],
+    [16, 'changedMs'],
+  ] as const) {
     const ns = fractionAt(offset);
     if (times === null || ns === UTIME_NOW) entry[field] = thread.kernel.host.wallMs();
     else if (ns !== UTIME_OMIT) entry[field] = rememberTime(entry, [getLong(times, offset), ns]);
@@ -99,7 +102,8 @@ const hint =
     files.getOpened(fd) instanceof DiskFile ? 0 : otherwise;
 
 export const inodeCalls: Syscalls = {
-  newfstatat: (thread, fd, pathAt, at, flags) => stat(thread, entryAt(thread, fd, pathAt, checked(flags, AT.NO_AUTOMOUNT | AT_STATX_SYNC_TYPE)), at),
+  newfstatat: (thread, fd, pathAt, at, flags) =>
+    stat(thread, entryAt(thread, fd, pathAt, checked(flags, AT.NO_AUTOMOUNT | AT_STATX_SYNC_TYPE)), at),
   stat: (thread, pathAt, at) => stat(thread, entryAt(thread, cwd, pathAt), at),
   lstat: (thread, pathAt, at) => stat(thread, entryAt(thread, cwd, pathAt, AT.SYMLINK_NOFOLLOW), at),
   fstat: (thread, fd, at) => stat(thread, thread.files.get(fd).entry, at),
@@ -113,7 +117,8 @@ export const inodeCalls: Syscalls = {
   },
   access: (thread, at, mode) => access(thread, entryAt(thread, cwd, at), mode),
   faccessat: (thread, fd, at, mode) => access(thread, entryAt(thread, fd, at), mode),
-  faccessat2: (thread, fd, at, mode, flags) => access(thread, entryAt(thread, fd, at, checked(flags, AT.EACCESS)), mode, flags),
+  faccessat2: (thread, fd, at, mode, flags) =>
+    access(thread, entryAt(thread, fd, at, checked(flags, AT.EACCESS)), mode, flags),
   chmod: (thread, at, mode) => chmod(thread, entryAt(thread, cwd, at), mode),
   fchmod: (thread, fd, mode) => chmod(thread, thread.files.getOpened(fd).entry, mode),
   fchmodat: (thread, fd, at, mode) => chmod(thread, entryAt(thread, fd, at), mode),
@@ -122,14 +127,20 @@ export const inodeCalls: Syscalls = {
   fchown: (thread, fd, uid, gid) => chown(thread, thread.files.getOpened(fd).entry, uid, gid),
   fchownat: (thread, fd, at, uid, gid, flags) => chown(thread, entryAt(thread, fd, at, checked(flags)), uid, gid),
   utimensat: (thread, fd, pathAt, at, flags) =>
-    setTimes(thread, entryAt(thread, fd, pathAt, pathAt === 0 ? AT.EMPTY_PATH : checked(flags)), timesAt(thread, at), 1),
+    setTimes(
+      thread,
+      entryAt(thread, fd, pathAt, pathAt === 0 ? AT.EMPTY_PATH : checked(flags)),
+      timesAt(thread, at),
+      1,
+    ),
   utime(thread, pathAt, at) {
     const { memory } = thread;
     const times = at === 0 ? null : longs(memory.readLong(at), 0, memory.readLong(at + 8), 0);
     return setTimes(thread, entryAt(thread, cwd, pathAt), times, 1);
   },
   utimes: (thread, pathAt, at) => setTimes(thread, entryAt(thread, cwd, pathAt), timesAt(thread, at), 1000),
-  futimesat: (thread, fd, pathAt, at) => setTimes(thread, entryAt(thread, fd, pathAt, AT.EMPTY_PATH), timesAt(thread, at), 1000),
+  futimesat: (thread, fd, pathAt, at) =>
+    setTimes(thread, entryAt(thread, fd, pathAt, AT.EMPTY_PATH), timesAt(thread, at), 1000),
   truncate(thread, pathAt, size) {
     const entry = entryAt(thread, cwd, pathAt);
     checkAccess(thread, entry, ACCESS.WRITE);

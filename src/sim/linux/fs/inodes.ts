@@ -46,7 +46,9 @@ const msOf = ([seconds, ns]: Timespec): number => seconds * 1000 + ns / 1e6;
 
 /** Returns the time in milliseconds. `stat` reports it exactly while the inode has it. */
 export function rememberTime(entry: Entry, time: Timespec): number {
-  const current = (exactTimes.get(entry) ?? []).filter((one) => [entry.accessedMs, entry.changedMs].includes(msOf(one)));
+  const current = (exactTimes.get(entry) ?? []).filter((one) =>
+    [entry.accessedMs, entry.changedMs].includes(msOf(one)),
+  );
   exactTimes.set(entry, [time, ...current]);
   return msOf(time);
 }

@@ -58,9 +58,13 @@ export function lock(entry: Entry, wanted: Lock): void {
   unlock(entry, wanted);
   const all = locks.get(entry) ?? [];
   const alike = all.filter(
-    ({ kind, owner, isExclusive }) => kind === wanted.kind && owner === wanted.owner && isExclusive === wanted.isExclusive,
+    ({ kind, owner, isExclusive }) =>
+      kind === wanted.kind && owner === wanted.owner && isExclusive === wanted.isExclusive,
   );
-  const [before, after] = [alike.find(({ end }) => end === wanted.start), alike.find(({ start }) => start === wanted.end)];
+  const [before, after] = [
+    alike.find(({ end }) => end === wanted.start),
+    alike.find(({ start }) => start === wanted.end),
+  ];
   const merged = { ...wanted, start: (before ?? wanted).start, end: (after ?? wanted).end };
   locks.set(entry, [...all.filter((held) => held !== before && held !== after), merged]);
 }

@@ -88,7 +88,13 @@ export const asDirectory = (entry: Entry): Directory => (entry.kind === 'directo
 export function locate(thread: Thread, dirfd: number, pathAt: number, follows: Follows, creates = false): Location {
   const path = thread.memory.readString(pathAt);
   const isFromCwd = dirfd === AT.FDCWD || path.startsWith('/') || path === '';
-  return walk(thread, isFromCwd ? thread.process.directory : asDirectory(thread.files.get(dirfd).entry), path, follows, creates);
+  return walk(
+    thread,
+    isFromCwd ? thread.process.directory : asDirectory(thread.files.get(dirfd).entry),
+    path,
+    follows,
+    creates,
+  );
 }
 
 /** The inode that must exist there. `flags` may have `AT_SYMLINK_NOFOLLOW` and `AT_EMPTY_PATH`. */
@@ -101,7 +107,12 @@ export function entryAt(thread: Thread, dirfd: number, pathAt: number, flags = 0
 export const ACCESS = { READ: 4, WRITE: 2, EXECUTE: 1 } as const;
 
 /** Fails with EACCES unless the thread may access the inode in all these ways. `access` asks with the real ids. */
-export function checkAccess({ process }: Thread, { kind, mode, uid, gid }: Entry, wanted: number, isReal = false): void {
+export function checkAccess(
+  { process }: Thread,
+  { kind, mode, uid, gid }: Entry,
+  wanted: number,
+  isReal = false,
+): void {
   const { uids, gids, groups, rootsId } = process.credentials;
   const [user, group] = isReal ? [uids[0], gids[0]] : [uids[1], gids[1]];
   let granted = mode;

@@ -23,4 +23,3 @@ export function pathOf({ directory, name }: Name): string {
 }
 
 export const isRemoved = (directory: Directory): boolean => directory.links === 0 && parents.has(directory);
-

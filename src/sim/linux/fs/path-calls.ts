@@ -37,7 +37,10 @@ function newPath(thread: Thread, location: lookup.Location, isDirectory = false)
 /** `mode` may have the type bits of a FIFO or a socket. */
 export function createFile(thread: Thread, location: lookup.Location, mode: number): File {
   const path = newPath(thread, location);
-  const file = own(thread, naming(thread, (disk) => disk.create(path, mode & ~thread.process.umask)));
+  const file = own(
+    thread,
+    naming(thread, (disk) => disk.create(path, mode & ~thread.process.umask)),
+  );
   return path.startsWith('/dev/shm/') ? keptInMemory(file) : file;
 }
 
@@ -67,7 +70,10 @@ function open(thread: Thread, dirfd: number, pathAt: number, given: number, mode
   const follows = !has(flags, O.NOFOLLOW) && !mustBeNew;
   const location = locate(thread, dirfd, pathAt, follows, has(flags, O.CREAT));
   const { entry, openFile } = location;
-  const [path, status] = [openFile?.name ?? pathOf(location), (flags & ~creationFlags) | (has(flags, O.PATH) ? 0 : O.LARGEFILE)];
+  const [path, status] = [
+    openFile?.name ?? pathOf(location),
+    (flags & ~creationFlags) | (has(flags, O.PATH) ? 0 : O.LARGEFILE),
+  ];
   files.nextFree();
   if (entry === undefined || mustBeNew) {
     if (!has(flags, O.CREAT)) return E.ENOENT;
@@ -94,7 +100,10 @@ function open(thread: Thread, dirfd: number, pathAt: number, given: number, mode
 
 function mkdir(thread: Thread, dirfd: number, pathAt: number, mode: number): number {
   const path = newPath(thread, locate(thread, dirfd, pathAt, 'name'), true);
-  own(thread, naming(thread, (disk) => disk.mkdir(path, mode & 0o1777 & ~thread.process.umask)));
+  own(
+    thread,
+    naming(thread, (disk) => disk.mkdir(path, mode & 0o1777 & ~thread.process.umask)),
+  );
   return 0;
 }
 
@@ -213,6 +222,8 @@ export const pathCalls: Syscalls = {
   },
   memfd_create({ kernel, files, memory }, nameAt, flags) {
     const file = new DiskFile(kernel, kernel.newInode(0o777), O.RDWR, `/memfd:${memory.readString(nameAt)} (deleted)`);
-    return has(flags, ~(MFD.CLOEXEC | MFD.ALLOW_SEALING)) ? E.EINVAL : files.add(file, has(flags, MFD.CLOEXEC) ? O.CLOEXEC : 0);
+    return has(flags, ~(MFD.CLOEXEC | MFD.ALLOW_SEALING))
+      ? E.EINVAL
+      : files.add(file, has(flags, MFD.CLOEXEC) ? O.CLOEXEC : 0);
   },
 };

@@ -85,7 +85,11 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
         ...[`VmRSS:\t${4 * residentPages} kB`, `Threads:\t${threads.length}`],
       ),
     limits: () => limitsTable(process),
-    io: lines(...['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes'].map((field) => `${field}: 0`)),
+    io: lines(
+      ...['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes'].map(
+        (field) => `${field}: 0`,
+      ),
+    ),
     oom_score_adj: '0\n',
     net: link('../net'),
     mounts: lines('/dev/sda1 / ext4 rw 0 0'),
@@ -103,7 +107,9 @@ const cpuinfoOf = (i: number): string =>
 
 function uuidOf(bytes: Buffer): string {
   const hex = bytes.toString('hex');
-  return lines([hex.slice(0, 8), hex.slice(8, 12), `4${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`, hex.slice(20)].join('-'));
+  return lines(
+    [hex.slice(0, 8), hex.slice(8, 12), `4${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`, hex.slice(20)].join('-'),
+  );
 }
 
 const procTree = ({ kernel, process, tid }: Thread): Tree => ({

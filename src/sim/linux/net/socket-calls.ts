@@ -42,13 +42,16 @@ function writeAddress({ memory }: Thread, at: number, lengthAt: number, address 
 function newSocket({ kernel }: Thread, family: number, type: number, protocol: number): Socket {
   if (family === AF.UNIX) return new UnixSocket(kernel, unixType(type, protocol));
   if (family === AF.NETLINK)
-    return protocol === 0 ? new NetlinkSocket(kernel) : kernel.refuse(`netlink protocol ${protocol}`, 'EPROTONOSUPPORT');
+    return protocol === 0
+      ? new NetlinkSocket(kernel)
+      : kernel.refuse(`netlink protocol ${protocol}`, 'EPROTONOSUPPORT');
   if (family <= AF.UNSPEC || family > AF.LAST) fail('EAFNOSUPPORT');
   if (family !== AF.INET && family !== AF.INET6) kernel.refuse(`the address family ${family}`, 'EAFNOSUPPORT');
   if (type === SOCK.STREAM && (protocol === 0 || protocol === SOL.TCP)) return new TcpSocket(kernel, family);
   if (type === SOCK.DGRAM && (protocol === 0 || protocol === SOL.UDP)) return new UdpSocket(kernel, family);
   if (type === SOCK.RAW) kernel.refuse('a raw socket', 'EPERM');
-  if (type !== SOCK.STREAM && type !== SOCK.DGRAM) fail(protocol === IPPROTO_SCTP ? 'EPROTONOSUPPORT' : 'ESOCKTNOSUPPORT');
+  if (type !== SOCK.STREAM && type !== SOCK.DGRAM)
+    fail(protocol === IPPROTO_SCTP ? 'EPROTONOSUPPORT' : 'ESOCKTNOSUPPORT');
   if ([SOL.TCP, SOL.UDP, IPPROTO_SCTP, IPPROTO_MPTCP].includes(protocol)) fail('EPROTONOSUPPORT');
   return kernel.refuse(`IP protocol ${protocol}`, 'EPROTONOSUPPORT');
 }
@@ -113,7 +116,9 @@ function filesIn({ files }: Thread, control: Buffer): readonly OpenFile[] {
 
 function vectorsIn(thread: Thread, header: Buffer): Vectors {
   const count = getLong(header, msghdr.count);
-  return count < 0 || count > vectorsMax ? fail('EMSGSIZE') : readVectors(thread, getLong(header, msghdr.vectors), count);
+  return count < 0 || count > vectorsMax
+    ? fail('EMSGSIZE')
+    : readVectors(thread, getLong(header, msghdr.vectors), count);
 }
 
 /** The ancillary data that fits into `room` bytes. It takes over the message's descriptors. */
@@ -165,7 +170,11 @@ function* receive(
   const waitsForAll = has(flags, MSG.WAITALL) && socket.type === SOCK.STREAM && !peeks;
   const discards = has(flags, MSG.TRUNC) && socket instanceof TcpSocket;
   const peeksAtAll =
-    has(flags, MSG.WAITALL) && peeks && socket instanceof TcpSocket && !has(flags, MSG.DONTWAIT) && !has(socket.flags, O.NONBLOCK);
+    has(flags, MSG.WAITALL) &&
+    peeks &&
+    socket instanceof TcpSocket &&
+    !has(flags, MSG.DONTWAIT) &&
+    !has(socket.flags, O.NONBLOCK);
   let done = 0;
   const attempt = (): number => {
     const message = socket.receive(length - done, peeks);
@@ -264,7 +273,9 @@ export const socketCalls: Syscalls = {
     return memory.write(lengthAt, ints(value.length));
   },
   sendto: (thread, fd, at, length, flags, toAt, toLength) =>
-    send(thread, fd, [[at, length]], flags, { address: toAt === 0 || toLength === 0 ? undefined : readAddress(thread, toAt, toLength) }),
+    send(thread, fd, [[at, length]], flags, {
+      address: toAt === 0 || toLength === 0 ? undefined : readAddress(thread, toAt, toLength),
+    }),
   sendmsg,
   sendmmsg: (thread, fd, at, count, flags) => eachMessage(thread, at, count, (one) => sendmsg(thread, fd, one, flags)),
   recvfrom: (thread, fd, at, length, flags, fromAt, fromLengthAt) =>

@@ -316,7 +316,8 @@ export class TcpSocket extends Socket {
   override option(level: number, name: number): Buffer {
     if (level === SOL.TCP && name === TCP.INFO) return padded(232, Buffer.of(states[this.#state]));
     const value = super.option(level, name);
-    if (level === SOL.TCP && name === TCP.CONGESTION) return padded(16, value.equals(ints(0)) ? Buffer.from('cubic') : value);
+    if (level === SOL.TCP && name === TCP.CONGESTION)
+      return padded(16, value.equals(ints(0)) ? Buffer.from('cubic') : value);
     return level === SOL.TCP && value.equals(ints(0)) ? ints(tcpDefaults[name] ?? 0) : value;
   }
   #applyKeepAlive(isChange = false): void {

@@ -47,7 +47,11 @@ export class UdpSocket extends Socket {
     if (this.isSet(SOL.IPV6, IPV6_RECVPKTINFO))
       controls.push({ level: SOL.IPV6, type: IPV6_PKTINFO, data: struct(ipv6Bytes(address), index) });
     if (this.isSet(SOL.IP, IP_PKTINFO) && address !== ipv6Loopback)
-      controls.push({ level: SOL.IP, type: IP_PKTINFO, data: struct(index, addressBytes(address), addressBytes(address)) });
+      controls.push({
+        level: SOL.IP,
+        type: IP_PKTINFO,
+        data: struct(index, addressBytes(address), addressBytes(address)),
+      });
     return controls;
   }
   bind(address: Buffer): number {

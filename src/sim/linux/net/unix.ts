@@ -203,7 +203,10 @@ export class UnixSocket extends Socket {
     const all = Buffer.concat(parts.map(({ bytes }) => bytes));
     const bytes = this.type === SOCK.STREAM ? all.subarray(0, length) : all;
     const { address } = first;
-    const [files, controls] = [parts.at(-1)?.files ?? [], this.isSet(SOL.SOCKET, SO.PASSCRED) ? (first.controls ?? []) : []];
+    const [files, controls] = [
+      parts.at(-1)?.files ?? [],
+      this.isSet(SOL.SOCKET, SO.PASSCRED) ? (first.controls ?? []) : [],
+    ];
     if (peeks) return { bytes, address, controls, files: files.map((file) => file.retain()) };
     const rest = bytes.length < size ? [{ ...parts.at(-1), bytes: all.subarray(length), files: [] }] : [];
     this.#queue.splice(0, parts.length, ...rest);

@@ -36,7 +36,11 @@ export class UdpSocket {
   readonly #onError: (() => void) | undefined;
 
   /** Both callbacks run in a task of the process. `onError` signals that `error` was set. */
-  constructor(process: Process, onDatagram: (bytes: Buffer, from: Endpoint, to: Endpoint) => void, onError?: () => void) {
+  constructor(
+    process: Process,
+    onDatagram: (bytes: Buffer, from: Endpoint, to: Endpoint) => void,
+    onError?: () => void,
+  ) {
     this.#process = process;
     this.#onDatagram = onDatagram;
     this.#onError = onError;

@@ -10,7 +10,14 @@
 #include <sys/times.h>
 #include <sys/utsname.h>
 
+/* The simulator answers the first of these calls in another way than the later ones. */
+static int is_constant(long number) {
+  long first = syscall(number), count = 1;
+  while (count < 300 && syscall(number) == first) count++;
+  return count == 300;
+}
 CASE(own_ids) {
+  SHOW(is_constant(SYS_getpid)), SHOW(is_constant(SYS_gettid));
   uid_t real, effective, saved;
   SHOW(getresuid(&real, &effective, &saved)), SHOW(getuid() == real), SHOW(geteuid() == effective), SHOW(setuid(-1));
   SHOW(getresgid(&real, &effective, &saved)), SHOW(getgid() == real), SHOW(getegid() == effective), SHOW(getgroups(-1, NULL));

@@ -25,6 +25,8 @@ static void *serve(void *connection) {
 }
 
 int main(int count, char **arguments) {
+  /* No such system call. */
+  syscall(999);
   int listener = socket(AF_INET, SOCK_STREAM, 0);
   mode = arguments[1], file = creat("log", 0644);
   bind(listener, (void *)&(struct sockaddr_in){AF_INET, htons(7000)}, sizeof(struct sockaddr_in)), listen(listener, 64);
