@@ -1,11 +1,16 @@
 /**
- * Runs the seeds of a campaign with native Linux programs twice each, and prints whether their hashes agree, and the
- * virtual seconds for each CPU second of Clew and the programs together. Programs that live only for a moment are missed.
+ * Runs the seeds of a campaign with native Linux programs twice each, and prints whether their hashes agree. It also prints
+ * the virtual seconds for each CPU second of Clew and the programs together, from the start of the nodes to the end of the
+ * second run. The exit code is 1 if a hash differs.
  *
  * npm run bench:linux -- redis-sentinel --seeds 1..10 [--faults partition] [--set name=value] [--once]
+ *   --length S   only runs with faults, cut off after S seconds, and without the wait for recovery; takes further seeds
+ *                in place of those without faults
+ *   --rate N     N operations per second, in runs other than trials
  */
 
 import { readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Json } from '../systems/protocol.ts';
 import { attempt } from '../src/core/errors.ts';
@@ -13,7 +18,7 @@ import { subjectOf } from '../src/runner/extensions.ts';
 import { resolveFuzz } from '../src/search/fuzz/campaign-options.ts';
 import { simulate } from '../src/search/fuzz/simulate.ts';
 import { drawFor } from '../src/search/fuzz/strategy.ts';
-import { unguarded } from '../src/sim/os/isolation/fence.ts';
+import type { RunPlan } from '../src/store/plan.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -22,23 +27,39 @@ const { values, positionals } = parseArgs({
     faults: { type: 'string' },
     set: { type: 'string', multiple: true, default: [] },
     once: { type: 'boolean', default: false },
+    length: { type: 'string' },
+    rate: { type: 'string' },
   },
 });
+const lengthMs = values.length === undefined ? null : 1000 * Number(values.length);
 
-const read = (path: string): string => attempt(() => unguarded(() => readFileSync(path, 'latin1')), '');
+const read = (path: string): string => attempt(() => readFileSync(path, 'latin1'), '');
 const childrenOf = (pid: number | string): readonly string[] =>
   read(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean);
 
-/** The last CPU time that was seen of each real process behind a simulated one. */
-const programsNs = new Map<string, number>();
-function sample(events: number): void {
-  if (events % 500 !== 0) return;
-  for (const pid of childrenOf(process.pid).flatMap(childrenOf))
-    programsNs.set(pid, parseInt(read(`/proc/${pid}/schedstat`)) || (programsNs.get(pid) ?? 0));
-}
-function cpuS(): number {
+/** The real processes behind simulated ones have one parent, which gets their times when they end. */
+async function cpuS(): Promise<number> {
+  const parents = childrenOf(process.pid).filter((pid) => read(`/proc/${pid}/comm`).startsWith('stub-x64'));
+  for (let i = 0; parents.flatMap(childrenOf).length > 0; i++) {
+    if (i > 300) throw new Error('a real process has outlived its run');
+    await setTimeout(100);
+  }
+  // From `utime` to `cstime`, in hundredths of a second.
+  const ticks = parents.flatMap((pid) => read(`/proc/${pid}/stat`).split(' ').slice(13, 17));
   const { user, system } = process.cpuUsage();
-  return (user + system) / 1e6 + [...programsNs.values()].reduce((sum, ns) => sum + ns, 0) / 1e9;
+  return (user + system) / 1e6 + ticks.reduce((sum, one) => sum + Number(one), 0) / 100;
+}
+
+/** Null if `--length` leaves it no fault. */
+function adjusted(plan: RunPlan): RunPlan | null {
+  if (plan.course.kind !== 'drawn' || plan.course.trials !== undefined) return plan;
+  const course = { ...plan.course, rate: Number(values.rate ?? plan.course.rate) };
+  if (lengthMs === null) return { ...plan, course };
+  const schedule = course.schedule
+    .filter(({ atMs }) => atMs < lengthMs)
+    .map((fault) => ({ ...fault, forMs: Math.min(fault.forMs, lengthMs - fault.atMs) }));
+  const hasFaults = schedule.some(({ kind }) => kind !== 'quiet');
+  return hasFaults ? { ...plan, progress: null, course: { ...course, schedule, lasting: [] } } : null;
 }
 
 const settings = Object.fromEntries(
@@ -54,25 +75,36 @@ const { asked } = await resolveFuzz({
   settings,
   ...faults,
 });
-const draw = await drawFor(asked);
-const total = { seeds: 0, same: 0, virtualS: 0, cpuS: 0 };
-for (let seed = asked.firstSeed; seed <= asked.lastSeed; seed++) {
-  const plan = draw(seed);
+const draw = await drawFor(lengthMs === null ? asked : { ...asked, trials: 'none' });
+const total = { seeds: 0, same: 0, virtualS: 0, cpuS: 0, operations: 0, faults: 0 };
+for (let seed = asked.firstSeed; total.seeds <= asked.lastSeed - asked.firstSeed; seed++) {
+  const plan = adjusted(draw(seed));
+  if (plan === null && seed > 10 * asked.lastSeed + 100) throw new Error(`${asked.system} has no runs with faults`);
+  if (plan === null) continue;
   const subject = await subjectOf(plan);
-  const run = () => simulate(plan, subject, { onStep: sample });
-  const first = values.once ? null : await run();
-  const before = cpuS();
-  const { hash, lastedMs, failures, unknown } = await run();
-  const [virtualS, tookS] = [lastedMs / 1000, cpuS() - before];
+  const first = values.once ? null : await simulate(plan, subject);
+  const before = await cpuS();
+  const start = { ms: 0 };
+  const outcome = await simulate(plan, subject, {
+    onEvent: ({ at }, atMs) => void (start.ms = at - atMs),
+  });
+  const { hash, lastedMs, failures, unknown, history } = outcome;
+  const [virtualS, tookS] = [(start.ms + lastedMs) / 1000, (await cpuS()) - before];
+  const operations = history.filter(({ type, process }) => type === 'ok' && process !== 'nemesis').length;
   total.seeds++;
   total.same += Number(first?.hash === hash);
   total.virtualS += virtualS;
   total.cpuS += tookS;
+  total.operations += operations;
+  total.faults += outcome.injected().length;
   const twice = first === null ? '' : first.hash === hash ? ' same' : ' DIFFERS';
-  const verdict = failures[0]?.reason ?? unknown ?? 'valid';
-  console.log(
-    `seed ${seed}: ${hash}${twice}, ${virtualS.toFixed(1)} virtual s in ${tookS.toFixed(1)} CPU s, ${verdict}`,
-  );
+  const work = `${operations} operations ok, ${outcome.injected().length} faults`;
+  const times = `${virtualS.toFixed(1)} virtual s (${(start.ms / 1000).toFixed(1)} to start) in ${tookS.toFixed(1)} CPU s`;
+  console.log(`seed ${seed}: ${hash}${twice}, ${work}, ${times}, ${failures[0]?.reason ?? unknown ?? 'valid'}`);
 }
+console.log(
+  `in all: ${total.operations} operations ok, ${total.faults} faults, ${total.virtualS.toFixed(0)} virtual s`,
+);
 if (!values.once) console.log(`the same hash twice: ${total.same} of ${total.seeds} seeds`);
 console.log(`${(total.virtualS / total.cpuS).toFixed(1)} virtual seconds for each CPU second`);
+if (!values.once && total.same < total.seeds) process.exitCode = 1;

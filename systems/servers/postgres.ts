@@ -15,6 +15,7 @@ import { requirePeers } from '../../src/core/peer-packages.ts';
 import type { Json } from '../protocol.ts';
 import { defineSystem } from '../define.ts';
 import { Refused, type MicroOperation, type RowOperation, type ServerNode } from '../server.ts';
+import { keptConnections } from './kept-connections.ts';
 import { isMicroOperation, onItems, rowTables, type Query } from './sql-rows.ts';
 
 const promises: Readonly<Record<string, string>> = {
@@ -59,6 +60,8 @@ async function ask<Row>(node: ServerNode, question: string): Promise<Row | undef
     .then(({ rows }) => rows[0] as Row | undefined, undefined)
     .finally(() => client.end());
 }
+
+const monitor = keptConnections(connect, (client) => void client.end().catch(() => undefined));
 
 const primaryOf = ({ nodes }: ServerNode): ServerNode => nodes[0] as ServerNode;
 
@@ -172,7 +175,9 @@ export const system = defineSystem({
     };
   },
   async status(node) {
-    const found = await ask<{ readonly follows: boolean }>(node, 'select pg_is_in_recovery() as follows');
-    return { role: found?.follows === false ? 'leader' : 'follower' };
+    const { rows } = await monitor(node, (client) =>
+      client.query<{ follows: boolean }>('select pg_is_in_recovery() as follows'),
+    );
+    return { role: rows[0]?.follows === false ? 'leader' : 'follower' };
   },
 });

@@ -7,6 +7,7 @@ import type { Redis, RedisOptions } from 'ioredis';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
 import { type ServerNode } from '../server.ts';
+import { keptConnections } from './kept-connections.ts';
 
 type Options = Partial<Pick<Required<RedisOptions>, 'host' | 'port' | 'sentinels' | 'name' | 'failoverDetector'>>;
 
@@ -22,10 +23,12 @@ async function connect(options: Options): Promise<Redis> {
   return redis;
 }
 
-async function asking<T>(options: Options, question: (redis: Redis) => Promise<T>): Promise<T> {
-  const redis = await connect(options);
-  return question(redis).finally(() => redis.disconnect());
-}
+const askingAt = (port: number) =>
+  keptConnections(
+    ({ host }) => connect({ host, port }),
+    (redis) => redis.disconnect(),
+  );
+const [askRedis, askSentinel] = [askingAt(6379), askingAt(26379)];
 
 const list = async (redis: Redis, key: string) => (await redis.lrange(key, 0, -1)).map(Number);
 
@@ -50,24 +53,26 @@ sentinel down-after-milliseconds main 1000\nsentinel failover-timeout main 3000\
   }),
   run: () =>
     ['redis.conf', 'sentinel.conf --sentinel'].map((args) => ({ command: ['redis-server', ...args.split(' ')] })),
-  async ready({ host, index, nodes }) {
-    const report = String(await asking({ host, port: 26379 }, (one) => one.call('SENTINEL', 'ckquorum', 'main')));
+  async ready(node) {
+    const { index, nodes } = node;
+    const report = String(await askSentinel(node, (one) => one.call('SENTINEL', 'ckquorum', 'main')));
     if (!report.includes(`${nodes.length} usable`)) throw new Error(report);
-    const role = await asking({ host }, (redis) => redis.role());
+    const role = await askRedis(node, (redis) => redis.role());
     if (index > 0 && role[3] !== 'connected') throw new Error('it has no copy of the data yet');
   },
-  async client({ host: own, index, nodes }) {
+  async client(node) {
+    const { index, nodes } = node;
     // The node's own Sentinel is asked first who the primary is.
     const sentinels = [...nodes.slice(index), ...nodes.slice(0, index)].map(({ host }) => ({ host, port: 26379 }));
     const redis = await connect({ sentinels, name: 'main', failoverDetector: true });
     return {
       read: (key) => list(redis, key),
-      final: (key) => asking({ host: own }, (replica) => list(replica, key)),
+      final: (key) => askRedis(node, (replica) => list(replica, key)),
       append: (key, value) => redis.rpush(key, JSON.stringify(value)),
       host: () => redis.stream.remoteAddress,
       close: () => redis.disconnect(),
     };
   },
-  status: ({ host }) =>
-    asking({ host }, async (redis) => ({ role: (await redis.role())[0] === 'master' ? 'leader' : 'follower' })),
+  status: (node) =>
+    askRedis(node, async (redis) => ({ role: (await redis.role())[0] === 'master' ? 'leader' : 'follower' })),
 });

@@ -7,7 +7,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs';
 import realProcess from 'node:process';
-import { messageOf, RunError } from '../../core/errors.ts';
+import { attempt, messageOf, RunError } from '../../core/errors.ts';
 import { aside } from '../os/process.ts';
 import { stubFile } from './support.ts';
 
@@ -112,6 +112,7 @@ export class Stub {
   readonly #stores: { readonly address: number; readonly length: number }[] = [];
   /** A queued command may change its mappings. */
   #isRemapping = false;
+  #isNew = true;
 
   private constructor(pid: number, commandsFd: number, stopsFd: number) {
     const open = (file: string, flags: string): number => onRealMachine(() => openSync(`/proc/${pid}/${file}`, flags));
@@ -144,8 +145,9 @@ export class Stub {
     this.#request(commands.fork);
     return new Stub(lastStop.reason(), lastStop.code(), lastStop.address());
   }
-  /** The process exits when its pipe is closed. */
+  /** The process exits when its pipe is closed. Until its first command, it holds that pipe open itself. */
   end(): void {
+    if (this.#isNew) attempt(() => this.#request(commands.flush), undefined);
     for (const fd of [this.#commands, this.#stops, this.#memory]) closeSync(fd);
   }
   /** Runs a thread until it stops. `lastStop` then says why. */
@@ -222,7 +224,7 @@ export class Stub {
     this.#enqueue(kind, args);
     const length = this.#queued;
     this.#queued = 0;
-    this.#isRemapping = false;
+    this.#isRemapping = this.#isNew = false;
     if (this.#stores.length > 0) this.#stores.length = 0;
     try {
       writeSync(this.#commands, this.#queue, 0, length);

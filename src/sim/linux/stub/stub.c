@@ -17,6 +17,7 @@
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/uio.h>
+#include <sys/wait.h>
 #include <ucontext.h>
 
 /* A test compares it with the hash of this file. */
@@ -132,6 +133,11 @@ static void fork_stub(void) {
   use_pipes(ends);
   struct itimerval ticks = {{0, TICK_US}, {0, TICK_US}};
   real(SYS_setitimer, ITIMER_VIRTUAL, &ticks);
+}
+
+/* Waiting, unlike ignoring SIGCHLD, adds the CPU time of the copies to the root's, where benchmarks read it. */
+static void reap(void) {
+  while (real(SYS_wait4, -1, 0, WNOHANG) > 0) {}
 }
 
 /* Saves the thread, reports its stop, and executes commands until Clew names the thread that runs next. */
@@ -328,7 +334,8 @@ static void install_filter(void) {
       LOAD(instruction_pointer, 0), REQUIRE((unsigned)at), LOAD(instruction_pointer, 4), REQUIRE(at >> 32), LOAD(nr, 0),
       ALLOW(read), ALLOW(writev), ALLOW(rt_sigreturn), ALLOW(write), ALLOW(mmap), ALLOW(munmap), ALLOW(mprotect),
       ALLOW(madvise), ALLOW(open), ALLOW(close), ALLOW(pipe2), ALLOW(clone), ALLOW(prctl), ALLOW(getppid),
-      ALLOW(setitimer), ALLOW(memfd_create), ALLOW(exit_group), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
+      ALLOW(setitimer), ALLOW(memfd_create), ALLOW(wait4), ALLOW(exit_group),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
   };
   struct sock_fprog filter = {sizeof rules / sizeof *rules, rules};
   real(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1);
@@ -352,11 +359,11 @@ void start(const char *argument) {
   static char handler_stack[1 << 16];
   stack_t stack = {handler_stack, 0, sizeof handler_stack};
   real(SYS_sigaltstack, &stack);
-  long action[4] = {(long)on_signal, SA_SIGINFO | SA_ONSTACK | SA_RESTORER, (long)restorer, -1};
-  long ignore[4] = {(long)SIG_IGN}, zeros[2] = {0};
+  long action[4] = {(long)on_signal, SA_SIGINFO | SA_ONSTACK | SA_RESTORER, (long)restorer, ~(1 << (SIGCHLD - 1))};
+  long on_child[4] = {(long)reap, SA_RESTART | SA_ONSTACK | SA_RESTORER, (long)restorer, -1}, zeros[2] = {0};
   static const int signals[] = {SIGSYS, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGVTALRM};
   for (int i = 0; i < 7; i++) real(SYS_rt_sigaction, signals[i], action, 0, 8);
-  real(SYS_rt_sigaction, SIGCHLD, ignore, 0, 8);
+  real(SYS_rt_sigaction, SIGCHLD, on_child, 0, 8);
   real(SYS_rt_sigprocmask, SIG_SETMASK, zeros, 0, 8);
   real(SYS_setrlimit, RLIMIT_CORE, zeros);
   checked(real(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV), SYS_prctl);
