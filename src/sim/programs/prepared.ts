@@ -80,8 +80,8 @@ async function runAlone(outer: Simulation, { node, files, program }: Request, st
   const host = hostOf(node);
   const { disk } = host;
   const [{ find }, { show }, shown, lines] = [world, disk, new Set<string>(), [] as string[]];
-  disk.mkdir('/tmp', undefined, '/tmp');
-  disk.mkdir('/nodes');
+  if (!disk.exists('/tmp')) disk.mkdir('/tmp', undefined, '/tmp');
+  if (!disk.exists('/nodes')) disk.mkdir('/nodes');
   for (const { snapshot } of stages) restoreSnapshot(disk, snapshot);
   const directory = `/nodes/${node}`;
   if (!disk.exists(directory)) {
