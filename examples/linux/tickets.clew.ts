@@ -1,9 +1,10 @@
 /**
- * One service with one race, in Python, Rust and Java: it reads the last number before it writes the next.
- * `--set fixed=true` holds a lock meanwhile. Build the Rust and Java programs first.
+ * One service with one race, in Python with Flask, in Rust with tokio, and in Java: it reads the last number before it
+ * writes the next. `--set fixed=true` holds a lock meanwhile. First install Flask, or build the Rust or Java program.
  *
  * ```
- * rustc --edition 2021 -o examples/linux/rust/tickets examples/linux/rust/tickets.rs
+ * python3 -m pip install flask
+ * cargo build --manifest-path examples/linux/rust/Cargo.toml
  * javac examples/linux/java/Tickets.java
  * npx clew fuzz ./examples/linux/tickets.clew.ts --set language=rust
  * ```
@@ -14,7 +15,7 @@ import { defineSystem } from 'clew/system';
 const here = import.meta.dirname;
 const python = ['python3', `${here}/python/tickets.py`];
 const others = new Map([
-  ['rust', [`${here}/rust/tickets`]],
+  ['rust', [`${here}/rust/target/debug/tickets`]],
   ['java', ['java', '-cp', `${here}/java`, 'Tickets']],
 ]);
 

@@ -1,12 +1,13 @@
-//! Hands out numbers, with a thread for each connection. It has no data race, but without LOCK it releases the map
-//! between its read and its write.
+//! Hands out numbers, with a tokio task for each connection. It has no data race, and no `await` between its read and
+//! its write. But tasks run on several threads, and without LOCK it releases the map between the two.
 
 use std::collections::HashMap;
+use std::env;
 use std::fs::File;
-use std::io::{BufRead, BufReader, Result, Write};
-use std::net::{TcpListener, TcpStream};
-use std::sync::Mutex;
-use std::{env, thread};
+use std::io::{Result, Write};
+use std::sync::{Arc, Mutex};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{TcpListener, TcpStream};
 
 struct Tickets {
     last: Mutex<HashMap<String, u64>>,
@@ -23,12 +24,14 @@ impl Tickets {
         Ok(number)
     }
 
-    fn serve(&self, mut stream: &TcpStream) -> Result<()> {
-        let mut lines = BufReader::new(stream).lines();
-        while let Some(request) = lines.next().transpose()? {
-            while lines.next().transpose()?.is_some_and(|header| !header.is_empty()) {}
+    async fn serve(self: Arc<Self>, mut stream: TcpStream) -> Result<()> {
+        let (reader, mut writer) = stream.split();
+        let mut lines = BufReader::new(reader).lines();
+        while let Some(request) = lines.next_line().await? {
+            while lines.next_line().await?.is_some_and(|header| !header.is_empty()) {}
             let body = self.next(request.split(' ').nth(1).unwrap_or("/"))?.to_string();
-            stream.write_all(format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{body}", body.len()).as_bytes())?;
+            let response = format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+            writer.write_all(response.as_bytes()).await?;
         }
         Ok(())
     }
@@ -36,10 +39,13 @@ impl Tickets {
 
 fn main() -> Result<()> {
     let log = File::options().create(true).append(true).open("tickets.log")?;
-    let tickets = &Tickets { last: Mutex::default(), lock: env::var("LOCK").ok().map(|_| Mutex::default()), log };
-    let listener = TcpListener::bind("0.0.0.0:8080")?;
-    thread::scope(|scope| loop {
-        let (stream, _) = listener.accept()?;
-        scope.spawn(move || tickets.serve(&stream));
+    let lock = env::var("LOCK").ok().map(|_| Mutex::default());
+    let tickets = Arc::new(Tickets { last: Mutex::default(), lock, log });
+    tokio::runtime::Runtime::new()?.block_on(async {
+        let listener = TcpListener::bind("0.0.0.0:8080").await?;
+        loop {
+            let (stream, _) = listener.accept().await?;
+            tokio::spawn(tickets.clone().serve(stream));
+        }
     })
 }
