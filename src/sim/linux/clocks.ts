@@ -2,6 +2,7 @@
 
 import { E, fail, getLong, has, ints, longs, timespec } from './abi.ts';
 import type { Blocking, Kernel, Syscalls, Thread } from './kernel.ts';
+import { callStep } from './tracing.ts';
 
 export const CLOCK = { REALTIME: 0, MONOTONIC: 1, PROCESS_CPUTIME: 2, THREAD_CPUTIME: 3 } as const;
 export const TIMER_ABSTIME = 1;
@@ -64,8 +65,12 @@ function cpuTimeNs(thread: Thread, clock: number): number {
   return owner?.cpuNs ?? fail('EINVAL');
 }
 
-function* sleep({ kernel, memory }: Thread, wait: Timeout, remainingAt: number): Blocking {
-  if ((yield wait) === 'timeout') return 0;
+function* sleep(thread: Thread, wait: Timeout, remainingAt: number): Blocking {
+  const { kernel, memory } = thread;
+  if ((yield wait) === 'timeout') {
+    yield* callStep(thread, null);
+    return 0;
+  }
   memory.writeOptional(remainingAt, timespec(Math.max(0, wait.deadlineNs - kernel.nowNs)));
   return E.EINTR;
 }

@@ -8,7 +8,7 @@ import type { Blocking, Syscalls, Thread } from './kernel.ts';
 import { SOCK, Socket } from './net/socket.ts';
 import type { OpenFile } from './open-file.ts';
 import { sendSignal, sentBy } from './signals.ts';
-import { traceFile } from './tracing.ts';
+import { callStep, noteRead, noteWrite, traceFile } from './tracing.ts';
 
 /** The buffers of a call, as `struct iovec` has them. */
 export type Vectors = readonly (readonly [address: number, length: number])[];
@@ -113,6 +113,7 @@ export function* writeStream(thread: Thread, file: OpenFile, vectors: Vectors, o
   const { write, mayBlock = true, raisesSigpipe = true } = options;
   const total = totalLength(vectors);
   let done = 0;
+  noteWrite(thread, file);
   do {
     const count = yield* retrying(
       thread,
@@ -152,7 +153,7 @@ function read(
   if (length === 0 && file.entry.kind !== 'directory') return 0;
   const attempt = (): number => {
     const bytes = file.read(length);
-    thread.serving = file.accepted ?? thread.serving;
+    if (typeof bytes !== 'number') noteRead(thread, file);
     return typeof bytes === 'number' ? bytes : scatter(thread, vectors, bytes);
   };
   return retrying(thread, file, POLL.IN, attempt, !has(flags, RWF.NOWAIT));
@@ -174,6 +175,7 @@ function* write(thread: Thread, fd: number, vectors: Vectors, offset: number | n
     const options = { write: put, mayBlock: !has(flags, RWF.NOWAIT) };
     return yield* writeStream(thread, file, vectors, options);
   }
+  yield* callStep(thread, file);
   const bytes = gather(thread, vectors, 0, totalLength(vectors));
   const appends = has(flags, RWF.APPEND);
   if (appends && offset === null) file.offset = file.size;

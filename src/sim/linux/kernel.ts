@@ -5,11 +5,11 @@
 
 import type { Directory, Entry, File } from '../os/fs/entries.ts';
 import type { Process } from '../os/process.ts';
-import type { Connection, Host } from '../os/world.ts';
+import type { Host } from '../os/world.ts';
 import { fail, type ErrorName } from './abi.ts';
 import type { AddressSpace } from './address-space.ts';
 import { memoryInode } from './fs/inodes.ts';
-import type { DescriptorTable } from './open-file.ts';
+import type { DescriptorTable, Serving } from './open-file.ts';
 import { recordUsage, type Usage } from './usage.ts';
 
 /** What a blocked thread waits for. The scheduler evaluates `isReady` after every change. */
@@ -135,8 +135,8 @@ export class Thread {
   signalStack = { address: 0, size: 0 };
   clearChildTid = 0;
   robustList = 0;
-  /** The accepted connection that it last read from. Traces attribute its work to that client. */
-  serving: Connection | null = null;
+  /** The request that it works on. */
+  serving: Serving | null = null;
 
   constructor(kernel: Kernel, process: LinuxProcess, tid: number, memory: AddressSpace, slot: number) {
     [this.kernel, this.process, this.tid, this.memory, this.slot] = [kernel, process, tid, memory, slot];

@@ -1,9 +1,18 @@
 /** Open file descriptions, and the descriptor table of a process. */
 
+import type { Trail } from '../os/causes.ts';
 import type { Entry } from '../os/fs/entries.ts';
 import type { Connection } from '../os/world.ts';
 import { E, fail, has, O, POLL, type ErrorName } from './abi.ts';
 import { unlockAll } from './fs/locks.ts';
+
+/** A request that a machine works on. */
+export interface Serving {
+  /** The accepted connection on which it came; null if that is unknown. */
+  readonly connection: Connection | null;
+  readonly trail: Trail | undefined;
+  isAnswered: boolean;
+}
 
 /** Its methods never block. They return a negative errno, such as EAGAIN, in place of a result. */
 export class OpenFile {
@@ -16,6 +25,8 @@ export class OpenFile {
   readonly isPollable: boolean = true;
   /** The connection, if this is a socket that a listener has accepted. */
   accepted: Connection | null = null;
+  /** The request that the data in it belongs to. */
+  serving: Serving | null = null;
   /** The time that the loopback needs for what the current call has sent. See `delivered`. */
   deliveryUs = 0;
   /** `F_SETOWN` and `F_SETSIG`, and the function that sends this signal while the file has `O_ASYNC`. */

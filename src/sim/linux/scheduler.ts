@@ -16,7 +16,7 @@ import { deliverable, isKilled } from './signals.ts';
 import { openStrace } from './strace.ts';
 import { lastStop, REG, stopReasons } from './stub.ts';
 import { syscallNumbered } from './syscalls.ts';
-import { traced, tracePreemption } from './tracing.ts';
+import { traced } from './tracing.ts';
 
 /** Go treats a monotonic time of 0 as an error. */
 const bootNs = 1e9;
@@ -250,9 +250,7 @@ export class Scheduler {
     thread.wait = { deadlineNs: this.kernel.nowNs + ns, isUninterruptible: true };
   }
   #preempt(thread: Thread): void {
-    const ns = choose(preemption.delaysNs, this.#owner.random.next());
-    tracePreemption(thread, ns);
-    this.#delay(thread, ns);
+    this.#delay(thread, choose(preemption.delaysNs, this.#owner.random.next()));
   }
   /** For a thread that waits by polling. */
   #backOff(thread: Thread): void {

@@ -1,26 +1,96 @@
-/** Attributes what a thread does to the client whose request it has read last. This happens only in a full trace. */
+/**
+ * Attributes what a thread does to a client's call: the one whose data it has read last, or to which it replies. Holds
+ * stop the thread at the steps of that call, and a full trace names its client.
+ */
 
 import { relative } from 'node:path';
-import type { Thread } from './kernel.ts';
+import type { CallStep } from '../../cluster/faults.ts';
+import type { Kernel, Thread, Wait, Wakeup } from './kernel.ts';
 import { pathOfDirectory } from './fs/parents.ts';
 import type { OpenFile } from './open-file.ts';
+import { signatures } from './syscall-names.ts';
+
+const clientOf = ({ serving }: Thread): string | null => serving?.connection?.client() ?? null;
 
 /** Runs a step of the thread. A native program has no source lines. */
-export function traced({ kernel, serving }: Thread, action: () => void): void {
-  const { tracer } = kernel.owner.world;
+export function traced(thread: Thread, action: () => void): void {
+  const { tracer, causes } = thread.kernel.owner.world;
+  causes.follow(thread.serving?.trail);
   if (tracer === null) action();
-  else if (serving === null) tracer.arrive(null, () => tracer.from([], action));
-  else serving.serve(() => tracer.from([], action));
+  else {
+    const step = (): void => {
+      traceSwitch(thread);
+      action();
+    };
+    tracer.arrive(
+      () => clientOf(thread),
+      () => tracer.from([], step),
+    );
+  }
+  // The scheduler's own timers are no steps of a call.
+  causes.follow(undefined);
 }
 
-export function traceFile({ kernel, process }: Thread, what: 'writes' | 'syncs', { name }: OpenFile): void {
-  kernel.owner.world.tracer?.touches(
-    kernel.host,
-    `${what} ${relative(pathOfDirectory(process.directory), name) || '.'}`,
-    true,
-  );
+/** Call it when the thread has read from the file. */
+export function noteRead(thread: Thread, { serving }: OpenFile): void {
+  if (serving === null) return;
+  thread.serving = serving;
+  thread.kernel.owner.world.causes.follow(serving.trail);
+  if (thread.kernel.owner.world.tracer !== null) traceSwitch(thread);
 }
 
-export function tracePreemption({ kernel, tid }: Thread, ns: number): void {
-  kernel.owner.world.tracer?.touches(kernel.host, `thread ${tid} is preempted for ${ns / 1e6} ms`, true);
+/** Call it before the thread writes to a stream: it replies to a request, or sends one whose reply it will read later. */
+export function noteWrite(thread: Thread, file: OpenFile): void {
+  if (file.accepted === null) file.serving = thread.serving;
+  else if (file.serving !== null) {
+    noteRead(thread, file);
+    file.serving.isAnswered = true;
+  }
+}
+
+const nameOf = ({ process }: Thread, { name }: OpenFile): string =>
+  relative(pathOfDirectory(process.directory), name) || '.';
+
+export function traceFile(thread: Thread, what: 'writes' | 'syncs', file: OpenFile): void {
+  const { owner, host } = thread.kernel;
+  // What a thread does after its reply may be upkeep, or for a request that another thread has read.
+  if (thread.serving?.isAnswered === false) owner.world.tracer?.touches(host, `${what} ${nameOf(thread, file)}`, true);
+}
+
+class LastServer {
+  /** The thread that has last worked on a request without a reply. */
+  thread: Thread | null = null;
+  constructor(_kernel: Kernel) {}
+}
+
+/** Records that the thread works for its client while another is in the middle of a request. Reports parse the text. */
+function traceSwitch(thread: Thread): void {
+  const { kernel, serving, tid } = thread;
+  if (serving === null || serving.isAnswered) return;
+  const last = kernel.subsystem(LastServer);
+  const { thread: other } = last;
+  last.thread = thread;
+  if (other === null || other === thread || !other.isAlive || other.serving?.isAnswered !== false) return;
+  const client = clientOf(other);
+  if (client === null || client === clientOf(thread)) return;
+  const state = `${other.call === null ? 'is preempted after' : 'waits in'} ${signatures.get(other.syscall)?.name}()`;
+  const text = `switches to thread ${tid}, while thread ${other.tid} of ${client} ${state}`;
+  kernel.owner.world.tracer?.touches(kernel.host, text, true);
+}
+
+/** Counts a write to the file, or with null the end of a sleep, as a step of the call. A hold stops only this thread. */
+export function* callStep(thread: Thread, file: OpenFile | null): Generator<Wait, void, Wakeup> {
+  const { owner, host, wake } = thread.kernel;
+  const node = host.name;
+  const step: CallStep = file === null ? { kind: 'timer', node } : { kind: 'file', node, operation: 'write' };
+  const name = () => (file === null ? null : { before: `the write to ${nameOf(thread, file)} on ${node}`, at: undefined });
+  const hold = { isActive: false };
+  owner.world.holds.onThread(thread.serving?.trail, step, name, () => {
+    hold.isActive = true;
+    return () => {
+      hold.isActive = false;
+      owner.after(0, 'release', wake);
+    };
+  });
+  if (hold.isActive) yield { isReady: () => !hold.isActive, isUninterruptible: true };
 }

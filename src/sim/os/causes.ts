@@ -32,6 +32,7 @@ export interface Cause {
  */
 interface Turn {
   readonly cause: Cause;
+  trail: Trail | undefined;
   made: number;
   drawn: number;
 }
@@ -43,6 +44,8 @@ export interface Causes {
   next(): Cause;
   /** The call that has led to the running event. */
   trail(): Trail | undefined;
+  /** Attributes the rest of the running event to another call, as when a kernel switches threads. */
+  follow(trail: Trail | undefined): void;
   /** Runs `action` as the event with this stream. */
   during(cause: Cause, action: () => void): void;
   /** Like `during`, but without a closure, for hot paths. Pass the result of `enter` to `leave`. */
@@ -63,7 +66,7 @@ export function makeCauses(rng: Prng): Causes {
     high: rng.family('high', ...purpose),
     trail: undefined,
   });
-  let present: Turn = { cause: of('control side'), made: 0, drawn: 0 };
+  let present: Turn = { cause: of('control side'), trail: undefined, made: 0, drawn: 0 };
   const next = (): number => {
     const { cause } = present;
     const ordinal = programs + present.drawn++;
@@ -72,17 +75,18 @@ export function makeCauses(rng: Prng): Causes {
   };
   const enter = (cause: Cause): Turn => {
     const before = present;
-    present = { cause, made: 0, drawn: 0 };
+    present = { cause, trail: cause.trail, made: 0, drawn: 0 };
     return before;
   };
   return {
     of,
     next() {
-      const { cause } = present;
+      const { cause, trail } = present;
       const ordinal = present.made++;
-      return { low: mixHash(cause.low, ordinal), high: mixHash(cause.high, ordinal), trail: cause.trail };
+      return { low: mixHash(cause.low, ordinal), high: mixHash(cause.high, ordinal), trail };
     },
-    trail: () => present.cause.trail,
+    trail: () => present.trail,
+    follow: (trail) => void (present.trail = trail),
     during(cause, action) {
       const before = enter(cause);
       try {

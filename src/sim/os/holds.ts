@@ -4,7 +4,7 @@
  *
  * A hold does only what slow hardware could do. A held message delays everything behind it on its connection. A held
  * file operation waits for the disk. A held timer stops its whole process, because an event loop that runs also fires
- * its timers.
+ * its timers. In a Linux program, a write to a file and the end of a sleep are steps that stop only their thread.
  */
 
 import type { CallHold, CallStep, CallWatch, HeldStep } from '../../cluster/faults.ts';
@@ -36,6 +36,8 @@ export interface Holds<Task> extends CallWatch {
   begin(client: string): Trail;
   /** Counts a message. If it is held, `stop` is called, and returns the function that lets the message go. */
   onMessage(trail: Trail | undefined, step: CallStep, name: () => StepName | null, stop: () => () => void): void;
+  /** The same for a step of a native program's thread, which can be stopped by itself. */
+  readonly onThread: Holds<Task>['onMessage'];
   /** Counts a task that is due. Returns whether it has to wait; it is then queued again later. */
   delays(task: Task): boolean;
   /** Whether the task has waited for a hold. Its kernel part is done then. */
@@ -137,6 +139,9 @@ export function makeHolds<Task extends HeldTask>({
     onMessage(trail, step, name, stop) {
       const { node, peer = node } = step;
       if (node !== peer && roleOf(node) !== 'clients' && roleOf(peer) !== 'clients') reach(trail, step, name, stop);
+    },
+    onThread(trail, step, name, stop) {
+      if (isFollowed(trail) && roleOf(step.node) === 'node') reach(trail, step, name, stop);
     },
     hasWaited: (task) => waited.has(task),
     delays(task) {

@@ -146,6 +146,8 @@ export interface Connection {
   readonly error: string | null;
   /** Runs `action`, and attributes it in the trace to the client whose request this connection carries. */
   serve(action: () => void): void;
+  /** That client; null if it is unknown, or the run has no full trace. */
+  client(): string | null;
   /** Returns whether there is room for more. If not, the handler gets `drain` later. */
   write(chunk: Buffer): boolean;
   /** How many bytes the kernel has no room for yet. */

@@ -5,6 +5,7 @@ import { delivered, readVectors, retrying, scatter, totalLength, writeStream, ty
 import type { Blocking, Syscalls, Thread } from '../kernel.ts';
 import { checkCreationFlags, type OpenFile } from '../open-file.ts';
 import { addPair } from '../pipes.ts';
+import { noteRead } from '../tracing.ts';
 import { NetlinkSocket } from './interfaces.ts';
 import { checkOption, SO, SOL } from './options.ts';
 import { AF, SHUT, SOCK, Socket, type Control, type Message } from './socket.ts';
@@ -181,7 +182,7 @@ function* receive(
     if (typeof message === 'number') return message;
     if (peeksAtAll && message.bytes.length < length && !has(socket.poll(), POLL.RDHUP)) return E.EAGAIN;
     const count = discards ? 0 : scatter(thread, vectors, message.bytes, done);
-    thread.serving = socket.accepted ?? thread.serving;
+    noteRead(thread, socket);
     onMessage(message);
     return has(flags, MSG.TRUNC) ? message.bytes.length : count;
   };

@@ -189,6 +189,8 @@ export class TcpSocket extends Socket {
       pollsAfterEnd: true,
       connected: () => this.#establish(),
       data: (chunk) => {
+        const trail = this.kernel.owner.world.causes.trail();
+        this.serving = { connection: this.accepted ?? this.serving?.connection ?? null, trail, isAnswered: false };
         this.#received.push(chunk);
         this.#changed(POLL.IN);
         return this.#received.length < receiveBytes;

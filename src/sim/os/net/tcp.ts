@@ -167,6 +167,9 @@ export class TcpSocket implements Connection {
     if (this.tracer === null) action();
     else this.tracer.serve(action);
   }
+  client(): string | null {
+    return this.tracer?.client() ?? null;
+  }
 
   // Segments and timers.
 
