@@ -261,7 +261,8 @@ module.exports = {
     ...simLayer('nodejs', 'Node.js runs on the simulated operating system.', ['engine/', 'os/']),
     ...simLayer('wasm', 'WebAssembly runs on the simulated operating system.', ['engine/', 'os/']),
     ...simLayer('linux', 'The Linux kernel runs on the simulated operating system.', ['engine/', 'os/']),
-    ...simLayer('trace', 'Tracing observes processes, and starts none.', ['engine/', 'os/', 'nodejs/']),
+    ...simLayer('trace', 'Tracing observes processes, and starts none.', [
+ 'engine/', 'os/', 'nodejs/', 'servers/(index|description)\\.ts$']),
     ...simLayer('programs', 'The top layer turns a command line into a process of one of the runtimes.', [
       '(engine|os|nodejs|wasm|linux|trace|lockstep)/',
     ]),
@@ -273,6 +274,8 @@ module.exports = {
     ),
     ...only('sim-servers', 'A needed server is a simulated program like the user’s.', sim('servers/'), [
       sim('(servers|lockstep)/'),
+      // It looks for its installed programs.
+      '^src/cluster/tools\\.ts$',
       systemApi,
       core,
     ]),

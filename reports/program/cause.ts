@@ -5,6 +5,7 @@ import { isAdding, isReplacing } from '../space-time/statements.ts';
 import { moment } from '../format/values.ts';
 import type { Action } from './actions.ts';
 import { isSamePlace, isWrite, writeBefore } from './places.ts';
+import { longestSwitch } from './switches.ts';
 
 export interface Cause {
   readonly sentence: string;
@@ -147,4 +148,5 @@ export const causeOf = (all: readonly Action[], own: readonly Action[], right: r
   overwritten(all, own, right) ??
   staleRead(all, own) ??
   written(all, own) ??
-  restarted(all, own, right);
+  restarted(all, own, right) ??
+  longestSwitch(own, right);

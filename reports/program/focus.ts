@@ -10,6 +10,7 @@ import { value } from '../format/values.ts';
 import { actionsIn, type Action } from './actions.ts';
 import { causeOf, type Cause } from './cause.ts';
 import { isSamePlace, isWrite, wordsOf, writeBefore } from './places.ts';
+import { withFewSwitches } from './switches.ts';
 
 export interface Focus {
   readonly violated: Violated | null;
@@ -128,10 +129,10 @@ function concurrentRequests(earlier: readonly Action[], own: readonly Action[]):
 
 /**
  * The actions for the finding's operations, or for the requests that a node was serving when it failed, plus related
- * actions. Null if the trace has no source lines.
+ * actions. Null if the trace is of no service.
  */
 export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused | null {
-  if (!records.some(({ origin }) => origin !== undefined && origin.lines.length > 0)) return null;
+  if (!records.some(({ origin }) => origin !== undefined)) return null;
   const { violated, shownBy } = focus;
   const earlier = actionsIn(records, violated?.text ?? '', focus.calls).filter(
     ({ at }) => violated === null || compare(at, violated.at) <= 0,
@@ -170,7 +171,7 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
       own.some((one) => one.kind === 'asks' && isSamePlace(one, action)));
   const isAbout = shownBy.length > 0 || broken !== undefined;
   const all = isAbout ? earlier.filter((action) => isFor(action) || isRelated(action)) : earlier;
-  const different = withoutRepeats(all);
+  const different = withFewSwitches(withoutRepeats(all), cause?.by);
   const actions = different.slice(-actionsMax);
   const leftOut = different.length - actions.length;
   return actions.length === 0 ? null : { actions, leftOut, cause };

@@ -127,6 +127,8 @@ function faultRows(faults: readonly FaultSpan[], actions: readonly Action[], toN
 export function programView(run: ProgramRun): Html {
   const { records, faults, violated, shownBy, actions, leftOut, isLoss = false } = run;
   const lineOf = informativeLines(records);
+  /** Linux programs have none. */
+  const hasLines = records.some(({ origin }) => origin !== undefined && origin.lines.length > 0);
   const wrong = shownBy.at(-1);
   const last = isLoss
     ? actions.at(-1)
@@ -138,7 +140,7 @@ export function programView(run: ProgramRun): Html {
     const row = html`<tr class="${action === last ? 'failed' : ''}">
       <td class="number">${seconds(at.ns)}</td>
       <td class="nowrap">${client ?? ''}</td>
-      <td class="nowrap"><code>${line?.at ?? ''}</code></td>
+      ${hasLines && html`<td class="nowrap"><code>${line?.at ?? ''}</code></td>`}
       <td>
         ${line !== null && html`<code class="code">${line.code}</code>`}
         <div>
@@ -154,11 +156,11 @@ export function programView(run: ProgramRun): Html {
     return { ns: at.ns, row };
   });
   return html`<p class="note">
-      What the program did for the operations involved: each source line, the request it sent, and the response.
+      What the program did for the operations involved: ${hasLines ? 'each source line, the request it sent, and the response' : 'its messages, its files, and the switches between its threads'}.
       ${leftOut > 0 && `${count(leftOut, 'row')} before these are not shown.`}
     </p>
     ${wideTable(
-      [overNumbers('s'), 'For', 'Line', 'What it did'],
+      [overNumbers('s'), 'For', ...(hasLines ? ['Line'] : []), 'What it did'],
       [...faultRows(faults, actions, violated?.at.ns ?? Infinity), ...rows]
         .toSorted((a, b) => a.ns - b.ns)
         .map(({ row }) => row),

@@ -1,26 +1,11 @@
-/** Whether this machine can simulate Linux programs. This file loads nothing of the kernel. */
+/** What the kernel needs of the real machine, for use inside a run. This file loads nothing of the kernel. */
 
-import { readFileSync } from 'node:fs';
-import { arch, platform } from 'node:os';
 import { join } from 'node:path';
-import { attempt } from '../../core/errors.ts';
+import * as machine from '../../core/linux-support.ts';
 import { packageRoot } from '../../core/package.ts';
 import { unguarded } from '../os/isolation/fence.ts';
 
 export const stubFile = (): string => join(packageRoot, 'src/sim/linux/stub/stub-x64');
 
-let cpuinfo: string | undefined;
-
-/** A field of the real processor in /proc/cpuinfo; empty if there is none. */
-export function processorField(name: 'flags' | 'model name'): string {
-  cpuinfo ??= attempt(() => unguarded(() => readFileSync('/proc/cpuinfo', 'latin1')), '');
-  return new RegExp(`^${name}\\s*: (.*)$`, 'm').exec(cpuinfo)?.[1] ?? '';
-}
-
-/** Why Linux programs can't be simulated here, and what to do instead; null if they can. */
-export function whyNoLinux(system: string = platform(), processor: string = arch()): string | null {
-  if (system !== 'linux' || processor !== 'x64')
-    return `native programs are simulated only on Linux with x86-64, and this is ${system} on ${processor}: use such a machine, or --cluster docker`;
-  if (processorField('flags').split(' ').includes('fsgsbase')) return null;
-  return 'native programs are simulated only on Linux 5.9 or newer, with /proc and the processor feature fsgsbase: use --cluster netns';
-}
+export const processorField: typeof machine.processorField = (name) => unguarded(() => machine.processorField(name));
+export const whyNoLinux: typeof machine.whyNoLinux = (...given) => unguarded(() => machine.whyNoLinux(...given));

@@ -133,6 +133,7 @@ export function nativeStartsOf(
   return partsAt(system, [...allNodes, ...neededBy(system)], settings, isSimulated).flatMap(({ server, runs }) => {
     const run = runs.run === undefined ? [] : [false, true].flatMap((isRestart) => programsOf(runs, server, isRestart));
     const all = [...(runs.prepare?.(server) ?? []), ...run, ...(runs.afterStart?.(server) ?? [])];
+    if ('checksSettings' in runs) return [];
     const native = all
       .map((program) => (isSimulated ? (program.simulated ?? program) : program))
       .filter((program) => isNative(program, module));

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 export type Parse<Value> = (bytes: Buffer) => { readonly value: Value; readonly length: number } | null;
 
 export interface Exchange {
-  /** Rejects if the connection ends first. */
+  /** An empty request only waits for the next response. Rejects if the connection ends first. */
   ask<Value>(request: Uint8Array | string, parse: Parse<Value>): Promise<Value>;
   close(): void;
 }
@@ -27,7 +27,7 @@ export function exchange(host: string, port: number): Exchange {
   });
   return {
     async ask(request, parse) {
-      socket.write(request);
+      if (request.length > 0) socket.write(request);
       for (;;) {
         const parsed = parse(received);
         if (parsed !== null) {

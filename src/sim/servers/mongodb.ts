@@ -1,13 +1,17 @@
-/** MongoDB for a system's `needs`: the installed `mongod` on real clusters, and a small stand-in in the simulator. */
+/** MongoDB for a system's `needs`: the installed `mongod`, or else a small stand-in. */
 
-import type { NeededServer } from '../../../systems/server.ts';
+import type { NeededServer, Runs } from '../../../systems/server.ts';
 import { modulePath } from '../../core/package.ts';
 import { requirePeers } from '../../core/peer-packages.ts';
+import type { ServerDescription } from './description.ts';
+import { findNative, installedOrStandIn } from './native.ts';
 
 function checkPackages(): Promise<unknown> {
   requirePeers('a simulated MongoDB');
   return Promise.resolve();
 }
+
+const program = 'mongod';
 
 /**
  * For a system's `needs`: `{ mongo: mongodb() }`. It listens on port 27017, is standalone (not a replica set), and
@@ -15,11 +19,28 @@ function checkPackages(): Promise<unknown> {
  */
 export function mongodb(): NeededServer {
   const script = modulePath(import.meta.url, './mongodb/server');
+  const installed: Runs = {
+    prepare: () => [{ command: ['mkdir', 'data'] }],
+    run: () => ({ command: [program, '--dbpath', 'data', '--bind_ip_all', '--nounixsocket'] }),
+  };
   return {
     port: 27017,
-    prepare: () => [{ command: ['mkdir', 'data'] }],
-    run: () => ({ command: ['mongod', '--dbpath', 'data', '--bind_ip_all', '--nounixsocket'] }),
+    ...installed,
     snapshot: async ({ host }) => (await import('./mongodb/snapshot.ts')).snapshot(host, 27017),
-    simulated: { load: checkPackages, run: () => ({ command: [process.execPath, script] }) },
+    simulated: installedOrStandIn({
+      setting: 'mongodb',
+      program,
+      installed,
+      standIn: { load: checkPackages, run: () => ({ command: [process.execPath, script] }) },
+    }),
   };
 }
+
+export const mongodbServer: ServerDescription = {
+  doctor: () => ({
+    name: 'mongodb',
+    ...findNative(program),
+    neededFor: 'the real server behind mongodb() in the simulator; without it, a stand-in runs',
+    get: 'Linux on x86-64, and mongod in PATH: https://www.mongodb.com/try/download/community',
+  }),
+};

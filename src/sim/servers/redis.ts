@@ -1,10 +1,11 @@
-/**
- * Redis for a system's `needs`: the installed `redis-server` on real clusters, and a small stand-in in the simulator.
- * With `--set redis=installed` the simulator runs the installed server too, as a Linux program.
- */
+/** Redis for a system's `needs`: the installed `redis-server`, or else a small stand-in. */
 
 import type { NeededServer, Program, ServerNode } from '../../../systems/server.ts';
+import { UsageError } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
+import type { ServerDescription } from './description.ts';
+import { findNative, installedOrStandIn } from './native.ts';
+import { respDecoder } from './redis/decoder.ts';
 
 export interface RedisOptions {
   /**
@@ -14,17 +15,38 @@ export interface RedisOptions {
   readonly appendfsync?: 'always' | 'everysec' | 'no';
 }
 
+const program = 'redis-server';
+
 /** For a system's `needs`: `{ redis: redis() }`. It listens on port 6379. */
 export function redis({ appendfsync = 'always' }: RedisOptions = {}): NeededServer {
   const script = modulePath(import.meta.url, './redis/server');
   const chosen = ({ settings }: ServerNode): string => (settings['appendfsync'] as string | undefined) ?? appendfsync;
   const options = '--bind 0.0.0.0 --protected-mode no --appendonly yes --appendfsync';
-  const installed = (node: ServerNode): Program => ({ command: ['redis-server', ...options.split(' '), chosen(node)] });
-  const standIn = (node: ServerNode): Program => ({ command: [process.execPath, script, '6379', chosen(node)] });
+  const run = (node: ServerNode): Program => {
+    // The server would take any other text for more options.
+    if (!/^(?:always|everysec|no)$/i.test(chosen(node)))
+      throw new UsageError(`appendfsync must be always, everysec or no, not ${JSON.stringify(chosen(node))}`);
+    return { command: [program, ...options.split(' '), chosen(node)] };
+  };
   return {
     port: 6379,
-    run: installed,
+    run,
     snapshot: async ({ host }) => (await import('./redis/snapshot.ts')).snapshot(host, 6379),
-    simulated: { run: (node) => (node.settings['redis'] === 'installed' ? installed(node) : standIn(node)) },
+    simulated: installedOrStandIn({
+      setting: 'redis',
+      program,
+      installed: { run },
+      standIn: { run: (node) => ({ command: [process.execPath, script, '6379', chosen(node)] }) },
+    }),
   };
 }
+
+export const redisServer: ServerDescription = {
+  decoder: respDecoder,
+  doctor: () => ({
+    name: 'redis',
+    ...findNative(program),
+    neededFor: 'the real server behind redis() in the simulator; without it, a stand-in runs',
+    get: 'Linux on x86-64, and Debian, Ubuntu: apt install redis-server',
+  }),
+};

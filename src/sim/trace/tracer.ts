@@ -9,7 +9,7 @@ import { given } from '../../core/given.ts';
 import { makeOrigins, type Origins } from './origins.ts';
 import { exportReader } from './spans/exports.ts';
 import type { Span } from './spans/formats.ts';
-import { Decoder, isGreeting, sessionIn } from './decoders.ts';
+import { Decoder, isGreeting, Protocols } from './decoders.ts';
 
 /** A machine. */
 interface TracedHost {
@@ -201,7 +201,7 @@ function traceConnection(
   const pending: (PendingRequest | null)[] = [];
   let answered: PendingRequest | null = null;
   let currentClient = client;
-  let session: number | undefined;
+  const protocols = new Protocols();
   const sentBy = new WeakMap<TracedMessage, Pick<TraceEvent, 'origin'>>();
   const note = (fate: Fate, message: TracedMessage): void => {
     const sent = sentBy.get(message) ?? {};
@@ -231,6 +231,7 @@ function traceConnection(
     madeFor = null;
     request.at = origin.lines[0]?.at;
     currentClient = client ?? origin.client ?? null;
+    const session = protocols.latest?.session?.();
     return [send(requester, responder, text, null, { ...origin, number: request.number, ...given({ session }) })];
   };
   const answer = ({ text, origin }: Decoded): readonly TracedMessage[] => {
@@ -239,8 +240,8 @@ function traceConnection(
     if (request === null) return [];
     return [send(responder, requester, text, request.text, { ...origin, number: request.number })];
   };
-  const requests = direction(origins, new Decoder());
-  const responses = direction(origins, new Decoder(() => pending[0]?.text));
+  const requests = direction(origins, new Decoder(protocols, 'requests'));
+  const responses = direction(origins, new Decoder(protocols, 'responses', () => pending[0]?.text));
   const spansIn = exportReader();
   const readRequests = (chunk: Buffer): readonly TracedMessage[] => {
     const spans = spansIn(chunk);
@@ -264,11 +265,7 @@ function traceConnection(
   };
   const whom = (): string | null => currentClient;
   return {
-    wrote(from, chunk) {
-      if (from === requester) return readRequests(chunk);
-      session ??= sessionIn(chunk);
-      return answerAll(responses.read(chunk));
-    },
+    wrote: (from, chunk) => (from === requester ? readRequests(chunk) : answerAll(responses.read(chunk))),
     ended: (from) => (from === requester ? requests.flush().flatMap(traceRequest) : answerAll(responses.flush())),
     delivered(message) {
       requestOrigins.markAnswered(message);

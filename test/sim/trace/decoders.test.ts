@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { makeTracer } from '../../../src/sim/trace/tracer.ts';
 import { replaceGlobals } from '../../../src/sim/nodejs/globals.ts';
 import { ownGlobals } from '../../../src/sim/nodejs/start.ts';
-import { Decoder, sessionIn } from '../../../src/sim/trace/decoders.ts';
+import { Decoder, Protocols } from '../../../src/sim/trace/decoders.ts';
 
 /** A message of PostgreSQL: its type, its length, and its body, in which `|` is a zero. */
 function postgres(type: string, body: string | Buffer): Buffer {
@@ -14,8 +14,14 @@ function postgres(type: string, body: string | Buffer): Buffer {
 const short = (value: number): Buffer => Buffer.from([value >> 8, value & 255]);
 const field = (text: string): Buffer => Buffer.concat([Buffer.from([0, 0, 0, text.length]), Buffer.from(text)]);
 
+function sessionIn(chunk: Buffer): number | undefined {
+  const protocols = new Protocols();
+  protocols.read('responses', chunk);
+  return protocols.latest?.session?.();
+}
+
 const wordsOf = (...chunks: readonly Buffer[]): readonly string[] => {
-  const decoder = new Decoder();
+  const decoder = new Decoder(new Protocols(), 'responses');
   return chunks.flatMap((chunk) => decoder.read(chunk));
 };
 
@@ -90,8 +96,8 @@ test.each([
 
 test('the response to HEAD has no body, whatever its length says', () => {
   const response = Buffer.from('HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\n');
-  expect(new Decoder(() => 'HEAD /').read(response)).toEqual(['200']);
-  expect(new Decoder(() => 'GET /').read(response)).toEqual([]);
+  expect(new Decoder(new Protocols(), 'responses', () => 'HEAD /').read(response)).toEqual(['200']);
+  expect(new Decoder(new Protocols(), 'responses', () => 'GET /').read(response)).toEqual([]);
 });
 
 test('the events of a stream are shown as they are written', () => {
@@ -103,7 +109,7 @@ test.each([
   ['200 tru (incomplete)', 'HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\ntru'],
   ['200 true', 'HTTP/1.0 200 OK\r\n\r\ntrue'],
 ])('the end of the connection shows "%s"', (text, written) => {
-  const decoder = new Decoder();
+  const decoder = new Decoder(new Protocols(), 'responses');
   expect([decoder.read(Buffer.from(written)), decoder.flush(), decoder.flush()]).toEqual([[], [text], []]);
 });
 

@@ -7,7 +7,7 @@ import { describeOrigin } from '../../../../reports/program/origins.ts';
 import { followSessions } from '../../../../reports/space-time/no-sessions.ts';
 import { wholeText as saidIn } from '../../../../reports/space-time/payloads.ts';
 import { count, operation as operationSentence, value as describeValue } from '../../../../reports/format/values.ts';
-import type { NodeEvent } from '../../../cluster/cluster.ts';
+import { fileEvent, type NodeEvent } from '../../../cluster/cluster.ts';
 import { given } from '../../../core/given.ts';
 import { fieldsOf } from '../../../core/json.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -101,6 +101,7 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
       if (saysNoSessions(event)) return;
       if (!isOver) answers.event(event, atMs);
       seen.event(event);
+      if (isOfThread(event)) writeLine(event.node, '!', `${event.name}, for ${event.origin?.client}`.replaceAll('process ', 'p'));
       // Node events from before the test's start arrive together, so write each one out separately.
       if (atMs <= 0) seen.settle();
     },
@@ -121,6 +122,10 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
     text: (notes: readonly Note[] = []): string => textOf(transcript(titleOf(plan), machines), entries, notes),
   };
 }
+
+/** A write, a sync or a thread switch of a Linux program. Those of other programs come with their source lines. */
+const isOfThread = ({ kind, origin }: NodeEvent): boolean =>
+  kind === fileEvent && origin?.lines.length === 0 && origin.library === undefined;
 
 /** `operation` is the invocation itself, or its completion. */
 function clientText(invocation: Operation, operation: Operation): string {

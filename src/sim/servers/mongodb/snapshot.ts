@@ -31,8 +31,11 @@ async function collectionsOf(connection: Exchange): Promise<readonly (readonly [
   const { databases } = await send(connection, 'admin', { listDatabases: 1, nameOnly: true });
   const all: (readonly [string, string])[] = [];
   for (const { name: database } of databases as readonly { readonly name: string }[]) {
+    // The real server keeps its own state in these.
+    if (['admin', 'config', 'local'].includes(database)) continue;
     const listed = batchOf(await send(connection, database, { listCollections: 1, nameOnly: true }));
-    for (const { name } of listed) all.push([database, String(name)]);
+    for (const { name, type } of listed)
+      if (type !== 'view' && !String(name).startsWith('system.')) all.push([database, String(name)]);
   }
   return all;
 }

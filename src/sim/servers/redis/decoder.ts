@@ -1,23 +1,22 @@
 /** Summarises Redis's protocol (RESP2 and RESP3) for traces: `SET last 1`, `OK`, `nil`. */
 
-const valueMax = 1000;
+import { shorter, valueMax, type MessageReader, type WireDecoder } from '../description.ts';
+
 /** At most this many values of a list are shown. */
 const valuesMax = 100;
 
-export interface Read {
+interface Read {
   readonly text: string;
   /** Where the next value starts. */
   readonly end: number;
 }
 
 /** Whether a chunk starts like a command or a reply. */
-export const isResp = (chunk: Buffer): boolean =>
+const isResp = (chunk: Buffer): boolean =>
   /^[*$+:_%~>,#(!=-][^\r]{0,1000}\r\n/.test(chunk.toString('latin1', 0, 1010));
 
-export const shorter = (text: string, max: number): string => (text.length > max ? `${text.slice(0, max - 1)}…` : text);
-
 /** Returns null if the value is incomplete. */
-export function readResp(bytes: Buffer, from: number): Read | null {
+function readResp(bytes: Buffer, from: number): Read | null {
   const lineEnd = bytes.indexOf('\r\n', from);
   if (lineEnd < 0) return null;
   const type = String.fromCharCode(bytes[from] as number);
@@ -55,3 +54,26 @@ export function readResp(bytes: Buffer, from: number): Read | null {
       return { text: line, end: next };
   }
 }
+
+class RespReader implements MessageReader {
+  /** The start of an incomplete value. */
+  #rest = Buffer.alloc(0);
+
+  get isPartial(): boolean {
+    return this.#rest.length > 0;
+  }
+  read(chunk: Buffer): readonly string[] | null {
+    if (!this.isPartial && !isResp(chunk)) return null;
+    const bytes = this.isPartial ? Buffer.concat([this.#rest, chunk]) : chunk;
+    const texts: string[] = [];
+    let from = 0;
+    for (let one = readResp(bytes, 0); one !== null; one = from < bytes.length ? readResp(bytes, from) : null) {
+      texts.push(one.text);
+      from = one.end;
+    }
+    this.#rest = Buffer.from(bytes.subarray(from));
+    return texts;
+  }
+}
+
+export const respDecoder = (): WireDecoder => ({ requests: new RespReader(), responses: new RespReader() });

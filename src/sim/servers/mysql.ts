@@ -1,0 +1,52 @@
+/** MySQL for a system's `needs`: the installed MariaDB, which the simulator runs as a Linux program. */
+
+import type { NeededServer } from '../../../systems/server.ts';
+import type { ServerDescription } from './description.ts';
+import { mysqlDecoder } from './mysql/decoder.ts';
+import { baseOptions, installCommand, prepareTemplate, program, templateFolder } from './mysql/template.ts';
+import { findNative } from './native.ts';
+
+const port = 3306;
+
+/**
+ * For a system's `needs`: `{ db: mysql({ sql: './schema.sql' }) }`. It needs an installed MariaDB, listens on port 3306,
+ * and accepts any user and password. `options` are server options, such as `{ 'transaction-isolation': 'SERIALIZABLE' }`.
+ * Two names are no server options: `database` is created, by default `test`, and `sql` is run in it before the nodes
+ * start. It is SQL, or the path of a file or of a folder of migrations, relative to the definition.
+ */
+export function mysql(options: Readonly<Record<string, string>> = {}): NeededServer {
+  const { sql, database = 'test', ...own } = options;
+  const commandFor = (data: string, directory: string): readonly string[] => [
+    ...[program, ...baseOptions(data, directory), `--socket=${directory}/socket`, '--bind-address=0.0.0.0'],
+    ...['--skip-grant-tables', '--skip-name-resolve', '--character-set-server=utf8mb4'],
+    ...Object.entries(own).map(([name, value]) => `--${name}=${value}`),
+  ];
+  return {
+    port,
+    // The server listens before it has recovered its data.
+    ready: async ({ host }) => (await (await import('./mysql/connection.ts')).open(host, port)).close(),
+    initialize: async ({ host }, directory) =>
+      (await import('./mysql/setup.ts')).setUp(host, port, { sql, database }, directory),
+    snapshot: async ({ host }) => (await import('./mysql/snapshot.ts')).snapshot(host, port),
+    prepare: ({ directory }) => [{ unprivileged: true, command: installCommand(`${directory}/data`, directory) }],
+    run: ({ directory }) => ({ unprivileged: true, command: commandFor(`${directory}/data`, directory) }),
+    simulated: {
+      load: prepareTemplate,
+      run({ directory }) {
+        // As a working directory, the template shows through the simulated disk, which takes all writes.
+        const cwd = templateFolder();
+        return { cwd, command: [...commandFor(cwd, directory), '--user=root'] };
+      },
+    },
+  };
+}
+
+export const mysqlServer: ServerDescription = {
+  decoder: mysqlDecoder,
+  doctor: () => ({
+    name: 'mysql',
+    ...findNative(program),
+    neededFor: 'mysql() in the simulator; it has no stand-in',
+    get: 'Linux on x86-64, and Debian, Ubuntu: apt install mariadb-server',
+  }),
+};
