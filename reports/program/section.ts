@@ -128,7 +128,7 @@ export function programView(run: ProgramRun): Html {
   const { records, faults, violated, shownBy, actions, leftOut, isLoss = false } = run;
   const lineOf = informativeLines(records);
   /** Linux programs have none. */
-  const hasLines = records.some(({ origin }) => origin !== undefined && origin.lines.length > 0);
+  const hasLines = actions.some(({ kind, origin }) => kind !== 'gets' && origin !== null && origin.lines.length > 0);
   const wrong = shownBy.at(-1);
   const last = isLoss
     ? actions.at(-1)
