@@ -77,7 +77,7 @@ const isHarmless = ([name, value]: readonly [string, Json]): boolean =>
  * UsageError if it does. On real clusters, a user's own definition decides what its settings may do.
  */
 export async function refuseChosenCommands(
-  { settings, cluster = 'sim', system: reference }: Pick<RunPlan, 'settings' | 'cluster' | 'system'>,
+  { settings, cluster = 'sim', system: reference, version = 3 }: Pick<RunPlan, 'settings' | 'cluster' | 'system'> & Partial<Pick<RunPlan, 'version'>>,
   { system, module }: { readonly system: SystemFace; readonly module: string },
   source: string,
   option = '--system',
@@ -86,9 +86,19 @@ export async function refuseChosenCommands(
   const given = Object.entries(settings);
   if (!isServerSystem(system) || given.every(isHarmless) || (!isSimulated && isModulePath(reference))) return;
   const { nativeStartsOf } = await import('../sim/programs/scripts.ts');
-  const asked = nativeStartsOf(system, module, settings, isSimulated);
-  const usual = nativeStartsOf(system, module, Object.fromEntries(given.filter(isHarmless)), isSimulated);
-  if (asked.every((start) => usual.includes(start))) return;
+  const { isGo, isLinuxGo } = await import('../sim/programs/go.ts');
+  const isUsual = (isAlso: typeof isGo): boolean => {
+    const usual = nativeStartsOf(system, module, Object.fromEntries(given.filter(isHarmless)), isSimulated, isAlso);
+    return nativeStartsOf(system, module, settings, isSimulated, isAlso).every((start) => usual.includes(start));
+  };
+  if (isUsual(isGo)) return;
+  if (isUsual(() => false)) {
+    if (!isSimulated) return;
+    // Only its build shows whether a Go program runs as machine code.
+    const { buildSimulated } = await import('../sim/programs/kinds.ts');
+    await buildSimulated(system, module, settings, version < 3 ? 'wasm-without-stalls' : 'wasm');
+    if (isUsual(isLinuxGo)) return;
+  }
   throw new UsageError(
     `${source} has settings that change how native programs are started, and is not run: ${JSON.stringify(settings)}. ` +
       `If you trust them, name the system yourself: ${option} ${reference}`,

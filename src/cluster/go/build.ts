@@ -12,7 +12,7 @@ import { modulePath } from '../../core/package.ts';
 import { sdkVersionOf, withAssertions } from './antithesis.ts';
 import { goRunOf, isPublished, programName, targetName, type GoSource } from './command.ts';
 import { inDraft } from './draft.ts';
-import { limitsOf, whyNotBuilt } from './limits.ts';
+import { limitsOf, whyNotBuilt, whyUseless } from './limits.ts';
 import { isBelow, linkTo, overlayFiles, writeOverlay } from './overlay.ts';
 import { isCurrent, sourcePaths, stampsOf, type Stamps } from './stamps.ts';
 import {
@@ -40,7 +40,7 @@ const oldestMinorWithStalls = 24;
 /** The paths of the programs that this thread has built or found. */
 const built = new Map<string, Promise<string>>();
 
-function printNotice(line: string): void {
+export function printNotice(line: string): void {
   if (isMainThread) process.stderr.write(`${logLine(line)}\n`);
 }
 
@@ -61,11 +61,22 @@ export async function builtForm(program: Program, module: string, target: Target
   return { ...program, command: [await path, ...run.given] };
 }
 
+/** The program can't run as WebAssembly, although it may compile for Linux. The first line of `why` names the package. */
+export class NoWebAssembly extends UsageError {
+  readonly why: string;
+  constructor(name: string, why: string) {
+    super(`${name} can't be simulated: ${why}`);
+    this.why = why;
+  }
+}
+
 /** The metadata stored next to a built program. */
 interface BuildRecord {
   readonly stamps: Stamps;
   /** The folders of the program's own packages, by import path. */
   readonly folders: Readonly<Record<string, string>>;
+  /** Why there is no WebAssembly program. It is kept, so that each thread need not try the build again. */
+  readonly noWebAssembly?: string;
 }
 const recordFile = (program: string): string => `${program}.build.json`;
 const recordOf = (program: string): BuildRecord | null =>
@@ -104,6 +115,7 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
   const name = target === 'wasm-without-stalls' ? targetName(source) : programName(source);
   const output = join(home, target === 'native' ? name : `${name}.wasm`);
   const known = recordOf(output);
+  if (known?.noWebAssembly !== undefined && isCurrent(known.stamps)) throw new NoWebAssembly(name, known.noWebAssembly);
   if (known !== null && existsSync(output) && isCurrent(known.stamps)) return output;
 
   printNotice(`building ${name}${target === 'native' ? '' : ' for the simulator'}; the first build may take minutes`);
@@ -121,10 +133,11 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
     );
     if (note !== null) printNotice(`note: the assertions of ${name} are off: ${note}`);
     const job = { tool, flags, targets, output: made, name, cache };
-    const { stamps, folders } = await (target === 'native' ? forMachine(job) : forSimulator(job, target === 'wasm'));
-    renameSync(made, output);
+    const { stamps, ...record } = await (target === 'native' ? forMachine(job) : forSimulator(job, target === 'wasm'));
+    if (record.noWebAssembly === undefined) renameSync(made, output);
     const lasting = Object.fromEntries(Object.entries(stamps).filter(([file]) => !isBelow(file, draft)));
-    writeFileSync(recordFile(output), JSON.stringify({ stamps: lasting, folders }));
+    writeFileSync(recordFile(output), JSON.stringify({ stamps: lasting, ...record }));
+    if (record.noWebAssembly !== undefined) throw new NoWebAssembly(name, record.noWebAssembly);
     return output;
   }).catch((thrown: unknown) => {
     throw thrown instanceof GoError ? new UsageError(`${label} does not build:\n${thrown.message}`) : thrown;
@@ -216,12 +229,17 @@ async function forSimulator(
   const own = [...overlayFiles(), ...['./overlay', './unix-files'].map((file) => modulePath(import.meta.url, file))];
   const first = await listed(tool, args, settings, own);
   const withCgo = await cgoPackages(baseTool, args);
+  // Earlier schedules have always run such a program as WebAssembly.
+  const useless = wantsStalls && baseTool.env['CGO_ENABLED'] !== '0' ? whyUseless(withCgo) : null;
+  if (useless !== null) return { ...first.record, noWebAssembly: useless };
   const { packages, error } = await buildWithUnixFiles(tool, wasmFlags, first.packages, (tried) =>
     go(tool, 'build', '-o', output, `-overlay=${writeOverlay(tried, settings, cache, stalls)}`, ...args),
   );
   if (error !== null) {
     const why = whyNotBuilt(packages, withCgo, error.message);
-    throw why === null ? error : new UsageError(`${name} can't be simulated: ${why}`);
+    if (why === null) throw error;
+    const stamps = { ...recordFor(packages, settings).stamps, ...first.record.stamps };
+    return { stamps, folders: {}, noWebAssembly: why };
   }
   for (const limit of limitsOf(packages, withCgo, readFileSync(output)))
     printNotice(`note: in the simulator ${name} ${limit}`);

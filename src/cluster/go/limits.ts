@@ -51,3 +51,14 @@ export function whyNotBuilt(packages: readonly GoPackage[], withCgo: readonly st
   const lacks = missing.size === 0 ? '' : `: the simulator has no ${[...missing].join(', ')}`;
   return explained(`does not compile for WebAssembly (GOOS=wasip1)${tried}${lacks}`);
 }
+
+/** These compile without cgo, and then fail at their first use. */
+const uselessWithoutCgo = ['github.com/mattn/go-sqlite3'];
+
+/** Names such a package among those of a program; null if it has none. */
+export function whyUseless(withCgo: readonly string[]): string | null {
+  const name = withCgo.find((one) => uselessWithoutCgo.includes(one));
+  return name === undefined
+    ? null
+    : `the package ${name} needs cgo\nIf the program never calls it, set CGO_ENABLED to "0" in its "env".`;
+}

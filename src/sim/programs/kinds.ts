@@ -5,13 +5,13 @@ import type { Settings } from '../../../systems/protocol.ts';
 import { definitionsOf } from '../../../systems/roles.ts';
 import { neededBy, type Program, type ServerSystem } from '../../../systems/server.ts';
 import { builtForm, type Target } from '../../cluster/go/build.ts';
-import { goRunOf } from '../../cluster/go/command.ts';
 import { missingProgram } from '../../cluster/servers/programs.ts';
 import { UsageError } from '../../core/errors.ts';
 import { whyNoLinux } from '../linux/support.ts';
 import { lackingScript, shellScript } from '../nodejs/command-lines.ts';
 import { unsimulatedOption } from '../nodejs/node-options.ts';
-import { launchLinux, launchScript, launchWasi, type Launch, type LaunchContext } from './launch.ts';
+import { isGo, linuxForm } from './go.ts';
+import { launchGo, launchLinux, launchScript, launchWasi, type Launch, type LaunchContext } from './launch.ts';
 import { isNative, programsAt, scriptOf, wasmOf } from './scripts.ts';
 
 interface ProgramKind {
@@ -40,9 +40,9 @@ const nodejs: ProgramKind = {
 const webAssembly: ProgramKind = { matches: (program, module) => wasmOf(program, module) !== null, launch: launchWasi };
 
 const go: ProgramKind = {
-  matches: (program, module) => goRunOf(program, module) !== null,
-  build: builtForm,
-  launch: launchWasi,
+  matches: isGo,
+  build: linuxForm,
+  launch: launchGo,
 };
 
 const linux: ProgramKind = {

@@ -3,7 +3,7 @@
 import { basename, dirname, isAbsolute } from 'node:path';
 import { innerName, type Inner, type Program } from '../../../systems/server.ts';
 import { UsageError } from '../../core/errors.ts';
-import { builtForm, foldersOfBuild } from '../../cluster/go/build.ts';
+import { builtForm, foldersOfBuild, type Target } from '../../cluster/go/build.ts';
 import { foldersMatching, searchPath } from '../../cluster/servers/programs.ts';
 import { findTool } from '../../cluster/tools.ts';
 import { whyNoLinux } from '../linux/support.ts';
@@ -11,6 +11,7 @@ import { sidecarModuleName, type Sidecar } from '../lockstep/sidecar.ts';
 import { compileFile } from '../nodejs/compile.ts';
 import { treeOf } from '../nodejs/packages.ts';
 import { caller, type Parent } from '../os/process.ts';
+import { linuxForm } from './go.ts';
 import { isClews, scriptOf, wasmOf, type Script } from './scripts.ts';
 import { startProgram } from '../nodejs/start.ts';
 import { simulatedTool } from './tools.ts';
@@ -43,9 +44,23 @@ export interface LaunchContext {
 export const compiled = <Value>({ whenDone }: World, promise: Promise<Value>): Promise<Value> =>
   new Promise((done, failed) => whenDone(promise, () => void promise.then(done, failed)));
 
-export async function launchWasi(context: LaunchContext, requested: Program): Promise<Launch> {
-  const { world, host } = context;
-  const { name, argv, start, wasi } = await compiled(world, wasiProgram(context, requested));
+const targetOf = ({ os }: World): Target => (os.revision === 1 ? 'wasm-without-stalls' : 'wasm');
+
+export async function launchGo(context: LaunchContext, requested: Program): Promise<Launch> {
+  const { world, module } = context;
+  const build = async () => (await linuxForm(requested, module, targetOf(world))) ?? wasiProgram(context, requested);
+  const built = await compiled(world, build());
+  return 'command' in built ? launchLinux(context, built) : wasiLaunch(context, requested, built);
+}
+
+export const launchWasi = async (context: LaunchContext, requested: Program): Promise<Launch> =>
+  wasiLaunch(context, requested, await compiled(context.world, wasiProgram(context, requested)));
+
+function wasiLaunch(
+  { world, host }: LaunchContext,
+  requested: Program,
+  { name, argv, start, wasi }: Awaited<ReturnType<typeof wasiProgram>>,
+): Launch {
   const env = { ...defaultEnvironment, HOME: '/root', USER: 'root', ...requested.env };
   const begin: Launch['begin'] = (directory, parent) =>
     wasi.startWasi(world, host, { argv, env, directory }, start, parent);
@@ -99,7 +114,7 @@ export async function launchScript(context: LaunchContext, requested: Program): 
 }
 
 async function wasiProgram({ world, module }: LaunchContext, requested: Program) {
-  const built = await builtForm(requested, module, world.os.revision === 1 ? 'wasm-without-stalls' : 'wasm');
+  const built = await builtForm(requested, module, targetOf(world));
   const path = wasmOf(built, module);
   if (path === null) throw new UsageError(`${requested.command.join(' ')} can't be simulated`);
   const wasi = await import('../wasm/start.ts');

@@ -123,12 +123,13 @@ export function programsAt(
     .map((program) => (isSimulated ? (program.simulated ?? program) : program));
 }
 
-/** How each machine with a native program starts under these settings, as text that can be compared. */
+/** How each machine with a native program starts under these settings, as text that can be compared. `isAlso` adds other programs. */
 export function nativeStartsOf(
   system: ServerSystem,
   module: string,
   settings: Settings,
   isSimulated: boolean,
+  isAlso: typeof isNative,
 ): readonly string[] {
   return partsAt(system, [...allNodes, ...neededBy(system)], settings, isSimulated).flatMap(({ server, runs }) => {
     const run = runs.run === undefined ? [] : [false, true].flatMap((isRestart) => programsOf(runs, server, isRestart));
@@ -136,7 +137,7 @@ export function nativeStartsOf(
     if ('checksSettings' in runs) return [];
     const native = all
       .map((program) => (isSimulated ? (program.simulated ?? program) : program))
-      .filter((program) => isNative(program, module));
+      .filter((program) => isNative(program, module) || isAlso(program, module));
     return native.length === 0 ? [] : [JSON.stringify([native, runs.files?.(server)])];
   });
 }

@@ -3,10 +3,16 @@
 import type { NeededServer } from '../../../systems/server.ts';
 import type { ServerDescription } from './description.ts';
 import { mysqlDecoder } from './mysql/decoder.ts';
-import { baseOptions, installCommand, prepareTemplate, program, templateFolder } from './mysql/template.ts';
 import { findNative } from './native.ts';
 
 const port = 3306;
+const program = 'mariadbd';
+
+/** The default sizes take seconds to create. A server that starts empties its `tmpdir`, so that can't be /tmp. */
+const optionsIn = (directory: string): readonly string[] => [
+  ...['--no-defaults', `--datadir=${directory}/data`, `--tmpdir=${directory}`],
+  ...['--innodb-log-file-size=8M', '--innodb-buffer-pool-size=32M'],
+];
 
 /**
  * For a system's `needs`: `{ db: mysql({ sql: './schema.sql' }) }`. It needs an installed MariaDB, listens on port 3306,
@@ -16,9 +22,9 @@ const port = 3306;
  */
 export function mysql(options: Readonly<Record<string, string>> = {}): NeededServer {
   const { sql, database = 'test', ...own } = options;
-  const commandFor = (data: string, directory: string): readonly string[] => [
-    ...[program, ...baseOptions(data, directory), `--socket=${directory}/socket`, '--bind-address=0.0.0.0'],
-    ...['--skip-grant-tables', '--skip-name-resolve', '--character-set-server=utf8mb4'],
+  const serverOptions = [
+    ...['--socket=socket', '--bind-address=0.0.0.0', '--skip-grant-tables', '--skip-name-resolve'],
+    '--character-set-server=utf8mb4',
     ...Object.entries(own).map(([name, value]) => `--${name}=${value}`),
   ];
   return {
@@ -28,16 +34,10 @@ export function mysql(options: Readonly<Record<string, string>> = {}): NeededSer
     initialize: async ({ host }, directory) =>
       (await import('./mysql/setup.ts')).setUp(host, port, { sql, database }, directory),
     snapshot: async ({ host }) => (await import('./mysql/snapshot.ts')).snapshot(host, port),
-    prepare: ({ directory }) => [{ unprivileged: true, command: installCommand(`${directory}/data`, directory) }],
-    run: ({ directory }) => ({ unprivileged: true, command: commandFor(`${directory}/data`, directory) }),
-    simulated: {
-      load: prepareTemplate,
-      run({ directory }) {
-        // As a working directory, the template shows through the simulated disk, which takes all writes.
-        const cwd = templateFolder();
-        return { cwd, command: [...commandFor(cwd, directory), '--user=root'] };
-      },
-    },
+    prepare: ({ directory }) => [
+      { unprivileged: true, command: ['mariadb-install-db', ...optionsIn(directory), '--skip-test-db'] },
+    ],
+    run: ({ directory }) => ({ unprivileged: true, command: [program, ...optionsIn(directory), ...serverOptions] }),
   };
 }
 

@@ -1,0 +1,7 @@
+import type { ServerSystem } from '../../../systems/server.ts';
+import { ids } from '../../sim/linux/ids.ts';
+
+export const system: ServerSystem = {
+  ...ids(''),
+  run: ({ settings }) => ({ command: ['go', 'run', '.', ...((settings['flags'] ?? []) as string[])] }),
+};
