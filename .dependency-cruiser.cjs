@@ -262,7 +262,11 @@ module.exports = {
     ...simLayer('wasm', 'WebAssembly runs on the simulated operating system.', ['engine/', 'os/']),
     ...simLayer('linux', 'The Linux kernel runs on the simulated operating system.', ['engine/', 'os/']),
     ...simLayer('trace', 'Tracing observes processes, and starts none.', [
- 'engine/', 'os/', 'nodejs/', 'servers/(index|description)\\.ts$']),
+      'engine/',
+      'os/',
+      'nodejs/',
+      'servers/(index|description)\\.ts$',
+    ]),
     ...simLayer('programs', 'The top layer turns a command line into a process of one of the runtimes.', [
       '(engine|os|nodejs|wasm|linux|trace|lockstep)/',
     ]),

@@ -77,7 +77,12 @@ const isHarmless = ([name, value]: readonly [string, Json]): boolean =>
  * UsageError if it does. On real clusters, a user's own definition decides what its settings may do.
  */
 export async function refuseChosenCommands(
-  { settings, cluster = 'sim', system: reference, version = 3 }: Pick<RunPlan, 'settings' | 'cluster' | 'system'> & Partial<Pick<RunPlan, 'version'>>,
+  {
+    settings,
+    cluster = 'sim',
+    system: reference,
+    version = 3,
+  }: Pick<RunPlan, 'settings' | 'cluster' | 'system'> & Partial<Pick<RunPlan, 'version'>>,
   { system, module }: { readonly system: SystemFace; readonly module: string },
   source: string,
   option = '--system',

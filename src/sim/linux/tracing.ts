@@ -83,7 +83,8 @@ export function* callStep(thread: Thread, file: OpenFile | null): Generator<Wait
   const { owner, host, wake } = thread.kernel;
   const node = host.name;
   const step: CallStep = file === null ? { kind: 'timer', node } : { kind: 'file', node, operation: 'write' };
-  const name = () => (file === null ? null : { before: `the write to ${nameOf(thread, file)} on ${node}`, at: undefined });
+  const name = () =>
+    file === null ? null : { before: `the write to ${nameOf(thread, file)} on ${node}`, at: undefined };
   const hold = { isActive: false };
   owner.world.holds.onThread(thread.serving?.trail, step, name, () => {
     hold.isActive = true;

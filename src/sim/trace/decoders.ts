@@ -71,7 +71,6 @@ export class Decoder implements MessageReader {
     }
     return texts;
   }
-
 }
 
 const tidy = (text: string | null): readonly string[] =>
@@ -79,4 +78,3 @@ const tidy = (text: string | null): readonly string[] =>
 
 /** Printable text as it is; null for anything else. */
 const decodePlain = (text: string): string | null => (/^[^\0-\x08\x0e-\x1f\ufffd]+$/.test(text) ? text : null);
-

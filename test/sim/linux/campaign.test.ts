@@ -8,6 +8,7 @@ import { subjectOf } from '../../../src/runner/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';
 import { runSeed } from '../../../src/search/fuzz/work.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
+import { trialPlan } from '../../runner/races/runs.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
 
@@ -44,6 +45,22 @@ describe.runIf(canCompile)('a server in C', () => {
     expect(first.failures[0]?.reason).toContain('the program got an error: the system call 999 (ENOSYS)');
     expect(again.hash).toBe(first.hash);
     expect(files).toContain('syncs log');
+  });
+
+  it('has its race found by a trial that holds one thread at its write', async () => {
+    const trials = await trialPlan(
+      { system, nodes: 1, faults: ['pause'], settings: { mode: 'racy' } },
+      { moves: ['overtake'] },
+    );
+    const seen: string[] = [];
+    const { failures } = await simulate(trials, await subjectOf(trials), {
+      trace: 'full',
+      onEvent: ({ name }) => seen.push(name),
+      onOperation: ({ value }) => seen.push(JSON.stringify(value)),
+    });
+    expect(failures).toMatchObject([{ check: 'unique-ids', kind: 'duplicate' }]);
+    expect(seen.join()).toContain('held before the write to log on n1');
+    expect(seen.join()).toMatch(/switches to thread \d+, while thread \d+ of process \d+ waits in write\(\)/);
   });
 
   it('has no verdict if it uses rdrand without asking the processor', async () => {

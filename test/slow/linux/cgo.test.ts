@@ -13,7 +13,14 @@ const canRun = canCompile && findGo() !== null;
 
 it.runIf(canRun)('a Go program with cgo runs as a Linux program, and Clew says so', async () => {
   const printed = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const { valid } = await runTest({ system: module, cluster: 'sim', faults: [], nodes: 1, timeLimitS: 1, storeDirectory });
+  const { valid } = await runTest({
+    system: module,
+    cluster: 'sim',
+    faults: [],
+    nodes: 1,
+    timeLimitS: 1,
+    storeDirectory,
+  });
   expect(valid).toBe(true);
   expect(printed.mock.calls.join()).toMatch(/ids is simulated as a Linux program.*the package ids needs cgo/);
   printed.mockRestore();

@@ -101,7 +101,8 @@ export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: P
       if (saysNoSessions(event)) return;
       if (!isOver) answers.event(event, atMs);
       seen.event(event);
-      if (isOfThread(event)) writeLine(event.node, '!', `${event.name}, for ${event.origin?.client}`.replaceAll('process ', 'p'));
+      if (isOfThread(event))
+        writeLine(event.node, '!', `${event.name}, for ${event.origin?.client}`.replaceAll('process ', 'p'));
       // Node events from before the test's start arrive together, so write each one out separately.
       if (atMs <= 0) seen.settle();
     },

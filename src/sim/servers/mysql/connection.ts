@@ -49,7 +49,9 @@ export async function open(host: string, port: number): Promise<Connection> {
     },
     close() {
       // Without it, the server logs a warning.
-      next(packetOf(0, Buffer.of(COM.QUIT))).catch(() => undefined).finally(() => wire.close());
+      next(packetOf(0, Buffer.of(COM.QUIT)))
+        .catch(() => undefined)
+        .finally(() => wire.close());
     },
   };
 }

@@ -151,7 +151,8 @@ export function* columnsOf(count: number): Parser<readonly ValueType[]> {
 export type Result = { readonly rows: readonly Row[] } | { readonly changed: number } | { readonly error: string };
 
 export const errorIn = (payload: Buffer): string => payload.toString('utf8', 3).replace(/^#.{5}/, '');
-export const isEnd = (payload: Buffer): boolean => payload[0] === ERR || (payload[0] === EOF && payload.length < payloadMax);
+export const isEnd = (payload: Buffer): boolean =>
+  payload[0] === ERR || (payload[0] === EOF && payload.length < payloadMax);
 
 function okIn(payload: Buffer): { readonly changed: number; readonly status: number } {
   const fields = new Fields(payload, 1);
@@ -160,7 +161,10 @@ function okIn(payload: Buffer): { readonly changed: number; readonly status: num
 }
 
 /** Parses the response to a statement. `prepared` is null for one that was sent as text. */
-export function* resultsOf(hasEof: boolean, prepared: { columns: readonly ValueType[] } | null): Parser<readonly Result[]> {
+export function* resultsOf(
+  hasEof: boolean,
+  prepared: { columns: readonly ValueType[] } | null,
+): Parser<readonly Result[]> {
   const results: Result[] = [];
   for (let status: number = STATUS.MORE_RESULTS; (status & STATUS.MORE_RESULTS) !== 0;) {
     let payload = yield;

@@ -11,20 +11,27 @@ const tablesQuery = `
 /** By the table's quoted name: its next AUTO_INCREMENT value, if it has one. */
 async function tablesOf(connection: Connection): Promise<ReadonlyMap<string, string | null>> {
   const rows = await connection.query(tablesQuery);
-  return new Map(rows.map(([schema, name, next]) => [`${identifier(schema ?? '')}.${identifier(name ?? '')}`, next ?? null]));
+  return new Map(
+    rows.map(([schema, name, next]) => [`${identifier(schema ?? '')}.${identifier(name ?? '')}`, next ?? null]),
+  );
 }
 
 /** The statement that inserts the table's present rows; none if it is empty. */
 async function insertsOf(connection: Connection, table: string): Promise<readonly string[]> {
   const columns = (await connection.query(`show columns from ${table}`))
     .filter((column) => !/\b(?:VIRTUAL|STORED) GENERATED/.test(column[5] ?? ''))
-    .map(([name, type]) => ({ name: identifier(name ?? ''), isBinary: /^(?:bit|\w*binary|\w*blob)\b/.test(type ?? '') }));
+    .map(([name, type]) => ({
+      name: identifier(name ?? ''),
+      isBinary: /^(?:bit|\w*binary|\w*blob)\b/.test(type ?? ''),
+    }));
   const literals = columns.map(({ name, isBinary }) =>
     isBinary ? `concat('x''', hex(binary ${name}), '''')` : `quote(${name})`,
   );
   const rows = await connection.query(`select ${literals.join()} from ${table}`);
   const values = rows.map((row) => `(${row.map((literal) => literal ?? 'null').join()})`);
-  return rows.length === 0 ? [] : [`insert into ${table} (${columns.map(({ name }) => name).join()}) values ${values.join()}`];
+  return rows.length === 0
+    ? []
+    : [`insert into ${table} (${columns.map(({ name }) => name).join()}) values ${values.join()}`];
 }
 
 /** A service that has left a transaction open has to be restarted. */

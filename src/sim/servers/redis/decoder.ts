@@ -12,8 +12,7 @@ interface Read {
 }
 
 /** Whether a chunk starts like a command or a reply. */
-const isResp = (chunk: Buffer): boolean =>
-  /^[*$+:_%~>,#(!=-][^\r]{0,1000}\r\n/.test(chunk.toString('latin1', 0, 1010));
+const isResp = (chunk: Buffer): boolean => /^[*$+:_%~>,#(!=-][^\r]{0,1000}\r\n/.test(chunk.toString('latin1', 0, 1010));
 
 /** Returns null if the value is incomplete. */
 function readResp(bytes: Buffer, from: number): Read | null {
