@@ -28,6 +28,10 @@ async function save(show: string, bookings: Bookings): Promise<void> {
   await draft.sync();
   await draft.close();
   await rename(name, `${show}.json`);
+  await syncFolder();
+}
+
+async function syncFolder(): Promise<void> {
   const folder = await open('.');
   await folder.sync();
   await folder.close();
@@ -70,4 +74,6 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(result));
 }
 
+// An earlier process may have been killed between a rename and its sync. What this one reads must not be lost later.
+await syncFolder();
 createServer((request, response) => void answer(request, response)).listen(8080);

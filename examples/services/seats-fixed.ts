@@ -22,6 +22,10 @@ async function save(show: string, bookings: Bookings): Promise<void> {
   await file.sync();
   await file.close();
   await rename(name, `${show}.json`);
+  await syncFolder();
+}
+
+async function syncFolder(): Promise<void> {
   const folder = await open('.');
   await folder.sync();
   await folder.close();
@@ -71,4 +75,6 @@ app.get('/shows/:show/left', ({ params: { show } }, response) =>
   }),
 );
 
+// An earlier process may have been killed between a rename and its sync. What this one reads must not be lost later.
+await syncFolder();
 app.listen(8080);
