@@ -152,6 +152,30 @@ jobs:
           name: published
           path: published/
           retention-days: 14
+  # The test suites of CPython and Go, on Linux and in the simulator: docs/linux-system-calls.md.
+  linux-conformance:
+    runs-on: ubuntu-24.04
+    # The listed causes are for these releases of the suites. Making a network namespace needs the privileges.
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: apt-get update && apt-get install -y --no-install-recommends python3 libpython3-testsuite iproute2 netbase procps
+      - run: sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: npm run --silent conformance:linux -- --keep suites >> "$GITHUB_STEP_SUMMARY"
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: linux-conformance
+          path: suites/*.*
+          retention-days: 14
   # --cluster ssh, on SSH servers in network namespaces. They need root.
   ssh:
     runs-on: ubuntu-24.04

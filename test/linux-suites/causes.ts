@@ -6,4 +6,13 @@ export interface Cause {
   readonly cause: string;
 }
 
-export const causes: readonly Cause[] = [];
+export const causes: readonly Cause[] = [
+  {
+    tests: /^go:net TestMultiPathTCP$/,
+    cause: 'There is no Multipath TCP. Go tries it for every listener, so it is not named.',
+  },
+  {
+    tests: /^python:test_threading .*test_can_interrupt_tight_loops$/,
+    cause: 'Computing takes no virtual time, so no other thread runs during a long loop without system calls.',
+  },
+];

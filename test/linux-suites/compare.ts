@@ -5,12 +5,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { UsageError } from '../../src/core/errors.ts';
-import type { Usage } from '../../src/sim/linux/usage.ts';
 import { simulated } from '../sim/linux/simulated.ts';
 import type { Suite } from './suites.ts';
 
 export interface Outcome {
-  /** `refused`: it did not pass, and the kernel named something that it does not simulate while the test ran. */
+  /** `refused`: it did not pass, and the kernel named something that it does not simulate when the test ran alone. */
   readonly kind: 'pass' | 'refused' | 'different';
   readonly refusals: readonly string[];
   /** The end of what a test that did not pass has printed. */
@@ -37,67 +36,51 @@ export function passedOnLinux({ command, directory, env }: Suite): readonly stri
   }
 }
 
-/** Returns the outcomes of the tests that have ended, and of one that has hung or crashed. */
-async function runOnce(
-  { command, directory, env }: Suite,
-  names: readonly string[],
-  onOutput: OnOutput,
-): Promise<Map<string, Outcome>> {
-  const outcomes = new Map<string, Outcome>();
-  const logs = new Map<string, { readonly refusals: Set<string>; readonly output: string[] }>();
-  const logOf = (name: string) => {
-    const log = logs.get(name) ?? { refusals: new Set<string>(), output: [] };
-    logs.set(name, log);
-    return log;
-  };
-  const end = (name: string, hasPassed: boolean): void => {
-    const { refusals, output } = logOf(name);
-    const kind = refusals.size > 0 ? 'refused' : 'different';
-    const failure: Outcome = { kind, refusals: [...refusals], output: output.slice(-60) };
-    outcomes.set(name, hasPassed ? { kind: 'pass', refusals: [], output: [] } : failure);
-  };
+/** Returns the output of each test that has ended, or has hung or crashed; null for one that has passed. */
+async function runOnce({ command, directory, env }: Suite, names: readonly string[], onOutput: OnOutput) {
+  const ended = new Map<string, readonly string[] | null>();
+  const outputs = new Map<string, readonly string[]>();
   let current = '';
-  let recent: readonly string[] = [];
-  let lastUs = -1;
-  const onLine = (line: string, { unsupported }: Usage, nowUs: number): void => {
-    // The lines of one instant come together, after its refusals. These count for each test that ran in it.
-    if (nowUs !== lastUs) [recent, lastUs] = [[...unsupported], nowUs];
-    unsupported.clear();
-    const before = current;
+  const onLine = (line: string): void => {
     current = beginning.exec(line)?.[1] ?? current;
-    for (const test of [before, current]) for (const what of recent) logOf(test).refusals.add(what);
     const [, result, name] = ending.exec(line) ?? [];
-    if (name !== undefined) end(name, result === 'PASS');
-    else if (!line.startsWith('=== ') && line.trim() !== '') logOf(current).output.push(line);
+    if (name !== undefined) ended.set(name, result === 'PASS' ? null : (outputs.get(name) ?? []));
+    else if (!/^\s*(?:=== |--- PASS|$)/.test(line))
+      outputs.set(current, [...(outputs.get(current) ?? []).slice(-40), line]);
     onOutput(line);
   };
   const options = { env, limitS: silenceMaxS, onLine, ...(directory === undefined ? {} : { directory }) };
+  let refusals: readonly string[] = [];
   try {
-    const { how } = await simulated(command(names), options);
-    logOf(current).output.push(`the suite ended with ${how}`);
+    const { how, usage } = await simulated(command(names), options);
+    refusals = [...usage.unsupported];
+    onLine(`the suite ended with ${how}`);
   } catch (thrown) {
     if (!(thrown instanceof UsageError)) throw thrown;
-    logOf(current).output.push(thrown.message);
-    if (!thrown.message.includes('Clew has a bug')) logOf(current).refusals.add(thrown.message.split('\n')[0] ?? '');
+    onLine(thrown.message);
   }
-  if (current !== '' && !outcomes.has(current)) end(current, false);
-  // No test has begun, so none ever will.
-  if (outcomes.size === 0)
-    for (const name of names) outcomes.set(name, { ...logOf(''), kind: 'different', refusals: [] });
-  return outcomes;
+  if (current !== '' && !ended.has(current)) ended.set(current, outputs.get(current) ?? []);
+  return { ended, refusals, preamble: outputs.get('') ?? [] };
 }
 
-/** Each test has one attempt. One that hangs or crashes ends its run, and the next run has the rest. */
-export async function inSimulator(
-  suite: Suite,
-  names: readonly string[],
-  onOutput: OnOutput,
-): Promise<Readonly<Record<string, Outcome>>> {
+/**
+ * Each test has one attempt. One that hangs or crashes ends its run, and the next run has the rest. One that has not
+ * passed runs again alone, only to see what is refused to it and not to a run without tests.
+ */
+export async function inSimulator(suite: Suite, names: readonly string[], onOutput: OnOutput) {
   const outcomes: Record<string, Outcome> = {};
+  let atStart: readonly string[] | undefined;
   for (let left = names; left.length > 0; left = left.filter((name) => !(name in outcomes))) {
-    const ended = await runOnce(suite, left, onOutput);
-    if (!left.some((name) => ended.has(name))) throw new Error(`the suite ran other tests than ${left.join(', ')}`);
-    for (const [name, outcome] of ended) if (left.includes(name)) outcomes[name] = outcome;
+    const { ended, preamble } = await runOnce(suite, left, onOutput);
+    const due = [...ended].filter(([name]) => left.includes(name));
+    if (due.length === 0) throw new Error(`the suite has run no test:\n${preamble.join('\n')}`);
+    for (const [name, output] of due) {
+      outcomes[name] = { kind: 'pass', refusals: [], output: [] };
+      if (output === null) continue;
+      const common = (atStart ??= (await runOnce(suite, ['none'], onOutput)).refusals);
+      const refusals = (await runOnce(suite, [name], onOutput)).refusals.filter((one) => !common.includes(one));
+      outcomes[name] = { kind: refusals.length > 0 ? 'refused' : 'different', refusals, output };
+    }
   }
   return outcomes;
 }

@@ -10,14 +10,18 @@ export interface Results {
   readonly outcomes: Readonly<Record<string, Outcome>>;
 }
 
-/** A listed cause comes first: a refusal may have nothing to do with the failure. */
-export function causeOf(suite: string, test: string, { refusals }: Outcome): string | null {
-  const listed = causes.find(({ tests }) => tests.test(`${suite} ${test}`));
-  return listed?.cause ?? (refusals.length > 0 ? refusals.join(', ') : null);
+/** A test with a listed cause counts as silently different, even if something was refused while it ran. */
+function classify(suite: string, test: string, { kind, refusals }: Outcome) {
+  const listed = kind === 'pass' ? undefined : causes.find(({ tests }) => tests.test(`${suite} ${test}`));
+  if (listed !== undefined) return { test, kind: 'different', cause: listed.cause } as const;
+  return { test, kind, cause: refusals.length > 0 ? refusals.join(', ') : null };
 }
 
+export const testsOf = (all: readonly Results[]) =>
+  all.flatMap(({ name, outcomes }) => Object.entries(outcomes).map((entry) => classify(name, ...entry)));
+
 export function countsOf(all: readonly Results[]) {
-  const kinds = all.flatMap(({ outcomes }) => Object.values(outcomes).map(({ kind }) => kind));
+  const kinds = testsOf(all).map(({ kind }) => kind);
   const count = (kind: Outcome['kind']): number => kinds.filter((one) => one === kind).length;
   return { total: kinds.length, pass: count('pass'), refused: count('refused'), different: count('different') };
 }
@@ -29,15 +33,10 @@ export function tablesOf(all: readonly Results[]): string {
     const { total, pass, refused, different } = countsOf(some);
     return row(title, total, `${pass} (${(Math.floor((1000 * pass) / total) / 10).toFixed(1)} %)`, refused, different);
   };
-  const others = all.flatMap(({ name, outcomes }) =>
-    Object.entries(outcomes)
-      .filter(([, { kind }]) => kind !== 'pass')
-      .map(([test, outcome]) => ({ test, kind: outcome.kind, cause: causeOf(name, test, outcome) ?? 'unknown' })),
-  );
   const causeRows = (kind: Outcome['kind']): readonly string[] => {
     const groups = Map.groupBy(
-      others.filter((one) => one.kind === kind),
-      ({ cause }) => cause,
+      testsOf(all).filter((one) => one.kind === kind),
+      ({ cause }) => cause ?? 'unknown',
     );
     return [...groups]
       .toSorted(([, a], [, b]) => b.length - a.length)

@@ -18,7 +18,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { inSimulator, passedOnLinux } from './compare.ts';
-import { causeOf, countsOf, tablesOf, type Results } from './report.ts';
+import { countsOf, tablesOf, testsOf, type Results } from './report.ts';
 import { prepareSuite, suiteNames } from './suites.ts';
 
 const passShareMin = 0.9;
@@ -58,11 +58,11 @@ async function runAll(folder: string): Promise<boolean> {
     all.push(results);
     const { pass, refused, different } = countsOf([results]);
     say(`${name}: ${pass} pass, ${refused} refused by name, ${different} silently different`);
-    for (const [test, outcome] of Object.entries(results.outcomes)) {
-      if (outcome.kind === 'pass') continue;
-      const cause = causeOf(name, test, outcome);
+    for (const { test, kind, cause } of testsOf([results])) {
+      if (kind === 'pass') continue;
       if (cause === null) unexplained++;
-      say(`  ${outcome.kind}: ${test}: ${cause ?? `UNEXPLAINED: ${outcome.output.at(-1)?.trim().slice(0, 200)}`}`);
+      const last = results.outcomes[test]?.output.at(-1)?.trim().slice(0, 200);
+      say(`  ${kind}: ${test}: ${cause ?? `no listed cause: ${last}`}`);
     }
   }
   if (values.write !== undefined) {

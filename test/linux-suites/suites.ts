@@ -41,11 +41,13 @@ function goSuite(name: string, folder: string): Suite {
     const env = { ...process.env, CGO_ENABLED: '0' };
     execFileSync('go', ['test', '-c', '-vet=off', '-o', program, name], { env });
   }
+  // These subtests move 1 GiB each, which takes the simulator minutes.
+  const skip = '-test.skip=^TestSplice$/./^big$';
   const only = (names: readonly string[]): string => `-test.run=${names.length === 0 ? '' : `^(${names.join('|')})$`}`;
   return {
     version: `Go ${output('go', 'env', 'GOVERSION').replace(/^go/, '')}`,
     // With one test at a time, a refusal or a crash belongs to the test that has begun last.
-    command: (names) => [program, '-test.v', '-test.short', '-test.parallel=1', only(names)],
+    command: (names) => [program, '-test.v', '-test.short', '-test.parallel=1', skip, only(names)],
     env: { ...environment, GOROOT: root },
     directory: join(root, 'src', name),
   };

@@ -106,6 +106,8 @@ export interface Image {
   readonly argv: readonly Buffer[];
   readonly env: readonly Buffer[];
   readonly credentials: Credentials;
+  /** As it was passed to `execve`. */
+  readonly path: Buffer;
   readonly stackBytes: number;
   /** 16 bytes for `AT_RANDOM`. */
   readonly random: Buffer;
@@ -113,7 +115,7 @@ export interface Image {
 
 /** The thread in `slot` can then run. */
 export function loadImage(memory: AddressSpace, slot: number, image: Image): void {
-  const { program, interpreter, argv, env, credentials, stackBytes, random } = image;
+  const { program, interpreter, argv, env, credentials, stackBytes, path, random } = image;
   const base = program.isMovable ? programBase : 0;
   mapSegments(memory, program, base);
   memory.heap = { start: base + program.end, end: base + program.end };
@@ -125,7 +127,7 @@ export function loadImage(memory: AddressSpace, slot: number, image: Image): voi
   memory.map({ ...writable, start: highestAddress - stackBytes, end: highestAddress, name: '[stack]' });
   memory.write(vdsoAddress, vdsoImage());
 
-  const texts = [random, Buffer.from('x86_64'), ...argv, ...env, Buffer.from(program.executable.path)];
+  const texts = [random, Buffer.from('x86_64'), ...argv, ...env, path];
   const data = Buffer.concat([...texts.flatMap((text) => [text, Buffer.alloc(1)]), longs(0)]);
   let next = highestAddress - data.length;
   const [randomAt = 0, platformAt = 0, ...addresses] = texts.map(({ length }) => (next += length + 1) - length - 1);

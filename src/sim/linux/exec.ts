@@ -66,6 +66,7 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
       argv,
       env,
       credentials: process.credentials,
+      path: encodeName(path),
       stackBytes: stackBytesOf(process),
       random: kernel.randomBytes(16),
     });

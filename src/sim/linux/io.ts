@@ -15,7 +15,7 @@ export type Vectors = readonly (readonly [address: number, length: number])[];
 
 const IOV_MAX = 1024;
 /** A stream takes less than this at a time, so a longer write is copied in pieces. */
-export const pieceBytes = 2 ** 20;
+const pieceBytes = 2 ** 18;
 const RWF = { DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 0x10, ALL: 0x1f } as const;
 
 export function readVectors({ memory }: Thread, address: number, count: number): Vectors {
@@ -114,14 +114,13 @@ export function* writeStream(thread: Thread, file: OpenFile, vectors: Vectors, o
   const total = totalLength(vectors);
   let done = 0;
   noteWrite(thread, file);
+  // After a part, a full stream is not offered the next: copying it would be in vain.
+  const attempt = (): number =>
+    done > 0 && !has(file.poll(), POLL.OUT | POLL.ERR | POLL.HUP)
+      ? E.EAGAIN
+      : write(gather(thread, vectors, done, pieceBytes));
   do {
-    const count = yield* retrying(
-      thread,
-      file,
-      POLL.OUT,
-      () => write(gather(thread, vectors, done, pieceBytes)),
-      mayBlock,
-    );
+    const count = yield* retrying(thread, file, POLL.OUT, attempt, mayBlock);
     const isQuiet = file instanceof Socket && (done > 0 || file.type !== SOCK.STREAM);
     if (raisesSigpipe && !isQuiet) raiseSigpipe(thread, count);
     if (count < 0 && done > 0) break;

@@ -121,6 +121,10 @@ export class DescriptorTable {
     for (const one of this.#all) copy.#all.push(one && { ...one, file: one.file.retain() });
     return copy;
   }
+  /** The size of Linux's table, which grows by doubling. */
+  get capacity(): number {
+    return 2 ** Math.ceil(Math.log2(Math.max(64, this.#all.length)));
+  }
   numbers(): readonly number[] {
     return this.#all.flatMap((one, fd) => (one === undefined ? [] : [fd]));
   }

@@ -1,7 +1,7 @@
 /** Descriptors that refer to processes. */
 
 import { E, fail, has, O, POLL } from './abi.ts';
-import type { Kernel, LinuxProcess, Syscalls } from './kernel.ts';
+import type { Kernel, LinuxProcess, Syscalls, Thread } from './kernel.ts';
 import { OpenFile } from './open-file.ts';
 import { checkSignal, readInfo, sentBy, signalProcess } from './signals.ts';
 
@@ -20,6 +20,14 @@ export class PidFile extends OpenFile {
   }
 }
 
+/** A descriptor of /proc/PID also names a process. */
+function processAt({ kernel, files }: Thread, fd: number): LinuxProcess {
+  const file = files.getOpened(fd);
+  if (file instanceof PidFile) return file.process;
+  const [, pid = fail('EBADF')] = /^\/proc\/(\d+)$/.exec(file.name) ?? [];
+  return kernel.processes.get(Number(pid)) ?? fail('ESRCH');
+}
+
 export const pidfdCalls: Syscalls = {
   pidfd_open({ kernel, files }, pid, flags) {
     if (pid <= 0 || has(flags, ~O.NONBLOCK)) return E.EINVAL;
@@ -27,7 +35,7 @@ export const pidfdCalls: Syscalls = {
   },
   pidfd_send_signal(thread, fd, signal, infoAt, flags) {
     if (flags !== 0) return E.EINVAL;
-    const { process } = thread.files.getAs(fd, PidFile, 'EBADF');
+    const process = processAt(thread, fd);
     if (!thread.kernel.processes.has(process.pid)) return E.ESRCH;
     const info = infoAt === 0 ? sentBy(thread.process, checkSignal(signal)) : readInfo(thread, signal, infoAt);
     return signalProcess(thread, process, info);

@@ -50,7 +50,8 @@ const selectEvents = [POLL.IN | POLL.HUP | POLL.ERR, POLL.OUT | POLL.ERR, POLL.P
 function* select(thread: Thread, count: number, addresses: readonly number[], deadlineNs: number): Blocking {
   const { files, memory } = thread;
   if (count < 0) return E.EINVAL;
-  const size = 8 * Math.ceil(Math.min(count, (files.numbers().at(-1) ?? 0) + 1024) / 64);
+  // Programs pass their limit of descriptors, with sets that are much smaller.
+  const size = 8 * Math.ceil(Math.min(count, files.capacity) / 64);
   const watched = addresses.flatMap((address, set) => {
     const bits = address === 0 ? [] : [...memory.read(address, size)];
     const fds = bits.flatMap((byte, i) =>

@@ -3,12 +3,13 @@
 import { E, has, longs, O, POLL, S } from './abi.ts';
 import { DiskFile } from './fs/disk-file.ts';
 import { typeOf } from './fs/inodes.ts';
-import { delivered, pieceBytes, raiseSigpipe, readable, retrying, seekable, writable, written } from './io.ts';
+import { delivered, raiseSigpipe, readable, retrying, seekable, writable, written } from './io.ts';
 import type { Blocking, Syscalls, Thread } from './kernel.ts';
 import { Socket } from './net/socket.ts';
 import type { OpenFile } from './open-file.ts';
 import { PipeEnd } from './pipes.ts';
 
+const pieceBytes = 2 ** 20;
 const SPLICE_F = { NONBLOCK: 2, ALL: 0xf } as const;
 
 /** A file, and the address of the offset to use in it; 0 for its own offset. */
@@ -28,13 +29,18 @@ function peek(source: OpenFile, offset: number, count: number): Buffer | number 
   return message.bytes.subarray(0, count);
 }
 
+function mostFor(source: OpenFile, target: OpenFile): number {
+  if (target instanceof PipeEnd) return target.pipe.capacity;
+  return source instanceof DiskFile && target instanceof DiskFile ? Infinity : pieceBytes;
+}
+
 interface Options {
   /** `SPLICE_F_NONBLOCK` concerns only pipes. */
   readonly pipesBlock?: boolean;
   readonly consumes?: boolean;
 }
 
-/** Moves as much as the target takes at once. */
+/** Moves as much as the target takes at once, and between files as much as there is. */
 function* move(thread: Thread, from: End, to: End, count: number, options: Options = {}): Blocking {
   const { pipesBlock = true, consumes = true } = options;
   const [[source, sourceAt], [target, targetAt], { memory }] = [from, to, thread];
@@ -44,7 +50,7 @@ function* move(thread: Thread, from: End, to: End, count: number, options: Optio
   const attempt = (): number => {
     state.isFull = false;
     const [offset, targetOffset] = [offsetOf(thread, from), offsetOf(thread, to)];
-    const bytes = peek(source, offset, Math.min(count, pieceBytes));
+    const bytes = peek(source, offset, Math.min(count, mostFor(source, target)));
     if (typeof bytes === 'number' || bytes.length === 0) return typeof bytes === 'number' ? bytes : 0;
     const done = targetAt === 0 ? target.write(bytes) : seekable(target, targetOffset).writeAt(targetOffset, bytes);
     state.isFull = done === E.EAGAIN;

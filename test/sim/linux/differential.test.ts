@@ -1,14 +1,15 @@
 /** The same small C programs run on Linux and in the simulator, and must print the same. */
 
 import { execFile } from 'node:child_process';
-import { chmodSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { startLinux } from '../../../src/sim/linux/start.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { compile, canCompile } from './compile.ts';
-import { environment, simulated } from './simulated.ts';
+import { environment, simulated, type SimulatedOptions } from './simulated.ts';
 
 const folder = temporaryFolder('linux-calls');
 const sources = join(import.meta.dirname, 'programs');
@@ -46,7 +47,7 @@ async function runEverywhere() {
   const second = await simulated([program]).finally(() => vi.unstubAllEnvs());
   const printed = first.lines.filter((line) => !line.startsWith('the program gets an error for'));
   const calls = comparedCalls(readFileSync(strace, 'utf8'));
-  return { real: byCase(stdout), simulated: byCase(printed.join('\n')), first, second, calls };
+  return { real: byCase(stdout), simulated: byCase(printed.join('\n')), first, second, calls, program };
 }
 
 describe.runIf(canCompile)('system calls', () => {
@@ -73,5 +74,33 @@ describe.runIf(canCompile)('system calls', () => {
 
   it('are named if they are unknown, and only then', () => {
     expect([...runs.first.usage.unsupported]).toEqual(['the system call 999 (ENOSYS)']);
+  });
+
+  const lineOf = async (name: string, options?: SimulatedOptions): Promise<string | undefined> =>
+    (await simulated([runs.program, name], options)).lines[1];
+
+  it('deliver on the loopback before they return', async () => {
+    expect(await lineOf('loopback_at_once')).toBe('3 0 2');
+  });
+
+  it('wait for a time of day by the clock as it is set', async () => {
+    const onStart: SimulatedOptions['onStart'] = ({ world, hostOf }) =>
+      void world.time.control(5e6, () => hostOf('n1').skew({ offsetMs: 60_000, rate: 1 }));
+    expect(await lineOf('wall_clock_deadline', { onStart })).toBe('40');
+  });
+
+  it('give up a connection after TCP_USER_TIMEOUT, with data and with keep-alive probes', async () => {
+    const onStart: SimulatedOptions['onStart'] = ({ world, hostOf, net }) => {
+      const command = { path: runs.program, argv: ['all', 'silent_server'], env: {}, directory: '/', uid: 0 };
+      startLinux(world, hostOf('n2'), command, { line: () => undefined, exit: () => undefined });
+      world.time.control(1e6, () => (net.link(0, 1).cut = true));
+    };
+    expect(await lineOf('user_timeout', { onStart })).toMatch(/^ETIMEDOUT after 7 s, ETIMEDOUT after 2[01] s$/);
+  });
+
+  it('show writes in a shared mapping of a real file', async () => {
+    const directory = mkdtempSync(join(folder, 'shown-'));
+    writeFileSync(join(directory, 'real'), 'a');
+    expect(await lineOf('mapping_of_real_file', { directory })).toBe('ab');
   });
 });

@@ -1,7 +1,7 @@
 /** Runs one command on a simulated machine, without a system around it. */
 
 import { startLinux } from '../../../src/sim/linux/start.ts';
-import { recordUsage, type Usage } from '../../../src/sim/linux/usage.ts';
+import { recordUsage } from '../../../src/sim/linux/usage.ts';
 import { makeSimulation } from '../../../src/sim/programs/simulation.ts';
 import type { SimulatedHost } from '../../../src/sim/os/host.ts';
 
@@ -14,13 +14,16 @@ export interface SimulatedOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** The machine is killed after this much virtual time without a line of output. */
   readonly limitS?: number;
-  readonly onLine?: (line: string, usage: Usage, nowUs: number) => void;
+  /** Called before the command starts, to set up faults. */
+  readonly onStart?: (simulation: ReturnType<typeof makeSimulation>) => void;
+  readonly onLine?: (line: string) => void;
 }
 
 export async function simulated(argv: readonly string[], options: SimulatedOptions = {}) {
   const { seed = 1, directory = '/work-here', env = environment, limitS = 3600, onLine } = options;
   const deployment = { system: { name: 'the test' }, module: '/nowhere/definition.ts' };
-  const { world, machines, drive } = makeSimulation({ nodes: ['n1'], seed, deployment } as never);
+  const simulation = makeSimulation({ nodes: ['n1', 'n2'], seed, deployment } as never);
+  const { world, machines, drive } = simulation;
   const host = machines[0] as SimulatedHost;
   if (!host.disk.exists('/tmp')) host.disk.mkdir('/tmp', undefined, '/tmp');
   if (options.directory === undefined) host.disk.mkdir(directory);
@@ -31,13 +34,14 @@ export async function simulated(argv: readonly string[], options: SimulatedOptio
     cancelKill();
     cancelKill = world.time.control(limitS * 1e6, host.kill);
     lines.push(text);
-    onLine?.(text, recordUsage(world), world.time.nowUs());
+    onLine?.(text);
   };
   const command = { path: argv[0] ?? '', argv, env, directory, uid: 0 };
+  options.onStart?.(simulation);
   try {
     const how = await drive(() => new Promise<string>((exit) => startLinux(world, host, command, { line, exit })));
     return { how, lines, hash: world.hash.digest(), usage: recordUsage(world), host };
   } finally {
-    host.kill();
+    for (const machine of machines) machine.kill();
   }
 }

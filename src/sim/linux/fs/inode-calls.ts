@@ -6,7 +6,7 @@ import type { Blocking, Syscall, Syscalls, Thread } from '../kernel.ts';
 import { traceFile } from '../tracing.ts';
 import { Contents } from './contents.ts';
 import { DiskFile } from './disk-file.ts';
-import { inodeNumber, rememberTime, statOf, typeOf } from './inodes.ts';
+import { inodeNumber, setTime, statOf, typeOf } from './inodes.ts';
 import { Watches } from './inotify.ts';
 import { ACCESS, asDirectory, checkAccess, entryAt, isOwner, listDirectory } from './lookup.ts';
 import { isRemoved } from './parents.ts';
@@ -69,7 +69,7 @@ function setTimes(thread: Thread, entry: Entry, times: Buffer | null, unitNs: nu
   ] as const) {
     const ns = fractionAt(offset);
     if (times === null || ns === UTIME_NOW) entry[field] = thread.kernel.host.wallMs();
-    else if (ns !== UTIME_OMIT) entry[field] = rememberTime(entry, [getLong(times, offset), ns]);
+    else if (ns !== UTIME_OMIT) setTime(entry, field, [getLong(times, offset), ns]);
   }
   return change(thread, entry, {});
 }

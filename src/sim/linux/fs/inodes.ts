@@ -41,23 +41,19 @@ export const deviceNumbers = new WeakMap<Entry, number>();
 type Timespec = readonly [seconds: number, ns: number];
 
 /** The disk keeps milliseconds in a double, which is too coarse for the times that programs set. */
-const exactTimes = new WeakMap<Entry, readonly Timespec[]>();
+const exactTimes = { accessedMs: new WeakMap<Entry, Timespec>(), changedMs: new WeakMap<Entry, Timespec>() };
 const msOf = ([seconds, ns]: Timespec): number => seconds * 1000 + ns / 1e6;
 
-/** Returns the time in milliseconds. `stat` reports it exactly while the inode has it. */
-export function rememberTime(entry: Entry, time: Timespec): number {
-  const current = (exactTimes.get(entry) ?? []).filter((one) =>
-    [entry.accessedMs, entry.changedMs].includes(msOf(one)),
-  );
-  exactTimes.set(entry, [time, ...current]);
-  return msOf(time);
+/** `stat` reports the time exactly until it changes. */
+export function setTime(entry: Entry, field: keyof typeof exactTimes, time: Timespec): void {
+  exactTimes[field].set(entry, time);
+  entry[field] = msOf(time);
 }
 
-const timeOf = (entry: Entry, ms: number): Timespec =>
-  exactTimes.get(entry)?.find((one) => msOf(one) === ms) ?? [
-    Math.floor(ms / 1000),
-    Math.round((ms - Math.floor(ms / 1000) * 1000) * 1e6),
-  ];
+const timeOf = (ms: number, exact?: Timespec): Timespec =>
+  exact !== undefined && msOf(exact) === ms
+    ? exact
+    : [Math.floor(ms / 1000), Math.round((ms - Math.floor(ms / 1000) * 1000) * 1e6)];
 
 /** A directory with one link tells programs that its subdirectories are not counted, as on btrfs. */
 function linksOf(entry: Entry): number {
@@ -72,7 +68,11 @@ export function statOf(entry: Entry, rootsId: number): Buffer {
   // Python and Java validate their caches by the real times of installed files.
   const isUnchanged = kind === 'file' && changedMs === entry.bornMs;
   const modifiedMs = isUnchanged ? Math.floor(entry.realChangedMs ?? changedMs) : changedMs;
-  const times = [accessedMs, modifiedMs, statusMs].flatMap((ms) => timeOf(entry, ms));
+  const times = [
+    ...timeOf(accessedMs, exactTimes.accessedMs.get(entry)),
+    ...timeOf(modifiedMs, exactTimes.changedMs.get(entry)),
+    ...timeOf(statusMs),
+  ];
   return struct(
     longs(isInMemory(entry) ? 0x16 : 0x801, inodeNumber(entry), linksOf(entry)),
     ints(typeOf(entry) | mode, uid || rootsId, gid || rootsId, 0),

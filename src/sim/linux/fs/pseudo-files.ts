@@ -83,6 +83,8 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
         ...[`Name:\t${name}`, `State:\t${state}`, `Tgid:\t${pid}`, `Pid:\t${id}`, `PPid:\t${ppid}`],
         ...[`Uid:\t${ids(credentials.uids)}`, `Gid:\t${ids(credentials.gids)}`, `VmSize:\t${bytes() / 1024} kB`],
         ...[`VmRSS:\t${4 * residentPages} kB`, `Threads:\t${threads.length}`],
+        ...[`VmHWM:\t${4 * residentPages} kB`, 'VmSwap:\t0 kB', `FDSize:\t${files.capacity}`, 'TracerPid:\t0'],
+        ...[`Cpus_allowed_list:\t0-${processors.length - 1}`, 'Mems_allowed:\t1', 'Mems_allowed_list:\t0'],
       ),
     limits: () => limitsTable(process),
     io: lines(

@@ -37,12 +37,13 @@ const levels: Readonly<Record<number, Level>> = {
   },
   [SOL.IP]: {
     last: 50,
-    refused: { 12: 'IP_RECVTTL', 13: 'IP_RECVTOS', 20: 'IP_RECVORIGDSTADDR', ...all([35, 39, 42, 46], 'multicast') },
+    refused: { 20: 'IP_RECVORIGDSTADDR', ...all([35, 39, 42, 46], 'multicast') },
   },
   [SOL.IPV6]: {
     last: 78,
-    flags: [26, 49],
-    refused: { 51: 'IPV6_RECVHOPLIMIT', 66: 'IPV6_RECVTCLASS', ...all([20, 42, 46], 'multicast') },
+    // IPV6_V6ONLY, and the requests for ancillary data.
+    flags: [26, 49, 51, 66],
+    refused: all([20, 42, 46], 'multicast'),
   },
   // TCP_NODELAY, TCP_CORK and TCP_QUICKACK; TCP_INFO; TCP_ULP, for TLS in the kernel.
   [SOL.TCP]: { last: 37, flags: [1, 3, 12], readOnly: [11], absent: [0, 31] },

@@ -16,7 +16,7 @@ import { UnixSocket } from './unix.ts';
 // prettier-ignore
 const MSG = {
   OOB: 1, PEEK: 2, CTRUNC: 8, TRUNC: 0x20, DONTWAIT: 0x40, WAITALL: 0x100, ERRQUEUE: 0x2000, NOSIGNAL: 0x4000,
-  WAITFORONE: 0x10000, FASTOPEN: 0x20000000, CMSG_CLOEXEC: 0x40000000,
+  MORE: 0x8000, WAITFORONE: 0x10000, FASTOPEN: 0x20000000, CMSG_CLOEXEC: 0x40000000,
 } as const;
 const SCM_RIGHTS = 1;
 const [passedFilesMax, vectorsMax] = [253, 1024];
@@ -90,9 +90,10 @@ function send(thread: Thread, fd: number, vectors: Vectors, flags: number, extra
   refuseUrgentData(thread, flags);
   // As with `net.ipv4.tcp_fastopen` off.
   if (has(flags, MSG.FASTOPEN) && socket instanceof TcpSocket) fail('EOPNOTSUPP');
+  if (has(flags, MSG.MORE) && socket instanceof UdpSocket) thread.kernel.refuse('MSG_MORE for UDP', 'EOPNOTSUPP');
   let { files = [] } = extras;
   const write = (bytes: Buffer): number => {
-    const count = socket.send({ bytes, address: extras.address, files }, thread);
+    const count = socket.send({ ...extras, bytes, files }, thread);
     // Descriptors travel with the first piece.
     if (count >= 0) files = [];
     return count;
@@ -104,15 +105,22 @@ function send(thread: Thread, fd: number, vectors: Vectors, flags: number, extra
   });
 }
 
-function filesIn({ files }: Thread, control: Buffer): readonly OpenFile[] {
-  const found: OpenFile[] = [];
-  for (let at = 0; at + cmsghdrBytes <= control.length; at += 8 * Math.ceil(getLong(control, at) / 8)) {
-    const end = at + getLong(control, at);
-    if (end < at + cmsghdrBytes || end > control.length) fail('EINVAL');
-    if (control.readInt32LE(at + 8) !== SOL.SOCKET || control.readInt32LE(at + 12) !== SCM_RIGHTS) continue;
-    for (let i = at + cmsghdrBytes; i + 4 <= end; i += 4) found.push(files.get(control.readInt32LE(i)));
+function parseControls(bytes: Buffer): readonly Control[] {
+  const found: Control[] = [];
+  for (let at = 0; at + cmsghdrBytes <= bytes.length; at += 8 * Math.ceil(getLong(bytes, at) / 8)) {
+    const end = at + getLong(bytes, at);
+    if (end < at + cmsghdrBytes || end > bytes.length) fail('EINVAL');
+    const data = bytes.subarray(at + cmsghdrBytes, end);
+    found.push({ level: bytes.readInt32LE(at + 8), type: bytes.readInt32LE(at + 12), data });
   }
-  return found.length > passedFilesMax ? fail('EINVAL') : found;
+  return found;
+}
+
+function filesIn({ files }: Thread, controls: readonly Control[]): readonly OpenFile[] {
+  const fds = controls
+    .filter(({ level, type }) => level === SOL.SOCKET && type === SCM_RIGHTS)
+    .flatMap(({ data }) => Array.from({ length: data.length >> 2 }, (_, i) => data.readInt32LE(4 * i)));
+  return fds.length > passedFilesMax ? fail('EINVAL') : fds.map((fd) => files.get(fd));
 }
 
 function vectorsIn(thread: Thread, header: Buffer): Vectors {
@@ -152,8 +160,9 @@ function sendmsg(thread: Thread, fd: number, at: number, flags: number): Blockin
   const field = (name: keyof typeof msghdr): number => getLong(header, msghdr[name]);
   const nameLength = header.readInt32LE(msghdr.nameLength);
   const address = field('name') === 0 || nameLength === 0 ? undefined : readAddress(thread, field('name'), nameLength);
-  const files = filesIn(thread, thread.memory.read(field('control'), field('controlLength')));
-  return send(thread, fd, vectorsIn(thread, header), flags, { address, files });
+  const controls = parseControls(thread.memory.read(field('control'), field('controlLength')));
+  const files = filesIn(thread, controls);
+  return send(thread, fd, vectorsIn(thread, header), flags, { address, files, controls });
 }
 
 /** `onMessage` gets what was read, and takes over its descriptors. */

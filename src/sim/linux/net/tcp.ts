@@ -14,7 +14,7 @@ import { AF, encodeEndpoint, SHUT, SOCK, Socket, unbound, type Message } from '.
 
 const { addressTaken, decodeDestination, decodeEndpoint, ephemeralPort, loopbackRoundTripUs } = sockets;
 
-const TCP = { MAXSEG: 2, KEEPIDLE: 4, KEEPINTVL: 5, KEEPCNT: 6, INFO: 11, CONGESTION: 13 } as const;
+const TCP = { MAXSEG: 2, KEEPIDLE: 4, KEEPINTVL: 5, KEEPCNT: 6, INFO: 11, CONGESTION: 13, USER_TIMEOUT: 18 } as const;
 const tcpDefaults: Readonly<Record<number, number>> = {
   [TCP.MAXSEG]: 1448,
   [TCP.KEEPIDLE]: 7200,
@@ -311,8 +311,10 @@ export class TcpSocket extends Socket {
   override setOption(level: number, name: number, value: Buffer): number {
     const isKeepAlive = level === SOL.TCP && name >= TCP.KEEPIDLE && name <= TCP.KEEPCNT;
     if (isKeepAlive && (value.length < 4 || value.readInt32LE() < 1)) return E.EINVAL;
+    const isUserTimeout = level === SOL.TCP && name === TCP.USER_TIMEOUT;
+    if (isUserTimeout && (value.length < 4 || value.readInt32LE() < 0)) return E.EINVAL;
     const result = super.setOption(level, name, value);
-    if (isKeepAlive || (level === SOL.SOCKET && name === SO.KEEPALIVE)) this.#applyKeepAlive(true);
+    if (isKeepAlive || isUserTimeout || (level === SOL.SOCKET && name === SO.KEEPALIVE)) this.#applyKeepAlive(true);
     return result;
   }
   override option(level: number, name: number): Buffer {
@@ -324,9 +326,9 @@ export class TcpSocket extends Socket {
   }
   #applyKeepAlive(isChange = false): void {
     const isEnabled = this.isSet(SOL.SOCKET, SO.KEEPALIVE);
-    if (!isEnabled && !isChange) return;
+    if (!isEnabled && !isChange && !this.isSet(SOL.TCP, TCP.USER_TIMEOUT)) return;
     const valueOf = (name: number): number => this.option(SOL.TCP, name).readInt32LE();
     const [idleS, intervalS, count] = [valueOf(TCP.KEEPIDLE), valueOf(TCP.KEEPINTVL), valueOf(TCP.KEEPCNT)];
-    this.#connection?.keepAlive({ isEnabled, idleS, intervalS, count });
+    this.#connection?.keepAlive({ isEnabled, idleS, intervalS, count, userTimeoutMs: valueOf(TCP.USER_TIMEOUT) });
   }
 }

@@ -2,7 +2,7 @@
 
 import { anyAddress, ipv6Loopback, isLoopback } from '../../os/net/ports.ts';
 import { UdpSocket as Transport, type Endpoint } from '../../os/net/udp.ts';
-import { E, fail, ints, noBytes, POLL, struct, type ErrorName } from '../abi.ts';
+import { E, fail, ints, noBytes, padded, POLL, struct, type ErrorName } from '../abi.ts';
 import type { Kernel } from '../kernel.ts';
 import { SO, SOL } from './options.ts';
 import * as sockets from './socket.ts';
@@ -12,7 +12,15 @@ const { addressBytes, addressTaken, decodeDestination, decodeEndpoint, ephemeral
 
 /** A datagram is dropped if this many are waiting. */
 const queuedMax = 256;
-const [IP_PKTINFO, IPV6_RECVPKTINFO, IPV6_PKTINFO] = [8, 49, 50];
+const IP = { TOS: 1, TTL: 2, PKTINFO: 8, RECVTTL: 12, RECVTOS: 13 } as const;
+// prettier-ignore
+const IPV6 = {
+  UNICAST_HOPS: 16, RECVPKTINFO: 49, PKTINFO: 50, RECVHOPLIMIT: 51, HOPLIMIT: 52, RECVTCLASS: 66, TCLASS: 67,
+} as const;
+
+/** The fields of the IP header that programs can set and read, by the datagram's payload. */
+const headers = new WeakMap<Buffer, { readonly hops: number; readonly trafficClass: number }>();
+const defaultHeader = { hops: 64, trafficClass: 0 };
 
 const resultOf = (code: ErrorName | null): number => (code === null ? 0 : E[code]);
 const isForMany = (address: string): boolean => Number.parseInt(address) >= 224 || address.endsWith('.255.255');
@@ -36,23 +44,43 @@ export class UdpSocket extends Socket {
       const isForeign = family === AF.INET && to.address === ipv6Loopback;
       const isStranger = peer !== null && kernel.owner.find(peer.address) !== kernel.owner.find(from.address);
       if (this.#queue.length >= queuedMax || isForeign || isStranger) return;
-      this.#queue.push({ bytes, address: encodeEndpoint(family, from), controls: this.#controlsFor(to) });
+      this.#queue.push({ bytes, address: encodeEndpoint(family, from), controls: this.#controlsFor(bytes, to) });
       changed();
     };
     this.#transport = new Transport(kernel.owner, onDatagram, changed);
     this.#transport.isReceiving = true;
   }
-  #controlsFor({ address }: Endpoint): readonly Control[] {
-    const [index, controls] = [ints(isLoopback(address) ? 1 : 2), [] as Control[]];
-    if (this.isSet(SOL.IPV6, IPV6_RECVPKTINFO))
-      controls.push({ level: SOL.IPV6, type: IPV6_PKTINFO, data: struct(ipv6Bytes(address), index) });
-    if (this.isSet(SOL.IP, IP_PKTINFO) && address !== ipv6Loopback)
-      controls.push({
-        level: SOL.IP,
-        type: IP_PKTINFO,
-        data: struct(index, addressBytes(address), addressBytes(address)),
-      });
-    return controls;
+  /** The ancillary data that the program has asked for. */
+  #controlsFor(bytes: Buffer, { address }: Endpoint): readonly Control[] {
+    if (this.options.size === 0) return [];
+    const { hops, trafficClass } = headers.get(bytes) ?? defaultHeader;
+    const [index, isIPv6] = [ints(isLoopback(address) ? 1 : 2), address === ipv6Loopback];
+    const offers: readonly (readonly [applies: boolean, level: number, option: number, type: number, data: Buffer])[] =
+      [
+        [true, SOL.IPV6, IPV6.RECVPKTINFO, IPV6.PKTINFO, struct(ipv6Bytes(address), index)],
+        [isIPv6, SOL.IPV6, IPV6.RECVHOPLIMIT, IPV6.HOPLIMIT, ints(hops)],
+        [isIPv6, SOL.IPV6, IPV6.RECVTCLASS, IPV6.TCLASS, ints(trafficClass)],
+        [!isIPv6, SOL.IP, IP.PKTINFO, IP.PKTINFO, struct(index, addressBytes(address), addressBytes(address))],
+        [!isIPv6, SOL.IP, IP.RECVTTL, IP.TTL, ints(hops)],
+        [!isIPv6, SOL.IP, IP.RECVTOS, IP.TOS, Buffer.of(trafficClass)],
+      ];
+    return offers.flatMap(([applies, level, option, type, data]) =>
+      applies && this.isSet(level, option) ? { level, type, data } : [],
+    );
+  }
+  #headerFor(to: Endpoint, controls: readonly Control[]) {
+    const isIPv6 = to.address === ipv6Loopback;
+    const level = isIPv6 ? SOL.IPV6 : SOL.IP;
+    const field = (type: number, option: number): number | undefined => {
+      const data = controls.find((one) => one.level === level && one.type === type)?.data;
+      if (data !== undefined && data.length !== 4 && isIPv6) fail('EINVAL');
+      const value = padded(4, data ?? this.option(level, option)).readInt32LE();
+      return value > 0 ? value & 0xff : undefined;
+    };
+    return {
+      hops: (isIPv6 ? field(IPV6.HOPLIMIT, IPV6.UNICAST_HOPS) : field(IP.TTL, IP.TTL)) ?? defaultHeader.hops,
+      trafficClass: (isIPv6 ? field(IPV6.TCLASS, IPV6.TCLASS) : field(IP.TOS, IP.TOS)) ?? defaultHeader.trafficClass,
+    };
   }
   bind(address: Buffer): number {
     const endpoint = decodeEndpoint(this, address, 'EADDRNOTAVAIL');
@@ -117,11 +145,14 @@ export class UdpSocket extends Socket {
       ((peeks ? this.#queue[0] : this.#queue.shift()) ?? (this.#isReadShut ? { bytes: noBytes } : E.EAGAIN))
     );
   }
-  send({ bytes, address }: Message): number {
+  send({ bytes, address, controls = [] }: Message): number {
     const to = address === undefined ? (this.#transport.peer ?? fail('EDESTADDRREQ')) : this.#destination(address);
     if (to.port === 0) return E.EINVAL;
     if (this.#isWriteShut) return E.EPIPE;
-    const error = resultOf(this.#transport.send(bytes, to));
+    // A view, because all empty messages have the same buffer.
+    const payload = bytes.subarray();
+    headers.set(payload, this.#headerFor(to, controls));
+    const error = resultOf(this.#transport.send(payload, to));
     if (error !== 0) return error;
     if (this.kernel.owner.find(to.address) === this.kernel.host) this.deliveryUs = sockets.loopbackRoundTripUs;
     return bytes.length;

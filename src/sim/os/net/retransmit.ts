@@ -56,6 +56,8 @@ export interface Wires {
 interface WireEvents {
   /** Whether the program has closed this socket. */
   isOrphan(): boolean;
+  /** `TCP_USER_TIMEOUT`; infinite if it is not set. */
+  userTimeoutUs(): number;
   /** Called when the kernel gives up retransmitting. */
   onTimeout(): void;
 }
@@ -201,7 +203,16 @@ function whenUnclogged(
   };
 }
 
-function makeWire(network: Network, from: Station, to: Station, { isOrphan, onTimeout }: WireEvents): Wire {
+/** `leftUs` is what remains of `TCP_USER_TIMEOUT`. */
+const mayRetry = (tries: number, isOrphan: boolean, leftUs: number): boolean =>
+  leftUs === Infinity ? tries <= (isOrphan ? orphanRetriesMax : retriesMax) : leftUs > 0;
+
+function makeWire(
+  network: Network,
+  from: Station,
+  to: Station,
+  { isOrphan, userTimeoutUs, onTimeout }: WireEvents,
+): Wire {
   const { time, causes, linkOf, hold, latencyOf } = network;
   const there = linkOf(from, to);
   const back = linkOf(to, from);
@@ -210,14 +221,15 @@ function makeWire(network: Network, from: Station, to: Station, { isOrphan, onTi
   /** The retransmission queue. It goes out before any new segment. */
   let waiting: Segment[] = [];
   let isStuck = false;
-  let tries = 0;
+  let [tries, givesUpUs] = [0, Infinity];
   /** Cancels the retransmission timer; null if none is armed. */
   let cancel: (() => void) | null = null;
   let isAckDue = false;
 
   const isAcknowledged = (): boolean => from === to || (!back.cut && !back.clogged && to.isOn);
   const again = (): void => {
-    cancel = time.control(Math.min(rtoMinUs * 2 ** tries, rtoMaxUs), retry);
+    if (tries === 0) givesUpUs = time.nowUs() + userTimeoutUs();
+    cancel = time.control(Math.min(rtoMinUs * 2 ** tries, rtoMaxUs, givesUpUs - time.nowUs()), retry);
   };
   const leave = (segment: Segment): void => {
     if (segment.awaitsAck && !isStuck && cancel === null) {
@@ -275,7 +287,7 @@ function makeWire(network: Network, from: Station, to: Station, { isOrphan, onTi
     if (clogged !== undefined) {
       cancel = () => undefined;
       hold(clogged, retry);
-    } else if (tries <= (isOrphan() ? orphanRetriesMax : retriesMax)) again();
+    } else if (tries === 0 || mayRetry(tries, isOrphan(), givesUpUs - time.nowUs())) again();
     else {
       waiting = [];
       onTimeout();

@@ -10,10 +10,12 @@ export interface KeepAliveOptions {
   readonly intervalS: number;
   /** `TCP_KEEPCNT`: how many unanswered probes end the connection. */
   readonly count: number;
+  /** `TCP_USER_TIMEOUT`: how long data or probes may go unanswered, in place of any count. 0 if it is not set. */
+  readonly userTimeoutMs: number;
 }
 
 /** `tcp_keepalive_time`, `tcp_keepalive_intvl` and `tcp_keepalive_probes`. */
-const linuxDefaults: KeepAliveOptions = { isEnabled: false, idleS: 7200, intervalS: 75, count: 9 };
+const linuxDefaults: KeepAliveOptions = { isEnabled: false, idleS: 7200, intervalS: 75, count: 9, userTimeoutMs: 0 };
 /** What libuv sets unless the program says otherwise. Under revision 1 of the OS model, every socket has these. */
 export const libuvProbes = { intervalS: 1, count: 10 } as const;
 /** A busy connection is checked at most this often, which saves events. */
@@ -46,6 +48,9 @@ export class KeepAlive {
     this.#revision = revision;
   }
 
+  get userTimeoutUs(): number {
+    return this.#options.userTimeoutMs * 1000 || Infinity;
+  }
   /** Like `setsockopt`: the other options keep their values. */
   set(change: Partial<KeepAliveOptions>): void {
     const before = this.#options;
@@ -70,8 +75,9 @@ export class KeepAlive {
     this.#cancel = null;
     if (!isEnabled || !socket.isOpen()) return;
     const leftUs = this.lastReceivedUs + idleS * 1e6 - socket.nowUs();
+    const isOverdue = unanswered > 0 && socket.nowUs() - this.lastReceivedUs >= this.userTimeoutUs;
     if (leftUs > 0 || socket.isRetransmitting()) this.#arm(Math.max(leftUs, recheckUs), 0);
-    else if (unanswered >= count) socket.timeOut();
+    else if (this.userTimeoutUs === Infinity ? unanswered >= count : isOverdue) socket.timeOut();
     else {
       socket.sendProbe((roundTripUs) => (this.lastReceivedUs = socket.nowUs() + roundTripUs));
       this.#arm(intervalS * 1e6, unanswered + 1);

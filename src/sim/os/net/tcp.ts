@@ -127,6 +127,7 @@ export class TcpSocket implements Connection {
     this.#powerCuts = owner.host.cuts;
     this.#wire = wires.wire(owner.host, route.host, {
       isOrphan: () => this.#isClosed,
+      userTimeoutUs: () => this.#keepAlive?.userTimeoutUs ?? Infinity,
       onTimeout: () => this.timeOut(),
     });
     // Revision 1 of the OS model treats all connections like pipes: one window, whole writes, and no limit to a write.

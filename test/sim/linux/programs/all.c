@@ -5,3 +5,4 @@
 #include "identity.c"
 #include "sockets.c"
 #include "socket-options.c"
+#include "simulated.c"

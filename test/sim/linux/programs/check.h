@@ -59,21 +59,24 @@ static inline int events_of(int fd, int events, int ms) {
 #define NOW(fd) events_of(fd, 0, 0)
 #define WHEN(fd, events) events_of(fd, events, -1)
 
-static struct { const char *name; void (*run)(void); } cases[128];
+static struct { const char *name; void (*run)(void); int is_compared; } cases[128];
 static int case_count;
-#define CASE(id)                                                    \
+#define ADD_CASE(id, compared)                                      \
   static void id(void);                                             \
   __attribute__((constructor)) static void add_##id(void) {         \
-    cases[case_count].name = #id, cases[case_count++].run = id;     \
+    cases[case_count++] = (typeof(cases[0])){#id, id, compared};    \
   }                                                                 \
   static void id(void)
+#define CASE(id) ADD_CASE(id, 1)
+/* Runs only if it is named, and only in the simulator. */
+#define SIMULATED_CASE(id) ADD_CASE(id, 0)
 
 /* Each case has a process and a directory of its own. The arguments name the cases; without any, all run. */
 int main(int count, char **arguments) {
   setvbuf(stdout, NULL, _IONBF, 0);
   umask(022);
   for (int i = 0; i < case_count; i++) {
-    int is_named = count == 1;
+    int is_named = count == 1 && cases[i].is_compared;
     for (int j = 1; j < count; j++) is_named |= strcmp(arguments[j], cases[i].name) == 0;
     if (!is_named) continue;
     printf("=== %s\n", cases[i].name);

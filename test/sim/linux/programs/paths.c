@@ -39,7 +39,7 @@ CASE(file_times) {
   struct stat s;
   int fd = creat("a", 0666);
 #define TIMES stat("a", &s), printf("%ld.%09ld %ld.%09ld\n", s.st_atime, s.st_atim.tv_nsec, s.st_mtime, s.st_mtim.tv_nsec)
-  struct timespec exact[] = {{1700000000, 123456789}, {1700000001, 999999999}};
+  struct timespec exact[] = {{1700000000, 999999998}, {1700000000, 999999999}};
   struct timeval coarse[] = {{5, 6}, {7, 8}};
   SHOW(futimens(fd, exact)), TIMES, RAW(utimes, "a", coarse), TIMES, RAW(utime, "a", &(struct utimbuf){1, 2}), TIMES;
   RAW(futimesat, AT_FDCWD, "a", coarse), TIMES, coarse[0].tv_usec = 1000000, RAW(utimes, "a", coarse);

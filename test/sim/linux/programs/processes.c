@@ -246,6 +246,7 @@ CASE(pidfds) {
   SHOW(fcntl(fd, F_GETFD)), SHOW(NOW(fd)), RAW(pidfd_send_signal, other, SIGTERM, NULL, 0), SHOW(WHEN(fd, POLLIN) & POLLIN);
   SHOW(waitid(P_PIDFD, fd, &info, WEXITED)), SHOW(info.si_status), RAW(pidfd_send_signal, fd, 0, NULL, 0);
   RAW(pidfd_open, pid, 0), RAW(pidfd_send_signal, 1, 0, NULL, 0);
+  RAW(pidfd_send_signal, open("/proc/self", O_DIRECTORY), 0, NULL, 0);
 }
 
 CASE(sending_signals) {

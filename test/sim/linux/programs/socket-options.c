@@ -78,6 +78,7 @@ CASE(ancillary_data) {
   memcpy(CMSG_DATA(&control.header), &udp, 4), SHOW(sendmsg(ends[0], &message, 0));
   show_controls(ends[1], 256), show_controls(ends[1], 40), show_controls(ends[1], 20), show_controls(ends[1], 0);
   message.msg_iovlen = 2000, SHOW(sendmsg(ends[0], &message, 0));
+  set_option(udp, SOL_IP, IP_RECVTOS, 1), set_option(udp, SOL_IP, IP_RECVTTL, 1);
   set_option(udp, SOL_IP, IP_PKTINFO, 1), sendto(udp, "x", 1, 0, ADDRESS), show_controls(udp, 256);
   struct mmsghdr many[3] = {0};
   struct iovec part = {buffer, 2};
@@ -108,4 +109,6 @@ CASE(older_and_newer_polls) {
   RAW(epoll_pwait2, epoll, &event, 1, &(struct timespec){0, 1000}, NULL, 8L), write(fd, &(long){1}, 8);
   fd_set readable = {0};
   FD_SET(fd, &readable), RAW(select, fd + 1, &readable, NULL, NULL, &(struct timeval){0, 5000000});
+  /* Only as much of a set is used as the table of descriptors needs. */
+  memset(buffer, 0xff, 4096), memcpy(buffer, &readable, 128), SHOW(select(9999, (void *)buffer, NULL, NULL, NULL)), SHOW(buffer[128]);
 }
