@@ -176,6 +176,46 @@ jobs:
           name: linux-conformance
           path: suites/*.*
           retention-days: 14
+  # Real servers in the simulator: each seed must give the same hash twice, and campaigns must find two known anomalies.
+  linux-servers:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      # The runner's image has PostgreSQL. Its MySQL conflicts with MariaDB.
+      - name: Install the servers
+        run: |
+          sudo apt-get update
+          sudo apt-get purge -y 'mysql-server*' 'mysql-client*'
+          sudo rm -rf /var/lib/mysql /etc/mysql
+          sudo apt-get install -y --no-install-recommends redis-server etcd-server mariadb-server zookeeper
+      - name: The same hash twice
+        run: |
+          npm run --silent bench:linux -- redis-sentinel --seeds 1..100 --length 2 --rate 20
+          npm run --silent bench:linux -- etcd --set etcd=installed --seeds 1..20 --length 2 --rate 20
+          for system in postgres mariadb zookeeper; do
+            npm run --silent bench:linux -- "$system" --seeds 1..20 --length 2 --rate 20
+          done
+      - name: The speed
+        if: ${{ !cancelled() }}
+        run: npm run --silent bench:linux -- redis-sentinel --seeds 1..10 --once --length 15 >> "$GITHUB_STEP_SUMMARY"
+      # Exit code 1: a violation.
+      - name: Lost writes and lost updates
+        if: ${{ !cancelled() }}
+        run: |
+          finds() {
+            local status=0
+            npx clew fuzz "${@:2}" --fail-fast --budget 20m > found.txt || status=$?
+            cat found.txt
+            test "$status" -eq 1 && grep -q "$1" found.txt
+          }
+          finds lost redis-sentinel --set mayLose=false
+          finds consistency mariadb --consistency snapshot-isolation
   # --cluster ssh, on SSH servers in network namespaces. They need root.
   ssh:
     runs-on: ubuntu-24.04

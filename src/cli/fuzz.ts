@@ -94,6 +94,7 @@ export function fuzzCommand(): Command {
       'for a server or service: "only" runs of short trials, or "none" (default: both kinds)',
       parseTrials,
     )
+    .option('--consistency <model>', 'the consistency model that must hold (default: the one that the system promises)')
     .option('--beyond-budget', 'allow more permanent damage than the system claims to survive')
     .option(
       '--without <checks>',
@@ -157,6 +158,7 @@ const notInMatrix = [
   'beyondBudget',
   'concurrency',
   'trials',
+  'consistency',
   'without',
   'failFast',
   'checkDeterminism',

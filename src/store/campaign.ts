@@ -51,6 +51,8 @@ export interface CampaignAsked {
   readonly feedback?: 1;
   /** Checks that are turned off. Absent: all checks apply. */
   readonly without?: readonly Omission[];
+  /** The consistency model that must hold. Absent: the one that the system promises. */
+  readonly consistency?: string;
   readonly settings: Readonly<Record<string, Json>>;
   readonly firstSeed: number;
   readonly lastSeed: number;

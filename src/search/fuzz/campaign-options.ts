@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import type { Settings, SystemFace } from '../../../systems/protocol.ts';
 import { isServerSystem, machinesWithoutClients, nodeNames } from '../../../systems/server.ts';
 import { simulatedCapabilities } from '../../sim/programs/capabilities.ts';
+import { modelNamed } from '../../runner/demands.ts';
 import { UsageError } from '../../core/errors.ts';
 import { given } from '../../core/given.ts';
 import { chooseFaults, loadSimulated, loadSubject } from '../../runner/extensions.ts';
@@ -41,6 +42,8 @@ export interface FuzzOptions {
   /** True: for a protocol, some runs vary an earlier one. By default each seed draws its own plan. */
   readonly feedback?: boolean;
   readonly without?: Omission;
+  /** The consistency model that must hold, in place of the one that the system promises. */
+  readonly consistency?: string;
   readonly jobs?: number;
   /** `90s`, `10m`, `8h`; no runs are started after this time. */
   readonly budget?: string;
@@ -93,7 +96,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     // Milestones are states of protocols.
     ...(options.feedback !== true || isServerSystem(system) ? {} : { feedback: 1 }),
     ...given({ concurrency: options.concurrency, without: options.without && [options.without] }),
-    ...given({ trials: options.trials }),
+    ...given({ trials: options.trials, consistency: options.consistency && modelNamed(options.consistency) }),
     ...{ settings: here, firstSeed, lastSeed, ...shard },
   };
   return {

@@ -66,6 +66,7 @@ export interface SwarmOptions {
   /** For `drawTrials`. */
   readonly trials?: 'only' | 'none';
   readonly without?: readonly Omission[];
+  readonly consistency?: string;
 }
 
 interface OneOfSwarm extends SwarmOptions {
@@ -163,6 +164,7 @@ export function drawPlan(given: SwarmOptions, seed: number): RunPlan {
     settings,
     simulator: simulatedWorld(system, untilHealed(world, Math.min(faultsMs, buggifyMaxMs))),
     ...(options.without === undefined ? {} : { without: options.without }),
+    ...(options.consistency === undefined ? {} : { consistency: { atLeast: options.consistency } }),
     // Progress is not required if more nodes are permanently lost than the system tolerates.
     progress: quorum === null ? null : { fromMs: faultsMs, settleMs: 1000 * settlesWithinS(system), quorum },
     course: {

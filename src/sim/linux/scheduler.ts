@@ -25,6 +25,12 @@ const syscallNs = 1000;
 const aheadNs = 100_000;
 /** The longest wait of a thread that keeps yielding is 2 to this power, in system calls. */
 const backoffMax = 10;
+/**
+ * A sleep may always take longer than asked. Those below this length poll for something, as Go's runtime does every 20 µs,
+ * so each in a row ends later: at first by Linux's timer slack, and at most by this length.
+ */
+const shortSleepNs = 1e6;
+const timerSlackNs = 50_000;
 
 /** How threads are preempted. Each machine draws one value from each list for a run. */
 const preemption = {
@@ -212,6 +218,8 @@ export class Scheduler {
     }
     if (typeof outcome === 'number') this.#finish(thread, outcome);
     else if (outcome !== null) this.#continue(thread, outcome, 'ready');
+    if (name === 'nanosleep' || name === 'clock_nanosleep') this.#oversleep(thread);
+    else if (name !== 'futex') thread.shortSleeps = 0;
     if (thread.wait !== null || !thread.isAlive) return;
     if (name === 'sched_yield') this.#backOff(thread);
     else if (mayRace && thread.savedMask === null && this.#owner.random.next() < this.#delayShare)
@@ -252,8 +260,13 @@ export class Scheduler {
   #preempt(thread: Thread): void {
     this.#delay(thread, choose(preemption.delaysNs, this.#owner.random.next()));
   }
+  #oversleep(thread: Thread): void {
+    const deadlineNs = thread.wait?.deadlineNs ?? Infinity;
+    if (deadlineNs - this.kernel.nowNs >= shortSleepNs) return;
+    thread.wait = { deadlineNs: deadlineNs + Math.min(shortSleepNs, timerSlackNs * 4 ** thread.shortSleeps++) };
+  }
   /** For a thread that waits by polling. */
   #backOff(thread: Thread): void {
-    this.#delay(thread, syscallNs * 2 ** Math.min(backoffMax, thread.yields++));
+    this.#delay(thread, syscallNs * 2 ** Math.min(backoffMax, 2 * thread.yields++));
   }
 }

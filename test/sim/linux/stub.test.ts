@@ -9,6 +9,7 @@ import { stubFile, whyNoLinux } from '../../../src/sim/linux/support.ts';
 import { signatures } from '../../../src/sim/linux/syscall-names.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
 import { canSimulate } from './compile.ts';
+import { simulated } from './simulated.ts';
 
 it('the stub was built from its present source; otherwise run build.sh', () => {
   const source = readFileSync(join(dirname(stubFile()), 'stub.c'), 'utf8').replaceAll('\r\n', '\n');
@@ -24,6 +25,19 @@ it('another platform gets one line that says what to do instead', () => {
   expect(whyNoLinux('darwin', 'arm64')).toMatch(/^[^\n]*darwin on arm64: use such a machine, or --cluster docker$/);
 });
 
+const read = (path: string): string => attempt(() => readFileSync(path, 'latin1'), '');
+const descendants = (pid: string): readonly string[] =>
+  read(`/proc/${pid}/task/${pid}/children`)
+    .split(' ')
+    .filter(Boolean)
+    .flatMap((child) => [child, ...descendants(child)]);
+
+it.runIf(canSimulate)('only the stub that the others are copies of outlives a run', async () => {
+  await simulated(['/bin/sh', '-c', 'sleep 100 & kill -9 $!']);
+  const isStub = (pid: string): boolean => read(`/proc/${pid}/comm`) === 'stub-x64\n';
+  await expect.poll(() => descendants(String(process.pid)).filter(isStub), { timeout: 30_000 }).toHaveLength(1);
+});
+
 it.runIf(canSimulate)('no real process outlives a Clew that is killed', async () => {
   const script = `const { simulated } = await import(${JSON.stringify(join(import.meta.dirname, 'simulated.ts'))});
     const block = () => {
@@ -32,12 +46,6 @@ it.runIf(canSimulate)('no real process outlives a Clew that is killed', async ()
     };
     await simulated(['/bin/sh', '-c', 'sleep 100 & sleep 1; echo started; wait'], { onLine: block });`;
   const clew = spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const read = (path: string): string => attempt(() => readFileSync(path, 'latin1'), '');
-  const descendants = (pid: string): readonly string[] =>
-    read(`/proc/${pid}/task/${pid}/children`)
-      .split(' ')
-      .filter(Boolean)
-      .flatMap((child) => [child, ...descendants(child)]);
   await once(clew.stdout, 'data');
   const stubs = descendants(String(clew.pid));
   clew.kill('SIGKILL');

@@ -22,8 +22,18 @@ export function resize(file: File, size: number): void {
   file.size = size;
 }
 
+const zeros = Buffer.alloc(2 ** 16);
+
+/** The first `size` bytes, without most zeros at their end: servers preallocate logs of many megabytes. */
+export function withoutLastZeros(data: Buffer, size: number): Buffer {
+  let end = size;
+  while (end >= zeros.length && zeros.equals(data.subarray(end - zeros.length, end))) end -= zeros.length;
+  return data.subarray(0, end);
+}
+
 /** After a power cut, programs see the durable copy. */
 export function revert(file: File): void {
-  file.data = Buffer.from(file.durable.subarray(0, file.durableSize));
+  file.data = Buffer.alloc(file.durableSize);
+  withoutLastZeros(file.durable, file.durableSize).copy(file.data);
   file.size = file.durableSize;
 }

@@ -1,5 +1,6 @@
 /** A copy of a directory on a simulated disk, which other runs can put on their own disks. */
 
+import { withoutLastZeros } from './contents.ts';
 import type { Disk } from './disk.ts';
 import type { Entry, File } from './entries.ts';
 
@@ -15,20 +16,13 @@ type Content =
 /** A directory comes before its entries. */
 export type Snapshot = readonly { readonly path: string; readonly attributes: Attributes; readonly content: Content }[];
 
-const zeros = Buffer.alloc(2 ** 16);
-
-function withoutLastZeros({ data, size }: File): Buffer {
-  let end = size;
-  while (end >= zeros.length && zeros.equals(data.subarray(end - zeros.length, end))) end -= zeros.length;
-  return Buffer.from(data.subarray(0, end));
-}
-
 /** `seen` gets the path of each entry in the directory. */
 export function takeSnapshot(disk: Disk, directory: string, seen = new Map<Entry, string>()): Snapshot {
   const contentOf = (entry: Entry): Content => {
     const path = seen.get(entry);
     if (path !== undefined) return { kind: 'hard link', path };
-    if (entry.kind === 'file') return { kind: 'file', bytes: withoutLastZeros(entry), size: entry.size };
+    if (entry.kind === 'file')
+      return { kind: 'file', bytes: Buffer.from(withoutLastZeros(entry.data, entry.size)), size: entry.size };
     return entry.kind === 'link' ? { kind: 'link', target: entry.target } : { kind: 'directory' };
   };
   const visit = (path: string, entry: Entry): Snapshot => {

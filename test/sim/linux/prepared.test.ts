@@ -1,0 +1,46 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { subjectOf } from '../../../src/runner/extensions.ts';
+import { drawPlan } from '../../../src/search/fuzz/draw-plan.ts';
+import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import type { RunPlan } from '../../../src/store/plan.ts';
+import { canSimulate } from './compile.ts';
+import { system } from './shells.ts';
+
+const systemArgument = join(import.meta.dirname, 'shells.ts');
+
+async function run(seed: number, settings: RunPlan['settings'] = {}) {
+  const cut = { id: 0, kind: 'power', plan: { shape: 'one', nodes: ['keeper1'] }, atMs: 200, forMs: 50 };
+  const plan: RunPlan = {
+    ...drawPlan({ systemArgument, system, mutant: null, settings }, seed),
+    ...{ simulator: {}, progress: null },
+    course: { kind: 'drawn', rate: 2, mix: {}, schedule: [cut], lasting: [] },
+  };
+  const printed: Record<string, string[]> = { keeper1: [], reader1: [] };
+  const { hash } = await simulate(plan, await subjectOf(plan), {
+    onEvent: ({ node, kind, name }) => void (kind === 'log' && printed[node]?.push(name)),
+  });
+  return { hash, printed };
+}
+
+describe.runIf(canSimulate)('native programs with roles', () => {
+  it('have the same prepared files in all runs and after a power cut, and the first run is like a later one', async () => {
+    const [first, again, other] = [await run(1), await run(1), await run(2)];
+    const id = first.printed['keeper1']?.[0];
+    expect(id).toMatch(/^id \d+ \d+$/);
+    expect(first.printed).toEqual({ keeper1: [id, id], reader1: [id] });
+    expect(again).toEqual(first);
+    expect(other.printed).toEqual(first.printed);
+  });
+
+  it("are prepared in each run if they write outside the node's directory", async () => {
+    // The second command needs the file that the first has left there.
+    const { printed } = await run(1, { folder: '/var/lib' });
+    expect(printed['keeper1']?.[0]).toMatch(/^id \d+ \d+$/);
+  });
+});
+
+it('a campaign holds its runs to the consistency model that it is given', () => {
+  const plan = drawPlan({ systemArgument, system, mutant: null, consistency: 'sequential' }, 1);
+  expect(plan.consistency).toEqual({ atLeast: 'sequential' });
+});
