@@ -30,11 +30,14 @@ export const totalLength = (vectors: Vectors): number =>
 /** The part of the buffers that begins after `skip` bytes, with at most `most` bytes. */
 function slice(vectors: Vectors, skip: number, most: number): Vectors {
   let offset = 0;
-  return vectors.flatMap(([address, length]) => {
-    const [from, to] = [Math.max(0, skip - offset), Math.min(length, skip + most - offset)];
+  const parts: Vectors[number][] = [];
+  for (const [address, length] of vectors) {
+    const from = Math.max(0, skip - offset);
+    const to = Math.min(length, skip + most - offset);
     offset += length;
-    return from < to ? [[address + from, to - from] as const] : [];
-  });
+    if (from < to) parts.push([address + from, to - from]);
+  }
+  return parts;
 }
 
 export function scatter({ memory }: Thread, vectors: Vectors, bytes: Buffer, skip = 0): number {

@@ -1,12 +1,13 @@
 /** `poll`, `select` and epoll. */
 
-import { E, fail, has, ints, longs, O, POLL, struct, timespec, timeval } from './abi.ts';
+import { E, fail, has, ints, longs, O, POLL, timespec, timeval } from './abi.ts';
 import { deadlineAfter, deadlineAfterMs } from './clocks.ts';
 import type { Blocking, Kernel, Syscalls, Thread } from './kernel.ts';
 import { OpenFile } from './open-file.ts';
 import { deliverable, maskDuringCall } from './signals.ts';
 
 const [POLLRDNORM, POLLWRNORM] = [0x40, 0x100];
+const epollEventBytes = 12;
 const EPOLL = { CTL_ADD: 1, CTL_DEL: 2, CTL_MOD: 3, ONESHOT: 1 << 30, ET: 1 << 31 } as const;
 
 /** Errors and hang-ups are reported even if nobody asks for them. */
@@ -122,20 +123,24 @@ class Epoll extends OpenFile {
   watches(other: OpenFile): boolean {
     return [...this.interests].some(({ file }) => file === other || (file instanceof Epoll && file.watches(other)));
   }
-  /** Returns each `struct epoll_event`. */
-  collect(most: number): readonly Buffer[] {
+  /** Returns an array of `struct epoll_event`. */
+  collect(most: number): Buffer {
     const found: Buffer[] = [];
-    for (const interest of [...this.interests]) {
+    const reported: Interest[] = [];
+    for (const interest of this.interests) {
       if (interest.file.isClosed) this.interests.delete(interest);
-      const events = found.length < most ? readyEvents(interest) : 0;
+      const events = reported.length < most ? readyEvents(interest) : 0;
       if (events === 0) continue;
-      found.push(struct(ints(events), interest.data));
+      found.push(ints(events), interest.data);
+      reported.push(interest);
+    }
+    for (const interest of reported) {
       interest.reportedEdges = interest.file.edges(interest.events);
       if (has(interest.events, EPOLL.ONESHOT)) interest.events = 0;
       this.interests.delete(interest);
       this.interests.add(interest);
     }
-    return found;
+    return Buffer.concat(found);
   }
 }
 
@@ -145,8 +150,8 @@ function* epollWait(thread: Thread, fd: number, at: number, most: number, deadli
   maskDuringCall(thread, maskAt);
   if (!(yield* until(thread, () => epoll.poll() !== 0, deadlineNs))) return E.EINTR;
   const events = epoll.collect(most);
-  thread.memory.write(at, Buffer.concat(events));
-  return events.length;
+  thread.memory.write(at, events);
+  return events.length / epollEventBytes;
 }
 
 export const pollCalls: Syscalls = {
@@ -173,7 +178,7 @@ export const pollCalls: Syscalls = {
     if (file instanceof Epoll && file.watches(epoll)) return E.ELOOP;
     const known = [...epoll.interests].find((one) => one.fd === fd && one.file === file);
     if (operation === EPOLL.CTL_ADD && known !== undefined) return E.EEXIST;
-    const event = operation === EPOLL.CTL_DEL ? null : memory.read(at, 12);
+    const event = operation === EPOLL.CTL_DEL ? null : memory.read(at, epollEventBytes);
     if (operation !== EPOLL.CTL_ADD) epoll.interests.delete(known ?? fail('ENOENT'));
     if (event !== null)
       epoll.interests.add({

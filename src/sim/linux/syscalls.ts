@@ -36,6 +36,7 @@ export const probed = [
   'clone3',
   'statx',
   'io_uring_setup',
+  'io_setup',
   'fchmodat2',
   'openat2',
   'get_mempolicy',

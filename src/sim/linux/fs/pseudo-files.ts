@@ -65,7 +65,7 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
     root: link('/'),
     cmdline: () => cStrings(program.argv),
     environ: () => cStrings(program.env),
-    comm: lines(name),
+    comm: () => lines(name),
     fd: () => treeOf(files.numbers(), descriptor),
     task: () => Object.fromEntries(threads.map((one) => [one.tid, () => processTree(process, one)])),
     maps: () => lines(...mappings.map(mapsLine)),
@@ -87,16 +87,17 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
         ...[`Cpus_allowed_list:\t0-${processors.length - 1}`, 'Mems_allowed:\t1', 'Mems_allowed_list:\t0'],
       ),
     limits: () => limitsTable(process),
-    io: lines(
-      ...['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes'].map(
-        (field) => `${field}: 0`,
+    io: () =>
+      lines(
+        ...['rchar', 'wchar', 'syscr', 'syscw', 'read_bytes', 'write_bytes', 'cancelled_write_bytes'].map(
+          (field) => `${field}: 0`,
+        ),
       ),
-    ),
     oom_score_adj: '0\n',
     net: link('../net'),
-    mounts: lines('/dev/sda1 / ext4 rw 0 0'),
-    mountinfo: lines('1 1 8:1 / / rw - ext4 /dev/sda1 rw'),
-    cgroup: lines('0::/'),
+    mounts: () => lines('/dev/sda1 / ext4 rw 0 0'),
+    mountinfo: () => lines('1 1 8:1 / / rw - ext4 /dev/sda1 rw'),
+    cgroup: () => lines('0::/'),
   };
 }
 
@@ -119,13 +120,14 @@ const procTree = ({ kernel, process, tid }: Thread): Tree => ({
   self: link(String(process.pid)),
   'thread-self': link(`${process.pid}/task/${tid}`),
   mounts: link('self/mounts'),
-  filesystems: lines('nodev\tproc', 'nodev\tsysfs', 'nodev\ttmpfs', '\text4'),
-  net: { if_inet6: lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`) },
+  filesystems: () => lines('nodev\tproc', 'nodev\tsysfs', 'nodev\ttmpfs', '\text4'),
+  net: () => ({ if_inet6: lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`) }),
   cpuinfo: () => processors.map(cpuinfoOf).join(''),
-  meminfo: lines(
-    ...[`MemTotal: ${memoryKb} kB`, `MemFree: ${memoryKb / 2} kB`, `MemAvailable: ${memoryKb / 2} kB`],
-    ...['Buffers: 0 kB', 'Cached: 0 kB', 'SwapTotal: 0 kB', 'SwapFree: 0 kB', 'Hugepagesize: 2048 kB'],
-  ),
+  meminfo: () =>
+    lines(
+      ...[`MemTotal: ${memoryKb} kB`, `MemFree: ${memoryKb / 2} kB`, `MemAvailable: ${memoryKb / 2} kB`],
+      ...['Buffers: 0 kB', 'Cached: 0 kB', 'SwapTotal: 0 kB', 'SwapFree: 0 kB', 'Hugepagesize: 2048 kB'],
+    ),
   stat: () =>
     lines(
       ...['cpu ', ...processors.map((i) => `cpu${i}`)].map(
@@ -133,10 +135,10 @@ const procTree = ({ kernel, process, tid }: Thread): Tree => ({
       ),
       `btime ${Math.floor(kernel.wallOffsetUs / 1e6)}`,
     ),
-  uptime: lines(`${(kernel.nowNs / 1e9).toFixed(2)} 0.00`),
-  loadavg: lines('0.00 0.00 0.00 1/1 1'),
-  version: lines(`Linux version ${hardware.release}`),
-  sys: {
+  uptime: () => lines(`${(kernel.nowNs / 1e9).toFixed(2)} 0.00`),
+  loadavg: () => lines('0.00 0.00 0.00 1/1 1'),
+  version: () => lines(`Linux version ${hardware.release}`),
+  sys: () => ({
     kernel: {
       hostname: lines(kernel.host.name),
       osrelease: lines(hardware.release),
@@ -152,7 +154,7 @@ const procTree = ({ kernel, process, tid }: Thread): Tree => ({
     fs: { 'file-max': '1048576\n', nr_open: '1048576\n', 'pipe-max-size': '1048576\n' },
     vm: { overcommit_memory: '1\n', max_map_count: '262144\n' },
     net: { core: { somaxconn: '4096\n' }, ipv4: { ip_local_port_range: '32768\t60999\n' } },
-  },
+  }),
 });
 
 const allProcessors = lines(`0-${processors.length - 1}`);
