@@ -11,8 +11,6 @@ export const TIMER_ABSTIME = 1;
 const isWallClock = (clock: number): boolean => clock === CLOCK.REALTIME || clock === 5 || clock === 8 || clock === 11;
 export const isCpuClock = (clock: number): boolean =>
   clock < 0 || clock === CLOCK.PROCESS_CPUTIME || clock === CLOCK.THREAD_CPUTIME;
-/** Computing takes no virtual time, so such a timer would never expire. */
-export const refuseCpuTimer = ({ kernel }: Thread): never => kernel.refuse('a timer of CPU time', 'EINVAL');
 export const checkClock = (clock: number): number => (clock > 11 || clock === 10 ? fail('EINVAL') : clock);
 
 /** A `timespec`, or a `timeval` if `unitNs` is 1000, in nanoseconds after `sinceUs`. */
@@ -55,14 +53,13 @@ function wallTime({ nowNs, wallOffsetUs }: Kernel): readonly [seconds: number, n
   return [Math.floor(us / 1e6), (us % 1e6) * 1000 + (nowNs % 1000)];
 }
 
-/** A negative id names the CPU clock of a thread or a process. */
-function cpuTimeNs(thread: Thread, clock: number): number {
+/** A negative id names the CPU clock of a thread or a process. Only system calls take CPU time. */
+export function cpuClockOf(thread: Thread, clock: number): { readonly cpuNs: number } {
   const { kernel, process } = thread;
-  if (clock >= 0) return clock === CLOCK.THREAD_CPUTIME ? thread.cpuNs : process.cpuNs;
+  if (clock >= 0) return clock === CLOCK.THREAD_CPUTIME ? thread : process;
   const id = ~(clock >> 3);
-  if (id === 0) return has(clock, 4) ? thread.cpuNs : process.cpuNs;
-  const owner = has(clock, 4) ? process.threads.find(({ tid }) => tid === id) : kernel.processes.get(id);
-  return owner?.cpuNs ?? fail('EINVAL');
+  if (id === 0) return has(clock, 4) ? thread : process;
+  return (has(clock, 4) ? process.threads.find(({ tid }) => tid === id) : kernel.processes.get(id)) ?? fail('EINVAL');
 }
 
 function* sleep(thread: Thread, wait: Timeout, remainingAt: number): Blocking {
@@ -79,7 +76,7 @@ export const clockCalls: Syscalls = {
   clock_gettime(thread, clock, at) {
     const { kernel, memory } = thread;
     if (isWallClock(checkClock(clock))) return memory.write(at, longs(...wallTime(kernel)));
-    return memory.write(at, timespec(isCpuClock(clock) ? cpuTimeNs(thread, clock) : kernel.nowNs));
+    return memory.write(at, timespec(isCpuClock(clock) ? cpuClockOf(thread, clock).cpuNs : kernel.nowNs));
   },
   clock_getres({ memory }, clock, at) {
     checkClock(clock);
@@ -100,7 +97,7 @@ export const clockCalls: Syscalls = {
   clock_nanosleep(thread, clock, flags, at, remainingAt) {
     const { kernel, memory } = thread;
     const time = memory.read(at, 16);
-    if (isCpuClock(checkClock(clock))) refuseCpuTimer(thread);
+    if (isCpuClock(checkClock(clock))) kernel.refuse('sleeping by a clock of CPU time', 'EINVAL');
     if (has(flags, TIMER_ABSTIME)) return sleep(thread, absoluteWait(kernel, clock, time), 0);
     return sleep(thread, { deadlineNs: kernel.nowNs + decodeTime(time) }, remainingAt);
   },

@@ -1,30 +1,19 @@
 /** The same small C programs run on Linux and in the simulator, and must print the same. */
 
-import { execFile } from 'node:child_process';
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { startLinux } from '../../../src/sim/linux/start.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { compile, canCompile } from './compile.ts';
-import { environment, simulated, type SimulatedOptions } from './simulated.ts';
+import { byCase, runOnLinux, sources } from './cases.ts';
+import { canCompile } from './compile.ts';
+import { simulated, type SimulatedOptions } from './simulated.ts';
 
 const folder = temporaryFolder('linux-calls');
-const sources = join(import.meta.dirname, 'programs');
 const cases = readdirSync(sources).flatMap((file) =>
   Array.from(readFileSync(join(sources, file), 'utf8').matchAll(/^CASE\((\w+)\)/gm), ([, name]) => name as string),
 );
-
-/** The lines of each case. */
-const byCase = (output: string): ReadonlyMap<string, readonly string[]> =>
-  new Map(
-    output.split(/^=== /m).map((part) => {
-      const [name = '', ...lines] = part.trimEnd().split('\n');
-      return [name, lines];
-    }),
-  );
 
 /** The calls that a thread has made between a `MARK` and its next output. See check.h. */
 function comparedCalls(strace: string): ReadonlySet<string> {
@@ -38,16 +27,12 @@ function comparedCalls(strace: string): ReadonlySet<string> {
 }
 
 async function runEverywhere() {
-  const [program, strace] = [compile(join(sources, 'all.c'), folder), join(folder, 'strace')];
-  const cwd = mkdtempSync(join(folder, 'real-'));
-  chmodSync(cwd, 0o755);
-  const { stdout } = await promisify(execFile)(program, [], { cwd, env: environment });
+  const [{ program, real }, strace] = [await runOnLinux(folder), join(folder, 'strace')];
   const first = await simulated([program]);
   vi.stubEnv('CLEW_STRACE', strace);
   const second = await simulated([program]).finally(() => vi.unstubAllEnvs());
-  const printed = first.lines.filter((line) => !line.startsWith('the program gets an error for'));
   const calls = comparedCalls(readFileSync(strace, 'utf8'));
-  return { real: byCase(stdout), simulated: byCase(printed.join('\n')), first, second, calls, program };
+  return { real, simulated: byCase(first.lines), first, second, calls, program };
 }
 
 describe.runIf(canCompile)('system calls', () => {

@@ -25,6 +25,7 @@ class Made {
 }
 
 const trees = new WeakMap<Directory, Tree>();
+const nodes = new WeakMap<Directory, Node>();
 /** How to open an inode that is not a plain file. */
 export const openers = new WeakMap<Entry, (flags: number) => OpenFile>();
 /** The links in /proc/self/fd lead to the open file itself, even if it has no name. */
@@ -54,9 +55,9 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
   const mappings = thread?.memory.mappings ?? [];
   const bytes = (): number => mappings.reduce((sum, { start, end }) => sum + end - start, 0);
   const ids = (all: readonly number[]): string => [...all, all[1]].join('\t');
-  const descriptor = (fd: number) => (inode: number) => {
-    const made = link(files.get(fd).name)(inode);
-    linkedFiles.set(made.entry, files.get(fd));
+  const descriptor = (file: OpenFile) => (inode: number) => {
+    const made = link(file.name)(inode);
+    linkedFiles.set(made.entry, file);
     return made;
   };
   return {
@@ -66,7 +67,7 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
     cmdline: () => cStrings(program.argv),
     environ: () => cStrings(program.env),
     comm: () => lines(name),
-    fd: () => treeOf(files.numbers(), descriptor),
+    fd: () => treeOf(files.numbers(), (fd) => descriptor(files.get(fd))),
     task: () => Object.fromEntries(threads.map((one) => [one.tid, () => processTree(process, one)])),
     maps: () => lines(...mappings.map(mapsLine)),
     stat() {
@@ -197,13 +198,20 @@ function entryOf(node: Node, id: number): Entry {
     shows: null,
   });
   trees.set(directory, value);
+  nodes.set(directory, node);
   return directory;
 }
 
 const idOf = (directory: Directory, name: string): number => hashString(`${directory.id}/${name}`) >>> 0;
 
 export const isPseudoDirectory = (directory: Directory): boolean => trees.has(directory);
-export const pseudoNames = (directory: Directory): readonly string[] => Object.keys(trees.get(directory) ?? {});
+
+/** The directory may have changed since it was opened. */
+export function pseudoNames(directory: Directory): readonly string[] {
+  const node = nodes.get(directory);
+  if (typeof node === 'function') trees.set(directory, node(directory.id) as Tree);
+  return Object.keys(trees.get(directory) ?? {});
+}
 
 /** Looks up a name in the root or in a pseudo directory. */
 export function pseudoChild(thread: Thread, directory: Directory, name: string): Entry | undefined {

@@ -1,4 +1,5 @@
 #include "check.h"
+#include <dirent.h>
 #include <sys/file.h>
 #include <sys/inotify.h>
 #include <sys/statfs.h>
@@ -83,5 +84,11 @@ CASE(proc_files) {
   readlink("/proc/self/cwd", buffer, 4096), SHOW(strcmp(buffer, getcwd(own, sizeof own)));
   SHOW(access("/proc/thread-self/stat", R_OK)), SHOW(read(open("/proc/sys/kernel/random/uuid", 0), buffer, 99));
   SHOW(read(open("/proc/sys/kernel/random/boot_id", 0), buffer, 99));
+  int closed = dup2(1, 77), listed = 0;
+  DIR *descriptors = opendir("/proc/self/fd");
+  close(closed), dup2(1, 78);
+  for (struct dirent *entry; (entry = readdir(descriptors));)
+    listed += (strcmp(entry->d_name, "77") == 0) + 2 * (strcmp(entry->d_name, "78") == 0);
+  SHOW(listed);
   memset(buffer, 0, 4096), read(open("/proc/self/limits", 0), buffer, 105), puts(buffer);
 }

@@ -280,6 +280,14 @@ CASE(clocks_and_intervals) {
   WHEN(signalfd(-1, &set, 0), POLLIN), usleep(5000), sigwaitinfo(&set, &info), SHOW(info.si_overrun >= 3);
 }
 
+CASE(cpu_timers) {
+  struct itimerval left = {{0, 0}, {500, 0}};
+  handle(SIGPROF, count, 0), SHOW(setitimer(ITIMER_PROF, &left, NULL)), usleep(1000), getitimer(ITIMER_PROF, &left);
+  SHOW(left.it_value.tv_sec >= 499), setitimer(ITIMER_PROF, &(struct itimerval){{0, 0}, {0, 1000}}, NULL);
+  while (!caught) clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &(struct timespec){0});
+  SHOW(last_code);
+}
+
 CASE(memory_hints) {
   char *pages = mmap(0, 2 * 4096, READ_WRITE, ANONYMOUS, -1, 0);
   unsigned char resident[2];
