@@ -37,7 +37,7 @@ epoll_create1:i dup3:iii pipe2:li inotify_init1:i preadv:ilil pwritev:ilil rt_tg
 recvmmsg:ilii fanotify_init fanotify_mark prlimit64:iill name_to_handle_at open_by_handle_at clock_adjtime syncfs:i
 sendmmsg:ilii setns getcpu:ll process_vm_readv process_vm_writev kcmp finit_module sched_setattr sched_getattr
 renameat2:ilili seccomp getrandom:lli memfd_create:li kexec_file_load bpf execveat:illli userfaultfd membarrier:i
-mlock2:ll copy_file_range:ililli preadv2:ililli pwritev2:ililli pkey_mprotect pkey_alloc pkey_free statx io_pgetevents
+mlock2:ll copy_file_range:ililli preadv2:ililli pwritev2:ililli pkey_mprotect pkey_alloc pkey_free statx:iliil io_pgetevents
 rseq`;
 const from424 = `
 pidfd_send_signal:iili io_uring_setup io_uring_enter io_uring_register open_tree move_mount fsopen fsconfig fsmount

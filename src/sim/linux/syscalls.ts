@@ -31,10 +31,9 @@ import { timerCalls } from './timers.ts';
  * C libraries and runtimes probe for these at every start, and do without them as they do on an older kernel. So they
  * return ENOSYS without a notice.
  */
-export const probed = [
+const probed = [
   'rseq',
   'clone3',
-  'statx',
   'io_uring_setup',
   'io_setup',
   'fchmodat2',

@@ -114,7 +114,8 @@ function timersOf(thread: Thread): ProcessTimers {
   const known = timersByProcess.get(process);
   if (known !== undefined) return known;
   const itimers = itimerKinds.map(
-    ([clock, signal]) => new IntervalTimer(thread, clock, () => sendSignal(process, { signal, code: SI.KERNEL, fields: noBytes })),
+    ([clock, signal]) =>
+      new IntervalTimer(thread, clock, () => sendSignal(process, { signal, code: SI.KERNEL, fields: noBytes })),
   );
   // They outlast `execve`.
   const stopAtExit = (): void => {

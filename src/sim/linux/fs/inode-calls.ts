@@ -6,7 +6,7 @@ import type { Blocking, Syscall, Syscalls, Thread } from '../kernel.ts';
 import { traceFile } from '../tracing.ts';
 import { Contents } from './contents.ts';
 import { DiskFile } from './disk-file.ts';
-import { inodeNumber, setTime, statOf, typeOf } from './inodes.ts';
+import { inodeNumber, setTime, statOf, statxOf, typeOf } from './inodes.ts';
 import { Watches } from './inotify.ts';
 import { ACCESS, asDirectory, checkAccess, entryAt, isOwner, listDirectory } from './lookup.ts';
 import { isRemoved } from './parents.ts';
@@ -104,6 +104,10 @@ const hint =
 export const inodeCalls: Syscalls = {
   newfstatat: (thread, fd, pathAt, at, flags) =>
     stat(thread, entryAt(thread, fd, pathAt, checked(flags, AT.NO_AUTOMOUNT | AT_STATX_SYNC_TYPE)), at),
+  statx(thread, fd, pathAt, flags, _mask, at) {
+    const entry = entryAt(thread, fd, pathAt, checked(flags, AT.NO_AUTOMOUNT | AT_STATX_SYNC_TYPE));
+    return thread.memory.write(at, statxOf(statOf(entry, thread.process.credentials.rootsId)));
+  },
   stat: (thread, pathAt, at) => stat(thread, entryAt(thread, cwd, pathAt), at),
   lstat: (thread, pathAt, at) => stat(thread, entryAt(thread, cwd, pathAt, AT.SYMLINK_NOFOLLOW), at),
   fstat: (thread, fd, at) => stat(thread, thread.files.get(fd).entry, at),

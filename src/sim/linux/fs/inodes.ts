@@ -3,7 +3,7 @@
 import { hashString } from '../../../core/random.ts';
 import type { Entry, File } from '../../os/fs/entries.ts';
 import { epochMs } from '../../os/world.ts';
-import { ints, longs, noBytes, S, struct } from '../abi.ts';
+import { ints, longs, noBytes, padded, S, struct } from '../abi.ts';
 
 /** They are not subject to the faults of the disk, and are never synced. */
 const inMemory = new WeakSet<Entry>();
@@ -77,5 +77,31 @@ export function statOf(entry: Entry, rootsId: number): Buffer {
     longs(isInMemory(entry) ? 0x16 : 0x801, inodeNumber(entry), linksOf(entry)),
     ints(typeOf(entry) | mode, uid || rootsId, gid || rootsId, 0),
     longs(deviceNumbers.get(entry) ?? 0, size, 4096, 8 * Math.ceil(size / 4096), ...times, 0, 0, 0),
+  );
+}
+
+const STATX_BASIC_STATS = 0x7ff;
+
+/** `struct statx`, with the fields of a `struct stat`. */
+export function statxOf(stat: Buffer): Buffer {
+  const [int, long] = [(at: number) => stat.subarray(at, at + 4), (at: number) => stat.subarray(at, at + 8)];
+  const time = (at: number): Buffer => stat.subarray(at, at + 16);
+  const device = (at: number): Buffer => ints(stat.readUInt8(at + 1), stat.readUInt8(at));
+  return padded(
+    256,
+    ...[
+      ints(STATX_BASIC_STATS),
+      int(56),
+      longs(0),
+      int(16),
+      int(28),
+      int(32),
+      int(24),
+      long(8),
+      long(48),
+      long(64),
+      longs(0),
+    ],
+    ...[time(72), longs(0, 0), time(104), time(88), device(40), device(0)],
   );
 }

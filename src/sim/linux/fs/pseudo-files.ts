@@ -8,6 +8,7 @@ import type { Mapping } from '../address-space.ts';
 import type { Kernel, LinuxProcess, Thread } from '../kernel.ts';
 import { limitsTable } from '../limits.ts';
 import type { OpenFile } from '../open-file.ts';
+import { bitOf, SIG_DFL, SIG_IGN } from '../signals.ts';
 import { asDevice, Device, drivers } from './devices.ts';
 import { inodeFields, keptInMemory, memoryInode } from './inodes.ts';
 import { pathOfDirectory } from './parents.ts';
@@ -48,6 +49,16 @@ function mapsLine({ start, end, protection, isShared, offset, name }: Mapping): 
   return `${hex(start)}-${hex(end)} ${bits.join('')}${isShared ? 's' : 'p'} ${hex(offset)} 00:00 0 ${name}`;
 }
 
+function signalsWhere({ actions }: LinuxProcess, matches: (handler: number) => boolean): string {
+  const bits = actions.flatMap((action, signal) =>
+    action !== undefined && matches(action.handler) ? bitOf(signal) : [],
+  );
+  return bits
+    .reduce((mask, bit) => mask | bit, 0n)
+    .toString(16)
+    .padStart(16, '0');
+}
+
 function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
   const { pid, parent, pgid, sid, program, files, threads, credentials, exitStatus, isStopped } = process;
   const [id, name, ppid] = [thread?.tid ?? pid, thread?.name ?? '', parent?.pid ?? 1];
@@ -85,6 +96,9 @@ function processTree(process: LinuxProcess, thread = process.threads[0]): Tree {
         ...[`Uid:\t${ids(credentials.uids)}`, `Gid:\t${ids(credentials.gids)}`, `VmSize:\t${bytes() / 1024} kB`],
         ...[`VmRSS:\t${4 * residentPages} kB`, `Threads:\t${threads.length}`],
         ...[`VmHWM:\t${4 * residentPages} kB`, 'VmSwap:\t0 kB', `FDSize:\t${files.capacity}`, 'TracerPid:\t0'],
+        `SigBlk:\t${(thread?.blocked ?? 0n).toString(16).padStart(16, '0')}`,
+        `SigIgn:\t${signalsWhere(process, (handler) => handler === SIG_IGN)}`,
+        `SigCgt:\t${signalsWhere(process, (handler) => handler !== SIG_IGN && handler !== SIG_DFL)}`,
         ...[`Cpus_allowed_list:\t0-${processors.length - 1}`, 'Mems_allowed:\t1', 'Mems_allowed_list:\t0'],
       ),
     limits: () => limitsTable(process),

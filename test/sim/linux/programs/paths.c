@@ -3,6 +3,7 @@
 #include <sys/file.h>
 #include <sys/inotify.h>
 #include <sys/statfs.h>
+#include <sys/sysmacros.h>
 #include <sys/time.h>
 #include <sys/xattr.h>
 #include <utime.h>
@@ -34,6 +35,18 @@ CASE(calls_at_directories) {
   fd = open("d/f", O_PATH | O_RDWR | O_TRUNC), SHOW(fcntl(fd, F_GETFL)), SHOW(fchmod(fd, 0)), SHOW(lseek(fd, 0, 0));
   SHOW(flock(fd, LOCK_SH)), SHOW(fsync(fd)), SHOW(ftruncate(fd, 0)), SHOW(fstat(fd, &s)), OK(dup(fd));
   stat("/dev/null", &s), SHOW(s.st_rdev);
+}
+
+CASE(statx_like_stat) {
+  struct stat s;
+  struct statx x;
+  int fd = creat("a", 0640);
+  write(fd, "abc", 3), futimens(fd, (struct timespec[]){{1, 2}, {3, 4}}), fstat(fd, &s);
+  RAW(statx, fd, "", AT_EMPTY_PATH, STATX_BASIC_STATS, &x), SHOW(x.stx_mask & STATX_BASIC_STATS), SHOW(x.stx_mode), SHOW(x.stx_nlink);
+  SHOW(x.stx_size), SHOW(x.stx_atime.tv_nsec), SHOW(x.stx_mtime.tv_sec), SHOW(x.stx_ctime.tv_sec == s.st_ctime);
+  SHOW(x.stx_ino == s.st_ino && x.stx_uid == s.st_uid && x.stx_gid == s.st_gid && x.stx_blksize == s.st_blksize);
+  SHOW(makedev(x.stx_dev_major, x.stx_dev_minor) == s.st_dev), RAW(statx, AT_FDCWD, "none", 0, 0, &x);
+  RAW(statx, AT_FDCWD, "/dev/null", 0, STATX_BASIC_STATS, &x), SHOW(x.stx_rdev_major), SHOW(x.stx_rdev_minor);
 }
 
 CASE(file_times) {
