@@ -2,10 +2,10 @@
 
 // @module-tag long
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { stoodIn } from '../../../reports/run/remarks.ts';
@@ -38,6 +38,30 @@ it('node:sqlite prints the same when node-sqlite3-wasm replaces it', async () =>
 it('databases survive a killed process, and its open transaction does not', async () => {
   const { lines } = await simulated(at('killed'), { next: at('killed') });
   expect(lines.filter((line) => !isTold(line))).toEqual(["[ 1 ] [ [ 'a', '1' ] ]"]);
+});
+
+it('a package behind a linked node_modules finds its files, and needs no file of an addon that is replaced', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'clew-linked-'));
+  const files = {
+    'app/package.json': '{}',
+    'app/main.js': `console.log(require('bcrypt'))`,
+    'shared/node_modules/bcrypt/hash.txt': '$2b$07$',
+    'shared/node_modules/bcrypt/index.js': `module.exports = require(__dirname + '/build/never-built.node')
+      .get_rounds(require('fs').readFileSync(__dirname + '/hash.txt', 'utf8'))`,
+  };
+  try {
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(root, path)), { recursive: true });
+      writeFileSync(join(root, path), text);
+    }
+    symlinkSync(join(root, 'shared/node_modules'), join(root, 'app/node_modules'));
+    const bcryptjs = fileURLToPath(new URL('../../../node_modules/bcryptjs', import.meta.url));
+    symlinkSync(bcryptjs, join(root, 'shared/node_modules/bcryptjs'));
+    const { lines } = await simulated(join(root, 'app/main.js'));
+    expect(lines.filter((line) => !isTold(line))).toEqual(['7']);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
 });
 
 interface Sqlite3 {
@@ -73,7 +97,7 @@ it('the replacement for sqlite3 runs statements on node-sqlite3-wasm', async () 
       errno: 19,
       code: 'SQLITE_CONSTRAINT',
     });
-    expect(await ask('all', 'select * from t order by a')).toEqual([
+    expect(await ask('all', 'select * from t order by a', undefined)).toEqual([
       { a: 1, b: 'x' },
       { a: 2, b: 'y' },
     ]);

@@ -45,5 +45,6 @@ export const fileOfStandIn = ({ file }: StandIn): string => modulePath(import.me
 
 /**
  * The `makeAddon` export of a replacement. `load` is the program's `require`, so it resolves the program's packages.
+ * `revision` is that of the simulated operating system.
  */
-export type MakeAddon = (load: (name: string) => unknown) => object;
+export type MakeAddon = (load: (name: string) => unknown, revision?: number) => object;

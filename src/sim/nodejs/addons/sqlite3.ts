@@ -4,6 +4,7 @@
  */
 
 import { EventEmitter } from 'node:events';
+import { access } from 'node:fs';
 import type { MakeAddon } from './index.ts';
 import { codes, Connection, refusing, type Failure, type Prepared, type Value } from './sqlite.ts';
 
@@ -52,14 +53,14 @@ const plain = (value: unknown): unknown => {
 };
 
 /** Per-process state: each simulated process evaluates this module separately. */
-const own = { wasm: null as unknown };
+const own = { wasm: null as unknown, takesTime: false };
 
 class Database extends EventEmitter {
   open = false;
   connection: Connection | null = null;
   readonly filename: string;
   readonly mode: number;
-  #waiting: (() => void)[] = [];
+  #waiting: { readonly act: () => void; readonly isQuery: boolean }[] = [];
   #isBusy = false;
 
   constructor(filename: string, ...more: readonly unknown[]) {
@@ -77,8 +78,8 @@ class Database extends EventEmitter {
     });
   }
   /** Queues `action` behind all earlier ones, then calls `done` with its result, if any, and with `self` as `this`. */
-  later(done: Callback | undefined, action?: () => unknown, self: EventEmitter = this): this {
-    this.#waiting.push(() => {
+  later(done: Callback | undefined, action?: () => unknown, self: EventEmitter = this, isQuery = false): this {
+    const act = (): void => {
       let answer: Parameters<Callback>;
       try {
         const value = action?.();
@@ -88,26 +89,31 @@ class Database extends EventEmitter {
       }
       if (done !== undefined) done.call(self, ...answer);
       else if (answer[0] !== null) self.emit('error', answer[0]);
-    });
+    };
+    this.#waiting.push({ act, isQuery });
     this.#goOn();
     return this;
   }
   #goOn(): void {
     if (this.#isBusy || this.#waiting.length === 0) return;
     this.#isBusy = true;
-    setImmediate(() => {
+    const step = (): void => {
       this.#isBusy = false;
       const next = this.#waiting.shift();
       this.#goOn();
-      next?.();
-    });
+      next?.act();
+    };
+    // The addon runs a query in the thread pool, like a file operation. Other requests arrive meanwhile, and a trial
+    // can hold it.
+    if (own.takesTime && this.#waiting[0]?.isQuery === true) access('/', step);
+    else setImmediate(step);
   }
   opened(): Connection {
     if (this.connection === null) throw errorOf({ message: 'Database is not open', errno: 21 });
     return this.connection;
   }
   exec(sql: string, done?: Callback): this {
-    return this.later(done, () => this.opened().exec(sql));
+    return this.later(done, () => this.opened().exec(sql), this, true);
   }
   close(done?: Callback): this {
     return this.later(done, () => {
@@ -160,7 +166,9 @@ class Statement extends EventEmitter {
       if (prepared === null) return undefined;
       if (values.length > 0) {
         this.#rows = null;
-        prepared.bind(valuesFor(prepared.parameters, values).map(plain), true);
+        const all = valuesFor(prepared.parameters, values).map(plain);
+        // The addon skips `undefined`, which Knex passes to statements without parameters.
+        prepared.bind(all.slice(0, all.findLastIndex((value) => value !== undefined) + 1), true);
       }
       return action?.(prepared);
     };
@@ -168,7 +176,7 @@ class Statement extends EventEmitter {
     const callback: Callback = (thrown, ...all) => {
       if (this.#prepared !== null) done?.call(this, thrown, ...all);
     };
-    this.#owner.later(done === undefined ? undefined : callback, act, this);
+    this.#owner.later(done === undefined ? undefined : callback, act, this, action !== undefined);
     return this;
   }
   bind(...given: readonly unknown[]): this {
@@ -227,7 +235,8 @@ class Backup extends EventEmitter {
 }
 const numbers = Object.fromEntries(Object.entries(codes).map(([number, name]) => [name, Number(number)]));
 
-export const makeAddon: MakeAddon = (load) => {
+export const makeAddon: MakeAddon = (load, revision = 1) => {
+  own.takesTime = revision > 1;
   own.wasm = load('node-sqlite3-wasm');
   return { Database, Statement, Backup, ...openFlags, ...numbers, OK: 0, VERSION: '3', SOURCE_ID: '' };
 };

@@ -5,6 +5,7 @@ import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { crc32 } from 'node:zlib';
 import { readsTypeScript } from '../../../core/typescript/registers.ts';
+import { standInFor } from '../addons/index.ts';
 import { UnloadableAddons } from '../addons/unloadable.ts';
 import { unguarded } from '../../os/isolation/fence.ts';
 import { treeOf } from '../packages.ts';
@@ -137,6 +138,9 @@ export class Loader {
   #locate(name: string, from: string, verb: Verb): string {
     const isAbsolutePath = isAbsolute(name) || name.startsWith('file:');
     const isNear = name.startsWith('.');
+    // A replaced addon is never read, and is missing where packages were installed without their scripts.
+    const addon = name.endsWith('.node') && (isNear || isAbsolute(name)) ? resolve(dirname(from), name) : null;
+    if (addon !== null && standInFor(addon) !== undefined) return addon;
     const isOnDisk = (isAbsolutePath && from !== this.#trusted) || (isNear && this.#fromDisk.has(from));
     try {
       if (!isOnDisk) return fileOf(name, from, verb);
@@ -164,8 +168,8 @@ export class Loader {
   }
   #textOf(path: string): string {
     const { disk } = this.#process.host;
-    // Make the other files of a linked package visible to the program too.
-    if (!path.includes('/node_modules/')) disk.show(unguarded(() => treeOf(path)));
+    // Make the other files of a linked package, or of a linked node_modules, visible to the program too.
+    disk.show(/^.*?\/node_modules(?=\/)/.exec(path)?.[0] ?? unguarded(() => treeOf(path)));
     const file = this.#fromDisk.has(path) ? disk.find(path, 'open') : null;
     const text = file?.kind === 'file' ? file.data.toString('utf8', 0, file.size) : textOf(path);
     return this.#process.world.remembersHashes === true ? rememberingHashes(path, text, this.#scope.globalThis) : text;

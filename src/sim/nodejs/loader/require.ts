@@ -234,6 +234,7 @@ export class Scripts {
     if (needsAtomicSyncs(standIn)) this.#sources.process.host.disk.protectSyncs();
     const found = path === undefined ? null : this.#finding(by, `the native addon of ${addon}`, [path]);
     const { makeAddon } = this.load(fileOfStandIn(standIn), undefined) as { readonly makeAddon: MakeAddon };
-    return makeAddon(found ?? ((name) => this.#finding(by, addon, [])(name)));
+    const load = found ?? ((name: string): unknown => this.#finding(by, addon, [])(name));
+    return makeAddon(load, this.#sources.process.world.os.revision);
   }
 }
