@@ -98,7 +98,7 @@ async function run([program = '', ...args]: readonly string[], proxy: string | u
   let server: Server | undefined;
   try {
     fs.writeFileSync(file, '');
-    const install = `(${String(recordRequests)})(require(name).Server.prototype, require('fs'), ${JSON.stringify(file)})`;
+    const install = `(${String(recordRequests)})(require(name).Server.prototype, require('fs'), ${JSON.stringify(file)}, name === 'http' ? require(name).ServerResponse.prototype : undefined)`;
     fs.writeFileSync(hook, `for (const name of ['http', 'https']) ${install};\n`);
     if (proxy !== undefined) server = await startProxy(proxy, file);
     const env =

@@ -62,24 +62,46 @@ it('what a project in Go does not say is marked', async () => {
     `// TODO: check that the service reads DATABASE_URL.\n  needs: { localhost: postgres({ sql: './db/migrations' }) },`,
   );
   expect(text).toContain(`command: ['go', 'run', './cmd/api']`);
+  expect(text).toContain('clew record --proxy 3001:3000');
 });
 
-it('the requests of a test command become operations', async () => {
+it('in a monorepo the definition is that of the server, and several servers are named', async () => {
+  const server = { scripts: { start: 'node .' }, dependencies: { koa: '3', pg: '8' } };
+  const files = {
+    'package.json': JSON.stringify({ workspaces: ['*'] }),
+    'web/package.json': JSON.stringify({ dependencies: { react: '19' } }),
+    'api/package.json': JSON.stringify(server),
+    'api/.example-env': 'PORT = 4000\n#STORE = postgres://me@localhost/shop\n',
+    'api/index.js': '',
+  };
+  const lines = await writeDefinition(project('one', files));
+  expect(lines.join('\n')).toMatch(/record --out \S*api.clew\.har'? -- COMMAND\n +COMMAND starts the service/);
+  const text = readFileSync(join(root, 'one/api/api.clew.ts'), 'utf8');
+  for (const line of ['port: 4000,', `STORE: 'postgres://`, `command: ['npm', 'start']`]) expect(text).toContain(line);
+  const two = project('two', { ...files, 'admin/package.json': JSON.stringify(server) });
+  await expect(writeDefinition(two)).rejects.toThrow(/several servers \(.*admin, .*api\)/);
+});
+
+it('the requests of a test command become operations, also injected ones', async () => {
   const folder = project('tested', {
     'test.mjs': `
-      import { createServer } from 'node:http';
+      import { createServer, ServerResponse } from 'node:http';
       import { gzipSync } from 'node:zlib';
       const server = createServer((request, response) =>
         request.resume().on('end', () => response.writeHead(201, { 'content-encoding': 'gzip' }).end(gzipSync('{"id":"n0te-1"}'))),
       ).listen(0, '127.0.0.1', async () => {
         const post = async (path) => (await fetch('http://127.0.0.1:' + server.address().port + path, { method: 'POST', body: '{"text":"hi"}' })).json();
         await post('/notes/' + (await post('/notes')).id + '/likes');
+        // As Fastify's inject() makes them.
+        const headers = { host: 'localhost:' + server.address().port };
+        new ServerResponse({ method: 'PUT', url: '/notes/n0te-1', headers, _lightMyRequest: { payload: '{"text":"ho"}' } }).end('{}');
         process.exit();
       });`,
   });
   const out = join(folder, 'clew.har');
   const { code, stdout } = await clew(['record', '--out', out, '--', process.execPath, join(folder, 'test.mjs')]);
-  expect({ code, stdout }).toEqual({ code: 0, stdout: expect.stringContaining('recorded 2 requests') as string });
-  expect(Object.keys(fromHar(out))).toEqual(['POST /notes', 'POST /notes/:id/likes']);
+  expect({ code, stdout }).toEqual({ code: 0, stdout: expect.stringContaining('recorded 3 requests') as string });
+  expect(Object.keys(fromHar(out))).toEqual(['POST /notes', 'POST /notes/:id/likes', 'PUT /notes/:id']);
+  expect(readFileSync(out, 'utf8')).toContain('{\\"text\\":\\"ho\\"}');
   expect(readFileSync(out, 'utf8')).toContain('{\\"text\\":\\"hi\\"}');
 });

@@ -4,6 +4,8 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
+import { fieldsOf } from '../../core/json.ts';
+import { manifestIn, workspacesOf } from '../../core/workspaces.ts';
 import { count } from '../../history/format.ts';
 import { clewCommand, quote } from '../../runner/shell.ts';
 import { codeOf } from '../../store/layout.ts';
@@ -31,7 +33,15 @@ const marked = (line: string, ...todos: readonly (string | undefined)[]): readon
 
 const recording = 'clew.har';
 
-function guessOperations({ files, read }: Project): Guess<readonly [maker: string, call: string]> {
+/** The options and the command of `clew record`. Only servers in Node.js are recorded from within. */
+function howToRecord(project: Project): string {
+  const { value: port } = guessPort(project);
+  if (guessCommand(project).value[0] === 'go') return `--proxy ${port + 1}:${port} -- COMMAND`;
+  return /^(?:echo|$)/.test(project.scripts['test'] ?? '') ? '-- COMMAND' : '-- npm test';
+}
+
+function guessOperations(project: Project): Guess<readonly [maker: string, call: string]> {
+  const { files, read } = project;
   const har = files.find((file) => file.endsWith('.har'));
   if (har !== undefined) return { value: ['fromHar', `fromHar(${text(`./${har}`)})`] };
   const isDocument = (file: string): boolean =>
@@ -41,7 +51,7 @@ function guessOperations({ files, read }: Project): Guess<readonly [maker: strin
   if (document !== undefined) return { value: ['fromOpenApi', `await fromOpenApi(${text(`./${document}`)})`] };
   return {
     value: ['fromHar', `fromHar('./${recording}')`],
-    todo: `record your tests with "clew record -- npm test", or save a HAR file from a browser`,
+    todo: `record your tests with "clew record ${howToRecord(project)}", or save a HAR file from a browser`,
   };
 }
 
@@ -93,8 +103,33 @@ const substitutes: Readonly<Record<string, readonly string[]>> = {
   ...{ mongodb: ['bson', 'mingo'], mongoose: ['bson', 'mingo'] },
 };
 
+const framework = /^(?:express|fastify|koa|hono|restify|@hapi\/hapi|@nestjs\/core|@adonisjs\/core)$/;
+
+/** In a monorepo, the folder of the package that is a server. */
+function serviceIn(root: string): string {
+  const isServer = (folder: string): boolean =>
+    Object.keys(fieldsOf(manifestIn(folder)['dependencies'])).some((name) => framework.test(name));
+  const servers = isServer(root) ? [] : workspacesOf(root).filter(isServer).toSorted();
+  if (servers.length <= 1) return servers[0] ?? root;
+  const folders = servers.map((folder) => relative(process.cwd(), folder));
+  throw new UsageError(
+    `this monorepo has several servers (${folders.join(', ')}): name one, as in "clew init ${folders[0] ?? ''}"`,
+  );
+}
+
+/** The lines that say how to get a recording. */
+function recordingSteps(project: Project, out: string): readonly string[] {
+  const how = howToRecord(project);
+  const line = `  ${clewCommand()} record --out ${quote(out)} ${how}`;
+  if (!how.endsWith('COMMAND')) return [line];
+  const port = /^--proxy (\d+)/.exec(how)?.[1];
+  const does = port === undefined ? 'starts the service and calls it' : `calls the running service at port ${port}`;
+  return [line, `    COMMAND ${does}. Or use the service in a browser, and save a HAR file as ${out}.`];
+}
+
 /** Returns the lines to print. */
-export async function writeDefinition(directory: string): Promise<readonly string[]> {
+export async function writeDefinition(root: string): Promise<readonly string[]> {
+  const directory = serviceIn(root);
   const project = readProject(directory);
   const definition = definitionOf(project);
   const path = join(directory, `${project.name || 'service'}.clew.ts`);
@@ -116,9 +151,7 @@ export async function writeDefinition(directory: string): Promise<readonly strin
     '',
     'next:',
     ...(missing.size === 0 ? [] : [`  npm install --save-dev ${[...missing].join(' ')}`]),
-    ...(isRecorded
-      ? []
-      : [`  ${clewCommand()} record --out ${quote(relative(process.cwd(), join(directory, recording)))} -- npm test`]),
+    ...(isRecorded ? [] : recordingSteps(project, relative(process.cwd(), join(directory, recording)))),
     `  ${clewCommand()} fuzz ${quote(shown.startsWith('.') ? shown : `./${shown}`)} --fail-fast`,
   ];
 }

@@ -81,6 +81,7 @@ export function guessNeeds(project: Project): Guess<{ readonly needs: readonly N
       isNamed ||= env[name] === host || url.test(env[name] ?? '');
     }
     if (isNamed) return { kind, host };
+    const [optional] = Object.entries(project.commented).find(([, value]) => url.test(value)) ?? [];
     const [name, address] = {
       postgres: ['DATABASE_URL', 'postgres://postgres:postgres@HOST:5432/postgres?sslmode=disable'],
       redis: ['REDIS_URL', 'redis://HOST:6379'],
@@ -88,8 +89,8 @@ export function guessNeeds(project: Project): Guess<{ readonly needs: readonly N
     }[kind] as [string, string];
     // A single server can be `localhost`, which is what most code falls back to.
     const fallback = kinds.length === 1 ? 'localhost' : host;
-    env[name] = address.replace('HOST', fallback);
-    unnamed.push(name);
+    env[optional ?? name] = address.replace('HOST', fallback);
+    unnamed.push(optional ?? name);
     return { kind, host: fallback };
   });
   for (const [name, value] of Object.entries(env))
@@ -131,6 +132,7 @@ export function guessCommand({ scripts, main, files, read, packages }: Project):
     const words = wordsOf(scripts[name]) ?? [];
     const file = words
       .slice(1)
+      .map((word) => (word === '.' ? (main ?? 'index.js') : word))
       .find((word) => /^[^-].*(?:\.[mc]?[jt]s$|\/)/.test(word))
       ?.replace(/^\.\//, '');
     if (file === undefined || !/^(?:node|nodemon|tsx|ts-node(?:-dev)?)$/.test(words[0] ?? '')) return [];
@@ -145,7 +147,7 @@ export function guessCommand({ scripts, main, files, read, packages }: Project):
       : packages.includes('tsx')
         ? runner(file)
         : ['node', file];
-    return [{ value, exists: files.some((one) => one === file || one === `${file}.js`) }];
+    return [{ value, exists: files.some((one) => [file, `${file}.js`, `${file}/index.js`].includes(one)) }];
   });
   const found = candidates.find(({ exists }) => exists) ?? candidates[0];
   if (found !== undefined) return { value: found.value, ...(!found.exists && { todo: 'build the project first' }) };

@@ -17,6 +17,8 @@ export interface Project {
   readonly packages: readonly string[];
   /** From the example of `.env`, and from the compose file. The real `.env` is not read: it has secrets. */
   readonly env: Env;
+  /** The variables that the example of `.env` has in comments. */
+  readonly commented: Env;
   /** The images of the compose file's other services. */
   readonly images: readonly string[];
   /** The port of its own service in the compose file. */
@@ -72,7 +74,7 @@ export function readProject(directory: string): Project {
   };
   const packageFile = files.find((file) => file === 'package.json');
   const envFile = files.find((file) =>
-    /^\.?(?:env[.-](?:example|sample|template|dist)|(?:example|sample)\.env)$/.test(file),
+    /^\.?(?:env[.-](?:example|sample|template|dist)|(?:example|sample)[.-]env)$/.test(file),
   );
   const composeFiles = files
     .filter((file) => /^(?:docker-)?compose(?:[.-][\w-]+)?\.ya?ml$/.test(file))
@@ -105,6 +107,9 @@ export function readProject(directory: string): Project {
       ...modules,
     ],
     env: { ...example, ...environmentOf(own, example) },
+    commented: texts(
+      parsed(envFile, (text) => parseEnv(text.match(/(?<=^# ?)[A-Z]\w* ?=.*/gm)?.join('\n') ?? '')),
+    ),
     images: services.flatMap(({ image, build }) => (typeof image === 'string' && build === undefined ? [image] : [])),
     port: Number.isInteger(port) ? port : undefined,
     sources: [packageFile, files.find((file) => file === 'go.mod'), envFile, composeFile].filter(
