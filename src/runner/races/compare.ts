@@ -28,11 +28,16 @@ interface Mismatch extends Difference {
 }
 
 const isoTime = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?(?:Z|UTC|[+-]\d\d(?::?\d\d)?))*`;
-const clockTime = String.raw`\b\d\d?:\d\d:\d\d(?:\.\d+)?`;
-const times = new RegExp(`${isoTime}|${clockTime}`, 'g');
+const clockTime = String.raw`\b\d\d?:\d\d(?::\d\d(?:\.\d+)?(?: ?[AP]M)?| ?(?:[AP]M|[ap]m)\b)`;
+/** As pages show it. */
+const age = String.raw`\b(?:(?:about |less than )?(?:\d+|an?|a few|half a) ?(?:ms|s|m|sec(?:ond)?s?|min(?:ute)?s?) ago|just now)\b`;
+const times = new RegExp(`${isoTime}|${clockTime}|${age}`, 'g');
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$|^[\da-f]{24}$/i;
+const innerIds = /(?<![\da-f])(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24})(?![\da-f])/gi;
 /** A JSON web token or a password hash. */
 const tokenForm = /\beyJ[\w-]+\.[\w-]+\.|^\$(?:2[aby]|argon2\w*|scrypt)\$/;
+/** A JSON web token says in which second it was made, so two that are made within one second may be equal. */
+export const hasSignedToken = (value: Json): boolean => /\beyJ[\w-]+\.[\w-]+\./.test(JSON.stringify(value));
 /** Whether two of these are equal may depend on the second in which they were made. */
 const tokenName = /(?:token|etag|signature|cursor|hash|salt|nonce)s?(?:\[\])?$/i;
 const idName = /(?:[._-](?:id|ID|pk)|[a-z](?:Id|ID))s?(?:\[\])?$/;
@@ -136,6 +141,10 @@ export class Comparison {
       String(other).replaceAll(times, '0'),
     ];
     if (first === second) return [{ ...found, allowance: 'time' }];
+    if (first.replaceAll(innerIds, '0') === second.replaceAll(innerIds, '0') && !both((value) => /\s/.test(value))) {
+      const others = second.match(innerIds) ?? [];
+      return (first.match(innerIds) ?? []).map((id, i) => ({ path, one: id, other: others[i], allowance: 'id' }));
+    }
     return both((value) => /\s/.test(value)) ? this.#texts(first, second, found) : [found];
   }
 

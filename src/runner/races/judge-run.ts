@@ -55,48 +55,54 @@ function initialNoise({ operations }: AnyPromises): Noise {
   return { rules, used: new Map() };
 }
 
-async function suspectsIn(trials: readonly Trial[], run: Run, isFresh: boolean) {
+/** Judges the trials in their order. Each call of `next` goes on until it has `wanted` suspects. */
+function screening(trials: readonly Trial[], run: Run, isFresh: boolean) {
   const system = run.subject.system as ServerSystem;
   const promises = system.promises as AnyPromises;
   const judging = { promises, noise: initialNoise(promises), reference: new Reference(run.plan, run.subject, isFresh) };
-  const [suspects, undecided, erratic] = [[] as Violation[], [] as string[], new Map<string, string>()];
-  let passed = 0;
-  try {
-    for (const trial of trials) {
-      if (run.hooks.signal?.aborted === true) break;
-      if (suspects.length >= (judging.reference.startsFresh ? suspectsMax.fresh : suspectsMax.restored)) break;
-      const judgement = await judgeTrial(trial, judging, system);
-      if (judgement.kind === 'passed') passed++;
-      else if (judgement.kind === 'failed') suspects.push(judgement.violation);
-      else undecided.push(judgement.cause);
-      if (judgement.kind === 'undecided' && judgement.erratic !== undefined)
-        erratic.set(judgement.erratic, judgement.cause);
+  const [left, erratic] = [[...trials], new Map<string, string>()];
+  const counts = { passed: 0, suspects: 0, undecided: [] as string[] };
+  const isOver = (): boolean =>
+    left.length === 0 ||
+    run.hooks.signal?.aborted === true ||
+    counts.suspects >= (judging.reference.startsFresh ? suspectsMax.fresh : suspectsMax.restored);
+  const next = async (wanted: number): Promise<readonly Violation[]> => {
+    const suspects: Violation[] = [];
+    try {
+      while (!isOver() && suspects.length < wanted) {
+        const judgement = await judgeTrial(left.shift() as Trial, judging, system);
+        if (judgement.kind === 'passed') counts.passed++;
+        else if (judgement.kind === 'failed') {
+          counts.suspects++;
+          suspects.push(judgement.violation);
+        } else {
+          counts.undecided.push(judgement.cause);
+          if (judgement.erratic !== undefined) erratic.set(judgement.erratic, judgement.cause);
+        }
+      }
+    } finally {
+      await judging.reference.close();
     }
-  } finally {
-    await judging.reference.close();
-  }
-  // An operation that varies in one trial may have agreed with its twin by chance in another.
-  const doubtOf = ({ nearest: { order, at } }: Violation) => erratic.get(familyOf(order[at]?.f ?? ''));
-  return {
-    ...{ passed, noise: judging.noise },
-    suspects: suspects.filter((one) => doubtOf(one) === undefined),
-    undecided: [...undecided, ...suspects.flatMap((one) => doubtOf(one) ?? [])],
+    // An operation that varies in one trial may have agreed with its twin by chance in another.
+    const doubtOf = ({ nearest: { order, at } }: Violation) => erratic.get(familyOf(order[at]?.f ?? ''));
+    counts.undecided.push(...suspects.flatMap((one) => doubtOf(one) ?? []));
+    return suspects.filter((one) => doubtOf(one) === undefined);
   };
+  return { counts, noise: judging.noise, isOver, next, judged: (): number => trials.length - left.length };
 }
 
 /** Runs suspect trials by themselves, until one of each class has failed again. */
 async function confirm<Outcome extends { readonly failures: readonly RunFailure[] }>(
   suspects: readonly Violation[],
-  { plan, hooks }: Run,
+  { hooks }: Run,
   listed: RunPlan,
   execute: (plan: RunPlan) => Promise<Outcome>,
 ) {
   const classes = [...Map.groupBy(suspects, classOfViolation)].toSorted(([a], [b]) => rankOf(a) - rankOf(b));
-  const classesMax = Math.min(confirmMax.classes, 1 + (trialsOf(plan)?.violations ?? Infinity));
   const confirmed = new Map<string, Outcome>();
   const [violations, unconfirmed] = [[] as Violation[], [] as string[]];
   for (const [failure, all] of classes) {
-    if (confirmed.size === classesMax) break;
+    if (confirmed.size === confirmMax.classes) break;
     const tries = all
       .toSorted((a, b) => a.trial.calls.length - b.trial.calls.length)
       .flatMap((violation) =>
@@ -133,14 +139,25 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   const resets = history.filter(({ f, type }) => f === resetName && type === 'ok');
   const mostlyRestarts = resets.filter(({ value }) => howOf(value) === 'restart').length > resets.length / 2;
   const isFresh = isAlone ? hooks.races !== 'unconfirmed' : mostlyRestarts;
-  const { passed, suspects, undecided, noise } = await suspectsIn(trials, run, isFresh);
-  const { confirmed, violations, unconfirmed } =
-    isAlone || suspects.length === 0
-      ? { confirmed: new Map<string, Outcome>(), violations: suspects, unconfirmed: [] }
-      : await confirm(suspects, run, listed(), execute);
-  const causes = Map.groupBy([...undecided, ...unconfirmed], (cause) => cause);
+  const screen = screening(trials, run, isFresh);
+  const { noise, counts } = screen;
+  // The first runs of a campaign end at their first violation, to report it soon.
+  let wanted = trialsOf(plan)?.violations === 1 ? 1 : Infinity;
+  let found = { confirmed: new Map<string, Outcome>(), violations: [] as readonly Violation[] };
+  while (found.violations.length === 0 && !screen.isOver()) {
+    const suspects = await screen.next(wanted);
+    wanted = Infinity;
+    if (isAlone || suspects.length === 0) found = { ...found, violations: suspects };
+    else {
+      const { unconfirmed, ...rest } = await confirm(suspects, run, listed(), execute);
+      found = rest;
+      counts.undecided.push(...unconfirmed);
+    }
+  }
+  const { confirmed, violations } = found;
+  const causes = Map.groupBy(counts.undecided, (cause) => cause);
   const compared: Compared = {
-    trials: passed + suspects.length + undecided.length,
+    trials: screen.judged(),
     undecided: Object.fromEntries(Array.from(causes, ([cause, { length }]) => [cause, length])),
     ignored: Object.fromEntries([...noise.used].toSorted(([a], [b]) => (a < b ? -1 : 1))),
   };
@@ -150,7 +167,7 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
       ? { valid: true, summary, findings }
       : { valid: false, reason: findings[0].reason, findings };
   };
-  const races = verdictOf('races', `A sequential order explained ${count(passed, 'trial')}.`);
+  const races = verdictOf('races', `A sequential order explained ${count(counts.passed, 'trial')}.`);
   const lacking = races.valid === true ? missingEvidence(plan, promises, all, compared) : null;
   return {
     verdicts: {

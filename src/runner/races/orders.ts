@@ -64,8 +64,10 @@ function rolesOf(
   if (mayHappenAgain && isRacing) return isAfterFault ? [unknown, { ...unknown }] : [unknown];
   switch (response.kind) {
     case 'result': {
+      const updates = trial.calls.filter((other) => !isRead(other) && other.invocation.index < end);
       const isSettled = trial.calls.some(
-        (other) => other.isAfterRest && other.invocation.index <= call.invocation.index,
+        ({ isAfterRest, invocation: { index } }) =>
+          isAfterRest && index <= call.invocation.index && updates.every((update) => update.end < index),
       );
       const mayBeStale = holds === 'in the end' ? !isSettled : isRacing && leniency === 'reads';
       return [{ ...required, isCompared: !(isRead(call) && mayBeStale) && !(isRacing && leniency === 'responses') }];

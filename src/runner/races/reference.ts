@@ -3,6 +3,7 @@
 import { canRestore, type ServerSystem } from '../../../systems/server.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { canonical, type Json } from '../../core/json.ts';
+import { thread } from '../../sim/os/isolation/thread.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { absent, withAnswers } from '../../workloads/promised/earlier-answers.ts';
 import type { Subject } from '../extensions.ts';
@@ -117,6 +118,7 @@ export class Reference {
     const execution =
       known.get(name) ?? (await (isFresh ? this.#afterStart(steps, isTwin) : this.#afterRestore(steps)));
     known.set(name, execution);
+    thread.onProgress();
     return execution;
   }
 

@@ -14,6 +14,7 @@ import { askedIn } from '../../workloads/promised/calls.ts';
 import { namedIn } from '../../workloads/promised/random-calls.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
 import { familyOf, responseOf, restMs } from '../races/calls.ts';
+import { hasSignedToken } from '../races/compare.ts';
 import type { Run } from '../run.ts';
 import { argumentDrawer, withReferences } from './arguments.ts';
 import type { Call, TrialClients } from './clients.ts';
@@ -89,7 +90,14 @@ function trialCalls(run: Run, promises: AnyPromises, clients: TrialClients, prng
       trials++;
       from = run.notes.log.history.length;
     },
-    call: (made: What, position: number): Promise<Call> => clients.call(clients.threadAt(position) ?? 0, made),
+    async call(made: What, position: number): Promise<Call> {
+      const call = await clients.call(clients.threadAt(position) ?? 0, made);
+      const response = responseOf(call.completion ?? { type: 'info', value: null });
+      // Otherwise chance would decide whether the next token is the same one, and a token that replaces itself would
+      // hide that it was used twice.
+      if (response.kind === 'result' && !response.isRead && hasSignedToken(response.value)) await clients.sleep(restMs);
+      return call;
+    },
   };
 }
 

@@ -8,6 +8,7 @@ import { isModelFree } from '../../../systems/operations/promises.ts';
 import { isServerSystem } from '../../../systems/server.ts';
 import { RunError } from '../../core/errors.ts';
 import { random } from '../../core/random.ts';
+import { thread } from '../../sim/os/isolation/thread.ts';
 import type { DrawnCourse, Trials } from '../../store/plan.ts';
 import { clients as onClients } from '../../workloads/generator/index.ts';
 import { ownWorkload } from '../../workloads/promised/workload.ts';
@@ -103,6 +104,7 @@ async function makeTrials(parts: TrialParts): Promise<EndOfTrials> {
     const failing = faults.injected() > 0 ? await lastingError(parts, after) : null;
     if (failing !== null) return { isViolated: false, failing };
     await clients.sleep(betweenMs);
+    thread.onProgress();
   }
   return { isViolated: false };
 }

@@ -56,10 +56,19 @@ const repeatedSeeds = 2;
 const progressIntervalMs = 100;
 /** The interval between heartbeats during runs. */
 const aliveMs = 10_000;
+/** The real clock, also while a run has replaced the global one. */
+const realNow = performance.now.bind(performance);
 
 /** Caches each campaign's plan generator, by its options. */
 const draws = new Map<string, Promise<Draw>>();
 const post = (report: CampaignMessage): void => parentPort?.postMessage(report);
+
+let aliveAt = realNow();
+thread.onProgress = (): void => {
+  if (realNow() - aliveAt < aliveMs) return;
+  aliveAt = realNow();
+  post({ kind: 'alive' });
+};
 
 parentPort?.on('message', (sent: CampaignWork) => {
   work(sent).catch((thrown: unknown) => {
@@ -93,7 +102,6 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
     return;
   }
   const began = performance.now();
-  let reportedAt = began;
   const results: SeedResult[] = [];
   const { seeds, sliceMs } = assignment;
   for (const seed of seeds) {
@@ -104,9 +112,7 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
     // A result that waits in a queue for a resumed campaign must bring its plan along.
     results.push({ ...result, ...given({ plan: assignment.plans?.[seed] }) });
     if (sliceMs !== undefined && (result.failures.length > 0 || performance.now() - began >= sliceMs)) break;
-    if (performance.now() - reportedAt < aliveMs) continue;
-    reportedAt = performance.now();
-    post({ kind: 'alive' });
+    thread.onProgress();
   }
   const left = seeds.slice(results.length);
   post({ kind: 'ran', results, tookMs: performance.now() - began, ...(left.length === 0 ? {} : { left }) });

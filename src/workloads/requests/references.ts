@@ -20,6 +20,21 @@ export interface Use {
   readonly value: string | number;
 }
 
+const generatedId = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}`;
+/** A generated id after any word, or a number in a path. */
+const idInPage = new RegExp(String.raw`([a-z]+)(?:\W{1,4}(${generatedId})\b|/(\d{1,12})(?=["'/?#]))`, 'gi');
+
+/** The ids in the links and forms of a page. Each is known by the word before it, and its place among such ids. */
+function idsIn(page: string): readonly Leaf[] {
+  const byWord = Map.groupBy(page.matchAll(idInPage), ([, word = '']) => word);
+  return [...byWord].flatMap(([word, matches]) =>
+    [...new Set(matches.map(([, , id, number = '']) => id ?? number))].map((value, i) => ({
+      path: ['page', word, String(i), 'id'],
+      value,
+    })),
+  );
+}
+
 /** Everything in a response that a later request may use. The first name of each path says where it is. */
 export function valuesOf({ headers, body }: FullResponse): readonly Leaf[] {
   const cookies = headers.getSetCookie().map(cookiePair);
@@ -29,6 +44,7 @@ export function valuesOf({ headers, body }: FullResponse): readonly Leaf[] {
   return [
     ...leavesOf({ body }),
     ...(typeof body === 'string' ? hiddenFields(body).map(([name, value]) => at(['page', name], value)) : []),
+    ...(typeof body === 'string' ? idsIn(body) : []),
     ...cookies.flatMap(([name, value]) => [at(['cookie', name], value), at(['decoded', name], decoded(value))]),
     ...segments.flatMap((segment, i) =>
       /\d/.test(segment) ? [at(['location', segments[i - 1] ?? '', 'id'], decoded(segment))] : [],

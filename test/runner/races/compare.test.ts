@@ -31,6 +31,8 @@ it.each<[string, Json, Json]>([
   ['an id inside a text', { id: 7, url: '/orders/7', code: 'NO-007' }, { id: 8, url: '/orders/8', code: 'NO-008' }],
   ['ids as keys', { [a]: 1, [b]: 2 }, { [c]: 2, [b.replace('b', 'd')]: 1 }],
   ['the names of the object', 'show1 is full', 'show1000 is full'],
+  ['times in a page', '<p>at 9:59 AM, just now</p>', '<p>at 10:00 AM, 2 seconds ago</p>'],
+  ['ids in a page', `<a href="/links/${a}" id="row-${a}">`, `<a href="/links/${b}" id="row-${b}">`],
   ['signed tokens', 'eyJhb.eyJzd.one', 'eyJhb.eyJxy.two'],
 ])('%s are no difference', (_, one, other) => {
   expect(paths(comparison(), one, other)).toEqual([]);

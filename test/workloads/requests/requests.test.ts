@@ -61,6 +61,17 @@ const entry = (line: string, { sent, body, status = 200, received, text = '' }: 
 });
 const har = (...entries: readonly object[]): string => written('test.har', { log: { entries } });
 
+it('an id that only the links of a page have becomes a reference', async () => {
+  const [old, made] = ['a', 'b'].map((digit) => `${digit.repeat(8)}-0000-4000-8000-000000000000`);
+  const page = (id = '', note = 7) => `<a href="/notes/${note}">7</a><button hx-vals='{"id":"${id}"}'>`;
+  const operations = fromHar(
+    har(entry('GET /', { text: page(old) }), entry(`DELETE /links/${old}`, {}), entry('DELETE /notes/7', {})),
+  );
+  expect(Object.keys(operations)).toEqual(['GET /', 'DELETE /links/:id', 'DELETE /notes/:id']);
+  const sent = await requestsOf(operations, [[page(made, 12)]]);
+  expect(sent.map(({ path }) => path)).toEqual(['/', `/links/${made}`, '/notes/12']);
+});
+
 it('ids, tokens, cookies and CSRF tokens of a recording become references', async () => {
   const form = { cookie: 'sid=old-session; theme=dark', 'content-type': 'application/x-www-form-urlencoded' };
   const operations = fromHar(

@@ -7,4 +7,8 @@
  * True if the thread executes one run after another, and nothing else. Globals then stay replaced between runs: V8
  * discards optimized code whenever they change, so each run would start slowly.
  */
-export const thread = { isForRuns: false };
+export const thread = {
+  isForRuns: false,
+  /** Called when a long run has finished a part, such as a trial, to show that the thread is not stuck. */
+  onProgress: (): void => undefined,
+};
