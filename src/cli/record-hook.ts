@@ -21,9 +21,19 @@ export interface RecordedLine {
  * requests that Fastify and hapi inject without a server. The source of this function is preloaded into the project's processes,
  * whose Node.js may be old, so it uses nothing but its arguments.
  */
-export function recordRequests(server: Pick<Http.Server, 'emit'>, fs: typeof Fs, file: string, responses?: object): void {
+export function recordRequests(
+  server: Pick<Http.Server, 'emit'>,
+  fs: typeof Fs,
+  file: string,
+  responses?: object,
+): void {
   type Method = (this: unknown, ...given: unknown[]) => unknown;
-  const wrap = (owner: object, name: string, before: (given: unknown[], self: unknown) => void, after?: (self: unknown) => void): void => {
+  const wrap = (
+    owner: object,
+    name: string,
+    before: (given: unknown[], self: unknown) => void,
+    after?: (self: unknown) => void,
+  ): void => {
     const original = Reflect.get(owner, name) as Method;
     Reflect.set(owner, name, function (this: unknown, ...given: unknown[]) {
       before(given, this);
@@ -74,7 +84,8 @@ export function recordRequests(server: Pick<Http.Server, 'emit'>, fs: typeof Fs,
   const injected = new WeakMap<object, ReturnType<typeof begin>>();
   const onData = (given: unknown[], self: unknown): void => {
     const response = self as Http.ServerResponse;
-    const request = response.req as (Http.IncomingMessage & Record<string, { payload?: unknown } | undefined>) | undefined;
+    const request = response.req as
+      (Http.IncomingMessage & Record<string, { payload?: unknown } | undefined>) | undefined;
     const made = request && (request['_lightMyRequest'] ?? request['_shot']);
     if (request === undefined || made === undefined) return;
     let recorded = injected.get(response);

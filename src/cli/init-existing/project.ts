@@ -107,9 +107,7 @@ export function readProject(directory: string): Project {
       ...modules,
     ],
     env: { ...example, ...environmentOf(own, example) },
-    commented: texts(
-      parsed(envFile, (text) => parseEnv(text.match(/(?<=^# ?)[A-Z]\w* ?=.*/gm)?.join('\n') ?? '')),
-    ),
+    commented: texts(parsed(envFile, (text) => parseEnv(text.match(/(?<=^# ?)[A-Z]\w* ?=.*/gm)?.join('\n') ?? ''))),
     images: services.flatMap(({ image, build }) => (typeof image === 'string' && build === undefined ? [image] : [])),
     port: Number.isInteger(port) ? port : undefined,
     sources: [packageFile, files.find((file) => file === 'go.mod'), envFile, composeFile].filter(
