@@ -47,7 +47,7 @@ const faults: readonly Fault[] = [
   {
     page: 'aedes',
     set: 'qos=2',
-    seed: 8,
+    seed: 17,
     isLong: true,
     says: lost,
     cause: 'aedes stores the PUBREL last',
