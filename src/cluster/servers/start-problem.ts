@@ -7,7 +7,10 @@ import { missingPackageIn } from '../../core/errors.ts';
 import { peerProblemIn } from '../../core/peer-packages.ts';
 import { quoted, type Printed } from '../printed.ts';
 
-/** What Node.js prints for a common mistake, and the advice to give instead. */
+const inOwnDirectory = (file: string): string =>
+  `did not find ${file}. Without "cwd", a program starts in its node's empty directory: for the folder of the definition, add cwd: '.' beside "command"`;
+
+/** What programs print for a common mistake, and the advice to give instead. */
 const mistakes: readonly (readonly [printed: RegExp, advice: (found: string) => string])[] = [
   [
     /Cannot find module '(\/[^']+)'(?! imported from)/,
@@ -23,6 +26,10 @@ const mistakes: readonly (readonly [printed: RegExp, advice: (found: string) => 
     (name) =>
       `can't run ${name}, since Node.js does not run TypeScript within node_modules: copy it out, or use --cluster sim`,
   ],
+  [/^([^/\s]\S*) can't be started: no such file/m, inOwnDirectory],
+  [/can't open file '\/nodes\/[^/]+\/([^']+)'/, inOwnDirectory],
+  [/Could not locate (a Flask application)/, inOwnDirectory],
+  [/Unable to access jarfile ([^/\s]\S*)/, inOwnDirectory],
 ];
 
 /** Null where `text` is not about a missing or outdated package. */
