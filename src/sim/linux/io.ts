@@ -3,7 +3,7 @@
 import { crc32 } from 'node:zlib';
 import { E, ERESTARTSYS, fail, getLong, has, O, POLL, SIG } from './abi.ts';
 import { DiskFile } from './fs/disk-file.ts';
-import { Device } from './fs/devices.ts';
+import { Device, LogPipe } from './fs/devices.ts';
 import type { Blocking, Syscalls, Thread } from './kernel.ts';
 import { SOCK, Socket } from './net/socket.ts';
 import type { OpenFile } from './open-file.ts';
@@ -172,12 +172,12 @@ function* write(thread: Thread, fd: number, vectors: Vectors, offset: number | n
   if (offset !== null && !(thread.files.getOpened(fd) instanceof Device)) seekable(thread.files.get(fd), offset);
   const file = writable(thread, fd);
   if (has(flags, ~RWF.ALL)) return E.EOPNOTSUPP;
+  if (file instanceof DiskFile || file instanceof LogPipe) yield* callStep(thread, file);
   if (!(file instanceof DiskFile)) {
     const put = (bytes: Buffer): number => (file instanceof Socket ? file.send({ bytes }, thread) : file.write(bytes));
     const options = { write: put, mayBlock: !has(flags, RWF.NOWAIT) };
     return yield* writeStream(thread, file, vectors, options);
   }
-  yield* callStep(thread, file);
   const bytes = gather(thread, vectors, 0, totalLength(vectors));
   const appends = has(flags, RWF.APPEND);
   if (appends && offset === null) file.offset = file.size;

@@ -95,13 +95,13 @@ export class Scheduler {
     // The two clocks are rounded separately. That must not make the wall clock step back.
     if (Math.abs(wallOffsetUs - kernel.wallOffsetUs) > 2) kernel.wallOffsetUs = wallOffsetUs;
     kernel.nowNs = Math.max(kernel.nowNs, hostNs);
-    const isTraced = this.#owner.world.tracer !== null;
+    // The scheduler's own alarms are no steps of the call that has woken it.
+    this.#owner.world.causes.follow(undefined);
     while (this.#owner.isAlive) {
       const thread = this.#choose(hostNs);
       if (thread === null) return;
       this.#current = thread;
-      if (isTraced) traced(thread, () => this.#step(thread));
-      else this.#step(thread);
+      traced(thread, () => this.#step(thread));
     }
   }
   /** The thread that runs next; null if other events of the simulation come first. */

@@ -12,7 +12,7 @@ import { signatures } from './syscall-names.ts';
 
 const clientOf = ({ serving }: Thread): string | null => serving?.connection?.client() ?? null;
 
-/** Runs a step of the thread. A native program has no source lines. */
+/** Runs a step of the thread. Holds depend on this, so runs without a trace need it too. */
 export function traced(thread: Thread, action: () => void): void {
   const { tracer, causes } = thread.kernel.owner.world;
   causes.follow(thread.serving?.trail);
@@ -27,7 +27,6 @@ export function traced(thread: Thread, action: () => void): void {
       () => tracer.from([], step),
     );
   }
-  // The scheduler's own timers are no steps of a call.
   causes.follow(undefined);
 }
 
@@ -49,7 +48,7 @@ export function noteWrite(thread: Thread, file: OpenFile): void {
 }
 
 const nameOf = ({ process }: Thread, { name }: OpenFile): string =>
-  relative(pathOfDirectory(process.directory), name) || '.';
+  name.startsWith('/') ? relative(pathOfDirectory(process.directory), name) || '.' : 'the log';
 
 export function traceFile(thread: Thread, what: 'writes' | 'syncs', file: OpenFile): void {
   const { owner, host } = thread.kernel;

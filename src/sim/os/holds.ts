@@ -4,7 +4,7 @@
  *
  * A hold does only what slow hardware could do. A held message delays everything behind it on its connection. A held
  * file operation waits for the disk. A held timer stops its whole process, because an event loop that runs also fires
- * its timers. In a Linux program, a write to a file and the end of a sleep are steps that stop only their thread.
+ * its timers. In a Linux program, a write to a file or the log and the end of a sleep are steps that stop only their thread.
  */
 
 import type { CallHold, CallStep, CallWatch, HeldStep } from '../../cluster/faults.ts';

@@ -53,12 +53,13 @@ describe.runIf(canCompile)('a server in C', () => {
       { moves: ['overtake'] },
     );
     const seen: string[] = [];
-    const { failures } = await simulate(trials, await subjectOf(trials), {
+    const { failures, hash } = await simulate(trials, await subjectOf(trials), {
       trace: 'full',
       onEvent: ({ name }) => seen.push(name),
       onOperation: ({ value }) => seen.push(JSON.stringify(value)),
     });
     expect(failures).toMatchObject([{ check: 'unique-ids', kind: 'duplicate' }]);
+    expect((await simulate(trials, await subjectOf(trials))).hash).toBe(hash);
     expect(seen.join()).toContain('held before the write to log on n1');
     expect(seen.join()).toMatch(/switches to thread \d+, while thread \d+ of process \d+ waits in write\(\)/);
   });
