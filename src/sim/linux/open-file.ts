@@ -114,6 +114,8 @@ export class DescriptorTable {
   readonly #all: (Descriptor | undefined)[] = [];
   /** The soft `RLIMIT_NOFILE`. */
   limit = 20_000;
+  /** No descriptor below it is free. */
+  #firstFree = 0;
 
   copy(): DescriptorTable {
     const copy = new DescriptorTable();
@@ -130,7 +132,8 @@ export class DescriptorTable {
   }
   /** The lowest free descriptor from `least` on. */
   nextFree(least = 0): number {
-    let fd = least;
+    while (this.#all[this.#firstFree] !== undefined) this.#firstFree++;
+    let fd = Math.max(least, this.#firstFree);
     while (this.#all[fd] !== undefined) fd++;
     return fd < this.limit ? fd : fail('EMFILE');
   }
@@ -164,6 +167,7 @@ export class DescriptorTable {
     const file = this.find(fd);
     if (file === undefined) return;
     this.#all[fd] = undefined;
+    this.#firstFree = Math.min(this.#firstFree, fd);
     // Closing any descriptor of a file drops the process's POSIX locks on it.
     if (!has(file.flags, O.PATH)) unlockAll(file.entry, this);
     file.release();

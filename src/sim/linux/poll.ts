@@ -92,7 +92,6 @@ function* counting(
 }
 
 interface Interest {
-  readonly fd: number;
   readonly file: OpenFile;
   /** 0 after a one-shot event. */
   events: number;
@@ -109,6 +108,8 @@ function readyEvents({ file, events, reportedEdges }: Interest): number {
 class Epoll extends OpenFile {
   /** Those that were reported last come last, so that a small buffer starves none. */
   readonly interests = new Set<Interest>();
+  /** The same, by file and descriptor. */
+  readonly byFile = new WeakMap<OpenFile, Map<number, Interest>>();
 
   constructor(kernel: Kernel) {
     super(kernel.newInode(0o600), O.RDWR, 'anon_inode:[eventpoll]');
@@ -176,18 +177,16 @@ export const pollCalls: Syscalls = {
     if (!file.isPollable) return E.EPERM;
     if (file === epoll || operation < EPOLL.CTL_ADD || operation > EPOLL.CTL_MOD) return E.EINVAL;
     if (file instanceof Epoll && file.watches(epoll)) return E.ELOOP;
-    const known = [...epoll.interests].find((one) => one.fd === fd && one.file === file);
+    const byFd = epoll.byFile.get(file) ?? new Map<number, Interest>();
+    const known = byFd.get(fd);
     if (operation === EPOLL.CTL_ADD && known !== undefined) return E.EEXIST;
     const event = operation === EPOLL.CTL_DEL ? null : memory.read(at, epollEventBytes);
     if (operation !== EPOLL.CTL_ADD) epoll.interests.delete(known ?? fail('ENOENT'));
-    if (event !== null)
-      epoll.interests.add({
-        fd,
-        file,
-        events: event.readInt32LE() | POLL.ERR,
-        data: event.subarray(4),
-        reportedEdges: -1,
-      });
+    byFd.delete(fd);
+    if (event === null) return 0;
+    const interest = { file, events: event.readInt32LE() | POLL.ERR, data: event.subarray(4), reportedEdges: -1 };
+    epoll.interests.add(interest);
+    epoll.byFile.set(file, byFd.set(fd, interest));
     return 0;
   },
   epoll_wait: (thread, fd, at, most, ms) => epollWait(thread, fd, at, most, deadlineAfterMs(thread, ms)),
