@@ -30,6 +30,12 @@ const askingAt = (port: number) =>
   );
 const [askRedis, askSentinel] = [askingAt(6379), askingAt(26379)];
 
+/** An error response leaves the connection usable. */
+function asReply(thrown: unknown): unknown {
+  if ((thrown as Error).name !== 'ReplyError') throw thrown;
+  return thrown;
+}
+
 const list = async (redis: Redis, key: string) => (await redis.lrange(key, 0, -1)).map(Number);
 
 export const system = defineSystem({
@@ -55,7 +61,7 @@ sentinel down-after-milliseconds main 1000\nsentinel failover-timeout main 3000\
     ['redis.conf', 'sentinel.conf --sentinel'].map((args) => ({ command: ['redis-server', ...args.split(' ')] })),
   async ready(node) {
     const { index, nodes } = node;
-    const report = String(await askSentinel(node, (one) => one.call('SENTINEL', 'ckquorum', 'main')));
+    const report = String(await askSentinel(node, (one) => one.call('SENTINEL', 'ckquorum', 'main').catch(asReply)));
     if (!report.includes(`${nodes.length} usable`)) throw new Error(report);
     const role = await askRedis(node, (redis) => redis.role());
     if (index > 0 && role[3] !== 'connected') throw new Error('it has no copy of the data yet');
