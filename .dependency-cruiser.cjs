@@ -61,6 +61,13 @@ module.exports = {
       to: { couldNotResolve: true },
     },
     {
+      name: 'lazy-linux-kernel',
+      comment: 'The kernel is loaded when the first Linux program starts, so that other runs pay nothing for it.',
+      severity: 'error',
+      from: { path: '^(src|nemesis|checkers|systems|reports)/', pathNot: sim('linux/(?!(support|usage)\\.ts$)') },
+      to: { path: sim('linux/(?!(support|usage)\\.ts$)'), dynamic: false, dependencyTypesNot: ['type-only'] },
+    },
+    {
       name: 'no-dev-dependency',
       comment: 'What the package runs must be installed with it, or be bundled: packaging/libraries.json lists those.',
       severity: 'error',

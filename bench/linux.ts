@@ -18,6 +18,7 @@ import { subjectOf } from '../src/runner/extensions.ts';
 import { resolveFuzz } from '../src/search/fuzz/campaign-options.ts';
 import { simulate } from '../src/search/fuzz/simulate.ts';
 import { drawFor } from '../src/search/fuzz/strategy.ts';
+import { prepareAgain } from '../src/sim/programs/prepared.ts';
 import type { RunPlan } from '../src/store/plan.ts';
 
 const { values, positionals } = parseArgs({
@@ -83,6 +84,7 @@ for (let seed = asked.firstSeed; total.seeds <= asked.lastSeed - asked.firstSeed
   if (plan === null) continue;
   const subject = await subjectOf(plan);
   const first = values.once ? null : await simulate(plan, subject);
+  if (first !== null) prepareAgain();
   const before = await cpuS();
   const start = { ms: 0 };
   const outcome = await simulate(plan, subject, {

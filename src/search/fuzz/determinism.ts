@@ -28,6 +28,7 @@ export async function runTwice(plan: RunPlan, subject: Subject) {
   const stop = isServerSystem(subject.system) ? watchLeaks((leak) => leaks.push(leak)) : () => undefined;
   try {
     const first = await eventLogOf(plan, subject);
+    if (isServerSystem(subject.system)) (await import('../../sim/programs/prepared.ts')).prepareAgain();
     const second = await eventLogOf(plan, subject);
     return { divergence: compare(first, second), leaks };
   } finally {

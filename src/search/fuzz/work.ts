@@ -31,7 +31,9 @@ export async function runSeed(
   const reached = hasFeedback ? milestones(plan) : undefined;
   const outcome = await simulate(plan, subject, given({ onEvent: reached?.onEvent }));
   const { failures, unknown, hash, events, lastedMs, coverage, history, native } = outcome;
-  const differs = checksExactness && native !== null && (await simulate(plan, subject)).hash !== hash;
+  const isRepeated = checksExactness && native !== null;
+  if (isRepeated) (await import('../../sim/programs/prepared.ts')).prepareAgain();
+  const differs = isRepeated && (await simulate(plan, subject)).hash !== hash;
   const inexact = differs
     ? `two runs of seed ${seed} differ, so failures may not replay: ${native.whyInexact()}`
     : null;

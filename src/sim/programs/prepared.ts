@@ -41,6 +41,17 @@ interface Result extends Omit<Stage, 'key'> {
 /** Null: the command needs a run around it. The one that was used last comes last. */
 const results = new Map<string, Result | null>();
 
+/** The keys of the commands that have run twice in this thread, or are about to. */
+const repeated = new Set<string>();
+
+/** Call it between two runs that must be the same. Otherwise the second would hide a command that is not exact. */
+export function prepareAgain(): void {
+  for (const [key, result] of results) {
+    if (result !== null && !repeated.has(key)) results.delete(key);
+    repeated.add(key);
+  }
+}
+
 const versionsOf = ({ files }: Usage): string =>
   Array.from(files, (path) => attempt(() => statSync(path).mtimeMs, 0)).join();
 
@@ -137,7 +148,7 @@ async function resultOf(simulation: Simulation, request: Request, stages: Readon
   results.delete(key);
   results.set(key, result);
   if (results.size > resultsMax) results.delete(results.keys().next().value as string);
-  return result && { ...result, key };
+  return result && { ...result, key: `${key} ${result.hash}` };
 }
 
 /**
