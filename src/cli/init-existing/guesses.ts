@@ -103,7 +103,11 @@ export function guessNeeds(project: Project): Guess<{ readonly needs: readonly N
   );
   const todo = [
     ...(unnamed.length === 0 ? [] : [`check that the service reads ${unnamed.join(' and ')}`]),
-    ...(other === undefined ? [] : [`the project uses ${other}, for which the simulator has no server`]),
+    ...(other === undefined
+      ? []
+      : [
+          `the project uses ${other}, ${/mysql|mariadb/.test(other) ? 'so add mysql() to "needs"' : 'for which the simulator has no server'}`,
+        ]),
   ].join('; ');
   return {
     value: { needs, env: Object.fromEntries(Object.entries(env).filter(([, value]) => value !== '')) },
