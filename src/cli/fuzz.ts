@@ -61,7 +61,7 @@ export function fuzzCommand(): Command {
     )
     .option('--seeds <range>', 'one run per seed, such as 1..10000 (default: 1..1000)')
     .option('--jobs <count>', 'number of worker threads (default: one per core)', parseCount)
-    .option('--budget <time>', 'start no more runs after this time, such as 90s, 10m or 8h')
+    .option('--budget <time>', 'stop searching after this time, such as 90s, 10m or 8h')
     .option(
       '--mutant <name>',
       `plant a known bug (${clewCommand()} list mutants); all: measure how soon each of them is found`,
@@ -102,7 +102,7 @@ export function fuzzCommand(): Command {
       parseOmission,
     )
     .option('--feedback', 'for a protocol: let half of the runs vary an earlier one that reached a new state')
-    .option('--fail-fast', 'start no more runs after the first failure')
+    .option('--fail-fast', 'stop searching at the first failure')
     .option('--no-shrink', 'do not shrink failures')
     .option('--shrink-budget <s>', 'CPU seconds to shrink each class of failure (default: 60)', parseSeconds)
     .option('--check-determinism', 'run each seed twice and report the first divergence')

@@ -36,13 +36,13 @@ export type Campaign = Awaited<ReturnType<typeof runCampaign>>;
 
 /** On a farm, shrinking starts once a class has this many runs, while other seeds continue. */
 const earlyRuns = 3;
-/** How long an interrupted campaign waits for the runs in progress. */
+/** How long a campaign that has to stop waits for the runs in progress. One run of a large server takes minutes. */
 const graceMs = 5000;
 /** Give up after this many broken runs in a row: the definition is wrong, or this machine lacks something. */
 const hopeless = 20;
 /** Give up sooner if no run has ever finished: a service that does not start takes seconds each time. */
 const hopelessAtFirst = 5;
-/** How often a campaign on a farm checks its budget and reports progress. */
+/** How often a campaign checks its budget, and on a farm reports progress. */
 const tickMs = 1000;
 /** A thread batches results for about this long. A report after each quick run would slow the campaign. */
 const sliceMs = 100;
@@ -83,11 +83,14 @@ export async function runCampaign(
   const workers = withPlans(farm ?? threadsFor(options), proposals);
   const shrink = shrinker({ ...options, lost, workers, runsOf: sum.failed, ...shrunk, onProgress, signal });
   const hurry = new AbortController();
-  signal.addEventListener('abort', () => setTimeout(() => hurry.abort(), graceMs).unref());
-  // Threads always report soon, but a queue may stay silent forever.
+  const stopSoon = (): void => void setTimeout(() => hurry.abort(), graceMs).unref();
+  signal.addEventListener('abort', stopSoon);
   const ticking = setInterval(() => {
-    if (!mayGoOn()) farm?.release();
-    else if (farm !== undefined && sum.runs() < total) reportProgress();
+    if (mayGoOn()) {
+      if (farm !== undefined && sum.runs() < total) reportProgress();
+    } else if (farm !== undefined) farm.release();
+    // Without any run, the campaign would have nothing to say.
+    else if (sum.runs() > 0) stopSoon();
   }, tickMs);
   try {
     reportProgress();
@@ -100,6 +103,7 @@ export async function runCampaign(
       for (const result of ran.results) take(result);
       reportProgress();
     });
+    if (hurry.signal.aborted) workers.abandon?.();
     await lost.attempt(() => sortSeedResults(directory, asked));
     await lost.attempt(() => writeProposed(directory, record(), draw, proposals));
     await writeRecord();

@@ -91,6 +91,7 @@ export const withPlans = (workers: Pool, { planOf }: Pick<Proposals, 'planOf'>):
     return workers.assign({ ...assignment, ...plansOf(seeds, planOf) }, onReport);
   },
   places: () => workers.places(),
+  abandon: () => workers.abandon?.(),
   end: () => workers.end(),
 });
 

@@ -17,6 +17,8 @@ export interface Pool {
   assign(assignment: CampaignAssignment, onReport?: (report: CampaignMessage) => void): Promise<Outcome>;
   /** How many assignments it can do at a time. */
   places(): number;
+  /** Rejects the assignments in progress, so that their workers are free for others. Shrinking needs them. */
+  abandon?(): void;
   /** Ends all workers; what they were doing is lost. */
   end(): Promise<void>;
 }
@@ -26,8 +28,8 @@ export const resourceLimits = { maxYoungGenerationSizeMb: 128 };
 const workerFile = modulePath(import.meta.url, './campaign-thread');
 
 export function pool(asked: CampaignAsked, jobs: number): Pool {
-  const { assign, end } = threads(jobs);
-  return { assign: (assignment, onReport) => assign(asked, assignment, onReport), places: () => jobs, end };
+  const { assign, abandon, end } = threads(jobs);
+  return { assign: (assignment, onReport) => assign(asked, assignment, onReport), places: () => jobs, abandon, end };
 }
 
 /** The most CPU time that one thread works alone. */
@@ -152,6 +154,9 @@ export function threads(jobs: number, timeoutMs = defaultTimeoutMs) {
         worker.off('message', onMessage).off('error', onError).off('exit', onExit);
         give(worker);
       }
+    },
+    abandon(): void {
+      for (const worker of workers) if (!free.includes(worker)) void worker.terminate();
     },
     async end(): Promise<void> {
       ended = true;

@@ -108,6 +108,31 @@ describe('a campaign', () => {
     expect(record.runs).toBeLessThan(1000);
   });
 
+  it('drops a run that outlasts the budget, and leaves it to be resumed', { tags: ['long'] }, async () => {
+    const system = './test/search/fuzz/endless.ts';
+    const draw = await drawFor((await options({ system })).asked);
+    const isEndless = (seed: number): boolean => draw(seed).nodes.length === 5;
+    let seed = 1;
+    while (!isEndless(seed) || isEndless(seed + 1)) seed++;
+    const asked = await options({ system, seeds: `${seed}..${seed + 1}`, jobs: 2 });
+    // The budget is used up once the other run has ended, however slow the machine is.
+    let budgetMs = Infinity;
+    const { record, isComplete } = await runCampaign(
+      {
+        ...asked,
+        get budgetMs() {
+          return budgetMs;
+        },
+      },
+      (progress) => {
+        if (progress.kind === 'runs' && progress.done > 0) budgetMs = 1;
+      },
+      quiet,
+    );
+    expect({ runs: record.runs, isComplete }).toEqual({ runs: 1, isComplete: false });
+    expect(JSON.parse(await bytes('results.jsonl'))).toMatchObject({ seed: seed + 1 });
+  });
+
   it('reports how many runs reached each probe, and which were never reached', { tags: ['long'] }, async () => {
     const { record } = await runCampaign(await options({ seeds: '1..5' }), () => undefined, quiet);
     const won = record.coverage.find(({ probe }) => probe === 'election-won');

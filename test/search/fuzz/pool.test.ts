@@ -24,6 +24,21 @@ it('if shrinking kills its thread, the smallest schedule so far is kept', { time
   }
 });
 
+it('a thread whose assignment is abandoned makes room for the next one', async () => {
+  const { asked } = await resolveFuzz({ system: './test/search/fuzz/endless.ts', nodes: 5 });
+  const workers = threads(1);
+  try {
+    const endless = workers.assign(asked, { kind: 'seeds', seeds: [1] });
+    await new Promise((resolve) => setImmediate(resolve));
+    workers.abandon();
+    await expect(endless).rejects.toThrow('it ended its thread');
+    const next = await workers.assign({ ...asked, nodes: 3 }, { kind: 'seeds', seeds: [2] });
+    expect(next).toMatchObject({ results: [{ seed: 2 }] });
+  } finally {
+    await workers.end();
+  }
+});
+
 it('one thread works alone until it has used twice the CPU time of its first assignment', async () => {
   let cpuMs = 500;
   const all: Pool = {
