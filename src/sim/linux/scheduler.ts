@@ -47,6 +47,15 @@ const preemption = {
 const argumentRegisters = [REG.rdi, REG.rsi, REG.rdx, REG.r10, REG.r8, REG.r9] as const;
 type Arguments = [number, number, number, number, number, number];
 
+function runaway({ name, memory }: Thread): RunError {
+  const address = lastStop.address();
+  const { name: file = '', start = 0, offset = 0 } = memory.mappingAt(address) ?? {};
+  const where = file === '' ? '' : ` at the offset 0x${(address - start + offset).toString(16)} of ${file}`;
+  return new RunError(
+    `its thread "${name}" has computed for 30 s without a system call${where}, and may be counting while it waits for another`,
+  );
+}
+
 export class Scheduler {
   readonly kernel: Kernel;
   readonly #owner: Process;
@@ -185,6 +194,7 @@ export class Scheduler {
     else if (reason === stopReasons.stepped) this.#preempt(thread);
     else if (reason === stopReasons.pollsClock) this.#backOff(thread);
     else if (reason === stopReasons.spins) this.#delay(thread, syscallNs * 2 ** backoffMax);
+    else if (reason === stopReasons.runaway) throw runaway(thread);
     else this.#fault(thread, reason);
   }
   /** Advances the clock, and adds the stop to the hash of the run. */

@@ -246,9 +246,5 @@ export class Stub {
     windowsPid = hasWindows ? this.#pid : null;
     if (lastStop.reason() === stopReasons.failed)
       throw new RunError(`the real system call ${lastStop.address()} has failed with errno ${-lastStop.code()}`);
-    if (lastStop.reason() === stopReasons.runaway)
-      throw new RunError(
-        'one of its threads has computed for 30 s without a system call, and may be counting while it waits for another',
-      );
   }
 }

@@ -8,7 +8,8 @@ import { attempt } from '../../../src/core/errors.ts';
 import { stubFile, whyNoLinux } from '../../../src/sim/linux/support.ts';
 import { signatures } from '../../../src/sim/linux/syscall-names.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
-import { canSimulate } from './compile.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+import { canCompile, canSimulate, compile } from './compile.ts';
 import { simulated } from './simulated.ts';
 
 it('the stub was built from its present source; otherwise run build.sh', () => {
@@ -23,6 +24,13 @@ it('every handler has the name of a system call', () => {
 
 it('another platform gets one line that says what to do instead', () => {
   expect(whyNoLinux('darwin', 'arm64')).toMatch(/^[^\n]*darwin on arm64: use such a machine, or --cluster docker$/);
+});
+
+const folder = temporaryFolder('linux-stub');
+
+it.runIf(canCompile)('a thread that counts in a loop with `pause` lets the others run', async () => {
+  const program = compile(join(import.meta.dirname, 'programs/counting-spin.c'), folder);
+  expect(await simulated([program])).toMatchObject({ how: 'code 0', lines: ['done'] });
 });
 
 const read = (path: string): string => attempt(() => readFileSync(path, 'latin1'), '');

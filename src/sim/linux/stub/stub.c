@@ -40,6 +40,7 @@ struct slot { greg_t registers[NGREG]; long fs_base, padding[8]; char xsave[1638
 #define BUFFER_WINDOW 3072
 #define TICK_US 10000
 #define TICKS_MAX 3000
+#define PAUSE_TICKS 9
 #define CYCLE_MAX 500
 #define PROBE_STEPS (3 * CYCLE_MAX)
 
@@ -252,6 +253,8 @@ static int emulate(greg_t *registers) {
  * Spin loops. A thread that makes no system call for a tick is single-stepped. If its registers go through one cycle
  * three times, it is waiting for another thread. It then stops in the state of the cycle with the smallest hash, which
  * does not depend on when the tick came. One repeated state proves nothing: a loop may keep its counter in memory.
+ * A loop that counts its rounds never repeats a state. If it has the instruction `pause` and lasts much longer than any
+ * bounded spin, it stops there. Its count is then not exact, which matters only if the program uses it.
  */
 static struct { long left, stops_at_tick, ticks; unsigned long states[2 * PROBE_STEPS], smallest; } probe;
 static unsigned long hash_of(const ucontext_t *context) {
@@ -271,6 +274,8 @@ static int is_cyclic(int count) {
   return 0;
 }
 static int is_spinning(const ucontext_t *context) {
+  const unsigned char *code = (void *)context->uc_mcontext.gregs[REG_RIP];
+  if (probe.ticks >= PAUSE_TICKS && code[0] == 0xf3 && code[1] == 0x90) return 1;
   long step = 2 * PROBE_STEPS - probe.left--;
   unsigned long state = probe.states[step] = hash_of(context);
   if (step == 0 || (step < PROBE_STEPS && state < probe.smallest)) probe.smallest = state;
