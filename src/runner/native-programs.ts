@@ -1,5 +1,6 @@
 /** What runs with native Linux programs say beyond their verdict, and which of their plans may be replayed. */
 
+import { existsSync } from 'node:fs';
 import type { Verdict } from '../../checkers/verdict.ts';
 import type { Json, SystemFace } from '../../systems/protocol.ts';
 import { isServerSystem } from '../../systems/server.ts';
@@ -38,7 +39,10 @@ export function noteUnsupported(verdicts: Record<string, Verdict>, usage: Native
 
 /** Says why a replay may differ from the recorded run; null if both had the same files and processor. */
 export function installationChange(recorded: Installation, now: Installation): string | null {
-  const changed = Object.keys(now.files).filter((path) => recorded.files[path] !== now.files[path]);
+  const changed = [
+    ...Object.keys(now.files).filter((path) => recorded.files[path] !== now.files[path]),
+    ...Object.keys(recorded.files).filter((path) => !(path in now.files) && !existsSync(path)),
+  ];
   const [before, after] = [recorded.features.split(' '), now.features.split(' ')];
   const features = [...before, ...after].filter((name) => before.includes(name) !== after.includes(name));
   const differences = [

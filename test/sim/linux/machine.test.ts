@@ -63,6 +63,8 @@ describe.runIf(canSimulate)('a simulated Linux program', () => {
     };
     const [recorded, later] = [await record('one'), await record('another')];
     expect(installationChange(recorded, recorded)).toBeNull();
+    const files = { ...later.files, '/no/such/file': '0' };
+    expect(installationChange({ ...later, files }, later)).toContain('other files (/no/such/file)');
     expect(installationChange(recorded, later)).toContain(`other files (${join(folder, 'input')})`);
     expect(installationChange({ ...later, features: `${later.features} amx_new` }, later)).toContain(
       'features (amx_new)',
