@@ -5,7 +5,7 @@
 
 import { relative } from 'node:path';
 import type { CallStep } from '../../cluster/faults.ts';
-import type { Kernel, Thread, Wait, Wakeup } from './kernel.ts';
+import type { Thread, Wait, Wakeup } from './kernel.ts';
 import { pathOfDirectory } from './fs/parents.ts';
 import type { OpenFile } from './open-file.ts';
 import { signatures } from './syscall-names.ts';
@@ -59,7 +59,6 @@ export function traceFile(thread: Thread, what: 'writes' | 'syncs', file: OpenFi
 class LastServer {
   /** The thread that has last worked on a request without a reply. */
   thread: Thread | null = null;
-  constructor(_kernel: Kernel) {}
 }
 
 /** Records that the thread works for its client while another is in the middle of a request. Reports parse the text. */
