@@ -17,7 +17,8 @@ export interface Switch {
 const pattern = /^switches to thread \d+, while thread (\d+) of (.+) ((?:is preempted after|waits in) \w+\(\))$/;
 
 export function switchOf(action: Action): Switch | null {
-  const [, thread, client = '', state = ''] = (action.kind === 'touches' && pattern.exec(action.whole)) || [];
+  if (action.kind !== 'touches') return null;
+  const [, thread, client = '', state = ''] = pattern.exec(action.whole) ?? [];
   return thread === undefined ? null : { action, client, thread, state };
 }
 
