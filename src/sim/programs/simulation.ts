@@ -40,13 +40,9 @@ export type Simulation = ReturnType<typeof makeSimulation>;
 
 const clientsName = 'clients';
 
-export function makeSimulation({
-  nodes,
-  seed,
-  deployment,
-  simulator = {},
-  onStep,
-}: Pick<ServicePlatformOptions, 'nodes' | 'seed' | 'deployment' | 'simulator' | 'onStep'>) {
+export type SimulationOptions = Pick<ServicePlatformOptions, 'nodes' | 'seed' | 'deployment' | 'simulator' | 'onStep'>;
+
+export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep }: SimulationOptions) {
   const { system, module } = deployment;
   const { needs = {} } = system;
   const knobs = withDefaults(simulator);

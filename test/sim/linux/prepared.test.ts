@@ -18,7 +18,9 @@ async function run(seed: number, settings: RunPlan['settings'] = {}) {
   };
   const printed: Record<string, string[]> = { keeper1: [], reader1: [] };
   const { hash } = await simulate(plan, await subjectOf(plan), {
-    onEvent: ({ node, kind, name }) => void (kind === 'log' && printed[node]?.push(name)),
+    onEvent: ({ node, kind, name }) => {
+      if (kind === 'log') printed[node]?.push(name);
+    },
   });
   return { hash, printed };
 }
