@@ -76,7 +76,7 @@ export function drawTrials(options: SwarmOptions, seed: number): RunPlan | null 
   );
   const faults = Object.fromEntries([...machinesOf(long).map((node) => [node, kinds] as const), ...ofNeeds]);
   const trials: Trials = {
-    count,
+    count: seed === 1 && isModelFree(options.system.promises) ? swarm.trials.countOfFirst : count,
     violations: seed > every ? violations : 1,
     moves: kinds.length === 0 ? ['together'] : drawMoves(seed, theme),
     faults,

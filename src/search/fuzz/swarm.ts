@@ -53,6 +53,8 @@ export const swarm = {
     themes: ['races', 'all', 'recovery', 'crashes', 'races', 'recovery', 'some', 'some'],
     /** Trials in a run. */
     count: 60,
+    /** Without a model, trials are judged only after their run, so the first run is short: it tries the likeliest races. */
+    countOfFirst: 15,
     /** Trials with a violation after which a run ends. The first `every` seeds end at one, to report it soon. */
     violations: 8,
     /** A run has no faults, so that an error response is a finding. */
