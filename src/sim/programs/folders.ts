@@ -1,13 +1,20 @@
 /** Chooses the working directories of a node's programs. */
 
-import { existsSync } from 'node:fs';
-import { dirname, isAbsolute, resolve, sep } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import type { Settings } from '../../../systems/protocol.ts';
 import type { Program, ServerSystem } from '../../../systems/server.ts';
 import { goRunOf } from '../../cluster/go/command.ts';
 import { envFilesIn, preloadsIn, withPaths } from '../nodejs/node-options.ts';
 import { packageOf } from '../nodejs/packages.ts';
 import { isClews, programsOfNodes, scriptOf } from './scripts.ts';
+
+/** Whether the script lies in a node_modules of the folder or above it, which may be a link to any other place. */
+function isInstalledFor(script: string, folder: string): boolean {
+  const modules = join(folder, 'node_modules');
+  if (existsSync(modules) && script.startsWith(realpathSync(modules) + sep)) return true;
+  return folder !== dirname(folder) && isInstalledFor(script, dirname(folder));
+}
 
 /**
  * The package that a script belongs to. For an installed program, such as `node_modules/next/dist/bin/next`, it is the
@@ -16,7 +23,8 @@ import { isClews, programsOfNodes, scriptOf } from './scripts.ts';
 function projectOf(script: string, module: string): string {
   const owner = packageOf(script.replace(/[\\/]node_modules[\\/].*/, '/package.json'));
   const own = packageOf(module);
-  return script.includes(`${sep}node_modules${sep}`) && own.startsWith(owner + sep) ? own : owner;
+  const isShared = own.startsWith(owner + sep) || isInstalledFor(script, own);
+  return script.includes(`${sep}node_modules${sep}`) && isShared ? own : owner;
 }
 
 /**

@@ -2,7 +2,7 @@
 
 // @module-tag long
 
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { stoodIn } from '../../../reports/run/remarks.ts';
 import { makeAddon } from '../../../src/sim/nodejs/addons/sqlite3.ts';
+import { placed } from '../../../src/sim/programs/folders.ts';
 import { real, simulated } from './programs.ts';
 
 const at = (name: string): string => fileURLToPath(new URL(`./addons/${name}.cjs`, import.meta.url));
@@ -41,12 +42,13 @@ it('databases survive a killed process, and its open transaction does not', asyn
 });
 
 it('a package behind a linked node_modules finds its files, and needs no file of an addon that is replaced', async () => {
-  const root = mkdtempSync(join(tmpdir(), 'clew-linked-'));
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'clew-linked-')));
   const files = {
     'app/package.json': '{}',
     'app/main.js': `console.log(require('bcrypt'))`,
     'shared/node_modules/bcrypt/hash.txt': '$2b$07$',
-    'shared/node_modules/bcrypt/index.js': `module.exports = require(__dirname + '/build/never-built.node')
+    'shared/node_modules/bcrypt/index.js': `const libc = require('child_process').execSync('getconf GNU_LIBC_VERSION');
+      module.exports = require(__dirname + '/build/' + /^glibc/.exec(libc)[0] + '/never-built.node')
       .get_rounds(require('fs').readFileSync(__dirname + '/hash.txt', 'utf8'))`,
   };
   try {
@@ -59,6 +61,8 @@ it('a package behind a linked node_modules finds its files, and needs no file of
     symlinkSync(bcryptjs, join(root, 'shared/node_modules/bcryptjs'));
     const { lines } = await simulated(join(root, 'app/main.js'));
     expect(lines.filter((line) => !isTold(line))).toEqual(['7']);
+    const tool = { command: ['node', join(root, 'shared/node_modules/bcrypt/index.js')] };
+    expect(placed(tool, join(root, 'app/app.clew.ts'), true).cwd).toBe(join(root, 'app'));
   } finally {
     rmSync(root, { recursive: true });
   }

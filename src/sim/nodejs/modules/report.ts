@@ -30,6 +30,9 @@ function platform(): Report {
   return ofNode;
 }
 
+/** Undefined on a machine without glibc. */
+export const glibcVersion = (): string | undefined => platform().header['glibcVersionRuntime'] as string | undefined;
+
 export function reportOf(process: Process): object {
   const { host, command, pid } = process;
   const osValue = (name: string): unknown => (os[name] as () => unknown)();

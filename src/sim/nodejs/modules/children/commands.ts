@@ -9,6 +9,7 @@ import { asNode } from '../../command-lines.ts';
 import { unguarded } from '../../../os/isolation/fence.ts';
 import type { Process } from '../../../os/process.ts';
 import { os as simulatedOs } from '../os.ts';
+import { glibcVersion } from '../report.ts';
 import { expanded, stepsIn, type Step } from './shell.ts';
 
 export interface Invocation {
@@ -54,8 +55,12 @@ const uname: Command = ([option = '-s', ...more], _invocation, { host }) => {
   return text === undefined || more.length > 0 ? null : line(text);
 };
 
+/** Packages ask for this to choose the file of their addon. Any version will do for an addon that is never loaded. */
+const getconf: Command = (given) =>
+  given.join(' ') === 'GNU_LIBC_VERSION' ? line(`glibc ${glibcVersion() ?? '2.28'}`) : null;
+
 const commands: Readonly<Record<string, Command>> = {
-  ...{ cat, uname },
+  ...{ cat, getconf, uname },
   echo: (given) =>
     given[0] === '-n'
       ? { stdout: given.slice(1).join(' ') }
