@@ -57,6 +57,17 @@ const partText = (value: Json | undefined): string =>
       ? `a list of ${count(value.length, 'element')}`
       : shorten(valueText(value), briefMax);
 
+/** Two long texts, such as pages, from the word in which they begin to differ. Words with digits may be ids or tokens. */
+export function whereTheyDiffer(one: Json | undefined, other: Json | undefined): readonly (Json | undefined)[] {
+  if (typeof one !== 'string' || typeof other !== 'string' || Math.min(one.length, other.length) <= briefMax)
+    return [one, other];
+  const [these = [], those = []] = [one, other].map((text) => text.split(/\s+|(?<=>)/).filter(Boolean));
+  const isNoise = (word: string, i: number): boolean => /\d/.test(word) && /\d/.test(those[i] ?? '');
+  const at = these.findIndex((word, i) => word !== those[i] && !isNoise(word, i));
+  const from = at < 0 && these.length < those.length ? these.length : at;
+  return from <= 0 ? [one, other] : [these, those].map((all) => `…${all.slice(from).join(' ')}`);
+}
+
 /** `left() returned 1, but 0 one at a time`. */
 function differenceText({ nearest: { order, execution, at, differences } }: Violation): string {
   const call = order[at] as TrialCall;
@@ -69,10 +80,11 @@ function differenceText({ nearest: { order, execution, at, differences } }: Viol
     return `${nameOf(call)} ${text(call.response)}, but one at a time it ${text(expected)}`;
   }
   const part = first.path.slice(familyOf(call.f).length).replace(/^\./, '').trim();
-  const returned = `${nameOf(call)} returned ${partText(first.one)}${part === '' ? '' : ` as ${part}`}`;
+  const [actual, sequential] = whereTheyDiffer(first.one, first.other);
+  const returned = `${nameOf(call)} returned ${partText(actual)}${part === '' ? '' : ` as ${part}`}`;
   return first.one === first.other
     ? `${returned}, which does not fit the ids of other responses`
-    : `${returned}, but ${partText(first.other)} one at a time`;
+    : `${returned}, but ${partText(sequential)} one at a time`;
 }
 
 /** The operation that most likely has the bug. */

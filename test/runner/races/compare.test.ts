@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/core/json.ts';
 import { Comparison, learn, type Noise } from '../../../src/runner/races/compare.ts';
+import { whereTheyDiffer } from '../../../src/runner/races/findings.ts';
 
 const [a, b, c] = ['a', 'b', 'c'].map((digit) => `${digit.repeat(8)}-0000-4000-8000-000000000000`) as [
   string,
@@ -71,4 +72,12 @@ it('a learnt rule covers only its own path, and is listed when it is used', () =
   expect(paths(comparison(noise), page('asd', 57, 2), page('fgh', 60, 2))).toEqual([]);
   expect(Object.fromEntries(noise.used)).toEqual({ 'f.code': 'id', 'f.ttl': 'value', 'f.html after "value"': 'value' });
   expect(paths(comparison(noise), page('asd', 57, 2), page('fgh', 60, 1))).toEqual(['f.html after "b"']);
+});
+
+it('two pages are quoted from where they differ, not from their tokens', () => {
+  const page = (token: string, text: string) => `<!DOCTYPE html><meta name="csrf" content="${token}"><main><p>${text}</p></main>`;
+  expect(whereTheyDiffer(page('k1', 'Welcome'), page('k2', 'Email is taken'))).toEqual([
+    '…Welcome</p> </main>',
+    '…Email is taken</p> </main>',
+  ]);
 });
