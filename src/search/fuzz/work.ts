@@ -33,7 +33,7 @@ export async function runSeed(
   const { failures, unknown, hash, events, lastedMs, coverage, history, native } = outcome;
   const isRepeated = checksExactness && native !== null;
   if (isRepeated) (await import('../../sim/programs/prepared.ts')).prepareAgain();
-  const differs = isRepeated && (await simulate(plan, subject)).hash !== hash;
+  const differs = isRepeated && (await simulate(plan, subject, { races: 'skip' })).hash !== hash;
   const inexact = differs
     ? `two runs of seed ${seed} differ, so failures may not replay: ${native.whyInexact()}`
     : null;

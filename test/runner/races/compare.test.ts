@@ -75,7 +75,8 @@ it('a learnt rule covers only its own path, and is listed when it is used', () =
 });
 
 it('two pages are quoted from where they differ, not from their tokens', () => {
-  const page = (token: string, text: string) => `<!DOCTYPE html><meta name="csrf" content="${token}"><main><p>${text}</p></main>`;
+  const page = (token: string, text: string) =>
+    `<!DOCTYPE html><meta name="csrf" content="${token}"><main><p>${text}</p></main>`;
   expect(whereTheyDiffer(page('k1', 'Welcome'), page('k2', 'Email is taken'))).toEqual([
     '…Welcome</p> </main>',
     '…Email is taken</p> </main>',

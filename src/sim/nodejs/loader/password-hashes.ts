@@ -10,14 +10,17 @@ const globalName = 'clew.passwordHashes';
 
 const randomSalt = /\brandom(?:Bytes)?\(BCRYPT_SALT_LEN\)/;
 const header = 'function _crypt(b, salt, rounds, callback, progressCallback) {';
-/** On one line, so that stack traces keep their line numbers. The callback's timing does not depend on the cache. */
+/**
+ * On one line, so that stack traces keep their line numbers. The callback's timing does not depend on the cache: the
+ * computation gets a clock of its own, since many readings of the simulated one take virtual time.
+ */
 const remembering = `${header}
   var known = globalThis[Symbol.for('${globalName}')], key = [rounds, salt, '', b].join();
   try { if (!known.has(key)) known.set(key, _computeCrypt(b, salt, rounds)); }
   catch (error) { if (!callback) throw error; return void nextTick(callback.bind(this, error)); }
   if (!callback) return known.get(key);
   nextTick(callback.bind(this, null, known.get(key)));
-} ${header.replace('_crypt', '_computeCrypt')}`.replaceAll('\n', ' ');
+} ${header.replace('_crypt', '_computeCrypt')} var Date = { now: () => 0 };`.replaceAll('\n', ' ');
 
 const edited = new Map<string, string>();
 
