@@ -11,7 +11,7 @@ it('a hash that is computed for the first time does not read the clock', () => {
   const path = require.resolve('bcryptjs');
   let readings = 0;
   const module = { exports: {} };
-  const scope = { module, exports: module.exports, require, Date: { now: () => readings++ } };
+  const scope = { module, exports: module.exports, require, setTimeout, Date: { now: () => readings++ } };
   runInNewContext(rememberingHashes(path, readFileSync(path, 'utf8'), scope), scope);
   const { hashSync } = module.exports as { readonly hashSync: (text: string, cost: number) => string };
   const first = hashSync('a password that no other test has', 4);
