@@ -8,7 +8,7 @@ on:
         description: How long each run goes on, in seconds
         default: '600'
       budget:
-        description: How long each campaign begins new runs
+        description: How long each campaign searches
         default: 30m
 permissions:
   contents: read
@@ -114,6 +114,31 @@ jobs:
           name: known-bugs
           path: known-bugs/
           retention-days: 30
+  # A failure here is a false alarm, or a bug that the fixed example still has.
+  fixed-examples:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: sudo apt-get update && sudo apt-get install -y redis-server
+      - run: |
+          code=0
+          for definition in examples/services/*.clew.ts examples/go/*/*.clew.ts; do
+            npx clew fuzz "./$definition" --set fixed=true --budget 4m || code=1
+          done
+          npx clew fuzz etcd --budget 15m || code=1
+          exit "$code"
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: fixed-examples
+          path: store/
+          retention-days: 14
   # The anomalies that others have published about real servers, and their safe settings: bench/published.
   published:
     runs-on: ubuntu-24.04
