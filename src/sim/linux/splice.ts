@@ -92,7 +92,7 @@ export const spliceCalls: Syscalls = {
     const target: End = [writable(thread, to), toAt];
     if (has(target[0].flags, O.APPEND)) return E.EBADF;
     const [start, targetStart] = [offsetOf(thread, source), offsetOf(thread, target)];
-    const length = Math.min(count < 0 ? Infinity : count, Math.max(0, (source[0] as DiskFile).size - start));
+    const length = Math.min(count < 0 ? Infinity : count, Math.max(0, seekable(source[0], start).size - start));
     if (source[0].entry === target[0].entry && Math.abs(start - targetStart) < length) return E.EINVAL;
     return move(thread, source, target, length);
   },

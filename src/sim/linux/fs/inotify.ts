@@ -106,7 +106,9 @@ export class Watches {
     if (this.instances.size === 0) return action();
     const { disk } = this.#kernel.host;
     const changes: NameChange[] = [];
-    const stop = disk.watch((change) => void (change.kind === 'name' && changes.push(change)));
+    const stop = disk.watch((change) => {
+      if (change.kind === 'name') changes.push(change);
+    });
     try {
       return action();
     } finally {
