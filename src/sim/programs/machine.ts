@@ -3,13 +3,14 @@
 import { join } from 'node:path';
 import type { Program } from '../../../systems/server.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
-import type { Origin } from '../../cluster/cluster.ts';
+import { fileEvent, type Origin } from '../../cluster/cluster.ts';
 import type { AssertionSource, Listener, ServerMachine } from '../../cluster/machines/platform.ts';
 import { keptLines } from '../../cluster/printed.ts';
 import { choose } from '../engine/prng.ts';
 import { sidecarServer } from './sidecar.ts';
 import { assertionsDevice, listenToAssertions } from '../os/fs/assertions-device.ts';
 import type { SimulatedHost } from '../os/host.ts';
+import { lossesOf } from '../trace/power-cut.ts';
 import { launchOf } from './kinds.ts';
 import type { Launch } from './launch.ts';
 import type { Parent } from '../os/process.ts';
@@ -19,6 +20,12 @@ import type { Simulation } from './simulation.ts';
 
 /** Applies a fault, and adds it to the run's hash. */
 export type Act = (name: string, detail: unknown, action: () => void) => Promise<void>;
+
+/** In a run with a full trace, it also records what the files have lost. */
+function cutPower({ world }: Simulation, host: SimulatedHost, directory: string, { tell }: Listener): void {
+  if (world.tracer === null) host.losePower();
+  else for (const name of lossesOf(host.disk, directory, host.losePower)) tell?.(host.name, { kind: fileEvent, name });
+}
 
 export function serverMachine(
   simulation: Simulation,
@@ -74,7 +81,7 @@ export function serverMachine(
     resume: () => act('resume', name, host.resume),
     sync: async () => disk.syncAll(),
     async losePower() {
-      await act('power', name, host.losePower);
+      await act('power', name, () => cutPower(simulation, host, directory, listener));
       return true;
     },
     empty: () =>

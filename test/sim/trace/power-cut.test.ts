@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { makeDisk, type Disk } from '../../../src/sim/os/fs/disk.ts';
+import type { File } from '../../../src/sim/os/fs/entries.ts';
+import { lossesOf } from '../../../src/sim/trace/power-cut.ts';
+
+/** The losses of a disk that had a synced `/data/log` of three pages before `act`. Nothing unsynced survives. */
+function losses(act: (disk: Disk, log: File) => unknown): readonly string[] {
+  const disk = makeDisk({
+    ...{ os: { revision: 2, syncScope: 'journal' }, shown: [], takesUs: () => 0, nowMs: () => 0, nowUs: () => 0 },
+    ...{ isFull: () => false, onWrite: () => undefined, onSync: () => null },
+  });
+  disk.mkdir('/data');
+  const log = disk.create('/data/log', 0o644);
+  disk.write(log, Buffer.alloc(3 * 4096, 'a'), 0);
+  disk.syncAll();
+  act(disk, log);
+  return lossesOf(disk, '/data', () => disk.losePower({ share: 0, isTorn: false, draw: () => 0 }));
+}
+
+const text = Buffer.from('new');
+
+it('names the bytes and pages that a power cut loses', () => {
+  expect(losses((disk, log) => disk.write(log, text, log.size))).toEqual(['loses the last 3 unsynced bytes of log']);
+  expect(losses((disk, log) => disk.write(log, text, 4095))).toEqual(['loses unsynced writes to pages 0, 1 of log']);
+  expect(losses((disk, log) => disk.truncate(log, 1))).toEqual(['loses the unsynced truncation of log']);
+});
+
+it('names nothing that was synced', () => {
+  const appendAndSync = (disk: Disk, log: File): void => {
+    disk.write(log, text, log.size);
+    disk.sync(log);
+  };
+  expect(losses(appendAndSync)).toEqual([]);
+});
+
+it('tells an empty file from a lost name', () => {
+  const create = (disk: Disk): void => {
+    const file = disk.create('/other', 0o644);
+    disk.sync(file);
+    disk.write(file, text, 0);
+    disk.rename('/data/log', '/data/old');
+  };
+  expect(losses(create)).toEqual([
+    'loses the unsynced creation or rename of old',
+    'loses all 3 unsynced bytes of /other',
+  ]);
+});
+
+it('counts the files that it does not list', () => {
+  const lines = losses((disk) => Array.from('abcde', (name) => disk.create(`/data/${name}`, 0o644)));
+  expect(lines.slice(2)).toEqual(['loses the unsynced creation or rename of c', 'loses unsynced changes of 2 more files']);
+});
