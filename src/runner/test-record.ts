@@ -104,7 +104,7 @@ function promiseOf({ settings }: RunPlan, { system, workload }: Subject): Pick<T
       : (promises.promise as unknown) === undefined
         ? isModelFree(promises)
           ? 'its own responses, one call at a time'
-          : 'its sentences'
+          : 'the statements of its definition'
         : `its class, ${promises.holds ?? 'one at a time'}`;
   return { promise: { model, words, source } };
 }
