@@ -102,6 +102,18 @@ function requestsOpenAt(earlier: readonly Action[], node: string): ReadonlySet<n
   return new Set(came.flatMap(({ request }) => (request === null || answered.has(request) ? [] : [request])));
 }
 
+/**
+ * Where the rows begin for a node that failed with no request open. If it had none since its restart, it may have failed
+ * on what it found on its disk, so they begin where it went down before.
+ */
+function beginningOfFailure(earlier: readonly Action[], node: string | undefined): number {
+  const own = earlier.filter((action) => action.node === node);
+  const begun = own.findLastIndex(({ kind }) => kind === 'starts');
+  const isStarting = begun >= 0 && own.slice(begun).every(({ kind }) => kind !== 'gets');
+  const down = isStarting ? own.slice(0, begun).findLast(({ kind }) => kind === 'ends') : undefined;
+  return (down ?? own.at(-1))?.at.ns ?? 0;
+}
+
 /** The resource that a request changes: `/shows/show0` for `POST /shows/show0/bookings`. */
 const changedBy = ({ whole }: Action): string | null =>
   /^(?:POST|PUT|PATCH|DELETE) (\/[^/ ]+\/[^/ ]+)/.exec(whole)?.[1] ?? null;
@@ -154,7 +166,7 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
   const lost = lostIn(shownBy);
   const nodes = new Set(own.flatMap(({ kind, node, other }) => (kind === 'asks' ? [node, other] : [node])));
   if (broken !== undefined) nodes.add(broken);
-  const fromNs = own[0]?.at.ns ?? earlier.findLast(({ node }) => node === broken)?.at.ns ?? 0;
+  const fromNs = own[0]?.at.ns ?? beginningOfFailure(earlier, broken);
   const isOfKey = shownBy.flatMap(({ invocation: { key } }) => (key === undefined ? [] : [naming(key)]));
   const hasAsked = own.some(({ kind }) => kind === 'asks');
   /** A library may queue requests until it is connected. Then their client is unknown, and only the key shows that they belong here. */
@@ -186,7 +198,7 @@ function withoutRepeats(actions: readonly Action[]): readonly Action[] {
   const gone = new Set<string>();
   return actions.filter(({ kind, client, node, whole, origin }, i) => {
     if (client !== null) gone.clear();
-    if (kind === 'ends') return !gone.has(node) && gone.add(node);
+    if (kind === 'ends') return i === actions.length - 1 || (!gone.has(node) && gone.add(node));
     if (kind === 'starts') {
       const next = actions
         .slice(i + 1)

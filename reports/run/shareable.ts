@@ -12,10 +12,10 @@ import type { CheckedHistory } from './subject.ts';
 const clewDirectory = fileURLToPath(new URL('../..', import.meta.url)).replace(/[\\/]$/, '');
 
 /** Matches the directories before `file.ts:12` in stack traces. The run may come from another machine. */
-const foldersInStackTrace = /(?<![\w./:])(?:file:\/\/)?\/(?:[^\s"'()\\/:]+\/)+(?=[^\s"'()\\/:]+:\d)/g;
+const foldersInStackTrace = /(?<![\w./:])(?:file:\/\/|[…~])?\/(?:[^\s"'()\\/:]+\/)+(?=[^\s"'()\\/:]+:\d)/g;
 
 /** Of these directories, only a package's are kept: `client.js:694` alone does not say whose file it is. */
-const packageIn = (folders: string): string => /^.*(\/node_modules\/.*)/.exec(folders)?.[1] ?? '';
+const packageIn = (folders: string): string => /^.*\/(node_modules\/.*)/.exec(folders)?.[1] ?? '';
 
 const literally = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 
@@ -39,10 +39,7 @@ function relativePaths(directory: string): (text: string) => string {
       .reduce((shown, { pattern, inside, itself }) => {
         return shown.replace(pattern, (_, slash: string | undefined) => (slash === undefined ? itself : inside));
       }, text)
-      .replace(foldersInStackTrace, (folders, at: number, whole: string) => {
-        const followsPlace = /[…~]/.test(whole[at - 1] ?? '');
-        return packageIn(folders).slice(followsPlace ? 0 : 1);
-      });
+      .replace(foldersInStackTrace, packageIn);
   };
 }
 

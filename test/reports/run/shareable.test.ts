@@ -63,8 +63,7 @@ describe('a shared report', () => {
   it('keeps the name of a package that is installed outside the project', async () => {
     const frame = (place: string): string => `at ${place}/node_modules/a/node_modules/pg/lib/client.js:694:17`;
     const page = await renderReport({ ...sampleRun(), notes: ['/srv/app', join(tmpdir(), 'app')].map(frame) });
-    expect(page).toContain('at node_modules/pg/lib/client.js:694:17');
-    expect(page).toContain('at …/node_modules/pg/lib/client.js:694:17');
+    expect(page.split('at node_modules/pg/lib/client.js:694:17')).toHaveLength(3);
   });
 
   it('has commands that find a run outside of the project, and do not name the user', async () => {
