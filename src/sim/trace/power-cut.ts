@@ -31,7 +31,8 @@ function describeLoss(name: string, before: Buffer, after: Buffer): string | nul
   return parts.length === 0 ? null : `loses ${parts.join(' and ')} of ${name}`;
 }
 
-const listOf = (pages: readonly number[]): string => [...pages.slice(0, 5), ...(pages.length > 5 ? ['…'] : [])].join(', ');
+const listOf = (pages: readonly number[]): string =>
+  [...pages.slice(0, 5), ...(pages.length > 5 ? ['…'] : [])].join(', ');
 
 /**
  * Runs `cut`, and returns a line for each file that it has changed, such as `loses all 57 unsynced bytes of log`. Names

@@ -48,5 +48,8 @@ it('tells an empty file from a lost name', () => {
 
 it('counts the files that it does not list', () => {
   const lines = losses((disk) => Array.from('abcde', (name) => disk.create(`/data/${name}`, 0o644)));
-  expect(lines.slice(2)).toEqual(['loses the unsynced creation or rename of c', 'loses unsynced changes of 2 more files']);
+  expect(lines.slice(2)).toEqual([
+    'loses the unsynced creation or rename of c',
+    'loses unsynced changes of 2 more files',
+  ]);
 });

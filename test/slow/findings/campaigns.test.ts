@@ -19,6 +19,8 @@ interface Fault {
   readonly seed: number;
   /** The seed is one of a campaign without trials. */
   readonly isLong?: true;
+  /** The program is in Rust, and has to be built first. */
+  readonly needsCargo?: true;
   readonly says: RegExp;
   /** Without it the seed does not say so. Absent for packages that the test can't patch. */
   readonly cause?: Cause;
@@ -95,13 +97,25 @@ const faults: readonly Fault[] = [
     cause: 'proper-lockfile removes a lock that it has seen earlier',
   },
   { page: 'buntdb', seed: 7, says: /a transaction is there as a whole/ },
+  { page: 'rosedb', seed: 2, says: /read \w+ = absent/ },
+  { page: 'nutsdb', seed: 2, says: /read \w+ = absent/ },
+  { page: 'jammdb', seed: 7, needsCargo: true, says: /Did not find freelist page/ },
+  {
+    page: 'graphile-worker',
+    seed: 2,
+    says: /crashed: .*(?:ECONNRESET|Connection terminated)/,
+    cause: 'graphile-worker leaves a promise unhandled',
+  },
+  { page: 'express-session', seed: 2, says: /returned null, though/, cause: 'express-session ends the response' },
 ];
 
 const clew = resolve(import.meta.dirname, '../../../src/cli/clew.mjs');
 const fuzz = (words: readonly string[]) =>
   execa(process.execPath, [clew, 'fuzz', ...words, '--no-shrink', '--jobs', '1'], { cwd: folder, reject: false });
 
-it.for(faults)('seed $seed of $page finds $says $set', async ({ page, set, seed, isLong, says, cause, not }) => {
+it.for(faults)('seed $seed of $page finds $says $set', async (fault) => {
+  const { page, set, seed, isLong, needsCargo, says, cause, not } = fault;
+  if (needsCargo) await execa('cargo', ['build', '--locked'], { cwd: join(folder, page) });
   const [definition, more] = [
     `${page}/${page}.clew.mjs`,
     [...(set === undefined ? [] : ['--set', set]), ...(isLong ? ['--trials', 'none'] : []), '--seeds', `${seed}`],

@@ -12,7 +12,7 @@ export const cases = join(findings, 'cases');
 export function installedCases(): string {
   const folder = temporaryFolder('findings');
   beforeAll(async () => {
-    cpSync(cases, folder, { recursive: true, filter: (path) => basename(path) !== 'node_modules' });
+    cpSync(cases, folder, { recursive: true, filter: (path) => !['node_modules', 'target'].includes(basename(path)) });
     await execa('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline'], { cwd: folder });
   });
   return folder;

@@ -127,6 +127,12 @@ export const patches = {
       })((err) => { if (err) {`,
     ],
   ],
+  'graphile-worker leaves a promise unhandled': [
+    ['graphile-worker/dist/worker.js', 'completeJob(job);', 'completeJob(job).catch(() => {});'],
+  ],
+  'express-session ends the response': [
+    ['express-session/index.js', 'req.session.save(function onsave(err) {', '$& if (err) return res.destroy();'],
+  ],
 } as const satisfies Readonly<Record<string, readonly Edit[]>>;
 
 export type Cause = keyof typeof patches;

@@ -1,4 +1,4 @@
-/** Each script of docs/findings still shows its faults. They need `redis-server` and Go. */
+/** Each script of docs/findings still shows its faults. They need `redis-server`, PostgreSQL, strace, Go and Rust. */
 
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

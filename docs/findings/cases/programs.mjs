@@ -1,0 +1,64 @@
+// What the scripts for programs with files share. They need Linux, and those that watch system calls need strace.
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort, host } from './servers.mjs';
+
+/** It is removed when the script ends. */
+export function newFolder() {
+  const folder = mkdtempSync(join(tmpdir(), 'finding-'));
+  process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+export function buildGo(source) {
+  const program = join(newFolder(), 'server');
+  execFileSync('go', ['build', '-o', program, '.'], { cwd: source, stdio: 'inherit' });
+  return program;
+}
+
+const isOpen = (port) =>
+  new Promise((resolve) => {
+    const socket = connect(port, host, () => (socket.destroy(), resolve(true))).on('error', () => resolve(false));
+  });
+
+/**
+ * Starts a server, which gets its address in the variable ADDRESS. Resolves when it listens or has ended. `error` is
+ * null in the first case, and what it has printed in the second.
+ */
+export async function start([program, ...words], cwd, port) {
+  port ??= await freePort();
+  const env = { ...process.env, ADDRESS: `${host}:${port}` };
+  const child = spawn(program, words, { cwd, env, detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
+  let [printed, hasEnded] = ['', false];
+  child.stderr.on('data', (text) => (printed += text));
+  const ended = once(child, 'close').then(() => (hasEnded = true));
+  const kill = () => (hasEnded || process.kill(-child.pid, 'SIGKILL'), ended);
+  process.on('exit', kill);
+  while (!hasEnded && !(await isOpen(port))) await sleep(20);
+  const request = async (method, path) => (await fetch(`http://${host}:${port}/${path}`, { method })).text();
+  return {
+    ...{ kill, ended, error: hasEnded ? printed.trim().replaceAll(/\s+/g, ' ') : null },
+    read: (key) => request('GET', key),
+    async write(key, value) {
+      const error = await request('PUT', `${key}/${value}`);
+      if (error !== '') throw new Error(error);
+    },
+  };
+}
+
+/** `command` runs the given one under strace. `calls(file)` lists the writes and syncs of a file so far, by name. */
+export function watched(command) {
+  const log = join(newFolder(), 'calls');
+  return {
+    command: ['strace', '-f', '-y', '-o', log, '-e', 'trace=/write,/sync', ...command],
+    calls: (file) =>
+      readFileSync(log, 'utf8')
+        .split('\n')
+        .flatMap((line) => (line.includes(`/${file}>`) ? /(\w+)\(/.exec(line)[1] : [])),
+  };
+}
