@@ -82,6 +82,7 @@ export function commandFor(seed: number, asked: CampaignAsked): string {
     ...(faults === null ? [] : [`--faults ${quote(faults.length === 0 ? 'none' : faults.join(','))}`]),
     ...Object.entries(settings).map((setting) => `--set ${quote(settingArg(setting))}`),
     ...(beyondBudget ? ['--beyond-budget'] : []),
+    ...(asked.consistency === undefined ? [] : [`--consistency ${quote(asked.consistency)}`]),
     ...without.map((omitted) => `--without ${omitted}`),
     `--seeds ${seed}`,
   ].join(' ');

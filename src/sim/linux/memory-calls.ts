@@ -7,7 +7,10 @@ import { DiskFile } from './fs/disk-file.ts';
 import type { Kernel, Syscall, Syscalls, Thread } from './kernel.ts';
 
 // prettier-ignore
-const MAP = { SHARED: 1, PRIVATE: 2, FIXED: 0x10, ANONYMOUS: 0x20, BIT32: 0x40, HUGETLB: 0x40000, FIXED_NOREPLACE: 0x100000 } as const;
+const MAP = {
+  SHARED: 1, PRIVATE: 2, FIXED: 0x10, ANONYMOUS: 0x20, BIT32: 0x40, HUGETLB: 0x40000, SYNC: 0x80000,
+  FIXED_NOREPLACE: 0x100000,
+} as const;
 const MREMAP = { MAYMOVE: 1, FIXED: 2 } as const;
 const MADV = { DONTNEED: 4, FREE: 8, REMOVE: 9, WIPEONFORK: 18, LAST: 25 } as const;
 const MS = { ASYNC: 1, INVALIDATE: 2, SYNC: 4 } as const;
@@ -47,6 +50,8 @@ const mmap: Syscall = ({ kernel, memory, files }, hint, size, rights, flags, fd,
   const { entry, contents, name, isReadable, isWritable } = files.getAs(fd, DiskFile, 'ENODEV');
   if (!isReadable || (isShared && has(protection, PROT.WRITE) && !isWritable)) return E.EACCES;
   if (entry.kind !== 'file') return E.ENODEV;
+  // The disk is no persistent memory. A database that gets such a mapping never syncs its log.
+  if (isShared && has(flags, MAP.SYNC)) return E.ENOTSUP;
   memory.map({ ...range, file: contents.mappable(entry, isShared && isWritable), offset, name });
   return start;
 };

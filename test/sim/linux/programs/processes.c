@@ -178,6 +178,7 @@ CASE(mappings) {
   char *pages = mmap(0, 3 * 4096, READ_WRITE, ANONYMOUS, -1, 0);
   int zero = open("/dev/zero", O_RDONLY);
   SHOW(mmap(0, 0, READ_WRITE, ANONYMOUS, -1, 0)), SHOW(mmap(pages, 1, READ_WRITE, ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0));
+  SHOW(mmap(0, 4096, READ_WRITE, MAP_SHARED_VALIDATE | MAP_SYNC, open("log", O_CREAT | O_RDWR, 0666), 0));
   SHOW(munmap(pages + 1, 1)), SHOW(munmap(pages + 4096, 1)), SHOW(mprotect(pages, 3 * 4096, PROT_READ | PROT_WRITE));
   SHOW(read(zero, pages + 4096, 1)), mprotect(pages, 4096, PROT_READ), SHOW(read(zero, pages, 1));
   pages[8192] = 5, SHOW(madvise(pages + 8192, 4096, MADV_DONTNEED)), SHOW(pages[8192]);
