@@ -141,7 +141,11 @@ export function findingOf(violation: Violation): Finding {
     known: `${meanings[kind]} Clew made the same calls one at a time, in each order that their timing allows.`,
     sideBySide: {
       concurrent: trial.calls.map((call) => row(call, call.response)),
-      sequential: order.map((call, i) => row(call, execution.responses[i] as Response)),
+      // The arguments of a request have the ids of the concurrent run, which the sequential one does not know.
+      sequential: order.map((call, i) => ({
+        ...row(call, execution.responses[i] as Response),
+        ...(call.f.includes(' ') && { call: call.f }),
+      })),
     },
   };
 }

@@ -23,8 +23,12 @@ export interface OpenApiOptions extends Selection {
 function tokenHeader({ type, name, description, in: place }: Fields): readonly [name: string, prefix: string] | null {
   if (type !== 'apiKey') return ['authorization', 'Bearer '];
   if (place !== 'header' || typeof name !== 'string') return null;
+  const text = typeof description === 'string' ? description : '';
+  // The word is quoted, or stands before a placeholder such as `<token>` or `xxx.yyy.zzz`.
   const [, word = 'Bearer'] =
-    /(?:Authorization: *|["'`])(Bearer|Token|JWT) /.exec(typeof description === 'string' ? description : '') ?? [];
+    /(?:Authorization: *|["'`])(Bearer|Token|JWT) /.exec(text) ??
+    /\b(Bearer|Token|JWT) (?:[<{[]|xxx|eyJ)/.exec(text) ??
+    [];
   return name.toLowerCase() === 'authorization' ? ['authorization', `${word} `] : [name.toLowerCase(), ''];
 }
 

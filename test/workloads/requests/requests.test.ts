@@ -167,3 +167,17 @@ it('a remote reference is refused, and not fetched', async () => {
     'refers to https://schemas.invalid/account.json, and Clew fetches nothing',
   );
 });
+
+it('the word before a token is the one that the description of its header shows', async () => {
+  const description = 'Log in to get a JWT token. The header has this format:\n\n    Token xxx.yyy.zzz';
+  const schema = { type: 'object', properties: { password: { type: 'string' } } };
+  const document = {
+    components: { securitySchemes: { key: { type: 'apiKey', in: 'header', name: 'Authorization', description } } },
+    paths: {
+      '/login': { post: { requestBody: { content: { 'application/json': { schema } } } } },
+      '/me': { get: { security: [{ key: [] }] } },
+    },
+  };
+  const sent = await requestsOf(await fromOpenApi(written('word.json', document)), [[{ token: 't1' }]]);
+  expect(sent[1]?.headers).toMatchObject({ authorization: 'Token t1' });
+});
