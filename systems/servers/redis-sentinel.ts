@@ -23,19 +23,11 @@ async function connect(options: Options): Promise<Redis> {
   return redis;
 }
 
-const askingAt = (port: number) =>
-  keptConnections(
-    ({ host }) => connect({ host, port }),
-    (redis) => redis.disconnect(),
-  );
-const [askRedis, askSentinel] = [askingAt(6379), askingAt(26379)];
-
+const close = (redis: Redis): void => redis.disconnect();
+const askRedis = keptConnections(({ host }) => connect({ host }), close);
+const askSentinel = keptConnections(({ host }) => connect({ host, port: 26379 }), close);
 /** An error response leaves the connection usable. */
-function asReply(thrown: unknown): unknown {
-  if ((thrown as Error).name !== 'ReplyError') throw thrown;
-  return thrown;
-}
-
+const asReply = (error: Error) => (error.name === 'ReplyError' ? error : Promise.reject(error));
 const list = async (redis: Redis, key: string) => (await redis.lrange(key, 0, -1)).map(Number);
 
 export const system = defineSystem({
@@ -60,11 +52,10 @@ sentinel down-after-milliseconds main 1000\nsentinel failover-timeout main 3000\
   run: () =>
     ['redis.conf', 'sentinel.conf --sentinel'].map((args) => ({ command: ['redis-server', ...args.split(' ')] })),
   async ready(node) {
-    const { index, nodes } = node;
     const report = String(await askSentinel(node, (one) => one.call('SENTINEL', 'ckquorum', 'main').catch(asReply)));
-    if (!report.includes(`${nodes.length} usable`)) throw new Error(report);
+    if (!report.includes(`${node.nodes.length} usable`)) throw new Error(report);
     const role = await askRedis(node, (redis) => redis.role());
-    if (index > 0 && role[3] !== 'connected') throw new Error('it has no copy of the data yet');
+    if (node.index > 0 && role[3] !== 'connected') throw new Error('it has no copy of the data yet');
   },
   async client(node) {
     const { index, nodes } = node;

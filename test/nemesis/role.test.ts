@@ -25,7 +25,8 @@ it('clients are bound only to the roles that have some, and --nodes sizes the ro
   await expect(resolveOptions({ system: module, settings: { controllers: 0 } })).rejects.toThrow(
     'the role controller needs from 1',
   );
-  await expect(resolveOptions({ system: module, cluster: 'sim' })).rejects.toThrow('it has roles');
+  const simulated = await resolveOptions({ system: module, cluster: 'sim' });
+  expect(simulated.plan).toMatchObject({ nodes: ['broker1', 'broker2'], needs: ['controller1'] });
 });
 
 it.each([
