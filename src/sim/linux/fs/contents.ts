@@ -17,6 +17,8 @@ import { Watches } from './inotify.ts';
 /** The simulated disk keeps each file in one buffer. */
 const fileBytesMax = 2 ** 32;
 const realFilesMax = 32;
+/** Node.js reads and writes less than 2 GiB at a time. */
+const pieceBytes = 2 ** 24;
 
 export class MemoryFile implements MappedFile {
   readonly fd = Stub.root().stub.createMemoryFile();
@@ -128,7 +130,11 @@ export class Contents {
       return real;
     }
     copy = new MemoryFile(this.#kernel, file.size);
-    writeSync(copy.fd, file.data, 0, file.size, 0);
+    for (let at = 0; at < file.size; at += pieceBytes) {
+      const piece = file.data.subarray(at, Math.min(at + pieceBytes, file.size));
+      // Zeros that are not written take no memory.
+      if (!piece.equals(Buffer.alloc(piece.length))) writeSync(copy.fd, piece, 0, piece.length, at);
+    }
     this.#copies.set(file, copy);
     this.#beforeChange(file, 0);
     return copy;
@@ -140,10 +146,12 @@ export class Contents {
   #collect(file: File): void {
     const copy = this.#copies.get(file);
     if (copy?.mayHaveStores !== true) return;
-    const bytes = readReal(copy.fd, 0, file.size);
-    for (let at = 0; at < bytes.length; at += pageBytes) {
-      const page = bytes.subarray(at, at + pageBytes);
-      if (page.compare(file.data, at, at + page.length) !== 0) this.#store(file, at, page);
+    for (let start = 0; start < file.size; start += pieceBytes) {
+      const bytes = readReal(copy.fd, start, Math.min(pieceBytes, file.size - start));
+      for (let at = start; at < start + bytes.length; at += pageBytes) {
+        const page = bytes.subarray(at - start, at - start + pageBytes);
+        if (!page.equals(file.data.subarray(at, at + page.length))) this.#store(file, at, page);
+      }
     }
   }
   collectAll(): void {
