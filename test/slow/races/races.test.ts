@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/extensions.ts';
+import { classOf } from '../../../src/runner/failures.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';
 import type { OperationRecord } from '../../../src/store/plan.ts';
@@ -70,8 +71,11 @@ it('a restore and a restart both give PostgreSQL, Redis and MongoDB the data tha
 it('a race is shrunk to the calls that it needs', async () => {
   const plan = await trialPlan({ system: withoutClass('seats') });
   const outcome = await run(plan);
+  // The first seed ends at its first violation, whichever that is.
+  const [failure = ''] = outcome.failures.map(classOf);
+  expect(failure).toMatch(/^races: wrong /);
   const options = { budgetMs: Infinity, onProgress: () => undefined };
-  const shrunk = await shrinkListed(outcome, await subjectOf(plan), 'races: wrong state (book)', options);
+  const shrunk = await shrinkListed(outcome, await subjectOf(plan), failure, options);
   expect(shrunk.plan.course.operations.length).toBeLessThanOrEqual(4);
-  expect((await run(shrunk.plan)).failures[0]).toMatchObject({ check: 'races', kind: 'wrong state (book)' });
+  expect((await run(shrunk.plan)).failures.map(classOf)).toContain(failure);
 });
