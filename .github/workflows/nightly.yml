@@ -125,7 +125,6 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: sudo apt-get update && sudo apt-get install -y redis-server
       - run: |
           code=0
           for definition in examples/services/*.clew.ts examples/go/*/*.clew.ts; do
@@ -139,6 +138,20 @@ jobs:
           name: fixed-examples
           path: store/
           retention-days: 14
+  # Each page of docs/findings: its script shows the bug, and its seed finds it.
+  findings:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      # The runner's image has Go, Cargo and PostgreSQL.
+      - run: sudo apt-get update && sudo apt-get install -y redis-server strace
+      - run: npm run test:slow -- slow/findings
   # The anomalies that others have published about real servers, and their safe settings: bench/published.
   published:
     runs-on: ubuntu-24.04
