@@ -20,8 +20,6 @@ const env = {
   NO_COLOR: '1',
   FORCE_COLOR: '0',
   GITHUB_STEP_SUMMARY: '',
-  // Runs are the same whether or not Redis and MongoDB are installed. Tests of the real servers ask for them.
-  CLEW_STAND_INS: '1',
   // Most of what a short campaign takes is to compile Clew in each of its threads.
   NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? resolve(import.meta.dirname, 'node_modules/.cache/node'),
 };

@@ -40,8 +40,6 @@ export interface CampaignOptions {
 
 type Run = Pick<SeedResult, 'seed' | 'failures' | 'unknown'>;
 
-/** The results do not depend on which servers are installed. */
-const env = { CLEW_STAND_INS: '1' };
 const pollMs = 500;
 /** How long Clew may take to clean up after an interrupt. */
 const graceMs = 15_000;
@@ -84,7 +82,6 @@ export async function build(checkout: string, project: string, store: string): P
   const flags = ['--cluster', 'sim', '--faults', 'none', '--time-limit', '1', '--store', store];
   await execa(process.execPath, [clew(checkout), 'test', definitionIn(project), ...flags], {
     cwd: project,
-    env,
     reject: false,
   });
   await rm(store, { recursive: true, force: true });
@@ -98,7 +95,7 @@ export async function runCampaign(one: Case, options: CampaignOptions, signal: A
   const log = { file: join(store, 'output.txt'), append: true };
   const child = execa(process.execPath, [clew(checkout), 'fuzz', definitionIn(project), ...flags], {
     ...{ cwd: project, stdin: 'ignore', stdout: ['pipe', log], stderr: ['pipe', log] },
-    ...{ env, reject: false, forceKillAfterDelay: false },
+    ...{ reject: false, forceKillAfterDelay: false },
   });
   const hasEnded = (withinMs: number): Promise<boolean> =>
     Promise.race([child.then(() => true), sleep(withinMs, false, { ref: false })]);

@@ -157,7 +157,7 @@ export function programView(run: ProgramRun): Html {
   });
   return html`<p class="note">
       What the program did for the operations involved:
-      ${hasLines ? 'each source line, the request it sent, and the response' : 'its messages, its files, and the switches between its threads'}.
+      ${hasLines ? 'each source line, the request it sent, and the response' : 'its messages, its files, and any switches between threads'}.
       ${leftOut > 0 && `${count(leftOut, 'row')} before these are not shown.`}
     </p>
     ${wideTable(

@@ -1,4 +1,4 @@
-/** MongoDB for a system's `needs`: the installed `mongod`, or else a small stand-in. */
+/** MongoDB for a system's `needs`: the installed `mongod`, and in the simulator by default a small stand-in. */
 
 import type { NeededServer, Runs } from '../../../systems/server.ts';
 import { modulePath } from '../../core/package.ts';
@@ -40,7 +40,7 @@ export const mongodbServer: ServerDescription = {
   doctor: () => ({
     name: 'mongodb',
     ...findNative(program),
-    neededFor: 'the real server behind mongodb() in the simulator; without it, a stand-in runs',
+    neededFor: '--set mongodb=installed, which runs the real server behind mongodb() in the simulator',
     get: 'Linux on x86-64, and mongod in PATH: https://www.mongodb.com/try/download/community',
   }),
 };

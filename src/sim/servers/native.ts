@@ -17,7 +17,7 @@ export function findNative(program: string): Pick<ServerFinding, 'there' | 'deta
 }
 
 export interface Choice {
-  /** The setting that records the choice in a plan. */
+  /** The setting that makes the choice. */
   readonly setting: string;
   readonly program: string;
   readonly installed: Runs;
@@ -25,24 +25,20 @@ export interface Choice {
 }
 
 /**
- * New runs use the installed server where the simulator can, unless `CLEW_STAND_INS` is set. A plan without the setting
- * uses the stand-in: it predates the setting, or comes from a machine without the server.
+ * The installed server runs only where the setting asks for it. As a Linux program it takes about three times the CPU
+ * time of its stand-in, so a default campaign would find less.
  */
 export function installedOrStandIn({ setting, program, installed, standIn }: Choice): Simulated {
   const isInstalled = (settings: ServerNode['settings']): boolean => settings[setting] === 'installed';
   const formOf = ({ settings }: ServerNode): Runs => (isInstalled(settings) ? installed : standIn);
   return {
     checksSettings: true,
-    chosen(given) {
-      const isFree = !(setting in given) && (process.env['CLEW_STAND_INS'] ?? '') === '';
-      return isFree && findNative(program).there ? { [setting]: 'installed' } : {};
-    },
     async load(settings = {}) {
       if (!isInstalled(settings)) return standIn.load?.(settings);
       const { there, detail } = findNative(program);
       if (there) return null;
       throw new UsageError(
-        `the run needs the installed ${program}, but ${detail}; --set ${setting}=stand-in gives a different run`,
+        `the run needs the installed ${program}, but ${detail}; without --set ${setting}=installed, its stand-in runs`,
       );
     },
     prepare: (node) => formOf(node).prepare?.(node) ?? [],

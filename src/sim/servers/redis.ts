@@ -1,4 +1,4 @@
-/** Redis for a system's `needs`: the installed `redis-server`, or else a small stand-in. */
+/** Redis for a system's `needs`: the installed `redis-server`, and in the simulator by default a small stand-in. */
 
 import type { NeededServer, Program, ServerNode } from '../../../systems/server.ts';
 import { UsageError } from '../../core/errors.ts';
@@ -46,7 +46,7 @@ export const redisServer: ServerDescription = {
   doctor: () => ({
     name: 'redis',
     ...findNative(program),
-    neededFor: 'the real server behind redis() in the simulator; without it, a stand-in runs',
+    neededFor: '--set redis=installed, which runs the real server behind redis() in the simulator',
     get: 'Linux on x86-64, and Debian, Ubuntu: apt install redis-server',
   }),
 };

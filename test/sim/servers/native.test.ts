@@ -1,16 +1,9 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterEach, expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { defineSystem, redis, type ServerNode } from 'clew/system';
 import { programsOf } from '../../../systems/server.ts';
 import { refuseChosenCommands } from '../../../src/runner/native-programs.ts';
 import { withoutDelimiters } from '../../../src/sim/servers/mysql/setup.ts';
 import { installedOrStandIn } from '../../../src/sim/servers/native.ts';
-import { temporaryFolder } from '../../temporary-folder.ts';
-import { canSimulate } from '../linux/compile.ts';
-
-const folder = temporaryFolder('native-needs');
-afterEach(() => void vi.unstubAllEnvs());
 
 const choiceFor = (program: string) =>
   installedOrStandIn({
@@ -19,24 +12,13 @@ const choiceFor = (program: string) =>
     standIn: { run: () => ({ command: ['stand-in'] }) },
   });
 
-it.runIf(canSimulate)('a new run records the installed server, unless a setting or CLEW_STAND_INS has chosen', () => {
-  writeFileSync(join(folder, 'store-server'), '');
-  vi.stubEnv('PATH', folder).stubEnv('CLEW_STAND_INS', '');
-  const { chosen } = choiceFor('store-server');
-  expect(chosen?.({})).toEqual({ store: 'installed' });
-  expect(chosen?.({ store: 'stand-in' })).toEqual({});
-  expect(choiceFor('no-such-server').chosen?.({})).toEqual({});
-  vi.stubEnv('CLEW_STAND_INS', '1');
-  expect(chosen?.({})).toEqual({});
-});
-
-it('a plan runs what it has recorded, and the stand-in if it has recorded nothing', async () => {
+it('the stand-in runs unless the setting asks for the installed server', async () => {
   const choice = choiceFor('no-such-server');
   const commandOf = (settings: ServerNode['settings']) => programsOf(choice, { settings } as ServerNode)[0]?.command;
   expect(commandOf({})).toEqual(['stand-in']);
   expect(commandOf({ store: 'installed' })).toEqual(['no-such-server']);
   await expect(choice.load?.({ store: 'installed' })).rejects.toThrow(
-    /^the run needs the installed no-such-server.*--set store=stand-in/,
+    /^the run needs the installed no-such-server.*without --set store=installed/,
   );
 });
 
