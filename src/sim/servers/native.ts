@@ -25,8 +25,8 @@ export interface Choice {
 }
 
 /**
- * The installed server runs only where the setting asks for it. As a Linux program it takes about three times the CPU
- * time of its stand-in, so a default campaign would find less.
+ * The installed server runs only where the setting asks for it. As a Linux program it takes two to three times the
+ * CPU time of its stand-in, so a default campaign would find less.
  */
 export function installedOrStandIn({ setting, program, installed, standIn }: Choice): Simulated {
   const isInstalled = (settings: ServerNode['settings']): boolean => settings[setting] === 'installed';
