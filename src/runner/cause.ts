@@ -40,6 +40,9 @@ export function generalized(message: string): string {
 /** How Go's `log` and most other loggers begin a line, after `generalized`. */
 const timestamp = /^(?:\[#\] )?\[?#[/-]#[/-]#[ T]#:#:#(?:Z|[+-]#:#)?\]?:? +/;
 
+/** An error may quote a whole statement with its data, and a class name has to fit into a summary and into `accept`. */
+const errorMax = 200;
+
 /**
  * Like `generalized`, for the last output of a crashed program. Keeps the line that says why it ended, and the function
  * that raised it, or its source line if it is anonymous. Equal messages from two functions are two causes.
@@ -52,7 +55,8 @@ export function causeOfCrash(whole: string): string {
   const { how, line, isError } = ended;
   const { name, file } = placeAtEnd.exec(line)?.groups ?? {};
   const at = name ?? file?.split(/[\\/]/).at(-1);
-  const why = `${generalized(line.replace(placeAtEnd, '')).replace(timestamp, '')}${at === undefined ? '' : ` at ${at}`}`;
+  const text = generalized(line.replace(placeAtEnd, '')).replace(timestamp, '');
+  const why = `${text.length > errorMax ? `${text.slice(0, errorMax)}…` : text}${at === undefined ? '' : ` at ${at}`}`;
   // Every uncaught error gives the same exit code, so the code matters only if there was no error.
   return `${isError ? generalized(how) : how}: ${why}`;
 }
