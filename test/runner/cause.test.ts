@@ -108,7 +108,7 @@ it('the message of an invariant is normalised without nodes, numbers and source 
 });
 
 it('an error that quotes a long statement has a short class, whatever the rest of the statement is', () => {
-  const failing = (name: string) => error(`Error: insert into users ${'(name, bio) '.repeat(40)}values ('${name}')`);
+  const failing = (name: string) => crashed(`Error: insert into users ${'(name, bio) '.repeat(40)}values ('${name}')`);
   const causes = causesOf(failing('Ada'), failing('Ben'));
   expect(causes).toHaveLength(1);
   expect(JSON.stringify(causes).length).toBeLessThan(300);
