@@ -356,9 +356,9 @@ async function begin(
     return { ...how, asked, directory: resumed, earlier: timing, found, lost: losses() };
   }
 
-  const { loadSimulated } = await import('../runner/extensions.ts');
+  const { loadAnySystem } = await import('../runner/extensions.ts');
   const { createDirectory } = await import('../store/layout.ts');
-  const { name } = (await loadSimulated(system)).system;
+  const { name } = (await loadAnySystem(system)).system;
   const { directory, problem } = await inStoreOrElsewhere(storeDirectory, (store) =>
     createDirectory(store, name, 'campaign'),
   );

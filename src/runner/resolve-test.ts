@@ -54,7 +54,7 @@ export async function resolveOptions(asked: TestOptions) {
       `${system.name} has no "promise" class, so only the short trials of a campaign can be judged: run "${clewCommand()} fuzz ${quote(asked.system)}"`,
     );
   }
-  const cluster = await clusterFor(loaded, asked.cluster ?? 'auto');
+  const cluster = await clusterFor(loaded, asked.cluster ?? 'auto', asked.settings);
   if (
     cluster.kind !== 'auto' &&
     cluster.kind !== localCluster &&

@@ -66,7 +66,7 @@ interface Service {
 export async function serviceOf(name: string, settings: Settings): Promise<Service | null> {
   if (!isModulePath(name)) return null;
   const { system, module } = await loadAnySystem(name);
-  if (!isServerSystem(system) || whyNotSimulated(system, module) !== null) return null;
+  if (!isServerSystem(system) || whyNotSimulated(system, module, settings) !== null) return null;
   // Workers have their own installation of a native program.
   if (programsOfNodes(system, settings).some((program) => isNative(program, module))) return null;
   const other = programsOfNodes(system, settings).find((program) => scriptOf(program, module) === null);

@@ -96,10 +96,10 @@ function whyNoKind(program: Program, module: string): string {
 }
 
 /** Why a system can't be simulated; null if it can. */
-export function whyNotSimulated(system: ServerSystem, module: string): string | null {
+export function whyNotSimulated(system: ServerSystem, module: string, settings: Settings = {}): string | null {
   if (system.compose !== undefined || definitionsOf(system).some(({ run }) => run === undefined))
     return 'it runs in containers';
-  const reasons = programsAt(system, ['n1', ...neededBy(system)], {}).map((program) => {
+  const reasons = programsAt(system, ['n1', ...neededBy(system)], settings).map((program) => {
     const kind = kindOf(program, module);
     return kind === undefined ? whyNoKind(program, module) : (kind.whyNot?.(program, module, system) ?? null);
   });
