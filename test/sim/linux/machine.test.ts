@@ -71,6 +71,16 @@ describe.runIf(canSimulate)('a simulated Linux program', () => {
     );
   });
 
+  it.runIf(existsSync('/var/lib/dpkg/status'))('finds the folders of packages below /var, but empty', async () => {
+    const { lines } = await simulated(sh('cd ../var/lib/dpkg && touch new && ls'));
+    expect(lines).toEqual(['new']);
+  });
+
+  it('is looked for under the settings of the run', () => {
+    const system = running(({ settings: { server = 'no-such-server' } }) => ({ command: [server as string] }));
+    expect(whyNotSimulated(system, import.meta.filename, { server: 'sh' })).toBeNull();
+  });
+
   it('must be installed', () => {
     const why = (program: Program): string | null =>
       whyNotSimulated(

@@ -10,7 +10,9 @@ import type { Host, World } from '../../os/world.ts';
 import { keptInMemory } from './inodes.ts';
 
 const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/opt', '/etc', '/nix', '/snap'];
-const emptyFolders = ['/etc', '/dev', '/dev/shm', '/run', '/var', '/var/tmp', '/var/log', '/var/lib', '/root'];
+/** Packages make their folders here when they are installed. Their real data must not become a node's. */
+const stateFolders = ['/var/log', '/var/lib', '/var/cache', '/var/spool'];
+const emptyFolders = ['/etc', '/dev', '/dev/shm', '/run', '/var', '/var/tmp', ...stateFolders, '/root'];
 
 /** Shows a real file or folder, unless that would show far more than a program's own files. */
 export function showReal(disk: Disk, path: string): void {
@@ -20,9 +22,8 @@ export function showReal(disk: Disk, path: string): void {
     '/home',
     '/root',
     '/var',
-    '/var/lib',
     '/var/tmp',
-    '/var/log',
+    ...stateFolders,
     '/run',
     tmpdir(),
     homedir(),
@@ -55,6 +56,7 @@ export function prepareDisk({ hosts }: World, host: Host): void {
     return;
   }
   for (const folder of systemFolders) disk.show(folder);
+  for (const folder of stateFolders) disk.showFolders(folder);
   // Node.js programs have a placeholder there.
   disk.restore('/usr/bin/node');
   for (const folder of emptyFolders) if (!disk.exists(folder)) disk.mkdir(folder, undefined, folder);

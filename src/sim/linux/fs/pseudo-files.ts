@@ -7,6 +7,8 @@ import { fail, hardware, PROT, S, struct } from '../abi.ts';
 import type { Mapping } from '../address-space.ts';
 import type { Kernel, LinuxProcess, Thread } from '../kernel.ts';
 import { limitsTable } from '../limits.ts';
+import { tcpTable } from '../net/proc-net.ts';
+import { AF } from '../net/socket.ts';
 import type { OpenFile } from '../open-file.ts';
 import { bitOf, SIG_DFL, SIG_IGN } from '../signals.ts';
 import { asDevice, Device, drivers } from './devices.ts';
@@ -136,7 +138,11 @@ const procTree = ({ kernel, process, tid }: Thread): Tree => ({
   'thread-self': link(`${process.pid}/task/${tid}`),
   mounts: link('self/mounts'),
   filesystems: () => lines('nodev\tproc', 'nodev\tsysfs', 'nodev\ttmpfs', '\text4'),
-  net: () => ({ if_inet6: lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`) }),
+  net: () => ({
+    if_inet6: lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`),
+    tcp: () => tcpTable(kernel, AF.INET),
+    tcp6: () => tcpTable(kernel, AF.INET6),
+  }),
   cpuinfo: () => processors.map(cpuinfoOf).join(''),
   meminfo: () =>
     lines(

@@ -56,6 +56,9 @@ export class TcpSocket extends Socket {
     super(kernel, family, SOCK.STREAM);
   }
 
+  get stateNumber(): number {
+    return states[this.#state];
+  }
   bind(address: Buffer): number {
     const endpoint = decodeEndpoint(this, address, 'EADDRNOTAVAIL');
     return this.#own.port !== 0 || this.#connection !== null ? E.EINVAL : this.#bindTo(endpoint);
@@ -318,7 +321,7 @@ export class TcpSocket extends Socket {
     return result;
   }
   override option(level: number, name: number): Buffer {
-    if (level === SOL.TCP && name === TCP.INFO) return padded(232, Buffer.of(states[this.#state]));
+    if (level === SOL.TCP && name === TCP.INFO) return padded(232, Buffer.of(this.stateNumber));
     const value = super.option(level, name);
     if (level === SOL.TCP && name === TCP.CONGESTION)
       return padded(16, value.equals(ints(0)) ? Buffer.from('cubic') : value);

@@ -54,6 +54,8 @@ export interface Disk extends Pick<
   remove(path: string, syscall: string): void;
   /** Makes the files of a real folder readable. */
   show(folder: string): void;
+  /** Makes the folders in a real folder visible, with their owners but without their contents. */
+  showFolders(parent: string): void;
   /** Discards the simulated writes to a real folder. */
   restore(folder: string): void;
   /** The entries of a directory, sorted by name. */
@@ -179,7 +181,7 @@ function writing(options: DiskOptions, durability: Durability, touched: Disk['to
 
 export function makeDisk(options: DiskOptions): Disk {
   const { os, nowMs, nowUs, takesUs } = options;
-  const { newDirectory, newFile, newLink, lookUp, child, parentOf, list, show } = makeEntries(options);
+  const { newDirectory, newFile, newLink, lookUp, child, parentOf, list, ...showing } = makeEntries(options);
   const durability = os.revision === 1 ? durabilityOfRevision1() : new PageCache(nowUs, os.syncScope);
   const { notify, ...watching } = makeWatchers();
 
@@ -212,7 +214,7 @@ export function makeDisk(options: DiskOptions): Disk {
   };
 
   return {
-    ...{ find, child, show, list, takesUs, ...watching },
+    ...{ find, child, list, takesUs, ...showing, ...watching },
     ...writing(options, durability, watching.touched),
     restore: (folder) => put(folder, 'rmdir', undefined),
     exists: (path, follows = true) => lookUp(path, follows) !== undefined,

@@ -5,6 +5,7 @@
 
 import { lstatSync, readdirSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
+import { attempt } from '../../../core/errors.ts';
 import { unguarded } from '../isolation/fence.ts';
 import { fileError } from '../system-error.ts';
 
@@ -78,11 +79,15 @@ function realFile(path: string, { size, mtimeMs }: Stats, common: Common): File 
   return Object.defineProperties(file, { data: lazy('data'), durable: lazy('durable') }) as unknown as File;
 }
 
+/** A folder that Clew's own user may not read looks empty. */
+const realNames = (folder: string): readonly string[] => unguarded(() => attempt(() => readdirSync(folder), []));
+
 export function makeEntries({ nowMs, shown: shownFirst }: EntriesOptions) {
   const shown = [...new Set(shownFirst)];
   const show = (folder: string): void => {
     if (!shown.includes(folder)) shown.push(folder);
   };
+  const parentsOfEmpty = new Set<string>();
   let ids = 2;
   /** The timestamp of preinstalled files. It does not depend on when a program first looks at them. */
   const installedMs = nowMs() - 86_400_000;
@@ -120,12 +125,15 @@ export function makeEntries({ nowMs, shown: shownFirst }: EntriesOptions) {
   };
   /** Looks up a path on the real machine, for programs that read their installed files. */
   const fromMachine = (path: string): Entry | undefined => {
-    if (!isWithin(path) && !isAbove(path)) return undefined;
+    const isShown = isWithin(path) || isAbove(path);
+    if (!isShown && !parentsOfEmpty.has(dirname(path))) return undefined;
     return unguarded(() => {
       const stats = lstatSync(path, { throwIfNoEntry: false });
       if (stats === undefined) return undefined;
+      const { mode, uid, gid } = stats;
+      if (!isShown) return stats.isDirectory() ? { ...newDirectory(path, mode & 0o7777), uid, gid } : undefined;
       if (stats.isDirectory()) return newDirectory(path);
-      if (stats.isFile()) return realFile(path, stats, common(stats.mode & 0o777, installedMs));
+      if (stats.isFile()) return realFile(path, stats, common(mode & 0o777, installedMs));
       if (stats.isSymbolicLink()) return linkTo(path);
       return undefined;
     });
@@ -171,6 +179,7 @@ export function makeEntries({ nowMs, shown: shownFirst }: EntriesOptions) {
     child: (directory: Directory, name: string): Entry | undefined => entryOf(directory, name, name),
     /** Makes the files of another real folder readable. */
     show,
+    showFolders: (parent: string): void => void parentsOfEmpty.add(parent),
     /** The parent directory of a path, and the path's last component, which need not exist. */
     parentOf(path: string, syscall: string): { readonly directory: Directory; readonly name: string } {
       const full = resolve(path);
@@ -181,7 +190,7 @@ export function makeEntries({ nowMs, shown: shownFirst }: EntriesOptions) {
     },
     /** The entries of a directory, sorted by name. */
     list({ shows, entries }: Directory): readonly (readonly [name: string, entry: Entry])[] {
-      const real = shows === null ? [] : unguarded(() => readdirSync(shows)).filter((name) => !entries.has(name));
+      const real = shows === null ? [] : realNames(shows).filter((name) => !entries.has(name));
       const all = real.flatMap((name) => {
         const entry = fromMachine(join(shows ?? '', name));
         return entry === undefined ? [] : [[name, entry] as const];

@@ -150,3 +150,26 @@ CASE(interfaces) {
     if (strcmp(all->ifa_name, "lo") == 0 && all->ifa_addr->sa_family == AF_INET)
       puts(inet_ntoa(((struct sockaddr_in *)all->ifa_netmask)->sin_addr));
 }
+
+/* The state in the row of /proc/net/tcp with the socket's inode and addresses; 0 if there is none. */
+static int listed_state(int fd) {
+  struct stat stats;
+  struct sockaddr_in own, peer = {0};
+  fstat(fd, &stats), getsockname(fd, (struct sockaddr *)&own, &(socklen_t){sizeof own});
+  getpeername(fd, (struct sockaddr *)&peer, &(socklen_t){sizeof peer});
+  FILE *table = fopen("/proc/net/tcp", "r");
+  unsigned host, port, peer_port, state;
+  unsigned long inode;
+  while (fgets(buffer, sizeof buffer, table))
+    if (sscanf(buffer, "%*d: %x:%x %*x:%x %x %*s %*s %*s %*d %*d %lu", &host, &port, &peer_port, &state, &inode) == 5 &&
+        inode == stats.st_ino && host == own.sin_addr.s_addr && port == ntohs(own.sin_port) &&
+        peer_port == ntohs(peer.sin_port))
+      return state;
+  return 0;
+}
+CASE(table_of_tcp_sockets) {
+  int listener = bound(SOCK_STREAM);
+  SHOW(listed_state(listener));
+  listen(listener, 1), connect_pair();
+  SHOW(listed_state(listener)), SHOW(listed_state(client)), SHOW(listed_state(server));
+}
