@@ -1,11 +1,10 @@
 /**
  * Runs the seeds of a campaign with native Linux programs twice each, and prints whether their hashes agree. It also prints
  * the virtual seconds for each CPU second of Clew and the programs together, from the start of the nodes to the end of the
- * second run. The exit code is 1 if a hash differs.
+ * second run. It takes further seeds in place of those without faults. The exit code is 1 if a hash differs.
  *
  * npm run bench:linux -- redis-sentinel --seeds 1..10 [--faults partition] [--set name=value] [--once]
- *   --length S   only runs with faults, cut off after S seconds, and without the wait for recovery; takes further seeds
- *                in place of those without faults
+ *   --length S   no trials, and runs are cut off after S seconds, without the wait for recovery
  *   --rate N     N operations per second, in runs other than trials
  */
 
@@ -18,6 +17,7 @@ import { subjectOf } from '../src/runner/extensions.ts';
 import { resolveFuzz } from '../src/search/fuzz/campaign-options.ts';
 import { simulate } from '../src/search/fuzz/simulate.ts';
 import { drawFor } from '../src/search/fuzz/strategy.ts';
+import { forgetStarts } from '../src/sim/linux/warm-start.ts';
 import { prepareAgain } from '../src/sim/programs/prepared.ts';
 import type { RunPlan } from '../src/store/plan.ts';
 
@@ -51,16 +51,17 @@ async function cpuS(): Promise<number> {
   return (user + system) / 1e6 + ticks.reduce((sum, one) => sum + Number(one), 0) / 100;
 }
 
-/** Null if `--length` leaves it no fault. */
+const isFault = ({ kind }: { readonly kind: string }): boolean => kind !== 'quiet';
+
+/** Null if it has no fault. */
 function adjusted(plan: RunPlan): RunPlan | null {
   if (plan.course.kind !== 'drawn' || plan.course.trials !== undefined) return plan;
   const course = { ...plan.course, rate: Number(values.rate ?? plan.course.rate) };
-  if (lengthMs === null) return { ...plan, course };
+  if (lengthMs === null) return course.schedule.some(isFault) ? { ...plan, course } : null;
   const schedule = course.schedule
     .filter(({ atMs }) => atMs < lengthMs)
     .map((fault) => ({ ...fault, forMs: Math.min(fault.forMs, lengthMs - fault.atMs) }));
-  const hasFaults = schedule.some(({ kind }) => kind !== 'quiet');
-  return hasFaults ? { ...plan, progress: null, course: { ...course, schedule, lasting: [] } } : null;
+  return schedule.some(isFault) ? { ...plan, progress: null, course: { ...course, schedule, lasting: [] } } : null;
 }
 
 const settings = Object.fromEntries(
@@ -91,6 +92,8 @@ for (let seed = asked.firstSeed; total.seeds <= asked.lastSeed - asked.firstSeed
     onEvent: ({ at }, atMs) => void (start.ms = at - atMs),
   });
   const { hash, lastedMs, failures, unknown, history } = outcome;
+  // A process that is kept for warm starts would never pass on its CPU time.
+  forgetStarts();
   const [virtualS, tookS] = [(start.ms + lastedMs) / 1000, (await cpuS()) - before];
   const operations = history.filter(({ type, process }) => type === 'ok' && process !== 'nemesis').length;
   total.seeds++;

@@ -11,6 +11,7 @@ const mmapBase = highestAddress - 2 ** 30;
 const SYS = { mmap: 9, mprotect: 10, munmap: 11, madvise: 28 } as const;
 const MAP = { SHARED: 1, PRIVATE: 2, FIXED: 0x10, ANONYMOUS: 0x20, NORESERVE: 0x4000 } as const;
 const MADV_DONTNEED = 4;
+const borrowedBytesMax = 2 ** 20;
 
 /** A real file that supplies the pages of a mapping. */
 export interface MappedFile {
@@ -19,6 +20,12 @@ export interface MappedFile {
   readonly isWritable: boolean;
   /** Called when a shared mapping of it becomes writable. */
   onWritable?(): void;
+  /**
+   * Hands its contents to the only process that maps it, and calls `takeBack` for them before any other use. Returns null
+   * if it has another size, or was mapped before.
+   */
+  lend?(size: number, takeBack: () => Buffer): Buffer | null;
+  reclaim?(): void;
 }
 
 /** A virtual memory area. */
@@ -55,14 +62,17 @@ export class AddressSpace {
   /** Sorted by address. */
   #mappings: Mapping[] = [];
   readonly #usedSlots = new Set<number>();
+  /** A shared mapping that has private pages for now. */
+  #borrowed: Mapping | null = null;
   /** The start of the heap, and the program break. */
   heap = { start: 0, end: 0 };
 
-  constructor(stub = Stub.root().stub.fork()) {
+  constructor(stub = Stub.empty()) {
     this.stub = stub;
   }
   /** A copy with one thread, which keeps its slot. */
   fork(slot: number): AddressSpace {
+    this.#borrowed?.file?.reclaim?.();
     const copy = new AddressSpace(this.stub.fork());
     copy.#mappings = [...this.#mappings];
     copy.heap = this.heap;
@@ -83,7 +93,12 @@ export class AddressSpace {
   }
   /** The address space ends with its last thread. */
   freeSlot(slot: number): void {
-    if (this.#usedSlots.delete(slot) && this.#usedSlots.size === 0) this.stub.end();
+    if (!this.#usedSlots.delete(slot) || this.#usedSlots.size > 0) return;
+    try {
+      this.#borrowed?.file?.reclaim?.();
+    } finally {
+      this.stub.end();
+    }
   }
   readSlot(slot: number, length = slots.xsaveOffset + Stub.root().xsaveBytes): Buffer {
     const bytes = Buffer.allocUnsafe(length);
@@ -194,24 +209,57 @@ export class AddressSpace {
   }
 
   map(mapping: Mapping): void {
+    this.#beforeChange(mapping.start, mapping.end);
+    if (!this.#borrow(mapping)) this.#mapReal(mapping);
+    this.#replace(mapping.start, mapping.end, [mapping]);
+  }
+  #mapReal(mapping: Mapping): void {
     const { start, end, protection, isShared, file, offset } = mapping;
+    if (file?.isWritable === true) this.stub.finishStart();
     const writesThrough = isShared && file?.isWritable === true;
     const flags = MAP.FIXED | MAP.NORESERVE | (writesThrough ? MAP.SHARED : MAP.PRIVATE);
     if (file === null) this.stub.syscall(SYS.mmap, start, end - start, protection, flags | MAP.ANONYMOUS, -1, 0);
     else this.stub.mapFile(file.realPath, [start, end - start, protection, flags, offset, writesThrough ? 2 : 0]);
-    this.#replace(start, end, [mapping]);
+  }
+  /**
+   * Shared memory ends what a warm start can skip, and a JVM maps its counters first of all. So a small file stays in
+   * private pages until somebody else uses it.
+   */
+  #borrow(mapping: Mapping): boolean {
+    const { start, end, isShared, file, offset, protection } = mapping;
+    const isSimple = isShared && offset === 0 && has(protection, PROT.WRITE) && end - start <= borrowedBytesMax;
+    if (!isSimple || !this.stub.isStarting || this.#borrowed !== null) return false;
+    const contents = file?.lend?.(end - start, () => {
+      const changed = Buffer.alloc(end - start);
+      this.#borrowed = null;
+      this.stub.transfer('read', start, changed);
+      this.#mapReal(mapping);
+      return changed;
+    });
+    if (!contents) return false;
+    this.#mapReal({ ...mapping, ...anonymous });
+    this.stub.transfer('write', start, contents);
+    this.#borrowed = mapping;
+    return true;
+  }
+  #beforeChange(start: number, end: number): void {
+    const borrowed = this.#borrowed;
+    if (borrowed !== null && borrowed.start < end && start < borrowed.end) borrowed.file?.reclaim?.();
   }
   unmap(start: number, end: number): void {
+    this.#beforeChange(start, end);
     this.stub.syscall(SYS.munmap, start, end - start);
     this.#replace(start, end, []);
   }
   protect(start: number, end: number, protection: number): void {
+    this.#beforeChange(start, end);
     this.stub.syscall(SYS.mprotect, start, end - start, protection);
     const changed = this.within(start, end).map((mapping) => ({ ...mapping, protection }));
     this.#replace(start, end, changed);
   }
   /** Drops the private pages of a range. */
   discard(start: number, end: number): void {
+    this.#beforeChange(start, end);
     this.stub.syscall(SYS.madvise, start, end - start, MADV_DONTNEED);
   }
   #replace(start: number, end: number, added: readonly Mapping[]): void {

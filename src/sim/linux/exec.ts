@@ -14,6 +14,7 @@ import { releaseFutexes } from './futex.ts';
 import type { Syscalls, Thread } from './kernel.ts';
 import { stackBytesOf } from './limits.ts';
 import { SIG_IGN } from './signals.ts';
+import { Stub } from './stub.ts';
 
 const interpretersMax = 4;
 const [argumentBytesMax, stringBytesMax] = [2 ** 21, 2 ** 17];
@@ -57,7 +58,8 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
   const [program, argv] = resolveProgram(thread, path, given.length > 0 ? given : [noBytes]);
   const interpreter = program.interpreter === null ? null : parseElf(openExecutable(thread, program.interpreter));
 
-  const memory = new AddressSpace();
+  const random = kernel.randomBytes(16);
+  const memory = new AddressSpace(Stub.empty(`${path} ${random.toString('hex')}`));
   const slot = memory.allocateSlot();
   try {
     loadImage(memory, slot, {
@@ -68,7 +70,7 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
       credentials: process.credentials,
       path: encodeName(path),
       stackBytes: stackBytesOf(process),
-      random: kernel.randomBytes(16),
+      random,
     });
   } catch (thrown) {
     memory.freeSlot(slot);

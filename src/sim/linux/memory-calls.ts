@@ -2,8 +2,9 @@
 
 import { E, fail, has, ints, longs, padded, pageBytes, pageUp, PROT } from './abi.ts';
 import { anonymous, highestAddress, lowestAddress, type AddressSpace, type Mapping } from './address-space.ts';
-import { Contents, MemoryFile } from './fs/contents.ts';
+import { Contents } from './fs/contents.ts';
 import { DiskFile } from './fs/disk-file.ts';
+import { MemoryFile } from './fs/memory-file.ts';
 import type { Kernel, Syscall, Syscalls, Thread } from './kernel.ts';
 
 // prettier-ignore

@@ -4,21 +4,15 @@
  * one, so small writes to its memory are queued too, and a stop brings along the memory that its call is likely to need.
  */
 
-import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs';
-import realProcess from 'node:process';
-import { attempt, messageOf, RunError } from '../../core/errors.ts';
 import { aside } from '../os/process.ts';
-import { stubFile } from './support.ts';
+import { commandBytes, commands, RealProcess, reportBytesMax } from './real-process.ts';
+import { StartingProcess } from './warm-start.ts';
 
-const commands = { run: 1, syscall: 2, mapFile: 3, fork: 4, memfd: 5, flush: 6, store: 7 } as const;
-const commandBytes = 80;
 const queueBytes = 24_576;
 const storeBytesMax = 8192;
-const SYS_close = 3;
 
 /** Why a thread has stopped, besides the numbers of the signals for faults. */
-export const stopReasons = { failed: -1, runaway: -2, syscall: 31, pollsClock: 100, stepped: 101, spins: 102 } as const;
+export const stopReasons = { runaway: -2, syscall: 31, pollsClock: 100, stepped: 101, spins: 102 } as const;
 
 /** Indices into `gregset_t`. A slot has `fsBase` behind them. */
 // prettier-ignore
@@ -30,13 +24,13 @@ export const REG = {
 export const slots = { address: 0x6e0000000000, bytes: 16_384, xsaveOffset: 256, max: 16_384 } as const;
 
 /** `struct stop`, and behind it the contents of its windows into the program's memory. */
-const report = Buffer.alloc(4096);
+const report = Buffer.alloc(reportBytesMax);
 const reportInts = new Int32Array(report.buffer, report.byteOffset, report.length / 4);
 /** In longs. */
 const [registersIndex, windowsIndex] = [4, 27];
 const stopBytes = 248;
 /** The process whose memory the windows show; null if there are none, or that memory may have changed. */
-let windowsPid: number | null = null;
+let windowsOf: RealProcess | StartingProcess | null = null;
 
 const reported = (index: number): number =>
   (reportInts[2 * index + 1] as number) * 2 ** 32 + ((reportInts[2 * index] as number) >>> 0);
@@ -79,32 +73,17 @@ export interface RunOptions {
 }
 
 export interface Root {
-  readonly stub: Stub;
+  readonly process: RealProcess;
   /** The addresses of `clock_gettime`, `gettimeofday` and `time`. */
   readonly vdso: readonly number[];
   /** The size of this processor's floating-point and vector state. */
   readonly xsaveBytes: number;
 }
 
-/** Errors of the real machine must not look like errors of the program's system call. */
-const uncontrolled = (thrown: unknown): RunError =>
-  new RunError(`its real process can't be controlled (${messageOf(thrown)})`);
-
-function onRealMachine<Value>(action: () => Value): Value {
-  try {
-    return action();
-  } catch (thrown) {
-    throw uncontrolled(thrown);
-  }
-}
-
 let root: Root | null = null;
 
 export class Stub {
-  readonly #pid: number;
-  readonly #commands: number;
-  readonly #stops: number;
-  readonly #memory: number;
+  #process: RealProcess | StartingProcess;
   readonly #queue = Buffer.allocUnsafeSlow(queueBytes);
   readonly #queueView = new DataView(this.#queue.buffer);
   #queued = 0;
@@ -112,14 +91,9 @@ export class Stub {
   readonly #stores: { readonly address: number; readonly length: number }[] = [];
   /** A queued command may change its mappings. */
   #isRemapping = false;
-  #isNew = true;
 
-  private constructor(pid: number, commandsFd: number, stopsFd: number) {
-    const open = (file: string, flags: string): number => onRealMachine(() => openSync(`/proc/${pid}/${file}`, flags));
-    this.#pid = pid;
-    this.#commands = open(`fd/${commandsFd}`, 'w');
-    this.#stops = open(`fd/${stopsFd}`, 'r');
-    this.#memory = open('mem', 'r+');
+  private constructor(process: RealProcess | StartingProcess) {
+    this.#process = process;
   }
 
   /** The empty stub that all others are copies of. It ends with this thread. */
@@ -128,30 +102,33 @@ export class Stub {
     return (root ??= aside(() => Stub.#startRoot()));
   }
   static #startRoot(): Root {
-    const child = spawn(stubFile(), [String(realProcess.pid)], { stdio: 'ignore', env: {} });
-    child.on('error', () => undefined).unref();
-    const { pid } = child;
-    if (pid === undefined) throw new RunError(`${stubFile()} can't be started: make sure that it is executable`);
-    const sleeper = new Int32Array(new SharedArrayBuffer(4));
-    for (let ms = 0; ms < 60_000 && !existsSync(`/proc/${pid}/fd/6`); ms++) Atomics.wait(sleeper, 0, 0, 1);
-    const stub = new Stub(pid, 4, 5);
-    stub.#receive();
-    const vdso = [REG.rdi, REG.rsi, REG.rdx].map(lastStop.long);
-    stub.#request(commands.flush);
-    return { stub, vdso, xsaveBytes: lastStop.code() };
+    const process = RealProcess.spawn(report);
+    return { process, vdso: [REG.rdi, REG.rsi, REG.rdx].map(lastStop.long), xsaveBytes: process.xsaveBytes() };
+  }
+  /** A stub without a program. With a `startKey`, it may skip a start that it has seen before. */
+  static empty(startKey?: string): Stub {
+    const { process } = Stub.root();
+    return new Stub(startKey === undefined ? process.fork() : new StartingProcess(startKey, process));
   }
 
-  fork(): Stub {
-    this.#request(commands.fork);
-    return new Stub(lastStop.reason(), lastStop.code(), lastStop.address());
+  get isStarting(): boolean {
+    return this.#process instanceof StartingProcess;
   }
-  /** The process exits when its pipe is closed. Until its first command, it holds that pipe open itself. */
+  /** Call it before the process shares memory, since a recording would lack what others write there. */
+  finishStart(): RealProcess {
+    if (this.#process instanceof StartingProcess) this.#process = this.#process.finish();
+    return this.#process;
+  }
+  fork(): Stub {
+    this.flush();
+    return new Stub(this.finishStart().fork());
+  }
   end(): void {
-    if (this.#isNew) attempt(() => this.#request(commands.flush), undefined);
-    for (const fd of [this.#commands, this.#stops, this.#memory]) closeSync(fd);
+    this.#process.end();
   }
   /** Runs a thread until it stops. `lastStop` then says why. */
   run({ slot, result, nowNs, wallOffsetUs, steps, pid, tid }: RunOptions): void {
+    if (this.#process instanceof StartingProcess && this.#process.isTooLong) this.finishStart();
     this.#request(commands.run, [slot, result === null ? 0 : 1, result ?? 0, nowNs, wallOffsetUs, steps, pid, tid]);
   }
   /** Queues a real system call that must not fail. */
@@ -161,17 +138,9 @@ export class Stub {
   }
   /** `args`: the address, length, protection, flags and offset for `mmap`, and the flags for `open`. */
   mapFile(path: string, args: readonly number[]): void {
+    if (this.#process instanceof StartingProcess) this.#process.dependOn(path);
     this.#enqueue(commands.mapFile, args, Buffer.from(`${path}\0`));
     this.#isRemapping = true;
-  }
-  /** Makes a real file in memory, and returns Clew's descriptor for it. Node.js has no `memfd_create`. */
-  createMemoryFile(): number {
-    this.#request(commands.memfd);
-    const fd = lastStop.code();
-    const own = onRealMachine(() => openSync(`/proc/${this.#pid}/fd/${fd}`, 'r+'));
-    this.syscall(SYS_close, fd);
-    this.flush();
-    return own;
   }
   flush(): void {
     if (this.#queued > 0) this.#request(commands.flush);
@@ -190,14 +159,9 @@ export class Stub {
   transfer(direction: 'read' | 'write', address: number, bytes: Uint8Array): boolean {
     const { length } = bytes;
     if (this.#isRemapping || this.#hasStoreWithin(address, length)) this.flush();
-    if (direction === 'write') windowsPid = null;
-    else if (windowsPid === this.#pid && readWindows(address, bytes)) return true;
-    try {
-      if (direction === 'read') return readSync(this.#memory, bytes, 0, length, address) === length;
-      return writeSync(this.#memory, bytes, 0, length, address) === length;
-    } catch {
-      return false;
-    }
+    if (direction === 'write') windowsOf = null;
+    else if (windowsOf === this.#process && readWindows(address, bytes)) return true;
+    return this.#process.transfer(direction, address, bytes);
   }
   #hasStoreWithin(address: number, length: number): boolean {
     for (const store of this.#stores)
@@ -222,29 +186,13 @@ export class Stub {
   }
   #request(kind: number, args: readonly number[] = []): void {
     this.#enqueue(kind, args);
-    const length = this.#queued;
+    const queued = this.#queued;
     this.#queued = 0;
-    this.#isRemapping = this.#isNew = false;
+    this.#isRemapping = false;
     if (this.#stores.length > 0) this.#stores.length = 0;
-    try {
-      writeSync(this.#commands, this.#queue, 0, length);
-    } catch (thrown) {
-      throw uncontrolled(thrown);
-    }
-    this.#receive();
-  }
-  #receive(): void {
-    let length: number;
-    try {
-      length = readSync(this.#stops, report, 0, report.length, null);
-    } catch (thrown) {
-      throw uncontrolled(thrown);
-    }
-    if (length === 0) throw new RunError('its real process has died; the machine may be out of memory');
+    const length = this.#process.exchange(this.#queue, queued, report);
     const hasWindows =
       length > stopBytes && length === stopBytes + reported(windowsIndex + 1) + reported(windowsIndex + 3);
-    windowsPid = hasWindows ? this.#pid : null;
-    if (lastStop.reason() === stopReasons.failed)
-      throw new RunError(`the real system call ${lastStop.address()} has failed with errno ${-lastStop.code()}`);
+    windowsOf = hasWindows ? this.#process : null;
   }
 }

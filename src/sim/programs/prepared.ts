@@ -9,6 +9,7 @@ import { statSync } from 'node:fs';
 import type { Program } from '../../../systems/server.ts';
 import { attempt } from '../../core/errors.ts';
 import { recordUsage, type Usage } from '../linux/usage.ts';
+import { forgetStarts } from '../linux/warm-start.ts';
 import type { Disk } from '../os/fs/disk.ts';
 import type { Directory, Entry } from '../os/fs/entries.ts';
 import { restoreSnapshot, takeSnapshot, type Snapshot } from '../os/fs/snapshot.ts';
@@ -44,8 +45,9 @@ const results = new Map<string, Result | null>();
 /** The keys of the commands that have run twice in this thread, or are about to. */
 const repeated = new Set<string>();
 
-/** Call it between two runs that must be the same. Otherwise the second would hide a command that is not exact. */
+/** Call it between two runs that must be the same. Otherwise the second would hide a command or a start that is not exact. */
 export function prepareAgain(): void {
+  forgetStarts();
   for (const [key, result] of results) {
     if (result !== null && !repeated.has(key)) results.delete(key);
     repeated.add(key);

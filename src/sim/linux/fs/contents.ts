@@ -4,36 +4,20 @@
  */
 
 import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
-import realProcess from 'node:process';
 import { resize } from '../../os/fs/contents.ts';
 import type { Entry, File } from '../../os/fs/entries.ts';
 import { noBytes, pageBytes, resultOf } from '../abi.ts';
 import type { MappedFile } from '../address-space.ts';
 import type { Blocking, Kernel } from '../kernel.ts';
-import { Stub } from '../stub.ts';
 import { isInMemory } from './inodes.ts';
 import { Watches } from './inotify.ts';
+import { MemoryFile } from './memory-file.ts';
 
 /** The simulated disk keeps each file in one buffer. */
 const fileBytesMax = 2 ** 32;
 const realFilesMax = 32;
 /** Node.js reads and writes less than 2 GiB at a time. */
 const pieceBytes = 2 ** 24;
-
-export class MemoryFile implements MappedFile {
-  readonly fd = Stub.root().stub.createMemoryFile();
-  readonly realPath = `/proc/${realProcess.pid}/fd/${this.fd}`;
-  readonly isWritable = true;
-  mayHaveStores = false;
-
-  constructor(kernel: Kernel, size: number) {
-    ftruncateSync(this.fd, size);
-    kernel.cleanups.push(() => closeSync(this.fd));
-  }
-  onWritable(): void {
-    this.mayHaveStores = true;
-  }
-}
 
 function readReal(fd: number, at: number, length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);

@@ -70,6 +70,8 @@ function accept(thread: Thread, fd: number, at: number, lengthAt: number, flags:
     thread.files.nextFree();
     const socket = listener.accept();
     if (typeof socket === 'number') return socket;
+    // From here on, what the machine's programs do depends on their clients.
+    for (const { memory } of thread.kernel.threads) memory.stub.finishStart();
     const accepted = thread.files.add(socket, flags);
     writeAddress(
       thread,
