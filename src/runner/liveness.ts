@@ -113,6 +113,11 @@ const refusalsMax = 5;
 /** Counts the errors that clients received. */
 function refusals() {
   const all = new Map<string, { readonly text: string; readonly times: number }>();
+  const mostFrequent = (most: number): readonly string[] =>
+    [...all.values()]
+      .sort((a, b) => b.times - a.times)
+      .slice(0, most)
+      .map(({ text, times }) => `"${text}" (${count(times, 'time')})`);
   return {
     add(whole: string): void {
       const error = withoutMarkup(whole).replaceAll(/\s+/g, ' ');
@@ -121,14 +126,10 @@ function refusals() {
       all.set(name, { text, times: times + 1 });
     },
     /** The most frequent ones, each in a sentence. */
-    each(): readonly string[] {
-      const most = [...all.values()].sort((a, b) => b.times - a.times).slice(0, refusalsMax);
-      return most.map(({ text, times }) => `clients got the error "${text}" (${count(times, 'time')})`);
-    },
-    /** The most frequent error: `; clients got the error "not the leader" (588 times)`. */
+    each: (): readonly string[] => mostFrequent(refusalsMax).map((error) => `clients got the error ${error}`),
+    /** The two most frequent errors. Reads and writes often get different ones, and only one may name the cause. */
     describe(): string {
-      const [most] = this.each();
-      return most === undefined ? '' : `; ${most}`;
+      return all.size === 0 ? '' : `; clients got the error ${mostFrequent(2).join(', and ')}`;
     },
   };
 }

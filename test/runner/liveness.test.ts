@@ -81,6 +81,7 @@ describe('if no client is served', () => {
     // After the phase all is healed.
     ask(20, 22_000, null);
     expect(watch.failure(25_000)).toMatchObject({
+      reason: expect.stringContaining('clients got the error "no leader" (2 times), and "too busy" (1 time)') as string,
       operation: 10,
       others: [4],
       steps: [

@@ -80,7 +80,7 @@ describe('progress', () => {
     expect(failures[0]?.reason).toMatch(/^none of \d+ operations succeeded from 10 s to 20 s after .* were healed: /);
     // Who waits for whom.
     expect(failures[0]?.reason).toMatch(
-      /n1 is (follower|candidate) without a leader in term \d+, n2 is down, n3 is down; clients got the error "no answer within 5 ms" \(\d+ times\)$/,
+      /n1 is (follower|candidate) without a leader in term \d+, n2 is down, n3 is down; clients got the error "no answer within 5 ms" \(\d+ times\)/,
     );
   });
 
