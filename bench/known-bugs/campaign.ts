@@ -5,6 +5,8 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
+import type { CampaignRecord } from '../../src/store/campaign.ts';
+import type { RunPlan } from '../../src/store/plan.ts';
 import type { SeedResult } from '../../src/store/seed-results.ts';
 import { isTheBug, type Case, type Failure } from './cases.ts';
 import { processTree } from './process-tree.ts';
@@ -123,6 +125,26 @@ export async function runCampaign(one: Case, options: CampaignOptions, signal: A
   signal.throwIfAborted();
   const outcome = { ...findings, budgetSeconds, cpuSeconds: Math.round(cpuSeconds * 10) / 10 };
   return isOver && findings.runs === 0 ? { ...outcome, error: (stderr || stdout).trim().slice(-1000) } : outcome;
+}
+
+/** Shrinks the failure, and returns the faults that remain, as JSON; null if shrinking did not finish. */
+export async function minimalFaults(
+  { checkout, project, store }: Pick<CampaignOptions, 'checkout' | 'project' | 'store'>,
+  { seed, failure }: Failure & { readonly seed: number },
+  cancelSignal: AbortSignal,
+): Promise<string | null> {
+  await rm(store, { recursive: true, force: true });
+  const flags = ['--jobs', '1', '--seeds', String(seed), '--store', store];
+  const options = { cwd: project, reject: false, cancelSignal };
+  await execa(process.execPath, [clew(checkout), 'fuzz', definitionIn(project), ...flags], options);
+  const [campaign] = globSync('*/campaign-*', { cwd: store });
+  if (campaign === undefined) return null;
+  const read = (...path: readonly string[]): unknown =>
+    JSON.parse(readFileSync(join(store, campaign, ...path), 'utf8'));
+  const smallest = (read('campaign.json') as CampaignRecord).failures.find((one) => one.failure === failure)?.smallest;
+  if (smallest?.isMinimal !== true) return null;
+  const { course } = read(smallest.directory, 'schedule.json') as RunPlan;
+  return course.kind === 'listed' ? JSON.stringify(course.faults) : null;
 }
 
 function kill(pid: number): void {

@@ -31,6 +31,8 @@ interface CaseFile {
   readonly addons?: readonly string[];
   /** A failure is this bug if it matches one of these. */
   readonly signatures: readonly Signature[];
+  /** A regular expression that the faults of its minimal run must match too, as JSON. */
+  readonly minimalFaults?: string;
   /** Why campaigns miss the bug. Shown only if the measurement missed it. */
   readonly miss?: string;
 }
@@ -63,7 +65,7 @@ const ajv = new Ajv();
 const isCaseFile = ajv.compile<CaseFile>(
   object(
     { project: text, source: text, symptom: text, bad: versions, fixed: versions, signatures },
-    { dependencies: versions, common: texts, addons: texts, miss: text },
+    { dependencies: versions, common: texts, addons: texts, minimalFaults: text, miss: text },
   ),
 );
 

@@ -6,9 +6,10 @@ import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { execa } from 'execa';
 import { messageOf } from '../../src/core/errors.ts';
-import { build, jsonLines, runCampaign, type Outcome } from './campaign.ts';
+import { build, jsonLines, minimalFaults, runCampaign, type Outcome } from './campaign.ts';
 import { readCases, selectCases, type Case } from './cases.ts';
 import { install, type Side } from './install.ts';
+import { searchByFaults, type Campaigns } from './minimal-faults.ts';
 import { resultLine, resultTable, withTable, type Result } from './results.ts';
 
 interface Flags {
@@ -59,8 +60,14 @@ async function campaign(one: Case, side: Side, budgetSeconds: number, firstSeed:
   const store = join(directory, one.name, side);
   if (one.runtime === 'go') await build(flags.clew, project, store);
   // The seed that showed the bug must get its verdict in the fixed version too, and one run of etcd takes long.
-  const limits = { budgetSeconds, firstRunSeconds: flags.budget };
-  return runCampaign(one, { checkout: flags.clew, project, store, firstSeed, ...limits }, interrupt.signal);
+  const options = { checkout: flags.clew, project, store, firstRunSeconds: flags.budget };
+  const campaigns: Campaigns = {
+    run: (seed, budget) => runCampaign(one, { ...options, firstSeed: seed, budgetSeconds: budget }, interrupt.signal),
+    minimalFaults: (bug) => minimalFaults({ ...options, store: `${store}-${bug.seed}` }, bug, interrupt.signal),
+  };
+  if (one.minimalFaults === undefined) return campaigns.run(firstSeed, budgetSeconds);
+  const pattern = new RegExp(one.minimalFaults);
+  return searchByFaults(campaigns, { pattern, firstSeed, budgetSeconds, isFixed: side === 'fixed' });
 }
 
 async function measure(one: Case): Promise<Result> {

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingsOf, jsonLines, runCampaign, type Outcome } from '../../bench/known-bugs/campaign.ts';
 import { foldersOf, readCases, selectCases, type Case } from '../../bench/known-bugs/cases.ts';
+import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
 import { parseStat } from '../../bench/known-bugs/process-tree.ts';
 import { resultTable, verdictOf, withTable, type Result } from '../../bench/known-bugs/results.ts';
 
@@ -112,6 +113,30 @@ describe('a campaign on a known bug', () => {
     it('with the error of a Clew that could not start it', async () => {
       expect(await campaignOf('console.error("no such system")', 1000)).toMatchObject({ error: 'no such system' });
     });
+  });
+});
+
+describe('a case that names the faults of its minimal run', () => {
+  /** Each seed fails after 10 s, and shrinks to its entry of `faults`. */
+  const search = (faults: readonly (string | null)[], isFixed: boolean) =>
+    searchByFaults(
+      {
+        run: (seed, budgetSeconds) =>
+          Promise.resolve({ ...passed, runs: 1, budgetSeconds, cpuSeconds: 10, bug: { ...theBug, seed } }),
+        minimalFaults: ({ seed }) => Promise.resolve(faults[seed - 1] ?? null),
+      },
+      { pattern: /kill/, firstSeed: 1, budgetSeconds: 30, isFixed },
+    );
+
+  it('goes on past failures with other faults, within one budget', async () => {
+    const outcome = await search(['power', 'power', 'kill'], false);
+    expect(outcome).toMatchObject({ bug: { seed: 3 }, runs: 3, cpuSeconds: 30, others: [{ seed: 1, runs: 2 }] });
+    expect(await search(['power', 'power', 'power', 'kill'], false)).toMatchObject({ bug: null, budgetSeconds: 30 });
+  });
+
+  it('is not found by a failure that does not shrink, and is refuted by one', async () => {
+    expect(await search([null], false)).toMatchObject({ bug: null });
+    expect(await search([null], true)).toMatchObject({ bug: { seed: 1 } });
   });
 });
 
