@@ -33,6 +33,8 @@ export interface TrialCall {
   readonly isAfterFault: boolean;
   /** The service had time for its background work before this call. */
   readonly isAfterRest: boolean;
+  /** Its result says nothing: it reports a fault, as an error page with the status 200 does, or builds on such a result. */
+  readonly isInDoubt?: true;
 }
 
 export interface Trial {

@@ -3,6 +3,7 @@
 import { canRestore, type ServerSystem } from '../../../systems/server.ts';
 import { familyOf, type Response, type Trial, type TrialCall } from './calls.ts';
 import { learn, type Difference } from './compare.ts';
+import { withReportedErrors } from './error-responses.ts';
 import { responseComparer, search, type Attempt, type Judging, type Leniency } from './orders.ts';
 
 export interface Violation {
@@ -114,6 +115,8 @@ export async function judgeTrial(trial: Trial, judging: Judging, system: ServerS
       return trial.followsFault
         ? { kind: 'undecided', cause: 'the fault of an earlier trial may still have had effects' }
         : erratic(wrong);
+    const withErrors = withReportedErrors(trial, found.attempts);
+    if (withErrors !== null) return judgeTrial(withErrors, judging, system);
     return { kind: 'failed', violation: await classify(trial, nearest, judging) };
   }
   return { kind: 'undecided', cause: 'its responses keep differing in new places' };

@@ -64,6 +64,7 @@ function rolesOf(
   if (mayHappenAgain && isRacing) return isAfterFault ? [unknown, { ...unknown }] : [unknown];
   switch (response.kind) {
     case 'result': {
+      if (call.isInDoubt === true) return [isRead(call) ? { ...unknown, end } : unknown];
       const updates = trial.calls.filter((other) => !isRead(other) && other.invocation.index < end);
       const isSettled = trial.calls.some(
         ({ isAfterRest, invocation: { index } }) =>

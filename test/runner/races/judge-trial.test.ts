@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { Json, Operation } from '../../../src/history/operation.ts';
-import { trialsIn, type Response, type TrialCall } from '../../../src/runner/races/calls.ts';
+import { trialsIn, type Response, type Trial, type TrialCall } from '../../../src/runner/races/calls.ts';
 import { classOfViolation } from '../../../src/runner/races/findings.ts';
 import { judgeTrial } from '../../../src/runner/races/judge-trial.ts';
 import type { Reference } from '../../../src/runner/races/reference.ts';
@@ -19,28 +19,36 @@ function execute(order: readonly TrialCall[]) {
   return Promise.resolve({ key: 'trial1', responses });
 }
 
-/** `a:add` invokes, `a=1` returns, `a=409` is refused, `a=500` fails, `a=?` gets no response, `!` is a fault. */
+/** `a:add` invokes, `a=1` returns, `a=409` is refused, `a=500` fails, `a=?` gets no response, `!` begins a fault, `.` ends it. */
 function historyOf(text: string): readonly Operation[] {
   const names = new Map<string, string>();
-  return text.split(' ').map((word, index): Operation => {
-    const [name = '', rest = ''] = word.split(/[:=]/);
-    const common = { index, time: index * 1e6, process: name.charCodeAt(0), key: 'trial1' };
-    if (word === '!') return { ...common, process: 'nemesis', type: 'invoke', f: 'start-kill', value: null };
-    if (word.includes(':')) names.set(name, rest);
-    const f = names.get(name) ?? '';
-    if (word.includes(':')) return { ...common, type: 'invoke', f, value: { n: index + 1, args: [], user: 'user1' } };
-    if (rest === '?' || rest === '500') return { ...common, type: 'info', f, value: null, error: `n1: ${rest}` };
-    const value: Json =
-      Number(rest) >= 400 ? { refused: Number(rest) } : { answer: Number(rest), isRead: f === 'read' };
-    return { ...common, type: 'ok', f, value };
-  });
+  return text
+    .replace('!', '! !!')
+    .replace('.', '. ..')
+    .split(' ')
+    .map((word, index): Operation => {
+      const [name = '', rest = ''] = word.split(/[:=]/);
+      const common = { index, time: index * 1e6, process: name.charCodeAt(0), key: 'trial1' };
+      if (/^[!.]/.test(word)) {
+        const f = word.startsWith('!') ? 'start-kill' : 'stop-kill';
+        return { ...common, process: 'nemesis', type: word.length === 1 ? 'invoke' : 'info', f, value: null };
+      }
+      if (word.includes(':')) names.set(name, rest);
+      const f = names.get(name) ?? '';
+      if (word.includes(':')) return { ...common, type: 'invoke', f, value: { n: index + 1, args: [], user: 'user1' } };
+      if (rest === '?' || rest === '500') return { ...common, type: 'info', f, value: null, error: `n1: ${rest}` };
+      const value: Json =
+        Number(rest) >= 400 ? { refused: Number(rest) } : { answer: Number(rest), isRead: f === 'read' };
+      return { ...common, type: 'ok', f, value };
+    });
 }
 
-async function verdictOf(text: string, add: Partial<AnyOperation> = {}): Promise<string> {
+const trialOf = (text: string): Trial => trialsIn(historyOf(text), [], false, Infinity)[0] as Trial;
+const verdictOf = (text: string, add: Partial<AnyOperation> = {}) => judged(trialOf(text), add, execute);
+
+async function judged(trial: Trial, add: Partial<AnyOperation>, sequential: typeof execute): Promise<string> {
   const promises = { operations: { add, read: {} } } as unknown as AnyPromises;
-  const reference = { startsFresh: true, execute } as unknown as Reference;
-  const [trial] = trialsIn(historyOf(text), [], false, Infinity);
-  if (trial === undefined) throw new Error('no trial');
+  const reference = { startsFresh: true, execute: sequential } as unknown as Reference;
   const judgement = await judgeTrial(
     trial,
     { promises, reference, noise: { rules: new Map(), used: new Map() } },
@@ -70,4 +78,49 @@ it('a call that was repeated under a fault fails, unless its operation may happe
   const history = 'a:add ! a=2 b:read b=2';
   expect(await verdictOf(history)).toMatch(/^atomicity: wrong/);
   expect(await verdictOf(history, { mayHappenAgain: true })).toBe('passed');
+});
+
+/** Judges a site that shows each number as a page. `failure` is its response for the number 99. */
+async function verdictOfSite(text: string, failure: Json, usesFirst = false): Promise<string> {
+  const asPage = (response: Response): Response =>
+    response.kind === 'result'
+      ? {
+          ...response,
+          value: response.value === 99 ? failure : { status: 200, body: `<p>Sum: ${Number(response.value)}</p>` },
+        }
+      : response;
+  const trial = trialOf(text);
+  const calls = trial.calls.map((call, i) => ({
+    ...call,
+    response: asPage(call.response),
+    args: usesFirst && i > 0 ? [{ $resultOf: 'add', part: 'id', n: 1 }] : [],
+  }));
+  return judged({ ...trial, calls }, {}, async (order) => {
+    const { key, responses } = await execute(order);
+    return { key, responses: responses.map(asPage) };
+  });
+}
+
+const errorPage = { status: 200, body: '<p class="error">Bitte später</p>' };
+
+it.each<Json>([
+  errorPage,
+  { status: 200, body: '<p>Bitte später</p>' },
+  { status: 302, location: '/oops' },
+  { status: 200, body: { data: null, errors: [{ message: 'no connection' }] } },
+  { success: false },
+])('during a fault, %j means that the call was done once or not at all', async (failure) => {
+  expect(await verdictOfSite('a:add ! a=99 b:read b=0', failure)).toBe('passed');
+  expect(await verdictOfSite('a:add ! a=99 b:read b=1', failure)).toBe('passed');
+  expect(await verdictOfSite('a:add b:add a=1 b=99 c:read c=2', failure)).toBe('races: wrong response (add)');
+});
+
+it('a call that uses the result of an error page is not compared', async () => {
+  expect(await verdictOfSite('a:add ! a=99 . b:read b=7', errorPage, true)).toBe('passed');
+});
+
+it('the pages after a fault still show a call that was lost or done twice', async () => {
+  expect(await verdictOfSite('a:add ! a=1 . b:read b=0', errorPage)).toBe('atomicity: wrong state (add)');
+  expect(await verdictOfSite('a:add ! a=99 . b:read b=2', errorPage)).toBe('atomicity: wrong state (add)');
+  expect(await verdictOfSite('a:add ! a=1 . b:read b=99 c:read c=1', errorPage)).toBe('passed');
 });
