@@ -222,10 +222,12 @@ export function learn({ rules }: Noise, { path, one, other, isWord }: Difference
     (value) => (typeof value === 'object' && value !== null) || (typeof value === 'string' && /\s/.test(value)),
   );
   const isBare = !/[.\]]/.test(path.replace(/\.body$/, ''));
+  // One field of a list's rows, such as a text of random sample data, leaves the other fields to compare.
+  const isPage = typeof one === 'string' && one.length > 200 && !path.includes('[].');
   const mayBeId = typeof one === typeof other && (typeof one === 'string' || (Number.isInteger(one) && isBare));
   if (typeof one === 'object' && typeof other === 'object' && one !== null && other !== null)
     rules.set(path, 'everything');
-  else if (isWhole) rules.set(path, typeof one === 'string' && one.length > 200 ? 'everything' : 'value');
+  else if (isWhole) rules.set(path, isPage ? 'everything' : 'value');
   else if (tokenName.test(path)) rules.set(path, 'token');
   else rules.set(path, mayBeId && isWord !== true && !rules.has(path) ? 'id' : 'value');
 }

@@ -82,3 +82,9 @@ it('two pages are quoted from where they differ, not from their tokens', () => {
     '…Email is taken</p> </main>',
   ]);
 });
+
+it('a long text that varies is ignored as a whole, unless it is one field of the rows of a list', () => {
+  const noise = { rules: new Map(), used: new Map() };
+  for (const path of ['page.body', 'list.body[].text']) learn(noise, { path, one: 'a '.repeat(200), other: 'b c' });
+  expect([...noise.rules.values()]).toEqual(['everything', 'value']);
+});
