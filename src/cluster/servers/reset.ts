@@ -42,7 +42,14 @@ async function restart(options: StartOptions): Promise<void> {
     serving.delete(machine.name);
     await machine.empty?.();
   }
-  await onSavedNeeds(options, 'restore', retries.count);
+  await onSavedNeeds(options, 'restore', 2).catch(async () => {
+    // A database does not notice that a client has lost power, and keeps the locks of its session for hours.
+    for (const name of kept) {
+      await site.kill(name);
+      await site.launch(name);
+    }
+    await onSavedNeeds(options, 'restore', retries.count);
+  });
   // Preparation may be needed for a node's own files, but may fail on a database that already has its tables.
   const tolerating = <Result>(work: Promise<Result>, otherwise: Result): Promise<Result> =>
     kept.length === 0 ? work : work.catch(() => otherwise);

@@ -86,7 +86,7 @@ export function serverMachine(
     },
     empty: () =>
       act('empty', name, () => {
-        disk.remove(directory, 'rmdir');
+        if (disk.exists(directory)) disk.remove(directory, 'rmdir');
         for (const folder of folders) disk.restore(folder);
         folders.clear();
       }),

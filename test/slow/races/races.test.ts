@@ -68,6 +68,19 @@ it('a restore and a restart both give PostgreSQL, Redis and MongoDB the data tha
   expect(later).toEqual([first, first]);
 });
 
+it('a restart succeeds although a power cut has left a session with locks in the database', async () => {
+  const plan = await trialPlan({ system: resolve(import.meta.dirname, 'stores.clew.ts') });
+  const operations = [
+    { atMs: 1000, thread: 0, f: 'lock', key: 'trial1', value: { n: 1, args: [], user: 'user1' } },
+    { atMs: 5000, thread: 0, f: '(reset)', value: { how: 'restart' } },
+    { atMs: 6000, thread: 0, f: 'add', key: 'trial2', value: { n: 2, args: [], user: 'user1' } },
+  ];
+  const faults = [{ kind: 'power', node: 'n1', atMs: 2000, untilMs: 3000 }] as const;
+  const course = { kind: 'listed', operations, faults, healMs: [] } as const;
+  const { history } = await simulate({ ...plan, course }, await subjectOf(plan), { races: 'skip' });
+  expect(history.filter(({ type }) => type === 'ok').map(({ f }) => f)).toEqual(['lock', '(reset)', 'add']);
+});
+
 it('a race is shrunk to the calls that it needs', async () => {
   const plan = await trialPlan({ system: withoutClass('seats') });
   const outcome = await run(plan);

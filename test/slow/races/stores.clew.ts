@@ -10,5 +10,5 @@ export const system = defineSystem({
   port: 8080,
   needs: { db: postgres({ user: 'shop', database: 'shop', sql }), redis: redis(), mongo: mongodb() },
   run: () => ({ command: ['node', `${import.meta.dirname}/stores.mjs`] }),
-  operations: { add: { call: ({ post }) => post('/') } },
+  operations: { add: { call: ({ post }) => post('/') }, lock: { call: ({ post }) => post('/lock') } },
 });

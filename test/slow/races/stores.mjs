@@ -11,7 +11,11 @@ const notes = new MongoClient('mongodb://mongo').db('shop').collection('notes');
 await redis.zadd('ranks', 2, 'first');
 await notes.insertOne({ text: 'first' });
 
-createServer(async (_request, response) => {
+createServer(async (request, response) => {
+  if (request.url === '/lock') {
+    await (await pool.connect()).query('begin; lock table items');
+    return void response.end();
+  }
   const hash = await bcrypt.hash('secret', 4);
   await pool.query(`insert into items (name) values ('next')`);
   await redis.zadd('ranks', await redis.incr('count'), 'next');
