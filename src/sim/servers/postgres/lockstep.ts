@@ -16,7 +16,7 @@ import type { Endpoints, TcpOptions } from '../../lockstep/server.ts';
 import { SimulatedLog } from './log.ts';
 import { readGreeting } from './messages.ts';
 import { templateIn } from './options.ts';
-import { Waits } from './waits.ts';
+import { awaitsSync, Waits } from './waits.ts';
 
 const server = createRequire(import.meta.url)(sidecarModuleName) as Sidecar;
 const [database = '', program = '', ...parameters] = process.argv.slice(2);
@@ -89,7 +89,9 @@ createServer((socket) => {
       const hasProgressed = events.done.some(
         (one) => one.what === 'syncs' || ('client' in one && one.client === client),
       );
-      if (!hasProgressed) for (const line of waits.newWaits()) process.stdout.write(line);
+      // The query for waits costs more than most statements. Its session has a pid, so stored schedules depend on it.
+      const mayWait = !hasProgressed && (revision === 1 || !awaitsSync(chunk));
+      if (mayWait) for (const line of waits.newWaits()) process.stdout.write(line);
       return;
     }
     first = Buffer.concat([first, chunk]);

@@ -23,6 +23,17 @@ const waitsQuery = `
   from pg_stat_activity waiting, unnest(pg_blocking_pids(waiting.pid)) holder
   where wait_event_type = 'Lock' order by waiting.query_start, waiting.pid, holder`;
 
+/**
+ * Whether the chunk consists of Parse, Bind, Describe, Execute and Close messages. The server responds to those only
+ * after a Sync or Flush, so its silence is no sign of a wait.
+ */
+export function awaitsSync(chunk: Buffer): boolean {
+  let at = 0;
+  while (at + 5 <= chunk.length && 'PBDEC'.includes(chunk.toString('latin1', at, at + 1)))
+    at += 1 + chunk.readUInt32BE(at + 1);
+  return at === chunk.length;
+}
+
 export class Waits {
   readonly #server: Sidecar;
   /** The client number of that connection. */
