@@ -55,12 +55,17 @@ function operationsOf(
     needed.get(link.from)?.add(link.name);
     return { $resultOf: link.from.name, part: `$refs.${link.name.replaceAll('.', '_')}`, pick: 0 };
   };
+  const usualSecurity = all.find(({ security }) => security !== null)?.security ?? { type: 'http' };
   const operationOf = (endpoint: Endpoint): AnyOperation => {
-    const { method, parameters, body, security } = endpoint;
+    const { method, parameters, body } = endpoint;
+    // Documents often omit that an operation needs a login, or shows more with one. Most of its calls get one.
+    const security = endpoint.security ?? (links.isEntrance(endpoint) ? null : usualSecurity);
     const header = security === null ? null : tokenHeader(security);
     const { session } = links;
     const needsLogin =
       security !== null && session !== undefined && session !== endpoint && !((header?.[0] ?? 'cookie') in fixed);
+    const login = needsLogin ? reference({ from: session, name: accessToken }) : undefined;
+    const logins = endpoint.security === null ? [login, login, null] : [login];
     const argument = (schema: Fields, name: string, linkOf: (to: Endpoint, name: string) => Link | undefined) =>
       constantFrom(
         ...Array.from({ length: variants }, (_, variant) => {
@@ -78,7 +83,10 @@ function operationsOf(
       );
       const query = new URLSearchParams(valuesAt('query')).toString();
       const sent = body === null ? null : (args[parameters.length] as Json);
-      const token = needsLogin && header !== null ? { [header[0]]: `${header[1]}${String(args.at(-1))}` } : {};
+      const token =
+        needsLogin && header !== null && args.at(-1) !== null
+          ? { [header[0]]: `${header[1]}${String(args.at(-1))}` }
+          : {};
       const headers = { accept: 'application/json', ...Object.fromEntries(valuesAt('header')), ...token, ...fixed };
       const got = await send(http, method, query === '' ? path : `${path}?${query}`, encoded(endpoint, sent), {
         headers,
@@ -95,7 +103,7 @@ function operationsOf(
           argument(schema, name, place === 'path' ? links.ofPath : links.ofField),
         ),
         ...(body === null ? [] : [argument(body.schema, '', links.ofField)]),
-        ...(needsLogin ? [constantFrom(reference({ from: session, name: accessToken }))] : []),
+        ...(needsLogin ? [constantFrom(...logins)] : []),
       ],
       call,
     };

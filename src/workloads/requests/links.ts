@@ -59,8 +59,9 @@ export function linker(all: readonly Endpoint[]) {
     return from && { from, name };
   };
   return {
-    /** The operation that authenticates a client. */
-    session: signUp !== undefined && (login === undefined || returns(signUp, accessToken)) ? signUp : login,
+    /** The operation that authenticates a client. Documents often give the sign-up the login's schema, with a token that it lacks. */
+    session: login ?? signUp,
+    isEntrance: (one: Endpoint): boolean => one === login || one === signUp,
     ofPath: (to: Endpoint, name: string): Link | undefined => {
       const prefix = shapeOf(to.path.slice(0, to.path.indexOf(`{${name}}`)));
       const at = (method: string): Endpoint | undefined =>
@@ -82,7 +83,7 @@ export function linker(all: readonly Endpoint[]) {
     ofField: (to: Endpoint, name: string): Link | undefined => {
       if (to === login && /^(?:e-?mail|user_?name|login|phone|password)$/i.test(name))
         return other(to, name, signUp && sends(signUp, name) ? signUp : undefined);
-      if (/.token$/i.test(name)) return other(to, name, ...[signUp, login].filter((one) => one && returns(one, name)));
+      if (/.token$/i.test(name)) return other(to, name, ...[login, signUp].filter((one) => one && returns(one, name)));
       return (
         declared(to, name) ?? (isIdName(name) && stemOf(name) !== '' ? other(to, name, creatorOf(name)) : undefined)
       );

@@ -181,3 +181,14 @@ it('the word before a token is the one that the description of its header shows'
   const sent = await requestsOf(await fromOpenApi(written('word.json', document)), [[{ token: 't1' }]]);
   expect(sent[1]?.headers).toMatchObject({ authorization: 'Token t1' });
 });
+
+it('the token comes from the login, and goes with some calls of an operation that declares no security', async () => {
+  const having = (field: string) => ({ content: { 'application/json': { schema: { properties: { [field]: {} } } } } });
+  const post = { requestBody: having('password'), responses: { 200: having('token') } };
+  const paths = { '/users': { post }, '/login': { post }, '/notes': { get: {} } };
+  const operations = await fromOpenApi(written('open.json', { paths }));
+  const drawn = Array.from({ length: 30 }, (_, i) => drawArguments(operations['GET /notes'] as AnyOperation, 1, i));
+  expect(drawn).toContainEqual([null]);
+  expect(drawn).toContainEqual([expect.objectContaining({ $resultOf: 'POST /login' })]);
+  expect(operations['POST /users']?.arguments).toHaveLength(1);
+});
