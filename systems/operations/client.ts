@@ -127,6 +127,8 @@ export function httpClient(node: ServerNode, user: string, port = 80, { cookies,
       response = await (hasCookies ? fetchWithCookies(new URL(url), sent, cookies) : fetch(url, sent));
       text = await response.text();
     } catch (thrown) {
+      // Without a cause it counts as a bug in the definition, and not as a service that is down.
+      if (isBlockedPort(thrown)) throw blockedPortError(port);
       // An error without a cause, such as an invalid URL, is not the server's doing.
       if (!isRead || !(thrown instanceof Error) || thrown.cause === undefined) throw thrown;
       throw new Refused(`${thrown.message} (${messageOf(thrown.cause)})`);
@@ -153,6 +155,10 @@ export function httpClient(node: ServerNode, user: string, port = 80, { cookies,
 }
 
 const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown));
+
+const isBlockedPort = (thrown: unknown): boolean => thrown instanceof Error && messageOf(thrown.cause) === 'bad port';
+const blockedPortError = (port: number): Error =>
+  new TypeError(`fetch refuses to use port ${port}, as browsers do: let the service listen on another port`);
 
 /** Parses JSON if possible; frameworks send plain text unquoted. */
 function bodyOf(text: string): Json {

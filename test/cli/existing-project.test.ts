@@ -65,6 +65,24 @@ it('what a project in Go does not say is marked', async () => {
   expect(text).toContain('clew record --proxy 3001:3000');
 });
 
+it.each([
+  ['flask', 'shop/__init__.py', 'app = Flask(__name__)', `'-m', 'flask', '--app', 'shop', 'run'`],
+  ['fastapi', 'shop/main.py', 'api = FastAPI()', `'-m', 'uvicorn', 'shop.main:api'`],
+  ['django', 'manage.py', '', `'manage.py', 'runserver'`],
+])('a project with %s runs in its virtual environment', async (name, file, source, command) => {
+  const folder = project(name, { 'requirements.txt': `${name}\npsycopg2-binary==2.9\nbcrypt\n`, [file]: source });
+  expect((await writeDefinition(folder)).join()).not.toContain('npm install');
+  const text = readFileSync(join(folder, `${name}.clew.ts`), 'utf8');
+  for (const part of [`['.venv/bin/python', ${command}`, `cwd: '.'`, 'postgres()', '--proxy'])
+    expect(text).toContain(part);
+});
+
+it('a port that fetch refuses is replaced', async () => {
+  const folder = project('blocked', { 'package.json': '{}', '.env.example': 'PORT=6000\n' });
+  await writeDefinition(folder);
+  expect(readFileSync(join(folder, 'blocked.clew.ts'), 'utf8')).toMatch(/PORT: '3000'[^]*port: 3000/);
+});
+
 it('in a monorepo the definition is that of the server, and several servers are named', async () => {
   const server = { scripts: { start: 'node .' }, dependencies: { koa: '3', pg: '8' } };
   const files = {

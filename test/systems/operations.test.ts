@@ -2,7 +2,8 @@
 
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { isBug } from '../../src/cluster/servers/answers.ts';
 import { callingClient, httpClient } from '../../systems/operations/client.ts';
 import type { AnyPromises } from '../../systems/operations/promises.ts';
 
@@ -60,4 +61,16 @@ it('"full" gives the status and headers, also of a redirect', async () => {
 
 it('only the message of an HTML error page is quoted', async () => {
   await expect(httpClient(local, 'anna', port()).post('/page')).rejects.toThrow(/^500 Error: no "id"$/);
+});
+
+it('a port that fetch refuses is an error of the definition, and no refusal of the service', async () => {
+  const stub = vi
+    .spyOn(globalThis, 'fetch')
+    .mockRejectedValue(new TypeError('fetch failed', { cause: new Error('bad port') }));
+  const thrown: unknown = await httpClient(local, 'anna', 6000)
+    .get('/')
+    .catch((error: unknown) => error);
+  stub.mockRestore();
+  expect(isBug(thrown)).toBe(true);
+  expect(String(thrown)).toContain('fetch refuses to use port 6000');
 });

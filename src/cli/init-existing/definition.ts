@@ -9,13 +9,13 @@ import { manifestIn, workspacesOf } from '../../core/workspaces.ts';
 import { count } from '../../history/format.ts';
 import { clewCommand, quote } from '../../runner/shell.ts';
 import { codeOf } from '../../store/layout.ts';
-import { guessCommand, guessNeeds, guessPort, guessSchema, type Guess } from './guesses.ts';
-import { readProject, type Env, type Project } from './project.ts';
+import { guessCommand, guessNeeds, guessPort, guessSchema, python, withUsablePort, type Guess } from './guesses.ts';
+import { pythonManifests, readProject, type Env, type Project } from './project.ts';
 
 /** Whether the folder has a project, other than one of the samples that `init` creates. */
 export function isProject(directory: string): boolean {
   const has = (file: string): boolean => existsSync(join(directory, file));
-  return (has('package.json') || has('go.mod')) && !(has('system.ts') && has('clew.config.ts'));
+  return ['package.json', 'go.mod', ...pythonManifests].some(has) && !(has('system.ts') && has('clew.config.ts'));
 }
 
 const text = (value: string): string =>
@@ -31,12 +31,17 @@ const marked = (line: string, ...todos: readonly (string | undefined)[]): readon
   `  ${line}`,
 ];
 
+const isNode = ([program]: readonly string[]): boolean => program !== 'go' && program !== python;
+/** Without `cwd`, a Linux program starts in an empty directory. */
+const programOf = (command: readonly string[]): string =>
+  `{ command: ${list(command)}, ${command[0] === python ? `cwd: '.', ` : ''}env }`;
+
 const recording = 'clew.har';
 
 /** The options and the command of `clew record`. Only servers in Node.js are recorded from within. */
 function howToRecord(project: Project): string {
   const { value: port } = guessPort(project);
-  if (guessCommand(project).value[0] === 'go') return `--proxy ${port + 1}:${port} -- COMMAND`;
+  if (!isNode(guessCommand(project).value)) return `--proxy ${port + 1}:${port} -- COMMAND`;
   return /^(?:echo|$)/.test(project.scripts['test'] ?? '') ? '-- COMMAND' : '-- npm test';
 }
 
@@ -65,7 +70,7 @@ export function definitionOf(project: Project): string {
   const hasPostgres = needs.value.needs.some(({ kind }) => kind === 'postgres');
   const schema = guessSchema(project);
   // A script that the command replaces may have set it, and some services refuse to start without it.
-  const mode = command.value[0] === 'go' ? {} : { NODE_ENV: 'development' };
+  const mode = isNode(command.value) ? { NODE_ENV: 'development' } : {};
   const env = { ...mode, PORT: String(port.value), ...needs.value.env };
   const servers = needs.value.needs.map(({ kind, host }) => {
     const sql = kind === 'postgres' && typeof schema.value === 'string' ? object({ sql: schema.value }) : '';
@@ -87,10 +92,8 @@ export function definitionOf(project: Project): string {
     ...(servers.length === 0 && needs.todo === undefined
       ? []
       : marked(`needs: { ${servers.join(', ')} },`, needs.todo, hasPostgres ? schema.todo : undefined)),
-    ...(Array.isArray(schema.value)
-      ? marked(`prepare: () => [{ command: ${list(schema.value as readonly string[])}, env }],`)
-      : []),
-    ...marked(`run: () => ({ command: ${list(command.value)}, env }),`, command.todo),
+    ...(Array.isArray(schema.value) ? marked(`prepare: () => [${programOf(schema.value as readonly string[])}],`) : []),
+    ...marked(`run: () => (${programOf(command.value)}),`, command.todo),
     ...marked(`operations: ${operations.value[1]},`, operations.todo),
     '});',
     '',
@@ -131,7 +134,7 @@ function recordingSteps(project: Project, out: string): readonly string[] {
 export async function writeDefinition(root: string): Promise<readonly string[]> {
   const directory = serviceIn(root);
   const project = readProject(directory);
-  const definition = definitionOf(project);
+  const definition = definitionOf(withUsablePort(project));
   const path = join(directory, `${project.name || 'service'}.clew.ts`);
   const shown = relative(process.cwd(), path);
   await writeFile(path, definition, { flag: 'wx' }).catch((thrown: unknown) => {
@@ -141,7 +144,7 @@ export async function writeDefinition(root: string): Promise<readonly string[]> 
   });
   const todos = definition.split('// TODO').length - 1;
   const missing = new Set(
-    project.packages
+    (isNode(guessCommand(project).value) ? project.packages : [])
       .flatMap((name) => (Object.hasOwn(substitutes, name) ? (substitutes[name] ?? []) : []))
       .filter((name) => !project.packages.includes(name)),
   );

@@ -1,6 +1,6 @@
 /** Guesses how a project is started, and what it needs. Each guess says what the user has to check. */
 
-import type { Env, Project } from './project.ts';
+import { pythonManifests, type Env, type Project } from './project.ts';
 
 export interface Guess<Value> {
   readonly value: Value;
@@ -14,7 +14,7 @@ const servers = {
     url: /^postgres(?:ql)?:/,
     image: /postgres|postgis/,
     variable: /(?:^|_)(?:DB|PG|POSTGRES(?:QL)?|DATABASE)_?/,
-    packages: /^(?:pg|postgres|pg-promise|slonik)$|\/(?:lib\/pq|pgx)|driver\/postgres/,
+    packages: /^(?:pg|postgres|pg-promise|slonik|asyncpg|psycopg2?(?:-binary)?)$|\/(?:lib\/pq|pgx)|driver\/postgres/,
   },
   redis: {
     host: 'redis',
@@ -30,7 +30,7 @@ const servers = {
     url: /^mongodb(?:\+srv)?:/,
     image: /mongo(?!-express)/,
     variable: /(?:^|_)(?:MONGO(?:DB)?|DB|DATABASE)_?/,
-    packages: /^mongo(?:db|ose)$|mongo-driver/,
+    packages: /^mongo(?:db|ose)$|mongo-driver|^pymongo$/,
   },
 } as const;
 export type ServerKind = keyof typeof servers;
@@ -122,7 +122,37 @@ function wordsOf(script: string | undefined): readonly string[] | null {
   return words.slice(words.findIndex((word) => word !== 'cross-env' && !/^\w+=/.test(word)));
 }
 
-export function guessCommand({ scripts, main, files, read, packages }: Project): Guess<readonly string[]> {
+/** Simulated programs don't see the packages in the home directory, so they need a virtual environment. */
+export const python = '.venv/bin/python';
+
+/** A `package.json` beside a server in Python is mostly that of its pages. */
+function isPython({ files, packages }: Project): boolean {
+  const hasFramework = packages.some((name) => ['django', 'fastapi', 'flask'].includes(name));
+  const hasOther = files.includes('package.json') || files.includes('go.mod');
+  return pythonManifests.some((file) => files.includes(file)) && (hasFramework || !hasOther);
+}
+
+function pythonArguments(project: Project): readonly string[] {
+  const { files, read } = project;
+  const port = String(guessPort(project).value);
+  if (files.includes('manage.py')) return ['manage.py', 'runserver', '--noreload', `0.0.0.0:${port}`];
+  const address = ['--host', '0.0.0.0', '--port', port];
+  for (const file of files.filter((one) => one.endsWith('.py') && !/(?:^|\/)(?:conf)?test/.test(one))) {
+    const [, name, framework] = /(\w+) *= *(?:\w+\.)?(Flask|FastAPI)\(/.exec(read(file)) ?? [];
+    const module = file.replace(/(?:\/__init__)?\.py$/, '').replaceAll('/', '.');
+    if (framework === 'Flask') return ['-m', 'flask', '--app', module, 'run', ...address];
+    if (framework === 'FastAPI') return ['-m', 'uvicorn', `${module}:${name}`, ...address];
+  }
+  return ['main.py'];
+}
+
+export function guessCommand(project: Project): Guess<readonly string[]> {
+  const { scripts, main, files, read, packages } = project;
+  if (isPython(project))
+    return {
+      value: [python, ...pythonArguments(project)],
+      todo: 'install the requirements in .venv, and check this command',
+    };
   const mains = files.filter((file) => file.endsWith('.go') && /^package main\b[^]*^func main\(/m.test(read(file)));
   if (files.includes('go.mod') && mains[0] !== undefined) {
     const folder = (mains.find((file) => /server|api/.test(file)) ?? mains[0]).split('/').slice(0, -1);
@@ -164,10 +194,18 @@ export function guessCommand({ scripts, main, files, read, packages }: Project):
   };
 }
 
+const portVariables = ['PORT', 'APP_PORT', 'SERVER_PORT', 'HTTP_PORT', 'API_PORT'];
+/** The unprivileged ports that `fetch` refuses, by the Fetch standard. */
+const blockedPort = /^(?:1719|172[03]|2049|3659|4045|4190|506[01]|6000|6566|666[5-9]|6679|6697|10080)$/;
+
+/** Moves the service to another port, if its environment names one that clients can't use. */
+export function withUsablePort(project: Project): Project {
+  const blocked = portVariables.filter((name) => blockedPort.test(project.env[name] ?? ''));
+  return { ...project, env: { ...project.env, ...Object.fromEntries(blocked.map((name) => [name, '3000'])) } };
+}
+
 export function guessPort({ env, port, files, read }: Project): Guess<number> {
-  const [named] = ['PORT', 'APP_PORT', 'SERVER_PORT', 'HTTP_PORT', 'API_PORT']
-    .map((name) => Number(env[name]))
-    .filter((one) => one > 0);
+  const [named] = portVariables.map((name) => Number(env[name])).filter((one) => one > 0);
   const known = named ?? port;
   if (known !== undefined) return { value: known };
   const sources = files.filter((file) =>
@@ -185,6 +223,8 @@ export function guessPort({ env, port, files, read }: Project): Guess<number> {
 /** A command for `prepare`, or the path of SQL files; null if the project has neither. */
 export function guessSchema({ scripts, packages, files }: Project): Guess<readonly string[] | string | null> {
   const has = (pattern: RegExp): boolean => files.some((file) => pattern.test(file));
+  if (has(/^manage\.py$/)) return { value: [python, 'manage.py', 'migrate'] };
+  if (has(/^alembic\.ini$/)) return { value: [python, '-m', 'alembic', 'upgrade', 'head'] };
   if (has(/prisma\/migrations\//) && packages.includes('prisma'))
     return { value: ['npx', 'prisma', 'migrate', 'deploy'] };
   const script = Object.keys(scripts).find(

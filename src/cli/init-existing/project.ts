@@ -13,7 +13,7 @@ export interface Project {
   readonly name: string;
   readonly scripts: Env;
   readonly main: string | undefined;
-  /** The names of its npm packages and Go modules. */
+  /** The names of its npm packages, Go modules and Python packages. */
   readonly packages: readonly string[];
   /** From the example of `.env`, and from the compose file. The real `.env` is not read: it has secrets. */
   readonly env: Env;
@@ -30,7 +30,9 @@ export interface Project {
   readonly read: (file: string) => string;
 }
 
-const skipped = /^(?:\.|node_modules$|vendor$|store$|coverage$)/;
+export const pythonManifests = ['requirements.txt', 'pyproject.toml', 'Pipfile'];
+
+const skipped = /^(?:\.|venv$|node_modules$|vendor$|store$|coverage$)/;
 const depthMax = 4;
 
 function filesIn(directory: string): readonly string[] {
@@ -91,6 +93,14 @@ export function readProject(directory: string): Project {
   const [published] = listOf(own['ports']);
   const port = Number(fieldsOf(published)['target'] ?? /(\d+)\}?(?:\/tcp)?$/.exec(textOf(published))?.[1]);
   const modules = [...read('go.mod').matchAll(/^(?:require)?\s+(\S+) v\S+$/gm)].map(([, name = '']) => name);
+  const pythonFiles = pythonManifests.filter((file) => files.includes(file));
+  // A requirement begins a line or a string. Other words that do so are harmless.
+  const requirements = pythonFiles.flatMap(
+    (file) =>
+      read(file)
+        .toLowerCase()
+        .match(/(?<=^|["'])[a-z][\w-]*/gm) ?? [],
+  );
   const { name, main } = manifest;
   return {
     name:
@@ -105,12 +115,13 @@ export function readProject(directory: string): Project {
     packages: [
       ...Object.keys({ ...fieldsOf(manifest['dependencies']), ...fieldsOf(manifest['devDependencies']) }),
       ...modules,
+      ...requirements,
     ],
     env: { ...example, ...environmentOf(own, example) },
     commented: texts(parsed(envFile, (text) => parseEnv(text.match(/(?<=^# ?)[A-Z]\w* ?=.*/gm)?.join('\n') ?? ''))),
     images: services.flatMap(({ image, build }) => (typeof image === 'string' && build === undefined ? [image] : [])),
     port: Number.isInteger(port) ? port : undefined,
-    sources: [packageFile, files.find((file) => file === 'go.mod'), envFile, composeFile].filter(
+    sources: [packageFile, files.find((file) => file === 'go.mod'), ...pythonFiles, envFile, composeFile].filter(
       (file) => file !== undefined,
     ),
     ...{ files, read },
