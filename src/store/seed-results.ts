@@ -25,6 +25,8 @@ export interface SeedResult {
   readonly failures: readonly { readonly failure: string; readonly reason: string }[];
   /** Why there is no verdict; null if there is one. */
   readonly unknown: string | null;
+  /** What to change in the definition of a service without a model, so that its runs get a verdict. */
+  readonly advice?: string;
   /** Present if the run ended with an error, which `unknown` describes. The other fields are empty then. */
   readonly broke?: true;
   readonly hash: string;

@@ -48,12 +48,16 @@ export function missingEvidence(
     const never = Object.keys(promises.operations).filter(
       (name) => !calls.some(({ f, response }) => f === name && response.kind === 'result'),
     );
-    const [name] = never.toSorted(
-      (a, b) => Number(calls.some(({ f }) => f === b)) - Number(calls.some(({ f }) => f === a)),
-    );
+    // An operation that others need is tried most often.
+    const triesOf = (name: string): number => calls.filter(({ f }) => f === name).length;
+    const [name] = never.toSorted((a, b) => triesOf(b) - triesOf(a));
     if (name !== undefined) {
       const reason = `${name} never succeeded${andMore(never)}: it ${statusOf(calls.find(({ f }) => f === name)?.response)}`;
-      return { reason, advice: 'Give it valid arguments and the calls that it needs, or remove it.' };
+      const isUnknownPath = calls.every(({ response }) => response.kind === 'refused' && response.status === 404);
+      const advice = isUnknownPath
+        ? 'All calls got 404: check their paths, or the option "base" of fromOpenApi.'
+        : 'Give it valid arguments and the calls that it needs, or leave it out. fromOpenApi has "values" and "skip" for that.';
+      return { reason, advice };
     }
     if (judged === 0) return { reason: 'no calls overlapped or met a fault', advice: 'Use at least two clients.' };
   }

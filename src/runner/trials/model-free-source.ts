@@ -27,6 +27,8 @@ const odds = { recipeCall: 0.6, sameOperation: 0.3, secondUser: 0.2, update: 0.7
 const needsMax = 6;
 /** How often the first trial tries an operation that has not succeeded. */
 const surveyRounds = 6;
+/** A second object is refused if it draws the name of the first. */
+const secondTries = 4;
 const readsMax = 5;
 const candidatesMax = 3;
 /** Each further overlapping call multiplies the orders to try. */
@@ -110,6 +112,23 @@ interface Parts {
   readonly resets: ReturnType<typeof trialResets>;
 }
 
+/**
+ * Creates a second object for the first reference of `f`, while its other references keep theirs: nobody may follow or
+ * pay themselves. Resolves to whether there is one now.
+ */
+async function makeSecond(
+  f: string,
+  trial: Parts['trial'],
+  perform: (what: What) => Promise<boolean>,
+): Promise<boolean> {
+  const args = trial.args.fresh(f);
+  const [first, other] = args.flatMap(namedIn);
+  if (first === undefined || other === undefined || trial.missing(args).length > 0) return false;
+  for (let left = secondTries; left > 0; left--)
+    if (await perform(trial.what({ f: first, args: trial.bind(trial.args.fresh(first)), user: 'user1' }))) return true;
+  return false;
+}
+
 /** The calls before the one that a trial is about. */
 function setUp({ promises: { operations }, clients, prng, trial, book, resets }: Parts) {
   const names = Object.keys(operations);
@@ -139,8 +158,9 @@ function setUp({ promises: { operations }, clients, prng, trial, book, resets }:
       if (other !== f && (isAnew || trial.missing(args).includes(other))) await make(other, depth + 1);
     return trial.what({ f, args: trial.bind(args), user: 'user1' });
   };
+  const perform = async (what: What): Promise<boolean> => learn(await trial.call(what, home));
   const make = async (f: string, depth = 0, isAnew = false): Promise<boolean> =>
-    learn(await trial.call(await prepare(f, depth, isAnew), home));
+    perform(await prepare(f, depth, isAnew));
   const next = async (): Promise<void> => {
     await resets.reset();
     trial.next();
@@ -153,7 +173,9 @@ function setUp({ promises: { operations }, clients, prng, trial, book, resets }:
       // What failed late may succeed in a fresh state, or after other updates.
       if (left.length > 0 && round % 2 === 1) await next();
       if (left.length > 0 && round > 1) for (const f of prng.shuffle(book.updates()).slice(0, round)) await make(f);
-      for (const f of left) await make(f, 0, round % 2 === 0);
+      const isAnew = round % 2 === 0;
+      for (const f of left)
+        if (!(await make(f, 0, isAnew)) && !isAnew && (await makeSecond(f, trial, perform))) await make(f);
     }
   };
   /** Returns the recipe's own call, with its references to the repeated calls. Null if one of those has failed. */

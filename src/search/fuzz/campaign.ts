@@ -61,6 +61,7 @@ export async function runCampaign(
   let [busyMs, events, virtualMs] = [0, 0, 0];
   let isEnough = false;
   let brokeInARow = 0;
+  const advised = new Set<string>();
   const shrunk: Shrunk = { smallest: new Map(), problems: new Map() };
   const record = (): CampaignRecord => withProposedSeeds(sum.record(asked, shrunk, code), proposals);
   const writeRecord = (): Promise<void> => lost.attempt(() => writeJson(campaignFile(directory, 'campaign'), record()));
@@ -137,9 +138,14 @@ export async function runCampaign(
       isEnough = true;
       onProgress({ kind: 'hopeless', runs: hopeless });
     }
+    const { seed, unknown, advice } = result;
+    if (unknown !== null && advice !== undefined && !advised.has(advice)) {
+      advised.add(advice);
+      onProgress({ kind: 'undecided', seed, reason: unknown, advice });
+    }
     for (const one of result.failures.filter(({ failure }) => !sum.isAccepted(failure))) {
       const times = sum.failed(one.failure).length;
-      if (times === 1) onProgress({ kind: 'failure', seed: result.seed, ...one });
+      if (times === 1) onProgress({ kind: 'failure', seed, ...one });
       if (options.failFast) isEnough = true;
       if (farm !== undefined && times === earlyRuns) void shrink(one.failure);
     }

@@ -37,6 +37,7 @@ export async function runSeed(
   const inexact = differs
     ? `two runs of seed ${seed} differ, so failures may not replay: ${native.whyInexact()}`
     : null;
+  const advice = unknown === null ? undefined : outcome.verdicts['races']?.advice;
   if (failures.length > 0) lastFailed = { plan: JSON.stringify(plan), outcome };
   return {
     seed,
@@ -52,7 +53,7 @@ export async function runSeed(
     coverage,
     calls: callCountsOf(history),
     ...figuresIn(outcome.figures, figuresOf(subject.system), plan.settings),
-    ...given({ milestones: reached?.all(), compared: outcome.compared }),
+    ...given({ milestones: reached?.all(), compared: outcome.compared, advice }),
   };
 }
 

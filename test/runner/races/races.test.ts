@@ -7,6 +7,8 @@ import { afterAll, expect, it } from 'vitest';
 import { classOf } from '../../../src/runner/failures.ts';
 import { rankOf } from '../../../src/runner/races/findings.ts';
 import { resolveOptions } from '../../../src/runner/resolve-test.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
+import { runCampaign } from '../../../src/search/fuzz/campaign.ts';
 import { keepSmallest } from '../../../src/search/fuzz/keep-smallest.ts';
 import type { Trials } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
@@ -20,7 +22,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 /** A definition of the wallet service with other fields. */
 function definition(name: string, fields: string): string {
   const path = join(folder, `${name}.clew.ts`);
-  const imports = `import { defineSystem, fromHar } from 'clew/system';\nimport { service } from ${JSON.stringify(system)};`;
+  const imports = `import { defineSystem, fromHar, resultOf } from 'clew/system';\nimport { service } from ${JSON.stringify(system)};`;
   writeFileSync(path, `${imports}\nexport const system = defineSystem({ ...service, ${fields} });\n`);
   return path;
 }
@@ -99,6 +101,30 @@ it('an operation that never succeeds leaves the verdict unknown', async () => {
   expect((await run(await trialPlan({ system: path }, { count: 1 }))).unknown).toBe(
     'show never succeeded: it got 404 no such wallet',
   );
+});
+
+it('a campaign says what to do as soon as a run has no verdict', async () => {
+  const path = definition('advised', `operations: { me: { call: ({ get }) => get('/me') } }`);
+  const options = await resolveFuzz({ system: path, seeds: '1..1', jobs: 1 });
+  const advice: string[] = [];
+  await runCampaign(
+    { ...options, directory: mkdtempSync(join(folder, 'campaign-')), earlier: null },
+    (progress) => void (progress.kind === 'undecided' && advice.push(progress.advice)),
+    new AbortController().signal,
+  );
+  expect(advice).toEqual([expect.stringContaining('Give it valid arguments')]);
+});
+
+it('an operation that users may not apply to themselves gets a second user', async () => {
+  const operations = `operations: {
+    signUp: { call: () => crypto.randomUUID() },
+    logIn: { arguments: [resultOf('signUp')], call: (_, user) => user },
+    follow: { arguments: [resultOf('signUp'), resultOf('logIn')], call: (_, whom, user) => whom !== user || { refused: 403 } },
+  }`;
+  const { history } = await run(await trialPlan({ system: definition('social', operations) }, { count: 1 }));
+  // The first round of retries has succeeded.
+  const follows = history.filter(({ f, type, key }) => f === 'follow' && type === 'ok' && key === 'trial2');
+  expect(follows.map(({ value }) => value)).toMatchObject([{ refused: 403 }, { answer: true }]);
 });
 
 it('a list that is ignored as a whole leaves the verdict unknown', async () => {
