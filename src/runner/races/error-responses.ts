@@ -11,6 +11,10 @@ import type { Attempt } from './orders.ts';
 /** Pages in other languages mostly have one of these in the name of a CSS class. */
 const errorWords = /error|exception|fail(?:ed|ure)|danger|unavailable|went wrong|try again/gi;
 
+/** The whole heading has to match: "Error log" is an ordinary page. */
+const errorHeading =
+  /<(?:title|h[1-3])\b[^>]*>[\s\d:-]*(?:(?:internal |server )*error|something went wrong)[\s\d.!()]*</i;
+
 /** The body of a request's result, or its redirect. Other operations return the body itself. */
 function contentOf(response: Response | undefined): Json {
   if (response?.kind !== 'result') return null;
@@ -30,6 +34,12 @@ function errorSigns(response: Response | undefined): number {
   return Number([error, errors, err].some(isFilled) || success === false || ok === false || status === 'error');
 }
 
+/** Whether it is an error whatever the call returns one at a time, which may be another error. */
+function isPlainError(response: Response): boolean {
+  const content = contentOf(response);
+  return typeof content === 'string' ? errorHeading.test(content) : errorSigns(response) > 0;
+}
+
 function isPageOrRedirect(response: Response): boolean {
   const content = contentOf(response);
   const isRedirect = response.kind === 'result' && 'location' in fieldsOf(response.value);
@@ -40,6 +50,7 @@ function reportsError(call: TrialCall, { hasFault }: Trial, attempts: readonly A
   if (!call.isAfterFault || call.isInDoubt === true) return false;
   const made = attempts.filter(({ order }) => order.includes(call));
   const differing = made.filter((attempt) => attempt.differing.has(call));
+  if (differing.length > 0 && isPlainError(call.response)) return true;
   const expected = differing.map(({ order, execution }) => execution.responses[order.indexOf(call)]);
   if (expected.some((one) => one?.kind === 'result' && errorSigns(one) < errorSigns(call.response))) return true;
   // A page that some order gives is a claim of success. The pages of later calls show the state, so they need a sign.

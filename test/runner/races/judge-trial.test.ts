@@ -124,3 +124,14 @@ it('the pages after a fault still show a call that was lost or done twice', asyn
   expect(await verdictOfSite('a:add ! a=99 . b:read b=2', errorPage)).toBe('atomicity: wrong state (add)');
   expect(await verdictOfSite('a:add ! a=1 . b:read b=99 c:read c=1', errorPage)).toBe('passed');
 });
+
+it.each([
+  ['Server Error (500)', 'passed'],
+  ['Error log', 'atomicity: wrong state (read)'],
+])('after a fault, two different pages with the heading "%s": %s', async (heading, verdict) => {
+  const page = (text: string): Response => ({ kind: 'result', value: `<h1>${heading}</h1> ${text}`, isRead: true });
+  const trial = trialOf('! . a:read a=0');
+  const calls = trial.calls.map((call) => ({ ...call, response: page('no database') }));
+  const sequential = () => Promise.resolve({ key: 'trial1', responses: [page('no such link')] });
+  expect(await judged({ ...trial, calls }, {}, sequential)).toBe(verdict);
+});
