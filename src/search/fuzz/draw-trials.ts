@@ -81,7 +81,7 @@ export function drawTrials(options: SwarmOptions, seed: number): RunPlan | null 
     moves: kinds.length === 0 ? ['together'] : drawMoves(seed, theme),
     faults,
   };
-  const torn = simulator.disk?.tornPerMille;
+  const torn = theme === 'crashes' ? swarm.trials.tornPerMille : simulator.disk?.tornPerMille;
   const os = options.system.status === undefined ? simulator.os : { ...simulator.os, statusMs: swarm.trials.statusMs };
   return {
     ...long,

@@ -51,6 +51,11 @@ export const swarm = {
      * is stuck. `crashes` only kills nodes and fails their disks. `some` has a random part of the moves.
      */
     themes: ['races', 'all', 'recovery', 'crashes', 'races', 'recovery', 'some', 'some'],
+    /**
+     * Power cuts that tear unsynced data, in the theme `crashes`. Only two or three cuts of such a run come between a write
+     * and its sync, and half of the drawn worlds never tear.
+     */
+    tornPerMille: 800,
     /** Trials in a run. */
     count: 60,
     /** Without a model, trials are judged only after their run, so the first run is short: it tries the likeliest races. */

@@ -37,6 +37,14 @@ it('a campaign on a service begins with trials, and has long runs too', async ()
   await expect(drawOf({ system: 'raft', trials: 'only' })).rejects.toThrow('trials are for servers and services');
 });
 
+it('every run that aims at crashes has power cuts that tear writes', async () => {
+  const draw = await drawOf();
+  for (const plan of [4, 18, 32, 46, 60].map((seed) => draw(seed))) {
+    expect(trialsOf(plan)?.moves).toEqual(['together', 'crash', 'disk']);
+    expect(plan.simulator.disk?.tornPerMille).toBeGreaterThan(0);
+  }
+});
+
 it('a plan with an unknown move is refused', async () => {
   const text = JSON.stringify((await drawOf())(1)).replace('"overtake"', '"undertake"');
   expect(() => planFrom(JSON.parse(text), 'schedule.json')).toThrow(/"moves".*together, stall, overtake/);
