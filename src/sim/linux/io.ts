@@ -162,8 +162,8 @@ function read(
 }
 
 /** Ends a write to a file: with `O_DSYNC` or `O_SYNC`, it waits for the disk. */
-export function* written(thread: Thread, open: DiskFile, count: number, flags = 0): Blocking {
-  traceFile(thread, 'writes', open);
+export function* written(thread: Thread, open: DiskFile, count: number, flags = 0, offset?: number): Blocking {
+  traceFile(thread, 'writes', open, offset, count);
   if (!has(open.flags, O.DSYNC) && !has(flags, RWF.DSYNC | RWF.SYNC)) return count;
   return (yield* open.contents.sync(open.entry, !has(open.flags, O.SYNC) && !has(flags, RWF.SYNC))) || count;
 }
@@ -181,8 +181,9 @@ function* write(thread: Thread, fd: number, vectors: Vectors, offset: number | n
   const bytes = gather(thread, vectors, 0, totalLength(vectors));
   const appends = has(flags, RWF.APPEND);
   if (appends && offset === null) file.offset = file.size;
+  const start = appends || has(file.flags, O.APPEND) ? file.size : (offset ?? file.offset);
   const count = offset === null ? file.write(bytes) : file.writeAt(appends ? file.size : offset, bytes);
-  return yield* written(thread, file, count, flags);
+  return yield* written(thread, file, count, flags, start);
 }
 
 export const ioCalls: Syscalls = {

@@ -3,8 +3,8 @@
  * stop the thread at the steps of that call, and a full trace names its client.
  */
 
-import { relative } from 'node:path';
 import type { CallStep } from '../../cluster/faults.ts';
+import { describeExtent, fileName } from '../trace/files.ts';
 import type { Thread, Wait, Wakeup } from './kernel.ts';
 import { pathOfDirectory } from './fs/parents.ts';
 import type { OpenFile } from './open-file.ts';
@@ -47,13 +47,22 @@ export function noteWrite(thread: Thread, file: OpenFile): void {
   }
 }
 
-const nameOf = ({ process }: Thread, { name }: OpenFile): string =>
-  name.startsWith('/') ? relative(pathOfDirectory(process.directory), name) || '.' : 'the log';
+const nameOf = ({ process }: Thread, { name }: Pick<OpenFile, 'name'>): string =>
+  name.startsWith('/') ? fileName(pathOfDirectory(process.directory), name) : 'the log';
 
-export function traceFile(thread: Thread, what: 'writes' | 'syncs', file: OpenFile): void {
+function traceAccess(thread: Thread, describe: () => string): void {
   const { owner, host } = thread.kernel;
   // What a thread does after its reply may be upkeep, or for a request that another thread has read.
-  if (thread.serving?.isAnswered === false) owner.world.tracer?.touches(host, `${what} ${nameOf(thread, file)}`, true);
+  if (thread.serving?.isAnswered === false) owner.world.tracer?.touches(host, describe(), true);
+}
+
+export function traceFile(thread: Thread, what: 'writes' | 'syncs', file: OpenFile, offset?: number, count = 0): void {
+  const extent = (): string => (offset === undefined ? '' : ` (${describeExtent(offset, count)})`);
+  traceAccess(thread, () => `${what} ${nameOf(thread, file)}${extent()}`);
+}
+
+export function traceNames(thread: Thread, what: 'renames' | 'removes', ...paths: readonly string[]): void {
+  traceAccess(thread, () => `${what} ${paths.map((name) => nameOf(thread, { name })).join(' to ')}`);
 }
 
 class LastServer {

@@ -13,7 +13,7 @@ import { nodeClock } from '../engine/timers.ts';
 import type { Timeline } from '../engine/timeline.ts';
 import type { Cause, Causes } from './causes.ts';
 import { makeDisk, type Disk } from './fs/disk.ts';
-import type { PowerCut } from './fs/durability.ts';
+import type { OnTear, PowerCut } from './fs/durability.ts';
 import { PortTable } from './net/ports.ts';
 import { isSync, makeStorage } from './fs/storage.ts';
 import { epochMs, type Host, type Owner, type Task } from './world.ts';
@@ -36,7 +36,7 @@ export interface SimulatedHost extends Host, Peer {
   /** Multiplies the base rate of its monotonic clock, and so of its timers. */
   timers(times: number): void;
   trouble(troubles: readonly DiskTrouble[]): void;
-  losePower(): void;
+  losePower(onTear?: OnTear): void;
   /** Powers it on, before its programs start. */
   boot(): void;
   /** Whether a disk operation has failed since `boot`. */
@@ -149,9 +149,9 @@ export function makeHost(options: HostOptions): SimulatedHost {
       });
     },
     trouble: storage.trouble,
-    losePower() {
+    losePower(onTear) {
       power.isOn = false;
-      disk.losePower(drawPowerCut(rng, name, power.cuts++, tornPerMille));
+      disk.losePower({ ...drawPowerCut(rng, name, power.cuts++, tornPerMille), onTear });
     },
     boot() {
       power.isOn = true;

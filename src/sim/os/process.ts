@@ -493,7 +493,10 @@ export class Process implements Owner {
     this.#noteUncaught(thrown);
     const { _fatalException: offer } = this.self as { _fatalException?: Process['offer'] };
     try {
-      if (offer?.call(this.self, thrown, origin === 'unhandledRejection') !== true) this.#crash(thrown, offer ? 1 : 6);
+      const isRejection = origin === 'unhandledRejection';
+      if (offer?.call(this.self, thrown, isRejection) === true) return;
+      if (isRejection) this.world.tracer?.rejects(this.host);
+      this.#crash(thrown, offer ? 1 : 6);
     } catch (again) {
       if (again instanceof Exited) return;
       if (thrown instanceof Error) this.checkFor(thrown.message);

@@ -13,6 +13,8 @@ export type ClientOf = () => string | null;
 
 export interface Origins {
   now(): Origin;
+  /** The package that scheduled the running callback, such as that of an asynchronous file operation. */
+  schedulingLibrary(): string | null;
   /**
    * Wraps a callback. If it later does I/O without a line of the program on the stack, that is attributed to the lines
    * that are running now.
@@ -77,6 +79,7 @@ export function makeOrigins(directory: string): Origins {
       const client = served.getStore()?.() ?? null;
       return client === null ? currentOrigin() : { ...currentOrigin(), client };
     },
+    schedulingLibrary: () => (scheduledBy === null ? null : libraryOn(scheduledBy.stack)),
     carry(action) {
       const own: Scheduler = { stack: heldStack(), named, before: scheduledBy };
       const client = served.getStore() ?? null;

@@ -1,12 +1,15 @@
 /** Describes what a power cut takes from a simulated disk, by comparing its files before and after. It never affects a run. */
 
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { pageBytes } from '../os/fs/contents.ts';
 import type { Disk } from '../os/fs/disk.ts';
+import type { OnTear } from '../os/fs/durability.ts';
 import type { Entry, File } from '../os/fs/entries.ts';
+import { fileName } from './files.ts';
 
 /** A database may lose parts of hundreds of files. */
 const linesMax = 4;
+const quotedMax = 48;
 
 /** The files that programs have written, by path. It looks up no name, since a lookup may load a real file. */
 function filesIn(entry: Entry | null, path: string): readonly (readonly [string, File])[] {
@@ -17,7 +20,32 @@ function filesIn(entry: Entry | null, path: string): readonly (readonly [string,
 
 const contentOf = ({ data, size }: File): Buffer => data.subarray(0, size);
 
-function describeLoss(name: string, before: Buffer, after: Buffer): string | null {
+interface Tear {
+  readonly syncedSize: number;
+  readonly offsets: readonly number[];
+}
+
+/** The text on both sides of the cut; empty for binary data. */
+function quoteTear(kept: Buffer, lost: Buffer): string {
+  const sides = [kept.subarray(-quotedMax), lost.subarray(0, quotedMax)].map((side) => side.toString('latin1'));
+  const text = sides.join('');
+  if (text.replaceAll(/[ -~\t\r\n]/g, '').length > text.length / 5) return '';
+  const [left, right] = sides.map((side) => JSON.stringify(side).slice(1, -1).replaceAll('\\"', '"'));
+  return ` (kept “${kept.length > quotedMax ? '…' : ''}${left}”, lost “${right}${lost.length > quotedMax ? '…' : ''}”)`;
+}
+
+/** The unsynced data that did reach the disk. It is usually this, and not the loss, that a program can't recover from. */
+function describeKept(before: Buffer, after: Buffer, { syncedSize, offsets }: Tear, hasOldPages: boolean): string {
+  if (after.length > syncedSize && after.length < before.length) {
+    const quote = quoteTear(after.subarray(syncedSize), before.subarray(after.length));
+    return `, but keeps the ${after.length - syncedSize} unsynced bytes before them${quote}`;
+  }
+  const pages = offsets.filter((at) => at < after.length && (hasOldPages || at + pageBytes <= after.length));
+  if (pages.length === 0) return '';
+  return `, but keeps unsynced writes to ${pagesOf(pages.map((at) => at / pageBytes).sort((a, b) => a - b))}`;
+}
+
+function describeLoss(name: string, before: Buffer, after: Buffer, tear: Tear | undefined): string | null {
   if (after.length > before.length) return `loses the unsynced truncation of ${name}`;
   const kept = before.subarray(0, after.length);
   const pageOf = (content: Buffer, page: number): Buffer => content.subarray(page * pageBytes, (page + 1) * pageBytes);
@@ -25,29 +53,31 @@ function describeLoss(name: string, before: Buffer, after: Buffer): string | nul
   const old = pages.filter((page) => !pageOf(kept, page).equals(pageOf(after, page)));
   const [lost, total] = [before.length - after.length, before.length];
   const parts = [
-    ...(old.length === 0 ? [] : [`unsynced writes to ${old.length === 1 ? 'page' : 'pages'} ${listOf(old)}`]),
+    ...(old.length === 0 ? [] : [`unsynced writes to ${pagesOf(old)}`]),
     ...(lost === 0 ? [] : [lost === total ? `all ${total} unsynced bytes` : `the last ${lost} unsynced bytes`]),
   ];
-  return parts.length === 0 ? null : `loses ${parts.join(' and ')} of ${name}`;
+  if (parts.length === 0) return null;
+  return `loses ${parts.join(' and ')} of ${name}${tear === undefined ? '' : describeKept(before, after, tear, old.length > 0)}`;
 }
 
-const listOf = (pages: readonly number[]): string =>
-  [...pages.slice(0, 5), ...(pages.length > 5 ? ['…'] : [])].join(', ');
+const pagesOf = (pages: readonly number[]): string =>
+  `${pages.length === 1 ? 'page' : 'pages'} ${pages.slice(0, 5).join(', ')}${pages.length > 5 ? ', …' : ''}`;
 
 /**
  * Runs `cut`, and returns a line for each file that it has changed, such as `loses all 57 unsynced bytes of log`. Names
  * are relative to `directory` if they are inside it.
  */
-export function lossesOf(disk: Disk, directory: string, cut: () => void): readonly string[] {
+export function lossesOf(disk: Disk, directory: string, cut: (onTear: OnTear) => void): readonly string[] {
   const files = () => filesIn(disk.find('/', 'stat'), '/');
   // The cut gives each file that it changes a new buffer, so these need no copy.
   const before = files().map(([path, file]) => ({ path, file, data: file.data, content: contentOf(file) }));
-  cut();
+  const tears = new Map<File, Tear>();
+  cut((file, syncedSize, offsets) => tears.set(file, { syncedSize, offsets }));
   const after = new Map(files());
   const lines = before.flatMap(({ path, file, data, content }) => {
-    const name = path.startsWith(`${directory}/`) ? relative(directory, path) : path;
+    const name = fileName(directory, path);
     if (after.get(path) !== file) return `loses the unsynced creation or rename of ${name}`;
-    return (file.data === data ? null : describeLoss(name, content, contentOf(file))) ?? [];
+    return (file.data === data ? null : describeLoss(name, content, contentOf(file), tears.get(file))) ?? [];
   });
   if (lines.length <= linesMax) return lines;
   return [...lines.slice(0, linesMax - 1), `loses unsynced changes of ${lines.length - linesMax + 1} more files`];

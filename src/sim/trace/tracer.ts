@@ -57,6 +57,8 @@ export interface Tracer extends Origins {
   listen(requester: TracedHost, responder: TracedHost, user: string): ConnectionTracer | null;
   /** Records a file access, such as `reads seats.json`. `isNative`: the program has no source lines to show. */
   touches(host: TracedHost, text: string, isNative?: boolean): void;
+  /** Records that an unhandled rejection ends a process. Node prints it like any uncaught error. */
+  rejects(host: TracedHost): void;
   /** Emits all recorded events. Called between the turns of programs. */
   flush(emit: Emit): void;
 }
@@ -292,10 +294,15 @@ export function makeTracer({ isClients, nowUs, directory }: TracerOptions): Trac
       return client === null ? null : traceConnection(tracing, requester, responder, client);
     },
     touches({ name: node }, text, isNative = false) {
-      const origin = origins.now();
+      const found = origins.now();
+      const library = found.lines.length > 0 || isNative ? undefined : (origins.schedulingLibrary() ?? undefined);
+      const origin = { ...given({ library }), ...found };
       // What it reads by itself, as when it starts, is no news; nor are the files of Clew's own servers, which have no lines.
       const isOwn = !isNative && origin.lines.length === 0 && origin.library === undefined;
       if (origin.client !== undefined && !isOwn) notes.push(() => [node, { kind: fileEvent, name: text, origin }]);
+    },
+    rejects(host) {
+      if (!isClients(host)) add(() => [host.name, { kind: fileEvent, name: 'has an unhandled rejection' }]);
     },
     flush(emit) {
       if (notes.length === 0) return;

@@ -1,10 +1,10 @@
 /** The WASI calls for files, on the simulated machine's disk. The root directory is preopened as descriptor 3. */
 
 import { constants } from 'node:fs';
-import { relative } from 'node:path';
 import type { Entry, File } from '../os/fs/entries.ts';
 import { files } from '../os/fs/path-calls.ts';
 import { openFile, type OpenFile } from '../os/fs/open-files.ts';
+import { describeExtent, fileName } from '../trace/files.ts';
 import { Descriptor, fileTypes, flagBits } from './descriptors.ts';
 import { errno, fail } from './errno.ts';
 import { counted, type Calls, type Kernel } from './kernel.ts';
@@ -56,13 +56,15 @@ export class FileDescriptor extends Descriptor {
     const count = files.writeBuffer(this.#fd, bytes, 0, bytes.length, at);
     if (file === null) return count;
     this.#kernel.mappings.changed(file, Math.min(size, offset), offset + count);
-    this.trace('writes');
+    this.trace('writes', offset, count);
     return count;
   }
   /** Records a file access in the trace. */
-  trace(what: 'writes' | 'syncs'): void {
+  trace(what: 'writes' | 'syncs', offset?: number, count = 0): void {
     const { world, host, directory } = this.#kernel.process;
-    world.tracer?.touches(host, `${what} ${relative(directory, this.open.name)}`);
+    if (world.tracer === null) return;
+    const extent = offset === undefined ? '' : ` (${describeExtent(offset, count)})`;
+    world.tracer.touches(host, `${what} ${fileName(directory, this.open.name)}${extent}`);
   }
   truncate(size: number): void {
     const before = this.file?.size ?? 0;

@@ -45,6 +45,7 @@ describe.runIf(canCompile)('a server in C', () => {
     expect(first.failures[0]?.reason).toContain('the program got an error: the system call 999 (ENOSYS)');
     expect(again.hash).toBe(first.hash);
     expect(files).toContain('syncs log');
+    expect(files).toContainEqual(expect.stringMatching(/^writes log \(\d+ bytes? at offset \d+\)$/));
   });
 
   it('has its race found by a trial that holds one thread at its write', async () => {

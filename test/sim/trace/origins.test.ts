@@ -1,5 +1,5 @@
 import { buildSync } from 'esbuild';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
@@ -159,4 +159,30 @@ createServer(async (_request, response) => {
     ['renames a.tmp to a', "await rename('a.tmp', 'a');", 'process 0'],
     ['reads a', "response.end(await readFile('a', 'utf8'));", 'process 0'],
   ]);
+});
+
+it('the asynchronous file accesses of a package are traced, and so is a rejection that ends the program', async () => {
+  const [program, library] = [join(folder, 'rejects.mjs'), join(folder, 'node_modules/saver')];
+  mkdirSync(library, { recursive: true });
+  writeFileSync(
+    join(library, 'index.js'),
+    `const fs = require('node:fs');
+require('node:http').createServer((_request, response) => fs.open('a', 'a', (_error, fd) => fs.fsync(fd, () => {
+  response.end('7');
+  Promise.reject(new Error('late'));
+}))).listen(8080);
+`,
+  );
+  writeFileSync(program, "import 'saver/index.js';");
+  const run = await heard(
+    [origins, './origins.clew.ts'],
+    (cluster) =>
+      cluster
+        .connect('n1', 'process 0')
+        .request({ f: 'read', key: 'a' }, 5000)
+        .catch(() => null),
+    { settings: { program } },
+  );
+  const touched = run.events.filter(({ kind }) => kind === fileEvent).map(({ name }) => name);
+  expect(touched).toEqual(['appends to a', 'syncs a', 'has an unhandled rejection']);
 });

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { makeDisk, type Disk } from '../../../src/sim/os/fs/disk.ts';
 import type { File } from '../../../src/sim/os/fs/entries.ts';
+import { describeExtent, fileName } from '../../../src/sim/trace/files.ts';
 import { lossesOf } from '../../../src/sim/trace/power-cut.ts';
 
-/** The losses of a disk that had a synced `/data/log` of three pages before `act`. Nothing unsynced survives. */
-function losses(act: (disk: Disk, log: File) => unknown): readonly string[] {
+/** The losses of a disk that had a synced `/data/log` of three pages before `act`. With `draws` the cut tears. */
+function losses(act: (disk: Disk, log: File) => unknown, draws: number[] = []): readonly string[] {
   const disk = makeDisk({
     ...{ os: { revision: 2, syncScope: 'journal' }, shown: [], takesUs: () => 0, nowMs: () => 0, nowUs: () => 0 },
     ...{ isFull: () => false, onWrite: () => undefined, onSync: () => null },
@@ -14,7 +15,9 @@ function losses(act: (disk: Disk, log: File) => unknown): readonly string[] {
   disk.write(log, Buffer.alloc(3 * 4096, 'a'), 0);
   disk.syncAll();
   act(disk, log);
-  return lossesOf(disk, '/data', () => disk.losePower({ share: 0, isTorn: false, draw: () => 0 }));
+  return lossesOf(disk, '/data', (onTear) =>
+    disk.losePower({ share: 0, isTorn: draws.length > 0, draw: () => draws.shift() ?? 0, onTear }),
+  );
 }
 
 const text = Buffer.from('new');
@@ -52,4 +55,23 @@ it('counts the files that it does not list', () => {
     'loses the unsynced creation or rename of c',
     'loses unsynced changes of 2 more files',
   ]);
+});
+
+it('says what a torn write has left, and quotes it only if it is text', () => {
+  const append = (bytes: Buffer) => losses((disk, log) => disk.write(log, bytes, log.size), [0.4]);
+  const half = 'loses the last 4 unsynced bytes of log, but keeps the 4 unsynced bytes before them';
+  expect(append(Buffer.from('a=1;b=2;'))).toEqual([`${half} (kept “a=1;”, lost “b=2;”)`]);
+  expect(append(Buffer.alloc(8, 1))).toEqual([half]);
+  expect(losses((disk, log) => disk.write(log, text, 4095), [0, 0.9, 0.1])).toEqual([
+    'loses unsynced writes to page 0 of log, but keeps unsynced writes to page 1',
+  ]);
+});
+
+it('names writes and their files as it names losses', () => {
+  expect([describeExtent(5, 7), describeExtent(8192, 4096), describeExtent(4096, 9)]).toEqual([
+    '7 bytes at offset 5',
+    'page 2',
+    '9 bytes at page 1',
+  ]);
+  expect([fileName('/a', '/a/b'), fileName('/a', '/ab/c')]).toEqual(['b', '/ab/c']);
 });

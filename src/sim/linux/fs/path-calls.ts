@@ -4,6 +4,7 @@ import type { Disk } from '../../os/fs/disk.ts';
 import type { Entry, File } from '../../os/fs/entries.ts';
 import { AT, cString, E, encodeName, ERESTARTSYS, fail, has, O, S } from '../abi.ts';
 import type { Blocking, Syscalls, Thread } from '../kernel.ts';
+import { traceNames } from '../tracing.ts';
 import { PipeEnd } from '../pipes.ts';
 import { Contents } from './contents.ts';
 import { DiskFile } from './disk-file.ts';
@@ -130,6 +131,7 @@ function unlink(thread: Thread, dirfd: number, pathAt: number, flags: number): n
   if (entry.kind === 'directory' && !isRmdir) return E.EISDIR;
   if (entry.kind === 'directory' && host.disk.list(entry).length > 0) return E.ENOTEMPTY;
   naming(thread, (disk) => disk.remove(path, ''));
+  traceNames(thread, 'removes', path);
   entry.statusMs = host.wallMs();
   return 0;
 }
@@ -145,6 +147,7 @@ function rename(thread: Thread, fromFd: number, fromAt: number, toFd: number, to
   const [fromPath, toPath] = [pathToChange(thread, from), pathToChange(thread, to)];
   if (fromPath.startsWith(`${toPath}/`)) return E.ENOTEMPTY;
   naming(thread, (disk) => disk.rename(fromPath, toPath));
+  traceNames(thread, 'renames', fromPath, toPath);
   // Open descriptors of a directory follow it.
   lookup.childOf(thread, to.directory, to.name);
   return 0;

@@ -48,6 +48,8 @@ const events: Partial<Readonly<Record<Name, (...given: readonly unknown[]) => st
   rename: (from, to) => `renames ${String(from)} to ${String(to)}`,
   unlink: (path) => `removes ${String(path)}`,
   rmSync: (path) => `removes ${String(path)}`,
+  fsync: (fd) => `syncs ${openFile(fd as number).name}`,
+  fdatasync: (fd) => `syncs ${openFile(fd as number).name}`,
   ftruncate: (fd) => `cuts ${openFile(fd as number).name}`,
 };
 

@@ -17,7 +17,12 @@ export interface PowerCut {
   readonly isTorn: boolean;
   /** Draws its next random number, in [0, 1). */
   readonly draw: () => number;
+  /** Observes each file that it tears. */
+  readonly onTear?: OnTear | undefined;
 }
+
+/** The file had `syncedSize` bytes on the disk, and the unsynced pages at these offsets have reached it. */
+export type OnTear = (file: File, syncedSize: number, offsets: readonly number[]) => void;
 
 export interface Durability {
   /** Writes back what has been unsynced for too long. Called before the content of a file changes. */
@@ -214,7 +219,7 @@ export class PageCache implements Durability {
     const names = this.#journal.filter((transaction) => transaction.names.length > 0).length;
     return { bytes: data.reduce((sum, { bytes }) => sum + bytes, 0), names };
   }
-  losePower({ share, isTorn, draw }: PowerCut): void {
+  losePower({ share, isTorn, draw, onTear }: PowerCut): void {
     this.writeBack();
     const interrupted = this.#inProgress();
     const happened = ({ ordinal }: { readonly ordinal: number }): boolean =>
@@ -233,7 +238,11 @@ export class PageCache implements Durability {
       const untruncated = new Set(journal.slice(kept).map(({ truncation }) => truncation?.file));
       const flushes = [...this.#dirty].flatMap(([file, dirty]) => (happened(dirty) ? flushOf(file, dirty) : []));
       if (interrupted?.flush) flushes.push(interrupted.flush);
-      for (const flush of flushes) if (!untruncated.has(flush.file)) store(torn(flush, draw));
+      for (const flush of flushes.filter(({ file }) => !untruncated.has(file))) {
+        const part = torn(flush, draw);
+        onTear?.(part.file, part.file.durableSize, [...part.pages.keys()]);
+        store(part);
+      }
     }
     for (const file of changed) revert(file);
     [this.#journal, this.#blocking, this.#killedUs] = [[], [], Infinity];
