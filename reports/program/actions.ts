@@ -12,10 +12,10 @@ import { changesIn, wholeText } from '../space-time/payloads.ts';
 
 /**
  * One thing that a program did. `asks`: it sent a request; `gets` and `answers`: it received a client's request and
- * responded; `touches`: it used a file.
+ * responded; `touches`: it used a file; `relays`: it sent another node a message with the id of a client's request.
  */
 export interface Action {
-  readonly kind: 'asks' | 'touches' | 'gets' | 'answers' | 'logs' | 'ends' | 'starts';
+  readonly kind: 'asks' | 'relays' | 'touches' | 'gets' | 'answers' | 'logs' | 'ends' | 'starts';
   readonly at: Moment;
   readonly node: string;
   /** The client that it was done for, such as `process 2`; null if unknown. */
@@ -47,6 +47,9 @@ interface Answer {
   /** When it arrived or was lost. */
   readonly ns: number;
 }
+
+/** A terminal's colour codes, also as the reader of a trace has escaped them. */
+const colours = /(?:\x1b|\\u001b)\[[\d;]*m/g;
 
 /** Maps each request to its first response. */
 function answersTo(messages: readonly Message[], records: readonly TraceRecord[]): ReadonlyMap<Message, Message> {
@@ -98,7 +101,7 @@ export function actionsIn(
         return whole === null ? null : { kind: kind === 'reply' ? 'answers' : 'gets', client: name, whole };
       }
       case 'log':
-        return { kind: 'logs', whole: name };
+        return { kind: 'logs', whole: name.replaceAll(colours, '') };
       case 'file':
         return { kind: 'touches', whole: name };
       case 'start':
@@ -143,7 +146,8 @@ function withWholeAnswers(actions: readonly Action[]): readonly Action[] {
   const responses = Map.groupBy(actions, numberOf);
   return actions.flatMap((action): readonly Action[] => {
     const pieces = numberOf(action) === undefined ? [] : (responses.get(numberOf(action)) ?? []);
-    if (pieces.length < 2) return [action];
+    // In other protocols than HTTP they are separate messages.
+    if (pieces.length < 2 || !/^\d{3}\b/.test(pieces[0]?.whole ?? '')) return [action];
     const [first, last] = [pieces[0], pieces.at(-1)] as [Action, Action];
     const isAtOnce = first.at.ns === last.at.ns;
     if (action !== last) return action === first && !isAtOnce ? [{ ...action, part: 'first' }] : [];

@@ -5,6 +5,7 @@ import { isAdding, isReplacing } from '../space-time/statements.ts';
 import { moment } from '../format/values.ts';
 import type { Action } from './actions.ts';
 import { isSamePlace, isWrite, writeBefore } from './places.ts';
+import { answeredTwice } from './request-ids.ts';
 import { longestSwitch } from './switches.ts';
 
 export interface Cause {
@@ -128,6 +129,17 @@ function restarted(all: readonly Action[], own: readonly Action[], right: readon
   return { sentence: how, by: before };
 }
 
+/** The earlier request got its response although its write, to the data that was read later, was never executed. */
+function unwritten(all: readonly Action[], own: readonly Action[], right: readonly Action[]): Cause | null {
+  const response = right.findLast(({ kind }) => kind === 'answers');
+  const write = right.findLast(isWrite);
+  if (response === undefined || write?.arrivedNs !== null) return null;
+  const later = all.filter((one) => one.kind === 'asks' && one.at.seq > write.at.seq && isSamePlace(one, write));
+  if (later.some(isWrite) || !later.some(({ at }) => at.ns >= (own[0]?.at.ns ?? Infinity))) return null;
+  const sentence = `${write.node} had responded ${quoted(response)} to ${response.client} at ${moment(response.at.ns)}, although its ${quoted(write)} never reached ${write.other}.`;
+  return { sentence, by: write };
+}
+
 /** For a read-only request: the last write to the data that it read. */
 function written(all: readonly Action[], own: readonly Action[]): Cause | null {
   if (own.some(isWrite)) return null;
@@ -144,9 +156,11 @@ function written(all: readonly Action[], own: readonly Action[]): Cause | null {
  * cause is certain.
  */
 export const causeOf = (all: readonly Action[], own: readonly Action[], right: readonly Action[]): Cause | null =>
+  answeredTwice(all, own) ??
   executedTwice(all, own) ??
   overwritten(all, own, right) ??
   staleRead(all, own) ??
+  unwritten(all, own, right) ??
   written(all, own) ??
   restarted(all, own, right) ??
   longestSwitch(own, right);

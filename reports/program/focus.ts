@@ -9,7 +9,10 @@ import { naming } from '../space-time/named.ts';
 import { value } from '../format/values.ts';
 import { actionsIn, type Action } from './actions.ts';
 import { causeOf, type Cause } from './cause.ts';
+import { awaitedBy, describeCrash, isRestarting } from './crash.ts';
 import { isSamePlace, isWrite, wordsOf, writeBefore } from './places.ts';
+import { lastPowerCut, type PowerCut } from './power-cuts.ts';
+import { withRelays } from './request-ids.ts';
 import { withFewSwitches } from './switches.ts';
 
 export interface Focus {
@@ -25,12 +28,17 @@ export interface Focused {
   readonly leftOut: number;
   /** The cause of the wrong response; null if none is certain. */
   readonly cause: Cause | null;
+  /** Sentences about the crash, and about the power cut that came before the failure. */
+  readonly circumstances: readonly string[];
 }
 
 /** More rows than this are too many to read. */
 const actionsMax = 30;
 /** If more requests than this contain a value, most matches are coincidences, such as a count. */
 const namingMax = 6;
+/** A fault that ended this shortly before the first request, or a log line, may still matter. */
+export const leadUpNs = 1e9;
+const leadUpMax = 4;
 
 /** The value that was acknowledged and then lost. */
 function lostIn(shownBy: readonly Call[]): string | null {
@@ -109,9 +117,22 @@ function requestsOpenAt(earlier: readonly Action[], node: string): ReadonlySet<n
 function beginningOfFailure(earlier: readonly Action[], node: string | undefined): number {
   const own = earlier.filter((action) => action.node === node);
   const begun = own.findLastIndex(({ kind }) => kind === 'starts');
-  const isStarting = begun >= 0 && own.slice(begun).every(({ kind }) => kind !== 'gets');
+  const isStarting = node !== undefined && isRestarting(earlier, node);
   const down = isStarting ? own.slice(0, begun).findLast(({ kind }) => kind === 'ends') : undefined;
   return (down ?? own.at(-1))?.at.ns ?? 0;
+}
+
+/**
+ * The power cut that may explain the failure: one since the first operation of the finding, or else one after which the
+ * node has responded to nobody else.
+ */
+function powerCutBefore(earlier: readonly Action[], { shownBy }: Focus, broken: string | undefined): PowerCut | null {
+  const wrong = shownBy.at(-1);
+  const answers = earlier.filter(({ kind }) => kind === 'answers');
+  const node = broken ?? answers.findLast(({ client }) => wrong !== undefined && client === clientOf(wrong))?.node;
+  const firstNs = Math.min(...shownBy.map(({ invocation }) => invocation.time));
+  const served = answers.findLast((one) => one.node === node && one.at.ns < firstNs);
+  return lastPowerCut(earlier, node, shownBy.length > 1 ? firstNs : (served?.at.ns ?? -Infinity));
 }
 
 /** The resource that a request changes: `/shows/show0` for `POST /shows/show0/bookings`. */
@@ -146,13 +167,17 @@ function concurrentRequests(earlier: readonly Action[], own: readonly Action[]):
 export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused | null {
   if (!records.some(({ origin }) => origin !== undefined)) return null;
   const { violated, shownBy } = focus;
-  const earlier = actionsIn(records, violated?.text ?? '', focus.calls).filter(
+  const earlier = withRelays(actionsIn(records, violated?.text ?? '', focus.calls), records).filter(
     ({ at }) => violated === null || compare(at, violated.at) <= 0,
   );
   const broken = records[brokenIn(records, violated) ?? -1]?.node;
   const cause = causeIn(earlier, focus);
   const behind = cause?.by.request ?? null;
+  const cut = powerCutBefore(earlier, focus, broken);
+  const crashed = records[brokenIn(records, violated) ?? -1]?.kind === 'crash' ? broken : undefined;
+  const awaited = crashed === undefined ? [] : awaitedBy(earlier, crashed);
   const shown = new Set([
+    ...(cut?.requests ?? []),
     ...(broken === undefined ? requestsThatShow(earlier, focus) : requestsOpenAt(earlier, broken)),
     ...(behind === null ? [] : [behind]),
   ]);
@@ -166,7 +191,11 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
   const lost = lostIn(shownBy);
   const nodes = new Set(own.flatMap(({ kind, node, other }) => (kind === 'asks' ? [node, other] : [node])));
   if (broken !== undefined) nodes.add(broken);
-  const fromNs = own[0]?.at.ns ?? beginningOfFailure(earlier, broken);
+  const fromNs = Math.min(
+    own[0]?.at.ns ?? beginningOfFailure(earlier, broken),
+    cut?.ns ?? Infinity,
+    awaited[0]?.at.ns ?? Infinity,
+  );
   const isOfKey = shownBy.flatMap(({ invocation: { key } }) => (key === undefined ? [] : [naming(key)]));
   const hasAsked = own.some(({ kind }) => kind === 'asks');
   /** A library may queue requests until it is connected. Then their client is unknown, and only the key shows that they belong here. */
@@ -181,12 +210,21 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
       names(action, lost) ||
       isLate(action) ||
       own.some((one) => one.kind === 'asks' && isSamePlace(one, action)));
+  // Servers that pass requests on log their changes of leader, which decide where a request goes.
+  const isRecentLog = ({ kind, node, at }: Action): boolean =>
+    kind === 'logs' && nodes.has(node) && at.ns < fromNs && fromNs - at.ns <= leadUpNs;
+  const leadUp = own.some(({ kind }) => kind === 'relays') ? earlier.filter(isRecentLog).slice(-leadUpMax) : [];
+  const context = new Set([...awaited, ...leadUp]);
   const isAbout = shownBy.length > 0 || broken !== undefined;
-  const all = isAbout ? earlier.filter((action) => isFor(action) || isRelated(action)) : earlier;
+  const all = isAbout ? earlier.filter((action) => isFor(action) || isRelated(action) || context.has(action)) : earlier;
   const different = withFewSwitches(withoutRepeats(all), cause?.by);
   const actions = different.slice(-actionsMax);
   const leftOut = different.length - actions.length;
-  return actions.length === 0 ? null : { actions, leftOut, cause };
+  const circumstances = [
+    ...(crashed === undefined ? [] : describeCrash(earlier, crashed, records)),
+    ...(cut === null ? [] : [cut.sentence]),
+  ];
+  return actions.length === 0 ? null : { actions, leftOut, cause, circumstances };
 }
 
 /**

@@ -6,11 +6,12 @@ import { html, type Html } from '../html/html.ts';
 import { clientOf } from '../run/operations.ts';
 import type { FaultSpan } from '../space-time/fault-spans.ts';
 import { seconds } from '../space-time/svg.ts';
-import { count, duration } from '../format/values.ts';
+import { count, duration, shorten } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import type { Action } from './actions.ts';
-import type { Focus, Focused } from './focus.ts';
+import { leadUpNs, type Focus, type Focused } from './focus.ts';
 import { informativeLines } from './origins.ts';
+import { isInterrupted, isLoss as isLostData } from './power-cuts.ts';
 
 export interface ProgramRun extends Pick<Focus, 'violated' | 'shownBy'>, Focused {
   /** Whether the last action is where data was lost. */
@@ -21,7 +22,10 @@ export interface ProgramRun extends Pick<Focus, 'violated' | 'shownBy'>, Focused
 
 const textMax = 110;
 const answerMax = 60;
+const logLineMax = 200;
 const logLinesMax = 6;
+/** What a program prints as it crashes has the whole stack. */
+const lastLinesMax = 16;
 /** Longer delays are shown, because other events may have happened in the meantime. */
 const soonNs = 20e6;
 
@@ -39,17 +43,17 @@ function describeAnswer({ answer, at, arrivedNs }: Action): Html {
 }
 
 /** The first lines of an error are the most informative. */
-const linesOf = (text: string): string =>
+const linesOf = (text: string, linesMax: number): string =>
   text
     .split('\n')
     .filter((line) => /\w/.test(line))
-    .slice(0, logLinesMax)
-    .map((line) => truncateText(line, textMax))
+    .slice(0, linesMax)
+    .map((line) => shorten(line, logLineMax))
     .join('\n');
 
 const answerVerbs = { whole: 'responds', first: 'starts the response', last: 'completes the response' } as const;
 
-function describeAction(action: Action): Html {
+function describeAction(action: Action, isLastLog: boolean): Html {
   const { kind, node, other, text, whole, origin } = action;
   const quoted = html`<code title="${whole}">${truncateText(text, textMax)}</code>`;
   switch (kind) {
@@ -60,15 +64,18 @@ function describeAction(action: Action): Html {
         html`<b>the package ${library} sends this ${isAgain === true ? 'again' : 'later'}</b>, `;
       return html`${itself}${node} to ${other}: ${quoted}${describeAnswer(action)}`;
     }
+    case 'relays':
+      return html`${node} to ${other}: ${quoted}`;
     case 'gets':
       return html`${other} calls ${node}: ${quoted}`;
     case 'answers':
       return html`${node} ${answerVerbs[action.part ?? 'whole']}:
       ${quoted}${action.isLostReply && html` ${sign} <b class="lost">${action.client} never received it</b>`}`;
     case 'logs':
-      return html`${node} logs: <code class="logged" title="${whole}">${linesOf(text)}</code>`;
+      return html`${node} logs:
+        <code class="logged" title="${whole}">${linesOf(text, isLastLog ? lastLinesMax : logLinesMax)}</code>`;
     case 'touches':
-      return html`${node} ${quoted}`;
+      return isLostData(action) ? html`${sign} <b>${node} ${whole}</b>` : html`${node} ${quoted}`;
     case 'ends':
       return html`${sign} <b>${node} goes down</b>`;
     case 'starts':
@@ -106,7 +113,7 @@ interface Row {
   readonly row: Html;
 }
 
-/** Faults that began at the same moment share a row. Faults that ended before anything was done for a client are left out. */
+/** Faults that began at the same moment share a row. Of those that ended before anything was done for a client, only a recent partition is shown. */
 function faultRows(faults: readonly FaultSpan[], actions: readonly Action[], toNs: number): readonly Row[] {
   const fromNs = actions[0]?.at.ns ?? 0;
   const isFelt = (fault: FaultSpan): boolean =>
@@ -114,7 +121,14 @@ function faultRows(faults: readonly FaultSpan[], actions: readonly Action[], toN
       const isRelevant = client !== null || kind === 'ends';
       return isRelevant && at.ns <= (fault.toNs ?? Infinity) && (answer?.ns ?? at.ns) >= fault.fromNs;
     });
-  const inForce = faults.filter((fault) => fault.fromNs <= toNs && isFelt(fault));
+  const calledNs = actions.find(({ client }) => client !== null)?.at.ns ?? -Infinity;
+  // Connections and leaders take time to recover from it.
+  const healed = faults.flatMap((fault) => {
+    const endNs = fault.toNs ?? Infinity;
+    const isRecent = fault.kind === 'partition' && endNs < calledNs && calledNs - endNs <= leadUpNs && !isFelt(fault);
+    return isRecent ? { ...fault, words: `${fault.words}, until ${seconds(endNs)} s` } : [];
+  });
+  const inForce = [...healed, ...faults.filter((fault) => fault.fromNs <= toNs && isFelt(fault))];
   return [...Map.groupBy(inForce, (fault) => seconds(fault.fromNs))].map(([begun, some]) => ({
     ns: Math.max(some[0]?.fromNs ?? 0, fromNs),
     row: html`<tr class="trouble">
@@ -133,6 +147,7 @@ export function programView(run: ProgramRun): Html {
   const last = isLoss
     ? actions.at(-1)
     : actions.findLast(({ kind, client }) => kind === 'answers' && wrong !== undefined && client === clientOf(wrong));
+  const lastLog = wrong === undefined ? actions.findLast(({ kind }) => kind === 'logs') : undefined;
   const rows = withoutRepeats(actions).map(({ action, again }): Row => {
     const { at, client, origin, kind } = action;
     const record = records[at.seq];
@@ -144,7 +159,7 @@ export function programView(run: ProgramRun): Html {
       <td>
         ${line !== null && html`<code class="code">${line.code}</code>`}
         <div>
-          ${describeAction(action)}${
+          ${describeAction(action, action === lastLog)}${isInterrupted(action, actions) && html` ${sign} <b class="lost">the power failed before this sync had finished</b>`}${
             again.length > 0 &&
             html`<span class="then"
               >and ${count(again.length, 'more time')} until ${seconds(again.at(-1)?.at.ns ?? 0)} s</span

@@ -609,7 +609,16 @@ function describeCause(view: View): string | null {
   const race = mayBeFault ? null : (overlapping?.race ?? null);
   if (race !== null) return `${race.name}: ${race.sentence}`;
   const back = quoted === null && violated !== null ? cameBack(recording?.records ?? [], violated) : null;
-  const sentences = [back, summary.answered, focused?.cause?.sentence ?? null];
+  // The roles of a server are polled, so they may be seconds old.
+  const isPolled = focused !== null && /^That \S+ was answered by /.test(summary.answered ?? '');
+  const caveat = isPolled ? 'These roles are from the last poll, and may have changed since.' : null;
+  const sentences = [
+    back,
+    focused?.cause?.sentence ?? null,
+    ...(focused?.circumstances ?? []),
+    summary.answered,
+    caveat,
+  ];
   return sentences.filter((text) => text !== null).join(' ') || null;
 }
 

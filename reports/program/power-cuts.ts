@@ -1,0 +1,66 @@
+/** What a power cut did to the files of a node before it failed, and which requests had written them. */
+
+import { truncateText } from '../format/truncate.ts';
+import { moment } from '../format/values.ts';
+import type { Action } from './actions.ts';
+
+export interface PowerCut {
+  /** The requests that last wrote the files that it changed. */
+  readonly requests: readonly number[];
+  readonly ns: number;
+  readonly sentence: string;
+}
+
+const textMax = 60;
+/** The sentence names this many files. The rows have the others. */
+const filesMax = 2;
+
+/** As `src/sim/trace/power-cut.ts` records them, one for each file. */
+export const isLoss = ({ kind, client, whole }: Action): boolean =>
+  kind === 'touches' && client === null && whole.startsWith('loses ');
+
+const writing = /^(?:writes|appends to|cuts|(?:renames|copies) .+ to) (.+?)(?: \([^()]*\))?$/;
+const syncing = /^syncs (.+)$/;
+
+/** A program may spell a path from another directory than a loss does. */
+function isAccessOf(loss: Action, verb: RegExp, { kind, whole }: Action): boolean {
+  const lost = / of (.+?)(?:, but keeps .*)?$/.exec(loss.whole)?.[1];
+  const path = verb.exec(whole)?.[1];
+  return kind === 'touches' && lost !== undefined && path !== undefined && `/${path}`.endsWith(`/${lost}`);
+}
+
+/** A sync is recorded when it begins. It never ended if its request did nothing more, and its file then lost data. */
+export function isInterrupted(action: Action, all: readonly Action[]): boolean {
+  const later = all.filter(({ node, at }) => node === action.node && at.seq > action.at.seq);
+  const loss = later.find((one) => isLoss(one) && isAccessOf(one, syncing, action));
+  if (loss === undefined) return false;
+  const goesOn = (one: Action): boolean =>
+    one.request === action.request || one.kind === 'starts' || isAccessOf(loss, writing, one);
+  return !later.some((one) => one.at.seq < loss.at.seq && goesOn(one));
+}
+
+/** Whether the write was acknowledged tells a missing sync from a write that is not atomic. */
+function describeWriter(request: number | undefined, before: readonly Action[]): string {
+  const own = before.filter((action) => action.request === request);
+  const got = own.find(({ kind }) => kind === 'gets');
+  if (got === undefined) return '';
+  const when = own.some(({ kind }) => kind === 'answers') ? 'after it had responded to' : 'in the middle of';
+  return `, ${when} “${truncateText(got.text, textMax)}” of ${got.client}`;
+}
+
+/** The node's last power cut since `fromNs` that changed a file; null if there is none. */
+export function lastPowerCut(all: readonly Action[], node: string | undefined, fromNs: number): PowerCut | null {
+  const own = all.filter((action) => action.node === node);
+  const last = own.findLast(isLoss);
+  if (last === undefined || last.at.ns < fromNs) return null;
+  const { ns } = last.at;
+  const losses = own.filter((action) => isLoss(action) && action.at.ns === ns);
+  const before = own.filter(({ at }) => at.ns <= ns);
+  const requests = losses.flatMap((loss) => before.findLast((one) => isAccessOf(loss, writing, one))?.request ?? []);
+  const files = losses
+    .slice(0, filesMax)
+    .map(({ whole }) => whole.replace(/^loses/, 'lost').replace(', but keeps ', ', but kept '));
+  const more = losses.length > filesMax ? ['lost unsynced changes of other files'] : [];
+  const sentence = `Before that, ${last.node} lost power at ${moment(ns)}${describeWriter(requests[0], before)}. Its disk ${[...files, ...more].join('; it ')}.`;
+  return { requests, ns, sentence };
+}
