@@ -24,7 +24,8 @@ const shapesOf = (n: number): readonly string[] => [...groupShapes(n), 'bounce',
 
 export const kill: FaultKind = {
   name: 'kill',
-  description: 'kills node processes, which lose all they had not synced, and starts them again',
+  description:
+    'kills node processes and starts them again; a protocol loses its unsynced writes, a server only its memory',
   colour: '#d1495b',
   needs: ['kill'],
   aimed: ['primaries', 'unseat'],
