@@ -4,6 +4,7 @@ import { truncateText } from '../format/truncate.ts';
 import { isAdding, isReplacing } from '../space-time/statements.ts';
 import { moment } from '../format/values.ts';
 import type { Action } from './actions.ts';
+import { removedMeanwhile } from './files.ts';
 import { isSamePlace, isWrite, writeBefore } from './places.ts';
 import { answeredTwice } from './request-ids.ts';
 import { longestSwitch } from './switches.ts';
@@ -162,5 +163,6 @@ export const causeOf = (all: readonly Action[], own: readonly Action[], right: r
   staleRead(all, own) ??
   unwritten(all, own, right) ??
   written(all, own) ??
+  removedMeanwhile(all, own) ??
   restarted(all, own, right) ??
   longestSwitch(own, right);

@@ -10,6 +10,7 @@ import { value } from '../format/values.ts';
 import { actionsIn, type Action } from './actions.ts';
 import { causeOf, type Cause } from './cause.ts';
 import { awaitedBy, describeCrash, isRestarting } from './crash.ts';
+import { withMergedWrites } from './files.ts';
 import { isSamePlace, isWrite, wordsOf, writeBefore } from './places.ts';
 import { lastPowerCut, type PowerCut } from './power-cuts.ts';
 import { withRelays } from './request-ids.ts';
@@ -217,7 +218,7 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
   const context = new Set([...awaited, ...leadUp]);
   const isAbout = shownBy.length > 0 || broken !== undefined;
   const all = isAbout ? earlier.filter((action) => isFor(action) || isRelated(action) || context.has(action)) : earlier;
-  const different = withFewSwitches(withoutRepeats(all), cause?.by);
+  const different = withMergedWrites(withFewSwitches(withoutRepeats(all), cause?.by));
   const actions = different.slice(-actionsMax);
   const leftOut = different.length - actions.length;
   const circumstances = [

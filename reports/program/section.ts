@@ -75,7 +75,9 @@ function describeAction(action: Action, isLastLog: boolean): Html {
       return html`${node} logs:
         <code class="logged" title="${whole}">${linesOf(text, isLastLog ? lastLinesMax : logLinesMax)}</code>`;
     case 'touches':
-      return isLostData(action) ? html`${sign} <b>${node} ${whole}</b>` : html`${node} ${quoted}`;
+      return isLostData(action)
+        ? html`${sign} <b>${node} ${whole}</b>`
+        : html`${node} <code>${shorten(text, logLineMax)}</code>`;
     case 'ends':
       return html`${sign} <b>${node} goes down</b>`;
     case 'starts':

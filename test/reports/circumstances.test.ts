@@ -104,3 +104,21 @@ it('a request in an unknown protocol is followed by its id, to both of its respo
   expect(text).toMatch(/cut n1 \| n2, until 0.0100 s .* logs: new leader .* n1 to n2: forward .* n2 to n1: back/);
   expect(shown(records.slice(0, -1), [20]).cause).toBeNull();
 });
+
+it('consecutive writes share a row, in their order, and a sync separates them', () => {
+  const writes = (pages: readonly number[]) => pages.map((page) => file(2, `writes db (page ${page})`));
+  const { text } = shown([request(1, 'PUT /a'), ...writes([4, 5, 1]), file(2, 'syncs db'), ...writes([0])], [0]);
+  expect(text).toMatch(/writes db \(page 4, then page 5, then page 1\) .* syncs db .* writes db \(page 0\)/);
+});
+
+it('a request that removed a file is blamed only if it did so during the wrong one', () => {
+  const removal = (ms: number) => [
+    { ...request(ms, 'PUT /a'), name: 'process 1' },
+    at(ms, 'file', 'removes a.val', { origin: { lines: [], client: 'process 1' } }),
+  ];
+  const miss = [file(24, 'does not find a.val'), reply(25, '404')];
+  const { cause, text } = shown([request(21, 'GET /a'), ...removal(22), ...miss], [20]);
+  expect(cause?.sentence).toContain('a request of process 1 removed a.val');
+  expect(text).toContain('process 1 calls n1: PUT /a');
+  expect(shown([...removal(1), request(21, 'GET /a'), ...miss], [20]).cause).toBeNull();
+});

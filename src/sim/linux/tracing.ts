@@ -3,6 +3,7 @@
  * stop the thread at the steps of that call, and a full trace names its client.
  */
 
+import { normalize } from 'node:path';
 import type { CallStep } from '../../cluster/faults.ts';
 import { describeExtent, fileName } from '../trace/files.ts';
 import type { Thread, Wait, Wakeup } from './kernel.ts';
@@ -63,6 +64,13 @@ export function traceFile(thread: Thread, what: 'writes' | 'syncs', file: OpenFi
 
 export function traceNames(thread: Thread, what: 'renames' | 'removes', ...paths: readonly string[]): void {
   traceAccess(thread, () => `${what} ${paths.map((name) => nameOf(thread, { name })).join(' to ')}`);
+}
+
+/** Only in the working directory: runtimes search many other folders for their modules. */
+export function traceMissing(thread: Thread, pathAt: number): void {
+  if (thread.kernel.owner.world.tracer === null) return;
+  const name = fileName(pathOfDirectory(thread.process.directory), normalize(thread.memory.readString(pathAt)));
+  if (!name.startsWith('/')) traceAccess(thread, () => `does not find ${name}`);
 }
 
 class LastServer {

@@ -4,7 +4,7 @@ import type { Disk } from '../../os/fs/disk.ts';
 import type { Entry, File } from '../../os/fs/entries.ts';
 import { AT, cString, E, encodeName, ERESTARTSYS, fail, has, O, S } from '../abi.ts';
 import type { Blocking, Syscalls, Thread } from '../kernel.ts';
-import { traceNames } from '../tracing.ts';
+import { traceMissing, traceNames } from '../tracing.ts';
 import { PipeEnd } from '../pipes.ts';
 import { Contents } from './contents.ts';
 import { DiskFile } from './disk-file.ts';
@@ -69,7 +69,13 @@ function open(thread: Thread, dirfd: number, pathAt: number, given: number, mode
   if (has(flags, O.TMPFILE)) return E.EOPNOTSUPP;
   const mustBeNew = has(flags, O.CREAT) && has(flags, O.EXCL);
   const follows = !has(flags, O.NOFOLLOW) && !mustBeNew;
-  const location = locate(thread, dirfd, pathAt, follows, has(flags, O.CREAT));
+  let location: lookup.Location | undefined;
+  try {
+    location = locate(thread, dirfd, pathAt, follows, has(flags, O.CREAT));
+  } finally {
+    // It throws if a folder of the path is missing.
+    if (location?.entry === undefined && !has(flags, O.CREAT) && dirfd === AT.FDCWD) traceMissing(thread, pathAt);
+  }
   const { entry, openFile } = location;
   const [path, status] = [
     openFile?.name ?? pathOf(location),
