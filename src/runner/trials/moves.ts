@@ -266,7 +266,16 @@ export const moves: Readonly<Record<Exclude<Trials['moves'][number], 'together' 
     fits: (trial, _step, call) => deaths(trial, nodeOf(trial, call)).length > 0,
     make: (trial, held) => restart(trial, held, nodeOf(trial, held.call)),
   },
-  /** The same for the machine at the other end of the held message. */
+  /** The same after another call on that node, which may have made a part of the held call's work durable. */
+  'overtake-crash': {
+    weight: 1,
+    fits: (trial, step, call) => step !== null && deaths(trial, nodeOf(trial, call)).length > 0,
+    async make(trial, held) {
+      await runRival(trial, held, positionOf(trial, held.call));
+      await restart(trial, held, nodeOf(trial, held.call));
+    },
+  },
+  /** `crash` for the machine at the other end of the held message. */
   'crash-peer': {
     weight: 1,
     fits: (trial, step, call) => deaths(trial, farEnd(trial, step, call) ?? '').length > 0,

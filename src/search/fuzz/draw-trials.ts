@@ -38,7 +38,8 @@ function themeOf(seed: number, system: SwarmOptions['system'], kinds: readonly s
 function drawMoves(seed: number, theme: Theme): readonly MoveName[] {
   if (theme === 'races') return [...races, 'late'];
   if (theme === 'all') return [...races, ...faultMoves];
-  if (theme === 'crashes') return ['together', 'crash', 'disk'];
+  // A run has few restarts, and the first one spends them on the simpler moves.
+  if (theme === 'crashes') return ['together', 'crash', 'disk', ...(seed > every ? (['overtake-crash'] as const) : [])];
   const draw = random(seed, 'plan', 'moves');
   if (theme === 'recovery') {
     // A frequent bug that one of these moves shows would hide those of the others in every run.

@@ -40,7 +40,7 @@ it('a campaign on a service begins with trials, and has long runs too', async ()
 it('every run that aims at crashes has power cuts that tear writes', async () => {
   const draw = await drawOf();
   for (const plan of [4, 18, 32, 46, 60].map((seed) => draw(seed))) {
-    expect(trialsOf(plan)?.moves).toEqual(['together', 'crash', 'disk']);
+    expect(trialsOf(plan)?.moves).toEqual(['together', 'crash', 'disk', ...(plan.seed > 4 ? ['overtake-crash'] : [])]);
     expect(plan.simulator.disk?.tornPerMille).toBeGreaterThan(0);
   }
 });
@@ -98,4 +98,12 @@ it.each([
   const injected = outcome.injected().map(({ kind }): string => kind);
   expect(injected.filter((kind) => !kinds.includes(kind))).toEqual([]);
   expect(injected.includes('hold')).toBe(kinds.includes('hold'));
+});
+
+it('the move overtake-crash makes a second call between the hold and the kill', async () => {
+  const plan = changed((await drawOf({ settings: { fixed: true } }))(18), { count: 4, moves: ['overtake-crash'] });
+  const { history, failures } = await run(plan);
+  expect(failures).toEqual([]);
+  const events = history.flatMap(({ process, type, f }) => (process !== 'nemesis' ? type : type === 'invoke' ? f : []));
+  expect(events.join(' ')).toMatch(/start-hold invoke invoke (?:ok |fail )?start-kill/);
 });
