@@ -48,6 +48,8 @@ interface Answer {
   readonly ns: number;
 }
 
+export const isHttp = (request: Action): boolean => /^[A-Z]+ \//.test(request.whole);
+
 /** A terminal's colour codes, also as the reader of a trace has escaped them. */
 const colours = /(?:\x1b|\\u001b)\[[\d;]*m/g;
 

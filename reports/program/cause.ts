@@ -124,9 +124,14 @@ function restarted(all: readonly Action[], own: readonly Action[], right: readon
   const read = own.findLast((one) => one.kind === 'asks' && one.answer !== null);
   const found =
     read === undefined ? '' : ` After that, ${quoted(read)} found “${truncateText(read.answer?.text ?? '', textMax)}”.`;
+  const synced = /^syncs (.+)$/.exec(right.findLast(({ kind }) => kind === 'touches')?.whole ?? '')?.[1];
+  const stored =
+    synced === undefined
+      ? ''
+      : ` It had synced ${synced} before its response to ${before.client} at ${moment(before.at.ns)}.`;
   const how = isRemembered
     ? `${end.node} had served the earlier response from memory, and went down at ${moment(end.at.ns)}.${found}`
-    : `${end.node} went down at ${moment(end.at.ns)} and has restarted since.`;
+    : `${end.node} went down at ${moment(end.at.ns)} and has restarted since.${stored}`;
   return { sentence: how, by: before };
 }
 

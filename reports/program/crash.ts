@@ -1,11 +1,13 @@
 /** The circumstances of a node's crash: whether it was starting, and what it was waiting for. */
 
 import type { TraceRecord } from '../../src/store/run.ts';
-import type { Action } from './actions.ts';
+import { truncateText } from '../format/truncate.ts';
+import { isHttp, type Action } from './actions.ts';
 
 /** A request that has had no response for longer is probably a subscription, or was given up. */
 const recentNs = 5e9;
 const awaitedMax = 4;
+const textMax = 60;
 
 /** As `src/sim/trace/tracer.ts` records it, after the crash and with the same time. */
 const rejection = 'has an unhandled rejection';
@@ -50,4 +52,25 @@ export function describeCrash(
     return [`The error is an unhandled rejection: no code awaited or caught the promise.${through}`];
   }
   return isRestarting(all, node) ? [`${node} crashed after a restart, before it had got any request.`] : [];
+}
+
+/**
+ * If `all` ends with a node going down: the requests that it was serving, those that came after the first of them, and
+ * a sentence about both. Null if it was idle.
+ */
+export function interruptedWork(all: readonly Action[]) {
+  const end = all.at(-1);
+  if (end?.kind !== 'ends') return null;
+  const own = sinceStart(all, end.node);
+  const answered = new Set(own.flatMap(({ kind, request }) => (kind === 'answers' ? [request] : [])));
+  // Only HTTP answers every request.
+  const recent = own.filter((one) => one.kind === 'gets' && isHttp(one) && end.at.ns - one.at.ns <= recentNs);
+  const open = recent.find(({ request }) => !answered.has(request));
+  if (open === undefined) return null;
+  const shown = recent.slice(recent.indexOf(open)).slice(0, awaitedMax);
+  const quoted = ({ text, client }: Action): string => `“${truncateText(text, textMax)}” of ${client}`;
+  const done = shown.find(({ request }) => answered.has(request));
+  const meanwhile = done === undefined ? '' : `, and had meanwhile completed ${quoted(done)}`;
+  const sentence = `${end.node} was in the middle of ${quoted(open)}${meanwhile}.`;
+  return { requests: shown.flatMap(({ request }) => request ?? []), sentence };
 }

@@ -9,10 +9,10 @@ import { naming } from '../space-time/named.ts';
 import { value } from '../format/values.ts';
 import { actionsIn, type Action } from './actions.ts';
 import { causeOf, type Cause } from './cause.ts';
-import { awaitedBy, describeCrash, isRestarting } from './crash.ts';
+import { awaitedBy, describeCrash, interruptedWork, isRestarting } from './crash.ts';
 import { withMergedWrites } from './files.ts';
 import { isSamePlace, isWrite, wordsOf, writeBefore } from './places.ts';
-import { lastPowerCut, type PowerCut } from './power-cuts.ts';
+import { isLoss, lastPowerCut, type PowerCut } from './power-cuts.ts';
 import { withRelays } from './request-ids.ts';
 import { withFewSwitches } from './switches.ts';
 
@@ -168,8 +168,9 @@ function concurrentRequests(earlier: readonly Action[], own: readonly Action[]):
 export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused | null {
   if (!records.some(({ origin }) => origin !== undefined)) return null;
   const { violated, shownBy } = focus;
+  // The losses of a power cut are recorded just after the exit, at which a lost write's violation lies.
   const earlier = withRelays(actionsIn(records, violated?.text ?? '', focus.calls), records).filter(
-    ({ at }) => violated === null || compare(at, violated.at) <= 0,
+    (one) => violated === null || compare(one.at, violated.at) <= 0 || (isLoss(one) && one.at.ns === violated.at.ns),
   );
   const broken = records[brokenIn(records, violated) ?? -1]?.node;
   const cause = causeIn(earlier, focus);
@@ -177,7 +178,9 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
   const cut = powerCutBefore(earlier, focus, broken);
   const crashed = records[brokenIn(records, violated) ?? -1]?.kind === 'crash' ? broken : undefined;
   const awaited = crashed === undefined ? [] : awaitedBy(earlier, crashed);
+  const interrupted = lostIn(shownBy) === null ? null : interruptedWork(earlier);
   const shown = new Set([
+    ...(interrupted?.requests ?? []),
     ...(cut?.requests ?? []),
     ...(broken === undefined ? requestsThatShow(earlier, focus) : requestsOpenAt(earlier, broken)),
     ...(behind === null ? [] : [behind]),
@@ -223,7 +226,7 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
   const leftOut = different.length - actions.length;
   const circumstances = [
     ...(crashed === undefined ? [] : describeCrash(earlier, crashed, records)),
-    ...(cut === null ? [] : [cut.sentence]),
+    ...[interrupted, cut].flatMap((one) => one?.sentence ?? []),
   ];
   return actions.length === 0 ? null : { actions, leftOut, cause, circumstances };
 }

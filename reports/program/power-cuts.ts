@@ -22,9 +22,11 @@ export const isLoss = ({ kind, client, whole }: Action): boolean =>
 const writing = /^(?:writes|appends to|cuts|(?:renames|copies) .+ to) (.+?)(?: \([^()]*\))?$/;
 const syncing = /^syncs (.+)$/;
 
+const fileOf = (loss: Action): string | undefined => / of (.+?)(?:, but keeps .*)?$/.exec(loss.whole)?.[1];
+
 /** A program may spell a path from another directory than a loss does. */
 function isAccessOf(loss: Action, verb: RegExp, { kind, whole }: Action): boolean {
-  const lost = / of (.+?)(?:, but keeps .*)?$/.exec(loss.whole)?.[1];
+  const lost = fileOf(loss);
   const path = verb.exec(whole)?.[1];
   return kind === 'touches' && lost !== undefined && path !== undefined && `/${path}`.endsWith(`/${lost}`);
 }
@@ -51,16 +53,21 @@ function describeWriter(request: number | undefined, before: readonly Action[]):
 /** The node's last power cut since `fromNs` that changed a file; null if there is none. */
 export function lastPowerCut(all: readonly Action[], node: string | undefined, fromNs: number): PowerCut | null {
   const own = all.filter((action) => action.node === node);
-  const last = own.findLast(isLoss);
+  // Runtimes keep scratch files outside the node's directory, which every cut damages.
+  const ofData = own.filter(
+    (loss) =>
+      isLoss(loss) && (fileOf(loss)?.startsWith('/') !== true || own.some((one) => isAccessOf(loss, writing, one))),
+  );
+  const last = ofData.at(-1);
   if (last === undefined || last.at.ns < fromNs) return null;
   const { ns } = last.at;
-  const losses = own.filter((action) => isLoss(action) && action.at.ns === ns);
+  const losses = ofData.filter(({ at }) => at.ns === ns);
   const before = own.filter(({ at }) => at.ns <= ns);
   const requests = losses.flatMap((loss) => before.findLast((one) => isAccessOf(loss, writing, one))?.request ?? []);
   const files = losses
     .slice(0, filesMax)
     .map(({ whole }) => whole.replace(/^loses/, 'lost').replace(', but keeps ', ', but kept '));
   const more = losses.length > filesMax ? ['lost unsynced changes of other files'] : [];
-  const sentence = `Before that, ${last.node} lost power at ${moment(ns)}${describeWriter(requests[0], before)}. Its disk ${[...files, ...more].join('; it ')}.`;
+  const sentence = `${last.node} had lost power at ${moment(ns)}${describeWriter(requests[0], before)}. Its disk ${[...files, ...more].join('; it ')}.`;
   return { requests, ns, sentence };
 }

@@ -6,17 +6,16 @@
 import type { TraceRecord } from '../../src/store/run.ts';
 import { truncateText } from '../format/truncate.ts';
 import { wholeText } from '../space-time/payloads.ts';
-import type { Action } from './actions.ts';
+import { isHttp, type Action } from './actions.ts';
 
 const textMax = 130;
 
 const idsIn = (text: string): readonly string[] => (text.match(/[\w.-]{16,}/g) ?? []).filter((word) => /\d/.test(word));
-const isHttp = (text: string): boolean => /^[A-Z]+ \//.test(text);
 
 /** Maps each long word that only one request of a client contains to that request. */
 function requestsById(actions: readonly Action[]): ReadonlyMap<string, Action> {
   const found = actions
-    .filter(({ kind, whole }) => kind === 'gets' && !isHttp(whole))
+    .filter((action) => action.kind === 'gets' && !isHttp(action))
     .flatMap((request) => [...new Set(idsIn(request.whole))].map((id) => [id, request] as const));
   return new Map([...Map.groupBy(found, ([id]) => id).values()].flatMap((same) => (same.length === 1 ? same : [])));
 }

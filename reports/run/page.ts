@@ -601,7 +601,8 @@ function describeCause(view: View): string | null {
   if (narrative !== null) return narrative.cause ?? (quoted === null ? summary.answered : null);
   const { violated = null, lostBy = null } = violation ?? {};
   // For lost data, how it was lost matters more than which node acknowledged it.
-  if (violated !== null && lostBy !== null) return `At ${moment(violated.at.ns)}, ${lostBy}.`;
+  if (violated !== null && lostBy !== null)
+    return [`At ${moment(violated.at.ns)}, ${lostBy}.`, ...(focused?.circumstances ?? [])].join(' ');
   // What removed the data matters more than which node noticed.
   if (taken !== null) return taken.sentence;
   // If the wrong operation was not part of the race, a fault may be the cause instead.

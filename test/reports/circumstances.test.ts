@@ -1,6 +1,8 @@
 /** What a report says about the power cut, crash or second response behind a program's failure. */
 
 import { describe, expect, it } from 'vitest';
+import { actionsIn } from '../../reports/program/actions.ts';
+import { interruptedWork } from '../../reports/program/crash.ts';
 import { focusOn } from '../../reports/program/focus.ts';
 import { programView } from '../../reports/program/section.ts';
 import type { FaultSpan } from '../../reports/space-time/fault-spans.ts';
@@ -56,6 +58,16 @@ describe('a power cut', () => {
     const { circumstances, text } = shown(records, [40]);
     expect(circumstances).toEqual([expect.stringContaining('after it had responded to “PUT /a”')]);
     expect(text).not.toContain('before this sync');
+  });
+
+  it('is not named for a scratch file, and a restart is shown with the sync before it', () => {
+    const scratch = cut.with(1, at(20, 'file', 'loses all 9 unsynced bytes of /tmp/counters'));
+    const { circumstances, cause } = shown(
+      [...write, file(3, 'syncs log'), reply(5, '200'), ...scratch, ...read(40)],
+      [0, 40],
+    );
+    expect(circumstances).toEqual([]);
+    expect(cause?.sentence).toContain('It had synced log before its response to process 0');
   });
 
   it('is not named if it came before all operations of the finding, or the node has worked since', () => {
@@ -121,4 +133,18 @@ it('a request that removed a file is blamed only if it did so during the wrong o
   expect(cause?.sentence).toContain('a request of process 1 removed a.val');
   expect(text).toContain('process 1 calls n1: PUT /a');
   expect(shown([...removal(1), request(21, 'GET /a'), ...miss], [20]).cause).toBeNull();
+});
+
+it('a node that goes down is shown with its open request, and the one that overtook it', () => {
+  const records = [
+    { ...request(1, 'GET /a'), name: 'process 1' },
+    request(2, 'PUT /a'),
+    reply(3, '200'),
+    at(5, 'exit', 'SIGKILL'),
+  ];
+  expect(interruptedWork(actionsIn(records, ''))).toEqual({
+    requests: [0, 1],
+    sentence: 'n1 was in the middle of “GET /a” of process 1, and had meanwhile completed “PUT /a” of process 0.',
+  });
+  expect(interruptedWork(actionsIn(records.slice(1), ''))).toBeNull();
 });
