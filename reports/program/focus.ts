@@ -233,19 +233,22 @@ export function focusOn(records: readonly TraceRecord[], focus: Focus): Focused 
 
 /**
  * Keeps only one of the log lines that a program repeats on its own, as when it can't connect, and only one of several
- * restarts between two client requests.
+ * restarts between two client requests, except those that lose data.
  */
 function withoutRepeats(actions: readonly Action[]): readonly Action[] {
   const logged = new Set<string>();
   const gone = new Set<string>();
   return actions.filter(({ kind, client, node, whole, origin }, i) => {
     if (client !== null) gone.clear();
-    if (kind === 'ends') return i === actions.length - 1 || (!gone.has(node) && gone.add(node));
+    if (kind === 'ends')
+      return (
+        i === actions.length - 1 || actions.slice(i + 1, i + 2).some(isLoss) || (!gone.has(node) && gone.add(node))
+      );
     if (kind === 'starts') {
       const next = actions
         .slice(i + 1)
-        .find((one) => one.client !== null || (one.kind === 'starts' && one.node === node));
-      return next?.client !== null;
+        .find((one) => one.client !== null || isLoss(one) || (one.kind === 'starts' && one.node === node));
+      return next?.kind !== 'starts';
     }
     if (kind !== 'logs' || client !== null) return true;
     const key = `${node} ${origin?.lines[0]?.at ?? whole}`;

@@ -41,11 +41,23 @@ export function isInterrupted(action: Action, all: readonly Action[]): boolean {
   return !later.some((one) => one.at.seq < loss.at.seq && goesOn(one));
 }
 
+/** The request that last wrote the file. Null if its sync had finished: then the program wrote the lost data by itself. */
+function writerOf(loss: Action, before: readonly Action[]): number | null {
+  const write = before.findLast((one) => isAccessOf(loss, writing, one));
+  if (write === undefined) return null;
+  const rest = before.filter(({ request, at }) => request === write.request && at.seq > write.at.seq);
+  const isSynced = rest.slice(0, -1).some((one) => isAccessOf(loss, syncing, one));
+  return isSynced ? null : write.request;
+}
+
 /** Whether the write was acknowledged tells a missing sync from a write that is not atomic. */
 function describeWriter(request: number | undefined, before: readonly Action[]): string {
   const own = before.filter((action) => action.request === request);
   const got = own.find(({ kind }) => kind === 'gets');
-  if (got === undefined) return '';
+  if (got === undefined) {
+    const last = before.findLast(({ kind }) => kind === 'starts' || kind === 'gets');
+    return last?.kind === 'starts' ? `, after its start at ${moment(last.at.ns)} and before any request` : '';
+  }
   const when = own.some(({ kind }) => kind === 'answers') ? 'after it had responded to' : 'in the middle of';
   return `, ${when} “${truncateText(got.text, textMax)}” of ${got.client}`;
 }
@@ -63,7 +75,7 @@ export function lastPowerCut(all: readonly Action[], node: string | undefined, f
   const { ns } = last.at;
   const losses = ofData.filter(({ at }) => at.ns === ns);
   const before = own.filter(({ at }) => at.ns <= ns);
-  const requests = losses.flatMap((loss) => before.findLast((one) => isAccessOf(loss, writing, one))?.request ?? []);
+  const requests = losses.flatMap((loss) => writerOf(loss, before) ?? []);
   const files = losses
     .slice(0, filesMax)
     .map(({ whole }) => whole.replace(/^loses/, 'lost').replace(', but keeps ', ', but kept '));

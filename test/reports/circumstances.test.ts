@@ -70,6 +70,14 @@ describe('a power cut', () => {
     expect(cause?.sentence).toContain('It had synced log before its response to process 0');
   });
 
+  it('is not blamed on a request whose sync had finished', () => {
+    const restart = [at(10, 'exit', 'SIGKILL'), at(15, 'start', 'start')];
+    const records = [...write, file(3, 'syncs log'), reply(5, '200'), ...restart, ...cut, ...read(40)];
+    const { circumstances, text } = shown(records, [0, 40]);
+    expect(circumstances).toEqual([expect.stringContaining('after its start at 0.015 s and before any request')]);
+    expect(text).toMatch(/goes down .* restarts .* goes down .* loses .* restarts/);
+  });
+
   it('is not named if it came before all operations of the finding, or the node has worked since', () => {
     const records = [...write, ...cut, ...read(40), ...read(60)];
     expect(shown(records, [40, 60]).circumstances).toEqual([]);

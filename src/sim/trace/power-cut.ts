@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { pageBytes } from '../os/fs/contents.ts';
 import type { Disk } from '../os/fs/disk.ts';
-import type { OnTear } from '../os/fs/durability.ts';
+import type { OnTear, Tear } from '../os/fs/durability.ts';
 import type { Entry, File } from '../os/fs/entries.ts';
 import { fileName } from './files.ts';
 
@@ -20,11 +20,6 @@ function filesIn(entry: Entry | null, path: string): readonly (readonly [string,
 
 const contentOf = ({ data, size }: File): Buffer => data.subarray(0, size);
 
-interface Tear {
-  readonly syncedSize: number;
-  readonly offsets: readonly number[];
-}
-
 /** The text on both sides of the cut; empty for binary data. */
 function quoteTear(kept: Buffer, lost: Buffer): string {
   const sides = [kept.subarray(-quotedMax), lost.subarray(0, quotedMax)].map((side) => side.toString('latin1'));
@@ -35,14 +30,22 @@ function quoteTear(kept: Buffer, lost: Buffer): string {
 }
 
 /** The unsynced data that did reach the disk. It is usually this, and not the loss, that a program can't recover from. */
-function describeKept(before: Buffer, after: Buffer, { syncedSize, offsets }: Tear, hasOldPages: boolean): string {
+function describeKept(
+  before: Buffer,
+  after: Buffer,
+  { syncedSize, written, kept }: Tear,
+  old: readonly number[],
+): string {
   if (after.length > syncedSize && after.length < before.length) {
     const quote = quoteTear(after.subarray(syncedSize), before.subarray(after.length));
     return `, but keeps the ${after.length - syncedSize} unsynced bytes before them${quote}`;
   }
-  const pages = offsets.filter((at) => at < after.length && (hasOldPages || at + pageBytes <= after.length));
+  const pages = kept.filter((at) => at < after.length && (old.length > 0 || at + pageBytes <= after.length));
   if (pages.length === 0) return '';
-  return `, but keeps unsynced writes to ${pagesOf(pages.map((at) => at / pageBytes).sort((a, b) => a - b))}`;
+  const last = written.at(-1) ?? -1;
+  const isReordered = old.length > 0 && pages.includes(last);
+  const order = isReordered ? ` (page ${last / pageBytes} was written after the lost ones, with no sync between)` : '';
+  return `, but keeps unsynced writes to ${pagesOf(pages.map((at) => at / pageBytes).sort((a, b) => a - b))}${order}`;
 }
 
 function describeLoss(name: string, before: Buffer, after: Buffer, tear: Tear | undefined): string | null {
@@ -57,7 +60,7 @@ function describeLoss(name: string, before: Buffer, after: Buffer, tear: Tear | 
     ...(lost === 0 ? [] : [lost === total ? `all ${total} unsynced bytes` : `the last ${lost} unsynced bytes`]),
   ];
   if (parts.length === 0) return null;
-  return `loses ${parts.join(' and ')} of ${name}${tear === undefined ? '' : describeKept(before, after, tear, old.length > 0)}`;
+  return `loses ${parts.join(' and ')} of ${name}${tear === undefined ? '' : describeKept(before, after, tear, old)}`;
 }
 
 const pagesOf = (pages: readonly number[]): string =>
@@ -72,7 +75,7 @@ export function lossesOf(disk: Disk, directory: string, cut: (onTear: OnTear) =>
   // The cut gives each file that it changes a new buffer, so these need no copy.
   const before = files().map(([path, file]) => ({ path, file, data: file.data, content: contentOf(file) }));
   const tears = new Map<File, Tear>();
-  cut((file, syncedSize, offsets) => tears.set(file, { syncedSize, offsets }));
+  cut((file, tear) => tears.set(file, tear));
   const after = new Map(files());
   const lines = before.flatMap(({ path, file, data, content }) => {
     const name = fileName(directory, path);

@@ -63,7 +63,7 @@ it('says what a torn write has left, and quotes it only if it is text', () => {
   expect(append(Buffer.from('a=1;b=2;'))).toEqual([`${half} (kept “a=1;”, lost “b=2;”)`]);
   expect(append(Buffer.alloc(8, 1))).toEqual([half]);
   expect(losses((disk, log) => disk.write(log, text, 4095), [0, 0.9, 0.1])).toEqual([
-    'loses unsynced writes to page 0 of log, but keeps unsynced writes to page 1',
+    'loses unsynced writes to page 0 of log, but keeps unsynced writes to page 1 (page 1 was written after the lost ones, with no sync between)',
   ]);
 });
 

@@ -21,8 +21,15 @@ export interface PowerCut {
   readonly onTear?: OnTear | undefined;
 }
 
-/** The file had `syncedSize` bytes on the disk, and the unsynced pages at these offsets have reached it. */
-export type OnTear = (file: File, syncedSize: number, offsets: readonly number[]) => void;
+export interface Tear {
+  /** The bytes that the file had on the disk. */
+  readonly syncedSize: number;
+  /** The offsets of its unsynced pages, in the order of their first writes. */
+  readonly written: readonly number[];
+  /** Those that have reached the disk. */
+  readonly kept: readonly number[];
+}
+export type OnTear = (file: File, tear: Tear) => void;
 
 export interface Durability {
   /** Writes back what has been unsynced for too long. Called before the content of a file changes. */
@@ -240,7 +247,11 @@ export class PageCache implements Durability {
       if (interrupted?.flush) flushes.push(interrupted.flush);
       for (const flush of flushes.filter(({ file }) => !untruncated.has(file))) {
         const part = torn(flush, draw);
-        onTear?.(part.file, part.file.durableSize, [...part.pages.keys()]);
+        onTear?.(part.file, {
+          syncedSize: part.file.durableSize,
+          written: [...flush.pages.keys()],
+          kept: [...part.pages.keys()],
+        });
         store(part);
       }
     }
