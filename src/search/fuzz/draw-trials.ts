@@ -21,13 +21,14 @@ const faultsOfRecovery = ['kill', 'power', 'answer', 'connection'];
 
 /** The seed's place among each `every` seeds, from 0 for seed 1. */
 const placeOf = (seed: number): number => (seed + every - 1) % every;
+/** The seed's number among the runs of trials, from 0. */
+const numberOf = (seed: number): number => Math.floor((seed + every - 1) / every) * first - first + placeOf(seed);
 
 type Theme = (typeof themes)[number];
 
 /** The runs of trials take the themes in turn. A theme that the system or its faults rule out gives way to the next best. */
 function themeOf(seed: number, system: SwarmOptions['system'], kinds: readonly string[]): Theme {
-  const number = Math.floor((seed + every - 1) / every) * first - first + placeOf(seed);
-  const theme = themes.at(number % themes.length) ?? 'some';
+  const theme = themes.at(numberOf(seed) % themes.length) ?? 'some';
   const mayRecover = neededBy(system).length > 0 && kinds.some((kind) => faultsOfRecovery.includes(kind));
   const mayCrash = kinds.includes('kill') || kinds.includes('power');
   if (theme === 'recovery' && mayRecover) return theme;
@@ -38,8 +39,11 @@ function themeOf(seed: number, system: SwarmOptions['system'], kinds: readonly s
 function drawMoves(seed: number, theme: Theme): readonly MoveName[] {
   if (theme === 'races') return [...races, 'late'];
   if (theme === 'all') return [...races, ...faultMoves];
-  // A run has few restarts, and the first one spends them on the simpler moves.
-  if (theme === 'crashes') return ['together', 'crash', 'disk', ...(seed > every ? (['overtake-crash'] as const) : [])];
+  if (theme === 'crashes') {
+    // A run has few restarts, so every other one spends them all on the simpler moves.
+    const isSimple = Math.floor(numberOf(seed) / themes.length) % 2 === 0;
+    return isSimple ? ['together', 'crash', 'disk'] : ['together', 'crash', 'disk', 'overtake-crash'];
+  }
   const draw = random(seed, 'plan', 'moves');
   if (theme === 'recovery') {
     // A frequent bug that one of these moves shows would hide those of the others in every run.
