@@ -149,7 +149,7 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      # The runner's image has Go, Cargo and PostgreSQL.
+      # The runner's image has Go, Cargo, Python, Maven and PostgreSQL.
       - run: sudo apt-get update && sudo apt-get install -y redis-server strace
       - run: npm run test:slow -- slow/findings
   # The anomalies that others have published about real servers, and their safe settings: bench/published.

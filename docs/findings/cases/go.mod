@@ -5,6 +5,7 @@ go 1.24
 require (
 	github.com/nutsdb/nutsdb v1.1.0
 	github.com/rosedblabs/rosedb/v2 v2.4.0
+	github.com/tidwall/wal v1.2.1
 )
 
 require (
@@ -22,6 +23,10 @@ require (
 	github.com/rosedblabs/wal v1.3.8 // indirect
 	github.com/stretchr/testify v1.9.0 // indirect
 	github.com/tidwall/btree v1.6.0 // indirect
+	github.com/tidwall/gjson v1.10.2 // indirect
+	github.com/tidwall/match v1.1.1 // indirect
+	github.com/tidwall/pretty v1.2.0 // indirect
+	github.com/tidwall/tinylru v1.1.0 // indirect
 	github.com/valyala/bytebufferpool v1.0.0 // indirect
 	github.com/xujiajun/utils v0.0.0-20220904132955-5f7c5b914235 // indirect
 	golang.org/x/sys v0.15.0 // indirect

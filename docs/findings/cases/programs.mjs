@@ -1,7 +1,7 @@
 // What the scripts for programs with files share. They need Linux, and those that watch system calls need strace.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,6 +19,23 @@ export function buildGo(source) {
   const program = join(newFolder(), 'server');
   execFileSync('go', ['build', '-o', program, '.'], { cwd: source, stdio: 'inherit' });
   return program;
+}
+
+const cases = import.meta.dirname;
+const install = (program, ...words) => execFileSync(program, words, { cwd: cases, stdio: ['ignore', 2, 2] });
+
+/** Installs requirements.txt into `.venv`, and returns the path of its Python. */
+export function installPython() {
+  if (!existsSync(`${cases}/.venv`)) install('python3', '-m', 'venv', '.venv');
+  install('.venv/bin/pip', 'install', '--quiet', '--requirement', 'requirements.txt');
+  return `${cases}/.venv/bin/python`;
+}
+
+/** Puts the libraries of pom.xml, and the classes of all programs in Java, into `target`. */
+export function buildJava() {
+  if (!existsSync(`${cases}/target/dependency`))
+    install('mvn', '--batch-mode', '--quiet', 'dependency:copy-dependencies');
+  install('javac', '-cp', 'target/dependency/*', '-d', 'target/classes', ...globSync('*/*.java', { cwd: cases }));
 }
 
 const isOpen = (port) =>

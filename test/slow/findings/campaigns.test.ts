@@ -21,6 +21,8 @@ interface Fault {
   readonly isLong?: true;
   /** The program is in Rust, and has to be built first. */
   readonly needsCargo?: true;
+  /** The function of `cases/programs.mjs` that prepares the program. */
+  readonly prepare?: 'installPython' | 'buildJava';
   readonly says: RegExp;
   /** Without it the seed does not say so. Absent for packages that the test can't patch. */
   readonly cause?: Cause;
@@ -99,6 +101,10 @@ const faults: readonly Fault[] = [
   { page: 'buntdb', seed: 7, says: /a transaction is there as a whole/ },
   { page: 'rosedb', seed: 2, says: /read \w+ = absent/ },
   { page: 'nutsdb', seed: 2, says: /read \w+ = absent/ },
+  { page: 'tidwall-wal', seed: 4, says: /log corrupt/ },
+  { page: 'mvstore', seed: 4, prepare: 'buildJava', says: /had been overwritten by/ },
+  { page: 'persist-queue', seed: 18, prepare: 'installPython', says: /which never came out/ },
+  { page: 'diskcache', seed: 12, prepare: 'installPython', says: /read \w+ = absent/ },
   { page: 'jammdb', seed: 7, needsCargo: true, says: /Did not find freelist page/ },
   {
     page: 'graphile-worker',
@@ -114,8 +120,10 @@ const fuzz = (words: readonly string[]) =>
   execa(process.execPath, [clew, 'fuzz', ...words, '--no-shrink', '--jobs', '1'], { cwd: folder, reject: false });
 
 it.for(faults)('seed $seed of $page finds $says $set', async (fault) => {
-  const { page, set, seed, isLong, needsCargo, says, cause, not } = fault;
+  const { page, set, seed, isLong, needsCargo, prepare, says, cause, not } = fault;
   if (needsCargo) await execa('cargo', ['build', '--locked'], { cwd: join(folder, page) });
+  if (prepare !== undefined)
+    await execa(process.execPath, ['--eval', `require('./programs.mjs').${prepare}()`], { cwd: folder });
   const [definition, more] = [
     `${page}/${page}.clew.mjs`,
     [...(set === undefined ? [] : ['--set', set]), ...(isLong ? ['--trials', 'none'] : []), '--seeds', `${seed}`],

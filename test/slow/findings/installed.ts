@@ -12,7 +12,10 @@ export const cases = join(findings, 'cases');
 export function installedCases(): string {
   const folder = temporaryFolder('findings');
   beforeAll(async () => {
-    cpSync(cases, folder, { recursive: true, filter: (path) => !['node_modules', 'target'].includes(basename(path)) });
+    cpSync(cases, folder, {
+      recursive: true,
+      filter: (path) => !['node_modules', 'target', '.venv'].includes(basename(path)),
+    });
     await execa('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline'], { cwd: folder });
   });
   return folder;

@@ -1,3 +1,5 @@
+import { dirname } from 'node:path';
+
 /** The fields of a service whose registers are read by `GET /key`, and written by `PUT /key/value`. */
 export const registers = {
   workloads: ['register'],
@@ -20,3 +22,16 @@ export const registers = {
     };
   },
 };
+
+const cases = dirname(import.meta.dirname);
+
+/** Runs Python with the packages of requirements.txt. */
+export const python = (...words) => ({
+  command: [`${cases}/.venv/bin/python`, ...words],
+  env: { PYTHONPATH: import.meta.dirname },
+});
+
+/** Runs a class that `buildJava` has built. */
+export const java = (name) => ({
+  command: ['java', '-cp', `${cases}/target/classes:${cases}/target/dependency/*`, name],
+});
