@@ -7,6 +7,7 @@ import type { Outcome } from '../../runner/execute-plan.ts';
 import type { Subject } from '../../runner/extensions.ts';
 import { checkOf, classOf, kindOfClass, leadingWith } from '../../runner/failures.ts';
 import { traitorsOf } from '../../runner/run-faults.ts';
+import { thread } from '../../sim/os/isolation/thread.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { withNamedHolds } from './name-holds.ts';
 import { evidenceOf } from './shrink-focus.ts';
@@ -27,10 +28,10 @@ export type FailingRun = Pick<Outcome, 'listed' | 'history' | 'verdicts' | 'tria
   readonly confirmed?: ReadonlyMap<string, FailingRun>;
 };
 
-/** The CPU time of this thread so far. */
+/** The CPU time of this thread so far, with that of the Linux programs that it has simulated. */
 export function threadCpuMs(): number {
   const { user, system } = threadCpuUsage();
-  return (user + system) / 1000;
+  return (user + system) / 1000 + thread.programsCpuMs;
 }
 
 /** Shrinks a run to the smallest schedule that still shows a failure of this class, and records the failure in it. */

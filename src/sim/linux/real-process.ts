@@ -1,9 +1,10 @@
 /** A real process that runs `stub/stub.c`: the pipes to it, its memory, and the layout of its commands and reports. */
 
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 import realProcess from 'node:process';
 import { attempt, messageOf, RunError } from '../../core/errors.ts';
+import { thread } from '../os/isolation/thread.ts';
 import { getLong, longs, padded } from './abi.ts';
 import { stubFile } from './support.ts';
 
@@ -66,6 +67,8 @@ export class RealProcess implements Channel {
   }
   /** The process exits when its pipe is closed. Until its first command, it holds that pipe open itself. */
   end(): void {
+    // The first field is the time on a processor, in ns.
+    thread.programsCpuMs += attempt(() => parseInt(readFileSync(`/proc/${this.#pid}/schedstat`, 'latin1')), 0) / 1e6;
     if (this.#isNew) attempt(() => void this.#request(command(commands.flush)), undefined);
     for (const fd of [this.#commands, this.#stops, this.#memory]) closeSync(fd);
   }

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { thread } from '../../../src/sim/os/isolation/thread.ts';
 import { runSeed } from '../../../src/search/fuzz/work.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { trialPlan } from '../../runner/races/runs.ts';
@@ -39,7 +40,10 @@ describe.runIf(canCompile)('a server in C', () => {
     const plan = planOf('racy');
     const subject = await subjectOf(plan);
     const files: string[] = [];
+    const { programsCpuMs } = thread;
     const first = await simulate(plan, subject);
+    // The budget of shrinking counts it.
+    expect(thread.programsCpuMs).toBeGreaterThan(programsCpuMs);
     const again = await simulate(plan, subject, { trace: 'full', onEvent: ({ name }) => files.push(name) });
     expect(first.failures).toMatchObject([{ check: 'unique-ids', kind: 'duplicate' }]);
     expect(first.failures[0]?.reason).toContain('the program got an error: the system call 999 (ENOSYS)');
