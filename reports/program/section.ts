@@ -13,7 +13,7 @@ import { leadUpNs, type Focus, type Focused } from './focus.ts';
 import { informativeLines } from './origins.ts';
 import { isInterrupted, isLoss as isLostData } from './power-cuts.ts';
 
-export interface ProgramRun extends Pick<Focus, 'violated' | 'shownBy'>, Focused {
+export interface ProgramRun extends Pick<Focus, 'violated' | 'shownBy'>, Omit<Focused, 'circumstances'> {
   /** Whether the last action is where data was lost. */
   readonly isLoss?: boolean;
   readonly records: readonly TraceRecord[];
