@@ -5,7 +5,7 @@
 
 import { normalize } from 'node:path';
 import type { CallStep } from '../../cluster/faults.ts';
-import { describeExtent, fileName } from '../trace/files.ts';
+import { describeExtent, fileName } from '../os/fs/describe.ts';
 import type { Thread, Wait, Wakeup } from './kernel.ts';
 import { pathOfDirectory } from './fs/parents.ts';
 import type { OpenFile } from './open-file.ts';

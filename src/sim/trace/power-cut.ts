@@ -5,7 +5,7 @@ import { pageBytes } from '../os/fs/contents.ts';
 import type { Disk } from '../os/fs/disk.ts';
 import type { OnTear, Tear } from '../os/fs/durability.ts';
 import type { Entry, File } from '../os/fs/entries.ts';
-import { fileName } from './files.ts';
+import { fileName } from '../os/fs/describe.ts';
 
 /** A database may lose parts of hundreds of files. */
 const linesMax = 4;

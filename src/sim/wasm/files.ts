@@ -4,7 +4,7 @@ import { constants } from 'node:fs';
 import type { Entry, File } from '../os/fs/entries.ts';
 import { files } from '../os/fs/path-calls.ts';
 import { openFile, type OpenFile } from '../os/fs/open-files.ts';
-import { describeExtent, fileName } from '../trace/files.ts';
+import { describeExtent, fileName } from '../os/fs/describe.ts';
 import { Descriptor, fileTypes, flagBits } from './descriptors.ts';
 import { errno, fail } from './errno.ts';
 import { counted, type Calls, type Kernel } from './kernel.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { makeDisk, type Disk } from '../../../src/sim/os/fs/disk.ts';
 import type { File } from '../../../src/sim/os/fs/entries.ts';
-import { describeExtent, fileName } from '../../../src/sim/trace/files.ts';
+import { describeExtent, fileName } from '../../../src/sim/os/fs/describe.ts';
 import { lossesOf } from '../../../src/sim/trace/power-cut.ts';
 
 /** The losses of a disk that had a synced `/data/log` of three pages before `act`. With `draws` the cut tears. */

@@ -1,6 +1,6 @@
 /** How traces name files and writes. Reports match the losses of a power cut to earlier writes by these names. */
 
-import { pageBytes } from '../os/fs/contents.ts';
+import { pageBytes } from './contents.ts';
 
 /** Relative to `directory` if the path is inside it. */
 export const fileName = (directory: string, path: string): string =>
