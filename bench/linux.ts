@@ -81,7 +81,7 @@ const draw = await drawFor(lengthMs === null ? asked : { ...asked, trials: 'none
 const total = { seeds: 0, same: 0, virtualS: 0, cpuS: 0, operations: 0, faults: 0 };
 for (let seed = asked.firstSeed; total.seeds <= asked.lastSeed - asked.firstSeed; seed++) {
   const plan = adjusted(draw(seed));
-  if (plan === null && seed > 10 * asked.lastSeed + 100) throw new Error(`${asked.system} has no runs with faults`);
+  if (seed > 10 * asked.lastSeed + 100) throw new Error(`${asked.system} has no runs with faults`);
   if (plan === null) continue;
   const subject = await subjectOf(plan);
   const first = values.once ? null : await simulate(plan, subject);
@@ -95,6 +95,8 @@ for (let seed = asked.firstSeed; total.seeds <= asked.lastSeed - asked.firstSeed
   // A process that is kept for warm starts would never pass on its CPU time.
   forgetStarts();
   const [virtualS, tookS] = [(start.ms + lastedMs) / 1000, (await cpuS()) - before];
+  // Some runs of trials only overlap calls.
+  if (outcome.injected().length === 0 && (first?.hash ?? hash) === hash) continue;
   const operations = history.filter(({ type, process }) => type === 'ok' && process !== 'nemesis').length;
   total.seeds++;
   total.same += Number(first?.hash === hash);
