@@ -31,18 +31,37 @@ export interface ServiceRun {
 
 export type ServicePlatform = Platform<ServerMachines> & ServiceRun & Required<Pick<Platform<ServerMachines>, 'drive'>>;
 
-export function servicePlatform(options: ServicePlatformOptions): ServicePlatform {
-  checkPlatform();
-  const simulation = makeSimulation(options);
-  const { world, machines, clients, net, receipts, module, hostOf, drive } = simulation;
-  const { time, rng, causes, hash, wires } = world;
+/** The nemesis reads the hits of these faults by setting them again. Their detail begins with the node. */
+const countingActs = ['answers', 'connections', 'stall'];
+
+/**
+ * The ordinal of an act seeds the events that follow from it. A replay of recorded faults reads no hits, so such a read
+ * must not take an ordinal. It did in schedules of the first revision.
+ */
+function actsIn({ world: { time, causes, hash, os } }: Simulation): Act {
   let acts = 0;
-  const act: Act = async (name, detail, action) => {
-    causes.during(causes.of('act', name, acts++), action);
+  const current = new Map<string, string>();
+  const isRead = (name: string, detail: unknown): boolean => {
+    if (os.revision === 1 || !countingActs.includes(name)) return false;
+    const [key, text] = [`${name} ${(detail as readonly string[])[0]}`, JSON.stringify(detail)];
+    const isSame = current.get(key) === text;
+    current.set(key, text);
+    return isSame;
+  };
+  return async (name, detail, action) => {
+    causes.during(causes.of('act', name, isRead(name, detail) ? -1 : acts++), action);
     hash.value(name);
     hash.value(detail);
     await time.sleep(0);
   };
+}
+
+export function servicePlatform(options: ServicePlatformOptions): ServicePlatform {
+  checkPlatform();
+  const simulation = makeSimulation(options);
+  const { world, machines, clients, net, receipts, module, hostOf, drive } = simulation;
+  const { time, rng, hash, wires } = world;
+  const act = actsIn(simulation);
 
   const open = async (given: Listener): Promise<ServerMachines> => {
     let isOver = false;

@@ -76,7 +76,8 @@ it('broken connections are recorded, and replay with the same history', async ()
   const faults = await chooseFaults(['connection'], system);
   const drawn = drawPlan({ systemArgument: careless, system, mutant: null, faults, nodes: 1, concurrency: 2 }, 1);
   const fault = { id: 0, kind: 'connection', plan: { shape: 'handshake', nodes: ['redis'], seed: 1 } };
-  const course = { ...(drawn.course as DrawnCourse), rate: 20, schedule: [{ ...fault, atMs: 0, forMs: 2000 }] };
+  const course = { ...(drawn.course as DrawnCourse), rate: 20, schedule: [{ ...fault, atMs: 0, forMs: 6000 }] };
+  // After each round the nemesis counts its hits, which the replay does not.
   const plan = { ...drawn, progress: null, course };
   const subject = await subjectOf(plan);
   const first = await simulate(plan, subject);
