@@ -18,6 +18,11 @@ const redeliverAfterMs = 1_000;
 /** Redis's format: an id, and alternating field names and values. */
 type Message = readonly [id: string, fields: readonly string[]];
 
+/** Before its acknowledgement a dequeue has taken nothing. An unknown outcome would excuse a lost message. */
+function refuse(error: unknown): never {
+  throw new Refused(String(error));
+}
+
 export const system = defineSystem({
   name: 'redis-stream',
   workloads: ['at-least-once'],
@@ -45,6 +50,12 @@ export const system = defineSystem({
     };
     /** A message that another consumer has abandoned, or else a new one. */
     const next = async (key: string): Promise<Message | undefined> => {
+      // Clew keeps a client that has thrown `Refused`.
+      if (redis.status === 'end') {
+        known.clear();
+        await redis.connect();
+      }
+      await declare(key);
       const [, left] = await redis.xautoclaim(key, group, 'any', redeliverAfterMs, '0', 'COUNT', 1);
       const [again] = left as readonly Message[];
       if (again !== undefined) return again;
@@ -57,11 +68,10 @@ export const system = defineSystem({
         await redis.xadd(key, '*', 'element', JSON.stringify(element));
       },
       async dequeue(key) {
-        await declare(key);
-        const message = await next(key);
+        const message = await next(key).catch(refuse);
         if (message === undefined) {
           // Null means that the queue is empty, which is not true while an unacknowledged message may be redelivered.
-          const [waiting] = await redis.xpending(key, group);
+          const [waiting] = await redis.xpending(key, group).catch(refuse);
           if (Number(waiting) > 0) throw new Refused(`${Number(waiting)} messages are with others`);
           return null;
         }
