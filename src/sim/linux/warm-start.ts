@@ -11,6 +11,7 @@
 import { statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { RunError } from '../../core/errors.ts';
+import { thread } from '../os/isolation/thread.ts';
 import { noBytes } from './abi.ts';
 import { reportBytesMax, type Channel, type RealProcess } from './real-process.ts';
 
@@ -58,6 +59,7 @@ export function forgetStarts(): void {
   for (const key of recordings.keys()) forget(key);
   checksums.clear();
 }
+thread.forgetStarts = forgetStarts;
 
 function perform(process: RealProcess, { kind, address, input }: Request, into: Buffer): Uint8Array | null {
   if (kind === 'file') return noBytes;

@@ -9,10 +9,10 @@ import { statSync } from 'node:fs';
 import type { Program } from '../../../systems/server.ts';
 import { attempt } from '../../core/errors.ts';
 import { recordUsage, type Usage } from '../linux/usage.ts';
-import { forgetStarts } from '../linux/warm-start.ts';
 import type { Disk } from '../os/fs/disk.ts';
 import type { Directory, Entry } from '../os/fs/entries.ts';
 import { restoreSnapshot, takeSnapshot, type Snapshot } from '../os/fs/snapshot.ts';
+import { thread } from '../os/isolation/thread.ts';
 import type { World } from '../os/world.ts';
 import { compiled, launchLinux } from './launch.ts';
 import { makeSimulation, type Simulation } from './simulation.ts';
@@ -47,7 +47,7 @@ const repeated = new Set<string>();
 
 /** Call it between two runs that must be the same. Otherwise the second would hide a command or a start that is not exact. */
 export function prepareAgain(): void {
-  forgetStarts();
+  thread.forgetStarts();
   for (const [key, result] of results) {
     if (result !== null && !repeated.has(key)) results.delete(key);
     repeated.add(key);

@@ -11,6 +11,8 @@ export const thread = {
   isForRuns: false,
   /** The CPU time of the real processes behind this thread's Linux programs, counted when they end. */
   programsCpuMs: 0,
+  /** Discards the warm starts of Linux programs. The kernel sets it, so that other runs need not load the kernel. */
+  forgetStarts: (): void => undefined,
   /** Called when a long run has finished a part, such as a trial, to show that the thread is not stuck. */
   onProgress: (): void => undefined,
 };
