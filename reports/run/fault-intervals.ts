@@ -91,7 +91,8 @@ export const fateOf = (fault: FaultInterval): FaultFate =>
 // Describes the targets of a fault.
 
 /** The sides of a partition, or the nodes. */
-export function targetsOf({ nodes, groups }: FaultInterval): string {
+export function targetsOf({ kind, nodes, groups }: FaultInterval): string {
+  if (kind === 'hold') return 'one call';
   if (groups.length > 1 && groups.length < 5) return groups.map((group) => group.join(' ')).join(' | ');
   return nodes.length === 0 ? 'all links' : nodes.join(' ');
 }

@@ -139,7 +139,6 @@ export function subjectOfRun(run: RunData & { readonly place?: string }): Report
       cut === null ? ['Ran for', ran] : ['Ran to the first violation', `${ran} of ${duration(test.timeLimitS * 1e9)}`],
       // A shrunk run has its own PRNG seed. Used as a campaign seed, that number would give a different run.
       ...(test.command.includes(' replay ') ? [] : [['Seed', String(test.seed)] as const]),
-      ...(test.world === undefined ? [] : [['World', test.world.kind] as const]),
       ...promiseFacts(test),
     ],
     command: test.command,

@@ -86,5 +86,6 @@ describe('fault intervals', () => {
     const [split] = faultIntervals(history([1, 'invoke', 'start-partition', { id: 1, done }]), nodes);
     const [bare] = faultIntervals(history([1, 'invoke', 'start-kill', { id: 1, done: ['n3', 'n1', 'x'] }]), nodes);
     expect([split, bare].map((fault) => fault && targetsOf(fault))).toEqual(['n2 | n1 n3', 'n1 n3']);
+    expect(bare && targetsOf({ ...bare, kind: 'hold', nodes: [] })).toBe('one call');
   });
 });
