@@ -38,7 +38,7 @@ const invalidation = (library: string, cause?: Cause): Fault => ({
 });
 
 const faults: readonly Fault[] = [
-  { page: 'aedes', seed: 5, says: lost, cause: 'aedes acknowledges first' },
+  { page: 'aedes', seed: 6, says: lost, cause: 'aedes acknowledges first' },
   {
     page: 'aedes',
     set: 'qos=2',
@@ -60,7 +60,7 @@ const faults: readonly Fault[] = [
   { page: 'redlock', seed: 20, says: untold, cause: 'redlock retries an extension' },
   {
     page: 'redlock',
-    seed: 14,
+    seed: 26,
     says: untold,
     cause: 'redlock has no timer for the lease',
     not: 'redlock retries an extension',
