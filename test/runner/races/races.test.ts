@@ -109,7 +109,9 @@ it('a campaign says what to do as soon as a run has no verdict', async () => {
   const advice: string[] = [];
   await runCampaign(
     { ...options, directory: mkdtempSync(join(folder, 'campaign-')), earlier: null },
-    (progress) => void (progress.kind === 'undecided' && advice.push(progress.advice)),
+    (progress) => {
+      if (progress.kind === 'undecided') advice.push(progress.advice);
+    },
     new AbortController().signal,
   );
   expect(advice).toEqual([expect.stringContaining('Give it valid arguments')]);

@@ -82,12 +82,8 @@ function realFile(path: string, { size, mtimeMs }: Stats, common: Common): File 
 /** A folder that Clew's own user may not read looks empty. */
 const realNames = (folder: string): readonly string[] => unguarded(() => attempt(() => readdirSync(folder), []));
 
-export function makeEntries({ nowMs, shown: shownFirst }: EntriesOptions) {
-  const shown = [...new Set(shownFirst)];
-  const show = (folder: string): void => {
-    if (!shown.includes(folder)) shown.push(folder);
-  };
-  const parentsOfEmpty = new Set<string>();
+/** Creates inodes with consecutive numbers. */
+function inodeMakers(nowMs: () => number) {
   let ids = 2;
   /** The timestamp of preinstalled files. It does not depend on when a program first looks at them. */
   const installedMs = nowMs() - 86_400_000;
@@ -103,6 +99,18 @@ export function makeEntries({ nowMs, shown: shownFirst }: EntriesOptions) {
     return { kind: 'file', ...common(mode), data, size: data.length, ...durable };
   };
   const newLink = (target: string): Link => ({ kind: 'link', ...common(0o777), target });
+  const newRealFile = (path: string, stats: Stats): File =>
+    realFile(path, stats, common(stats.mode & 0o777, installedMs));
+  return { newDirectory, newFile, newLink, newRealFile };
+}
+
+export function makeEntries({ nowMs, shown: shownFirst }: EntriesOptions) {
+  const shown = [...new Set(shownFirst)];
+  const show = (folder: string): void => {
+    if (!shown.includes(folder)) shown.push(folder);
+  };
+  const parentsOfEmpty = new Set<string>();
+  const { newDirectory, newFile, newLink, newRealFile } = inodeMakers(nowMs);
   const root = newDirectory(null);
 
   const isWithin = (path: string): boolean =>
@@ -133,7 +141,7 @@ export function makeEntries({ nowMs, shown: shownFirst }: EntriesOptions) {
       const { mode, uid, gid } = stats;
       if (!isShown) return stats.isDirectory() ? { ...newDirectory(path, mode & 0o7777), uid, gid } : undefined;
       if (stats.isDirectory()) return newDirectory(path);
-      if (stats.isFile()) return realFile(path, stats, common(mode & 0o777, installedMs));
+      if (stats.isFile()) return newRealFile(path, stats);
       if (stats.isSymbolicLink()) return linkTo(path);
       return undefined;
     });
