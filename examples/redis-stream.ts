@@ -19,9 +19,7 @@ const redeliverAfterMs = 1_000;
 type Message = readonly [id: string, fields: readonly string[]];
 
 /** Before its acknowledgement a dequeue has taken nothing. An unknown outcome would excuse a lost message. */
-function refuse(error: unknown): never {
-  throw new Refused(String(error));
-}
+const refuse = (error: unknown) => Promise.reject(new Refused(String(error)));
 
 export const system = defineSystem({
   name: 'redis-stream',
