@@ -4,6 +4,7 @@
  * The simulator builds etcd from its source; with `--set etcd=installed` it runs this machine's as a Linux program.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { defineSystem } from '../define.ts';
 import { Refused, type Administration, type ServerNode } from '../server.ts';
 
@@ -44,6 +45,11 @@ async function membersAt({ at, members }: Administration): Promise<readonly Memb
   if (members.length > 1) await ask(at, 'kv/range', { key: encode('') });
   return (await ask<Listed>(at, 'cluster/member/list', {})).members;
 }
+/** If a sole member restarts after it has added another, it serves no client until that one runs. Its peer port responds. */
+async function membersOfSole(cluster: Administration): Promise<readonly Member[]> {
+  const listed = await Promise.race([membersAt(cluster), sleep(1_000, null)]);
+  return listed ?? ((await (await fetch(`${url(cluster.at, 2380)}/members`)).json()) as Member[]);
+}
 const memberOf = (members: readonly Member[], node: ServerNode): Member | undefined =>
   members.find(({ peerURLs }) => peerURLs.includes(url(node, 2380)));
 const initial = (nodes: readonly ServerNode[]): string =>
@@ -80,7 +86,7 @@ export const system = defineSystem({
     return { command: ['etcd', ...given], ...(node.settings['etcd'] === 'installed' ? {} : { simulated }) };
   },
   async join(node, cluster) {
-    const before = await membersAt(cluster);
+    const before = await (cluster.members.length > 1 ? membersAt(cluster) : membersOfSole(cluster));
     // An earlier request may have succeeded though its response was lost.
     const isThere = memberOf(before, node) !== undefined;
     const members = isThere ? before : await change(cluster.at, 'add', { peerURLs: [url(node, 2380)] });
