@@ -11,6 +11,7 @@ import { resolveFuzz } from '../src/search/fuzz/campaign-options.ts';
 import { simulate } from '../src/search/fuzz/simulate.ts';
 import { drawFor } from '../src/search/fuzz/strategy.ts';
 import { forgetStarts } from '../src/sim/linux/warm-start.ts';
+import { median } from './performance-page.ts';
 
 const rounds = 5;
 const [system = 'mariadb', settingsText = '{}'] = process.argv.slice(2);
@@ -35,7 +36,6 @@ for (let round = 0; round < rounds; round++) {
   forgetStarts();
   for (const list of Object.values(times)) list.push(await timedRun());
 }
-const median = (list: readonly number[]): number => list.toSorted((a, b) => a - b)[list.length >> 1] ?? NaN;
 for (const [name, list] of Object.entries(times)) console.log(`${name}: ${median(list).toFixed(0)} ms`);
 console.log(`cold ÷ warm: ×${(median(times.cold) / median(times.warm)).toFixed(1)}`);
 if (hashes.size > 1) throw new Error('the runs have different hashes');

@@ -223,7 +223,7 @@ export class AddressSpace {
   }
   /**
    * Shared memory ends what a warm start can skip, and a JVM maps its counters first of all. So a small file stays in
-   * private pages until somebody else uses it.
+   * private pages until the kernel or another process accesses it.
    */
   #borrow(mapping: Mapping): boolean {
     const { start, end, isShared, file, offset, protection } = mapping;
