@@ -5,6 +5,12 @@
 
 const file = (path: string, text: string): string => `open T ${path} wc; write T ${text}; close T`;
 
+/** 17 directories with long names, each inside the one before. The link `lN` leads to the one at depth N. */
+const deepTree = Array.from({ length: 17 }, (_, depth) => {
+  const path = `${depth === 0 ? '.' : `l${depth}`}/${'d'.repeat(250)}`;
+  return `mkdir ${path}; symlink ${path} l${depth + 1}`;
+}).join('; ');
+
 export const cases: Readonly<Record<string, string>> = {
   '.. leads up from the target of a link': `mkdir a; mkdir a/b; ${file('x', 'outer')}; ${file('a/x', 'inner')};
     symlink a/b l; open A l/../x r; read A = inner; symlink l/../x m; open B m r; read B = inner`,
@@ -13,6 +19,8 @@ export const cases: Readonly<Record<string, string>> = {
   'links can dangle or loop': `symlink a a; open A a r = ELOOP; symlink f l; size l = ENOENT; open A l wcx = EEXIST;
     mkdir l = EEXIST; ${file('l', 'abc')}; size f = 3; readlink l = f; readlink f = EINVAL`,
   'a name has at most 255 bytes': `mkdir ${'n'.repeat(255)}; mkdir ${'n'.repeat(256)} = ENAMETOOLONG`,
+  'a tree may be deeper than the longest path': `${deepTree}; ${file('l17/f', 'abc')}; size l17/f = 3; unlink l17/f;
+    rmdir l16/${'d'.repeat(250)}`,
   'removal checks the type': `mkdir d; ${file('d/f', 'a')}; unlink d = EISDIR; rmdir d = ENOTEMPTY; rmdir d/f = ENOTDIR;
     unlink d/f; rmdir d; rmdir d = ENOENT; mkdir e.; rmdir e.`,
   'rename checks both ends': `mkdir d; mkdir d/e; mkdir empty; ${file('f', 'a')}; rename d d/e/g = EINVAL; rename d/e d = ENOTEMPTY;

@@ -37,7 +37,7 @@ import {
 } from './entries.ts';
 import { InodeNumbers } from './inode-numbers.ts';
 import { setName, type NameChange } from './journal.ts';
-import { walk, type Follows, type Location, type View } from './lookup.ts';
+import { walkAnyLength, type Follows, type Location, type View } from './lookup.ts';
 import { superuser } from './permissions.ts';
 import { Mounts } from './mounts.ts';
 
@@ -233,7 +233,7 @@ export function makeDisk(options: DiskOptions): Disk {
   const view: View = { root, child, credentials: superuser, mounts: options.image && new Mounts() };
   const locate = (path: string, syscall: string, follows: Follows): Location => {
     try {
-      return walk(view, root, path, follows);
+      return walkAnyLength(view, root, path, follows);
     } catch (thrown) {
       throw fileError((thrown as SystemError).code, syscall, path);
     }
@@ -244,7 +244,7 @@ export function makeDisk(options: DiskOptions): Disk {
     return entry;
   };
   const exists = (path: string, follows = true): boolean =>
-    attempt(() => walk(view, root, path, follows).entry !== undefined, false);
+    attempt(() => walkAnyLength(view, root, path, follows).entry !== undefined, false);
   const change = (path: string, syscall: string, entry: Entry | null | undefined): NameChange => {
     const { directory, name } = locate(path, syscall, 'name');
     const slot = { directory, name };

@@ -77,8 +77,12 @@ export type Follows = boolean | 'name';
 
 /** Only the last component may be missing. `creates`: for `O_CREAT`. */
 export function walk(view: View, start: Directory, path: string, follows: Follows, creates = false): Location {
+  return path.length >= pathMax ? fail('ENAMETOOLONG') : walkAnyLength(view, start, path, follows, creates);
+}
+
+/** For the disk's own absolute paths. The limit is on the arguments of calls, so a tree may be deeper. */
+export function walkAnyLength(view: View, start: Directory, path: string, follows: Follows, creates = false): Location {
   if (path === '') fail('ENOENT');
-  if (path.length >= pathMax) fail('ENAMETOOLONG');
   const { root, mounts } = view;
   const namesIn = (text: string): string[] => text.split('/').filter(Boolean).toReversed();
   let mustBeDirectory = path.endsWith('/');
