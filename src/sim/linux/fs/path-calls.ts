@@ -23,10 +23,10 @@ const pathFlags = O.PATH | O.CLOEXEC | O.DIRECTORY | O.NOFOLLOW;
 const creationFlags = O.CREAT | O.EXCL | O.NOCTTY | O.TRUNC | O.CLOEXEC;
 
 /** Makes a call that may change a name, and reports the change to inotify. */
-const naming = <Result>(thread: Thread, action: (caller: posix.Caller) => Result): Result =>
+export const naming = <Result>(thread: Thread, action: (caller: posix.Caller) => Result): Result =>
   thread.kernel.subsystem(Watches).naming(() => action(callerOf(thread)));
 
-export const createFile = (thread: Thread, location: Location, mode: number): File =>
+const createFile = (thread: Thread, location: Location, mode: number): File =>
   naming(thread, (caller) => posix.mknod(caller, location, mode));
 
 function* openFifo({ kernel, files }: Thread, entry: Entry, flags: number, path: string): Blocking {

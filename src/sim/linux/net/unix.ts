@@ -1,11 +1,9 @@
 /** Unix domain sockets, between the Linux programs of one machine. */
 
-import { isShared, type Entry } from '../../os/fs/entries.ts';
-import { walk } from '../../os/fs/lookup.ts';
-import { ACCESS, checkAccess } from '../../os/fs/permissions.ts';
-import { decodeName, E, fail, ints, noBytes, POLL, S, shorts, struct } from '../abi.ts';
+import { bindName, isAbstract, socketNamed } from '../../os/net/unix-names.ts';
+import { decodeName, E, fail, ints, noBytes, POLL, shorts, struct } from '../abi.ts';
 import { callerOf } from '../fs/lookup.ts';
-import { createFile } from '../fs/path-calls.ts';
+import { naming } from '../fs/path-calls.ts';
 import type { Kernel, Thread } from '../kernel.ts';
 import { SO, SOL } from './options.ts';
 import { AF, bufferBytes, SHUT, SOCK, Socket, type Message } from './socket.ts';
@@ -15,30 +13,19 @@ const unnamed = shorts(AF.UNIX);
 /** What a message costs in its buffer besides its bytes. It limits the number of small ones. */
 const overheadBytes = 768;
 
-/** Bound sockets, by their inode or their name in the abstract namespace. */
-class Names extends Map<Entry | string, UnixSocket> {
-  constructor(_kernel: Kernel) {
-    super();
-  }
-}
-
-/** The container that has bound each socket on a shared volume. */
-const sharedNames = new WeakMap<Entry, Kernel['host']>();
-
 /** `struct ucred`. */
 const credentialsOf = ({ process: { pid, credentials } }: Thread): Buffer =>
   ints(pid, credentials.uids[1], credentials.gids[1]);
 
-/** An abstract name begins with a zero byte. */
 function nameIn(address: Buffer): string {
   if (address.length <= 2 || address.length > 110 || address.readUInt16LE() !== AF.UNIX) fail('EINVAL');
   const name = decodeName(address.subarray(2));
-  return name.startsWith('\0') ? name : (name.split('\0')[0] as string);
+  return isAbstract(name) ? name : (name.split('\0')[0] as string);
 }
 
 export class UnixSocket extends Socket {
   #address = unnamed;
-  #key: Entry | string | null = null;
+  #isBound = false;
   #peer: UnixSocket | null = null;
   #credentials = ints(0, -1, -1);
   readonly #acceptQueue: UnixSocket[] = [];
@@ -61,41 +48,30 @@ export class UnixSocket extends Socket {
     return [first, second];
   }
 
+  isOpen(): boolean {
+    return !this.#isGone && this.kernel.owner.isAlive;
+  }
   bind(address: Buffer, thread: Thread): number {
-    if (this.#key !== null) return E.EINVAL;
-    const names = this.kernel.subsystem(Names);
+    if (this.#isBound) return E.EINVAL;
     const name = address.equals(unnamed) ? `\0${this.entry.id.toString(16).padStart(5, '0')}` : nameIn(address);
-    if (name.startsWith('\0')) {
-      if (names.has(name)) return E.EADDRINUSE;
-      [this.#key, this.#address] = [name, address.length > 2 ? address : struct(unnamed, Buffer.from(name))];
+    naming(thread, (caller) => bindName(caller, thread.process.directory, name, this));
+    this.#isBound = true;
+    if (isAbstract(name)) {
+      this.#address = address.length > 2 ? address : struct(unnamed, Buffer.from(name));
     } else {
-      const location = walk(callerOf(thread), thread.process.directory, name, 'name');
-      if (location.entry !== undefined) return E.EADDRINUSE;
-      this.#key = createFile(thread, location, S.IFSOCK | 0o777);
-      if (isShared(this.#key)) sharedNames.set(this.#key, this.kernel.host);
       const path = struct(address.subarray(2), Buffer.of(0));
       this.#address = struct(unnamed, path.subarray(0, path.indexOf(0) + 1));
     }
-    names.set(this.#key, this);
     return 0;
   }
   #find(address: Buffer, thread: Thread): UnixSocket {
-    const name = nameIn(address);
-    const key = name.startsWith('\0')
-      ? name
-      : (walk(callerOf(thread), thread.process.directory, name, true).entry ?? fail('ENOENT'));
-    if (typeof key !== 'string') checkAccess(thread, key, ACCESS.WRITE);
-    if (typeof key !== 'string' && (sharedNames.get(key) ?? this.kernel.host) !== this.kernel.host)
-      this.kernel.owner.world.refuse(
-        `the Unix socket ${name} of another container`,
-        'which is not simulated: connect by TCP',
-      );
-    const socket = this.kernel.subsystem(Names).get(key) ?? fail('ECONNREFUSED');
+    const caller = { ...callerOf(thread), world: this.kernel.owner.world };
+    const socket = socketNamed(caller, thread.process.directory, nameIn(address), UnixSocket);
     return socket.type === this.type ? socket : fail('EPROTOTYPE');
   }
   override listen(backlog: number, thread: Thread): number {
     if (this.type === SOCK.DGRAM) return E.EOPNOTSUPP;
-    if (this.#key === null || this.#peer !== null) return E.EINVAL;
+    if (!this.#isBound || this.#peer !== null) return E.EINVAL;
     [this.backlog, this.#credentials] = [backlog >>> 0, credentialsOf(thread)];
     return 0;
   }
@@ -242,7 +218,6 @@ export class UnixSocket extends Socket {
       this.shutdown(SHUT.RDWR);
     }
     [this.#isGone, this.#queuedBytes] = [true, 0];
-    if (this.#key !== null) this.kernel.subsystem(Names).delete(this.#key);
     for (const socket of this.#acceptQueue.splice(0)) socket.close();
     for (const { files = [] } of this.#queue.splice(0)) for (const file of files) file.release();
     this.#wakeSenders();

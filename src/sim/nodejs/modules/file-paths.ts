@@ -25,7 +25,7 @@ function textOf(path: PathLike): string {
   return isUtf8(path) ? Buffer.from(path).toString() : caller().refuse('the name of a file that is not UTF-8');
 }
 
-function absolute(path: PathLike): string {
+export function absolute(path: PathLike): string {
   const text = textOf(path);
   return text === '' || text.startsWith('/') ? text : `${caller().directory}/${text}`;
 }

@@ -3,17 +3,14 @@
  * beyond the TCP range.
  */
 
-import { attempt } from '../../../core/errors.ts';
-import { onceEach } from '../../../core/memoize.ts';
-import { mknod } from '../../os/fs/calls.ts';
 import type { Entry } from '../../os/fs/entries.ts';
-import { pathOf, type Location } from '../../os/fs/lookup.ts';
+import { pathOf } from '../../os/fs/lookup.ts';
 import { asCaller } from '../../os/fs/process-files.ts';
-import { S } from '../../os/posix.ts';
+import { bindName, isAbstract, socketNamed } from '../../os/net/unix-names.ts';
 import { caller } from '../../os/process.ts';
 import { errnoOf, type SystemError } from '../../os/system-error.ts';
-import type { Connection, Host } from '../../os/world.ts';
-import { entryAt, locate } from './file-paths.ts';
+import type { Connection } from '../../os/world.ts';
+import { absolute, locate } from './file-paths.ts';
 import type { Request } from './stream-handle.ts';
 import { TcpHandle } from './tcp-handle.ts';
 
@@ -21,10 +18,17 @@ const firstPort = 100_000;
 /** `sun_path` of Linux. */
 const pathBytesMax = 108;
 
-/**
- * For each host, the port of each socket file. Abstract sockets, whose names begin with a zero byte, are keyed by name.
- */
-const portsOf = onceEach((_host: Host) => new Map<Entry | string, number>());
+/** The port behind a name. */
+class NamedPort {
+  readonly #host = caller().host;
+  readonly port = firstPort + this.#host.next('unixSocket');
+
+  isOpen(): boolean {
+    return this.#host.ports.isTaken(this.port);
+  }
+}
+
+const fullName = (name: string): string => (isAbstract(name) ? name : absolute(name));
 
 /** Creates the copy of a passed handle. It is called in the receiving process. */
 type Passed = () => unknown;
@@ -70,20 +74,16 @@ export class PipeHandle extends TcpHandle {
   #bind(name: string): number {
     const { host } = caller();
     if (Buffer.byteLength(name) > pathBytesMax) return errnoOf('EINVAL');
-    const ports = portsOf(host);
-    if (name.startsWith('\0')) {
-      if (host.ports.isTaken(ports.get(name) ?? 0)) return errnoOf('EADDRINUSE');
-    } else {
-      const location = attempt<Location | null>(() => locate(name), null);
-      if (location === null) return errnoOf('EACCES');
-      // The file of a server that was killed is still there, as on a real machine.
-      if (location.entry !== undefined) return errnoOf('EADDRINUSE');
-      this.#file = mknod(asCaller(caller()), location, S.IFSOCK | 0o777);
-      this.#path = pathOf(location);
+    const named = new NamedPort();
+    try {
+      this.#file = bindName(asCaller(caller()), host.disk.root, fullName(name), named);
+    } catch (thrown) {
+      const { code } = thrown as SystemError;
+      // libuv changes this error to that of Windows.
+      return errnoOf(code === 'ENOENT' ? 'EACCES' : code);
     }
-    const port = firstPort + host.next('unixSocket');
-    ports.set(this.#file ?? name, port);
-    return super.bind('127.0.0.1', port);
+    this.#path = this.#file && pathOf(locate(name));
+    return super.bind('127.0.0.1', named.port);
   }
   override listen(): number {
     return this.#failure === 0 ? super.listen() : this.#failure;
@@ -94,14 +94,11 @@ export class PipeHandle extends TcpHandle {
     return 0;
   }
   override connect(request: Request, name: string): number {
-    const { host } = caller();
+    const { host, world } = caller();
     if (Buffer.byteLength(name) > pathBytesMax) return errnoOf('EINVAL');
     try {
-      const place = name.startsWith('\0') ? name : entryAt(name);
-      const port = portsOf(host).get(place) ?? 0;
-      return host.ports.isTaken(port)
-        ? super.connect(request, '127.0.0.1', port)
-        : this.refuse(request, 'ECONNREFUSED');
+      const { port } = socketNamed({ ...asCaller(caller()), world }, host.disk.root, fullName(name), NamedPort);
+      return super.connect(request, '127.0.0.1', port);
     } catch (thrown) {
       return this.refuse(request, (thrown as SystemError).code);
     }
