@@ -3,6 +3,7 @@
  * Needs the package `node-zookeeper-client`.
  */
 
+import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Client, Exception } from 'node-zookeeper-client';
@@ -11,6 +12,13 @@ import { defineSystem } from '../define.ts';
 import { type ServerNode } from '../server.ts';
 
 const port = 2181;
+
+/** Debian's package has no logger on its fixed class path, so a server would exit without saying why. */
+function loggerFlags(): readonly string[] {
+  if (!existsSync('/usr/share/java/zookeeper.jar')) return [];
+  const jars = ['api', 'simple'].map((name) => `/usr/share/java/slf4j-${name}.jar`);
+  return [`-Xbootclasspath/a:${jars.join(':')}`, '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn'];
+}
 
 /** `role` is `leader`, `follower`, or why it does not serve. Only the leader's last transaction has the current epoch. */
 async function status({ host }: ServerNode): Promise<{ role: string; term?: number }> {
@@ -70,7 +78,7 @@ export const system = defineSystem({
   }),
   run: ({ directory }) => ({
     command: ['zkServer.sh', 'start-foreground', `${directory}/zoo.cfg`],
-    env: { ZOO_LOG_DIR: directory, JVMFLAGS: '-Xmx256m -XX:TieredStopAtLevel=1' },
+    env: { ZOO_LOG_DIR: directory, JVMFLAGS: ['-Xmx256m', '-XX:TieredStopAtLevel=1', ...loggerFlags()].join(' ') },
   }),
   // A server that looks for a leader backs off, so its last pause may be as long as the fault was. Then it has to sync.
   recoversWithinS: 20,
