@@ -25,7 +25,9 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
   };
   const view = new ClusterView(nodes, target, isUpdate);
   const terms = termsWatch(system, nodes);
-  const isCovered = nodes.length > 1 && (isTimed(plan.course) || reactiveOf(plan) !== undefined);
+  // A campaign of servers has few runs, so its summary would deny what happened in those that don't count.
+  const alwaysCounts = system.systemKind === 'servers' && system.status !== undefined && plan.course.kind === 'drawn';
+  const isCovered = nodes.length > 1 && (alwaysCounts || isTimed(plan.course) || reactiveOf(plan) !== undefined);
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
   const coverage = isCovered && plan.workload !== testsWorkload ? new CoverageWatch(view, reportsSnapshots) : null;
   // The runs of a campaign have a liveness phase for this, in which their slow disks and networks are normal again.
@@ -54,7 +56,7 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
       const verdict = progress?.verdict() ?? null;
       return { ...terms.verdicts(), ...(verdict === null ? {} : { 'majority-progress': verdict }) };
     },
-    /** Null for a single node, and for the runs of a campaign that have timed faults. */
+    /** Null for a single node, and for the runs of a campaign that have timed faults, unless servers report their status. */
     coverage: (): Coverage | null => coverage?.coverage() ?? null,
   };
 }
