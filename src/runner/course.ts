@@ -33,16 +33,13 @@ import { completionOf } from '../workloads/completion.ts';
 import { withMethods } from '../workloads/methods.ts';
 import type { WorkloadOptions } from '../workloads/workload.ts';
 import { progressEndMs } from './liveness.ts';
-import { recoveryWatch } from './recovery.ts';
+import { recoveryPeriod, recoveryWatch } from './recovery.ts';
 import { traitorsOf } from './run-faults.ts';
 import type { Run } from './run.ts';
 import { startReactiveFaults } from './reactive-faults.ts';
 import { unmeasured } from '../history/nemesis-record.ts';
-import { defaultRecoveryS } from '../../systems/server.ts';
 
 const healTimeoutMs = 15_000;
-/** Ending the last fault may always take this long. */
-const lateHealingMs = 5000;
 /** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
 const afterwardsMs = 1500;
 /** The share of reads of the other clients, when some only read. */
@@ -112,7 +109,6 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   return phases(
     any(clients(gatedCalls), onNemesis(phases(broken, scheduled([{ atMs: healAtMs, template: heal }])))),
     ...(isTimed(course) ? [] : [onNemesis(lift([heal]))]),
-    ...(reactive !== undefined && isTimed(course) && recoversWithinS(run) > 0 ? [afterLateHealing(run, healAtMs)] : []),
     finalReads(run, options),
   );
 }
@@ -130,31 +126,15 @@ function withReaders(run: Run, mix: DrawnCourse['mix']): WorkloadOptions {
   return { ...options, mix: { ...mix, reads: readsOfWriters }, firstReader: concurrency - nodes.length };
 }
 
-/** On a slow system, reactive faults outlast their period. That must not shorten its time to recover before the final reads. */
-function afterLateHealing(run: Run, healAtMs: number): Generator {
-  return onNemesis(
-    lift((_context, ordinal) => {
-      const healing = run.notes.log.history.find(({ process, f }) => process === 'nemesis' && f === heal.f);
-      const healedMs = (healing?.time ?? 0) / 1e6;
-      if (ordinal > 0 || healedMs < healAtMs + lateHealingMs || recoveryWatch(run)()) return null;
-      return sleep(Math.max(0, recoversWithinS(run) - (run.time.nowMs() - healedMs) / 1000));
-    }),
-  );
-}
-
 /** Keeps a thread busy until `isOver` returns true. */
 const sleepUntil = (isOver: () => boolean): Generator => lift(() => (isOver() ? null : sleep(0.05)));
 
 /** Clients run for the whole time limit, and longer if the system needs more time to recover. */
 function forTime(run: Run, { timeLimitS }: { readonly timeLimitS: number }, operations: Generator) {
   const healAtMs = timeLimitS * 1000 - recoveryMs(timeLimitS);
-  const { system } = run.subject;
-  if (reactiveOf(run.plan) !== undefined && recoversWithinS(run) === 0) {
-    // Faults without pauses leave timeouts that have backed off for longer than the usual end of a run.
-    const { view } = run.notes.replication;
-    const isOver = () => run.time.nowMs() >= timeLimitS * 1000 && (view.isServing(healAtMs) || view.isIdle(healAtMs));
-    const limitS = Math.max(timeLimitS, healAtMs / 1000 + (system.settlesWithinS ?? defaultRecoveryS));
-    return { healAtMs, calls: unless(isOver, timeLimit(limitS, operations)) };
+  if (reactiveOf(run.plan) !== undefined) {
+    const isOver = recoveryPeriod(run);
+    return { healAtMs, calls: unless(() => run.time.nowMs() >= timeLimitS * 1000 && isOver(), operations) };
   }
   const longestS = Math.max(timeLimitS, healAtMs / 1000 + recoversWithinS(run));
   const calls = timeLimit(longestS, operations);

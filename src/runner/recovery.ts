@@ -1,5 +1,6 @@
 /** Detects when servers have recovered from the faults, so that a run need not wait for all of `recoversWithinS`. */
 
+import { defaultRecoveryS } from '../../systems/server.ts';
 import { faultStep, lostNodes } from '../history/nemesis-record.ts';
 import type { Operation } from '../history/operation.ts';
 import { isAmong } from './liveness.ts';
@@ -44,5 +45,27 @@ export function recoveryWatch({ plan, subject, demands, notes }: Run): () => boo
     for (const operation of history.slice(seen)) observe(operation);
     seen = history.length;
     return isHealed && (!hadFaults || (isVisible && waiting.size === 0 && isUpdated));
+  };
+}
+
+/**
+ * Returns whether the time to recover from reactive faults is over. It counts from the actual healing, since on a slow
+ * system these faults outlast their period. A system that declares no such time gets one too: faults without pauses
+ * leave timeouts that have backed off.
+ */
+export function recoveryPeriod(run: Run): () => boolean {
+  const { recoversWithinS = 0, settlesWithinS = defaultRecoveryS } = run.subject.system;
+  const { log, replication } = run.notes;
+  const hasRecovered = recoveryWatch(run);
+  let healing: Operation | undefined;
+  let seen = 0;
+  return () => {
+    healing ??= log.history.slice(seen).find(({ process, f }) => process === 'nemesis' && f === 'heal');
+    seen = log.history.length;
+    if (healing === undefined) return false;
+    const healedMs = healing.time / 1e6;
+    const elapsedS = (run.time.nowMs() - healedMs) / 1000;
+    if (recoversWithinS > 0) return elapsedS >= recoversWithinS || hasRecovered();
+    return elapsedS >= settlesWithinS || replication.view.isServing(healedMs) || replication.view.isIdle(healedMs);
   };
 }

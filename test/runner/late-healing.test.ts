@@ -7,7 +7,8 @@ it('a server has its whole time to recover after faults that ended late', { tags
   const options = { faults: ['repair'], timeLimitS: 8, rate: 5, seed: 1, settings: { follower: 'follows' } };
   const [run] = await simulated({ system, ...options });
   const healedS = (run?.history.find(({ f }) => f === 'heal')?.time ?? 0) / 1e9;
-  const finalReadS = (run?.history.findLast(({ f }) => f === 'read')?.time ?? 0) / 1e9;
+  const lastWriteS = (run?.history.findLast(({ f }) => f === 'write')?.time ?? 0) / 1e9;
   expect(healedS).toBeGreaterThan(20);
-  expect(finalReadS - healedS).toBeCloseTo(10, 0);
+  expect(lastWriteS - healedS).toBeGreaterThan(8);
+  expect(lastWriteS - healedS).toBeLessThan(11);
 });
