@@ -127,7 +127,9 @@ async function runPhases(run: Run): Promise<void> {
     traitorsOf(plan),
     cluster.kind === 'sim' ? {} : omitUndefined({ signal: hooks.signal, say: run.say }),
   );
-  if (run.subject.workload.beforeFaults !== undefined) await run.subject.workload.beforeFaults(cluster, plan.seed);
+  if (run.subject.workload.beforeFaults !== undefined)
+    await run.subject.workload.beforeFaults(cluster, plan.seed, plan.startSeed ?? plan.seed);
+  cluster.endStart?.();
   emit({ kind: 'phase', phase: 'run' });
   time.start();
   notes.start();

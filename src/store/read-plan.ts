@@ -117,6 +117,7 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   workload: text,
   mutant: nullable(text),
   seed: number(),
+  startSeed: optional(number()),
   nodes: names,
   needs: optional(names),
   cluster: optional(

@@ -189,10 +189,12 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
   };
   const ofEdge = ([from, to]: Edge): Link => at(index.get(from) ?? -1, index.get(to) ?? -1);
 
-  const { slowPerMille, slowUs, latencyUs, duplicatePerMille, reorderPerMille, heldBackUs, inOrder } = options;
+  const { duplicatePerMille, reorderPerMille, heldBackUs, inOrder } = options;
   const draw = (link: Link, what: number): number => rng.draw(link.family, link.ordinal * purposes + what);
   const drawForPing = (link: Link, what: number): number => rng.draw(link.pingFamily, link.pings * purposes + what);
   const latency = (link: Link, what: number): number => {
+    // These change at the end of a shared start.
+    const { slowPerMille, slowUs, latencyUs } = options;
     const slow = slowPerMille > 0 && draw(link, purpose.slow) * 1000 < slowPerMille;
     const base = choose(slow ? slowUs : latencyUs, draw(link, what));
     if (link.delayUs === 0 && link.jitterUs === 0) return base;
@@ -255,12 +257,12 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
       const isHeld = link.reorder > 0 && drawForPing(link, purpose.reorder) < link.reorder;
       if (link.delayUs > 0 || isHeld) troubled++;
       const heldUs = isHeld ? choose(heldBackUs, drawForPing(link, purpose.held)) : 0;
-      return choose(latencyUs, drawForPing(link, purpose.latency)) + link.delayUs + heldUs;
+      return choose(options.latencyUs, drawForPing(link, purpose.latency)) + link.delayUs + heldUs;
     },
     duplicatePing(link) {
       if (link.duplicate === 0 || drawForPing(link, purpose.duplicate) >= link.duplicate) return -1;
       troubled++;
-      return choose(latencyUs, drawForPing(link, purpose.copy)) + link.delayUs;
+      return choose(options.latencyUs, drawForPing(link, purpose.copy)) + link.delayUs;
     },
     ...linkFaults(links.flat(), ofEdge),
     troubled: () => troubled,

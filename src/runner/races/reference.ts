@@ -172,13 +172,16 @@ export class Reference {
 
   async #afterStart(steps: readonly Step[], isTwin: boolean): Promise<Execution> {
     await this.#instance.stop();
-    const plan = { ...this.#plan, seed: isTwin ? 2 : 1, simulator: {} };
+    // A twin needs another start, since programs seed their own PRNGs in it. The first runs of a campaign have start 1.
+    const seed = isTwin ? 2 : 1;
+    const plan = { ...this.#plan, seed, startSeed: seed, simulator: {} };
     const options = { runId: 'reference', directory: null, simulator: simulatorOf(plan, 'state') };
     const cluster = await exactCluster(plan, this.#service, options);
     this.#instance.cluster = cluster;
     this.#instance.configuration = this.#configuration;
     await cluster.drive(async () => {
       await cluster.start();
+      cluster.endStart?.();
       await cluster.clock.sleep(warmUpMs);
     });
     return this.#perform(cluster, steps, Number(isTwin));

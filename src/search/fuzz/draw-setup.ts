@@ -44,6 +44,8 @@ export interface SwarmOptions {
   readonly trials?: 'only' | 'none';
   /** The nodes run Linux programs, or Go programs that can be built as such. */
   readonly hasSites?: boolean;
+  /** They run Linux programs in every run. */
+  readonly hasLinuxPrograms?: boolean;
   readonly without?: readonly Omission[];
   readonly consistency?: string;
 }

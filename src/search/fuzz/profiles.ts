@@ -21,6 +21,7 @@ import {
 } from './draw-trials.ts';
 import { isReplicated } from '../../runner/reactive-faults.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
+import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
 
 interface Profile {
@@ -226,7 +227,11 @@ export function profileOf(setup: Setup): { readonly name: ProfileName; readonly 
 export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
   const setup = drawSetup(options, seed);
   const { name, isOpening } = profileOf(setup);
-  return profiles[name].draw(setup, isOpening);
+  const plan = profiles[name].draw(setup, isOpening);
+  const { groupSize, ownEvery } = swarm.starts;
+  const isNative = options.hasLinuxPrograms === true || plan.simulator.os?.nativeGo === true;
+  if (!isNative || seed % ownEvery === 0) return plan;
+  return { ...plan, version: 4, startSeed: Math.ceil(seed / groupSize) };
 }
 
 /** Many failovers for one start of the cluster, with few operations. Each other kind of fault has these odds. */

@@ -1,5 +1,6 @@
 /** Where the plan of a seed comes from: the first strategy that proposes one, or else the run profiles. */
 
+import type { ServerSystem } from '../../../systems/server.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { completePlan, type ProposedPlans } from '../../store/proposed-plan.ts';
@@ -23,6 +24,11 @@ export interface LearningStrategy {
 /** The plan of the run that has this seed. */
 export type Draw = (seed: number) => RunPlan;
 
+async function programTraits(system: ServerSystem, module: string, settings: RunPlan['settings']) {
+  const { hasSites, hasLinuxPrograms } = await import('../../sim/programs/kinds.ts');
+  return { hasSites: hasSites(system, module, settings), hasLinuxPrograms: hasLinuxPrograms(system, module, settings) };
+}
+
 /** Loads the modules that the options of a campaign name. */
 export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions> {
   const { system, module } = await loadSimulated(asked.system, asked.settings);
@@ -31,9 +37,7 @@ export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions
     ...asked,
     systemArgument: asked.system,
     system,
-    hasSites:
-      system.systemKind === 'servers' &&
-      (await import('../../sim/programs/kinds.ts')).hasSites(system, module, asked.settings),
+    ...(system.systemKind === 'servers' && (await programTraits(system, module, asked.settings))),
     workload: workload === null ? null : { argument: workload, workload: await loadWorkload(workload, system) },
     faults: faults === null ? null : await chooseFaults(faults, system),
   };

@@ -42,6 +42,13 @@ export const swarm = {
     clientsPerNode: 3,
     operationsPerKey: 20,
   },
+  /** Starts of Linux programs (`RunPlan.startSeed`). */
+  starts: {
+    /** This many seeds in a row share one. What a program draws as it starts, such as a hash seed, is the same in them. */
+    groupSize: 50,
+    /** Every n-th seed has a start of its own, under its own knobs, to search for races in the start. */
+    ownEvery: 5,
+  },
   fewShapesMax: 3,
   /** Nodes, unless the system has sizes of its own. */
   sizes: [3, 3, 3, 4, 5, 5, 5, 6, 7],

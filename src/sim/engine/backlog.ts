@@ -18,6 +18,7 @@ export interface Backlog<Input> {
   block(isBlocked: boolean): void;
   /** From now on, handling each input takes this many µs longer. */
   slow(perEventUs: number): void;
+  setTakesUs(takesUs: BacklogOptions<Input>['takesUs']): void;
   /** Called when the process has exited: drops all queued inputs and returns them. The next process starts unpaused. */
   empty(): readonly Input[];
   /** The queueing and handling time of the last input, in µs. */
@@ -36,7 +37,9 @@ export interface BacklogOptions<Input> {
   readonly isLost?: (input: Input, waiting: number) => boolean;
 }
 
-export function backlog<Input>({ time, node, takesUs, isLost }: BacklogOptions<Input>): Backlog<Input> {
+export function backlog<Input>(options: BacklogOptions<Input>): Backlog<Input> {
+  const { time, node, isLost } = options;
+  let { takesUs } = options;
   let extraUs = 0;
   let isPaused = false;
   let isBlocked = false;
@@ -109,6 +112,9 @@ export function backlog<Input>({ time, node, takesUs, isLost }: BacklogOptions<I
     },
     slow(perEventUs) {
       extraUs = perEventUs;
+    },
+    setTakesUs(next) {
+      takesUs = next;
     },
     empty() {
       const lost = waiting.slice(first);

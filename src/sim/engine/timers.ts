@@ -18,17 +18,26 @@ export interface NodeClock {
   rate(): number;
   /** Multiplies the base rate of the monotonic clock from now on, without a jump. The rate must be positive. */
   setRate(times: number): void;
+  /** Replaces the base rate, and runs at it from now on. */
+  setBaseRate(rate: number): void;
 }
 
 export function nodeClock(nowUs: () => number, ownRate: number): NodeClock {
   let skew: Skew = { offsetMs: 0, rate: 1 };
   let skewSetUs = 0;
+  let baseRate = ownRate;
   let rate = ownRate;
   let baseUs = 0;
   let rateSetUs = 0;
 
   const monotonicUs = (): number => baseUs + (nowUs() - rateSetUs) * rate;
   const skewMs = (): number => skew.offsetMs + ((skew.rate - 1) * (nowUs() - skewSetUs)) / 1000;
+  const runAt = (wanted: number): void => {
+    if (!(wanted > 0)) throw new RangeError(`a monotonic clock can't run at the rate ${wanted}`);
+    baseUs = monotonicUs();
+    rateSetUs = nowUs();
+    rate = wanted;
+  };
   return {
     monotonicMs: () => monotonicUs() / 1000,
     wallMs: () => epochMs + nowUs() / 1000 + skewMs(),
@@ -38,12 +47,10 @@ export function nodeClock(nowUs: () => number, ownRate: number): NodeClock {
       skewSetUs = nowUs();
     },
     rate: () => rate,
-    setRate(times) {
-      const wanted = ownRate * times;
-      if (!(wanted > 0)) throw new RangeError(`a monotonic clock can't run at the rate ${wanted}`);
-      baseUs = monotonicUs();
-      rateSetUs = nowUs();
-      rate = wanted;
+    setRate: (times) => runAt(baseRate * times),
+    setBaseRate(wanted) {
+      baseRate = wanted;
+      runAt(wanted);
     },
   };
 }

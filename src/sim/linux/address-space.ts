@@ -165,11 +165,15 @@ export class AddressSpace {
   readString(address: number): string {
     return decodeName(this.readBytes(address));
   }
+  /** Whether the range is fit for `Stub.store`. */
+  canStore(address: number, length: number): boolean {
+    const mapping = this.mappingAt(address);
+    return mapping?.file === null && has(mapping.protection, PROT.WRITE) && address + length <= mapping.end;
+  }
   /** Returns 0, which is the result of most calls that end with a write. */
   write(address: number, bytes: Uint8Array): 0 {
     if (bytes.length === 0) return 0;
-    const mapping = this.mappingAt(address);
-    if (mapping?.file === null && has(mapping.protection, PROT.WRITE) && address + bytes.length <= mapping.end) {
+    if (this.canStore(address, bytes.length)) {
       this.stub.store(address, bytes);
       return 0;
     }

@@ -71,7 +71,11 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
 
   const random = kernel.randomBytes(16, process);
   const credentials = credentialsAfterExec(thread, program.executable);
-  const memory = new AddressSpace(Stub.empty(`${path} ${random.toString('hex')}`));
+  const { sharedStart } = kernel;
+  const key = `${sharedStart?.id} ${kernel.host.name} ${path} ${random.toString('hex')}`;
+  const memory = new AddressSpace(
+    Stub.empty({ key, variant: sharedStart?.variant ?? '', isShared: sharedStart !== null }),
+  );
   const slot = memory.allocateSlot();
   try {
     loadImage(memory, slot, {

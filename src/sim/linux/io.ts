@@ -17,6 +17,7 @@ export type Vectors = readonly (readonly [address: number, length: number])[];
 const IOV_MAX = 1024;
 /** A stream takes less than this at a time, so a longer write is copied in pieces. */
 const pieceBytes = 2 ** 18;
+const largeFileBytes = 2 ** 15;
 const RWF = { DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 0x10, ALL: 0x1f } as const;
 
 export function readVectors({ memory }: Thread, address: number, count: number): Vectors {
@@ -143,6 +144,19 @@ export const writable = ({ files }: Thread, fd: number): OpenFile =>
 export const seekable = (file: OpenFile, offset: number): DiskFile =>
   offset < 0 ? fail('EINVAL') : file instanceof DiskFile ? file : fail('ESPIPE');
 
+/** Lets the stub read a large installed file, such as the archive of a JVM. Null if the call needs the usual way. */
+function readInstalled({ memory }: Thread, file: DiskFile, vectors: Vectors, offset: number | null): number | null {
+  const [vector] = vectors;
+  if (vector === undefined || vectors.length > 1 || file.size < largeFileBytes) return null;
+  const start = offset ?? file.offset;
+  const count = Math.min(vector[1], file.size - start);
+  const path = count > 0 && memory.canStore(vector[0], count) ? file.contents.realPathOf(file.file) : undefined;
+  if (path === undefined) return null;
+  memory.stub.storeFromFile(vector[0], path, start, count);
+  if (offset === null) file.offset += count;
+  return count;
+}
+
 /** `offset` is null for the file's own. A device ignores it. */
 function read(
   thread: Thread,
@@ -156,8 +170,12 @@ function read(
   thread.readFd = fd;
   const length = totalLength(vectors);
   if (has(flags, ~RWF.ALL)) return E.EOPNOTSUPP;
-  if (file instanceof DiskFile) thread.kernel.owner.world.tracer?.reads(file.entry);
-  if (offset !== null && file instanceof DiskFile) return scatter(thread, vectors, file.readAt(offset, length));
+  if (file instanceof DiskFile) {
+    thread.kernel.owner.world.tracer?.reads(file.entry);
+    const count = readInstalled(thread, file, vectors, offset);
+    if (count !== null) return count;
+    if (offset !== null) return scatter(thread, vectors, file.readAt(offset, length));
+  }
   if (length === 0 && file.entry.kind !== 'directory') return 0;
   const attempt = (): number => {
     const bytes = file.read(length);

@@ -8,6 +8,7 @@ import type { Directory, Entry, File } from '../os/fs/entries.ts';
 import { memoryInode } from '../os/fs/inodes.ts';
 import type { Credentials } from '../os/fs/permissions.ts';
 import { contextFor, type Process } from '../os/process.ts';
+import type { SharedStart } from '../os/shared-start.ts';
 import type { Host } from '../os/world.ts';
 import { fail, type ErrorName } from './abi.ts';
 import type { AddressSpace } from './address-space.ts';
@@ -206,6 +207,15 @@ export class Kernel {
   }
   get hostname(): string {
     return this.host.container?.hostname ?? this.host.name;
+  }
+  /** Null unless the run is still in a start that it shares with other seeds. */
+  get sharedStart(): SharedStart | null {
+    const { sharedStart } = this.owner.world;
+    return sharedStart?.isOver === false ? sharedStart : null;
+  }
+  /** Call it when other runs are no longer likely to give the programs the same inputs. */
+  finishStarts(): void {
+    for (const { memory } of this.threads) memory.stub.finishStart();
   }
   /** Like `wake`, during a turn of another machine. */
   wakeFromOutside(): void {

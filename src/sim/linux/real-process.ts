@@ -11,7 +11,18 @@ import { addon } from './addon.ts';
 import { Affinity } from './affinity.ts';
 import { stubFile } from './support.ts';
 
-export const commands = { run: 1, syscall: 2, mapFile: 3, fork: 4, memfd: 5, flush: 6, store: 7, pin: 8 } as const;
+export const commands = {
+  run: 1,
+  syscall: 2,
+  mapFile: 3,
+  fork: 4,
+  memfd: 5,
+  flush: 6,
+  store: 7,
+  pin: 8,
+  openFile: 9,
+  readFile: 10,
+} as const;
 export const commandBytes = 80;
 export const reportBytesMax = 4096;
 const FAILED = -1;
@@ -38,6 +49,13 @@ function checked(report: Buffer, length: number): number {
     throw new RunError(`the real system call ${getLong(report, 16)} has failed with errno ${-getLong(report, 8)}`);
   return length;
 }
+
+/** In a report: the reason of the stop, the clock, `rsp` and `rip`. */
+const placeOffsets = [0, 24, 152, 160];
+
+/** Whether two reports are of the same moment in a program. */
+export const isSamePlace = (a: Uint8Array, b: Uint8Array): boolean =>
+  placeOffsets.every((at) => Buffer.compare(a.subarray(at, at + 8), b.subarray(at, at + 8)) === 0);
 
 const command = (kind: number, ...args: readonly number[]): Buffer => padded(commandBytes, longs(kind, 0, ...args));
 
@@ -83,11 +101,19 @@ export class RealProcess implements Channel {
   }
   /** The process exits when its pipe is closed. Until its first command, it holds that pipe open itself. */
   end(): void {
-    // The first field is the time on a processor, in ns.
-    thread.programsCpuMs += attempt(() => parseInt(readFileSync(`/proc/${this.#pid}/schedstat`, 'latin1')), 0) / 1e6;
+    thread.programsCpuMs += this.cpuMs();
     if (this.#isNew) attempt(() => void this.#request(command(commands.flush)), undefined);
     for (const fd of [this.#commands, this.#stops, this.#memory]) closeSync(fd);
     attempt(() => this.#affinity.release(), undefined);
+  }
+  cpuMs(): number {
+    // The first field is the time on a processor, in ns.
+    return attempt(() => parseInt(readFileSync(`/proc/${this.#pid}/schedstat`, 'latin1')), 0) / 1e6;
+  }
+  /** Its resident memory, without the pages of files. */
+  privateBytes(): number {
+    const status = attempt(() => readFileSync(`/proc/${this.#pid}/status`, 'latin1'), '');
+    return 1024 * Number(/^RssAnon:\s*(\d+)/m.exec(status)?.[1] ?? 0);
   }
   /** The size of this processor's floating-point and vector state. */
   xsaveBytes(): number {

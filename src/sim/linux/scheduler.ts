@@ -74,8 +74,8 @@ export class Scheduler {
   readonly kernel: Kernel;
   readonly #owner: Process;
   readonly #context;
-  readonly #delayShare: number;
-  readonly #stepShare: number;
+  #delayShare = 0;
+  #stepShare = 0;
   #current: Thread | null = null;
   #alarm: { readonly task: Task; readonly dueNs: number } | null = null;
   #isAwake = false;
@@ -85,15 +85,22 @@ export class Scheduler {
   readonly #stepThread = (thread: Thread): void => this.#step(thread);
 
   constructor(owner: Process) {
-    const { rng } = owner.world;
-    const family = rng.family('preemption', owner.host.name);
     this.#owner = owner;
     this.#context = contextFor(owner, 'linux');
-    this.#delayShare = choose(preemption.delayShares, rng.draw(family, 0));
-    this.#stepShare = choose(preemption.stepShares, rng.draw(family, 1));
     this.kernel = new Kernel(owner, () => this.#wake());
+    this.#drawPreemption();
+    owner.world.sharedStart?.onEnd(() => {
+      this.#drawPreemption();
+      this.guarded(() => this.kernel.finishStarts());
+    });
   }
 
+  #drawPreemption(): void {
+    const { rng } = this.#owner.world;
+    const family = rng.family('preemption', this.#owner.host.name);
+    this.#delayShare = choose(preemption.delayShares, rng.draw(family, 0));
+    this.#stepShare = choose(preemption.stepShares, rng.draw(family, 1));
+  }
   #wake(): void {
     if (this.#isAwake) return;
     this.#isAwake = true;

@@ -7,7 +7,7 @@
 import { aside } from '../os/process.ts';
 import { noBytes, padded, setLong } from './abi.ts';
 import { commandBytes, commands, RealProcess, reportBytesMax } from './real-process.ts';
-import { StartingProcess } from './warm-start.ts';
+import { StartingProcess, type Start } from './warm-start.ts';
 
 const queueBytes = 24_576;
 const storeBytesMax = 8192;
@@ -117,6 +117,8 @@ export class Stub {
   #isRemapping = false;
   /** For each slot, the address of the futex that its thread waits on, as a long. */
   #futexes: Buffer = noBytes;
+  /** The real file that it has open for `storeFromFile`. */
+  #openPath = '';
 
   private constructor(process: RealProcess | StartingProcess) {
     this.#process = process;
@@ -131,23 +133,25 @@ export class Stub {
     const process = RealProcess.spawn(report);
     return { process, vdso: [REG.rdi, REG.rsi, REG.rdx].map(lastStop.long), xsaveBytes: process.xsaveBytes() };
   }
-  /** A stub without a program. With a `startKey`, it may skip a start that it has seen before. */
-  static empty(startKey?: string): Stub {
-    const { process } = Stub.root();
-    return new Stub(startKey === undefined ? process.fork() : new StartingProcess(startKey, process));
+  /** A stub without a program. It may skip a `start` that it has seen before. */
+  static empty(start?: Start): Stub {
+    const process = Stub.root().process.fork();
+    return new Stub(start === undefined ? process : new StartingProcess(start, process));
   }
 
   get isStarting(): boolean {
     return this.#process instanceof StartingProcess;
   }
   /** Call it before the process shares memory, since a recording would lack what others write there. */
-  finishStart(): RealProcess {
+  finishStart(): void {
     if (this.#process instanceof StartingProcess) this.#process = this.#process.finish();
-    return this.#process;
   }
   fork(): Stub {
     this.flush();
-    return new Stub(this.finishStart().fork());
+    if (this.#process instanceof RealProcess) return new Stub(this.#process.fork());
+    const [parent, child] = this.#process.split();
+    this.#process = parent;
+    return new Stub(child);
   }
   end(): void {
     this.#process.end();
@@ -209,6 +213,16 @@ export class Stub {
       this.#enqueue(commands.store, [address], bytes);
       this.#stores.push({ address, length });
     }
+  }
+  /** Like `store`, for bytes of a real file. The stub reads them itself, so they are neither copied nor recorded. */
+  storeFromFile(address: number, path: string, offset: number, length: number): void {
+    if (path !== this.#openPath) {
+      if (this.#process instanceof StartingProcess) this.#process.dependOn(path);
+      this.#enqueue(commands.openFile, [], Buffer.from(`${path}\0`));
+      this.#openPath = path;
+    }
+    this.#reserve(commands.readFile, [address, length, offset], 0);
+    this.#stores.push({ address, length });
   }
   /** Returns false if a page is not there, as beyond the end of a mapped file. */
   transfer(direction: 'read' | 'write', address: number, bytes: Uint8Array): boolean {

@@ -1,62 +1,45 @@
 /**
- * Skips the start of a program when a seed runs again, as in shrinking and `explain`. Other seeds give the program other
- * random bytes, so they can't share a start.
+ * Skips the start of a program that has started in the same way before: in a start that seeds share
+ * (`os/shared-start.ts`), or when a seed runs again, as in shrinking and `explain`.
  *
- * The state of a real process follows from what Clew has sent it. The first start keeps only a checksum of that traffic.
- * The second records it, and if the checksums agree, keeps a fork of the started process. In later starts the kernel runs
- * as usual, but talks to the recording, and then continues with a copy of the fork. If it sends anything else, a new
- * process catches up. So a run is the same with and without a recording.
+ * The state of a real process follows from what Clew has sent it. So Clew records that traffic, and keeps a fork of the
+ * started process. In later starts the kernel runs as usual, but talks to the recording, and then continues with a copy of
+ * the fork. If it sends anything else, a real process catches up. So a run is the same with and without a recording.
+ *
+ * A shared start is recorded at once. Most others never happen again, so they are recorded the second time, if the
+ * checksums of their traffic agree.
  */
 
+import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { RunError } from '../../core/errors.ts';
 import { thread } from '../os/isolation/thread.ts';
 import { noBytes } from './abi.ts';
-import { reportBytesMax, type Channel, type RealProcess } from './real-process.ts';
+import { isSamePlace, reportBytesMax, type Channel, type RealProcess } from './real-process.ts';
+import { Recordings, type Recording, type Request, type Step } from './recordings.ts';
 
 /** A shell takes about 250 steps. Start scripts run many shells, which would displace the servers' recordings. */
 const stepsMin = 500;
+/** Or this much computing. */
+const cpuMsMin = 30;
 /** With this much traffic a start counts as over, which limits the memory of a recording. */
-const bytesMax = 2 ** 26;
-const [recordingsMax, checksumsMax] = [8, 4096];
+const bytesMax = 2 ** 28;
+/** What a step takes besides its traffic. */
+const stepBytes = 256;
+const checksumsMax = 4096;
 
-interface Request {
-  /** `file` only compares the version of a mapped file, whose contents don't pass through Clew. */
-  readonly kind: 'exchange' | 'read' | 'write' | 'file';
-  readonly address: number;
-  readonly input: Uint8Array;
-  /** The most bytes that the response may have. */
-  readonly room: number;
-}
-
-interface Step extends Request {
-  /** Null for a transfer that has failed. */
-  readonly output: Uint8Array | null;
-}
-
-interface Recording {
-  readonly steps: readonly Step[];
-  /** It never runs; each start gets a copy. */
-  readonly started: RealProcess;
-}
-
-/** In both, the entry that was used last comes last. */
+/** The entry that was used last comes last. */
 const checksums = new Map<string, number>();
-const recordings = new Map<string, Recording>();
+const recordings = new Recordings();
 let warmStarts = 0;
 
 /** The number of starts that this thread has skipped. */
 export const countWarmStarts = (): number => warmStarts;
 
-function forget(key: string): void {
-  recordings.get(key)?.started.end();
-  recordings.delete(key);
-}
-
-/** Makes the next two starts of every program real ones. */
+/** Makes the next start of every program a real one. */
 export function forgetStarts(): void {
-  for (const key of recordings.keys()) forget(key);
+  recordings.clear();
   checksums.clear();
 }
 thread.forgetStarts = forgetStarts;
@@ -73,23 +56,46 @@ const isEqual = (a: Uint8Array | null, b: Uint8Array | null): boolean =>
 const isSameRequest = (a: Request, b: Request): boolean =>
   a.kind === b.kind && a.address === b.address && a.room === b.room && isEqual(a.input, b.input);
 
-/** A process from its `execve` until `finish`. */
+/**
+ * For a recording of a single start. Its reports may hold bytes that differ each time and that the program never uses,
+ * such as the number of the core on a processor that can't trap `cpuid`.
+ */
+function isSameCourse({ kind, output: recorded }: Step, output: Uint8Array | null): boolean {
+  if (recorded === null || output === null) return recorded === output;
+  return kind !== 'exchange' || isSamePlace(recorded, output);
+}
+
+export interface Start {
+  /** Finds the recording that is most likely to match. Processes with the same key must begin in the same state. */
+  readonly key: string;
+  /** If the recording does not match, each variant gets one of its own. */
+  readonly variant: string;
+  readonly isShared: boolean;
+}
+
+/** A process from an `execve` or `fork` until `finish` or `end`. */
 export class StartingProcess implements Channel {
-  readonly #key: string;
-  readonly #root: RealProcess;
-  readonly #recording: Recording | undefined;
-  /** Null while the recording responds. */
-  #real: RealProcess | null = null;
+  readonly #start: Start;
+  readonly #recordingKey: string;
+  /** It stays in its first state while the recording responds. */
+  readonly #real: RealProcess;
+  readonly #cpuMsBefore: number;
+  /** Undefined once the real process responds. */
+  #recording: Recording | undefined;
   #replayed = 0;
-  /** Null in a first start. */
+  /** Null if this start is not recorded. */
   readonly #steps: Step[] | null;
+  readonly #files = new Set<string>();
   #checksum = 0;
   #bytes = 0;
 
-  /** `key` only finds the recording that is most likely to match. */
-  constructor(key: string, root: RealProcess) {
-    [this.#key, this.#root, this.#recording] = [key, root, recordings.get(key)];
-    this.#steps = checksums.has(key) ? [] : null;
+  constructor(start: Start, real: RealProcess) {
+    this.#start = start;
+    this.#real = real;
+    this.#recordingKey = recordings.has(start.key + start.variant) ? start.key + start.variant : start.key;
+    this.#recording = recordings.use(this.#recordingKey);
+    this.#steps = start.isShared || checksums.has(start.key) ? [] : null;
+    this.#cpuMsBefore = this.#steps === null ? 0 : real.cpuMs();
   }
 
   get isTooLong(): boolean {
@@ -104,63 +110,92 @@ export class StartingProcess implements Channel {
     const into = kind === 'read' ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length) : noBytes;
     return this.#send({ kind, address, input, room: into.length }, into) !== null;
   }
-  /** Call it for each real file that the process maps. */
+  /** Call it for each real file that the process maps or reads. */
   dependOn(path: string): void {
+    if (this.#files.has(path)) return;
+    this.#files.add(path);
     const stats = statSync(path, { throwIfNoEntry: false });
     this.#send({ kind: 'file', address: 0, input: Buffer.from(`${stats?.ino} ${stats?.ctimeMs}`), room: 0 }, noBytes);
   }
   end(): void {
-    this.#real?.end();
+    if (this.#recording === undefined) this.#save({ hasEnded: true });
+    else warmStarts++;
+    this.#real.end();
   }
 
   /** Returns the real process, in the state that all requests so far have led to. */
   finish(): RealProcess {
-    const [key, recording, steps] = [this.#key, this.#recording, this.#steps];
-    if (this.#real === null && this.#replayed === recording?.steps.length && recordings.get(key) === recording) {
-      recordings.delete(key);
-      recordings.set(key, recording);
+    const recording = recordings.use(this.#recordingKey);
+    if (recording?.started && recording === this.#recording && this.#replayed === recording.steps.length) {
+      const copy = recording.started.fork();
       warmStarts++;
-      return recording.started.fork();
+      this.#checksum = recording.checksum;
+      this.#real.end();
+      return copy;
     }
-    const real = this.#real ?? this.#catchUp();
-    if (steps !== null && steps.length >= stepsMin && checksums.get(key) === this.#checksum) {
-      forget(key);
-      recordings.set(key, { steps, started: real.fork() });
-      if (recordings.size > recordingsMax) forget(recordings.keys().next().value as string);
-    }
-    checksums.delete(key);
-    checksums.set(key, this.#checksum);
-    if (checksums.size > checksumsMax) checksums.delete(checksums.keys().next().value as string);
-    return real;
+    this.#catchUp();
+    this.#save({ hasEnded: false });
+    return this.#real;
+  }
+  /** Returns what replaces this process, and its child. In a shared start, each goes on with a recording of its own. */
+  split(): readonly [RealProcess | StartingProcess, RealProcess | StartingProcess] {
+    const { key, isShared } = this.#start;
+    const parent = this.finish();
+    const child = parent.fork();
+    if (!isShared) return [parent, child];
+    const continued = (role: string, real: RealProcess): StartingProcess =>
+      new StartingProcess({ ...this.#start, key: hash('sha256', `${key} ${this.#checksum} ${role}`) }, real);
+    return [continued('parent', parent), continued('child', child)];
   }
 
+  #save({ hasEnded }: { readonly hasEnded: boolean }): void {
+    const { key, variant, isShared } = this.#start;
+    const real = this.#real;
+    const steps = this.#steps;
+    const checksum = this.#checksum;
+    const isRepeated = isShared || checksums.get(key) === checksum;
+    if (steps !== null && isRepeated && (steps.length >= stepsMin || real.cpuMs() - this.#cpuMsBefore >= cpuMsMin)) {
+      const started = hasEnded ? null : real.fork();
+      const bytes = this.#bytes + (started?.privateBytes() ?? 0);
+      recordings.add(recordings.has(this.#recordingKey) ? key + variant : key, { steps, checksum, started, bytes });
+    }
+    checksums.delete(key);
+    checksums.set(key, checksum);
+    if (checksums.size > checksumsMax) checksums.delete(checksums.keys().next().value as string);
+  }
   #send(request: Request, into: Buffer): Uint8Array | null {
-    const recorded = this.#real === null ? this.#recording?.steps[this.#replayed] : undefined;
+    const recorded = this.#recording?.steps[this.#replayed];
     let output: Uint8Array | null;
     if (recorded !== undefined && isSameRequest(recorded, request)) {
       this.#replayed++;
       output = recorded.output;
       into.set(output ?? noBytes);
-    } else output = this.#perform(this.#real ?? this.#catchUp(), request, into);
-    this.#bytes += request.input.length + (output?.length ?? 0);
+    } else {
+      this.#catchUp();
+      output = this.#perform(request, into);
+    }
+    this.#bytes += stepBytes + request.input.length + (output?.length ?? 0);
     return output;
   }
-  #perform(real: RealProcess, request: Request, into: Buffer): Uint8Array | null {
-    const output = perform(real, request, into);
+  #perform(request: Request, into: Buffer): Uint8Array | null {
+    const { kind, address, input, room } = request;
+    const output = perform(this.#real, request, into);
     // For an empty buffer, zlib's `crc32` forgets the earlier value.
-    if (request.input.length > 0) this.#checksum = crc32(request.input, this.#checksum);
+    if (input.length > 0) this.#checksum = crc32(input, this.#checksum);
     if (output !== null && output.length > 0) this.#checksum = crc32(output, this.#checksum);
-    this.#steps?.push({ ...request, input: Buffer.from(request.input), output: output && Buffer.from(output) });
+    this.#steps?.push({ kind, address, room, input: Buffer.from(input), output: output && Buffer.from(output) });
     return output;
   }
-  /** Starts a real process, and sends it the requests that the recording has answered. */
-  #catchUp(): RealProcess {
-    const real = (this.#real = this.#root.fork());
-    for (const step of this.#recording?.steps.slice(0, this.#replayed) ?? []) {
-      if (isEqual(this.#perform(real, step, Buffer.allocUnsafe(step.room)), step.output)) continue;
-      forget(this.#key);
+  /** Sends the real process the requests that the recording has answered. */
+  #catchUp(): void {
+    const recording = this.#recording;
+    if (recording === undefined) return;
+    this.#recording = undefined;
+    for (const step of recording.steps.slice(0, this.#replayed)) {
+      const output = this.#perform(step, Buffer.allocUnsafeSlow(step.room));
+      if (this.#start.isShared ? isSameCourse(step, output) : isEqual(step.output, output)) continue;
+      recordings.delete(this.#recordingKey);
       throw new RunError('it has started differently from the same inputs, so its runs are not exact');
     }
-    return real;
   }
 }

@@ -16,6 +16,7 @@ import { makeDisk, type Disk } from './fs/disk.ts';
 import type { OnTear, PowerCut } from './fs/durability.ts';
 import { PortTable } from './net/ports.ts';
 import { makeStorage } from './fs/storage.ts';
+import type { SharedStart } from './shared-start.ts';
 import { epochMs, type Host, type Owner, type Task } from './world.ts';
 import type { ImageDirectory } from '../../cluster/images/tree.ts';
 
@@ -53,6 +54,7 @@ export interface HostOptions {
   readonly rng: Prng;
   readonly causes: Causes;
   readonly knobs: SimulatorOptions;
+  readonly sharedStart?: SharedStart | undefined;
   /** Real folders whose files its programs can read. */
   readonly shown: readonly string[];
   /** The files of a container, which then sees no real ones. */
@@ -64,23 +66,30 @@ const cachedUs = [20, 25, 30, 40, 60, 90, 140, 220];
 
 export function makeHost(options: HostOptions): SimulatedHost {
   const { name, position, address, time, rng, causes, knobs } = options;
-  const { handlerUs, lateTimerPerMille, lateTimerUs } = knobs.process;
   const counters = { process: 0, unixSocket: 0 };
   const power = { isOn: true, cuts: 0, bootedMs: 0 };
   const turn = turns(time, (isBlocked) => {
     if (!isBlocked) disk.settle();
     waiting.block(isBlocked);
   });
-  const clock = nodeClock(turn.nowUs, choose(knobs.clock.rates, rng.draw(rng.family('clock rate', name), 0)));
+  const clock = nodeClock(turn.nowUs, drawClockRate(options));
   const wallMs = (): number => Math.floor(epochMs + turn.nowUs() / 1000 + clock.skewMs());
   const monotonicUs = (): number => (clock.monotonicMs() - power.bootedMs) * 1000;
 
   const { storage, disk } = hostDisk(options, turn, wallMs);
   const processes = new Set<Owner>();
-  const waiting = backlog<Task>({
-    time,
-    node: position,
-    takesUs: handlerUs.every((us) => us === 0) ? null : ({ cause }) => choose(handlerUs, causes.draw(cause, 2)),
+  const waiting = backlog<Task>({ time, node: position, takesUs: handlerTimes(options) });
+  /** The remaining time of each timer passes at the clock's new rate. */
+  const rescheduleTimers = (): void =>
+    time.moveTasks((task) => {
+      const { owner, dueUs } = task as Task;
+      if (dueUs === null || owner.host.position !== position) return null;
+      return Math.max(0, Math.ceil((dueUs - monotonicUs()) / clock.rate()));
+    });
+  options.sharedStart?.onEnd(() => {
+    clock.setBaseRate(drawClockRate(options));
+    waiting.setTakesUs(handlerTimes(options));
+    if (clock.rate() !== 1) rescheduleTimers();
   });
 
   return {
@@ -102,6 +111,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
     ports: new PortTable(),
     next: (kind) => counters[kind]++,
     timerDelayUs(us) {
+      const { lateTimerPerMille, lateTimerUs } = knobs.process;
       const lateUs = lateTimerPerMille === 0 ? 0 : drawUs(causes, [0], lateTimerPerMille, lateTimerUs);
       return Math.ceil(us / clock.rate()) + lateUs;
     },
@@ -128,12 +138,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
     skew: clock.setSkew,
     timers(times) {
       clock.setRate(times);
-      // The remaining time of each timer passes at the new rate.
-      time.moveTasks((task) => {
-        const { owner, dueUs } = task as Task;
-        if (dueUs === null || owner.host.position !== position) return null;
-        return Math.max(0, Math.ceil((dueUs - monotonicUs()) / clock.rate()));
-      });
+      rescheduleTimers();
     },
     trouble: storage.trouble,
     losePower(onTear) {
@@ -153,6 +158,14 @@ export function makeHost(options: HostOptions): SimulatedHost {
   };
 }
 
+const drawClockRate = ({ knobs, rng, name }: HostOptions): number =>
+  choose(knobs.clock.rates, rng.draw(rng.family('clock rate', name), 0));
+
+function handlerTimes({ knobs, causes }: HostOptions): ((task: Task) => number) | null {
+  const { handlerUs } = knobs.process;
+  return handlerUs.every((us) => us === 0) ? null : ({ cause }) => choose(handlerUs, causes.draw(cause, 2));
+}
+
 /** Draws a time from `common`, or from `rare` in `perMille` of a thousand cases. */
 function drawUs(causes: Causes, common: readonly number[], perMille = 0, rare = common): number {
   const cause = causes.next();
@@ -166,10 +179,9 @@ function hostDisk(
   turn: ReturnType<typeof turns>,
   wallMs: () => number,
 ) {
-  const { syncUs, slowPerMille, slowUs } = knobs.disk;
   const storage = makeStorage<Task>({
     nowUs: turn.nowUs,
-    drawUs: () => drawUs(causes, syncUs, slowPerMille, slowUs),
+    drawUs: () => drawUs(causes, knobs.disk.syncUs, knobs.disk.slowPerMille, knobs.disk.slowUs),
     drawCachedUs: () => drawUs(causes, cachedUs),
     again: (task) => time.pushTask(task, 0),
     unblock: turn.unblock,

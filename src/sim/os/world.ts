@@ -19,6 +19,7 @@ import type { Tracer } from '../trace/tracer.ts';
 import type { Bound, PortTable } from './net/ports.ts';
 import type { KeepAliveOptions } from './net/tcp-keepalive.ts';
 import type { Station, Wires } from './net/retransmit.ts';
+import type { SharedStart } from './shared-start.ts';
 import type { Container } from './container.ts';
 
 /** The wall-clock time at which every simulated run starts, without skew. */
@@ -29,6 +30,7 @@ export interface World {
   readonly rng: Prng;
   readonly hash: RollingHash;
   readonly os: OsOptions;
+  readonly sharedStart?: SharedStart | undefined;
   /** Where runs share their bcrypt hashes: draws the salt of a new one. */
   readonly nextSalt?: (() => Buffer) | undefined;
   readonly causes: Causes;

@@ -20,5 +20,6 @@ export function simulatedServices(options: ServicePlatformOptions): ServiceClust
     isUp,
     listens,
     native,
+    endStart: () => platform.simulation.world.sharedStart?.end(),
   });
 }

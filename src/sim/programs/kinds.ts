@@ -100,6 +100,10 @@ export function hasSites(system: ServerSystem, module: string, settings: Setting
   return kinds.some((kind) => kind === go || kind === linux) && whyNoLinux() === null;
 }
 
+/** Whether the nodes have a Linux program, apart from what `go run` may become. */
+export const hasLinuxPrograms = (system: ServerSystem, module: string, settings: Settings): boolean =>
+  system.compose !== undefined || programsOfNodes(system, settings).some((one) => kindOf(one, module) === linux);
+
 /** For a command of Node.js or Go in a form that the simulator does not understand. */
 function whyNoKind(program: Program, module: string): string {
   const command = program.command.join(' ');

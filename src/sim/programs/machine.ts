@@ -56,7 +56,7 @@ export function serverMachine(
   host: SimulatedHost,
   listener: Listener,
 ): ServerMachine & { readonly end: () => void } {
-  const { world, receipts, module, startUs, pathsAt } = simulation;
+  const { world, receipts, module, knobs, pathsAt } = simulation;
   const { time, rng, causes } = world;
   const { name, address, disk } = host;
   const directory = `/nodes/${name}`;
@@ -126,7 +126,7 @@ export function serverMachine(
       host.boot();
       world.tracer?.boots(host, directory);
       const family = rng.family('start', name);
-      await time.sleep(choose(startUs, rng.draw(family, boots++)));
+      await time.sleep(choose(knobs.process.startUs, rng.draw(family, boots++)));
       for (const launch of ready) start(launch, count('programs', listener.exit.bind(listener, name, launch.name)));
     },
     async execute(program) {

@@ -15,7 +15,7 @@ import type { Listener } from '../../cluster/machines/platform.ts';
 import { prngOf } from '../../core/prng.ts';
 import { describeEvent, type WorldEvent } from '../engine/events.ts';
 import { rollingHash } from '../engine/hash.ts';
-import { simulatorDefaults, withDefaults, type SimulatorKnobs } from '../engine/knobs.ts';
+import { simulatorDefaults, withDefaults, type ClientOptions, type SimulatorKnobs } from '../engine/knobs.ts';
 import { lastReceived } from '../../cluster/network-model/last-received.ts';
 import { simulatedNetwork } from '../../cluster/network-model/network.ts';
 import { timeline, type OnStep } from '../engine/timeline.ts';
@@ -26,6 +26,7 @@ import { makeCauses } from '../os/causes.ts';
 import { makeDrive } from './drive.ts';
 import { makeHolds } from '../os/holds.ts';
 import { makeHost, type SimulatedHost } from '../os/host.ts';
+import { SharedStart } from '../os/shared-start.ts';
 import { makeTracer } from '../trace/tracer.ts';
 import { treeOf } from '../../cluster/nodejs/packages.ts';
 import { countTurn, watchTurns } from '../os/isolation/watchdog.ts';
@@ -36,28 +37,50 @@ import { loadedProjects } from './containers/spec.ts';
 export interface ServicePlatformOptions extends ServerOptions {
   readonly simulator?: SimulatorKnobs;
   readonly onStep?: OnStep;
+  readonly startSeed?: number | undefined;
 }
 
 export type Simulation = ReturnType<typeof makeSimulation>;
 
 export const clientsName = 'clients';
 
-export type SimulationOptions = Pick<ServicePlatformOptions, 'nodes' | 'seed' | 'deployment' | 'simulator' | 'onStep'>;
+export type SimulationOptions = Pick<
+  ServicePlatformOptions,
+  'nodes' | 'seed' | 'startSeed' | 'deployment' | 'simulator' | 'onStep'
+>;
 
-export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep }: SimulationOptions) {
+/** The PRNG and the knobs that the run begins with. */
+function beginningOf({ nodes, seed, startSeed, deployment, simulator = {} }: SimulationOptions) {
+  const knobs = withDefaults(simulator);
+  if (startSeed === undefined) return { knobs, rng: prngOf(seed), sharedStart: undefined };
+  const configuration = [deployment.module, deployment.mutant, deployment.settings, nodes];
+  const sharedStart = new SharedStart({ seed, startSeed, knobs, configuration });
+  return { knobs: sharedStart.knobs, rng: sharedStart.rng, sharedStart };
+}
+
+function networksOf({ knobs, rng, sharedStart }: ReturnType<typeof beginningOf>, names: readonly string[]) {
+  // TCP hides duplication and reordering from programs, so the network does not simulate them.
+  const streams = { duplicatePerMille: 0, reorderPerMille: 0, inOrder: false };
+  const network = (overrides: Partial<ClientOptions>) => {
+    const options = { ...knobs.network, ...overrides, ...streams };
+    sharedStart?.onEnd(() => Object.assign(options, knobs.network, overrides, streams));
+    return simulatedNetwork(rng, names, options);
+  };
+  return { net: network({}), clientNet: network(knobs.client) };
+}
+
+export function makeSimulation(options: SimulationOptions) {
+  const { nodes, seed, deployment, onStep } = options;
   const { system, module } = deployment;
   const { needs = {} } = system;
-  const knobs = withDefaults(simulator);
-  const rng = prngOf(seed);
+  const beginning = beginningOf(options);
+  const { knobs, rng, sharedStart } = beginning;
   const hash = rollingHash();
   const project = system.compose && loadedProjects.get(system.compose);
   const images = new Map(project?.containers.map(({ name, root }) => [name, root]));
   // The clients' host is last. It uses `clientNet`, which partitions never affect.
   const names = [...new Set([...nodes, ...images.keys()]), clientsName];
-  // TCP hides duplication and reordering from programs, so the network does not simulate them.
-  const streams = { duplicatePerMille: 0, reorderPerMille: 0, inOrder: false };
-  const net = simulatedNetwork(rng, names, { ...knobs.network, ...streams });
-  const clientNet = simulatedNetwork(rng, names, { ...knobs.network, ...knobs.client, ...streams });
+  const { net, clientNet } = networksOf(beginning, names);
   const causes = makeCauses(rng);
   const driver = makeDrive();
   watchTurns();
@@ -86,7 +109,8 @@ export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep
     const address = name === clientsName ? '10.0.1.1' : `10.0.0.${position + 1}`;
     // Only nodes get slow processes, slow disks and drifting clocks.
     const own = position < nodes.length ? knobs : simulatorDefaults;
-    return makeHost({ name, position, address, time, rng, causes, knobs: own, shown, image: images.get(name) });
+    const image = images.get(name);
+    return makeHost({ name, position, address, time, rng, causes, knobs: own, sharedStart, shown, image });
   });
   const at = (position: number): SimulatedHost => hosts[position] as SimulatedHost;
   const clients = at(names.length - 1);
@@ -110,6 +134,7 @@ export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep
     holds,
     wires: makeWires({ time, causes, netOf }),
     os: knobs.os,
+    sharedStart,
     nextSalt: isModelFree(system.promises) ? saltSequence(seed) : undefined,
     answers: lostAnswers(causes, (requester) => requester !== clients),
     connectionsTo: (server, requester) =>
@@ -136,7 +161,7 @@ export function makeSimulation({ nodes, seed, deployment, simulator = {}, onStep
     deployment,
     project,
     module,
-    startUs: knobs.process.startUs,
+    knobs,
     pathsAt(name: string): readonly string[] {
       const runs = needs[name] ?? definitionAt(system, name);
       return typeof runs === 'function' ? [] : (runs.paths ?? []);

@@ -29,10 +29,15 @@ export class TestSession {
     this.#clock = clock;
   }
 
-  /** Before any fault. Services without a health check are ready when the ordinary tests pass. */
-  async prepare(seed: number): Promise<void> {
+  /** Services without a health check are ready when the ordinary tests pass. */
+  async untilReady(seed: number): Promise<void> {
     await this.#runner.untilSetUp();
-    for (const command of this.#runner.commands.filter(({ kind }) => kind === 'first' || kind === 'ordinary')) {
+    await this.prepare('ordinary', seed);
+  }
+
+  /** Runs the commands of this kind, before any fault. */
+  async prepare(kind: 'ordinary' | 'first', seed: number): Promise<void> {
+    for (const command of this.#runner.commands.filter((one) => one.kind === kind)) {
       const exit = await this.#untilPassed(command, seed);
       if (exit.status === 'down')
         throw new UsageError(

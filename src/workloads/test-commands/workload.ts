@@ -36,7 +36,11 @@ export const testCommands: Workload = {
   name: testsWorkload,
   description: 'runs the tests of a compose project, and checks their exit codes',
   needs: [],
-  beforeFaults: (cluster, seed) => sessionOf(cluster).prepare(seedFor(seed, 'first')),
+  async beforeFaults(cluster, seed, startSeed) {
+    await sessionOf(cluster).untilReady(seedFor(startSeed, 'first'));
+    cluster.endStart?.();
+    await sessionOf(cluster).prepare('first', seedFor(seed, 'first'));
+  },
   generator({ tests = [], seed: runSeed }) {
     const start = ({ name, kind }: TestCommand, seed: number) => ({
       f: kind === 'ordinary' ? 'test' : 'drive',

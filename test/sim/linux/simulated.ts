@@ -1,5 +1,6 @@
 /** Runs one command on a simulated machine, without a system around it. */
 
+import type { SimulatorKnobs } from '../../../src/sim/engine/knobs.ts';
 import { startLinux } from '../../../src/sim/linux/start.ts';
 import { recordUsage } from '../../../src/sim/linux/usage.ts';
 import { makeSimulation } from '../../../src/sim/programs/simulation.ts';
@@ -9,6 +10,9 @@ export const environment = { PATH: '/usr/bin:/bin:/usr/sbin', HOME: '/tmp', LANG
 
 export interface SimulatedOptions {
   readonly seed?: number;
+  /** The shared start ends when the command prints `ready`. */
+  readonly startSeed?: number;
+  readonly simulator?: SimulatorKnobs;
   /** A real folder. By default the command starts in an empty one. */
   readonly directory?: string;
   readonly env?: Readonly<Record<string, string>>;
@@ -23,8 +27,9 @@ export interface SimulatedOptions {
 
 export async function simulated(argv: readonly string[], options: SimulatedOptions = {}) {
   const { seed = 1, directory = '/work-here', env = environment, limitS = 3600, onLine } = options;
+  const { startSeed, simulator } = options;
   const deployment = { system: { name: 'the test' }, module: '/nowhere/definition.ts' };
-  const simulation = makeSimulation({ nodes: ['n1', 'n2'], seed, deployment } as never);
+  const simulation = makeSimulation({ nodes: ['n1', 'n2'], seed, startSeed, simulator, deployment } as never);
   const { world, machines, drive } = simulation;
   const host = machines[0] as SimulatedHost;
   if (!host.disk.exists('/tmp')) host.disk.mkdir('/tmp', undefined, '/tmp');
@@ -35,6 +40,7 @@ export async function simulated(argv: readonly string[], options: SimulatedOptio
   const line = (text: string): void => {
     cancelKill();
     cancelKill = world.time.control(limitS * 1e6, host.kill);
+    if (text === 'ready') world.time.control(0, () => world.sharedStart?.end());
     lines.push(text);
     onLine?.(text);
   };

@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { drawKnobs } from '../../../src/sim/engine/draw-knobs.ts';
 import { countWarmStarts, forgetStarts } from '../../../src/sim/linux/warm-start.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
-import { simulated } from './simulated.ts';
+import { simulated, type SimulatedOptions } from './simulated.ts';
 
 const folder = temporaryFolder('linux-warm-start');
 let program: string;
@@ -48,5 +49,56 @@ describe.runIf(canCompile)('the start of a Linux program', () => {
 
   it('is never skipped if it differs between two runs', async () => {
     for (let i = 0; i < 3; i++) expect(await run(1, 'rdrand')).toMatchObject({ lines: ['a a 601 601'], isWarm: false });
+  });
+});
+
+describe.runIf(canCompile)('a start that seeds share', () => {
+  let server: string;
+  const writeArchive = (letter: string): void =>
+    writeFileSync(join(folder, 'archive'), `${'.'.repeat(99_999)}${letter}`);
+  async function runShared(options: SimulatedOptions) {
+    const before = countWarmStarts();
+    const { lines, hash } = await simulated([server], { directory: folder, startSeed: 1, ...options });
+    const [letter, early, , late, syncUs] = lines;
+    return { lines, letter, early, late, syncUs: Number(syncUs), hash, skipped: countWarmStarts() - before };
+  }
+  beforeAll(() => {
+    server = compile(join(import.meta.dirname, 'programs/shared-start.c'), folder);
+    return forgetStarts;
+  });
+  beforeEach(() => {
+    forgetStarts();
+    writeArchive('a');
+  });
+
+  it('is skipped across forks and exits, under any knobs, and gives the same run as a real one', async () => {
+    await runShared({ seed: 1 });
+    for (let seed = 2; seed < 10; seed++) {
+      const simulator = { ...drawKnobs(seed), os: {} };
+      const warm = await runShared({ seed, simulator });
+      expect(warm).toMatchObject({ letter: 'a', skipped: 3 });
+      forgetStarts();
+      expect(await runShared({ seed, simulator })).toEqual({ ...warm, skipped: 0 });
+    }
+  });
+
+  it('gives way to the seed and the knobs of the run', async () => {
+    const one = await runShared({ seed: 2 });
+    const other = await runShared({ seed: 3, simulator: { disk: { syncUs: [500_000] }, clock: { rates: [2] } } });
+    expect(other.early).toBe(one.early);
+    expect(other.late).not.toBe(one.late);
+    expect(other.syncUs).toBeCloseTo(1e6, -4);
+    expect((await runShared({ seed: 2, startSeed: 2 })).early).not.toBe(one.early);
+  });
+
+  it('gives a restart other random bytes', async () => {
+    const { lines } = await runShared({ seed: 2, afterPowerCut: [server] });
+    expect(new Set(lines.filter((line) => line.startsWith('random'))).size).toBe(4);
+  });
+
+  it('runs again, also behind its forks, after a change of a large file that it has read', async () => {
+    await runShared({ seed: 2 });
+    writeArchive('b');
+    expect(await runShared({ seed: 2 })).toMatchObject({ letter: 'b', skipped: 0 });
   });
 });

@@ -110,7 +110,8 @@ export async function varyHolds(
 export function randomVariation(plan: RunPlan, number: number): RunPlan {
   const seed = plan.seed + number;
   if (!isListed(plan) || plan.progress !== null || momentsOf(plan).length === 0 || number % 3 === 1)
-    return { ...plan, seed };
+    // The failure may come from a race in the start.
+    return { ...plan, seed, ...(plan.startSeed !== undefined && { startSeed: plan.startSeed + number }) };
   const prng = random(seed, 'variation');
   return { ...withPauses(plan, (ms) => ms * 2 ** (2 * prng.next() - 1)), seed: number % 3 === 2 ? plan.seed : seed };
 }

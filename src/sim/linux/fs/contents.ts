@@ -71,6 +71,13 @@ export class Contents {
     return fd;
   }
 
+  /** The real file that has the same contents, if there is one. Call it instead of `read`. */
+  realPathOf(file: File): string | undefined {
+    const path = this.#copiesFor(file).has(file) ? undefined : unchangedPath(file);
+    // Fails with EACCES here, and not in the stub.
+    if (path !== undefined) this.#openReal(path);
+    return path;
+  }
   /** The result is valid until the file changes. */
   read(file: File, at: number, most: number): Buffer {
     const length = Math.min(most, file.size - at);

@@ -71,7 +71,7 @@ function accept(thread: Thread, fd: number, at: number, lengthAt: number, flags:
     const socket = listener.accept();
     if (typeof socket === 'number') return socket;
     // From here on, what the machine's programs do depends on their clients.
-    for (const { memory } of thread.kernel.threads) memory.stub.finishStart();
+    if (thread.kernel.sharedStart === null) thread.kernel.finishStarts();
     const accepted = thread.files.add(socket, flags);
     writeAddress(
       thread,

@@ -25,7 +25,7 @@
 /* A test compares it with the hash of this file. */
 __attribute__((used)) static const char source[] = "source " SOURCE;
 
-enum { RUN = 1, SYSCALL, MAP_FILE_AT, FORK, MEMFD, FLUSH, STORE, PIN };
+enum { RUN = 1, SYSCALL, MAP_FILE_AT, FORK, MEMFD, FLUSH, STORE, PIN, OPEN_FILE, READ_FILE };
 /* Reasons for a stop, besides the numbers of signals. */
 enum { FAILED = -1, RUNAWAY = -2, POLLS_CLOCK = 100, STEPPED, SPINS };
 struct command { long kind, data_bytes, args[8]; };
@@ -65,7 +65,7 @@ __asm__(".globl _start\n_start: mov 16(%rsp), %rdi\n and $-16, %rsp\n call start
 #define GATE(n, a, b, c, d, e, f, ...) gate((long)(a), (long)(b), (long)(c), (long)(d), (long)(e), (long)(f), n)
 #define real(...) GATE(__VA_ARGS__, 0, 0, 0, 0, 0, 0)
 
-static int commands, stops, clews_ends[2], is_root = 1;
+static int commands, stops, clews_ends[2], is_root = 1, file = -1;
 static long root_pid, current, pid, tid, now_ns, wall_offset_us, clock_reads, steps_left, stop_count;
 static struct stop stop;
 static struct run run;
@@ -165,6 +165,12 @@ static void pin(long thread, int core) {
   report(0, core, 0, 0);
 }
 
+/* Clew has already counted these bytes as read, so a file that has shrunk is an error. */
+static void read_file(long address, long length, long offset) {
+  for (long done = 0; done < length;)
+    done += checked(real(SYS_pread64, file, address + done, length - done, offset + done) ?: -ENODATA, SYS_pread64);
+}
+
 /* Saves the thread, reports its stop, and executes commands until Clew names the thread that runs next. */
 static void serve(int reason, const siginfo_t *info, ucontext_t *context) {
   greg_t *registers = context->uc_mcontext.gregs;
@@ -192,6 +198,8 @@ static void serve(int reason, const siginfo_t *info, ucontext_t *context) {
     else if (command.kind == SYSCALL)
       checked(real(args[0], args[1], args[2], args[3], args[4], args[5], args[6]), args[0]);
     else if (command.kind == FORK) fork_stub();
+    else if (command.kind == OPEN_FILE) real(SYS_close, file), file = checked(real(SYS_open, data), SYS_open);
+    else if (command.kind == READ_FILE) read_file(args[0], args[1], args[2]);
     else if (command.kind == PIN) pin(args[0], args[1]);
     else if (command.kind == MEMFD) report(0, checked(real(SYS_memfd_create, "clew"), SYS_memfd_create), 0, 0);
     else if (command.kind == FLUSH) report(0, xsave_bytes, 0, 0);
@@ -406,7 +414,7 @@ static void install_filter(void) {
       ALLOW(read), ALLOW(writev), ALLOW(rt_sigreturn), ALLOW(write), ALLOW(mmap), ALLOW(munmap), ALLOW(mprotect),
       ALLOW(madvise), ALLOW(open), ALLOW(close), ALLOW(pipe2), ALLOW(clone), ALLOW(prctl), ALLOW(getppid),
       ALLOW(setitimer), ALLOW(memfd_create), ALLOW(wait4), ALLOW(exit_group), ALLOW(getcpu),
-      ALLOW(sched_getaffinity), ALLOW(sched_setaffinity),
+      ALLOW(sched_getaffinity), ALLOW(sched_setaffinity), ALLOW(pread64),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
   };
   struct sock_fprog filter = {sizeof rules / sizeof *rules, rules};
