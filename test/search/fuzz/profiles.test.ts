@@ -22,3 +22,11 @@ it.each([1, 2, 3, 4, 5, 12])('each of %i shards gets every profile by its weight
     }
   }
 });
+
+it('most seeds share the start of Linux programs, and some search for races in it', () => {
+  const native = { ...options, hasLinuxPrograms: true };
+  const startSeeds = [1, 2, 5, 49, 51].map((seed) => planOfSeed(native, seed).startSeed);
+  expect(startSeeds).toEqual([1, 1, undefined, 1, 2]);
+  expect(planOfSeed(native, 2).version).toBe(4);
+  expect(planOfSeed(options, 2)).not.toHaveProperty('startSeed');
+});

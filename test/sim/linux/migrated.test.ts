@@ -13,7 +13,7 @@ async function start(seed: number, also = '') {
   const plan = await trialPlan({ system: join(import.meta.dirname, 'migrated.clew.ts'), settings: { also } });
   const course = { kind: 'listed', operations: [], faults: [], healMs: [] } as const;
   const printed: string[] = [];
-  const { hash } = await simulate({ ...plan, seed, course }, await subjectOf(plan), {
+  const { hash } = await simulate({ ...plan, seed, startSeed: seed, course }, await subjectOf(plan), {
     onEvent: ({ node, kind, name }) => node === 'n1' && kind === 'log' && printed.push(name),
   });
   return { hash, receipt: printed.find((line) => /^[\da-f]{32}$/.test(line)), next: printed.at(-1) };
