@@ -9,7 +9,7 @@ const arrowsMax = 30;
 export function expectToTell(page: string): void {
   expect(/<p class="reason[^"]*">\s*(.+)<\/p>/.exec(page)?.[1]?.length).toBeGreaterThan(20);
   // Where nothing gets on any more, no single answer is wrong: then the last messages are there.
-  if (/<p class="reason[^>]*>\s*(?:none of \d+ operations succeeded|roles changed)/i.test(page)) {
+  if (/<p class="reason[^>]*>\s*(?:none of \d+ (?:\S+ )?operations succeeded|roles changed)/i.test(page)) {
     expect(page).toContain('<g class="arrow message');
     return;
   }

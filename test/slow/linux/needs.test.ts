@@ -65,7 +65,7 @@ it.runIf(has('redis-server') && has('mongod'))('the installed Redis and MongoDB 
 
 it.runIf(has('redis-server'))('a correct service passes its trials with the installed Redis', async () => {
   const system = path('../../../examples/services/tickets.clew.ts');
-  const plan = await trialPlan({ system, settings: { fixed: true, redis: 'installed' } }, {}, 3);
+  const plan = await trialPlan({ system, trials: 'only', settings: { fixed: true, redis: 'installed' } }, {}, 3);
   const { failures, unknown, native } = await run(plan);
   expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
   expect(Object.keys(native?.installation().files ?? {}).join()).toContain('redis');

@@ -26,5 +26,5 @@ createServer(async (request, response) => {
     notes: await notes.countDocuments(),
     matches: [await bcrypt.compare('secret', hash), await bcrypt.compare('other', hash)],
   };
-  response.end(JSON.stringify({ held, hash }));
+  response.end(JSON.stringify({ held }));
 }).listen(8080);
