@@ -15,6 +15,7 @@ import { jsonLines } from './campaign.ts';
 
 function describeCourse(course: RunPlan['course']): string {
   if (course.kind !== 'drawn') return 'listed faults';
+  if (course.trials?.sites !== undefined) return 'faults at sites';
   if (course.trials !== undefined) return `moves: ${course.trials.moves.join(', ') || 'none'}`;
   return `faults: ${[...new Set(course.schedule.map(({ kind }) => kind))].sort().join(', ') || 'none'}`;
 }

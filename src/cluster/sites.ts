@@ -9,6 +9,10 @@ export interface Site {
    * outlasts most changes to the program.
    */
   readonly name: string;
+  /** The file that it changes or syncs, as in the name. */
+  readonly file?: string;
+  /** It writes to a file that is empty so far. */
+  readonly isEmpty?: boolean;
 }
 
 /** Stops the first thread of `node` that gets to `site`, after letting `skip` arrivals pass. */

@@ -194,7 +194,9 @@ const trialsAt = (machines: readonly NodeId[]): Check =>
   object({
     count: whole(1, planLimits.trials),
     violations: whole(1, planLimits.trials),
-    sites: optional(object({ tried: list('a list of whole numbers', Number.isInteger) })),
+    sites: optional(
+      object({ tried: list('a list of whole numbers', Number.isInteger), failovers: optional(oneOf([true, false])) }),
+    ),
     moves: list(`a list out of ${trialMoves.join(', ')}`, (move) => trialMoves.some((known) => known === move)),
     faults: only(Object.fromEntries(machines.map((machine) => [machine, optional(texts)]))),
   });

@@ -9,9 +9,10 @@ import { text } from 'node:stream/consumers';
 import type { Client, Exception } from 'node-zookeeper-client';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
-import { type ServerNode } from '../server.ts';
+import { Refused, type ServerNode } from '../server.ts';
 
 const port = 2181;
+const connectMs = 2_000;
 
 /** Debian's package has no logger on its fixed class path, so a server would exit without saying why. */
 function loggerFlags(): readonly string[] {
@@ -35,8 +36,16 @@ async function open({ host }: ServerNode): Promise<Client> {
   const { default: zookeeper } = await import('node-zookeeper-client');
   // A request is sent once, to this server.
   const client = zookeeper.createClient(`${host}:${port}`, { sessionTimeout: 4_000, retries: 0 });
-  await new Promise<void>((resolve) => {
-    client.once('connected', resolve);
+  await new Promise<void>((resolve, reject) => {
+    // The library would try forever, and such clients use up the connections that a server allows for one address.
+    const timer = setTimeout(() => {
+      client.close();
+      reject(new Refused(`no session within ${connectMs} ms`));
+    }, connectMs);
+    client.once('connected', () => {
+      clearTimeout(timer);
+      resolve();
+    });
     client.connect();
   });
   return client;

@@ -1,10 +1,11 @@
 /** The ways to learn what a node holds: the positions that it reports, a server's digest, or reads of each key. */
 
 import type { Replica } from '../../../checkers/replicas.ts';
+import type { Definition } from '../../../systems/definition.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { roleOf } from '../../../systems/roles.ts';
 import { NoAnswer } from '../../cluster/cluster.ts';
-import { canonical, fieldsOf, isList, type Json } from '../../core/json.ts';
+import { canonical, fieldsOf, isList, type Fields, type Json } from '../../core/json.ts';
 import { replicaProbes } from '../../cluster/protocol-host/replica-probes.ts';
 import { isClaimed } from '../claims.ts';
 import type { Run } from '../run.ts';
@@ -29,20 +30,24 @@ export function replicaSources(run: Run): readonly ReplicaSource[] {
 }
 
 /** The probe `applied`, or else `commit`, of the node and of each of its parts, with the probe `digest` beside it. */
+export function positionsIn(probes: Fields, system: Definition, node: NodeId): readonly Replica[] {
+  const parts = new Set(Object.keys(probes).map((name) => name.slice(0, name.lastIndexOf('/') + 1)));
+  return [...parts].flatMap((part) => {
+    const applied = probes[`${part}applied`] ?? probes[`${part}commit`];
+    // The positions of different shards have nothing in common.
+    if (typeof applied !== 'number' || 'leads' in probes) return [];
+    const owner = part === '' ? roleOf(system, node) : part.slice(0, -1);
+    const group = owner === undefined ? 'the log' : `the log of ${owner}`;
+    return [{ node, group, applied, value: probes[`${part}digest`] ?? null }];
+  });
+}
+
 function positions({ cluster, subject: { system } }: Run): ReplicaSource {
   return async (node) => {
     const observation = await cluster.faults.observe(node);
     if (observation === null) throw new NoAnswer(`${node} does not respond`, false);
     const probes = fieldsOf({ ...observation.probes, ...replicaProbes(cluster.state?.node(node)) } as Json);
-    const parts = new Set(Object.keys(probes).map((name) => name.slice(0, name.lastIndexOf('/') + 1)));
-    return [...parts].flatMap((part) => {
-      const applied = probes[`${part}applied`] ?? probes[`${part}commit`];
-      // The positions of different shards have nothing in common.
-      if (typeof applied !== 'number' || 'leads' in probes) return [];
-      const owner = part === '' ? roleOf(system, node) : part.slice(0, -1);
-      const group = owner === undefined ? 'the log' : `the log of ${owner}`;
-      return [{ node, group, applied, value: probes[`${part}digest`] ?? null }];
-    });
+    return positionsIn(probes, system, node);
   };
 }
 

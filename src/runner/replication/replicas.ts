@@ -10,7 +10,8 @@ import { isList } from '../../core/json.ts';
 import { andMore } from '../../history/format.ts';
 import { administered } from '../../workloads/protocol-client.ts';
 import { failedClaim, isChecked, isClaimed } from '../claims.ts';
-import { replicaSources, type ReplicaSource } from './replica-sources.ts';
+import { recoveryTimeoutMs } from './majority-progress.ts';
+import { positionsIn, replicaSources, type ReplicaSource } from './replica-sources.ts';
 import { traitorsOf } from '../run-faults.ts';
 import type { Run } from '../run.ts';
 
@@ -26,7 +27,7 @@ export async function checkReplicas(run: Run): Promise<Verdict | null> {
   const sources = replicaSources(run);
   const nodes = sources.length === 0 ? [] : await replicaNodes(run);
   if (nodes.length < 2) return null;
-  const { problems, compared } = await untilAgreed(run, nodes, sources);
+  const { problems, compared } = await untilAgreed(run, nodes, sources, 1000 * timeoutS(run));
   if (run.ending.signal.aborted) return null;
   const [first] = problems;
   if (first !== undefined)
@@ -42,6 +43,19 @@ export async function checkReplicas(run: Run): Promise<Verdict | null> {
   const remedy =
     system.systemKind === 'servers' ? 'add "replicaDigest" to the definition' : 'report the probe "applied"';
   return { valid: true, summary: 'Not checked.', warning: `The replicas could not be compared: ${remedy}.` };
+}
+
+/**
+ * Waits for the statuses of servers to agree in the middle of a run, where that is claimed. It sends nothing, so a replay
+ * without it is the same run. False is no verdict, but a reason to stop: a later snapshot would repair the replica.
+ */
+export async function reportsAgreement(run: Run): Promise<boolean> {
+  const { system } = run.subject;
+  if (!isClaimed(system, claim)) return true;
+  const reported: ReplicaSource = (node) =>
+    Promise.resolve(positionsIn(run.notes.replication.probesOf(node), system, node));
+  const { problems } = await untilAgreed(run, await replicaNodes(run), [reported], recoveryTimeoutMs(system));
+  return problems.length === 0;
 }
 
 /** Whether the run has ended with all faults healed, and with no failure that would explain a lagging node. */
@@ -89,9 +103,9 @@ function timeoutS({ subject: { system } }: Run): number {
   return system.settlesWithinS ?? Math.max(least, system.recoversWithinS ?? 0);
 }
 
-async function untilAgreed(run: Run, nodes: readonly NodeId[], sources: readonly ReplicaSource[]) {
+async function untilAgreed(run: Run, nodes: readonly NodeId[], sources: readonly ReplicaSource[], timeoutMs: number) {
   const { clock } = run.cluster;
-  const deadline = clock.now() + 1000 * timeoutS(run);
+  const deadline = clock.now() + timeoutMs;
   const compare = replicaComparison();
   const agreed = new Set<string>();
   /** The nodes that had another node to be compared with. */

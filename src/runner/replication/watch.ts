@@ -3,10 +3,12 @@
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { NemesisTarget } from '../../../nemesis/fault.ts';
 import { ClusterView } from '../../../nemesis/reactive/view.ts';
+import type { NodeId } from '../../../systems/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
+import type { Fields } from '../../core/json.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Coverage } from '../../store/coverage.ts';
-import { isTimed, reactiveOf, type RunPlan } from '../../store/plan.ts';
+import { isTimed, reactiveOf, trialsOf, type RunPlan } from '../../store/plan.ts';
 import type { Subject } from '../extensions.ts';
 import { isAmong } from '../liveness.ts';
 import { CoverageWatch, snapshotProbe } from './coverage.ts';
@@ -34,15 +36,21 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
   const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
   const checksProgress = isTimed(plan.course) || isListedTest;
   const progress = checksProgress && toleratesMinority(system, nodes.length) ? majorityProgress(system, view) : null;
-  const needsView = coverage !== null || progress !== null;
+  const hasSiteTrials = trialsOf(plan)?.sites !== undefined;
+  const probes = new Map<NodeId, Fields>();
+  const needsView = coverage !== null || progress !== null || hasSiteTrials;
   /** The exits of the cluster's shutdown are no faults. */
   let isOver = false;
   return {
     view,
+    /** The node's last status, in a run of trials at sites. */
+    probesOf: (node: NodeId): Fields => probes.get(node) ?? {},
     onNodeEvent(event: NodeEvent, atMs: number): void {
       if (isOver) return;
       terms.onNodeEvent(event, atMs);
       if (needsView) view.onNodeEvent(event);
+      if (hasSiteTrials && event.kind === 'probe')
+        probes.set(event.node, { ...probes.get(event.node), [event.name]: event.detail ?? null });
       coverage?.onNodeEvent(event, atMs);
     },
     onOperation(operation: Operation): void {

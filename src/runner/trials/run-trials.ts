@@ -9,7 +9,7 @@ import { RunError } from '../../core/errors.ts';
 import { random } from '../../core/random.ts';
 import { thread } from '../../sim/os/isolation/thread.ts';
 import type { DrawnCourse, Trials } from '../../store/plan.ts';
-import { clients as onClients } from '../../workloads/generator/index.ts';
+import { onThreads } from '../../workloads/generator/threads.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import { optionsOf } from '../course.ts';
 import type { InterpretOptions } from '../interpreter.ts';
@@ -51,8 +51,12 @@ export async function runTrials(
   const workloadOptions = optionsOf(run, mix);
   const { system, workload } = subject;
   const promises = isServerSystem(system) && ownWorkload(system) === workload ? system.promises : undefined;
+  // In some workloads each client reads each key, and trials at sites have many of both.
+  const readers = trials.sites === undefined ? plan.concurrency : plan.nodes.length;
   const finalReads = (keys: readonly string[]): Promise<void> =>
-    clients.follow(onClients(workload.finalGenerator(workloadOptions, keys)));
+    clients.follow(
+      onThreads((one) => one !== 'nemesis' && one < readers, workload.finalGenerator(workloadOptions, keys)),
+    );
   try {
     await clients.setUp();
     const source =

@@ -54,6 +54,14 @@ export interface WorkloadSource extends CallSource {
 
 export const isOfWorkload = (source: CallSource): source is WorkloadSource => 'drawChange' in source;
 
+/** Other final operations, such as draining a queue, change the data or tell the checker that the run is over. */
+const readsKey = (final: ReturnType<Generator['next']>): boolean =>
+  final.kind === 'operation' &&
+  final.operation.f === 'read' &&
+  final.operation.key === 'key' &&
+  final.operation.value === null &&
+  final.operation.node === undefined;
+
 export function workloadSource(
   run: Run,
   clients: TrialClients,
@@ -64,15 +72,11 @@ export function workloadSource(
   const { workload } = run.subject;
   const all = workload.generator(options);
   const draw = drawer(run, clients, cluster.clients ? withMethods(workload, all, cluster.clients.methods) : all);
-  const firstFinal = (key: string) => workload.finalGenerator(options, [key]).next(clients.contextFor(0));
-  const final = firstFinal('key');
-  /** Other final operations, such as draining a queue, change the data or tell the checker that the run is over. */
-  const isPlainRead =
-    final.kind === 'operation' &&
-    final.operation.f === 'read' &&
-    final.operation.key === 'key' &&
-    final.operation.value === null &&
-    final.operation.node === undefined;
+  const firstFinal = (chosen: WorkloadOptions) => workload.finalGenerator(chosen, ['key']).next(clients.contextFor(0));
+  const final = firstFinal(options);
+  const isPlainRead = readsKey(final);
+  /** Where reads may be stale, the final ones wait first or name their nodes. They are plain reads all the same. */
+  const hasReads = readsKey(firstFinal({ ...options, isLess: false, isConvergence: false }));
   const isCheckDue = checkSchedule();
 
   /** Reads can be left out, since no generator depends on one. */
@@ -92,12 +96,12 @@ export function workloadSource(
     demands.checkers.some((checker) => judge(checker, notes.log.history).valid === false);
   return {
     isInvalid,
-    read: (key) => (isPlainRead ? { f: 'read', key, value: null } : null),
+    read: (key) => (hasReads ? { f: 'read', key, value: null } : null),
     drawChange(thread) {
-      const isOther = (what: What | null): boolean => what !== null && workload.updates?.includes(what.f) === false;
+      const isOther = (what: What | null): boolean =>
+        what !== null && !(workload.updates?.includes(what.f) ?? what.f !== 'read');
       let what = drawUpdate(thread);
-      for (let skipped = 0; isPlainRead && isOther(what) && skipped < skippedForChangeMax; skipped++)
-        what = draw(thread);
+      for (let skipped = 0; hasReads && isOther(what) && skipped < skippedForChangeMax; skipped++) what = draw(thread);
       return what;
     },
     isIsolated: false,

@@ -17,7 +17,7 @@ interface TrialChoices {
   readonly tornPerMille?: number;
 }
 
-const { calmOdds, moveOdds, clientsPerNode, operationsPerKey, statusMs } = swarm.trials;
+const { calmOdds, moveOdds } = swarm.trials;
 
 export const raceMoves: Moves = ['together', 'stall', 'overtake', 'cross'];
 export const connectionMoves: Moves = ['lose', 'break', 'tear', 'reconnect', 'crash-peer', 'down'];
@@ -41,6 +41,8 @@ export function drawMoves(setup: Setup): Moves {
 export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoices): RunPlan {
   const { options, system, nodes, machines } = setup;
   if (system.systemKind === 'protocol') throw new TypeError('a protocol has no trials');
+  const { clientsPerNode, operationsPerKey, statusMs } =
+    choices.sites?.failovers === true ? swarm.failoverTrials : swarm.trials;
   const plan = drawPlan(setup, { kinds: [] });
   const kinds = setup.allowedKinds.map(({ name }) => name);
   const ofNeeds = Object.entries(system.needs ?? {}).map(
@@ -66,8 +68,12 @@ export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoic
   };
 }
 
-export function drawSiteTrials(setup: Setup, isOpening: boolean): RunPlan {
-  const plan = drawTrials(setup, isOpening, { moves: [], count: swarm.trials.siteCount, sites: { tried: [] } });
+export function drawSiteTrials(setup: Setup, isOpening: boolean, kind: { readonly failovers?: true } = {}): RunPlan {
+  const plan = drawTrials(setup, isOpening, {
+    moves: [],
+    count: swarm.trials.siteCount,
+    sites: { ...kind, tried: [] },
+  });
   const { simulator } = plan;
   const os = { ...simulator.os, ...(runsGo(setup.system, setup.settings) && { nativeGo: true }) };
   return { ...plan, version: 4, simulator: { ...simulator, os } };

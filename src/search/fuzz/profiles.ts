@@ -59,6 +59,14 @@ const failoverFaults: readonly string[] = removals.any;
 const allowsFailovers = (setup: Setup): boolean =>
   allowsLoad(setup) && isReplicated(setup.system, setup.nodes.length) && hasFault(setup, ...failoverFaults);
 
+/** The calls of a service with a model have holds at their own steps. */
+const allowsSites = (setup: Setup): boolean =>
+  setup.options.hasSites === true &&
+  setup.system.promises === undefined &&
+  isReplicated(setup.system, setup.nodes.length) &&
+  allowsTrials(setup) &&
+  hasFault(setup, ...failoverFaults);
+
 export const profiles = {
   /** Timed faults are mostly over before a real system's timeouts. These wait for it. */
   failovers: { weight: 2, appliesTo: allowsFailovers, draw: (setup, isOpening) => drawFailovers(setup, 0, !isOpening) },
@@ -68,16 +76,17 @@ export const profiles = {
     appliesTo: (setup) => allowsFailovers(setup) && setup.system.systemKind === 'servers',
     draw: (setup) => drawFailovers(setup, 0.5, true),
   },
-  /** Faults at single lines of native programs. The calls of a service with a model have holds at their own steps. */
+  /** Faults at single lines of native programs. */
   sites: {
-    weight: 50,
-    appliesTo: (setup) =>
-      setup.options.hasSites === true &&
-      setup.system.promises === undefined &&
-      isReplicated(setup.system, setup.nodes.length) &&
-      allowsTrials(setup) &&
-      hasFault(setup, ...failoverFaults),
+    weight: 80,
+    appliesTo: allowsSites,
     draw: (setup, isOpening) => drawSiteTrials(withFewestNodes(setup, 3), isOpening),
+  },
+  /** The same while the leader changes. */
+  failoversAtSites: {
+    weight: 110,
+    appliesTo: (setup) => allowsSites(setup) && setup.nodes.length >= 3,
+    draw: (setup, isOpening) => drawSiteTrials(withFewestNodes(setup, 3), isOpening, { failovers: true }),
   },
   /** The only profile for the tests of a compose project. */
   testCommands: { weight: 1, appliesTo: hasTestCommands, draw: (setup) => drawTests(setup) },
@@ -192,8 +201,11 @@ export const profiles = {
 export type ProfileName = keyof typeof profiles;
 
 /** The profiles of seeds 1, 2 and so on: those that find the most for their cost. One that does not apply is skipped. */
-function openingOf({ system }: Setup): readonly ProfileName[] {
-  return system.systemKind === 'servers'
+function openingOf(setup: Setup): readonly ProfileName[] {
+  // A campaign on such a cluster may have time for only a few runs.
+  if (profiles.failoversAtSites.appliesTo(setup))
+    return ['failovers', 'sites', 'failoversAtSites', 'failoversAtSites', 'sites', 'failoversAtSites', 'races'];
+  return setup.system.systemKind === 'servers'
     ? [
         'failovers',
         'sites',

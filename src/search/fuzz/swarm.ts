@@ -49,6 +49,8 @@ export const swarm = {
     /** Every n-th seed has a start of its own, under its own knobs, to search for races in the start. */
     ownEvery: 5,
   },
+  /** Trials with failovers have to know the leader, leave many calls in flight, and overwrite little of what may be lost. */
+  failoverTrials: { statusMs: 500, clientsPerNode: 16, operationsPerKey: 10 },
   fewShapesMax: 3,
   /** Nodes, unless the system has sizes of its own. */
   sizes: [3, 3, 3, 4, 5, 5, 5, 6, 7],

@@ -32,7 +32,10 @@ export function triedSites(draw: Draw): LearningStrategy {
       const plan = draw(seed);
       const trials = trialsOf(plan);
       if (plan.course.kind !== 'drawn' || trials?.sites === undefined) return null;
-      return { ...plan, course: { ...plan.course, trials: { ...trials, sites: { tried: [...tried] } } } };
+      return {
+        ...plan,
+        course: { ...plan.course, trials: { ...trials, sites: { ...trials.sites, tried: [...tried] } } },
+      };
     },
     observe({ sites }) {
       for (const id of siteIdsIn(sites?.tried)) tried.add(id);

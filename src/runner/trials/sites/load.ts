@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../../../../systems/protocol.ts';
 import type { What } from '../../../workloads/mix.ts';
+import { recoveryTimeoutMs } from '../../replication/majority-progress.ts';
 import type { Call } from '../clients.ts';
 import { isOk } from '../source.ts';
 import type { TrialParts } from '../trial.ts';
@@ -14,6 +15,9 @@ type Mix = 'update' | 'read' | 'any';
 const retryMs = 100;
 const startsWithinMs = 30_000;
 const readsMax = 4;
+const racingCalls = 4;
+const racingGapMs = 0.1;
+const probeMs = { first: 100, growth: 1.3, max: 1000 } as const;
 
 export function siteLoad({ run, clients, prng }: TrialParts, source: WorkloadSource) {
   const { plan, time, ending, cluster } = run;
@@ -41,6 +45,14 @@ export function siteLoad({ run, clients, prng }: TrialParts, source: WorkloadSou
     await clients.sleep(1);
     return calls.some(isOk);
   };
+  const startMany = async (mix: Mix, node: NodeId, count: number): Promise<readonly Call[]> => {
+    const calls: Call[] = [];
+    for (let i = 0; i < count; i++) {
+      calls.push(...start(mix, node));
+      await clients.sleep(racingGapMs);
+    }
+    return calls;
+  };
   const never = (): boolean => false;
   const repeat = async (ms: number, isDone: () => boolean, round: () => number): Promise<void> => {
     const endMs = time.nowMs() + ms;
@@ -61,6 +73,38 @@ export function siteLoad({ run, clients, prng }: TrialParts, source: WorkloadSou
         start(mix);
         return 1 + prng.int(sparse * durationsMs.gap);
       }),
+    /** Concurrent calls, which also make these clients connect. */
+    async race(node: NodeId): Promise<void> {
+      await clients.ended(await startMany('any', node, racingCalls), durationsMs.call);
+      await clients.sleep(1);
+    },
+    /** Starts updates, and leaves them in flight. */
+    async burst(node: NodeId, count: number): Promise<void> {
+      await startMany('update', node, count);
+      await clients.sleep(durationsMs.gap);
+    },
+    /** One update after the other. A node at which one fails gets no more. */
+    async write(at: readonly NodeId[], count: number): Promise<void> {
+      let left = count;
+      for (const node of at) while (left > 0 && (await call('update', node))) left--;
+    },
+    /** Tries updates at these nodes, ever less often. Resolves to whether one succeeded in the time for recovery. */
+    async untilServed(at: readonly NodeId[], isDone = never): Promise<boolean> {
+      const calls: Call[] = [];
+      let round = 0;
+      await repeat(
+        recoveryTimeoutMs(run.subject.system),
+        () => isDone() || calls.some(isOk),
+        () => {
+          calls.push(...start('update', at[round % at.length]));
+          return Math.min(probeMs.max, Math.round(probeMs.first * probeMs.growth ** round++));
+        },
+      );
+      await clients.sleep(1);
+      return calls.some(isOk);
+    },
+    /** Polls the condition, and makes no call. */
+    idleUntil: (isDone: () => boolean, ms: number): Promise<void> => repeat(ms, isDone, () => retryMs),
     untilListens: (node: NodeId, isDone = never): Promise<void> =>
       repeat(
         startsWithinMs,

@@ -3,10 +3,15 @@
 export const odds = {
   /** A trial takes an untried site when a program gets there. Below 1, so that trials get deep into a long procedure. */
   take: 0.25,
-  /** The same for a node that starts, which passes many more sites. */
+  /** Odds of taking are multiplied by this where a crash leaves an empty file. */
+  emptyFileFactor: 2.5,
+  /** `take` for a node that starts, which passes many more sites. */
   takeAtStart: 0.1,
+  /** The same for a node that catches up after a failover: where it turns to another file, and elsewhere. */
+  takeBetweenFiles: 0.45,
+  takeWithinFile: 0.04,
   /** A restart or healing has another trial within its recovery. Without functions to try, restarts are left for more. */
-  recovery: { withFunctions: 0.25, without: 0.6 },
+  recovery: { withFunctions: 0.25, without: 0.4 },
   /** That trial leaves out the node's start, and waits until it catches up. */
   catchingUp: 0.5,
   /** A trial within a recovery or a command is at a function. */
@@ -17,6 +22,45 @@ export const odds = {
   afterSync: 0.75,
   /** A crash is a power cut, where kills are allowed too. */
   power: 0.3,
+  /** A node that has crashed restarts with its new version, where it has one. */
+  upgrade: 0.5,
+} as const;
+
+export const failoverOdds = {
+  /** A run begins with the crash of a majority. */
+  crashesFirst: 0.4,
+  /** A node that returns crashes while it catches up. */
+  crashInCatchUp: 0.5,
+  /** The leader's thread stops at a function, and not at a system call. */
+  leaderFunction: 0.85,
+  /** That thread goes on only when its node has learnt of the successor. */
+  learnsFirst: 0.75,
+  /** A leader is without a majority for long enough to notice. */
+  stepsDown: 0.75,
+} as const;
+
+/** The trials with a failover. A thread can be stale at far more places if functions are sites. */
+export const failoverWeights = {
+  withFunctions: { staleThread: 8, divergedLeader: 4, relay: 2, stuckFollowers: 1.5, majorityCrash: 2 },
+  without: { staleThread: 1, divergedLeader: 4, relay: 6, stuckFollowers: 0.5, majorityCrash: 0.5 },
+} as const;
+
+/** How a node is taken out. A restart costs most, and clears what has gone wrong in memory. */
+export const removalWeights = {
+  any: { partition: 4, pause: 0.5, crash: 1 },
+  /** The node should go on taking requests. */
+  isolate: { partition: 10, pause: 0.5, crash: 0.5 },
+  /** Its threads have to survive. */
+  suspend: { partition: 2, pause: 1, crash: 0 },
+} as const;
+
+export const updateCounts = {
+  /** Sent at once to a leader that has lost its majority. */
+  uncommitted: [4, 16],
+  /** Committed while a node is away. Snapshot thresholds should be below the largest. */
+  missed: [2, 6, 8, 10, 12, 60],
+  /** After a failover. More might lead to a snapshot that repairs a replica. */
+  afterwards: 2,
 } as const;
 
 /** How a trial finds its site. A search for system calls loses weight whenever it finds none. */
@@ -41,6 +85,12 @@ export const durationsMs = {
   briefStall: 50,
   /** A long stall or a partition: beyond common election timeouts. */
   outage: [2500, 2500, 6000],
+  /** Beyond common election timeouts. */
+  election: 3000,
+  /** Without calls, for periodic work such as snapshots. */
+  upkeep: [0, 2500],
+  /** No trial with a failover begins after this time. */
+  failovers: 120_000,
   /** How long a node misses updates before a trial in its recovery. */
   lag: [0, 300, 300, 2500],
   /** From the response to one update until the next, in which the followers get it too. */

@@ -1,14 +1,25 @@
 /** A run of trials at sites. It knows nothing of the programs, and learns their sites by watching them. */
 
-import { faultActionsOf } from '../../../../systems/fault-commands.ts';
 import { RunError } from '../../../core/errors.ts';
 import { thread } from '../../../sim/os/isolation/thread.ts';
+import { reportsAgreement } from '../../replication/replicas.ts';
 import { recovers } from '../recovery.ts';
 import { pickWeighted, type TrialParts } from '../trial.ts';
 import type { WorkloadSource } from '../workload-source.ts';
 import { Catalog, type SeenSite } from './catalog.ts';
+import { failoverTrials } from './failovers.ts';
 import { siteLoad } from './load.ts';
-import { callsMax, durationsMs, odds, restartBudget, searchWeights } from './odds.ts';
+import { commandsFor, runCommand } from './node-faults.ts';
+import {
+  callsMax,
+  durationsMs,
+  failoverOdds,
+  failoverWeights,
+  odds,
+  restartBudget,
+  searchWeights,
+  updateCounts,
+} from './odds.ts';
 import { anyCall, atFunction, siteTrial, type SiteParts } from './trial.ts';
 
 /** A way to get to sites. */
@@ -19,11 +30,14 @@ interface Search {
   readonly makeTrial: () => Promise<boolean>;
 }
 
-const survey = { idleMs: 500, rounds: 6 } as const;
+const survey = { settleMs: 300, idleMs: 600, rounds: 6 } as const;
 
 /** Sorts the functions by what leads to them: each breakpoint reports only its first call. */
 async function surveyFunctions({ run, sites, catalog, clients, load }: SiteParts): Promise<void> {
   const { nodes } = run.plan;
+  // The first election enters many functions that are later reached only by updates.
+  await load.untilServed(nodes);
+  await clients.sleep(survey.settleMs);
   for (const node of nodes) sites.coverFunctions(node);
   await clients.sleep(survey.idleMs);
   catalog.activity = 'read';
@@ -60,7 +74,7 @@ async function functionTrial(parts: SiteParts): Promise<boolean> {
 }
 
 async function commandTrial(parts: SiteParts, name: string): Promise<boolean> {
-  const { run, catalog, faults, load, prng } = parts;
+  const { run, catalog, load, prng } = parts;
   const node = prng.pick(run.plan.nodes);
   const activity = `command:${name}` as const;
   const entry = catalog.drawFunction(prng, (site) => site.activity === activity);
@@ -71,19 +85,21 @@ async function commandTrial(parts: SiteParts, name: string): Promise<boolean> {
   await load.call('update', node);
   catalog.activity = activity;
   return siteTrial(parts, target, async (isDone) => {
-    const end = await faults.inject({ kind: 'command', node, name });
-    await end();
+    await runCommand(parts, node, name);
     await load.run('update', durationsMs.wait.command, { isDone });
   });
 }
 
-/** An action with `stop` needs its node alive, and trials don't know the leader. */
-function commandsOf({ run: { subject, plan }, faults }: SiteParts): readonly string[] {
-  const actions = subject.system.systemKind === 'servers' ? faultActionsOf(subject.system) : {};
-  return Object.entries(actions)
-    .filter(([, { stop, shapes }]) => stop === undefined && (shapes?.includes('one') ?? true))
-    .map(([name]) => name)
-    .filter((name) => plan.nodes.every((node) => faults.allows(node, name)));
+function failoverSearches(parts: SiteParts): readonly Search[] {
+  const weights = failoverWeights[parts.catalog.hasFunctions ? 'withFunctions' : 'without'];
+  // What the set-up has just made may so far be only in the logs, and any election would settle it.
+  const crashesFirst = parts.prng.next() < failoverOdds.crashesFirst;
+  const isFirst = (): boolean => parts.run.notes.trials.startsMs.length === 1;
+  return Object.entries(failoverTrials).map(([name, trial]) => ({
+    weight: weights[name as keyof typeof failoverTrials],
+    decay: 0.95,
+    makeTrial: () => (crashesFirst && isFirst() ? failoverTrials.majorityCrash : trial)(parts),
+  }));
 }
 
 function searchesOf(parts: SiteParts): readonly Search[] {
@@ -102,7 +118,7 @@ function searchesOf(parts: SiteParts): readonly Search[] {
     { weight: catalog.hasFunctions ? searchWeights.function : 0, decay: 1, makeTrial: () => functionTrial(parts) },
     underLoad('commonCall'),
     underLoad('background'),
-    ...commandsOf(parts).map((name) => ({
+    ...commandsFor(parts, 'one').map((name) => ({
       weight: searchWeights.command,
       decay: 0.7,
       makeTrial: () => commandTrial(parts, name),
@@ -110,19 +126,40 @@ function searchesOf(parts: SiteParts): readonly Search[] {
   ];
 }
 
-/** Reads what the faults of a trial have left. Resolves to whether the cluster serves again. */
-async function afterFaults(parts: SiteParts): Promise<boolean> {
+type Health = 'serving' | 'stuck' | 'diverged';
+
+/** Reads what the faults of a trial have left. */
+async function afterFaults(parts: SiteParts): Promise<Health> {
   const { run, load, struck } = parts;
   let serves = false;
   for (const node of struck) await load.untilListens(node);
   for (const node of run.plan.nodes.filter((one) => struck.has(one))) serves = await load.readBack(node);
   struck.clear();
-  if (!serves && !(await recovers(parts))) return false;
+  if (!serves && !(await recovers(parts))) return 'stuck';
   await load.run('any', durationsMs.afterFault);
-  return true;
+  return 'serving';
 }
 
-/** Resolves to whether the history violates a guarantee for certain. */
+/** The same after a failover. The next trial needs all nodes back, and has to know the leader. */
+async function afterFailover(parts: SiteParts): Promise<Health> {
+  const { run, load, struck } = parts;
+  const { nodes } = run.plan;
+  const { view } = run.notes.replication;
+  for (const node of struck) await load.untilListens(node);
+  for (const node of nodes.filter((one) => struck.has(one))) await load.readBack(node);
+  struck.clear();
+  if (!(await load.untilServed(nodes))) return 'stuck';
+  // A replica that has caught up may still be unable to follow.
+  for (const count of [0, updateCounts.afterwards]) {
+    await load.write(nodes, count);
+    await parts.clients.sleep(run.plan.simulator.os?.statusMs ?? 0);
+    if (!(await reportsAgreement(run))) return 'diverged';
+  }
+  await load.idleUntil(() => !view.hasLeaders || view.leaders().length > 0, durationsMs.election);
+  return 'serving';
+}
+
+/** Resolves to whether the run has a violation, which more calls could only hide. */
 export async function searchSites(common: TrialParts, source: WorkloadSource): Promise<boolean> {
   const { run, trials, clients, faults, prng } = common;
   const { notes, time, ending } = run;
@@ -131,20 +168,22 @@ export async function searchSites(common: TrialParts, source: WorkloadSource): P
   const catalog = new Catalog(trials.sites?.tried ?? []);
   const parts: SiteParts = { ...common, sites, catalog, load: siteLoad(common, source), struck: new Set() };
   const { sitesEach, least, most } = restartBudget;
+  const hasFailovers = trials.sites?.failovers === true;
   let missedMs = 0;
   const isOver = (): boolean =>
     ending.signal.aborted ||
     notes.watched.crashes.length > 0 ||
     notes.trials.startsMs.length >= trials.count ||
     parts.load.started() > callsMax ||
+    (hasFailovers && time.nowMs() > durationsMs.failovers) ||
     missedMs > durationsMs.fruitless ||
     faults.restarts() >= Math.min(most, Math.max(least, catalog.size / sitesEach));
   const unlisten = sites.listen({ onSite: (node, site) => catalog.add(node, site, time.nowMs()) });
   try {
     await surveyFunctions(parts);
-    const searches = searchesOf(parts);
-    let isViolated = false;
-    for (let search; !isViolated && !isOver() && (search = pickWeighted(searches, prng)) !== undefined;) {
+    const searches = hasFailovers ? failoverSearches(parts) : searchesOf(parts);
+    let health: Health = 'serving';
+    for (let search; !isOver() && (search = pickWeighted(searches, prng)) !== undefined;) {
       const startMs = time.nowMs();
       notes.trials.startsMs.push(startMs);
       catalog.activity = 'idle';
@@ -154,12 +193,12 @@ export async function searchSites(common: TrialParts, source: WorkloadSource): P
       }
       thread.onProgress();
       if (parts.struck.size === 0) continue;
-      if (!(await afterFaults(parts))) break;
-      isViolated = source.isInvalid();
+      health = await (hasFailovers ? afterFailover(parts) : afterFaults(parts));
+      if (health !== 'serving' || source.isInvalid()) break;
     }
     await clients.idle();
     // A call that was still in flight may explain what looked like a violation.
-    return source.isInvalid();
+    return health === 'diverged' || source.isInvalid();
   } finally {
     unlisten();
     notes.trials.sites = catalog.coverage();

@@ -1,21 +1,18 @@
 /** One trial at a site: it drives the cluster until a hold stops a node there, and then injects a fault. */
 
-import { edgesOf } from '../../../../nemesis/topology.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
-import type { OpenSiteHold, Site, SiteWatch } from '../../../cluster/sites.ts';
-import { machinesOf } from '../../../store/plan.ts';
+import type { HeldSite, OpenSiteHold, Site, SiteWatch } from '../../../cluster/sites.ts';
 import type { End } from '../faults.ts';
-import { pickWeighted, type TrialParts } from '../trial.ts';
+import { pickWeighted } from '../trial.ts';
 import type { Catalog } from './catalog.ts';
 import type { Load } from './load.ts';
+import { crashNode, cutOff, mayCrash, type FaultParts } from './node-faults.ts';
 import { durationsMs, faultWeights, odds } from './odds.ts';
 
-export interface SiteParts extends TrialParts {
+export interface SiteParts extends FaultParts {
   readonly sites: SiteWatch;
   readonly catalog: Catalog;
   readonly load: Load;
-  /** The nodes that a fault has hit, and that have not been read since. */
-  readonly struck: Set<NodeId>;
 }
 
 export type Target = Omit<OpenSiteHold, 'stops'>;
@@ -24,6 +21,8 @@ type SiteFault = keyof typeof faultWeights.call;
 /** The load during an outage is this much thinner. */
 const sparse = 4;
 
+const emptyFactor = ({ isEmpty }: Site): number => (isEmpty === true ? odds.emptyFileFactor : 1);
+
 /** Any system call that `isWanted`, the untried ones first. Later arrivals at one site get ever smaller odds. */
 export const anyCall = (
   { catalog, prng }: SiteParts,
@@ -31,7 +30,8 @@ export const anyCall = (
   isWanted: (site: Site, node: NodeId) => boolean,
 ): Target => ({
   site: null,
-  matches: (node, site, skip) => isWanted(site, node) && prng.next() < (take * catalog.novelty(site)) / (1 + skip) ** 2,
+  matches: (node, site, skip) =>
+    isWanted(site, node) && prng.next() < (take * emptyFactor(site) * catalog.novelty(site)) / (1 + skip) ** 2,
 });
 
 /** The function on this node, or on the first that enters it. */
@@ -40,8 +40,25 @@ export const atFunction = ({ name }: Site, node?: NodeId): Target => ({
   matches: (reached) => reached === (node ?? reached),
 });
 
-const mayCrash = ({ faults }: SiteParts, node: NodeId): boolean =>
-  faults.allows(node, 'kill') || faults.allows(node, 'power');
+/**
+ * A file operation of a node that has rejoined. Each file is usually safe by itself, so most crashes come where the node
+ * turns from one file to the next.
+ */
+export function catchingUp({ catalog, prng }: SiteParts, recovering: NodeId): Target {
+  let hasSent = false;
+  let lastFile: string | undefined;
+  return {
+    site: null,
+    matches(node, site, skip) {
+      if (node !== recovering) return false;
+      hasSent ||= site.kind === 'message';
+      if (!hasSent || site.file === undefined) return false;
+      const take = site.file === (lastFile ?? site.file) ? odds.takeWithinFile : odds.takeBetweenFiles;
+      lastFile = site.file;
+      return prng.next() < (take * emptyFactor(site) * Math.sqrt(catalog.novelty(site))) / (1 + skip) ** 2;
+    },
+  };
+}
 
 function allows(parts: SiteParts, node: NodeId, fault: SiteFault): boolean {
   if (parts.run.plan.needs?.includes(node) === true) return false;
@@ -56,28 +73,35 @@ function drawFault(parts: SiteParts, { site }: Target): SiteFault {
   return pickWeighted(possible, parts.prng)?.fault ?? 'stall';
 }
 
-/** `drive` has to end soon after the hold is reached. Resolves to whether it was. */
-export async function siteTrial(
-  parts: SiteParts,
+/** Leads the cluster to a site. It has to end soon after the hold is reached. */
+type Drive = (isHeld: () => boolean) => Promise<unknown>;
+
+/** `place` is null if the hold was not reached. It has to be released in either case. */
+export async function holdDuring(
+  { faults, catalog, clients }: SiteParts,
   target: Target,
-  drive: (isHeld: () => boolean) => Promise<unknown>,
-): Promise<boolean> {
-  const { faults, catalog, clients } = parts;
-  const fault = drawFault(parts, target);
-  const stops = fault === 'stall' || fault === 'longStall' ? 'thread' : 'node';
-  const { held, end } = await faults.holdAtSite({
-    site: target.site,
-    stops,
-    matches: (node, site, skip) => allows(parts, node, fault) && target.matches(node, site, skip),
-  });
+  stops: OpenSiteHold['stops'],
+  drive: Drive,
+): Promise<{ readonly place: HeldSite | null; readonly release: End }> {
+  const { held, end } = await faults.holdAtSite({ ...target, stops });
   await drive(() => held() !== null);
   const place = held();
   if (place !== null) {
     catalog.noteTrial(place.site);
     if (stops === 'node') await clients.sleep(durationsMs.slack);
-    await siteFaults[fault](parts, place.node, end);
   } else if (target.site !== null) catalog.noteMiss(target.site);
-  await end();
+  return { place, release: end };
+}
+
+/** Resolves to whether the site was reached. */
+export async function siteTrial(parts: SiteParts, target: Target, drive: Drive): Promise<boolean> {
+  const fault = drawFault(parts, target);
+  const stops = fault === 'stall' || fault === 'longStall' ? 'thread' : 'node';
+  const matches: Target['matches'] = (node, site, skip) =>
+    allows(parts, node, fault) && target.matches(node, site, skip);
+  const { place, release } = await holdDuring(parts, { site: target.site, matches }, stops, drive);
+  if (place !== null) await siteFaults[fault](parts, place.node, release);
+  await release();
   return place !== null;
 }
 
@@ -104,23 +128,20 @@ const siteFaults: Readonly<Record<SiteFault, (parts: SiteParts, node: NodeId, re
     struck.add(node);
   },
   async partition(parts, node, release) {
-    const { run, faults, load, catalog, prng, struck } = parts;
-    const heal = await faults.inject({ kind: 'partition', edges: edgesOf(node, machinesOf(run.plan)) });
+    const { load, catalog, prng } = parts;
+    const heal = await cutOff(parts, node);
     catalog.activity = 'recovery';
     await release();
     await load.run('any', prng.pick(durationsMs.outage), { sparse });
-    struck.add(node);
     await recover(parts, node, heal, 0);
   },
 };
 
 async function crash(parts: SiteParts, node: NodeId, release: End): Promise<void> {
-  const { faults, catalog, prng, struck } = parts;
-  const isPower = faults.allows(node, 'power') && (!faults.allows(node, 'kill') || prng.next() < odds.power);
-  const restart = await faults.inject({ kind: isPower ? 'power' : 'kill', node });
+  const { catalog, prng } = parts;
+  const restart = await crashNode(parts, node);
   catalog.activity = 'recovery';
   await release();
-  struck.add(node);
   await recover(parts, node, restart, prng.pick(durationsMs.lag));
 }
 

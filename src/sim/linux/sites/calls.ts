@@ -20,10 +20,20 @@ const withoutNumbers = (name: string): string => name.replaceAll(/(?<![a-z])[a-f
 /** What `mkstemp` appends. Six small letters are more likely a word. */
 const randomSuffix = /(?<=[._-]|tmp)(?![a-z]{6})[A-Za-z\d]{6}$/;
 
-const fileSite = (call: string, path: string): Site => ({
-  kind: call.includes('sync') ? 'sync' : 'write',
-  name: `${call} ${withoutNumbers(basename(path).replace(randomSuffix, '#'))}`,
-});
+/** Every JVM publishes its counters in such a file, and none reads them back. */
+const isJvmCounters = (path: string): boolean => path.includes('/hsperfdata_');
+
+/** The write to an empty file has a name of its own. It is rare, and would pass for one of the common writes after it. */
+function fileSite(call: string, path: string, isEmpty = false): Site | null {
+  if (isJvmCounters(path)) return null;
+  const file = withoutNumbers(basename(path).replace(randomSuffix, '#'));
+  return {
+    kind: call.includes('sync') ? 'sync' : 'write',
+    name: `${isEmpty ? 'first ' : ''}${call} ${file}`,
+    file,
+    isEmpty,
+  };
+}
 
 /** Nodes are alike, so the port that was connected to says more about a message than the peer's name. */
 function messageSite({ kernel: { owner, host } }: Thread, { socket, accepted }: TcpSocket): Site | null {
@@ -35,7 +45,7 @@ function messageSite({ kernel: { owner, host } }: Thread, { socket, accepted }: 
 
 const onDescriptor: Namer = (thread, call, [fd = -1]) => {
   const file = thread.files.find(fd);
-  if (file instanceof DiskFile) return fileSite(call, file.name);
+  if (file instanceof DiskFile) return fileSite(call, file.name, call.includes('write') && file.size === 0);
   if (file instanceof UdpSocket) return { kind: 'message', name: 'send a datagram' };
   return file instanceof TcpSocket ? messageSite(thread, file) : null;
 };

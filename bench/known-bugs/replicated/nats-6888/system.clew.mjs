@@ -1,0 +1,8 @@
+import { defineSystem } from 'clew/system';
+import { system as nats } from './node_modules/clew/systems/servers/nats.ts';
+
+/** Clew's own definition of NATS, with the installed program. The common one also updates the stream, which hides this bug. */
+export const system = defineSystem({
+  ...nats,
+  run: () => ({ command: [`${import.meta.dirname}/env/bin/nats-server`, '-c', 'nats.conf'] }),
+});
