@@ -1,0 +1,69 @@
+/** Trials with failovers, on three nodes in C that need no quorum. Their definitions make up a status. */
+
+// @module-tag long
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { formatPlan, trialsOf } from '../../../src/store/plan.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
+import { canCompile, compile } from '../../sim/linux/compile.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+import { run, trialPlan } from '../races/runs.ts';
+
+const folder = temporaryFolder('failovers');
+const linux = join(import.meta.dirname, '../../sim/linux');
+const count = 12;
+
+describe.runIf(canCompile)('trials with failovers', () => {
+  let program: string;
+  beforeAll(() => {
+    program = compile(join(linux, 'programs/compacting.c'), folder, '-DFIXED');
+  });
+
+  /** Runs a campaign's third seed. `digest` is an expression that may use the node's `name`. */
+  async function runWith(file: string, faults: readonly string[], digest = '0') {
+    const system = join(folder, `${file}.clew.ts`);
+    writeFileSync(
+      system,
+      `import { idCluster } from '${pathToFileURL(join(linux, 'id-cluster.ts')).href}';
+      const base = idCluster('${program}');
+      export const system = {
+        ...base,
+        sizes: [3],
+        claims: ['replicas-agree'],
+        settlesWithinS: 1,
+        upgrade: { run: base.run },
+        status: async ({ name }) => ({ role: name === 'n2' ? 'leader' : 'follower', applied: 1, digest: ${digest} }),
+      };`,
+    );
+    const plan = await trialPlan({ system, faults }, { count }, 3);
+    expect(trialsOf(plan)?.sites?.failovers).toBe(true);
+    return run(planFrom(JSON.parse(formatPlan(plan)), 'the plan'));
+  }
+  type Outcome = Awaited<ReturnType<typeof runWith>>;
+  const faultsOf = (outcome: Outcome) => outcome.listed().course.faults;
+  const responses = ({ history }: Outcome) =>
+    history.filter(({ type }) => type === 'ok').map(({ time, value }) => [time, value]);
+
+  it('pass on a correct program, end all their faults, and replay from their listed plan', async () => {
+    const outcome = await runWith('correct', ['kill', 'pause', 'partition']);
+    expect(outcome).toMatchObject({ failures: [], unknown: null });
+    expect(faultsOf(outcome)).toContainEqual(expect.objectContaining({ kind: 'hold', node: 'n2', stops: 'thread' }));
+    expect(faultsOf(outcome).filter(({ untilMs }) => untilMs === null)).toEqual([]);
+    expect(responses(await run(outcome.listed()))).toEqual(responses(outcome));
+  });
+
+  it('inject only the faults that are allowed, and upgrade nodes that crash', async () => {
+    const faults = faultsOf(await runWith('upgrading', ['kill', 'upgrade']));
+    expect(new Set(faults.map(({ kind }) => kind)).difference(new Set(['hold']))).toEqual(new Set(['kill', 'upgrade']));
+    expect(faults).not.toContainEqual(expect.objectContaining({ stops: 'thread' }));
+  });
+
+  it('end with the first trial after which the replicas differ', async () => {
+    const outcome = await runWith('diverged', ['kill'], 'name');
+    expect(outcome.failures).toMatchObject([{ check: 'replicas-agree' }]);
+    expect(faultsOf(outcome).filter(({ kind }) => kind === 'kill').length).toBeLessThanOrEqual(4);
+  });
+});
