@@ -3,6 +3,7 @@
 import { describeRows } from '../../src/history/conditions.ts';
 import { statementsOf, type Statement } from '../../src/history/statements.ts';
 import { isFields, jsonText } from '../../src/core/json.ts';
+import { isTestCommand } from '../../src/core/tests-workload.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
 import { duration, inRanges, number } from '../../src/history/format.ts';
 import { callText, formatResponse } from '../../src/workloads/service/call-text.ts';
@@ -100,6 +101,7 @@ const numbersOf: Readonly<Record<string, readonly [asked: string, got: string]>>
 export function operation(invocation: Operation, completion: Operation | null, keyed = false): string {
   const { f, key, value: asked } = invocation;
   if (isOwnCall(asked)) return ownCall(invocation, completion, keyed);
+  if (isTestCommand(invocation)) return `run ${value(key)}`;
   const textOf = (json: Json, place: 0 | 1 = 0): string => {
     const what = typeof json === 'number' ? (numbersOf[f]?.[place] ?? '') : '';
     return `${what === '' ? '' : `${what} `}${toText(json, invocation)}`;

@@ -1,6 +1,7 @@
 /** Renders the operations of a violation as a timeline and as a table. */
 
 import type { Finding } from '../../checkers/finding.ts';
+import { isTestCommand } from '../../src/core/tests-workload.ts';
 import { MISMATCH, type History, type Operation } from '../../src/history/operation.ts';
 import { operationAbout } from '../format/truncate.ts';
 import type { Rules } from '../../src/store/run.ts';
@@ -143,11 +144,16 @@ export function picture(
       ${shown.some((call) => answeringNode(call) !== null) && '‘at’ names the node that answered.'}
       ${isBlamed ? html`The <span class="key failed">red</span> operation ${failedNote}.` : 'No single result is wrong: the condition covers all calls, and these are the last ones.'}
       ${ofType('info').length > 0 && html`<span class="key info">Dashed</span>: no response yet, so it may have taken effect at any time since its invocation, or never.`}
-      ${refused.length > 0 && html`<span class="key fail">Grey ⊘</span>: ${refused.every(isComparison) ? 'its comparison failed' : 'it was rejected'}, so it must not have changed anything.`}
+      ${refused.length > 0 && html`<span class="key fail">Grey ⊘</span>: ${meaningOfFailures(refused)}.`}
       ${behind.gone.length > 0 && html`<span class="key fail">Grey †</span>: the client gave up and did nothing more.`}
       ${links.length === 0 ? 'The order is exact; distances are not to scale.' : linksKey(links)}
     </figcaption>
   </figure>`;
+}
+
+function meaningOfFailures(calls: readonly Call[]): string {
+  if (calls.some(({ invocation }) => isTestCommand(invocation))) return 'the command failed, and may have changed data';
+  return `${calls.every(isComparison) ? 'its comparison failed' : 'it was rejected'}, so it must not have changed anything`;
 }
 
 const isComparison = ({ invocation, completion }: Call): boolean =>
@@ -170,7 +176,7 @@ export function titleOf(
 ): Html {
   const { invocation, completion } = call;
   const { time, index } = completion ?? invocation;
-  return html`${key !== null && html`Key <code>${key}</code>: `}<code
+  return html`${key !== null && !isTestCommand(invocation) && html`Key <code>${key}</code>: `}<code
       >${operationAbout(call, about, titleMax, false)}</code
     >
     by process ${String(invocation.process)} ${hasTimes ? `at ${moment(time)}` : `in line ${number(lineOf(index))}`}`;

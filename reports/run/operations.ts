@@ -1,6 +1,7 @@
 /** Statistics of client operations: counts by f and type, latencies, throughput. */
 
 import { equal } from '../../src/core/json.ts';
+import { isTestCommand } from '../../src/core/tests-workload.ts';
 import { MISMATCH, type History } from '../../src/history/operation.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import type { Pair } from '../../src/history/pairs.ts';
@@ -54,6 +55,7 @@ export function answeringNode({ invocation, completion }: Call): string | null {
 
 /** Completes the sentence `The red operation …` for a finding of this kind. */
 export function describeWrong({ invocation, completion }: Call, kind: string): string {
+  if (isTestCommand(invocation)) return 'should have passed';
   if (completion === null || completion.type === 'info') return 'should have received a response';
   if (completion.type === 'fail') return 'should not have been rejected';
   return isLostUpdate({ invocation, completion }, kind) ? 'was acknowledged and then lost' : 'returned a wrong result';

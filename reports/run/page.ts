@@ -1,5 +1,6 @@
 /** Renders one run, or one imported history, as a self-contained HTML report (see html/document.ts). */
 
+import { isTestCommand } from '../../src/core/tests-workload.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { dataKinds } from '../../src/workloads/index.ts';
 import type { RunData, NodeLog } from '../../src/store/read.ts';
@@ -494,10 +495,13 @@ const filesBeside = (text: string, files: readonly (readonly [file: string, labe
 
 function operations({ subject, summary }: View): Section | null {
   if (summary.calls.length === 0) return null;
-  const note = html`<p class="note">
-    ok: it happened. Failed: it did not happen. Unknown (‘info’ in the history): there was no definite response, so it
-    may have happened, or may happen later.
-  </p>`;
+  const legend = summary.calls.some(({ invocation }) => isTestCommand(invocation))
+    ? html`ok: the command exited with 0. Failed: it did not, but may have changed data. Unknown: it was killed. ‘test’
+      and ‘drive’ run until the faults end, ‘check’ after healing, and ‘reach’ asks whether any test has reached another
+      service.`
+    : html`ok: it happened. Failed: it did not happen. Unknown (‘info’ in the history): there was no definite response,
+      so it may have happened, or may happen later.`;
+  const note = html`<p class="note">${legend}</p>`;
   const table = latencyTable(rows(summary.calls), subject.hasTimes);
   return {
     id: 'operations',

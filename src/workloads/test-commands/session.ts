@@ -4,6 +4,7 @@ import type { TestCommand } from '../../../systems/test-suite.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import type { TestExit, TestRunner } from '../../cluster/cluster.ts';
 import { UsageError } from '../../core/errors.ts';
+import { fieldsOf } from '../../core/json.ts';
 import type { Invocation } from '../generator/generator.ts';
 import type { Completion } from '../workload.ts';
 
@@ -53,7 +54,7 @@ export class TestSession {
     if (f === 'reach') return { type: 'ok', value: await this.#runner.haveReachedSystem() };
     const command = this.#runner.commands.find(({ name }) => name === key);
     if (command === undefined) return { type: 'info', value, error: 'this run has no such test command' };
-    const seed = Number(value);
+    const seed = Number(fieldsOf(value)['CLEW_SEED'] ?? 0);
     const exit = await this.#inTurn(command, () =>
       f === 'check' ? this.#untilPassed(command, seed) : this.#runner.run(command, seed),
     );

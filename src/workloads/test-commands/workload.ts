@@ -45,7 +45,7 @@ export const testCommands: Workload = {
     const start = ({ name, kind }: TestCommand, seed: number) => ({
       f: kind === 'ordinary' ? 'test' : 'drive',
       key: name,
-      value: seedFor(seed, 'command'),
+      value: { CLEW_SEED: seedFor(seed, 'command') },
     });
     const repeated = ofKind(tests, 'ordinary', 'parallel_driver', 'serial_driver', 'anytime');
     const threads = ofKind(tests, 'parallel_driver', 'anytime').length > 0 ? parallelMax : 1;
@@ -60,7 +60,7 @@ export const testCommands: Workload = {
   finalGenerator: ({ tests = [], seed }) =>
     phases(
       ...ofKind(tests, 'ordinary', 'eventually', 'finally').map(({ name }) =>
-        lift([{ f: 'check', key: name, value: seedFor(seed, name) }]),
+        lift([{ f: 'check', key: name, value: { CLEW_SEED: seedFor(seed, name) } }]),
       ),
       lift([{ f: 'reach' }]),
     ),
