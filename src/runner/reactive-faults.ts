@@ -15,14 +15,13 @@ import type { ServerSystem } from '../../systems/server.ts';
 
 /**
  * Whether the system gets reactive faults by default. The nodes of a service that keeps its state in other servers have no
- * failover to wait for, and a share of successful operations can be promised only for faults with pauses between them. Test
- * commands don't show which node serves.
+ * failover to wait for, and a share of successful operations can be promised only for faults with pauses between them.
  */
 export function isReplicated(
-  system: SystemFace & Partial<Pick<ServerSystem, 'needs' | 'status' | 'availability' | 'compose'>>,
+  system: SystemFace & Partial<Pick<ServerSystem, 'needs' | 'status' | 'availability'>>,
   nodes: number,
 ): boolean {
-  const isStateless = (system.needs ?? system.compose?.tests) !== undefined && system.status === undefined;
+  const isStateless = system.needs !== undefined && system.status === undefined;
   return nodes > 1 && !isStateless && system.availability === undefined;
 }
 

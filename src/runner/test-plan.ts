@@ -12,6 +12,7 @@ import { simulatedWorld } from '../sim/programs/capabilities.ts';
 import { simulatorDefaults, type SimulatorKnobs } from '../sim/engine/knobs.ts';
 import { knobsOf, traitsOf } from '../sim/engine/draw-knobs.ts';
 import { random } from '../core/random.ts';
+import { testsWorkload } from '../core/tests-workload.ts';
 import { machinesOf, withReactiveFaults, type RunPlan } from '../store/plan.ts';
 import { recoveryMs } from './course.ts';
 import { judgedBy, systemUnder, type Subject } from './extensions.ts';
@@ -100,7 +101,11 @@ export function planTest(
   seed: number,
 ): PlannedRun {
   const { plan: common, world, hints } = asked;
-  const mayReact = asked.faultIntervalS === null && isReplicated(asked.system, common.nodes.length);
+  // Test commands don't show which node serves.
+  const mayReact =
+    asked.faultIntervalS === null &&
+    common.workload !== testsWorkload &&
+    isReplicated(asked.system, common.nodes.length);
   const intervalS = asked.faultIntervalS ?? (mayReact ? reactiveIntervalS : defaults.faultIntervalS);
   const isDrawn = kind === 'sim' && world === 'drawn';
   const settings = isDrawn
