@@ -26,7 +26,7 @@ import { picturesBy } from './render-pictures.ts';
 import type { Subject } from './extensions.ts';
 import { classOf, type RunFailure } from './failures.ts';
 import { moduleRecords } from './modules.ts';
-import { withInstallation } from './native-programs.ts';
+import { withContainers, withInstallation } from './native-programs.ts';
 import type { RunHooks, RunObserver } from './run-events.ts';
 import { clusterOf, disksFor } from './select-cluster.ts';
 import { recordOf, type AboutPlan } from './test-record.ts';
@@ -144,7 +144,9 @@ export async function keepRun(
     ...(pictures.length === 0 ? {} : { pictures }),
     ...(agreement.measured.length === 0 ? {} : { agreement: agreement.measured }),
   };
-  const known = withInstallation(asItCameOut(plan, outcome, signal?.aborted === true), cluster.native?.(), complain);
+  const finished = asItCameOut(plan, outcome, signal?.aborted === true);
+  const installed = withInstallation(finished, cluster.native?.(), complain);
+  const known = withContainers(installed, cluster.containerDigests?.(), complain);
   if (known !== plan) await lost.attempt(() => writePlan(directory, known));
   await lost.attempt(() => writeJson(runFile(directory, 'results'), results));
   await lost.attempt(() => writeFailingHistory(directory, results));

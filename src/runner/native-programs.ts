@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import type { Verdict } from '../../checkers/verdict.ts';
 import type { Json } from '../../systems/protocol.ts';
 import type { Definition } from '../../systems/definition.ts';
-import type { Installation, NativeUsage } from '../cluster/cluster.ts';
+import type { ContainerDigests, Installation, NativeUsage } from '../cluster/cluster.ts';
 import { UsageError } from '../core/errors.ts';
 import type { RunPlan } from '../store/plan.ts';
 import { isModulePath } from './modules.ts';
@@ -45,11 +45,7 @@ export function installationChange(recorded: Installation, now: Installation): s
   ];
   const [before, after] = [recorded.features.split(' '), now.features.split(' ')];
   const features = [...before, ...after].filter((name) => before.includes(name) !== after.includes(name));
-  const parts = Object.keys({ ...recorded.containers, ...now.containers }).filter(
-    (part) => recorded.containers?.[part] !== now.containers?.[part],
-  );
   const differences = [
-    ...(parts.length === 0 ? [] : [`other containers (${listed(parts)})`]),
     ...(changed.length === 0 ? [] : [`other files (${listed(changed)})`]),
     ...(recorded.processor === now.processor ? [] : [`another processor (${recorded.processor})`]),
     ...(features.length === 0 ? [] : [`other processor features (${listed(features)})`]),
@@ -70,6 +66,20 @@ export function withInstallation(
   const change = plan.installation === undefined ? null : installationChange(plan.installation, installation);
   for (const text of [unsupportedIn(usage), change]) if (text !== null) warn(text);
   return { ...plan, installation };
+}
+
+/** The same for the digests of its containers, simulated or on Docker. */
+export function withContainers(
+  plan: RunPlan,
+  containers: ContainerDigests | undefined,
+  warn: (text: string) => void,
+): RunPlan {
+  if (containers === undefined) return plan;
+  const recorded = plan.containers ?? containers;
+  const changed = Object.keys({ ...recorded, ...containers }).filter((part) => recorded[part] !== containers[part]);
+  if (changed.length > 0)
+    warn(`this replay may differ: the run was recorded with other containers (${listed(changed)})`);
+  return { ...plan, containers };
 }
 
 /** Numbers, switches and the usual levels of durability: no command or path can be made of these. */

@@ -130,9 +130,8 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   simulator: object({}),
   failFast: optional(oneOf([true, false])),
   consistency: optional(object({ atLeast: nullable(text) })),
-  installation: optional(
-    object({ processor: text, features: text, files: object({}), containers: optional(object({})) }),
-  ),
+  installation: optional(object({ processor: text, features: text, files: object({}) })),
+  containers: optional(object({})),
   found: optional(object({ failure: text, reason: text })),
   without: optional(list('["invariants"]', (omitted) => omitted === 'invariants')),
 };

@@ -45,5 +45,9 @@ it('the templates of an image run on Docker, and their exits and assertions are 
   expect(read('results.json')).toContain('tests/main/finally_fail exited with code 3: a row is lost');
   expect(read('results.json')).toContain('the assertion is false on tests');
   expect(read('history.jsonl')).toMatch(/"reach".*"value":true/);
+  const id = execFileSync('docker', ['inspect', '--format={{.Id}}', image], { encoding: 'utf8' }).trim();
+  expect(JSON.parse(read('schedule.json'))).toMatchObject({ containers: { [`image ${image}`]: id } });
+  expect(read('report.html')).toContain('should have passed');
+  expect(read('report.html')).not.toMatch(/been rejected|did not happen/);
   expect(read('services/tests.log')).toContain('a row is lost');
 });

@@ -8,7 +8,7 @@ import type { Program } from '../../../systems/server.ts';
 import { RunError } from '../../core/errors.ts';
 import type { Address } from '../protocol-host/config.ts';
 import type { Clock } from '../clock.ts';
-import type { ClusterKind, NodeEvent, Origin } from '../cluster.ts';
+import type { ClusterKind, NodeEvent, Origin, ContainerDigests } from '../cluster.ts';
 import type { Bridge } from '../evidence/capture.ts';
 import type { Capabilities, FaultControl, NetworkFaults, Observation, Skew } from '../faults.ts';
 import type { ClientsConfig, ControlSide, Driver } from '../servers/calls.ts';
@@ -177,6 +177,7 @@ export interface ProjectContainers {
 
 export interface ServerMachines extends Machines {
   readonly containers?: ProjectContainers | undefined;
+  readonly digests?: ContainerDigests;
   /** How the machines differ from what the user has described, as sentences. */
   readonly notices?: readonly string[];
   /** The failures of services that run beside the machines. */

@@ -15,7 +15,16 @@ export interface Software<Own extends Machines = Machines> {
   /** Members that this software adds to the `Cluster`. */
   readonly own?: Pick<
     Cluster,
-    'runsServers' | 'clients' | 'inputs' | 'settle' | 'replicaDigest' | 'restart' | 'reset' | 'dataChanges' | 'tests'
+    | 'runsServers'
+    | 'clients'
+    | 'inputs'
+    | 'settle'
+    | 'replicaDigest'
+    | 'restart'
+    | 'reset'
+    | 'dataChanges'
+    | 'tests'
+    | 'containerDigests'
   >;
   /** Preparation that runs while the machines are being created. */
   load(): Promise<void>;

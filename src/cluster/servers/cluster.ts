@@ -187,6 +187,7 @@ function servers(
       runsServers: true,
       ...(tests && { tests }),
       clients: clients.about,
+      containerDigests: () => site?.machines.digests,
       restart: (node, delayMs) => supervisor.crashed(node, delayMs),
       ...resets,
       replicaDigest: clients.replicaDigest,

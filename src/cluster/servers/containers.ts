@@ -113,8 +113,8 @@ async function openMachines(options: ServerOptions, listener: Listener): Promise
       return dockerMachine({ name, machines, listener: { line: () => undefined, exit: () => undefined }, identity });
     });
     await startCompanions(companions, await program);
-    const containers =
-      project === null ? await imageContainers(options.deployment.system, machines) : { make: await project.create() };
+    const { digests, ...containers } = await (project?.create() ??
+      imageContainers(options.deployment.system, machines));
     const all = companions.map((companion) => {
       const definition = definitionAt(options.deployment.system, companion.name);
       return serverMachine({ machines, companion, listener, definition, project, ...containers });
@@ -124,6 +124,7 @@ async function openMachines(options: ServerOptions, listener: Listener): Promise
       network: machines.network,
       bridge: machines.bridge,
       access: machines.access,
+      digests,
       notices: project?.notices() ?? [],
       failedServices: async () => project?.failures() ?? [],
       containers: await project?.containers(),

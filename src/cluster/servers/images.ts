@@ -7,6 +7,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { definitionAt, definitionsOf } from '../../../systems/roles.ts';
 import type { Program, ServerSystem } from '../../../systems/server.ts';
 import { UsageError } from '../../core/errors.ts';
+import type { ContainerDigests } from '../cluster.ts';
 import { archiveOf, variables } from '../docker/container.ts';
 import { engineDoes } from '../docker/engine.ts';
 import { pull } from '../docker/image.ts';
@@ -41,6 +42,7 @@ interface Contents {
 }
 
 export interface ImageContainers {
+  readonly digests: ContainerDigests;
   /** Creates a container for each program, on the data that the node's earlier containers have left. */
   readonly make: ContainerFactory;
   /** Removes the node's containers, which must not be running, and with `withData` their data too. */
@@ -60,6 +62,16 @@ async function prepareImages(definition: ServerSystem, { engine }: Machines): Pr
   const paths = new Set([volumeOf(definition) ?? [], declared].flat());
   if (paths.size === 0) throw new UsageError(`an upgrade would lose the data of ${name}: name its folder in "volume"`);
   return [...paths];
+}
+
+async function imageDigests(system: ServerSystem, { engine }: Machines): Promise<ContainerDigests> {
+  const digests: Record<string, string> = {};
+  for (const name of new Set(definitionsOf(system).flatMap(({ image, upgrade }) => [image, upgrade?.image]))) {
+    if (name === undefined) continue;
+    const { Id } = await engineDoes(`inspecting ${name}`, engine.docker.getImage(name).inspect());
+    digests[`image ${name}`] = Id;
+  }
+  return digests;
 }
 
 export async function imageContainers(system: ServerSystem, machines: Machines): Promise<ImageContainers> {
@@ -138,5 +150,9 @@ export async function imageContainers(system: ServerSystem, machines: Machines):
     if (folder !== undefined)
       for (const entry of await readdir(folder)) await rm(join(folder, entry), { recursive: true });
   };
-  return { make: (...asked) => making(make(...asked)), remove: (...asked) => making(remove(...asked)) };
+  return {
+    digests: await imageDigests(system, machines),
+    make: (...args) => making(make(...args)),
+    remove: (...args) => making(remove(...args)),
+  };
 }

@@ -31,7 +31,6 @@ export class Usage implements NativeUsage {
   /** The installed files that programs have read or mapped. */
   readonly files = new Set<string>();
   readonly unsupported = new Set<string>();
-  containers: Installation['containers'];
 
   installation(): Installation {
     const features = processorField('flags')
@@ -44,7 +43,6 @@ export class Usage implements NativeUsage {
       processor: processorField('model name'),
       features: features.toSorted().join(' '),
       files: Object.fromEntries(files),
-      ...(this.containers && { containers: this.containers }),
     };
   }
   whyInexact(): string {

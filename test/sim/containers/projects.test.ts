@@ -101,7 +101,8 @@ describe.runIf(hasTools)('a simulated compose project', () => {
     // With another variable, the project is read again, now with the store in it.
     const { text } = await run('replay store/latest', { AGAIN: '1' });
     expect(text).toContain('the same run, event by event');
-    expect(text).not.toContain('may not be exact');
+    expect(text).not.toContain('this replay may');
+    expect(read('store/latest/schedule.json')).toContain('"image busybox": "sha256:');
   });
 
   it('runs templates after the signal, and judges their assertions and whether they did anything', async () => {

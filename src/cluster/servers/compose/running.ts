@@ -16,7 +16,7 @@ import { containerNameOf, type NetworkIdentity } from '../../docker/machine.ts';
 import type { Machines } from '../../docker/machines.ts';
 import { createNetwork } from '../../docker/network.ts';
 import { ServiceFailed, type ProjectContainers, type ServiceFailure } from '../../machines/platform.ts';
-import type { ContainerFactory } from '../images.ts';
+import type { ContainerFactory, ImageContainers } from '../images.ts';
 import { assertionsMount, copies, realPathOf } from '../mounts.ts';
 import { adapted } from './adapt.ts';
 import { describeChanges } from './changes.ts';
@@ -24,6 +24,7 @@ import { identityOf, isIsolated, mapValues, restartsAfter, type Mount, type Proj
 import { loadProject } from './read.ts';
 import { checkServices, splitReplicas } from './replicas.ts';
 import { containersOf, exitFailures, keepLogs, startFailures, type ServiceContainer } from './services.ts';
+import { imageNameOf } from './source.ts';
 import { storagePlan, withNamedVolumes } from './storage.ts';
 import { dockerContainers } from './exec.ts';
 
@@ -83,14 +84,14 @@ export class RunningProject {
   }
 
   /** Creates all containers. Call it once the companions are running. */
-  async create(): Promise<ContainerFactory> {
+  async create(): Promise<Omit<ImageContainers, 'remove'>> {
     await this.#machines.making(this.#connectUplinks());
-    for (const { make } of this.#copies.values()) await make();
+    for (const folder of this.#copies.values()) await folder.make();
     const containers = await this.#moveAnonymousVolumes(await this.#createContainers());
     let awaited = this.#options.nodes.length;
     const attached = Promise.withResolvers<undefined>();
     const started = attached.promise.then(() => this.#start());
-    return (node) => {
+    const make: ContainerFactory = (node) => {
       const container = containers.find(({ service }) => service === node);
       if (container === undefined)
         throw new RunError(`compose created no container for ${node}: is its profile in COMPOSE_PROFILES?`);
@@ -101,6 +102,10 @@ export class RunningProject {
       };
       return Promise.resolve([{ id: container.handle.id, name: node, begin }]);
     };
+    const digests = containers.map(
+      ({ service, info }) => [`image ${imageNameOf(this.#source.project, service)}`, info.Image] as const,
+    );
+    return { make, digests: Object.fromEntries(digests) };
   }
 
   /** Undefined for a project without tests. Call it after `create`. */

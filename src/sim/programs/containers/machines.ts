@@ -6,14 +6,13 @@ import type { Listener, ServerMachine, ServerMachines } from '../../../cluster/m
 import { keptLines } from '../../../cluster/printed.ts';
 import { restartsAfter } from '../../../cluster/servers/compose/project.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { recordUsage } from '../../linux/usage.ts';
 import { compiled } from '../launch.ts';
 import { assertionsAt } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
 import { Engine } from './engine.ts';
 import type { ProjectSpec } from './spec.ts';
 
-type ContainerMachines = Pick<ServerMachines, 'all' | 'containers' | 'failedServices'> & {
+type ContainerMachines = Pick<ServerMachines, 'all' | 'containers' | 'digests' | 'failedServices'> & {
   readonly remove: () => void;
 };
 
@@ -31,7 +30,6 @@ export async function containerMachines(
   const names = project.containers.map(({ name }) => name);
   const bystanders = names.filter((name) => !plain.some((machine) => machine.name === name));
   const logOf = (name: string) => (text: string) => listener.line(name, text);
-  recordUsage(world).containers = project.digests;
   let engine = new Engine(options);
   let bystandersStarted: Promise<unknown> | null = null;
   let commands = 0;
@@ -71,6 +69,7 @@ export async function containerMachines(
   };
   return {
     all: plain.map(asContainer),
+    digests: project.digests,
     failedServices: async () => bystanders.flatMap((name) => engine.failureOf(name) ?? []),
     containers: {
       bystanders: bystanders.map((name) => ({ name, assertions: assertionsAt(hostOf(name)) })),
