@@ -97,8 +97,9 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
   thread.memory.freeSlot(thread.slot);
   Object.assign(thread, { memory, slot, tid: process.pid, name: basename(path).slice(0, 15) });
   thread.signalStack = { address: 0, size: 0 };
+  const changesIds = (['uids', 'gids'] as const).some((ids) => credentials[ids][1] !== process.credentials[ids][1]);
   process.credentials = credentials;
-  capabilitiesAfterExec(process);
+  capabilitiesAfterExec(process, changesIds);
   process.program = { path: program.executable.path, argv, env };
   process.actions = process.actions.map((action) => (action?.handler === SIG_IGN ? action : undefined));
   for (const fd of files.numbers()) if (files.descriptor(fd).closesOnExec) files.close(fd);

@@ -57,7 +57,7 @@ export interface SignalInfo {
 }
 
 /** Each set has a bit for each capability. */
-export type Capabilities = Readonly<Record<'effective' | 'permitted' | 'inheritable', bigint>>;
+export type Capabilities = Readonly<Record<'effective' | 'permitted' | 'inheritable' | 'bounding' | 'ambient', bigint>>;
 
 /** What a process gets from its parent. */
 export interface Inherited {

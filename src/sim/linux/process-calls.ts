@@ -1,7 +1,7 @@
 /** The system calls that create processes and threads, and those for their ids and attributes. */
 
 import { cString, E, fail, has, ints, longs, O, padded, SIG } from './abi.ts';
-import { CAP } from './capabilities.ts';
+import { ambientCall, dropFromBoundingSet, isInBoundingSet } from './capabilities.ts';
 import { rusageOf } from './exit.ts';
 import { Thread, type Blocking, type LinuxProcess, type Syscalls } from './kernel.ts';
 import { PidFile } from './pidfd.ts';
@@ -14,8 +14,8 @@ const CLONE = {
 } as const;
 // prettier-ignore
 const PR = {
-  SET_PDEATHSIG: 1, GET_PDEATHSIG: 2, SET_NAME: 15, GET_NAME: 16, SET_SECCOMP: 22, CAPBSET_READ: 23, GET_SECUREBITS: 27,
-  SET_CHILD_SUBREAPER: 36, GET_CHILD_SUBREAPER: 37,
+  SET_PDEATHSIG: 1, GET_PDEATHSIG: 2, SET_NAME: 15, GET_NAME: 16, SET_SECCOMP: 22, CAPBSET_READ: 23, CAPBSET_DROP: 24,
+  GET_SECUREBITS: 27, SET_CHILD_SUBREAPER: 36, GET_CHILD_SUBREAPER: 37, CAP_AMBIENT: 47,
 } as const;
 const SECBIT_KEEP_CAPS = 0x10;
 /** Settings of `prctl` without an effect here. */
@@ -78,7 +78,7 @@ export function remember(process: LinuxProcess, name: string, value: number): 0 
   return 0;
 }
 
-function prctl(thread: Thread, operation: number, argument: number): number {
+function prctl(thread: Thread, operation: number, argument: number, second: number): number {
   const { kernel, memory, process } = thread;
   const setting = prctlSettings.find(({ get, set }) => operation === get || operation === set);
   if (operation === setting?.get) return process.settings[setting.name] ?? setting.initial;
@@ -101,7 +101,11 @@ function prctl(thread: Thread, operation: number, argument: number): number {
     case PR.GET_CHILD_SUBREAPER:
       return memory.write(argument, ints(Number(process.isSubreaper)));
     case PR.CAPBSET_READ:
-      return argument < 0 || argument > CAP.LAST_CAP ? E.EINVAL : 1;
+      return Number(isInBoundingSet(process, argument));
+    case PR.CAPBSET_DROP:
+      return dropFromBoundingSet(thread, argument);
+    case PR.CAP_AMBIENT:
+      return ambientCall(process, argument, second);
     case PR.GET_SECUREBITS:
       return process.settings['keepcaps'] === 1 ? SECBIT_KEEP_CAPS : 0;
     case PR.SET_SECCOMP:

@@ -15,6 +15,7 @@ import { AddressSpace } from './address-space.ts';
 import { execute } from './exec.ts';
 import { exitProcess, removeThread } from './exit.ts';
 import { Device, InputPipe, LogPipe } from './fs/devices.ts';
+import { initialCapabilities } from './capabilities.ts';
 import { prepareDisk, showInstallation, showReal } from './fs/installed.ts';
 import { callerOf } from './fs/lookup.ts';
 import { Thread, type Kernel } from './kernel.ts';
@@ -100,7 +101,7 @@ function spawn({ scheduler: { kernel }, programs }: Machine, command: LinuxComma
     files,
     directory: kernel.root,
     umask: 0o22,
-    capabilities: { effective: 0n, permitted: 0n, inheritable: 0n },
+    capabilities: initialCapabilities,
     actions: [],
     limits: new Map(),
     pgid: pid,

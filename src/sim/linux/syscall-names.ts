@@ -17,7 +17,7 @@ getresuid:lll setresgid:iii getresgid:lll getpgid:i setfsuid setfsgid getsid:i c
 rt_sigtimedwait:lll rt_sigqueueinfo:iil rt_sigsuspend:l sigaltstack:ll utime:ll mknod:li uselib personality:i ustat
 statfs:ll fstatfs:il sysfs getpriority:ii setpriority:iii sched_setparam:il sched_getparam:il sched_setscheduler:iil
 sched_getscheduler:i sched_get_priority_max:i sched_get_priority_min:i sched_rr_get_interval:il mlock:ll munlock:ll
-mlockall:i munlockall vhangup modify_ldt pivot_root _sysctl prctl:il arch_prctl:il adjtimex setrlimit:il chroot:l sync
+mlockall:i munlockall vhangup modify_ldt pivot_root _sysctl prctl:ill arch_prctl:il adjtimex setrlimit:il chroot:l sync
 acct settimeofday mount umount2 swapon swapoff reboot sethostname setdomainname iopl ioperm create_module init_module
 delete_module get_kernel_syms query_module quotactl nfsservctl getpmsg putpmsg afs_syscall tuxcall security gettid
 readahead:i setxattr:lllli lsetxattr:lllli fsetxattr:illli getxattr:llll lgetxattr:llll fgetxattr:illl listxattr:lll

@@ -55,6 +55,10 @@ describe.runIf(canSimulate)('a simulated Linux program', () => {
     ['echo a | (sleep 1; cat /dev/stdin)', 'a'],
     [`setpriv --reuid 65534 bash -c 'cat <(echo a)'`, 'a'],
     ['setpriv --reuid 65534 --regid 8 --clear-groups id -G', '8'],
+    [
+      'setpriv --reuid 9 --nnp --inh-caps=-all,+kill --ambient-caps=-all,+kill --bounding-set=-all,+kill setpriv -d | grep -c ": kill$"',
+      '3',
+    ],
     ['chroot --userspec=65534 / id -u', '65534'],
     ['mkdir d; chgrp 8 d; chmod g+s d; mkdir d/e; touch d/e/f; stat -c %g d/e/f', '8'],
   ])('runs `%s`, as the entry points of images do', async (script, output) => {

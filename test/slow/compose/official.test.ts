@@ -12,7 +12,7 @@ const folder = temporaryFolder('official');
 /** The commands ask the host `server`. */
 const clients = {
   'postgres:17': 'psql -h server -U postgres -c "create table if not exists t (i int); insert into t values (1)"',
-  'redis:7': 'redis-cli -e -h server incr count',
+  'redis:8': 'redis-cli -e -h server incr count',
   'nginx:stable': 'curl -fsS -m 5 http://server/',
 };
 const cases = Object.entries(clients).flatMap(([image, test]) => [

@@ -104,3 +104,15 @@ CASE(kept_capabilities) {
   prctl(PR_SET_KEEPCAPS, 1), SHOW(setuid(9)), SHOW(setgid(9)), RAW(capset, header, setgid_only);
   SHOW(setgid(9)), SHOW(setuid(0)), SHOW(chroot("/")), RAW(capset, header, more);
 }
+
+#define AMBIENT(operation, capability) SHOW(prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_##operation, capability, 0L, 0L))
+CASE(bounding_and_ambient_capabilities) {
+  NEEDS(prctl(PR_CAPBSET_DROP, CAP_SETUID) == 0);
+  unsigned header[2] = {0x20080522}, inherit_setgid[6] = {3 << 6, 3 << 6, 1 << 6}, inherit_both[6] = {3 << 6, 3 << 6, 3 << 6};
+  SHOW(prctl(PR_CAPBSET_READ, CAP_SETUID)), SHOW(prctl(PR_CAPBSET_READ, CAP_SETGID)), SHOW(prctl(PR_CAPBSET_DROP, 99));
+  RAW(capset, header, inherit_setgid), RAW(capset, header, inherit_both), SHOW(prctl(PR_CAPBSET_DROP, CAP_SETGID));
+  AMBIENT(RAISE, CAP_SETUID), AMBIENT(RAISE, CAP_SETGID), AMBIENT(IS_SET, CAP_SETGID), AMBIENT(IS_SET, 99);
+  IN_CHILD(setuid(9), AMBIENT(IS_SET, CAP_SETGID));
+  IN_CHILD(AMBIENT(CLEAR_ALL, 0), AMBIENT(IS_SET, CAP_SETGID));
+  AMBIENT(LOWER, CAP_SETGID), AMBIENT(IS_SET, CAP_SETGID);
+}
