@@ -36,8 +36,8 @@ function alwaysKilled(): readonly Killed[] {
     );
 }
 
-/** Protocols change, and with them what happens at a seed: so many are tried from the one that is known. */
-const seedsMax = 40;
+/** The run of a seed changes between releases. So this many are tried from the known one, and then a campaign. */
+const seedsMax = 5;
 
 async function testOf({ system, mutant }: Killed, seed: number): Promise<string | null> {
   const options = { system, mutant, seed, cluster: 'sim', runs: seedsMax, failFast: true, timeLimitS: 30 } as const;
@@ -66,7 +66,8 @@ describe('the report of a planted bug', () => {
 
   it.each(all)('in $system ($mutant) has the reason, what is wrong in red, and what led to it', async (killed) => {
     const seed = testSeeds[killed.system]?.[killed.mutant];
-    const directory = seed === undefined ? await campaignOf(killed) : await testOf(killed, seed);
+    const ofTest = seed === undefined ? null : await testOf(killed, seed);
+    const directory = ofTest ?? (await campaignOf(killed));
     expect(directory).not.toBeNull();
     expectToTell(readFileSync(join(directory ?? '', 'report.html'), 'utf8'));
     rmSync(directory ?? '', { recursive: true, force: true });
