@@ -28,8 +28,12 @@ function load(): Addon {
   return module.exports;
 }
 
-/** Null if it can't be loaded. */
+/** V8's profiler reads the clock in a signal handler, where a trap would end the process. */
+const mayProfile = (): boolean =>
+  /--(?:cpu[-_]prof|prof|inspect)\b/.test([...realProcess.execArgv, realProcess.env['NODE_OPTIONS']].join(' '));
+
+/** Null if it can't be used. */
 export function addon(): Addon | null {
-  if (loaded === undefined) loaded = attempt<Addon | null>(load, null);
+  if (loaded === undefined) loaded = mayProfile() ? null : attempt<Addon | null>(load, null);
   return loaded;
 }

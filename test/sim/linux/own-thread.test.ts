@@ -3,8 +3,11 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../temporary-folder.ts';
 import { canSimulate } from './compile.ts';
 import { simulated } from './simulated.ts';
+
+const profiles = temporaryFolder('profiles');
 
 function inNode(module: string, script: string, ...flags: readonly string[]) {
   const code = `import * as tested from ${JSON.stringify(new URL(module, import.meta.url))}; ${script}`;
@@ -40,6 +43,12 @@ describe.runIf(canSimulate)("Clew's thread", () => {
       console.log(...actions.map((action) => (tested.addon().setTraps(), action())));`;
     const expected = { status: 0, stdout: 'true child RuntimeError true\nworker\n' };
     expect(inNode('../../../src/sim/linux/addon.ts', script)).toMatchObject(expected);
+  });
+
+  it("has no traps under V8's profiler, which they would crash", () => {
+    const flags = ['--cpu-prof', `--cpu-prof-dir=${profiles}`];
+    const script = 'console.log(String(tested.addon()))';
+    expect(inNode('../../../src/sim/linux/addon.ts', script, ...flags).stdout).toBe('null\n');
   });
 
   it('makes the same run without the addon', { tags: ['long'] }, async () => {
