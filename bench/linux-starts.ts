@@ -31,7 +31,7 @@ async function timedRun(): Promise<number> {
   return performance.now() - before;
 }
 
-const times = { cold: [] as number[], recorded: [] as number[], warm: [] as number[] };
+const times = { cold: [] as number[], warm: [] as number[] };
 for (let round = 0; round < rounds; round++) {
   forgetStarts();
   for (const list of Object.values(times)) list.push(await timedRun());

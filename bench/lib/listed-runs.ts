@@ -1,6 +1,7 @@
 /**
- * One listed run of a cluster of Linux programs, measured in two checkouts. Each gets a process, which makes the run twice
- * and skips no start. The first run includes loading and compiling Clew; the second is like those of a campaign.
+ * One listed run of a cluster of Linux programs, measured in two checkouts. Each gets a process, which makes the run three times.
+ * The first includes loading and compiling Clew. The second skips no start either. The third follows another seed with
+ * the same `startSeed`, as most runs of a campaign do.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -54,14 +55,16 @@ const planFor = (system: string): RunPlan => ({
   },
 });
 
-async function measure(checkout: string, system: string): Promise<Measurement> {
+async function measure(checkout: string, system: string, sharesStart = false): Promise<Measurement> {
   const { subjectOf } = (await import(`${checkout}/src/runner/extensions.ts`)) as typeof extensions;
   const { simulate } = (await import(`${checkout}/src/search/fuzz/simulate.ts`)) as typeof simulation;
   const { thread } = (await import(`${checkout}/src/sim/os/isolation/thread.ts`)) as typeof threads;
   thread.isForRuns = true;
-  const plan = planFor(system);
+  const plan = { ...planFor(system), ...(sharesStart && { startSeed: 1 }) };
   const subject = await subjectOf(plan);
-  const before = { cpuS: await cpuS(), wallS: process.uptime() };
+  const idle = { kind: 'listed', operations: [], faults: [], healMs: [] } as const;
+  if (sharesStart) await simulate({ ...plan, seed: 2, course: idle }, subject);
+  const before = { cpuS: await cpuS({ areKept: sharesStart }), wallS: process.uptime() };
   const { history, hash, failures, unknown } = await simulate(plan, subject);
   thread.forgetStarts();
   return {
@@ -73,29 +76,37 @@ async function measure(checkout: string, system: string): Promise<Measurement> {
   };
 }
 
-/** Prints both runs, and returns their CPU times. */
-function measureIn(checkout: string, system: string): readonly [number, number] {
+/** Prints the runs, and returns their CPU times. */
+function measureIn(checkout: string, system: string): readonly [number, number, number] {
   const args = [...process.execArgv, import.meta.filename, checkout, system];
   const output = execFileSync(process.execPath, args, { cwd: checkout, encoding: 'utf8' });
-  const runs = JSON.parse(output) as readonly [Measurement, Measurement];
+  const runs = JSON.parse(output) as readonly [Measurement, Measurement, Measurement];
   for (const run of runs) {
     const times = `${run.cpuS.toFixed(2)} CPU s, ${run.wallS.toFixed(2)} s by the clock`;
     console.log(`${system} in ${checkout}: ${times}, ${run.succeeded} operations ok, ${run.hash}, ${run.verdict}`);
     if (run.hash !== runs[0].hash || run.verdict !== 'valid') process.exitCode = 1;
   }
-  return [runs[0].cpuS, runs[1].cpuS];
+  return [runs[0].cpuS, runs[1].cpuS, runs[2].cpuS];
 }
 
 export function compareListedRuns(other: string, systems: readonly string[]): void {
   for (const system of systems.length > 0 ? systems : ['etcd', 'zookeeper']) {
     const theirs = measureIn(resolve(other), system);
     const ours = measureIn(resolve(import.meta.dirname, '../..'), system);
-    const share = (run: 0 | 1): string => (ours[run] / theirs[run]).toFixed(2);
-    console.log(`${system}: ${share(0)} of the other's CPU time in the first run, ${share(1)} in the second`);
+    const share = (run: 0 | 1 | 2): string => (ours[run] / theirs[run]).toFixed(2);
+    console.log(
+      `${system}: ${share(0)} of the other's CPU time in the first run, ${share(1)} in the second, ${share(2)} with a shared start`,
+    );
   }
 }
 
 if (process.argv[1] === import.meta.filename) {
   const [checkout = '', system = ''] = process.argv.slice(2);
-  console.log(JSON.stringify([await measure(checkout, system), await measure(checkout, system)]));
+  console.log(
+    JSON.stringify([
+      await measure(checkout, system),
+      await measure(checkout, system),
+      await measure(checkout, system, true),
+    ]),
+  );
 }

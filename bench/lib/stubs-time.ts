@@ -8,10 +8,11 @@ const read = (path: string): string => attempt(() => readFileSync(path, 'latin1'
 const childrenOf = (pid: number | string): readonly string[] =>
   read(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean);
 
-/** The real processes behind simulated ones have one parent, which gets their times when they end. */
-export async function cpuS(): Promise<number> {
+/** The real processes behind simulated ones have one parent, which gets their times when they end. It waits for that, unless some `areKept` for warm starts. */
+export async function cpuS({ areKept = false } = {}): Promise<number> {
   const parents = childrenOf(process.pid).filter((pid) => read(`/proc/${pid}/comm`).startsWith('stub-x64'));
-  for (let i = 0; parents.flatMap(childrenOf).length > 0; i++) {
+  if (areKept) await setTimeout(2000);
+  for (let i = 0; !areKept && parents.flatMap(childrenOf).length > 0; i++) {
     if (i > 300) throw new Error('a real process has outlived its run');
     await setTimeout(100);
   }
