@@ -147,8 +147,9 @@ export class Reference {
       if (execution === undefined) {
         execution = await this.#afterStart(steps, isTwin);
         fresh.set(name, execution);
-        if (isFresh) await this.#instance.stop();
       }
+      // Also if an earlier run has made this execution, so that later ones don't depend on the thread's past.
+      if (isFresh) await this.#instance.stop();
     } catch (thrown) {
       await this.#instance.stop();
       throw thrown;

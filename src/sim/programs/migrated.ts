@@ -1,5 +1,5 @@
 /**
- * Runs the migrations of a service once for all runs of a thread: its native `prepare` commands, if they change nothing
+ * Runs the migrations of a service once for all runs of a thread: its `prepare` commands, if they change nothing
  * but an installed PostgreSQL. As in `prepared.ts`, they run in a simulation of their own with a fixed seed, so a run is
  * the same whether it is the first or not. Each run's database then starts from the files that they have left.
  */
@@ -10,7 +10,7 @@ import type { Listener, ServerMachine, ServerMachines } from '../../cluster/mach
 import { serverCluster } from '../../cluster/servers/cluster.ts';
 import { RunError } from '../../core/errors.ts';
 import { remembered } from '../../core/memoize.ts';
-import { recordUsage, type Usage } from '../linux/usage.ts';
+import { recordUsage, usageIn, type Usage } from '../linux/usage.ts';
 import type { FileChanges } from '../lockstep/file-changes.ts';
 import type { Disk } from '../os/fs/disk.ts';
 import type { Directory, Entry } from '../os/fs/entries.ts';
@@ -21,7 +21,6 @@ import { checkpointProgram, isUnloggedTable, runsInLockstep } from '../servers/p
 import { compiled } from './launch.ts';
 import { servicePlatform, type ServicePlatform } from './platform.ts';
 import { versionsOf } from './prepared.ts';
-import { isNative } from './scripts.ts';
 import { sidecarFilesOf } from './sidecar.ts';
 import type { ServicePlatformOptions, Simulation } from './simulation.ts';
 
@@ -32,7 +31,10 @@ interface Migration {
   readonly output: ReadonlyMap<string, readonly string[]>;
   readonly hash: string;
   readonly endsUs: number;
-  readonly usage: Usage;
+  /** Null without Linux programs. */
+  readonly usage: Usage | null;
+  /** The real files that the commands may have read. A thread loads the modules of Node.js programs only once anyway. */
+  readonly files: readonly string[];
   readonly versions: string;
 }
 
@@ -44,11 +46,15 @@ export function migrateAgain(): void {
   migrations = new WeakMap();
 }
 
-/** Only for a native program is it known which real files it has read, and so when its result is stale. */
-function hasMigrations({ deployment: { system, settings, module } }: ServicePlatformOptions): boolean {
+function hasMigrations({ deployment: { system, settings } }: ServicePlatformOptions): boolean {
   if (system.promises === undefined || !runsInLockstep(settings)) return false;
-  const commands = sampleParts(system, settings).flatMap(({ runs, server }) => runs.prepare?.(server) ?? []);
-  return commands.length > 0 && commands.every((command) => isNative(command.simulated ?? command, module));
+  return sampleParts(system, settings).some(({ runs, server }) => (runs.prepare?.(server) ?? []).length > 0);
+}
+
+/** A disk has entries only for those real files that programs have looked up. */
+function realFilesIn(entry: Entry | null): readonly string[] {
+  if (entry?.kind === 'directory') return [...entry.entries.values()].flatMap(realFilesIn);
+  return entry?.kind === 'file' && entry.realPath !== undefined ? [entry.realPath] : [];
 }
 
 /** A program that lacks these files makes them again. */
@@ -79,40 +85,41 @@ function watchDisk(disk: Disk, nodeDirectory: string): () => boolean {
 /** The machines, which report the migration and end the start when the first node is about to run. */
 function recordingMachines(simulation: Simulation, machines: ServerMachines, onMigrated: (result: Migration) => void) {
   const { world, hostOf, deployment } = simulation;
-  const { find } = world;
+  const { wires } = world;
+  const { pass } = wires;
   const needed = neededBy(deployment.system);
   const output = new Map<string, string[]>();
   const diskChanges = new Map<string, () => boolean>();
-  const contacted = new Set<string>();
+  const contacted = new Set<number>();
   const save = async (): Promise<void> => {
     if ([...diskChanges.values()].some((hasChanged) => hasChanged())) return;
     const databases = new Map<string, FileChanges>();
-    for (const machine of machines.all.filter(({ name }) => contacted.has(name))) {
-      const files = sidecarFilesOf(hostOf(machine.name));
-      if (files.changes === null) return;
+    for (const machine of machines.all.filter(({ name }) => contacted.has(hostOf(name).position))) {
+      const sidecar = sidecarFilesOf(hostOf(machine.name));
+      if (sidecar.changes === null) return;
       await machine.execute(checkpointProgram());
-      const changes = files.changes();
+      const changes = sidecar.changes();
       if ([...changes.files.keys()].some(isUnloggedTable)) return;
       databases.set(machine.name, changes);
     }
-    const usage = recordUsage(world);
+    const usage = usageIn(world);
+    const files = [...output.keys()].flatMap((name) => realFilesIn(hostOf(name).disk.root));
     const endsUs = world.time.nowUs();
-    onMigrated({ databases, output, usage, endsUs, hash: world.hash.digest(), versions: versionsOf(usage) });
+    onMigrated({ databases, output, usage, files, endsUs, hash: world.hash.digest(), versions: versionsOf(files) });
   };
   let saving: Promise<void> | undefined;
   const recording = (machine: ServerMachine): ServerMachine => ({
     ...machine,
     async execute(program) {
       const { name, directory } = machine;
-      if (!isNative(program, deployment.module)) throw new RunError('only native commands are saved');
       remembered(diskChanges, name, () => watchDisk(hostOf(name).disk, directory));
-      world.find = (address) => {
-        const host = find(address);
-        if (host !== undefined && host.name !== name) contacted.add(host.name);
-        return host;
+      // Names would not do: a connection to `localhost` may lead to a needed server.
+      wires.pass = (from, to, ...packet) => {
+        if (from === hostOf(name) && to !== from) contacted.add(to.position);
+        pass(from, to, ...packet);
       };
       const text = await machine.execute(program);
-      world.find = find;
+      wires.pass = pass;
       remembered(output, name, () => []).push(text);
       return text;
     },
@@ -142,7 +149,7 @@ async function migrationFor(options: ServicePlatformOptions): Promise<Migration 
   const known = remembered(migrations, system, () => new Map());
   const key = JSON.stringify([options.nodes, settings]);
   let migration = known.get(key);
-  if (migration === undefined || (migration !== null && migration.versions !== versionsOf(migration.usage)))
+  if (migration === undefined || (migration !== null && migration.versions !== versionsOf(migration.files)))
     migration = await migrate(options);
   known.set(key, migration);
   return migration;
@@ -174,7 +181,7 @@ export function withMigratedDatabases(platform: ServicePlatform, options: Servic
     const { databases, output, usage, hash, endsUs } = migration;
     for (const [name, changes] of databases) sidecarFilesOf(hostOf(name)).initial = changes;
     for (const part of ['files', 'unsupported'] as const)
-      for (const one of usage[part]) recordUsage(world)[part].add(one);
+      for (const one of usage?.[part] ?? []) recordUsage(world)[part].add(one);
     world.hash.value(hash);
     // Rows may hold times up to the end of the migration.
     await world.time.sleep(endsUs);

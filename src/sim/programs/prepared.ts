@@ -54,7 +54,7 @@ export function prepareAgain(): void {
   }
 }
 
-export const versionsOf = ({ files }: Usage): string =>
+export const versionsOf = (files: Iterable<string>): string =>
   Array.from(files, (path) => attempt(() => statSync(path).mtimeMs, 0)).join();
 
 /** Returns a function that says whether a change has lasted outside these entries. */
@@ -123,7 +123,7 @@ async function runAlone(outer: Simulation, { node, files, program }: Request, st
     if (hasChangedOutside(inside)) return null;
     const usage = recordUsage(world);
     const [hash, endsUs] = [world.hash.digest(), world.time.nowUs()];
-    return { hash, snapshot, endsUs, lines, shown, usage, versions: versionsOf(usage) };
+    return { hash, snapshot, endsUs, lines, shown, usage, versions: versionsOf(usage.files) };
   };
   return drive(run)
     .catch(() => null)
@@ -145,7 +145,7 @@ async function resultOf(simulation: Simulation, request: Request, stages: Readon
   ];
   const key = createHash('sha256').update(JSON.stringify(inputs)).digest('hex');
   let result = results.get(key);
-  if (result === undefined || (result !== null && result.versions !== versionsOf(result.usage)))
+  if (result === undefined || (result !== null && result.versions !== versionsOf(result.usage.files)))
     result = await runAlone(simulation, request, before);
   results.delete(key);
   results.set(key, result);
