@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { formatPlan, trialsOf } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { canCompile, compile } from '../../sim/linux/compile.ts';
@@ -43,7 +44,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
     return run(planFrom(JSON.parse(formatPlan(plan)), 'the plan'));
   }
   type Outcome = Awaited<ReturnType<typeof runWith>>;
-  const faultsOf = (outcome: Outcome) => outcome.listed().course.faults;
+  const faultsOf = (outcome: Outcome) => (outcome.listed() as ListedPlan).course.faults;
   const responses = ({ history }: Outcome) =>
     history.filter(({ type }) => type === 'ok').map(({ time, value }) => [time, value]);
 
@@ -57,7 +58,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
 
   it('inject only the faults that are allowed, and upgrade nodes that crash', async () => {
     const faults = faultsOf(await runWith('upgrading', ['kill', 'upgrade']));
-    expect(new Set(faults.map(({ kind }) => kind)).difference(new Set(['hold']))).toEqual(new Set(['kill', 'upgrade']));
+    expect(new Set(['hold', ...faults.map(({ kind }) => kind)])).toEqual(new Set(['hold', 'kill', 'upgrade']));
     expect(faults).not.toContainEqual(expect.objectContaining({ stops: 'thread' }));
   });
 

@@ -21,7 +21,10 @@ export const system = defineSystem({
         try {
           return await request(nodes[at % nodes.length], ...words);
         } catch (thrown) {
-          if (!(thrown instanceof Refused)) throw thrown;
+          if (thrown instanceof Refused) continue;
+          // The node may stay down, so the next request goes to another.
+          at++;
+          throw thrown;
         }
       }
       throw new Refused('no node leads');
