@@ -4,6 +4,7 @@
  */
 
 import { canonical, isFields, isList, type Fields, type Json } from '../../core/json.ts';
+import { dataName } from '../../workloads/service/resets.ts';
 
 /** Why values at a path need not be equal. `everything`: a whole list, object or text is ignored. */
 export type Allowance = 'id' | 'time' | 'token' | 'order' | 'value' | 'everything';
@@ -50,6 +51,9 @@ const isEpoch = (value: string): boolean =>
 const isScalar = (value: Json | undefined): value is string | number =>
   typeof value === 'string' || typeof value === 'number';
 const isLargeInteger = (value: string | number): boolean => /^-?\d{17,}$/.test(String(value));
+/** Such as `ORD-0007` or `order 7 placed`, but no amount, time or JSON document. */
+const isNumberedText = (value: string): boolean => /^[\p{L}#/]\D*\d/u.test(value) && value.search(times) === -1;
+const withoutNumbers = (value: string | number): string => String(value).replaceAll(/\d+/g, '0');
 const words = /[\p{L}\p{N}]+/gu;
 
 export interface ComparisonOptions {
@@ -79,11 +83,14 @@ export class Comparison {
     const { noise, isLearning = false } = this.#options;
     // Equal elements of a list may have been paired either way, so their ids bind only this response.
     const local = new Map<string, Json>();
-    const all = this.#compare(one, other, operation).map((found): Mismatch => {
+    const mismatches = this.#compare(one, other, operation);
+    const freeColumns = operation === dataName ? renamablePaths(mismatches) : [];
+    const all = mismatches.map((found): Mismatch => {
       if (found.allowance !== 'id') return found;
       const { allowance: _, ...different } = found;
       const ids = found.path.includes('[]') ? local : this.#ids;
-      if (this.#conflicts(found, this.#ids) || this.#conflicts(found, local)) return different;
+      if (this.#conflicts(found, this.#ids)) return different;
+      if (this.#conflicts(found, local) && !freeColumns.includes(found.path)) return different;
       for (const [name, id] of bindingsOf(found)) ids.set(name, id);
       this.#renamed.add(`${found.one as string} ${found.other as string}`);
       return found;
@@ -137,6 +144,9 @@ export class Comparison {
       return [{ ...found, allowance: 'token' }];
     const isCounted = idName.test(path) && both((value) => /^\d+$/.test(value));
     if (rule === 'id' || isCounted || both((value) => uuid.test(value))) return [{ ...found, allowance: 'id' }];
+    // Tables come without their counters, so nothing else shows that a text was made from one.
+    if (path.startsWith(dataName) && both(isNumberedText) && withoutNumbers(one) === withoutNumbers(other))
+      return [{ ...found, allowance: 'id' }];
     if (one === other) return [];
     if (both(isEpoch)) return [{ ...found, allowance: 'time' }];
     if (typeof one === 'number') return [found];
@@ -209,6 +219,22 @@ export class Comparison {
       return best.at === 0 ? best.found : [...best.found, { path, one, other, allowance: 'order' as const }];
     });
   }
+}
+
+/**
+ * The paths whose ids repeat equally often in both executions. Rows that differ only in ids are paired arbitrarily, so
+ * a conflict between such pairs proves nothing.
+ */
+function renamablePaths(mismatches: readonly Mismatch[]): readonly string[] {
+  const repetitions = (ids: readonly Mismatch[], side: 'one' | 'other'): string =>
+    Array.from(Map.groupBy(ids, (id) => id[side]).values(), ({ length }) => length)
+      .toSorted((a, b) => a - b)
+      .join();
+  const byPath = Map.groupBy(
+    mismatches.filter(({ allowance }) => allowance === 'id'),
+    ({ path }) => path,
+  );
+  return [...byPath].filter(([, ids]) => repetitions(ids, 'one') === repetitions(ids, 'other')).map(([path]) => path);
 }
 
 /** Counted ids of different tables may be equal by accident, so each path has its own. */

@@ -88,3 +88,16 @@ it('a long text that varies is ignored as a whole, unless it is one field of the
   for (const path of ['page.body', 'list.body[].text']) learn(noise, { path, one: 'a '.repeat(200), other: 'b c' });
   expect([...noise.rules.values()]).toEqual(['everything', 'value']);
 });
+
+const orders = (...numbers: readonly string[]): Json => ({ orders: numbers.map((number, left) => ({ number, left })) });
+
+it.each<[string, Json, Json, boolean]>([
+  ['texts made from a counter', orders('ORD-03', 'ORD-01'), orders('ORD-01', 'ORD-02'), true],
+  ['such a text that is given out twice', orders('ORD-01', 'ORD-01'), orders('ORD-01', 'ORD-02'), false],
+  ['amounts as texts', orders('1.50'), orders('2.50'), false],
+  ['documents as texts', orders('{"n":1}'), orders('{"n":2}'), false],
+  ['rows of ids in another order', { tags: [a, b, a] }, { tags: [c, c, b] }, true],
+  ['rows of ids that repeat differently', { tags: [a, a, a] }, { tags: [c, c, b] }, false],
+])('tables with %s', (_, one, other, areEqual) => {
+  expect(comparison().differences('(data)', one, other).length === 0).toBe(areEqual);
+});
