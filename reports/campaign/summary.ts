@@ -10,20 +10,25 @@ import { count, number, shorten } from '../format/values.ts';
 
 export type CampaignAnswer = Exclude<VerdictStatus, 'unfinished' | 'placed'>;
 
-/** A campaign without any run is `unknown`. */
-export function answerOf({ runs, failed, unknown }: Pick<CampaignRecord, 'runs' | 'failed' | 'unknown'>) {
-  const answer: CampaignAnswer = failed > 0 ? 'invalid' : unknown > 0 || runs === 0 ? 'unknown' : 'valid';
-  return answer;
+type Counts = Pick<CampaignRecord, 'runs' | 'failed' | 'unknown' | 'accepted' | 'compared' | 'pendingSuspects'>;
+
+/** A campaign without any run, or with a suspect that it had no time to confirm, is `unknown`. */
+export function answerOf({ runs, failed, unknown, pendingSuspects = [] }: Counts): CampaignAnswer {
+  if (failed > 0) return 'invalid';
+  return unknown > 0 || runs === 0 || pendingSuspects.length > 0 ? 'unknown' : 'valid';
 }
 
-type Counts = Pick<CampaignRecord, 'runs' | 'failed' | 'unknown' | 'accepted' | 'compared'>;
+/** `2 unconfirmed suspects`, by their classes. Null if there is none. */
+export function describeSuspectCount({ compared, pendingSuspects = [] }: Counts): string | null {
+  const { size } = new Set([...Object.keys(compared?.suspects ?? {}), ...pendingSuspects.map((one) => one.failure)]);
+  return size === 0 ? null : count(size, 'unconfirmed suspect');
+}
 
 /** `4 of 52 runs failed, 11 undecided`, or `41 of 52 runs judged, nothing failed`. */
 export function describeOutcome(counts: Counts): string {
-  const { accepted = 0, compared } = counts;
-  const suspects = Object.keys(compared?.suspects ?? {}).length;
+  const { accepted = 0 } = counts;
   const noFailure = accepted === 0 ? 'nothing failed' : 'nothing new failed';
-  const verdicts = describeVerdicts(counts, suspects === 0 ? noFailure : count(suspects, 'unconfirmed suspect'));
+  const verdicts = describeVerdicts(counts, describeSuspectCount(counts) ?? noFailure);
   return accepted === 0 ? verdicts : `${verdicts}; ${count(accepted, 'run')} had only accepted failures`;
 }
 
@@ -49,12 +54,18 @@ const reasonMax = 300;
 export const describeUndecided = ({
   undecided = [],
   proposed = [],
-}: Pick<CampaignRecord, 'undecided' | 'proposed'>): readonly string[] =>
-  undecided.map(({ reason, count: times, seed }) => {
+  pendingSuspects = [],
+}: Pick<CampaignRecord, 'undecided' | 'proposed' | 'pendingSuspects'>): readonly string[] => [
+  ...undecided.map(({ reason, count: times, seed }) => {
     const which = times === 1 ? `with seed ${seed}` : `the first with seed ${seed}`;
     const file = proposed.includes(seed) ? ` (its plan is ${proposedFile(seed)})` : '';
     return `${count(times, 'run')} undecided, ${which}${file}: ${shorten(reason, reasonMax)}`;
-  });
+  }),
+  ...pendingSuspects.map(
+    ({ seed, failure, reason }) =>
+      `seed ${seed} was stopped before its suspect was confirmed: ${failure}: ${shorten(reason, reasonMax)}`,
+  ),
+];
 
 /**
  * The command line that repeats the run of a seed that the record names. `directory` is that of the campaign, and

@@ -188,6 +188,8 @@ export interface CampaignRecord extends CampaignObservations {
   readonly exercised?: readonly Exercised[];
   /** Present for a service without a model. */
   readonly compared?: Compared;
+  /** From runs that were cut short, as by the budget or an interrupt. Absent if there is none. */
+  readonly pendingSuspects?: readonly Suspect[];
   /** The distributions of the system's numeric metrics. Absent if it has none. */
   readonly figures?: readonly Distribution[];
   /** The seeds in `failures` and `undecided` that did not draw their own plan. Each has a file (`proposedFile`). */
@@ -288,4 +290,11 @@ export async function readCampaign(directory: string): Promise<ReadCampaign> {
   }
   const timing = await readIfThere(directory, campaignFile(directory, 'timing'));
   return { record, timing: timing === null ? null : (JSON.parse(timing) as CampaignTiming) };
+}
+
+/** A trial that no sequential order explains, before it is confirmed. */
+export interface Suspect {
+  readonly seed: number;
+  readonly failure: string;
+  readonly reason: string;
 }

@@ -8,7 +8,7 @@ import { attempt, messageOf } from '../../core/errors.ts';
 import { fieldsOf, isObject, type Fields, type Json } from '../../core/json.ts';
 import { generalized } from '../../runner/cause.ts';
 import { classOf, failureOf, nameNow } from '../../runner/failures.ts';
-import { campaignFile, seedCount, type CampaignAsked, type Undecided } from '../../store/campaign.ts';
+import { campaignFile, seedCount, type CampaignAsked, type Suspect, type Undecided } from '../../store/campaign.ts';
 import { readIfThere, runFile } from '../../store/layout.ts';
 import type { Place } from './places.ts';
 
@@ -132,8 +132,12 @@ async function aboutCampaign({ directory }: Place): Promise<Fields> {
   const asked = fieldsOf(askedFields) as unknown as CampaignAsked;
   const classes = (failures as readonly Fields[]).map(({ failure, count, reason }) => ({ failure, count, reason }));
   const left = seedCount(asked) - runs;
-  const state = failed === 0 && timing === null ? 'unfinished' : answerOf({ runs, failed, unknown });
-  const [undecided] = describeUndecided({ undecided: (record['undecided'] ?? []) as unknown as readonly Undecided[] });
+  const pendingSuspects = (record['pendingSuspects'] ?? []) as unknown as readonly Suspect[];
+  const state = failed === 0 && timing === null ? 'unfinished' : answerOf({ runs, failed, unknown, pendingSuspects });
+  const [undecided] = describeUndecided({
+    undecided: (record['undecided'] ?? []) as unknown as readonly Undecided[],
+    pendingSuspects,
+  });
   const cut =
     timing === null
       ? 'It was stopped, or is still running; clew fuzz --resume continues it.'

@@ -16,6 +16,7 @@ import {
   seedsOf,
   type CampaignRecord,
   type CampaignTiming,
+  type Suspect,
 } from '../../store/campaign.ts';
 import { losses } from '../../store/recording.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../store/seed-results.ts';
@@ -60,9 +61,10 @@ export async function runCampaign(
   let [busyMs, events, virtualMs] = [0, 0, 0];
   let isEnough = false;
   let brokeInARow = 0;
-  const advised = new Set<string>();
+  const advise = adviser(onProgress);
   const shrunk: Shrunk = { smallest: new Map(), problems: new Map() };
-  const record = (): CampaignRecord => withProposedSeeds(sum.record(asked, shrunk, code), proposals);
+  let suspects: readonly Suspect[] = [];
+  const record = () => withSuspects(withProposedSeeds(sum.record(asked, shrunk, code), proposals), suspects);
   const writeRecord = (): Promise<void> => lost.attempt(() => writeJson(campaignFile(directory, 'campaign'), record()));
   const mayShrink = (): boolean => !signal.aborted && lost.first() === null;
   const mayGoOn = (): boolean =>
@@ -103,6 +105,7 @@ export async function runCampaign(
       for (const result of ran.results) take(result);
       reportProgress();
     });
+    suspects = workers.pendingSuspects();
     if (hurry.signal.aborted) workers.abandon?.();
     await lost.attempt(() => sortSeedResults(directory, asked));
     await lost.attempt(() => writeProposed(directory, record(), draw, proposals));
@@ -136,19 +139,31 @@ export async function runCampaign(
       isEnough = true;
       onProgress({ kind: 'hopeless', runs: hopeless });
     }
-    const { seed, unknown, advice } = result;
-    if (unknown !== null && advice !== undefined && !advised.has(advice)) {
-      advised.add(advice);
-      onProgress({ kind: 'undecided', seed, reason: unknown, advice });
-    }
+    advise(result);
     isEnough ||= sum.runs() === 1 && needsOtherDefinition(result);
     for (const one of result.failures.filter(({ failure }) => !sum.isAccepted(failure))) {
       const times = sum.failed(one.failure).length;
-      if (times === 1) onProgress({ kind: 'failure', seed, ...one });
+      if (times === 1) onProgress({ kind: 'failure', seed: result.seed, ...one });
       if (options.failFast) isEnough = true;
       if (farm !== undefined && times === earlyRuns) void shrink(one.failure);
     }
   }
+}
+
+/** Reports each piece of advice with the first run that has it. */
+function adviser(onProgress: (progress: CampaignProgress) => void): (result: SeedResult) => void {
+  const advised = new Set<string>();
+  return ({ seed, unknown, advice }) => {
+    if (unknown === null || advice === undefined || advised.has(advice)) return;
+    advised.add(advice);
+    onProgress({ kind: 'undecided', seed, reason: unknown, advice });
+  };
+}
+
+/** Leaves out the classes that another run has confirmed. */
+function withSuspects(record: CampaignRecord, suspects: readonly Suspect[]): CampaignRecord {
+  const pendingSuspects = suspects.filter((one) => !record.failures.some(({ failure }) => failure === one.failure));
+  return pendingSuspects.length === 0 ? record : { ...record, pendingSuspects };
 }
 
 /** Whether no trial can be compared until the definition changes, as when its recording does not replay. */
