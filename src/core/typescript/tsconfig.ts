@@ -58,7 +58,7 @@ function configFor(path: string, found: TsConfigResult): TsConfigResult {
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /** TypeScript resolves `./a.js` and `./a` to `./a.ts`, too. `path` is what the file `from` imports. */
-export function typedFile(path: string, from: string): string | null {
+export function typedFile(path: string, from: string, exists = isFile): string | null {
   // A JavaScript file may also import it, if a tool compiles the project.
   if (isInstalled(from)) return null;
   const typed = path.replace(/\.([mc]?)jsx?$/, '.$1ts');
@@ -66,7 +66,7 @@ export function typedFile(path: string, from: string): string | null {
     typed === path
       ? [`${path}.ts`, `${path}.tsx`, `${path}.js`, join(path, 'index.ts'), join(path, 'index.js')]
       : [typed, `${typed}x`];
-  return all.find(isFile) ?? null;
+  return all.find(exists) ?? null;
 }
 
 /** The file that an import means by `paths` and `baseUrl`; null if there is none. */

@@ -50,6 +50,10 @@ it('imports resolve by "paths" and "baseUrl", also in a tsconfig.json that refer
   expect(await run('plain/main.ts')).toMatchObject({ lines: ['by paths by baseUrl by paths'], how: 'code 0' });
 });
 
+it('a file that is loaded by its absolute path, as a plugin is, imports TypeScript too', async () => {
+  expect(await run('plain/autoload.ts')).toMatchObject({ lines: ['by paths by baseUrl'], how: 'code 0' });
+});
+
 it('a definition loads in a package created by "npm init", next to the project\'s code', async () => {
   const words = ['--seeds', '1..2', '--store', join(folder, 'store')];
   const { code, stdout } = await clew(['fuzz', join(here, 'npm-init/counter.clew.ts'), ...words]);

@@ -5,6 +5,7 @@ import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { crc32 } from 'node:zlib';
 import { readsTypeScript } from '../../../core/typescript/registers.ts';
+import { typedFile } from '../../../core/typescript/tsconfig.ts';
 import { standInFor } from '../addons/index.ts';
 import { UnloadableAddons } from '../addons/unloadable.ts';
 import { unguarded } from '../../os/isolation/fence.ts';
@@ -164,8 +165,10 @@ export class Loader {
   #onDisk(path: string): string | null {
     const { disk } = this.#process.host;
     const candidates = [path, `${path}.js`, `${path}.json`, join(path, 'index.js')];
-    const found = candidates.find((one) => disk.exists(one) && disk.find(one, 'open').kind === 'file');
-    if (found === undefined) return null;
+    const isFile = (one: string): boolean => disk.exists(one) && disk.find(one, 'open').kind === 'file';
+    // Whoever asks for it, as a library that loads plugins does: a file outside the packages may be TypeScript.
+    const found = candidates.find(isFile) ?? typedFile(path, path, isFile);
+    if (found === null) return null;
     this.#fromDisk.add(found);
     return found;
   }

@@ -1,0 +1,1 @@
+await import(new URL('lib/plugin.ts', import.meta.url).href);

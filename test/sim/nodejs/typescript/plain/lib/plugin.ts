@@ -1,0 +1,4 @@
+import { deep } from './deep';
+import { greeting } from './greeting.js';
+
+console.log(greeting, deep);
