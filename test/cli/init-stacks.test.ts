@@ -187,3 +187,47 @@ it('files may have a byte order mark, or be in UTF-16', async () => {
   });
   expect(text).toMatch(/port: 4100[^]*postgres\(\)/);
 });
+
+it.each([
+  ['REDIS_ADDR', 'localhost:6379', 'redis:6379'],
+  ['MAY_DROP_DATABASE', '0', '0'],
+  ['SERVER_ADDRESS', '127.0.0.1:8080', '0.0.0.0:8080'],
+  ['APP_URL', 'http://localhost', 'http://localhost'],
+  ['MAIL_HOST', 'localhost', 'localhost'],
+  ['RATE_LIMIT_MAX', '10', '1000000'],
+  ['RATE_LIMIT_WINDOW', '10', '10'],
+])('%s=%s becomes %s', async (name, example, value) => {
+  const { text } = await init({
+    'package.json': '{ "dependencies": { "pg": "8", "redis": "5" } }',
+    '.env.example': `${name}=${example}`,
+  });
+  expect(text).toContain(`  ${name}: '${value}',`);
+});
+
+it('the variable that chooses the database is set', async () => {
+  const { text } = await init({
+    'requirements.txt': 'django\npsycopg',
+    'manage.py': '',
+    'shop/settings.py':
+      'if os.getenv("ENGINE", "sqlite") == "postgresql": pass\nif os.getenv("ENGINE") == "mysql": pass',
+  });
+  expect(text).toContain(`ENGINE: 'postgresql'`);
+});
+
+it('the compose file decides between variants, and its volumes are left behind', async () => {
+  const { text } = await init({
+    'package.json': '{ "dependencies": { "pg": "8", "mongoose": "8" } }',
+    '.env.example.a': 'DB_TYPE=mongodb',
+    '.env.example.b': 'DB_TYPE=postgres\nDB_HOST=localhost',
+    'compose.yml': `services:
+      db: { image: postgres }
+      mail: { build: { context: ., dockerfile: mail.Dockerfile }, ports: ['1080:1080'] }
+      app:
+        build: .
+        ports: ['80:4200']
+        volumes: ['cache:/var/shop']
+        environment: { CACHE: 'sqlite:////var/shop/cache.db', PREFIX: /var/shopping }`,
+  });
+  expect(text).toMatch(/DB_TYPE: 'postgres'[^]*PREFIX[^]*port: 4200[^]*needs: \{ db: postgres\(\) \}/);
+  expect(text).not.toContain('CACHE');
+});

@@ -1,6 +1,6 @@
 /** Reads a service's environment from its example of `.env` and its compose file. The real `.env` has secrets, and is not read. */
 
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { parse } from 'yaml';
 import { fieldsOf, isList, listOf, type Fields } from '../../core/json.ts';
@@ -69,7 +69,8 @@ function ownService(services: Fields, composeFolder: string, directory: string):
     const dockerfile = textOf(fieldsOf(build)['dockerfile']);
     if (context !== directory && resolve(context, dirname(dockerfile)) !== directory) return [];
     const isOther = /front|client|nginx|proxy|worker|celery|migrat|prestart|test/i.test(`${name} ${dockerfile}`);
-    return [{ service, rank: (isOther ? 2 : 0) + ('ports' in service ? 0 : 1) }];
+    const isUsual = ['', 'Dockerfile'].includes(basename(dockerfile));
+    return [{ service, rank: (isOther ? 4 : 0) + ('ports' in service ? 0 : 2) + (isUsual ? 0 : 1) }];
   });
   return candidates.toSorted((a, b) => a.rank - b.rank)[0]?.service ?? {};
 }
@@ -81,23 +82,41 @@ function nearest(pattern: RegExp, directory: string, root: string): readonly str
   return names.toSorted((a, b) => a.length - b.length).map((name) => join(directory, name));
 }
 
+/** Of variants such as `.env.example.mysql`, the one for the database of the compose file. */
+function exampleFor(composeFile: string, directory: string, root: string): string {
+  const plain = /^\.?(?:env[.-](?:example|sample|template|dist)|(?:example|sample)[.-]env)$/;
+  const variants = nearest(/^\.?env(?:[.-]\w+)?[.-](?:example|sample|template)(?:[.-]\w+)?$/, directory, root);
+  const [, database = ''] = /^[^#\n]*image:.*(postg|mysql|maria|mongo)/m.exec(readText(composeFile)) ?? [];
+  return (
+    nearest(plain, directory, root)[0] ??
+    variants.find((file) => readText(file).includes(database)) ??
+    variants[0] ??
+    ''
+  );
+}
+
+/** Whether the value is a path in one of the container's volumes, which don't exist outside it. */
+function isInVolume(value: string, { volumes }: Fields): boolean {
+  const path = value.replace(/^(?:sqlite[\w+]*:\/\/\/|file:(?:\/\/)?)/, '');
+  return listOf(volumes).some((volume) => {
+    const [source = '', target = source] = textOf(fieldsOf(volume)['target'] ?? volume).split(':');
+    return target !== '' && `${path}/`.startsWith(target.replace(/\/?$/, '/'));
+  });
+}
+
 /** `root` is `directory`, or the folder above it that holds the whole project. */
 export function readEnvironment(directory: string, root: string): Environment {
-  const [envFile = ''] = nearest(
-    /^\.?(?:env[.-](?:example|sample|template|dist)|(?:example|sample)[.-]env)$/,
-    directory,
-    root,
-  );
   const composeFiles = nearest(/^(?:docker-)?compose(?:[.-][\w-]+)?\.ya?ml$/, directory, root);
   // Of several variants, one with PostgreSQL or MongoDB can be simulated on every platform.
   const composeFile =
     composeFiles.find((file) => /image:.*(?:postgres|postgis|mongo)/.test(readText(file))) ?? composeFiles[0] ?? '';
+  const envFile = exampleFor(composeFile, directory, root);
   const example = parseExample(readText(envFile));
   const services = fieldsOf(
     readFields(composeFile, (text) => parse(text, { merge: true, logLevel: 'error' }))['services'],
   );
   const own = ownService(services, dirname(composeFile), directory);
-  const variables = variablesOf(own);
+  const variables = variablesOf(own).filter(([, value]) => !isInVolume(value, own));
   const [published] = listOf(own['ports']);
   const mapping = interpolate(textOf(fieldsOf(published)['target'] ?? published), example);
   const port = /(\d+)(?:\/tcp)?$/.exec(mapping)?.[1];

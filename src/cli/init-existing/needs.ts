@@ -77,9 +77,14 @@ function serverKinds({ images, env, files, read }: Project, { packages }: Servic
       Object.values(env).some((value) => servers[kind].scheme.test(value)) ||
       new RegExp(`provider\\s*=\\s*"${kind}`).test(prisma),
   );
+  // Beside a configured database, the driver of another is only an option, unless a variable is about it.
+  const isOptional = (kind: ServerKind): boolean =>
+    kind !== 'redis' &&
+    configured.some((other) => other !== 'redis') &&
+    !Object.keys(env).some((name) => servers[kind].variable.test(name));
   const possible = [
     ...configured,
-    ...allKinds.filter((kind) => packages.some((name) => servers[kind].driver.test(name))),
+    ...allKinds.filter((kind) => !isOptional(kind) && packages.some((name) => servers[kind].driver.test(name))),
   ];
   // A project with drivers for both runs on one of them.
   const sql = possible.find(isSql);
@@ -114,6 +119,8 @@ function urlOf(kind: ServerKind, host: string, example: string): string {
 function valueFor(kind: ServerKind, name: string, value: string, defaultUrl: string): string {
   const { host, port, user, database, scheme } = servers[kind];
   if (scheme.test(value) || (value === '' && /UR[LI]$/.test(name))) return urlOf(kind, host, value || defaultUrl);
+  if (/^(?:[01]|true|false)$/i.test(value)) return value;
+  if (/(?:ADDR(?:ESS)?|HOST|SERVER|UR[LI])$/.test(name) && /^[\w.-]*:\d+$/.test(value)) return `${host}:${port}`;
   if (/(?:HOST(?:NAME)?|SERVER)$/.test(name)) return host;
   if (name.endsWith('PORT')) return String(port);
   if (/PASS(?:WORD)?$/.test(name)) return user ?? '';
@@ -122,15 +129,42 @@ function valueFor(kind: ServerKind, name: string, value: string, defaultUrl: str
   return name.endsWith('DIALECT') ? kind : value;
 }
 
-/** The variables that its configuration code reads, by `process.env`, `os.environ`, `Getenv` or a field of Pydantic's settings. */
-function variablesInSource({ files, read }: Project): readonly string[] {
+function configurationCode({ files, read }: Project): string {
   const configuration =
     /(?:settings|config|database|knexfile|\b(?:db|main|server|app)\b)(?:\/\w+)?\.(?:py|go|[mc]?[jt]s)$/;
-  const access =
-    /(?:process\.env\.|(?:[Ee]nv|environ|config)(?:\.\w+)?[([]\s*["'])([A-Z][A-Z\d_]+)|^ {4}([A-Z][A-Z\d_]+): \w[^=\n]*$/gm;
   return files
     .filter((file) => configuration.test(file) && !isAuxiliary(file))
-    .flatMap((file) => Array.from(read(file).matchAll(access), ([, name, field]) => name ?? field ?? ''));
+    .map(read)
+    .join('\n');
+}
+
+/** The variables that the code reads, by `process.env`, `os.environ`, `Getenv` or a field of Pydantic's settings. */
+function variablesIn(code: string): readonly string[] {
+  const access =
+    /(?:process\.env\.|(?:[Ee]nv|environ|config)(?:\.\w+)?[([]\s*["'])([A-Z][A-Z\d_]+)|^ {4}([A-Z][A-Z\d_]+): \w[^=\n]*$/gm;
+  return Array.from(code.matchAll(access), ([, name, field]) => name ?? field ?? '');
+}
+
+/** The variables that choose one of these servers, as in `getenv("DB") == "postgres"`. */
+function selectorsIn(code: string, kinds: readonly ServerKind[]): Env {
+  const variables = variablesIn(code);
+  const comparisons = code.matchAll(/\b([A-Z][A-Z\d_]+)(?:["'](?:, *["']\w*["'])?[)\]])? *===? *["'](\w+)["']/g);
+  return Object.fromEntries(
+    Array.from(comparisons, ([, name = '', value = '']) => [name, value] as const).filter(
+      ([name, value]) => variables.includes(name) && kinds.some((kind) => isSql(kind) && value.startsWith(kind)),
+    ),
+  );
+}
+
+/** The value that a variable about the service itself needs in a test. */
+function ownValueFor(name: string, value: string): string {
+  if (value === '' && /JWT\w*(?:SECRET|KEY)$|(?:SESSION|COOKIE|APP|TOKEN|DJANGO|^)_?SECRET(?:_KEY)?$/.test(name))
+    return 'a-secret-that-is-only-for-the-tests';
+  // Clients run on another machine.
+  if (/^(?:(?:HTTP|SERVER|APP|API|LISTEN|BIND)_)?(?:HOST|ADDR(?:ESS)?|URL|BIND|LISTEN)$/.test(name))
+    return value.replace(/^(?:localhost|127\.0\.0\.1)(?=(?::\d+)?$)/, '0.0.0.0');
+  const isRateLimit = /(?:RATE_?|THROTTLE_)LIMIT(?:_MAX)?(?:_REQUESTS)?$/.test(name) && Number(value) > 1;
+  return isRateLimit ? '1000000' : value;
 }
 
 /** The needed servers, and the environment that points to them. */
@@ -142,17 +176,19 @@ export function guessNeeds(
   const env: Record<string, string> = { ...project.env, ...service.env?.(kinds) };
   // SQLAlchemy refuses the short scheme.
   const defaultUrl = service.runtime === 'linux' ? 'postgresql://' : '';
-  for (const name of variablesInSource(project)) env[name] ??= '';
+  const code = configurationCode(project);
+  for (const name of variablesIn(code)) env[name] ??= '';
   for (const [name, value] of Object.entries(env)) {
     const kind = kindOf(name, value, kinds);
     if (kind !== undefined && kinds.includes(kind)) env[name] = valueFor(kind, name, value, defaultUrl);
-    else if (value === '' && /JWT\w*(?:SECRET|KEY)$|(?:SESSION|COOKIE|APP|TOKEN|DJANGO|^)_?SECRET(?:_KEY)?$/.test(name))
-      env[name] = 'a-secret-that-is-only-for-the-tests';
+    else env[name] = ownValueFor(name, value);
   }
+  Object.assign(env, selectorsIn(code, kinds));
   const todos: string[] = [];
   const needs = kinds.map((kind): Need => {
-    const { host, scheme, urlVariable } = servers[kind];
-    if (Object.values(env).some((value) => value === host || scheme.test(value))) return { kind, host };
+    const { host, port, scheme, urlVariable } = servers[kind];
+    if (Object.values(env).some((value) => [host, `${host}:${port}`].includes(value) || scheme.test(value)))
+      return { kind, host };
     const [name = urlVariable, example = defaultUrl] =
       Object.entries(project.commented).find(([, value]) => scheme.test(value)) ?? [];
     // A single server can be `localhost`, which is what most code falls back to.
@@ -161,6 +197,8 @@ export function guessNeeds(
     todos.push(`check that the service reads ${name}`);
     return { kind, host: fallback };
   });
+  if (service.packages.includes('env-cmd'))
+    todos.push('scripts with env-cmd let your .env override `env`: give them --no-override');
   const other = [...project.images, ...(kinds.length === 0 ? service.packages : [])].find((name) =>
     /^(?:[\w.-]+\/)?(?:rabbitmq|amqplib|kafka|elasticsearch)/.test(name),
   );
