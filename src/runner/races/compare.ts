@@ -31,7 +31,7 @@ interface Mismatch extends Difference {
 const isoTime = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?(?:Z|UTC|[+-]\d\d(?::?\d\d)?))*`;
 const clockTime = String.raw`\b\d\d?:\d\d(?::\d\d(?:\.\d+)?(?: ?[AP]M)?| ?(?:[AP]M|[ap]m)\b)`;
 /** As pages show it. */
-const age = String.raw`\b(?:(?:about |less than )?(?:\d+|an?|a few|half a) ?(?:ms|s|m|sec(?:ond)?s?|min(?:ute)?s?) ago|just now)\b`;
+const age = String.raw`\b(?:(?:about |less than )?(?:\d+|an?|a few|half a)(?:\s|&nbsp;)?(?:ms|s|m|sec(?:ond)?s?|min(?:ute)?s?) ago|just now|now(?<=>\s*now)(?=\s*<))\b`;
 const times = new RegExp(`${isoTime}|${clockTime}|${age}`, 'g');
 const uuid = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$|^[\da-f]{24}$/i;
 const innerIds = /(?<![\da-f])(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24})(?![\da-f])/gi;
@@ -164,15 +164,15 @@ export class Comparison {
 
   /** Word by word, so that a token in a page does not hide the rest. A word is known by the word before it. */
   #texts(one: string, other: string, whole: Difference): readonly Mismatch[] {
-    const [these = [], those = []] = [one, other].map((text) => text.match(/[^\s<>"',;()]+/g) ?? []);
-    if (these.length !== those.length) return [whole];
+    const pairs = alignedWords(one, other) ?? alignedByTags(one, other);
+    if (pairs === null) return [whole];
     let before = '';
-    return these.flatMap((word, i): readonly Mismatch[] => {
-      if (word === those[i]) {
+    return pairs.flatMap(([word, otherWord]): readonly Mismatch[] => {
+      if (word === otherWord) {
         before = word.match(words)?.findLast((part) => !/\d/.test(part)) ?? before;
         return [];
       }
-      return this.#compare(word, those[i], `${whole.path} after "${before}"`).map((one) => ({ ...one, isWord: true }));
+      return this.#compare(word, otherWord, `${whole.path} after "${before}"`).map((one) => ({ ...one, isWord: true }));
     });
   }
 
@@ -219,6 +219,24 @@ export class Comparison {
       return best.at === 0 ? best.found : [...best.found, { path, one, other, allowance: 'order' as const }];
     });
   }
+}
+
+type TextPairs = readonly (readonly [string, string])[];
+
+/** Pairs the matches of `part` in two texts. Null if their numbers differ. */
+function aligned(one: string, other: string, part: RegExp): TextPairs | null {
+  const these = one.match(part) ?? [];
+  const those = other.match(part) ?? [];
+  return these.length === those.length ? these.map((text, i) => [text, those[i] as string]) : null;
+}
+
+const alignedWords = (one: string, other: string): TextPairs | null => aligned(one, other, /[^\s<>"',;()]+/g);
+
+/** In two pages with equally many tags, a phrase whose length differs counts as one word. */
+function alignedByTags(one: string, other: string): TextPairs | null {
+  const parts = aligned(one, other, /<[^<>]*>|[^<]+/g);
+  if (parts === null || parts.length === 1) return null;
+  return parts.flatMap((pair) => alignedWords(...pair) ?? [pair]);
 }
 
 /**

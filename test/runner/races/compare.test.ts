@@ -101,3 +101,18 @@ it.each<[string, Json, Json, boolean]>([
 ])('tables with %s', (_, one, other, areEqual) => {
   expect(comparison().differences('(data)', one, other).length === 0).toBe(areEqual);
 });
+
+const page = (phrase: string, total = 1): string => `<p class="tip">${phrase}</p> <p>total ${total}</p>`;
+
+it("Django's ages are times", () => {
+  expect(paths(comparison(), page('now'), page('2\u00A0seconds ago'))).toEqual([]);
+  expect(paths(comparison(), page('now'), page('never'))).toHaveLength(1);
+});
+
+it('a phrase of varying length hides nothing else of its page', () => {
+  const noise = noNoise();
+  for (const difference of comparison(noise).differences('f', page('be brief'), page('take your time')))
+    learn(noise, difference);
+  expect([...noise.rules]).toEqual([['f after "tip"', 'value']]);
+  expect(paths(comparison(noise), page('rest', 1), page('go on', 2))).toEqual(['f after "total"']);
+});
