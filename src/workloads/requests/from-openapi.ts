@@ -88,6 +88,16 @@ function encoded({ body }: Endpoint, value: Json): unknown {
   return form;
 }
 
+/** Gin, FastAPI and Flask redirect to their spelling of a path, with or without a final slash, and do nothing else. */
+const sendToRoute: typeof send = async (http, method, path, body, options) => {
+  const response = await send(http, method, path, body, options);
+  const url = new URL(`http://service${path}`);
+  const target = URL.parse(response.headers.get('location') ?? '', url.href);
+  const respelled = url.pathname.endsWith('/') ? url.pathname.slice(0, -1) : `${url.pathname}/`;
+  const isRespelled = [301, 307, 308].includes(response.status) && target?.pathname === respelled;
+  return isRespelled ? send(http, method, respelled + url.search, body, options) : response;
+};
+
 function operationsOf(all: readonly Endpoint[], options: OpenApiOptions): RequestOperations {
   const { headers: common = {}, values = {} } = options;
   const { constantFrom } = createRequire(import.meta.url)('fast-check') as typeof FastCheck;
@@ -146,7 +156,7 @@ function operationsOf(all: readonly Endpoint[], options: OpenApiOptions): Reques
         ...token,
         ...fixed,
       };
-      const got = await send(http, method, query === '' ? path : `${path}?${query}`, encoded(endpoint, sent), {
+      const got = await sendToRoute(http, method, query === '' ? path : `${path}?${query}`, encoded(endpoint, sent), {
         headers,
         readOnly: isRead(endpoint.name, options),
         mergesCookies: !('cookie' in fixed),

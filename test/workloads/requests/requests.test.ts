@@ -359,3 +359,15 @@ it('a login sends the address of the sign-up as its username, if users have no n
   const [, login] = await requestsOf(await fromOpenApi(written('login.json', { paths })), []);
   expect(JSON.stringify(login)).toContain('@example.com');
 });
+
+it.each([
+  ['/notes', 307, '/notes/', ['/notes', '/notes/']],
+  ['/notes/', 308, 'http://n1:3000/notes', ['/notes/', '/notes']],
+  ['/notes', 303, '/notes/', ['/notes']],
+  ['/notes', 307, '/login', ['/notes']],
+])('a POST to %s that gets %i for %s goes to %j', async (path, status, location, expected) => {
+  const operations = await fromOpenApi(written('slash.json', { paths: { [path]: { post: {} } } }));
+  const post = vi.fn((_: string) => Promise.resolve({ status, headers: new Headers({ location }), body: null }));
+  await (operations[`POST ${path}`] as AnyOperation).call({ post } as never);
+  expect(post.mock.calls.map(([sent]) => sent)).toEqual(expected);
+});
