@@ -14,11 +14,13 @@ const file = resolve(import.meta.dirname, '../../../examples/compose/compose.yml
 const clew = (words: readonly string[], DEDUPLICATE: string) =>
   execa(process.execPath, [main, ...words], { cwd, env: { CLEW_IMAGES: cwd, DEDUPLICATE }, reject: false, all: true });
 
-it('a campaign finds the bug of the example, and its replay passes after the fix', async () => {
+it('a campaign finds the bug of the example, explain names it, and its replay passes after the fix', async () => {
   await saveBusybox(join(cwd, 'busybox.tar'));
-  const found = await clew(['fuzz', file, '--fail-fast', '--shrink-budget', '10'], 'no');
+  const found = await clew(['fuzz', file, '--fail-fast', '--jobs', '1', '--shrink-budget', '10'], 'no');
   expect(found.all).toMatch(/booked\s+twice/);
   const [schedule = ''] = globSync('store/*/campaign-*/**/schedule.json', { cwd });
+  const explained = await clew(['explain', schedule, '--system', file, '--budget', '3s'], 'no');
+  expect(explained.all).toMatch(/booked\s+twice/);
   const fixed = await clew(['replay', schedule, '--system', file, '--no-variations'], 'yes');
   expect(fixed.all).toContain('other containers (service ledger)');
   expect(fixed.exitCode).toBe(0);
