@@ -49,6 +49,7 @@ export function latencyNs(call: Call): number | null {
 
 /** The node that responded to the client; null without a response. */
 export function answeringNode({ invocation, completion }: Call): string | null {
+  if (isTestCommand(invocation)) return null;
   const hasAnswer = completion?.type === 'ok' || (completion?.type === 'fail' && completion.error === MISMATCH);
   return hasAnswer ? (completion.node ?? invocation.node ?? null) : null;
 }

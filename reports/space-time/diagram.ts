@@ -1,5 +1,6 @@
 /** Builds the contents of a space-time diagram from a trace: lanes, arrows, operation bars, and the time range. */
 
+import { isTestCommand } from '../../src/core/tests-workload.ts';
 import { baseName } from '../../src/history/nemesis-record.ts';
 import { fieldsOf, textOf, type Fields } from '../../src/core/json.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
@@ -259,7 +260,7 @@ const labelMax = 40;
 
 function barOf(call: Call, laneOf: Lane, failed: ReadonlySet<number>, about: string): Bar {
   const { invocation, completion } = call;
-  const key = invocation.key === undefined ? '' : `${invocation.key} `;
+  const key = invocation.key === undefined || isTestCommand(invocation) ? '' : `${invocation.key} `;
   const text = operationAbout(call, about, labelMax, false);
   // The key goes before a function call, but after a verb.
   const isCall = text.startsWith(`${invocation.f}(`);

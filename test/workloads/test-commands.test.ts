@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { operation as formatOperation } from '../../reports/format/values.ts';
+import { answeringNode, describeWrong } from '../../reports/run/operations.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { testExits } from '../../src/workloads/test-commands/checker.ts';
 import { commandsOfRun, type TestCommand } from '../../systems/test-suite.ts';
@@ -25,6 +27,22 @@ it.each([
   ['fault', 'unknown'],
 ])('the verdict on "%s" is %s', (words, valid) => {
   expect(testExits.check(historyOf(words)).valid).toBe(valid);
+});
+
+it('reports name a test by its command, and not by the node that its client is bound to', () => {
+  const invocation: Operation = {
+    index: 0,
+    time: 0,
+    process: 0,
+    type: 'invoke',
+    f: 'test',
+    key: 'smoke',
+    value: { CLEW_SEED: 7 },
+    node: 'db',
+  };
+  expect(formatOperation(invocation, null)).toBe('run smoke');
+  expect(answeringNode({ invocation, completion: { ...invocation, type: 'ok' } })).toBeNull();
+  expect(describeWrong({ invocation, completion: { ...invocation, type: 'fail' } }, '')).toBe('should have passed');
 });
 
 it('a run has one template, one first command, and a singleton only without other drivers', () => {

@@ -20,7 +20,8 @@ it('a campaign finds the bug of the example, explain names it, and its replay pa
   expect(found.all).toMatch(/booked\s+twice/);
   const [schedule = ''] = globSync('store/*/campaign-*/**/schedule.json', { cwd });
   const explained = await clew(['explain', schedule, '--system', file, '--budget', '3s'], 'no');
-  expect(explained.all).toMatch(/booked\s+twice/);
+  expect(explained.all).toContain('the test command tests fails');
+  expect(explained.all).not.toContain('run tests, at');
   const fixed = await clew(['replay', schedule, '--system', file, '--no-variations'], 'yes');
   expect(fixed.all).toContain('other containers (service ledger)');
   expect(fixed.exitCode).toBe(0);

@@ -200,7 +200,8 @@ function jumpOf({ points, rise: { place, isExact } }: Likelihoods, lines: readon
   const nowhere = (why: string) => ({ jump: null, why });
   const [first] = points;
   const [from, to] = [points[place], points[place + 1]];
-  if (first === undefined || from === undefined || to === undefined) return nowhere('nothing happened');
+  if (first === undefined || from === undefined || to === undefined)
+    return nowhere('no future was simulated; a larger --budget may help');
   if (shareOf(first) > 1 - leastRise) {
     const { failed, futures } = first;
     return nowhere(

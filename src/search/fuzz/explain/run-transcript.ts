@@ -10,6 +10,7 @@ import { count, operation as operationSentence, value as describeValue } from '.
 import { fileEvent, type NodeEvent } from '../../../cluster/cluster.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { fieldsOf } from '../../../core/json.ts';
+import { isTestCommand } from '../../../core/tests-workload.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { machinesOf, type RunPlan } from '../../../store/plan.ts';
 import { idiomOf, nothingSeen } from '../../../store/transcript/idiom.ts';
@@ -130,7 +131,9 @@ const isOfThread = ({ kind, origin }: NodeEvent): boolean =>
 
 /** `operation` is the invocation itself, or its completion. */
 function clientText(invocation: Operation, operation: Operation): string {
-  const { type, node, key, error } = operation;
+  const { type, error } = operation;
+  // A test command is named by its key, and chooses its nodes itself.
+  const { node, key }: Partial<Operation> = isTestCommand(invocation) ? {} : operation;
   const prefix = key === undefined ? '' : `${key}: `;
   if (type === 'invoke')
     return `${prefix}${operationSentence(operation, null)}${node === undefined ? '' : `, at ${node}`}`;

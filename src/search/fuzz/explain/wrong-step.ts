@@ -9,6 +9,7 @@ import { quotedFinding } from '../../../../reports/run/evidence.ts';
 import { callsByIndex, clientOf, type Call } from '../../../../reports/run/operations.ts';
 import { operation as operationSentence, shorten } from '../../../../reports/format/values.ts';
 import { fieldsOf } from '../../../core/json.ts';
+import { isTestCommand } from '../../../core/tests-workload.ts';
 import { pairs } from '../../../history/pairs.ts';
 import { generalized } from '../../../runner/cause.ts';
 import type { RunFailure } from '../../../runner/failures.ts';
@@ -90,6 +91,10 @@ function answerTo(call: Call, records: readonly TraceRecord[], turns: Turns) {
       time <= toNs &&
       fieldsOf(fieldsOf(detail)['body'])['type'] !== 'redirect',
   );
+  if (isTestCommand(invocation)) {
+    const text = `the test command ${invocation.key ?? ''} ${completion?.type === 'fail' ? 'fails' : 'ends'}`;
+    return { atMs: (completion ?? invocation).time / 1e6, node: null, text, turn: turns.of(seq) };
+  }
   const reply = records[seq];
   const node = reply?.node ?? completion?.node ?? null;
   const key = invocation.key === undefined ? '' : `${invocation.key}: `;
