@@ -41,6 +41,8 @@ const tokenForm = /\beyJ[\w-]+\.[\w-]+\.|^\$(?:2[aby]|argon2\w*|scrypt)\$/;
 export const hasSignedToken = (value: Json): boolean => /\beyJ[\w-]+\.[\w-]+\./.test(JSON.stringify(value));
 /** Whether two of these are equal may depend on the second in which they were made. */
 const tokenName = /(?:token|etag|signature|cursor|hash|salt|nonce)s?(?:\[\])?$/i;
+/** Audit fields hold the id of a user. */
+export const authorName = /(?:created|modified|updated|deleted)_?by$/i;
 const idName = /(?:[._-](?:id|ID|pk)|[a-z](?:Id|ID))s?(?:\[\])?$/;
 /** Simulated runs begin in 2026. In seconds, and a year to either side. */
 const epoch = { startS: 1_767_225_600, spanS: 4e7 };
@@ -142,7 +144,7 @@ export class Comparison {
     const both = (test: (value: string) => boolean): boolean => [one, other].every((value) => test(String(value)));
     if (both((value) => tokenForm.test(value)) && !/\s.*\s/.test(String(one)))
       return [{ ...found, allowance: 'token' }];
-    const isCounted = idName.test(path) && both((value) => /^\d+$/.test(value));
+    const isCounted = (idName.test(path) || authorName.test(path)) && both((value) => /^\d+$/.test(value));
     if (rule === 'id' || isCounted || both((value) => uuid.test(value))) return [{ ...found, allowance: 'id' }];
     // Tables come without their counters, so nothing else shows that a text was made from one.
     if (path.startsWith(dataName) && both(isNumberedText) && withoutNumbers(one) === withoutNumbers(other))

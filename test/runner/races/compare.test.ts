@@ -30,6 +30,7 @@ it.each<[string, Json, Json]>([
     ],
   ],
   ['an id inside a text', { id: 7, url: '/orders/7', code: 'NO-007' }, { id: 8, url: '/orders/8', code: 'NO-008' }],
+  ['ids in audit fields', { createdBy: 3, last_modified_by: 3 }, { createdBy: 52, last_modified_by: 52 }],
   ['ids as keys', { [a]: 1, [b]: 2 }, { [c]: 2, [b.replace('b', 'd')]: 1 }],
   ['the names of the object', 'show1 is full', 'show1000 is full'],
   ['times in a page', '<p>at 9:59 AM, just now</p>', '<p>at 10:00 AM, 2 seconds ago</p>'],

@@ -9,6 +9,7 @@ import { parseInvocation } from '../../../workloads/service/calls.ts';
 import { withReferences } from '../../../workloads/service/references.ts';
 import { resetName } from '../../../workloads/service/resets.ts';
 import { gapMs, responseOf, type Response } from '../../races/calls.ts';
+import { authorName } from '../../races/compare.ts';
 import type { Call, TrialClients } from '../clients.ts';
 
 /** A run ends after this many restarts, each of which costs as much as many trials. */
@@ -21,6 +22,7 @@ const outlineOf = (response: Response): string =>
     : JSON.stringify(response.value, (name, value: unknown) =>
         typeof value === 'string' ||
         /id$|^\$refs$/i.test(name) ||
+        authorName.test(name) ||
         Math.abs(Number(typeof value === 'number' && value)) > 1e6
           ? 0
           : value,
