@@ -18,8 +18,32 @@ function createHistogram(...given: Parameters<typeof realHooks.createHistogram>)
   });
 }
 
-/** Handling an event takes no simulated time, so the event loop is never delayed. */
-const delays = (): object => Object.assign(createHistogram(), { enable: () => true, disable: () => true });
+/**
+ * Handling an event takes no simulated time, so every sample would equal the resolution, and one stands for all. Without
+ * any, the mean is NaN, which load shedders take for a blocked event loop.
+ */
+function delays({ resolution = 10 } = {}): object {
+  const histogram = createHistogram();
+  const reset = histogram.reset.bind(histogram);
+  let isEnabled = false;
+  const sample = (): void => {
+    if (isEnabled) histogram.record(resolution * 1e6);
+  };
+  const setEnabled = (wanted: boolean): boolean => {
+    if (wanted === isEnabled) return false;
+    isEnabled = wanted;
+    sample();
+    return true;
+  };
+  return Object.assign(histogram, {
+    enable: () => setEnabled(true),
+    disable: () => setEnabled(false),
+    reset() {
+      reset();
+      sample();
+    },
+  });
+}
 
 const hooksOf = natives('perf_hooks', (process) => ({
   own: ['perf_hooks'],

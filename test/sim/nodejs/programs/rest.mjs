@@ -217,7 +217,12 @@ await sleep(10);
 observer.disconnect();
 const histogram = createHistogram();
 histogram.record(5);
-console.log(histogram.max, measured === performance, typeof monitorEventLoopDelay().enable);
+console.log(histogram.max, measured === performance);
+const delay = monitorEventLoopDelay({ resolution: 2 });
+console.log(delay.mean, delay.enable(), delay.enable());
+delay.reset();
+for (let turn = 0; turn < 5; turn++) await sleep(5);
+console.log(delay.mean > 0, delay.disable());
 
 // To wait without letting anybody else have a turn.
 const before = Date.now();
