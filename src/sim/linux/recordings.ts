@@ -1,5 +1,6 @@
 /** The recorded starts of this thread (`warm-start.ts`). Those that were not used for longest make room for new ones. */
 
+import { availableParallelism, freemem } from 'node:os';
 import realProcess from 'node:process';
 import type { RealProcess } from './real-process.ts';
 
@@ -27,9 +28,16 @@ export interface Recording {
 }
 
 const countMax = 64;
+const bytesMin = 2 ** 27;
 const bytesMax = 2 ** 31;
 /** Each worker has recordings of its own, and all of them must leave this much memory for the runs. */
 const reserveBytes = 2 ** 30;
+
+function roomBytes(usedBytes: number): number {
+  // A container counts its page cache as used, so only its limit says anything.
+  const shareOfLimit = (realProcess.constrainedMemory() || Infinity) / 2 / availableParallelism();
+  return Math.max(bytesMin, Math.min(bytesMax, shareOfLimit, usedBytes + freemem() - reserveBytes));
+}
 
 export class Recordings {
   /** The one that was used last comes last. */
@@ -47,7 +55,7 @@ export class Recordings {
   }
   add(key: string, recording: Recording): void {
     this.delete(key);
-    const room = Math.min(bytesMax, this.#bytes + realProcess.availableMemory() - reserveBytes);
+    const room = roomBytes(this.#bytes);
     this.#byKey.set(key, recording);
     this.#bytes += recording.bytes;
     for (const oldest of this.#byKey.keys()) if (this.#byKey.size > countMax || this.#bytes > room) this.delete(oldest);
