@@ -76,6 +76,8 @@ export interface OsOptions {
   readonly statusMs: number;
   /** `go run` starts a Linux program, which has sites, even if it builds as WebAssembly. */
   readonly nativeGo?: boolean;
+  /** Linux programs in Go get `GOGC=1000`, since a collection waits for a thread that is held at a site. */
+  readonly rareGoCollections?: boolean;
 }
 
 /** The protocols' `buggify` points, which force rare code paths, as in FoundationDB. */
@@ -151,7 +153,7 @@ export const simulatorDefaults: SimulatorOptions = {
     killWaitMs: 0,
   },
   clock: { rates: [1] },
-  os: { segmentBytes: 1448, splitPerMille: 0, syncScope: 'journal', statusMs: 200, nativeGo: false },
+  os: { segmentBytes: 1448, splitPerMille: 0, syncScope: 'journal', statusMs: 200, nativeGo: false, rareGoCollections: false },
   pingEveryUs: 100_000,
   codec: false,
   freeze: true,

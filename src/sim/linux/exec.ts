@@ -16,6 +16,7 @@ import { releaseFutexes } from './futex.ts';
 import type { Syscalls, Thread } from './kernel.ts';
 import { stackBytesOf } from './limits.ts';
 import { SIG_IGN } from './signals.ts';
+import { withRareCollections } from './sites/go-collector.ts';
 import { Stub } from './stub.ts';
 
 const interpretersMax = 4;
@@ -82,7 +83,7 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
       program,
       interpreter,
       argv,
-      env,
+      env: kernel.owner.world.os.rareGoCollections === true ? withRareCollections(program.executable, env) : env,
       credentials,
       path: encodeName(path),
       stackBytes: stackBytesOf(process),

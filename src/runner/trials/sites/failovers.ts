@@ -5,6 +5,7 @@
 
 import { minorityOf } from '../../../../nemesis/topology.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
+import { isLeading } from '../../../core/roles.ts';
 import type { End } from '../faults.ts';
 import { pickWeighted } from '../trial.ts';
 import type { SeenSite } from './catalog.ts';
@@ -67,8 +68,9 @@ function leaderSite(parts: SiteParts, leader: NodeId): Target {
 /** A thread stops in the middle of a request, and goes on when its node no longer leads. What it has checked is stale. */
 async function staleThread(parts: SiteParts): Promise<boolean> {
   const { run, clients, faults, load, prng } = parts;
-  const { view } = run.notes.replication;
   const leader = leaderOf(parts);
+  // A node that was paused has no status at first.
+  const hasSteppedDown = (): boolean => !isLeading(run.notes.replication.probesOf(leader)['role'] ?? 'leader');
   if (!faults.allows(leader, 'pause')) return false;
   const { place, release } = await holdDuring(parts, leaderSite(parts, leader), 'thread', async (isHeld) => {
     for (const mix of prng.shuffle(['update', 'read'] as const)) {
@@ -82,7 +84,7 @@ async function staleThread(parts: SiteParts): Promise<boolean> {
     await clients.ended(load.start('read', leader), durationsMs.gap);
     await bringBack();
     if (prng.next() < failoverOdds.learnsFirst)
-      await load.idleUntil(() => !view.leaders().includes(leader), durationsMs.election);
+      await load.idleUntil(hasSteppedDown, durationsMs.election);
   }
   await release();
   return place !== null;
