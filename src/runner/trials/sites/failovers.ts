@@ -50,8 +50,8 @@ async function crashInCatchUp(parts: SiteParts, node: NodeId, bringBack: End): P
   return restart;
 }
 
-async function rejoin(parts: SiteParts, node: NodeId, bringBack: End): Promise<End | null> {
-  if (mayCrash(parts, node) && parts.prng.next() < failoverOdds.crashInCatchUp)
+async function rejoin(parts: SiteParts, node: NodeId, bringBack: End, state: keyof typeof failoverOdds.crashInCatchUp): Promise<End | null> {
+  if (mayCrash(parts, node) && parts.prng.next() < failoverOdds.crashInCatchUp[state])
     return crashInCatchUp(parts, node, bringBack);
   await bringBack();
   return null;
@@ -100,7 +100,7 @@ async function divergedLeader(parts: SiteParts): Promise<boolean> {
   await load.burst(leader, prng.pick(updateCounts.uncommitted));
   if (await load.untilServed(others)) await load.write(others, prng.pick(updateCounts.missed));
   await clients.sleep(prng.pick(durationsMs.upkeep));
-  const restart = await rejoin(parts, leader, bringBack);
+  const restart = await rejoin(parts, leader, bringBack, 'diverged');
   await restart?.();
   return true;
 }
@@ -112,13 +112,14 @@ async function relay(parts: SiteParts): Promise<boolean> {
   const [laggard = leader, ...followers] = othersThan(parts, leader);
   const behind = followers.slice(0, minorityOf(run.plan.nodes.length));
   const ahead = [leader, ...followers.slice(behind.length)].slice(0, behind.length);
-  const bringBackLaggard = await remove(parts, [laggard], 'any');
-  await load.write([leader], prng.pick(updateCounts.missed));
   await load.race(leader);
+  const bringBackLaggard = await remove(parts, [laggard], 'any');
+  const lags = prng.next() < failoverOdds.lags;
+  if (lags) await load.write([leader], prng.pick(updateCounts.missed));
   const bringBackBehind = await remove(parts, behind, 'any');
   await load.burst(leader, prng.pick(updateCounts.uncommitted));
   if (prng.next() < failoverOdds.stepsDown) await clients.sleep(durationsMs.election);
-  const restart = await rejoin(parts, laggard, bringBackLaggard);
+  const restart = await rejoin(parts, laggard, bringBackLaggard, lags ? 'lagging' : 'current');
   if (restart === null) await load.untilServed([laggard, leader]);
   const bringBackAhead = await remove(parts, ahead, 'any');
   await restart?.();

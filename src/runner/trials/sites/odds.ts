@@ -29,8 +29,10 @@ export const odds = {
 export const failoverOdds = {
   /** A run begins with the crash of a majority. */
   crashesFirst: 0.4,
-  /** A node that returns crashes while it catches up. */
-  crashInCatchUp: 0.5,
+  /** A node that returns crashes while it catches up. One that lacks committed updates has most to lose. */
+  crashInCatchUp: { lagging: 0.8, diverged: 0.4, current: 0.2 },
+  /** The node of a relay misses committed updates. Otherwise all followers stop at the same update. */
+  lags: 0.6,
   /** The leader's thread stops at a function, and not at a system call. */
   leaderFunction: 0.85,
   /** That thread goes on only when its node has learnt of the successor. */
