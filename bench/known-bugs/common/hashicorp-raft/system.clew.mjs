@@ -14,17 +14,15 @@ export const system = defineSystem({
     command: [`${import.meta.dirname}/env/bin/lists`, name, ...nodes.map((node) => `${node.name}=${node.host}`)],
   }),
   client(own) {
-    const { nodes } = own;
-    let at = own.index;
+    // A client is replaced after an error. With one fixed order, each new one would stop at the same dead node.
+    const nodes = Math.random() < 0.5 ? own.nodes : own.nodes.toReversed();
+    let at = nodes.findIndex(({ name }) => name === own.name);
     async function requestAtLeader(...words) {
       for (const last = at + nodes.length; at < last; at++) {
         try {
           return await request(nodes[at % nodes.length], ...words);
         } catch (thrown) {
-          if (thrown instanceof Refused) continue;
-          // The node may stay down, so the next request goes to another.
-          at++;
-          throw thrown;
+          if (!(thrown instanceof Refused)) throw thrown;
         }
       }
       throw new Refused('no node leads');
