@@ -36,6 +36,13 @@ export function replicaComparison(): (replicas: readonly Replica[]) => readonly 
     });
 }
 
+/** Only the replicas that differ although they have applied equally much. */
+export const divergences = (replicas: readonly Replica[]): readonly Disagreement[] =>
+  [...Map.groupBy(replicas, ({ group }) => group)].flatMap(([group, members]) => {
+    const problem = differenceIn(group, members);
+    return problem === null ? [] : [{ group, problem }];
+  });
+
 function lagIn(group: string, members: readonly Replica[], { node, applied: target = 0 }: Replica): string | null {
   const behind = members.find(({ applied = 0 }) => applied < target);
   if (behind === undefined) return null;

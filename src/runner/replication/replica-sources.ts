@@ -30,7 +30,7 @@ export function replicaSources(run: Run): readonly ReplicaSource[] {
 }
 
 /** The probe `applied`, or else `commit`, of the node and of each of its parts, with the probe `digest` beside it. */
-export function positionsIn(probes: Fields, system: Definition, node: NodeId): readonly Replica[] {
+function positionsIn(probes: Fields, system: Definition, node: NodeId): readonly Replica[] {
   const parts = new Set(Object.keys(probes).map((name) => name.slice(0, name.lastIndexOf('/') + 1)));
   return [...parts].flatMap((part) => {
     const applied = probes[`${part}applied`] ?? probes[`${part}commit`];
@@ -41,6 +41,10 @@ export function positionsIn(probes: Fields, system: Definition, node: NodeId): r
     return [{ node, group, applied, value: probes[`${part}digest`] ?? null }];
   });
 }
+
+/** The positions in the statuses that servers have last reported. It sends nothing. */
+export const lastStatuses = ({ notes, subject }: Run): ReplicaSource => (node) =>
+  Promise.resolve(positionsIn(notes.replication.probesOf(node), subject.system, node));
 
 function positions({ cluster, subject: { system } }: Run): ReplicaSource {
   return async (node) => {

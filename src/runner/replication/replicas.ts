@@ -1,6 +1,6 @@
 /** Checks the claim `replicas-agree` at the end of a run: waits until all nodes have caught up and have the same data. */
 
-import { replicaComparison, type Replica } from '../../../checkers/replicas.ts';
+import { divergences, replicaComparison, type Replica } from '../../../checkers/replicas.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { rowOf, type FaultRecord } from '../../../nemesis/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
@@ -11,7 +11,7 @@ import { andMore } from '../../history/format.ts';
 import { administered } from '../../workloads/protocol-client.ts';
 import { failedClaim, isChecked, isClaimed } from '../claims.ts';
 import { recoveryTimeoutMs } from './majority-progress.ts';
-import { positionsIn, replicaSources, type ReplicaSource } from './replica-sources.ts';
+import { lastStatuses, replicaSources, type ReplicaSource } from './replica-sources.ts';
 import { traitorsOf } from '../run-faults.ts';
 import type { Run } from '../run.ts';
 
@@ -27,7 +27,10 @@ export async function checkReplicas(run: Run): Promise<Verdict | null> {
   const sources = replicaSources(run);
   const nodes = sources.length === 0 ? [] : await replicaNodes(run);
   if (nodes.length < 2) return null;
-  const { problems, compared } = await untilAgreed(run, nodes, sources, 1000 * timeoutS(run));
+  const timeoutMs = 1000 * timeoutS(run);
+  // Reads may go through the log. Once they have begun, no two statuses may be from the same position.
+  const atRest = await untilAgreed(run, nodes, [lastStatuses(run)], timeoutMs, divergences);
+  const { problems, compared } = atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
   if (run.ending.signal.aborted) return null;
   const [first] = problems;
   if (first !== undefined)
@@ -52,9 +55,7 @@ export async function checkReplicas(run: Run): Promise<Verdict | null> {
 export async function reportsAgreement(run: Run): Promise<boolean> {
   const { system } = run.subject;
   if (!isClaimed(system, claim)) return true;
-  const reported: ReplicaSource = (node) =>
-    Promise.resolve(positionsIn(run.notes.replication.probesOf(node), system, node));
-  const { problems } = await untilAgreed(run, await replicaNodes(run), [reported], recoveryTimeoutMs(system));
+  const { problems } = await untilAgreed(run, await replicaNodes(run), [lastStatuses(run)], recoveryTimeoutMs(system));
   return problems.length === 0;
 }
 
@@ -103,10 +104,9 @@ function timeoutS({ subject: { system } }: Run): number {
   return system.settlesWithinS ?? Math.max(least, system.recoversWithinS ?? 0);
 }
 
-async function untilAgreed(run: Run, nodes: readonly NodeId[], sources: readonly ReplicaSource[], timeoutMs: number) {
+async function untilAgreed(run: Run, nodes: readonly NodeId[], sources: readonly ReplicaSource[], timeoutMs: number, compare = replicaComparison()) {
   const { clock } = run.cluster;
   const deadline = clock.now() + timeoutMs;
-  const compare = replicaComparison();
   const agreed = new Set<string>();
   /** The nodes that had another node to be compared with. */
   const compared = new Set<NodeId>();

@@ -43,14 +43,14 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
   let isOver = false;
   return {
     view,
-    /** The node's last status, in a run of trials at sites. */
+    /** A server's last status. */
     probesOf: (node: NodeId): Fields => probes.get(node) ?? {},
     onNodeEvent(event: NodeEvent, atMs: number): void {
+      if (system.systemKind === 'servers' && event.kind === 'probe')
+        probes.set(event.node, { ...probes.get(event.node), [event.name]: event.detail ?? null });
       if (isOver) return;
       terms.onNodeEvent(event, atMs);
       if (needsView) view.onNodeEvent(event);
-      if (hasSiteTrials && event.kind === 'probe')
-        probes.set(event.node, { ...probes.get(event.node), [event.name]: event.detail ?? null });
       coverage?.onNodeEvent(event, atMs);
     },
     onOperation(operation: Operation): void {
