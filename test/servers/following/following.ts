@@ -40,3 +40,17 @@ export const byStatus: ServerDefinition = {
   ...opaque,
   status: async (node) => ({ applied: (await logAt(node)).length }),
 };
+
+let finalReads = 0;
+/** Its replicas differ. Reads go through the log, so that no two nodes report the same position afterwards. */
+export const withLoggedReads: ServerDefinition = {
+  ...opaque,
+  client: (node) => ({
+    ...client(node),
+    final(key) {
+      finalReads++;
+      return valueAt(leaderOf(node), key);
+    },
+  }),
+  status: ({ index }) => Promise.resolve({ applied: finalReads * (index + 1), digest: index }),
+};
