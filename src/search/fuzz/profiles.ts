@@ -78,13 +78,13 @@ export const profiles = {
   },
   /** Faults at single lines of native programs. */
   sites: {
-    weight: 80,
+    weight: 100,
     appliesTo: allowsSites,
     draw: (setup, isOpening) => drawSiteTrials(withFewestNodes(setup, 3), isOpening),
   },
   /** The same while the leader changes. */
   failoversAtSites: {
-    weight: 110,
+    weight: 250,
     appliesTo: (setup) => allowsSites(setup) && setup.nodes.length >= 3,
     draw: (setup, isOpening) => drawSiteTrials(withFewestNodes(setup, 3), isOpening, { failovers: true }),
   },
