@@ -30,7 +30,8 @@ export async function checkReplicas(run: Run): Promise<Verdict | null> {
   const timeoutMs = 1000 * timeoutS(run);
   // Reads may go through the log. Once they have begun, no two statuses may be from the same position.
   const atRest = await untilAgreed(run, nodes, [lastStatuses(run)], timeoutMs, divergences);
-  const { problems, compared } = atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
+  const { problems, compared } =
+    atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
   if (run.ending.signal.aborted) return null;
   const [first] = problems;
   if (first !== undefined)
@@ -104,7 +105,13 @@ function timeoutS({ subject: { system } }: Run): number {
   return system.settlesWithinS ?? Math.max(least, system.recoversWithinS ?? 0);
 }
 
-async function untilAgreed(run: Run, nodes: readonly NodeId[], sources: readonly ReplicaSource[], timeoutMs: number, compare = replicaComparison()) {
+async function untilAgreed(
+  run: Run,
+  nodes: readonly NodeId[],
+  sources: readonly ReplicaSource[],
+  timeoutMs: number,
+  compare = replicaComparison(),
+) {
   const { clock } = run.cluster;
   const deadline = clock.now() + timeoutMs;
   const agreed = new Set<string>();

@@ -75,6 +75,10 @@ export function drawSiteTrials(setup: Setup, isOpening: boolean, kind: { readonl
     sites: { ...kind, tried: [] },
   });
   const { simulator } = plan;
-  const os = { ...simulator.os, ...(runsGo(setup.system, setup.settings) && { nativeGo: true }), ...(kind.failovers && { rareGoCollections: true }) };
+  const os = {
+    ...simulator.os,
+    ...(runsGo(setup.system, setup.settings) && { nativeGo: true }),
+    ...(kind.failovers && { rareGoCollections: true }),
+  };
   return { ...plan, version: 4, simulator: { ...simulator, os } };
 }

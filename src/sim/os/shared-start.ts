@@ -31,7 +31,11 @@ export class SharedStart {
   constructor(options: SharedStartOptions) {
     const { startSeed, knobs, configuration } = options;
     // These select the file system and the build and environment of the programs, which can't change in mid-run.
-    const os = { syncScope: knobs.os.syncScope, nativeGo: knobs.os.nativeGo === true, rareGoCollections: knobs.os.rareGoCollections === true };
+    const os = {
+      syncScope: knobs.os.syncScope,
+      nativeGo: knobs.os.nativeGo === true,
+      rareGoCollections: knobs.os.rareGoCollections === true,
+    };
     const lasting = { os, trace: knobs.trace, pingEveryUs: knobs.pingEveryUs };
     this.#options = options;
     this.id = JSON.stringify([startSeed, configuration]);

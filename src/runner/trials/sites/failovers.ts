@@ -50,7 +50,12 @@ async function crashInCatchUp(parts: SiteParts, node: NodeId, bringBack: End): P
   return restart;
 }
 
-async function rejoin(parts: SiteParts, node: NodeId, bringBack: End, state: keyof typeof failoverOdds.crashInCatchUp): Promise<End | null> {
+async function rejoin(
+  parts: SiteParts,
+  node: NodeId,
+  bringBack: End,
+  state: keyof typeof failoverOdds.crashInCatchUp,
+): Promise<End | null> {
   if (mayCrash(parts, node) && parts.prng.next() < failoverOdds.crashInCatchUp[state])
     return crashInCatchUp(parts, node, bringBack);
   await bringBack();
@@ -83,8 +88,7 @@ async function staleThread(parts: SiteParts): Promise<boolean> {
     await load.untilServed(othersThan(parts, leader));
     await clients.ended(load.start('read', leader), durationsMs.gap);
     await bringBack();
-    if (prng.next() < failoverOdds.learnsFirst)
-      await load.idleUntil(hasSteppedDown, durationsMs.election);
+    if (prng.next() < failoverOdds.learnsFirst) await load.idleUntil(hasSteppedDown, durationsMs.election);
   }
   await release();
   return place !== null;
