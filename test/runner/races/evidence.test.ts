@@ -97,3 +97,12 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     expect(answerOf(recordWith([{ failure, reason: 'known' }]))).toBe('valid');
   });
 });
+
+it.runIf(installed().found.length > 0)('a restore sets sequences back, except those for blocks of ids', async () => {
+  const { failures, compared } = await run(
+    await planFor('fixed', 2, resolve(import.meta.dirname, 'sequences.clew.ts')),
+  );
+  expect(failures).toEqual([]);
+  expect(compared?.undecided).toEqual({});
+  expect(compared?.ignored).toEqual({ 'draw.id': 'id' });
+});

@@ -21,6 +21,7 @@ async function vote(poll) {
 
 const routes = {
   vote,
+  draw: async () => (await pool.query(`select nextval('blocks') as id, nextval('tens') as number`)).rows[0],
   open: async () => (await pool.query('insert into polls values ($1) returning id', [crypto.randomUUID()])).rows[0],
   count: async (poll) => (await pool.query('select from votes where poll = $1', [poll])).rowCount,
 };

@@ -19,6 +19,17 @@ const tablesQuery = `
     where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = ''
   ) from ${usedTables}`;
 
+/**
+ * Without those that hand out blocks of ids, which count in steps and fill no column. The service keeps its block across
+ * a restore, and Hibernate makes negative ids from a sequence that has gone back.
+ */
+const sequencesQuery = `
+  select ${qualified} from ${userRelations} and c.relkind = 'S' and (
+    exists (select from pg_sequence where seqrelid = c.oid and seqincrement <= 1)
+    or exists (select from pg_depend where refobjid = c.oid and classid = 'pg_attrdef'::regclass)
+    or exists (select from pg_depend where objid = c.oid and deptype = 'i')
+  )`;
+
 /** Unlike `delete`, `truncate` also gives later rows the physical order that they would have after a fresh start. */
 const truncate = `
   do $$ declare tables text := (select string_agg(${qualified}, ', ') from ${usedTables});
@@ -43,7 +54,7 @@ async function scriptOf(connection: Connection): Promise<string> {
     const source = `unnest(${literal(rows)}::${table}[])`;
     statements.push(`insert into ${table} (${columns}) overriding system value select ${columns} from ${source}`);
   }
-  for (const [name] of await connection.query(`select ${qualified} from ${userRelations} and c.relkind = 'S'`)) {
+  for (const [name] of await connection.query(sequencesQuery)) {
     const [[value, isCalled] = []] = await connection.query(`select last_value, is_called from ${name}`);
     statements.push(`select setval(${literal(name ?? '')}, ${value}, ${isCalled === 't'})`);
   }
