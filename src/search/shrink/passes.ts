@@ -89,9 +89,10 @@ const keepNamedCalls = trying((plan, shrinker) => {
 });
 
 const cutAfterViolation = trying((plan, shrinker) => {
-  const cut = untilViolation(withoutProgress(plan, shrinker), shrinker.evidence());
+  const evidence = shrinker.evidence();
+  const cut = untilViolation(withoutProgress(plan, shrinker), evidence);
   // Trials wait for a node that restarts, but a listed run ends with its last call or healing.
-  const { endMs, trialStartMs } = shrinker.evidence();
+  const { endMs, trialStartMs } = evidence;
   const { operations, healMs } = plan.course;
   const endsEarlier = [...operations.map(({ atMs }) => atMs), ...healMs].every((ms) => ms < endMs);
   const needsHealing = trialStartMs !== undefined && endsEarlier && cut.course.healMs.length > healMs.length;

@@ -9,6 +9,8 @@ import type { RunPlan } from '../../store/plan.ts';
 import { isListed, sizeOf, type ListedPlan } from './edits.ts';
 import type { Evidence } from './focus.ts';
 
+export const digestOf = (plan: RunPlan): string => hash('sha1', JSON.stringify(plan));
+
 export interface ShrinkPlanOptions {
   /** The classes of failure that a run of this plan shows. */
   readonly classesOf: (plan: RunPlan) => Promise<readonly string[]>;
@@ -83,7 +85,7 @@ export async function shrinkPlan(
   /** Null until a run has failed. */
   let bestDigest: string | null = null;
   const run = async (candidate: ListedPlan): Promise<boolean> => {
-    const digest = hash('sha1', JSON.stringify(candidate));
+    const digest = digestOf(candidate);
     if (digest === bestDigest || passed.has(digest)) return digest === bestDigest;
     runs++;
     if (!(await classesOf(candidate)).includes(failure)) {

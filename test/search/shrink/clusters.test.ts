@@ -66,6 +66,21 @@ it('one run removes what follows the violation, and the episodes that only chose
   });
 });
 
+it('a crash after the last call of a trial is still reached by the listed run', async () => {
+  const kill = { kind: 'kill', node: 'n1', atMs: 100, untilMs: 200 } as const;
+  const shrunk = await shrinkPlan(withCourse(plan, { operations: [], faults: [kill], healMs: [] }), clusterPasses, {
+    async classesOf(candidate: RunPlan) {
+      const { faults, healMs } = (candidate as ListedPlan).course;
+      return faults.some(({ atMs }) => healMs.some((ms) => ms > atMs + 800)) ? ['crashes'] : [];
+    },
+    evidence: () => ({ calls: [], endMs: 900, trialStartMs: 0 }),
+    failure: 'crashes',
+    budgetMs: 1,
+    now: () => 0,
+  });
+  expect(shrunk.plan.course).toMatchObject({ faults: [{ kind: 'kill' }], healMs: [expect.any(Number)] });
+});
+
 it('a site that only many updates lead to is reached again after the earlier episodes are removed', async () => {
   const hold = { kind: 'hold', node: 'n1', site: 'rename', stops: 'node', reachedMs: 60, atMs: 4900, untilMs: 5011 };
   const kill = { kind: 'kill', node: 'n1', atMs: 5010, untilMs: 5100 };
