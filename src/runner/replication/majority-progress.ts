@@ -28,7 +28,7 @@ export function toleratesMinority(system: SystemFace, nodes: number): boolean {
 /** The faults whose effect the view shows. Progress is not required while any other is active. */
 const visibleFaults: readonly string[] = removals.any;
 /** These leave nothing behind. After others, such as a change of members, a majority of the nodes may be no quorum. */
-const transientFaults = [...visibleFaults, 'packet', 'clock'];
+const transientFaults = [...visibleFaults, 'packet', 'clock', 'hold'];
 /** The shapes that hit the same nodes for as long as they last. */
 const steadyShapes: readonly Json[] = ['one', 'minority', 'halves', 'primaries', 'leader-minority', 'listed'];
 
@@ -40,13 +40,18 @@ interface Period {
   readonly attempts: Operation[];
 }
 
+type Stall = Verdict & { readonly lateAttempts?: number };
+
+/** How many updates failed after an ordinary failover would have ended. 0 for the verdicts of other checks. */
+export const lateAttemptsOf = (verdict: Stall | undefined): number => verdict?.lateAttempts ?? 0;
+
 export function majorityProgress(system: Recovering, view: ClusterView) {
   const obscuring = new Set<Json | undefined>();
   let isLasting = false;
   /** Undefined until the first operation after a fault; null if there is nothing more to check until the next. */
   let period: Period | null | undefined;
   let served = 0;
-  let stall: Verdict | null = null;
+  let stall: Stall | null = null;
 
   const onFault = ({ f, type, value }: Operation): void => {
     period = type === 'invoke' ? null : undefined;
@@ -67,12 +72,12 @@ export function majorityProgress(system: Recovering, view: ClusterView) {
   };
   const judge = ({ fromNs, majority, attempts }: Period, nowNs: number): void => {
     const timeoutNs = recoveryTimeoutMs(system) * 1e6;
-    const last = attempts.at(-1);
     // Early failures are those of an ordinary failover.
-    if (nowNs - fromNs < timeoutNs || last === undefined || last.time - fromNs < timeoutNs / 2) return;
+    const lateAttempts = attempts.filter(({ time }) => time - fromNs >= timeoutNs / 2).length;
+    if (nowNs - fromNs < timeoutNs || lateAttempts === 0) return;
     if (!majority.every((node) => view.isUp(node) && attempts.some((attempt) => attempt.node === node))) return;
     const reason = `none of ${count(attempts.length, 'update')} succeeded in ${duration(nowNs - fromNs)}, while ${majority.join(', ')} were up and connected`;
-    stall ??= failedClaim(system, 'majority-progress', reason);
+    stall ??= { ...failedClaim(system, 'majority-progress', reason), lateAttempts };
   };
 
   return {

@@ -39,9 +39,9 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
   const isCovered = nodes.length > 1 && (alwaysCounts || isTimed(plan.course) || reactiveOf(plan) !== undefined);
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
   const coverage = isCovered && plan.workload !== testsWorkload ? new CoverageWatch(view, reportsSnapshots) : null;
-  // The runs of a campaign have a liveness phase for this, in which their slow disks and networks are normal again.
+  // Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again.
   const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
-  const checksProgress = isTimed(plan.course) || isListedTest;
+  const checksProgress = isTimed(plan.course) || isListedTest || trialsOf(plan)?.sites?.failovers === true;
   const progress = checksProgress && toleratesMinority(system, nodes.length) ? majorityProgress(system, view) : null;
   const hasSiteTrials = trialsOf(plan)?.sites !== undefined;
   const probes = new Map<NodeId, Fields>();
@@ -70,6 +70,7 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
       coverage?.onOperation(operation, update);
       progress?.onOperation(operation);
     },
+    hasMajorityStalled: (): boolean => progress?.verdict()?.valid === false,
     stop: (): void => void (isOver = true),
     verdicts(): Readonly<Record<string, Verdict>> {
       const verdict = progress?.verdict() ?? null;

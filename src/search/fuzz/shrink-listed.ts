@@ -9,6 +9,7 @@ import type { Subject } from '../../runner/extensions.ts';
 import { checkOf, classOf, kindOfClass, leadingWith } from '../../runner/failures.ts';
 import { ReferenceInstance } from '../../runner/races/instance.ts';
 import { isReplicated } from '../../runner/reactive-faults.ts';
+import { lateAttemptsOf } from '../../runner/replication/majority-progress.ts';
 import { traitorsOf } from '../../runner/run-faults.ts';
 import { thread } from '../../sim/os/isolation/thread.ts';
 import type { RunPlan } from '../../store/plan.ts';
@@ -16,6 +17,7 @@ import type { ListedPlan } from '../shrink/edits.ts';
 import { evidenceOf } from '../shrink/focus.ts';
 import { clusterPasses, protocolPasses, servicePasses, testCommandPasses } from '../shrink/passes.ts';
 import {
+  digestOf,
   shrinkPlan,
   type Pass,
   type ShrinkPlanOptions,
@@ -69,17 +71,20 @@ export async function shrinkListed(
   let latest = { plan: listed, run };
   const replicas = checkOf(failure) === 'replicas-agree' ? {} : ({ replicas: 'skip' } as const);
   const injected = new Map<string, readonly FaultRecord[]>();
+  const lateAttempts = ({ verdicts }: FailingRun): number => lateAttemptsOf(verdicts[checkOf(failure)]);
   const options: ShrinkPlanOptions = {
-    injectedBy: async (plan) => injected.get(JSON.stringify(plan)) ?? probeHolds(plan, subject),
+    injectedBy: async (plan) => injected.get(digestOf(plan)) ?? probeHolds(plan, subject),
     async classesOf(candidate) {
       // A compose project always has all its services.
       const hasOtherServices = system.compose !== undefined && candidate.nodes.join() !== listed.nodes.join();
       if (hasOtherServices || !isFair(candidate)) return [];
       // A candidate whose run breaks does not count as failing.
       const outcome = await simulate(candidate, subject, { races, reference, ...replicas }).catch(() => null);
-      if (hasSiteHolds(candidate)) injected.set(JSON.stringify(candidate), outcome?.injected() ?? []);
+      if (hasSiteHolds(candidate)) injected.set(digestOf(candidate), outcome?.injected() ?? []);
       const same = outcome?.failures.find((each) => classOf(each) === failure);
       if (outcome === null || same === undefined) return [];
+      // Even a correct system may fail the one or two updates that shrinking would leave of an outage.
+      if (lateAttempts(outcome) < lateAttempts(run)) return [];
       reason = same.reason;
       latest = { plan: candidate, run: outcome };
       return [failure];
@@ -99,7 +104,7 @@ export async function shrinkListed(
   const { plan, ...rest } = await shrinkPlan(withOpenEnd(listed, subject, failure), passes, options).finally(() =>
     reference.stop(),
   );
-  return { plan: found(await withNamedHolds(plan, subject, injected.get(JSON.stringify(plan)))), ...rest };
+  return { plan: found(await withNamedHolds(plan, subject, injected.get(digestOf(plan)))), ...rest };
 }
 
 const countSiteHolds = ({ course }: RunPlan): number =>

@@ -6,6 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { subjectOf } from '../../../src/runner/extensions.ts';
+import { lateAttemptsOf } from '../../../src/runner/replication/majority-progress.ts';
+import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { formatPlan, trialsOf } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
@@ -24,7 +27,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
   });
 
   /** A campaign's third seed. `digest` is an expression that may use the node's `name`. */
-  async function planWith(file: string, faults: readonly string[], digest = '0') {
+  async function planWith(file: string, faults: readonly string[], digest = '0', moreFields = '') {
     const system = join(folder, `${file}.clew.ts`);
     writeFileSync(
       system,
@@ -34,10 +37,11 @@ describe.runIf(canCompile)('trials with failovers', () => {
       export const system = {
         ...base,
         sizes: [3],
-        claims: ['replicas-agree'],
+        claims: ['replicas-agree', 'majority-progress'],
         settlesWithinS: 1,
         upgrade: { run: base.run },
         status: async ({ name }) => ({ role: name === 'n2' ? 'leader' : 'follower', applied: 1, digest: ${digest} }),
+        ${moreFields}
       };`,
     );
     const plan = await trialPlan({ system, faults }, { count }, 3);
@@ -69,6 +73,19 @@ describe.runIf(canCompile)('trials with failovers', () => {
     const course = { kind: 'listed', operations: [], faults: [], healMs: [3000] } as const;
     const outcome = await run({ ...plan, progress: null, simulator: { os: { statusMs: 5000 } }, course });
     expect(outcome.failures).toMatchObject([{ check: 'replicas-agree' }]);
+  });
+
+  it('fail if a majority serves nothing, although the whole cluster does', async () => {
+    const needsAllNodes = `client: ({ nodes }) => ({
+      generate: async () => (await Promise.all(nodes.map((node) => base.client(node).generate())))[0],
+    })`;
+    const outcome = await runWith('unanimous', ['kill'], '0', needsAllNodes);
+    expect(outcome.failures).toMatchObject([{ check: 'majority-progress' }]);
+    const options = { budgetMs: 1000, onProgress: () => undefined };
+    const { plan } = await shrinkListed(outcome, await subjectOf(outcome.listed()), 'majority-progress', options);
+    const evidence = ({ verdicts }: Outcome) => lateAttemptsOf(verdicts['majority-progress']);
+    expect(evidence(outcome)).toBeGreaterThan(1);
+    expect(evidence(await run(plan))).toBeGreaterThanOrEqual(evidence(outcome));
   });
 
   it('end with the first trial after which the replicas differ', async () => {

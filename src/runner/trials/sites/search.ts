@@ -192,13 +192,14 @@ export async function searchSites(common: TrialParts, source: WorkloadSource): P
         missedMs += time.nowMs() - startMs;
       }
       thread.onProgress();
+      if (notes.replication.hasMajorityStalled()) break;
       if (parts.struck.size === 0) continue;
       health = await (hasFailovers ? afterFailover(parts) : afterFaults(parts));
       if (health !== 'serving' || source.isInvalid()) break;
     }
     await clients.idle();
     // A call that was still in flight may explain what looked like a violation.
-    return health === 'diverged' || source.isInvalid();
+    return health === 'diverged' || notes.replication.hasMajorityStalled() || source.isInvalid();
   } finally {
     unlisten();
     notes.trials.sites = catalog.coverage();
