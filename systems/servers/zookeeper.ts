@@ -28,7 +28,8 @@ async function status({ host }: ServerNode): Promise<{ role: string; term?: numb
   const socket = connect(port, host);
   socket.end('srvr');
   const report = await text(socket);
-  const role = /^Mode: (.*)$/m.exec(report)?.[1] ?? report;
+  // During an election the whole report is one sentence.
+  const role = /^Mode: (.*)$/m.exec(report)?.[1] ?? (report.includes('not currently serving') ? 'looking' : report);
   const zxid = /^Zxid: (0x\w+)$/m.exec(report)?.[1];
   return role === 'leader' && zxid !== undefined ? { role, term: Number(BigInt(zxid) >> 32n) } : { role };
 }
@@ -95,7 +96,7 @@ export const system = defineSystem({
   recoversWithinS: 20,
   async ready(node) {
     const { role: mode } = await status(node);
-    if (!['leader', 'follower'].includes(mode)) throw new Error(mode);
+    if (!['leader', 'follower'].includes(mode)) throw new Error(`its state is: ${mode}`);
   },
   async client(node) {
     const client = await open(node);
