@@ -1,5 +1,6 @@
 /** `npm run bench -- known-bugs`: do default campaigns find the bugs that real projects had? See README.md. */
 
+import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -25,6 +26,7 @@ interface Flags {
   readonly without?: string;
   readonly again?: true;
   readonly installOnly?: true;
+  readonly directed?: true;
   readonly startOnly?: true;
   readonly setAside?: true;
   readonly profiles?: true;
@@ -60,6 +62,7 @@ const command = new Command('npm run bench -- known-bugs')
   .option('--set-aside', 'also measure the cases that are set aside')
   .option('--profiles', 'also print the run profile that showed each bug, with its moves or faults')
   .option('--start-only', 'install both versions, make a short run of each without faults, and measure nothing')
+  .option('--directed', 'play the scenario of each case that has one, in both versions, and measure nothing')
   .option('--install-only', 'install both versions, and measure nothing')
   .option('--table-only', 'print the results so far, and measure nothing')
   .option(
@@ -152,12 +155,28 @@ async function checkInstallation(one: Case, side: Side): Promise<void> {
   if (problem !== null) process.exitCode = 1;
 }
 
-const isCheck = flags.installOnly ?? flags.startOnly ?? false;
+async function playDirected(one: Case): Promise<void> {
+  const scenarios = join(import.meta.dirname, 'directed');
+  if (!existsSync(join(scenarios, `${one.name}.mjs`))) return;
+  const sides: readonly Side[] = one.fixed === null || !flags.fixed ? ['bad'] : ['bad', 'fixed'];
+  for (const side of sides) {
+    const cwd = await install(one, side, flags.cache, flags.clew);
+    const args = ['--conditions=clew-source', join(scenarios, 'main.mjs'), one.name];
+    const { stdout } = await execa(process.execPath, args, { cwd, cancelSignal: interrupt.signal });
+    const file = join(directory, `${one.name}-${side}.txt`);
+    await writeFile(file, stdout);
+    console.log(`${one.name}, ${side} version: ${stdout.split('\n', 1).join()} (${file})`);
+  }
+}
+
+const isCheck = flags.directed ?? flags.installOnly ?? flags.startOnly ?? false;
 await mkdir(directory, { recursive: true });
 for (const one of flags.tableOnly ? [] : selected) {
   const skipped = whySkipped(one, flags.setAside ?? isCheck);
   if (skipped !== null) {
     console.error(`${one.name}: skipped. ${skipped}`);
+  } else if (flags.directed) {
+    await playDirected(one);
   } else if (isCheck) {
     await checkInstallation(one, 'bad');
     if (one.fixed !== null) await checkInstallation(one, 'fixed');

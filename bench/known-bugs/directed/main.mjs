@@ -1,0 +1,19 @@
+// `node main.mjs CASE [SEEDS]`, in an installed version, plays the case's scenario with each seed until one fails.
+import { pathToFileURL } from 'node:url';
+import { scenario } from 'clew/scenario';
+
+const seeds = Number(process.argv[3] ?? 12);
+const { default: play } = await import(`./${process.argv[2]}.mjs`);
+const { system } = await import(pathToFileURL('system.clew.mjs').href);
+let result;
+for (let seed = 1; seed <= seeds; seed++) {
+  try {
+    const { transcript } = await scenario({ system, seed, simulator: { os: { rareGoCollections: true } } }, play);
+    result = `${seed} seeds pass\n\n${transcript}`;
+  } catch (thrown) {
+    result = `seed ${seed} fails: ${thrown.message}`;
+    break;
+  }
+}
+// Simulated programs may have left handles open.
+process.stdout.write(`${result}\n`, () => process.exit());
