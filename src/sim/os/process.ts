@@ -132,6 +132,8 @@ export class Process implements Owner {
   umask = 0o22;
   isAlive = true;
   isNodejs = false;
+  /** The name of the task that it is performing, or performed last. */
+  taskName = '';
   /**
    * Functions that close its sockets, servers and files when it exits, as the kernel does. They must not run any of the
    * program's code.
@@ -273,6 +275,7 @@ export class Process implements Owner {
   perform(task: Task): void {
     const { context, action } = task;
     task.action = null;
+    this.taskName = task.what;
     if (action !== null) this.#turn(context, action);
   }
 

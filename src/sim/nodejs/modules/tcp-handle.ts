@@ -14,6 +14,7 @@ import { errnoOf } from '../../os/system-error.ts';
 import type { Connection } from '../../os/world.ts';
 import { Hold } from '../handle-ref.ts';
 import { eof, ownerSymbol, StreamHandle, wrote, type Request } from './stream-handle.ts';
+import { scheduleClose } from './timers.ts';
 
 interface Parser {
   close(): void;
@@ -362,7 +363,7 @@ export class TcpHandle extends StreamHandle {
       this.#isClosing = false;
       this.#hold();
     };
-    this.#process.after(0, 'closed', over, 0, this.context);
+    scheduleClose(this.#process, over, this.context);
   }
 
   setNoDelay(): number {

@@ -1,5 +1,6 @@
 /** Node's timers, on the simulated clock of the process that sets them. */
 
+import type { AsyncResource } from 'node:async_hooks';
 import realTimers from 'node:timers';
 import { promisify } from 'node:util';
 import { Hold } from '../handle-ref.ts';
@@ -150,6 +151,8 @@ const immediatesPerStep = 10_000;
 class ImmediateChain {
   /** The depth and time of the last immediate that ran. */
   last = { depth: 0, atUs: -1 };
+  /** How many immediates got a task of their own. */
+  tasks = 0;
   #dueUs = 0;
 
   /** The depth and delay of a new immediate. It is never due before an earlier one. */
@@ -162,6 +165,25 @@ class ImmediateChain {
   }
 }
 
+const chainOf = (process: Process): ImmediateChain => process.own('chain of immediates', () => new ImmediateChain());
+
+/**
+ * Schedules the callback of a closed handle. As in libuv, it follows the immediates that the current event sets, such as those
+ * of an `error` listener. Immediates that an immediate sets belong to the next iteration of the loop, and so come later.
+ */
+export function scheduleClose(process: Process, action: () => void, context: AsyncResource): void {
+  const schedule = (): Task => process.after(0, 'closed', action, 0, context);
+  const task = schedule();
+  if (process.taskName === 'immediate') return;
+  const chain = chainOf(process);
+  const before = chain.tasks;
+  process.atEnd(() => {
+    if (chain.tasks === before || task.action === null) return;
+    task.action = null;
+    schedule();
+  }, context);
+}
+
 export class Immediate extends Hold {
   readonly #task: Ending;
   _destroyed = false;
@@ -170,7 +192,7 @@ export class Immediate extends Hold {
     super('Immediate');
     const [process, run] = [caller(), checked(action)];
     this.setActive(true);
-    const chain = process.own('chain of immediates', () => new ImmediateChain());
+    const chain = chainOf(process);
     const { depth, delayUs } = chain.next(process.world);
     const act = (): void => {
       chain.last = { depth, atUs: process.world.time.nowUs() };
@@ -178,8 +200,10 @@ export class Immediate extends Hold {
       Reflect.apply(run, this, given);
     };
     const context = contextNow('Immediate');
+    const isHurried = isHurrying || hurriedOnes.has(run);
+    if (!isHurried) chain.tasks++;
     this.#task =
-      isHurrying || hurriedOnes.has(run)
+      isHurried
         ? process.atEnd(act, context)
         : process.after(delayUs, 'immediate', act, 0, context);
   }
