@@ -170,10 +170,11 @@ export async function inspect(run: RunProgram, root: boolean): Promise<readonly 
     tool(run, 'unshare', ['--version'], 'the netns cluster', apt('util-linux')),
     clocks(),
     disks(),
+    tool(run, 'go', ['version'], 'programs in Go, and for etcd and nats in the simulator; 1.23 or newer', 'https://go.dev/dl'),
     servers(),
     chromium(run),
   ]);
-  const [engine, namespaces, ip, unshare, serverClocks, serverDisks, needed, browser] = rest;
+  const [engine, namespaces, ip, unshare, serverClocks, serverDisks, go, needed, browser] = rest;
   return [
     {
       name: 'node',
@@ -210,6 +211,7 @@ export async function inspect(run: RunProgram, root: boolean): Promise<readonly 
     },
     serverClocks,
     serverDisks,
+    go,
     ...needed,
     browser,
   ];

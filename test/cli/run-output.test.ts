@@ -112,7 +112,7 @@ describe('interruptible', () => {
 describe('the doctor', () => {
   const nothing: RunProgram = () => Promise.resolve({ ok: false, text: 'not installed, or not in PATH' });
   const everything: RunProgram = (command) => Promise.resolve({ ok: true, text: `${command} 1.0` });
-  const tools = ['ip', 'unshare', 'nft', 'netem', 'NFQUEUE', 'chromium'];
+  const tools = ['ip', 'unshare', 'nft', 'netem', 'NFQUEUE', 'go', 'chromium'];
 
   it('gives the purpose of each tool, and how to get a missing one', async () => {
     const findings = await inspect(nothing, false);

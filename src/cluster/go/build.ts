@@ -114,7 +114,8 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
   if (known?.noWebAssembly !== undefined && isCurrent(known.stamps)) throw new NoWebAssembly(name, known.noWebAssembly);
   if (known !== null && existsSync(output) && isCurrent(known.stamps)) return output;
 
-  printNotice(`building ${name}${target === 'native' ? '' : ' for the simulator'}; the first build may take minutes`);
+  const title = isPublished(source) ? source.targets.join(' ') : name;
+  printNotice(`building ${title} ${target === 'native' ? 'as native code' : 'for the simulator'}; the first build may take minutes`);
   // Build in a draft folder: another process may be building or running the same program.
   return inDraft(home, async (draft, signal) => {
     const made = join(draft, basename(output));
