@@ -170,7 +170,13 @@ export async function inspect(run: RunProgram, root: boolean): Promise<readonly 
     tool(run, 'unshare', ['--version'], 'the netns cluster', apt('util-linux')),
     clocks(),
     disks(),
-    tool(run, 'go', ['version'], 'programs in Go, and for etcd and nats in the simulator; 1.23 or newer', 'https://go.dev/dl'),
+    tool(
+      run,
+      'go',
+      ['version'],
+      'programs in Go, and for etcd and nats in the simulator; 1.23 or newer',
+      'https://go.dev/dl',
+    ),
     servers(),
     chromium(run),
   ]);

@@ -115,7 +115,9 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
   if (known !== null && existsSync(output) && isCurrent(known.stamps)) return output;
 
   const title = isPublished(source) ? source.targets.join(' ') : name;
-  printNotice(`building ${title} ${target === 'native' ? 'as native code' : 'for the simulator'}; the first build may take minutes`);
+  printNotice(
+    `building ${title} ${target === 'native' ? 'as native code' : 'for the simulator'}; the first build may take minutes`,
+  );
   // Build in a draft folder: another process may be building or running the same program.
   return inDraft(home, async (draft, signal) => {
     const made = join(draft, basename(output));

@@ -202,10 +202,7 @@ export class Immediate extends Hold {
     const context = contextNow('Immediate');
     const isHurried = isHurrying || hurriedOnes.has(run);
     if (!isHurried) chain.tasks++;
-    this.#task =
-      isHurried
-        ? process.atEnd(act, context)
-        : process.after(delayUs, 'immediate', act, 0, context);
+    this.#task = isHurried ? process.atEnd(act, context) : process.after(delayUs, 'immediate', act, 0, context);
   }
   [Symbol.dispose](): void {
     this._destroyed = true;
