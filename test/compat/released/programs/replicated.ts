@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { checkRegressions, readRun, UsageError, type RegressionOptions } from 'clew';
 import type { AnyTrouble, Trouble } from 'clew/fault';
-import type { ComposeProject, HarOptions, System } from 'clew/system';
+import type { HarOptions, ServerDefinition, System } from 'clew/system';
 
 /** The run, the hash that it has stored, and a checker with its verdict. */
 const expected = [
@@ -26,6 +26,6 @@ await assert.rejects(checkRegressions('raft'), UsageError);
 
 const trouble: Trouble = { kind: 'client', thread: 0 };
 export const troubles: readonly AnyTrouble[] = [trouble, { kind: 'quiet' }];
-export const project: ComposeProject = { file: 'compose.yml', nodes: ['web'], others: ['db'] };
+export const project: ServerDefinition['compose'] = { file: 'compose.yml', nodes: ['web'], others: ['db'] };
 export const recording: HarOptions = { host: 'node', reads: /^POST \/search/ };
 export const protocol: Partial<System> = { claims: ['one-leader-per-term'], testSettings: { snapshotEvery: 20 } };
