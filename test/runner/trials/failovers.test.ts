@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { lateAttemptsOf } from '../../../src/runner/replication/majority-progress.ts';
+import { simulate } from '../../../src/search/fuzz/simulate.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { formatPlan, trialsOf } from '../../../src/store/plan.ts';
@@ -55,7 +56,10 @@ describe.runIf(canCompile)('trials with failovers', () => {
     history.filter(({ type }) => type === 'ok').map(({ time, value }) => [time, value]);
 
   it('pass on a correct program, end all their faults, and replay from their listed plan', async () => {
-    const outcome = await runWith('correct', ['kill', 'pause', 'partition']);
+    const plan = await planWith('correct', ['kill', 'pause', 'partition']);
+    const progress: string[] = [];
+    const outcome = await simulate(plan, await subjectOf(plan), { onActivity: ({ text }) => progress.push(text) });
+    expect(progress.slice(0, 2)).toEqual(['trial 1 at sites', 'trial 2 at sites']);
     expect(outcome).toMatchObject({ failures: [], unknown: null });
     expect(faultsOf(outcome)).toContainEqual(expect.objectContaining({ kind: 'hold', node: 'n2', stops: 'thread' }));
     expect(faultsOf(outcome).filter(({ untilMs }) => untilMs === null)).toEqual([]);

@@ -186,6 +186,7 @@ export async function searchSites(common: TrialParts, source: WorkloadSource): P
     for (let search; !isOver() && (search = pickWeighted(searches, prng)) !== undefined;) {
       const startMs = time.nowMs();
       notes.trials.startsMs.push(startMs);
+      run.hooks.onActivity?.({ text: `trial ${notes.trials.startsMs.length} at sites` });
       catalog.activity = 'idle';
       if (!(await search.makeTrial())) {
         search.weight *= search.decay;
