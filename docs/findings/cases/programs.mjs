@@ -27,6 +27,12 @@ export function buildGo(source) {
 const cases = import.meta.dirname;
 const install = (program, ...words) => execFileSync(program, words, { cwd: cases, stdio: ['ignore', 2, 2] });
 
+/** Builds the crate in this folder of `cases`, and returns the path of its program. */
+export function buildRust(folder, name) {
+  install('cargo', 'build', '--quiet', '--release', '--locked', '--manifest-path', `${folder}/Cargo.toml`);
+  return join(cases, folder, 'target/release', name);
+}
+
 /** Installs requirements.txt into `.venv`, and returns the path of its Python. */
 export function installPython() {
   if (!existsSync(`${cases}/.venv`)) install('python3', '-m', 'venv', '.venv');

@@ -1,0 +1,65 @@
+// Three real nodes of a service with lists, on loopback.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { newFolder } from '../programs.mjs';
+import { freePort, host, until } from '../servers.mjs';
+
+const newAddress = async () => `${host}:${await freePort()}`;
+
+function newNode(command, folder, env) {
+  let child;
+  let ended;
+  const node = {
+    folder,
+    /** What the node has printed since its last start. */
+    output: '',
+    isRunning: false,
+    /** `prefix` has the words before the command, such as those of strace. */
+    start(prefix = []) {
+      const [program, ...words] = [...prefix, ...command];
+      child = spawn(program, words, { cwd: folder, env, detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
+      node.output = '';
+      node.isRunning = true;
+      child.stderr.on('data', (text) => (node.output += text));
+      ended = once(child, 'close').then(() => (node.isRunning = false));
+    },
+    signal: (name) => node.isRunning && process.kill(-child.pid, name),
+    kill() {
+      node.signal('SIGKILL');
+      return ended;
+    },
+    async request(path) {
+      const response = await fetch(`http://${env.ADDRESS}/${path}`);
+      if (!response.ok) throw new Error(await response.text());
+      return response.json();
+    },
+    /** Resolves to whether the node comes up. */
+    async restart() {
+      await node.kill();
+      node.start();
+      await until(async () => !node.isRunning || node.request('status'));
+      return node.isRunning;
+    },
+  };
+  process.prependListener('exit', node.kill);
+  return node;
+}
+
+/** The nodes are not started yet. */
+export async function newCluster(program, { env = {}, folders = [] } = {}) {
+  const peers = [await newAddress(), await newAddress(), await newAddress()];
+  const nodes = [];
+  for (const index of peers.keys()) {
+    const variables = { ...process.env, ...env, ADDRESS: await newAddress() };
+    nodes.push(newNode([program, index + 1, ...peers], folders[index] ?? newFolder(), variables));
+  }
+  return nodes;
+}
+
+/** Waits until one of the nodes leads and serves, and returns them with that one first. */
+export const leaderFirst = (nodes) =>
+  until(async () => {
+    const states = await Promise.all(nodes.map((node) => node.request('status')));
+    const leader = nodes[states.findIndex(({ role }) => role === 'leader')];
+    return (await leader?.request('read/x')) && [leader, ...nodes.filter((node) => node !== leader)];
+  });
