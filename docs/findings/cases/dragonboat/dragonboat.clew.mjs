@@ -2,4 +2,14 @@
 import { defineSystem } from 'clew/system';
 import { lists, request } from '../lists/lists.mjs';
 
-export const system = defineSystem({ ...lists(`${import.meta.dirname}/target/lists`), name: 'dragonboat', faultCommands: {transfer: {description: 'makes the leader hand over', shapes: ['leader'], request: (node) => request(node, 'transfer')}} });
+export const system = defineSystem({
+  ...lists(`${import.meta.dirname}/target/lists`),
+  name: 'dragonboat',
+  faultCommands: {
+    transfer: {
+      description: 'makes the leader hand over',
+      shapes: ['leader'],
+      request: (node) => request(node, 'transfer'),
+    },
+  },
+});
