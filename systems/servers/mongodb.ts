@@ -102,7 +102,8 @@ export const system = defineSystem({
   settingNames: ['w', 'read', 'txnRead'],
   sizes: [3],
   install: 'micromamba install -c conda-forge mongodb',
-  recoversWithinS: 20,
+  // A secondary that has just chosen the lost primary as its sync source waits 30 s for it, and no setting shortens that.
+  recoversWithinS: 45,
   port,
   run: ({ directory }) => ({
     command: [
@@ -115,6 +116,8 @@ export const system = defineSystem({
         '--setParameter',
         'diagnosticDataCollectionEnabled=false',
       ],
+      // The same wait for its first query of the oplog; 60 by default.
+      '--setParameter=oplogInitialFindMaxSeconds=10',
     ],
   }),
   async setup(nodes) {
