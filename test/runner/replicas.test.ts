@@ -41,12 +41,17 @@ describe('a server', () => {
   it.each([
     ['byReads', 'wrong', /disagree on the key \S+: \d+ at n1, n2; -1 at n3/],
     ['withLoggedReads', 'wrong', /disagree on the log up to 0: 0 at n1; 1 at n2/],
+    ['withFailingReads', 'unreadable', /a replica can't be read: n3/],
     ['byDigest', 'stuck', /disagree on the data: .* at n1, n2; .* at n3/],
     ['byStatus', 'stuck', /n3 has not caught up: it has applied the log up to 3, and n1/],
   ])('breaks its claim: %s, with a follower that is %s', async (definition, follower, reason) => {
     const verdict = await verdictOf(definition, follower);
     expect(verdict?.valid).toBe(false);
     expect(verdict?.reason).toMatch(reason);
+  });
+
+  it('may fail some reads of its replicas', async () => {
+    expect((await verdictOf('withFailingReads', 'follows'))?.summary).toContain('n1, n2, n3 caught up');
   });
 
   it('may have other data in another shard', async () => {

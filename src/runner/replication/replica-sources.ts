@@ -9,12 +9,14 @@ import { canonical, fieldsOf, isList, type Fields, type Json } from '../../core/
 import { replicaProbes } from '../../cluster/protocol-host/replica-probes.ts';
 import { isClaimed } from '../claims.ts';
 import type { Run } from '../run.ts';
+import { recoveryTimeoutMs } from './majority-progress.ts';
 
 /** Reads a node's replicas, except those of the `agreed` groups if that saves work. Rejects with a NoAnswer. */
 export type ReplicaSource = (node: NodeId, agreed: ReadonlySet<string>) => Promise<readonly Replica[]>;
 
 /** Where a history has only these operations, a read of a key returns its whole state, and changes nothing. */
 const plainOperations: ReadonlySet<string> = new Set(['read', 'write', 'cas', 'append', 'add', 'increment']);
+const retryPauseMs = 200;
 
 /** Empty if the run's own final reads have compared the nodes, or if the nodes are no replicas. */
 export function replicaSources(run: Run): readonly ReplicaSource[] {
@@ -68,7 +70,7 @@ function digests({ cluster, subject: { system } }: Run): ReplicaSource {
 }
 
 /** These reads stay out of the history: a follower's own copy may be stale without breaking linearizability. */
-function reads({ cluster, plan, notes, subject: { system } }: Run): ReplicaSource {
+function reads({ cluster, plan, notes, ending, subject: { system } }: Run): ReplicaSource {
   const used = new Set(notes.log.history.flatMap(({ process, f }) => (process === 'nemesis' ? [] : f)));
   const keys = used.has('read') && [...used].every((f) => plainOperations.has(f)) ? [...notes.watched.keys] : [];
   // Without `final` or the claim, a follower may well refuse to read.
@@ -80,14 +82,29 @@ function reads({ cluster, plan, notes, subject: { system } }: Run): ReplicaSourc
   };
   return async (node, agreed) => {
     if (!plan.nodes.includes(node)) return [];
-    const connection = cluster.connect(node, `replica ${node}`);
+    let connection = cluster.connect(node, `replica ${node}`);
+    // On a slow network some reads fail. Without retries, no round would get through many keys.
+    const read = async (key: (typeof keys)[number]) => {
+      const deadline = cluster.clock.now() + (mustAnswer ? recoveryTimeoutMs(system) : 0);
+      for (;;) {
+        try {
+          const response = await connection.request({ f: 'final', key }, cluster.clients?.answersWithinMs ?? 0);
+          if (response.type !== 'ok') throw new NoAnswer(`${node} refused to read ${key}`, false);
+          return response;
+        } catch (thrown) {
+          if (!(thrown instanceof NoAnswer) || cluster.clock.now() >= deadline || ending.signal.aborted) throw thrown;
+        }
+        await cluster.clock.sleep(retryPauseMs);
+        connection.close();
+        connection = cluster.connect(node, `replica ${node}`);
+      }
+    };
     const replicas: Replica[] = [];
     try {
       for (const key of keys) {
         const group = `the key ${key}`;
         if (agreed.has(group)) continue;
-        const response = await connection.request({ f: 'final', key }, cluster.clients?.answersWithinMs ?? 0);
-        if (response.type !== 'ok') throw new NoAnswer(`${node} refused to read ${key}`, false);
+        const response = await read(key);
         // A client that went to another node has learnt nothing about this one.
         if ((response.node ?? node) !== node) break;
         replicas.push({ node, group, value: normalized(response.value ?? null) });

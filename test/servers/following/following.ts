@@ -54,3 +54,18 @@ export const withLoggedReads: ServerDefinition = {
   }),
   status: ({ index }) => Promise.resolve({ applied: finalReads * (index + 1), digest: index }),
 };
+
+const attempts = new Map<string, number>();
+/** Every third read succeeds, and not the same one at any two nodes. With the follower `unreadable`, none does at n3. */
+export const withFailingReads: ServerDefinition = {
+  ...opaque,
+  client: (node) => ({
+    ...client(node),
+    final(key) {
+      const attempt = attempts.get(node.name) ?? node.index;
+      attempts.set(node.name, attempt + 1);
+      const isUnreadable = node.name === 'n3' && node.settings['follower'] === 'unreadable';
+      return isUnreadable || attempt % 3 > 0 ? Promise.reject(new Error('busy')) : valueAt(node, key);
+    },
+  }),
+};
