@@ -17,15 +17,15 @@ function newNode(command, folder, env) {
     /** `prefix` has the words before the command, such as those of strace. */
     start(prefix = []) {
       const [program, ...words] = [...prefix, ...command];
-      child = spawn(program, words, { cwd: folder, env, detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
+      child = spawn(program, words, { cwd: node.folder, env, detached: true, stdio: ['ignore', 'ignore', 'pipe'] });
       node.output = '';
       node.isRunning = true;
       child.stderr.on('data', (text) => (node.output += text));
       ended = once(child, 'close').then(() => (node.isRunning = false));
     },
     signal: (name) => node.isRunning && process.kill(-child.pid, name),
-    kill() {
-      node.signal('SIGKILL');
+    kill(signal = 'SIGKILL') {
+      node.signal(signal);
       return ended;
     },
     async request(path) {
@@ -34,27 +34,29 @@ function newNode(command, folder, env) {
       return response.json();
     },
     /** Resolves to whether the node comes up. */
-    async restart() {
+    async restart(prefix) {
       await node.kill();
-      node.start();
+      node.start(prefix);
       await until(async () => !node.isRunning || node.request('status'));
       return node.isRunning;
     },
   };
-  process.prependListener('exit', node.kill);
+  process.prependListener('exit', () => node.kill());
   return node;
 }
 
-/** The nodes are not started yet. */
-export async function newCluster(program, { env = {}, folders = [] } = {}) {
+/** The nodes are not started yet. Those without one of the `folders` get a new one. */
+export async function newNodes(commandOf, { env = {}, folders = [] } = {}) {
   const peers = [await newAddress(), await newAddress(), await newAddress()];
   const nodes = [];
   for (const index of peers.keys()) {
     const variables = { ...process.env, ...env, ADDRESS: await newAddress() };
-    nodes.push(newNode([program, index + 1, ...peers], folders[index] ?? newFolder(), variables));
+    nodes.push(newNode(commandOf(index, peers), folders[index] ?? newFolder(), variables));
   }
   return nodes;
 }
+
+export const newCluster = (program, options) => newNodes((index, peers) => [program, index + 1, ...peers], options);
 
 /** Waits until one of the nodes leads and serves, and returns them with that one first. */
 export const leaderFirst = (nodes) =>

@@ -9,8 +9,8 @@ export async function request({ host }, ...words) {
   return JSON.parse(text);
 }
 
-/** The fields of a service that replicates lists with Raft. `program` gets its id, from 1, and the Raft address of each node. */
-export const lists = (program) => ({
+/** The fields of a service that replicates lists with Raft. */
+export const lists = {
   workloads: ['append'],
   sizes: [3],
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms', 'one-leader-per-term'],
@@ -18,10 +18,6 @@ export const lists = (program) => ({
   answersWithinS: 1,
   recoversWithinS: 15,
   everyNodeRecovers: true,
-  run: ({ index, nodes, settings }) => ({
-    command: [program, `${index + 1}`, ...nodes.map(({ host }) => `${host}:7000`)],
-    env: { ADDRESS: '0.0.0.0:8080', WORKAROUNDS: `${settings.workarounds ?? ''}` },
-  }),
   client(own) {
     // A client is replaced after an error. With one fixed order, each new one would stop at the same dead node.
     const nodes = Math.random() < 0.5 ? own.nodes : own.nodes.toReversed();
@@ -45,4 +41,18 @@ export const lists = (program) => ({
     };
   },
   status: (node) => request(node, 'status'),
-});
+};
+
+/** `program` gets its id, from 1, and the Raft address of each node. */
+export const runProgram =
+  (program) =>
+  ({ index, nodes, settings }) => ({
+    command: [program, `${index + 1}`, ...nodes.map(({ host }) => `${host}:7000`)],
+    env: { ADDRESS: '0.0.0.0:8080', WORKAROUNDS: `${settings.workarounds ?? ''}` },
+  });
+
+export const transfer = {
+  description: 'makes the leader hand over',
+  shapes: ['leader'],
+  request: (node) => request(node, 'transfer'),
+};

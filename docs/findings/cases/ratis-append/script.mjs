@@ -10,7 +10,7 @@ const [follower, ...others] = await newCluster('ratis', { ...timeouts, ...freque
 await startAll(...others);
 await leaderOf(...others);
 const address = `${host}:${await freePort()}`;
-await follower.start([
+await follower.restart([
   'env',
   `JAVA_TOOL_OPTIONS=-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=${address}`,
 ]);
@@ -49,7 +49,7 @@ const appendAt = (node) =>
 let isCommitted = false;
 for (const end = Date.now() + 20_000; !isCommitted && Date.now() < end; await sleep(100))
   isCommitted = await appendAt(successor);
-const errors = follower.log.match(/(?<=appendEntries\* failed.*\n).*/g) ?? [];
+const errors = follower.output.match(/(?<=appendEntries\* failed.*\n).*/g) ?? [];
 verdict(
   !isCommitted && errors.length > 1,
   `after one delayed request, the follower failed ${errors.length} appends; the last error is ${errors.at(-1) ?? 'none'}`,

@@ -11,8 +11,8 @@ const leader = await leaderOf(...others);
 for (let element = 0; element < 60; element++) await leader.request(`append/k/${element}`);
 
 await startAll(follower);
-const rejections = () => follower.log.match(/installSnapshot failed\n.*is not an ancestor/g)?.length ?? 0;
-const hasSnapshot = () => follower.log.includes('successfully install the entire snapshot');
+const rejections = () => follower.output.match(/installSnapshot failed\n.*is not an ancestor/g)?.length ?? 0;
+const hasSnapshot = () => follower.output.includes('successfully install the entire snapshot');
 await until(async () => hasSnapshot() || rejections() >= 50);
 verdict(!hasSnapshot(), `a lagging follower has rejected the leader's snapshot ${rejections()} times`);
 process.exit(0);

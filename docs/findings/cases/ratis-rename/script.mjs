@@ -1,7 +1,7 @@
 // Apache Ratis 3.3.0. Mended in: none.
 // Needs a JDK, Maven, mkfs.btrfs, and root for a loop device. `--control` uses ext4.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { leaderOf, newCluster, startAll } from '../java-lists/cluster.mjs';
+import { leaderOf, newCluster, startAll, startError } from '../java-lists/cluster.mjs';
 import { newDisk } from '../programs.mjs';
 import { timeouts } from '../ratis/properties.mjs';
 import { until, verdict } from '../servers.mjs';
@@ -24,7 +24,7 @@ await leaderOf(node, other);
 await Promise.all([node.kill(), other.kill()]);
 disk.cutPower();
 
-const error = await node.startError();
+const error = await startError(node);
 verdict(
   /openSegment is expected to be null/.test(error),
   `after an election and a power cut, the error of each start is ${error}`,
