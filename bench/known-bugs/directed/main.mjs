@@ -1,6 +1,6 @@
 // `node main.mjs CASE [SEEDS]`, in an installed version, plays the case's scenario with each seed until one fails.
 import { pathToFileURL } from 'node:url';
-import { scenario } from '../../../src/';
+import { play as scenario } from '../../../src/search/scenario/play.ts';
 
 const seeds = Number(process.argv[3] ?? 12);
 const { default: play } = await import(`./${process.argv[2]}.mjs`);
