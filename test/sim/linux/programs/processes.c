@@ -341,6 +341,8 @@ CASE(calls_in_a_row) {
     pthread_t waiters[3];
     char results[32] = "", *next = results;
     for (int i = 0; i < 3; i++) pthread_create(waiters + i, NULL, wait_on_futex, NULL);
+    /* On Linux, a thread that has only just begun to wait sometimes returns to its first word after a requeue. */
+    usleep(2000);
     for (int moved = 0; moved < 3; sched_yield()) moved += private_futex(0, FUTEX_REQUEUE, 0, 3, 1);
     IN_CHILD(_exit(private_futex(1, FUTEX_WAKE, 9, 0, 0)));
     *next++ = '0' + private_futex(0, FUTEX_WAKE, 9, 0, 0);
