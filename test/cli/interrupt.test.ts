@@ -111,7 +111,7 @@ describe('an interrupt', { timeout: 180_000 }, () => {
     const results = (): string => join(campaigns, readdirSync(campaigns)[0] ?? '', 'results.jsonl');
     const words = ['fuzz', 'causal-store', '--seeds', '1..100000', '--jobs', '1', '--store', store];
     const { code, stdout } = await interrupted(words, () => existsSync(campaigns) && existsSync(results()));
-    expect(stdout).toMatch(/^interrupted after \d+ runs: none failed/);
+    expect(stdout).toMatch(/^interrupted after \d+ runs?: none failed/);
     expect(stdout).toContain('npx clew fuzz --resume');
     expect(code).toBe(255);
     const record = JSON.parse(readFileSync(join(results(), '../campaign.json'), 'utf8')) as CampaignRecord;
