@@ -58,7 +58,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
   const faultsMs = Math.max(takesMs, Math.round(factor * (choices.lengthMs ?? draw('length').pick(swarm.lengthsMs))));
   const faults = drawFaults(setup, choices, kinds, faultsMs).map((fault, id) => ({ ...fault, id }));
   const lost = [...new Set([...damagedBy(faults, kinds), ...Object.keys(traitorsIn(faults))])];
-  const { quorum, lasting } = drawProgress(system, nodes, kinds, lost, draw('progress'));
+  const { quorum, lasting } = drawProgress(setup, kinds, lost, draw('progress'));
   const needs = setup.machines.slice(nodes.length);
   const faultModules = Object.values(options.faults?.modules ?? {});
   return {
@@ -206,8 +206,7 @@ function drawMix({ operationsPerKey = swarm.mix.operationsPerKey }: Workload, dr
  * fault: a slow but connected node may stay leader, and no protocol guarantees otherwise.
  */
 function drawProgress(
-  system: Definition,
-  nodes: readonly NodeId[],
+  { system, nodes, settings }: Setup,
   kinds: readonly FaultKind[],
   lost: readonly NodeId[],
   draw: Random,
@@ -224,7 +223,7 @@ function drawProgress(
   const broken = within(1 / 2, drawn, nodes, system.budget?.power?.(nodes.length), lost);
   const names = new Set(kinds.map(({ name }) => name));
   const lasting = new Map<NodeId, Trouble>();
-  let mayHalfHear = system.budget?.halfHeard?.(nodes.length) ?? nodes.length;
+  let mayHalfHear = system.budget?.halfHeard?.(nodes.length, settings) ?? nodes.length;
   for (const node of broken) {
     const fitting: readonly (readonly [kind: string, trouble: Trouble])[] = [
       ['kill', { kind: 'kill', node }],

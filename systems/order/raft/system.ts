@@ -1,6 +1,6 @@
 /** Raft as a system under test. */
 
-import type { System } from '../../protocol.ts';
+import type { FaultBudget, System } from '../../protocol.ts';
 import { KeyValue, keyValueWorkloads } from '../../machines/key-value.ts';
 import { replicated } from '../../parts/order.ts';
 import { idiom } from './idiom.ts';
@@ -12,6 +12,16 @@ import { Raft } from './raft.ts';
 
 const create = replicated(Raft, KeyValue);
 
+const minority = (nodes: number): number => Math.floor((nodes - 1) / 2);
+
+const budget: FaultBudget = {
+  progress: minority,
+  damage: minority,
+  // A leader with lossy links may keep its majority, and each loss restarts its pipeline. Without batches it then
+  // commits a few entries a second, so every queued write times out.
+  halfHeard: (nodes, settings) => (settings?.['maxEntriesPerMessage'] === 1 ? 0 : minority(nodes)),
+};
+
 export const system: System<RaftMessage> = {
   name: 'raft',
   description: 'replicated log with a strong leader',
@@ -19,7 +29,7 @@ export const system: System<RaftMessage> = {
   paper: 'Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014)',
   workloads: [...keyValueWorkloads, 'read-levels'],
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'disk', 'membership', 'takeover'],
-  budget: { progress: (nodes) => Math.floor((nodes - 1) / 2), damage: (nodes) => Math.floor((nodes - 1) / 2) },
+  budget,
   membership: {
     change: (voters) => ({ f: 'change-members', value: voters === null ? null : { voters, learners: [] } }),
     lead: (member) => ({ f: 'transfer-leadership', value: member }),

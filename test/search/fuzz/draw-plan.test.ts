@@ -28,6 +28,13 @@ describe('plans drawn for many seeds', () => {
     expect(values(({ settings }) => settings)).toBeGreaterThan(100);
   });
 
+  it('demand progress of Raft under lasting packet loss only if it sends entries in batches', () => {
+    const lossy = plansOf('raft').filter(
+      ({ course }) => course.kind === 'drawn' && course.lasting.some(({ kind }) => kind === 'packet'),
+    );
+    expect(new Set(lossy.map(({ settings }) => settings['maxEntriesPerMessage']))).toEqual(new Set([64]));
+  });
+
   it('often omit each kind of fault, and sometimes all of them', () => {
     const plans = plansOf('raft');
     for (const { name, isLate = false } of survivedFaults(systemNamed('raft'), { name: 'register' })) {
