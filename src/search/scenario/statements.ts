@@ -6,6 +6,9 @@
 import { millisecondsOf, type Duration } from './duration.ts';
 import type { Waiting } from './waiting.ts';
 
+/** What every scenario asserts implicitly. Programs may compare `statement` with it. */
+const noViolation = 'every promise of the system is kept';
+
 /**
  * A failed assertion of a scenario, or a violated guarantee of the system. The message has the assertion, the time, and
  * the transcript so far.
@@ -19,7 +22,9 @@ export class ScenarioError extends Error {
 
   constructor(statement: string, why: string, atMs: number, transcript: string, transactions = '') {
     const course = transactions === '' ? transcript : `${transcript}\n${transactions}`;
-    super(`${statement}: ${why}\n\nThat was at ${atMs.toFixed(1)} ms. What happened until then:\n\n${course}`);
+    super(
+      `${statement === noViolation ? 'a guarantee was violated' : statement}: ${why}\n\nThat was at ${atMs.toFixed(1)} ms. What happened until then:\n\n${course}`,
+    );
     this.statement = statement;
     this.atMs = atMs;
     this.transcript = transcript;
@@ -62,7 +67,7 @@ export function statements({ wait, nowMs, write, text, transactions, findings }:
   };
   const checkFindings = (): void => {
     const [first] = findings;
-    if (first !== undefined) fail('every promise of the system is kept', first);
+    if (first !== undefined) fail(noViolation, first);
   };
   return {
     claim(statement, problem) {

@@ -101,7 +101,7 @@ describe('a scenario fails', () => {
       await t.cas('x', 1, 2).isUnknown();
     });
     expect(failure?.statement).toBe('every promise of the system is kept');
-    expect(failure?.message).toContain('n1 crashed: no cas');
+    expect(failure?.message).toMatch(/^a guarantee was violated: .*n1 crashed: no cas/);
   });
 
   test('if a statement is not awaited', async () => {
