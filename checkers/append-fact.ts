@@ -15,6 +15,8 @@ export type AppendFact =
       readonly element: Json;
       readonly read: number;
       readonly append: number;
+      /** The last read of the list, if it shows the element. */
+      readonly shownBy?: number;
     }
   /** A read shows an element whose append failed, was invoked after the read completed, or does not exist (null). */
   | {
@@ -52,7 +54,10 @@ function sentence(fact: AppendFact): string {
     case 'lost':
       return (
         `${formatValue(fact.element)} was acknowledged (operation ${fact.append}) ` +
-        `and is missing from ${list} in a later read (operation ${fact.read})`
+        `and is missing from ${list} in a later read (operation ${fact.read})` +
+        (fact.shownBy === undefined
+          ? ''
+          : `; that read was stale, since the last one has it (operation ${fact.shownBy})`)
       );
     case 'unexpected':
       return fact.append === null

@@ -158,6 +158,8 @@ function againstLongest(
   longest.texts.forEach((text, i) => {
     if (!positions.has(text)) positions.set(text, i);
   });
+  const last = reads.at(-1) ?? longest;
+  const kept = new Set(last.texts);
   /** Appends that were acknowledged before the current read and have not been reported as lost. */
   let expected: (Acknowledged & { readonly position: number })[] = [];
   let deepest = -1;
@@ -173,8 +175,9 @@ function againstLongest(
     if (differs !== -1) {
       facts.push({ kind: 'diverged', key, read, other: longest.index, position: differs });
     } else if (deepest >= texts.length) {
-      for (const { position, index: append, element } of expected) {
-        if (position >= texts.length) facts.push({ kind: 'lost', key, element, read, append });
+      for (const { position, index: append, element, text } of expected) {
+        if (position < texts.length) continue;
+        facts.push({ kind: 'lost', key, element, read, append, ...(kept.has(text) ? { shownBy: last.index } : {}) });
       }
       expected = expected.filter(({ position }) => position < texts.length);
       deepest = expected.reduce((most, { position }) => Math.max(most, position), -1);

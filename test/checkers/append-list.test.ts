@@ -162,6 +162,12 @@ describe('the linear-time append checks', () => {
     ]);
   });
 
+  test('call a read stale only if the last read has the element', () => {
+    const stale = [...appended(0, 1), ...read(1, []), ...read(1, [1])];
+    expect(plain(history(...stale)).reason).toContain('that read was stale, since the last one has it (operation 4)');
+    expect(plain(history(...stale, ...read(1, []))).reason).toMatch(/in a later read \(operation 2\)$/);
+  });
+
   test('treat lists under different keys separately', () => {
     const lines = history(
       [0, 'invoke', 'append', 1, { key: 'a' }],
