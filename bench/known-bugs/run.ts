@@ -169,6 +169,9 @@ async function playDirected(one: Case): Promise<void> {
   }
 }
 
+if (flags.directed && command.getOptionValueSource('clew') === 'cli')
+  command.error('--directed plays scenarios with this checkout: leave out --clew.');
+
 const isCheck = flags.directed ?? flags.installOnly ?? flags.startOnly ?? false;
 await mkdir(directory, { recursive: true });
 for (const one of flags.tableOnly ? [] : selected) {

@@ -11,7 +11,8 @@ for (let seed = 1; seed <= seeds; seed++) {
     const { transcript } = await scenario({ system, seed, simulator: { os: { rareGoCollections: true } } }, play);
     result = `${seed} seeds pass\n\n${transcript}`;
   } catch (thrown) {
-    result = `seed ${seed} fails: ${thrown.message}`;
+    // Other errors, such as a server that does not start, say nothing about the bug.
+    result = `seed ${seed} ${thrown.name === 'ScenarioError' ? 'fails' : 'has no verdict'}: ${thrown.message}`;
     break;
   }
 }
