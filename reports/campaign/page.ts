@@ -147,7 +147,7 @@ function undecided(record: CampaignRecord): Section | null {
 }
 
 function failureCard(
-  { failure, count: times, seeds, reason, smallest, problem }: FailureClass,
+  { failure, count: times, seeds, reason, smallest, problem, syncScope }: FailureClass,
   record: CampaignRecord,
   reportAt: (directory: string) => string,
 ): Html {
@@ -165,10 +165,10 @@ function failureCard(
                 ${count(smallest.faults, 'fault')} on ${count(smallest.nodes, 'node')}</a
               >${!smallest.isMinimal && ' (shrinking stopped early)'}, shrunk from seed ${String(smallest.seed)}
             </p>
-            ${smallest.syncScope !== undefined && html`<p class="note">${sentence(strictFileSystem)}</p>`}
             ${smallest.stallsAt !== undefined && html`<p class="note">${sentence(stallText(smallest.stallsAt, smallest.isMinimal))}</p>`}
             ${problem !== undefined && html`<p class="note">${sentence(problem)}</p>`}`
     }
+    ${(smallest ?? { syncScope }).syncScope !== undefined && html`<p class="note">${sentence(strictFileSystem)}</p>`}
     <p class="again">Seeds ${seeds.slice(0, seedsShown).join(', ')}${more}<code>${again}</code></p>
     <p class="again">To accept it as a known failure<code>${howToAccept(failure)}</code></p>
   </article>`;

@@ -64,6 +64,12 @@ export function failuresOf(check: string, verdict: Verdict): readonly RunFailure
   return [...classes.values()];
 }
 
+/** Drops a failure of `--consistency` that the workload's own checker has found too, so that it is shrunk and reported once. */
+export function withoutRepeats(failures: readonly RunFailure[]): readonly RunFailure[] {
+  const others = new Set(failures.filter(({ check }) => check !== 'consistency').map(({ reason }) => reason));
+  return failures.filter(({ check, reason }) => check !== 'consistency' || !others.has(reason));
+}
+
 /**
  * Puts the violations of this class first, because reports explain a run's first violation. A schedule that was shrunk
  * for one class may still have an earlier failure of another.

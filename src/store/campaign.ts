@@ -138,6 +138,8 @@ export interface FailureClass {
   readonly count: number;
   /** The reason for the first seed. */
   readonly reason: string;
+  /** Present if the first seed has a power cut on the stricter file system. */
+  readonly syncScope?: 'file';
   readonly smallest: Smallest | null;
   /** Why shrinking failed, or what is wrong with its result. Absent if it succeeded or was not tried. */
   readonly problem?: string;

@@ -24,6 +24,8 @@ export interface SeedResult extends RunObservations {
   readonly seed: number;
   /** Most informative first. */
   readonly failures: readonly { readonly failure: string; readonly reason: string }[];
+  /** Present if the run failed, and had a power cut on the stricter file system. */
+  readonly syncScope?: 'file';
   /** Why there is no verdict; null if there is one. */
   readonly unknown: string | null;
   /** What to change in the definition of a service without a model, so that its runs get a verdict. */

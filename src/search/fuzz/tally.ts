@@ -14,8 +14,8 @@ import type { SeedResult } from '../../store/seed-results.ts';
 import type { Shrunk } from './campaign-api.ts';
 import { sumOfObservations } from '../../store/observations.ts';
 
-/** The fields of a failed run that decide whether it is chosen for shrinking. */
-export type FailedRun = Pick<SeedResult, 'seed' | 'operations' | 'plan'>;
+/** The fields of a failed run that its class keeps, for shrinking and for the summary. */
+export type FailedRun = Pick<SeedResult, 'seed' | 'operations' | 'plan' | 'syncScope'>;
 
 const classSeedsMax = 100;
 const undecidedMax = 20;
@@ -58,7 +58,10 @@ function failureClasses(accept: readonly Acceptance[]) {
       seeds: seeds.slice(0, classSeedsMax),
       count,
       reason,
-      ...omitUndefined({ accepted: acceptanceOf(accept, failure)?.reason }),
+      ...omitUndefined({
+        syncScope: runs.find(({ seed }) => seed === seeds[0])?.syncScope,
+        accepted: acceptanceOf(accept, failure)?.reason,
+      }),
     };
   };
 
@@ -141,7 +144,7 @@ export function tally(
         const sum = reached.get(probe) ?? { runs: 0, times: 0 };
         reached.set(probe, { runs: sum.runs + Number(times > 0), times: sum.times + times });
       }
-      addFailures(failures, { seed, operations, ...omitUndefined({ plan }) });
+      addFailures(failures, { seed, operations, ...omitUndefined({ plan, syncScope: result.syncScope }) });
       if (hasFailed) sums.failed++;
       else if (failures.length > 0) accepted++;
     },

@@ -6,7 +6,7 @@ import { callCountsOf } from '../../store/exercised.ts';
 import { figuresIn } from '../../store/figures.ts';
 import type { Outcome } from '../../runner/execute-plan.ts';
 import { subjectOf } from '../../runner/extensions.ts';
-import { classOf } from '../../runner/failures.ts';
+import { classOf, withoutRepeats } from '../../runner/failures.ts';
 import type { RunHooks } from '../../runner/run-events.ts';
 import { shrinkListed } from './shrink-listed.ts';
 import { prefixCheck } from './determinism.ts';
@@ -45,9 +45,14 @@ export async function runSeed(
     : null;
   const advice = unknown === null ? undefined : outcome.verdicts['races']?.advice;
   if (failures.length > 0) lastFailed = { plan: JSON.stringify(plan), outcome };
+  const mayNeedStrictDisk =
+    failures.length > 0 &&
+    plan.simulator.os?.syncScope === 'file' &&
+    outcome.injected().some(({ kind }) => kind === 'power');
   return {
     seed,
-    failures: failures.map((failure) => ({
+    ...(mayNeedStrictDisk ? { syncScope: 'file' } : {}),
+    failures: withoutRepeats(failures).map((failure) => ({
       failure: classOf(failure),
       reason: inexact === null ? failure.reason : `${failure.reason} (${inexact})`,
     })),
