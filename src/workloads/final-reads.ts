@@ -7,6 +7,7 @@ import type { Context, Generator, Thread } from './generator/generator.ts';
 import { eachThread, lift, phases, sleep, type Template } from './generator/index.ts';
 import { untilFinished, type FinalWork } from './final-work.ts';
 import type { WorkloadOptions } from './workload.ts';
+import { withResponses, type Responses } from './responses.ts';
 
 /** Reads every key once at any node. If nodes must converge, reads at all nodes until they agree. */
 export function finalReads(options: WorkloadOptions, keys: readonly string[]): Generator {
@@ -51,9 +52,23 @@ const quietS = 1.5;
  * Each node is read by a client thread that is bound to it (thread t to node t modulo the number of nodes). With fewer
  * threads than nodes, some nodes are left out.
  */
-export function finalReadsEverywhere(nodes: readonly NodeId[], keys: readonly string[]): Generator {
+export function timedReadsEverywhere(nodes: readonly NodeId[], keys: readonly string[]): Generator {
   const round = everywhere(nodes, keys);
   return phases(...beforeTheLast(round), round, round);
+}
+
+/**
+ * Like `timedReadsEverywhere`, but repeats the last pause and its two rounds while a response has changed. After a long
+ * run, a node may need more than two seconds to catch up.
+ */
+export function finalReadsEverywhere(nodes: readonly NodeId[], keys: readonly string[]): Generator {
+  const round = everywhere(nodes, keys);
+  const afterPause = (before: Responses, leftS: number): Generator =>
+    withResponses(phases(eachThread(sleep(quietS)), round, round), (now) => {
+      const hasChanged = [...now].some(([read, value]) => before.get(read) !== value);
+      return hasChanged && leftS > quietS ? afterPause(new Map([...before, ...now]), leftS - quietS) : lift([]);
+    });
+  return withResponses(phases(round, eachThread(sleep(soonS)), round), (first) => afterPause(first, timeoutS));
 }
 
 const beforeTheLast = (round: Generator): readonly Generator[] => [

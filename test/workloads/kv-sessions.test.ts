@@ -88,6 +88,25 @@ describe('the final reads', () => {
     expect(reads.every((operation) => operation.node === homeOf(operation) && operation.f === 'read')).toBe(true);
   });
 
+  it.each([
+    ['stays behind', 0, 4],
+    ['catches up until its seventh read', 7, 10],
+    ['never stops changing', Infinity, 82],
+  ])('go on while responses change, for at most a minute: a node that %s', (_what, changes, rounds) => {
+    let reads = 0;
+    let rest: Generator | null = finalReadsEverywhere(nodes, ['x']);
+    while (rest !== null) {
+      const step = rest.next(idle);
+      if (step.kind !== 'operation') break;
+      const { operation } = step;
+      rest = step.rest;
+      if (operation.type !== 'invoke') continue;
+      const value = operation.node === 'n3' ? Math.min(++reads, changes) : 7;
+      rest = rest?.update(idle, { ...operation, index: 0, type: 'ok', value }) ?? null;
+    }
+    expect(reads).toBe(rounds);
+  });
+
   it('wait for a busy process, and skip nodes without a client', () => {
     const two = atTime(initialContext(2, 1), 0);
     expect(new Set(take(finalReadsEverywhere(nodes, ['x']), 100, two).map(({ node }) => node))).toEqual(

@@ -29,7 +29,7 @@ import {
 
 const own = { name: 'replicated data types', keys: { active: 6, operations: 40 }, reads: 0.3 };
 const choices = family(own.name);
-/** The last reads come two seconds after the last update. */
+/** The last reads come at least two seconds after the last update. */
 const settlesWithinS = 1.9;
 
 type Fields = Readonly<Record<string, Json>>;

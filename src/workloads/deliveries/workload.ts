@@ -16,7 +16,7 @@ const messages: ReadsAndUpdates = {
   update: (ordinal) => ({ f: 'send', value: ordinal }),
 };
 
-/** The last reads come two seconds after the last message. */
+/** The last reads come at least two seconds after the last message. */
 const settlesWithinS = 1.9;
 
 export const deliveries: Workload = {

@@ -1,6 +1,6 @@
 /** The `training` workload: workers train a model by themselves, and clients keep reading their parameters. */
 
-import { finalReadsEverywhere } from '../final-reads.ts';
+import { timedReadsEverywhere } from '../final-reads.ts';
 import { unfolded } from '../mix.ts';
 import { nodeClient } from '../node-client.ts';
 import { notRefuted } from '../promises.ts';
@@ -14,7 +14,8 @@ export const training: Workload = {
   description: 'workers train one model together; each shows what it has after a step',
   needs: ['read'],
   generator: () => unfolded<null>(null, () => [{ f: 'read', key, value: null }, null]),
-  finalGenerator: ({ nodes }, used) => finalReadsEverywhere(nodes, used),
+  // Training goes on, so the responses never stop changing.
+  finalGenerator: ({ nodes }, used) => timedReadsEverywhere(nodes, used),
   open: nodeClient,
   promise: notRefuted(checker()),
   checkers: () => [checker()],
