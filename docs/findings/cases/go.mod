@@ -3,6 +3,7 @@ module findings
 go 1.24
 
 require (
+	github.com/akrylysov/pogreb v0.10.2
 	github.com/nutsdb/nutsdb v1.1.0
 	github.com/rosedblabs/rosedb/v2 v2.4.0
 	github.com/tidwall/wal v1.2.1

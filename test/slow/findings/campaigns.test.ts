@@ -12,6 +12,8 @@ const folder = installedCases();
 interface Fault {
   /** The name of the page, and of its folder in `cases`. */
   readonly page: string;
+  /** The folder of the definition, if it belongs to another page. */
+  readonly system?: string;
   readonly set?: string;
   /** The campaign has no trials. */
   readonly isLong?: true;
@@ -92,12 +94,15 @@ const faults: readonly Fault[] = [
   },
   { page: 'buntdb', says: /a transaction is there as a whole/ },
   { page: 'rosedb', says: /read \w+ = absent/ },
+  { page: 'rosedb', says: /invalid crc/ },
+  { page: 'pogreb', says: /had been overwritten by/ },
   { page: 'nutsdb', says: /read \w+ = absent/ },
   { page: 'tidwall-wal', says: /log corrupt/ },
   { page: 'mvstore', prepare: 'buildJava', says: /had been overwritten by/ },
   { page: 'persist-queue', prepare: 'installPython', says: /which never came out/ },
   { page: 'diskcache', prepare: 'installPython', says: /read \w+ = absent/ },
   { page: 'jammdb', needsCargo: true, says: /Did not find freelist page/ },
+  { page: 'jammdb-read', system: 'jammdb', needsCargo: true, says: /had been replaced by .* had read it/ },
   {
     page: 'graphile-worker',
     says: /crashed: .*(?:ECONNRESET|Connection terminated)/,
@@ -113,11 +118,11 @@ const fuzz = (words: readonly string[]) =>
 const lastSeed = 200;
 
 it.for(faults)('a campaign of $page finds $says $set', { timeout: 1_800_000 }, async (fault) => {
-  const { page, set, isLong, needsCargo, prepare, says, cause, not } = fault;
-  if (needsCargo) await execa('cargo', ['build', '--locked'], { cwd: join(folder, page) });
+  const { page, system = page, set, isLong, needsCargo, prepare, says, cause, not } = fault;
+  if (needsCargo) await execa('cargo', ['build', '--locked'], { cwd: join(folder, system) });
   if (prepare !== undefined)
     await execa(process.execPath, ['--eval', `require('./programs.mjs').${prepare}()`], { cwd: folder });
-  const definition = `${page}/${page}.clew.mjs`;
+  const definition = `${system}/${system}.clew.mjs`;
   const flags = [...(set === undefined ? [] : ['--set', set]), ...(isLong ? ['--trials', 'none'] : [])];
   const shows = async (seed: number, ...patched: readonly Cause[]): Promise<boolean> => {
     const { stdout } = await without(folder, patched, () => fuzz([`./${definition}`, ...flags, '--seeds', `${seed}`]));

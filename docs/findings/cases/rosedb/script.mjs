@@ -1,6 +1,6 @@
 // rosedb 2.4.0. Mended in: none.
 // Counts the syncs of a database with `Sync: true`, and then discards what was not synced, as a power cut may.
-import { truncateSync } from 'node:fs';
+import { statSync, truncateSync } from 'node:fs';
 import { buildGo, newFolder, start, watched } from '../programs.mjs';
 import { verdict } from '../servers.mjs';
 
@@ -13,9 +13,18 @@ const writes = calls(file).length - syncs;
 await before.kill();
 
 if (syncs === 0) truncateSync(`${folder}/${file}`);
-const value = await (await start([program], folder)).read('key');
+const after = await start([program], folder);
+const value = await after.read('key');
 verdict(
   writes > 0 && value !== '100',
   `100 puts made ${writes} writes and ${syncs} syncs; a power cut leaves "${value}"`,
 );
+
+// A power cut may also keep a part of the last write. The end of a record is cut off here.
+await after.write('key', 1);
+await after.write('key', 2);
+await after.kill();
+truncateSync(`${folder}/${file}`, statSync(`${folder}/${file}`).size - 1);
+const { error } = await start([program], folder);
+verdict(error !== null, `a database with a torn last record ${error === null ? 'opens' : `does not open: ${error}`}`);
 process.exit();
