@@ -18,6 +18,7 @@ interface Flags {
   readonly only?: 'racy' | 'fixed';
   readonly budget: number;
   readonly trials: number;
+  readonly fixedBudget?: number;
   readonly firstSeed: number;
   readonly faults?: string;
 }
@@ -66,7 +67,8 @@ async function measure(folder: string, names: readonly string[], flags: Flags): 
     racy: ({ failures }: Summary, cpuSeconds: number) =>
       Object.keys(failures).some((failure) => failure.startsWith('races: ')) || cpuSeconds >= flags.budget,
     // A service whose runs have no trials would never get there.
-    fixed: ({ trials, runs }: Summary) => trials >= flags.trials || runs >= flags.trials,
+    fixed: ({ trials, runs }: Summary, cpuSeconds: number) =>
+      trials >= flags.trials || runs >= flags.trials || cpuSeconds >= (flags.fixedBudget ?? Infinity),
   };
   for (const name of names.length > 0 ? names : readdirSync(folder)) {
     for (const version of flags.only === undefined ? (['racy', 'fixed'] as const) : [flags.only]) {
@@ -83,6 +85,7 @@ await new Command('npm run bench -- races')
   .addOption(new Option('--only <version>', 'only this version').choices(['racy', 'fixed']))
   .option('--budget <seconds>', 'the CPU time in which a race must be found', Number, 120)
   .option('--trials <count>', 'the least number of trials on each fixed version', Number, 334)
+  .option('--fixed-budget <seconds>', 'the CPU time after which a fixed version stops, even with fewer trials', Number)
   .option('--first-seed <seed>', 'the first seed of each campaign', Number, 1)
   .option('--faults <names>', 'as for clew fuzz')
   .action(measure)
