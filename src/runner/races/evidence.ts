@@ -1,5 +1,6 @@
 /** Decides whether a run without a violation has tested enough to pass. */
 
+import { stripVTControlCharacters } from 'node:util';
 import type { AnyOperation, AnyPromises } from '../../../systems/operations/promises.ts';
 import { shorten } from '../../../reports/format/values.ts';
 import { secretsOf } from '../../../systems/operations/secrets.ts';
@@ -43,7 +44,7 @@ const warningsOfRecordings = ({ operations }: AnyPromises): readonly string[] =>
 const replayAdvice = {
   data: 'If the recording relies on data, create it in "prepare" or "setup". "skip" leaves the request out.',
   login:
-    'Record the login too, and export the HAR "with sensitive data": by default a browser omits the header Authorization.',
+    'Record the sign-up and the login too: users and tokens that tests put directly into the database are missing here. From a browser, export the HAR "with sensitive data", or it lacks the header Authorization.',
 };
 
 const lineMax = 300;
@@ -59,7 +60,7 @@ function requestAndLog(
   return [
     `The recorded request: ${hide(line)}${body === null ? '' : ` ${jsonText(hide(body))}`}`,
     logs.length === 0 ? 'The service has printed nothing.' : "The end of the service's log:",
-    ...logs.map((event) => `  ${event.node}: ${hide(wordsOf(event))}`),
+    ...logs.map((event) => `  ${event.node}: ${hide(stripVTControlCharacters(wordsOf(event)))}`),
   ].map((text) => shorten(text, lineMax));
 }
 

@@ -102,6 +102,8 @@ it('a recording that a plain replay does not reproduce ends the run, with the re
   );
   expect(history.filter(({ type }) => type === 'invoke').map(({ f }) => f)).toEqual(['POST /login']);
   expect(verdicts['races']?.advice).toContain('POST http://localhost:3000/login {"password":"[secret');
+  expect(verdicts['races']?.advice).toContain('tokens that tests put directly into the database');
+  // The service prints this line in colour.
   expect(verdicts['races']?.advice).toContain('n1: login with [secret');
 });
 

@@ -14,7 +14,7 @@ const save = async (wallet) => (await writeFile(`wallet-${wallet.id}`, JSON.stri
 async function answer({ method, url, headers }, body) {
   const [, resource, id, action] = url.split('/');
   if (resource === 'login') {
-    console.log(`login with ${body.password}`);
+    console.log(`\x1b[32mlogin\x1b[39m with ${body.password}`);
     if (body.password !== 'open-sesame-42') return [401, 'wrong password'];
     const session = randomUUID();
     sessions.add(`sid=${session}`);
