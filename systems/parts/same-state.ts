@@ -35,8 +35,8 @@ export const sameState: Invariant<Pick<ReplicaState, 'deliveries' | 'saved'>> = 
   otherwise: 'a client reads a different value at the next node, or a retried command executes twice',
   changes: applied,
   watch(replicas) {
-    /** By the fingerprint of the delivered commands. */
-    const known = new Map<number, { readonly hash: number; readonly by: string }>();
+    /** By the number of delivered commands and their fingerprint, whose 32 bits alone may recur in a run. */
+    const known = new Map<string, { readonly hash: number; readonly by: string }>();
     return {
       onEvent(id) {
         const replica = replicas.node(id);
@@ -44,8 +44,9 @@ export const sameState: Invariant<Pick<ReplicaState, 'deliveries' | 'saved'>> = 
         const { count, place } = replica.deliveries;
         if (place % everyAfter(count) !== 0) return null;
         const hash = hashOf(textOf(replica.saved()));
-        const first = known.get(place);
-        if (first === undefined) known.set(place, { hash, by: id });
+        const key = `${count} ${place}`;
+        const first = known.get(key);
+        if (first === undefined) known.set(key, { hash, by: id });
         if (first === undefined || first.hash === hash) return null;
         if (first.by === id) return `${id} has reached a different state than before after the same ${count} commands`;
         return `${id} and ${first.by} have applied the same ${count} commands, and are in different states`;

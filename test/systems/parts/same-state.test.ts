@@ -32,3 +32,17 @@ it('same-state catches replicas that diverge at some command, whatever the order
   ];
   for (const count of counts) expect(said(count, keys, keys.toReversed())).toBeNull();
 });
+
+it('same-state does not compare states after different numbers of commands, whose fingerprints collide', () => {
+  const deliveries = new Deliveries();
+  const watch = sameState.watch({
+    nodes: ['n1'],
+    node: () => ({ deliveries, saved: () => ({ machine: deliveries.count, sessions: [] }) }),
+    disk: () => ({ values: new Map(), logs: new Map() }),
+  });
+  for (const count of [540, 727]) {
+    deliveries.restore([count, [['', count, count]]]);
+    expect(deliveries.place).toBe(0);
+    expect(watch.onEvent?.('n1')).toBeNull();
+  }
+});
