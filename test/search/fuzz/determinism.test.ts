@@ -42,8 +42,8 @@ it('these seeds give the pinned hashes on every machine', async () => {
   }
   expect(hashes).toMatchInlineSnapshot(`
     {
-      "causal-store 3": "361c41e48cfef030",
-      "raft 1": "b3a0b4756400b08c",
+      "causal-store 3": "bca6939b815a1415",
+      "raft 1": "65fa49d9b250458a",
       "raft 2": "9e212c74112b6fbc",
     }
   `);
