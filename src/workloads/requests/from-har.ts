@@ -7,7 +7,16 @@ import { UsageError } from '../../core/errors.ts';
 import { fieldsOf, isFields, isList, jsonText, listOf, type Json } from '../../core/json.ts';
 import { secretsIn } from './find-secrets.ts';
 import { mapLiterals } from './graphql.ts';
-import { decoded, isSuccess, multipartField, readHar, type Exchange, type Pairs } from './har.ts';
+import {
+  decoded,
+  isSuccess,
+  multipartField,
+  readHar,
+  warningsOf,
+  type Exchange,
+  type Pairs,
+  type Recording,
+} from './har.ts';
 import { Sources, valuesOf, type Source, type Use } from './references.ts';
 import {
   fieldName,
@@ -157,13 +166,17 @@ function link(exchange: Exchange, sources: Sources, secrets: ReadonlySet<string>
 const hasPassword = ({ body }: Exchange): boolean =>
   body?.kind === 'json' && leavesOf(body.value).some(({ path }) => /password/i.test(fieldName(path)));
 
-function linkAll(exchanges: readonly Exchange[], secrets: ReadonlySet<string>, options: HarOptions): readonly Linked[] {
+/** The requests that `skip` and `only` select, and the warnings about them. */
+function linkAll({ exchanges, own }: Recording, secrets: ReadonlySet<string>, options: HarOptions) {
+  const selected: Exchange[] = [];
   const all: Linked[] = [];
   const sources = new Sources();
   const firstWith = new Map<string, number>();
   for (const exchange of exchanges) {
     const linked = link(exchange, sources, secrets, options);
     if (!isSelected([linked.name, linked.route], options)) continue;
+    selected.push(exchange);
+    if (!own.has(exchange)) continue;
     const first = firstWith.get(linked.signature);
     // Trials repeat each update anyway.
     if (!isSuccess(exchange) && (first !== undefined || linked.isRead)) continue;
@@ -173,7 +186,7 @@ function linkAll(exchanges: readonly Exchange[], secrets: ReadonlySet<string>, o
     firstWith.set(linked.signature, first ?? request);
     sources.add(exchange, request);
   }
-  return all;
+  return { requests: all, warnings: warningsOf({ exchanges: selected, own }) };
 }
 
 /** What all operations of a recording share. */
@@ -270,9 +283,11 @@ export function fromHar(path: string, options: HarOptions = {}): RequestOperatio
   warnOfUnknownOptions('fromHar', options, ['origin', 'host']);
   if (![undefined, 'recorded', 'node'].includes(options.host))
     throw new UsageError(`"host" of fromHar is 'recorded' or 'node'`);
-  const { exchanges, warnings } = readHar(pathBeside(callingModule(), path), options.origin);
+  const recording = readHar(pathBeside(callingModule(), path), options.origin);
+  const exchanges = [...recording.own];
   const secrets = [...new Set(exchanges.flatMap(secretsIn))];
-  const all = withGrantTypes(linkAll(exchanges, new Set(secrets), options));
+  const { requests, warnings } = linkAll(recording, new Set(secrets), options);
+  const all = withGrantTypes(requests);
   if (all.length === 0) throw new UsageError(`"skip" and "only" leave no request of ${path}`);
   const alike = Map.groupBy(all, ({ signature }) => signature);
   const kept = all.filter(

@@ -30,9 +30,10 @@ export interface Exchange {
 }
 
 export interface Recording {
+  /** The requests that can be operations, and the updates that can't, in their order. */
   readonly exchanges: readonly Exchange[];
-  /** What the file lacks, and which updates were left out. */
-  readonly warnings: readonly string[];
+  /** Those that can be operations. */
+  readonly own: ReadonlySet<Exchange>;
 }
 
 /** They belong to the connection. */
@@ -147,15 +148,15 @@ function isUsable(exchange: Exchange): boolean {
   return isSuccess(exchange) || (method !== 'GET' && refusals.includes(response.status));
 }
 
-/** They name no path, since a path may hold a secret. */
-function warningsOf(all: readonly Exchange[], own: ReadonlySet<Exchange>, isOriginNamed: boolean): readonly string[] {
-  const omitted = all.filter((one) => !own.has(one) && one.method !== 'GET' && !(isOriginNamed && isUsable(one)));
+/** What the file lacks, and which updates are left out. They name no path, since a path may hold a secret. */
+export function warningsOf({ exchanges, own }: Recording): readonly string[] {
+  const omitted = exchanges.filter((one) => !own.has(one));
   const kinds = new Set(
     omitted.map((one) =>
       isSuccess(one) || isUsable(one) ? `${one.method} to ${one.url.origin}` : `status ${one.response.status}`,
     ),
   );
-  const incomplete = [...own].filter(({ lacksContent }) => lacksContent).length;
+  const incomplete = exchanges.filter((one) => own.has(one) && one.lacksContent).length;
   return [
     ...(omitted.length === 0
       ? []
@@ -189,10 +190,13 @@ export function readHar(path: string, origin?: string): Recording {
     some.filter(isSuccess).reduce((sum, { method }) => sum + (method === 'GET' ? 1 : 100), 0);
   const usable = all.filter(isUsable);
   const [most = []] = [...Map.groupBy(usable, siteOf).values()].toSorted((a, b) => weightOf(b) - weightOf(a));
-  const own = origin === undefined ? most : usable.filter(({ url }) => url.origin === URL.parse(origin)?.origin);
-  if (!own.some(isSuccess))
+  const own = new Set(
+    origin === undefined ? most : usable.filter(({ url }) => url.origin === URL.parse(origin)?.origin),
+  );
+  if (![...own].some(isSuccess))
     throw new UsageError(`${path} has no successful request${origin === undefined ? '' : ` to ${origin}`}`);
-  return { exchanges: own, warnings: warningsOf(all, new Set(own), origin !== undefined) };
+  const isOmittedUpdate = (one: Exchange): boolean => one.method !== 'GET' && (origin === undefined || !isUsable(one));
+  return { exchanges: all.filter((one) => own.has(one) || isOmittedUpdate(one)), own };
 }
 
 export const decoded = (text: string): string => attempt(() => decodeURIComponent(text), text);

@@ -216,6 +216,15 @@ it('refused updates are kept, and what is left out is named', () => {
   });
 });
 
+it.each([
+  [{}, ['the trials omit 2 recorded updates (status 500, status 404)']],
+  [{ skip: /\/b$/ }, ['the trials omit 1 recorded update (status 404)']],
+  [{ only: /\/a$/ }, []],
+])('only updates that %o selects count as left out', (selection, warnings) => {
+  const recording = har(entry('POST /a', {}), entry('POST /b', { status: 500 }), entry('POST /c', { status: 404 }));
+  expect(fromHar(recording, selection)).toMatchObject({ 'POST /a': { recorded: { warnings } } });
+});
+
 it('requests to one route are told apart by their fields, without secrets', () => {
   const body = (fields: object) => ({
     body: { mimeType: 'application/json', text: JSON.stringify({ app: 'shop', ...fields }) },
