@@ -12,12 +12,12 @@ const headings = ['calls', 'succeeded', 'overlapped', 'met a fault'] as const;
 const numbersOf = ({ calls, succeeded, overlapped, metFault }: Exercised): readonly string[] =>
   [calls, succeeded, overlapped, metFault].map((amount) => number(amount));
 
-const warningOf = ({ calls, succeeded }: Exercised): string | null =>
-  calls === 0 ? 'never called' : succeeded === 0 ? 'never succeeded' : null;
+const warningOf = ({ calls, succeeded, isExpectedRefusal }: Exercised): string | null =>
+  calls === 0 ? 'never called' : succeeded === 0 && isExpectedRefusal !== true ? 'never succeeded' : null;
 
-/** Those that never succeeded come first. */
+/** Those with a warning come first. */
 const inOrder = ({ exercised = [] }: Pick<CampaignRecord, 'exercised'>): readonly Exercised[] =>
-  exercised.toSorted((a, b) => Number(a.succeeded > 0) - Number(b.succeeded > 0));
+  exercised.toSorted((a, b) => Number(warningOf(a) === null) - Number(warningOf(b) === null));
 
 const rowsMax = 20;
 const nameMax = 40;
@@ -58,7 +58,7 @@ export function exercisedSection(record: Pick<CampaignRecord, 'exercised'>): Sec
   const columns = headings.map((heading) => overNumbers(heading.charAt(0).toUpperCase() + heading.slice(1)));
   const body = html`<p class="note">
       How often each operation returned a result, overlapped another call on the same key, and was in progress during a
-      fault. An operation that never succeeded was hardly tested.
+      fault. An operation that never succeeded was hardly tested, unless a recording expects its refusal.
     </p>
     ${wideTable(['Operation', ...columns], all.map(row))}`;
   return { id: 'exercised', title: 'What was exercised', body };

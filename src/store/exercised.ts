@@ -18,7 +18,11 @@ export interface Exercised {
   readonly overlapped: number;
   /** Those during which a fault was active. */
   readonly metFault: number;
+  /** The service refused it in the recording too, so it need not succeed. */
+  readonly isExpectedRefusal?: true;
 }
+
+export type DeclaredOperation = Pick<Exercised, 'operation' | 'isExpectedRefusal'>;
 
 const endOf = ({ completion }: Pair): number => completion?.index ?? Infinity;
 
@@ -61,18 +65,18 @@ function overlappingIn(calls: readonly Pair[]): ReadonlySet<Pair> {
 }
 
 /** Adds up the counts of runs. The result has the `declared` operations even if no run called them. */
-export function sumOfCalls(declared: readonly string[]) {
+export function sumOfCalls(declared: readonly DeclaredOperation[]) {
   const none = { calls: 0, succeeded: 0, overlapped: 0, metFault: 0 };
-  const sums = new Map(declared.map((operation): [string, Exercised] => [operation, { operation, ...none }]));
+  const sums = new Map(declared.map((one): [string, Exercised] => [one.operation, { ...one, ...none }]));
   let hasCounts = false;
   return {
     /** Results of earlier versions have no counts. */
     add(counts: Readonly<Record<string, CallCounts>> | undefined): void {
       hasCounts ||= counts !== undefined;
       for (const [operation, [calls, succeeded, overlapped, metFault]] of Object.entries(counts ?? {})) {
-        const sum = sums.get(operation) ?? none;
+        const sum = sums.get(operation) ?? { operation, ...none };
         sums.set(operation, {
-          operation,
+          ...sum,
           calls: sum.calls + calls,
           succeeded: sum.succeeded + succeeded,
           overlapped: sum.overlapped + overlapped,

@@ -38,7 +38,7 @@ it('a call counts as overlapping on its own key only, and a refusal is no succes
 });
 
 it('operations that never succeeded, or were never called, stand out in the sum of runs', () => {
-  const sum = sumOfCalls(['book', 'cancel', 'list']);
+  const sum = sumOfCalls(['book', 'cancel', 'list'].map((operation) => ({ operation })));
   sum.add(undefined);
   expect(sum.all()).toEqual([]);
   sum.add(counts);
@@ -53,4 +53,14 @@ it('operations that never succeeded, or were never called, stand out in the sum 
   expect(exercisedSection(record)?.body.markup).toMatch(
     /class="failed">\s*<td><code>cancel<\/code> <strong>never succ/,
   );
+});
+
+it('an expected refusal stands out only if it was never called', () => {
+  const sum = sumOfCalls(['cancel', 'list'].map((operation) => ({ operation, isExpectedRefusal: true })));
+  sum.add(counts);
+  expect(exercisedLines({ exercised: sum.all() }, (line) => line).slice(1)).toEqual([
+    'list           0          0           0            0  ← never called',
+    'book           3          2           1            1',
+    'cancel         1          0           1            0',
+  ]);
 });

@@ -8,6 +8,7 @@ import { clewCode } from '../../core/code.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { loadSimulated } from '../../runner/extensions.ts';
 import { nameNow } from '../../runner/failures.ts';
+import { isExpectedRefusal } from '../../runner/races/evidence.ts';
 import { acceptedFor } from '../../store/acceptance.ts';
 import {
   campaignFile,
@@ -18,6 +19,7 @@ import {
   type CampaignTiming,
   type Suspect,
 } from '../../store/campaign.ts';
+import type { DeclaredOperation } from '../../store/exercised.ts';
 import { losses } from '../../store/recording.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../store/seed-results.ts';
 import { writeJson } from '../../store/write.ts';
@@ -180,11 +182,21 @@ function threadsFor({ asked, jobs, failFast, budgetMs }: CampaignOptions): Pool 
 const expectedCoverage = (system: Definition): readonly string[] =>
   system.systemKind === 'servers' ? Object.keys(system.promises?.sometimes ?? {}) : (system.coverage ?? []);
 
+const declaredOperations = ({ promises }: Definition): readonly DeclaredOperation[] =>
+  Object.entries(promises?.operations ?? {}).map(([operation, one]) => ({
+    operation,
+    ...(isExpectedRefusal(one) && { isExpectedRefusal: true }),
+  }));
+
 /** The tally and the seeds of the results from earlier sessions. */
 async function earlierResults({ asked, directory, farm, budgetMs, strategies, accept = [] }: CampaignOptions) {
   const { system } = await loadSimulated(asked.system, asked.settings);
-  const operationNames = Object.keys(system.promises?.operations ?? {});
-  const sum = tally(expectedCoverage(system), system.figures, acceptedFor(accept, system.name), operationNames);
+  const sum = tally(
+    expectedCoverage(system),
+    system.figures,
+    acceptedFor(accept, system.name),
+    declaredOperations(system),
+  );
   const done = new Set<number>();
   const draw = await drawFor(asked);
   const learning = budgetMs === 0 ? [] : (strategies ?? (await learningStrategies(asked, draw)));

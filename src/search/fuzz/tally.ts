@@ -8,7 +8,7 @@ import { rankOf } from '../../runner/races/findings.ts';
 import { describeSuspects, sumOfCompared, withoutAccepted, type Compared } from '../../store/compared.ts';
 import { acceptanceOf, unmatched, type Acceptance } from '../../store/acceptance.ts';
 import type { CampaignAsked, CampaignRecord, FailureClass, Reached, Undecided } from '../../store/campaign.ts';
-import { sumOfCalls } from '../../store/exercised.ts';
+import { sumOfCalls, type DeclaredOperation } from '../../store/exercised.ts';
 import { sumOfFigures } from '../../store/figures.ts';
 import type { SeedResult } from '../../store/seed-results.ts';
 import type { Shrunk } from './campaign-api.ts';
@@ -89,12 +89,12 @@ function failureClasses(accept: readonly Acceptance[]) {
   };
 }
 
-/** The record has the `expected` probes and the `operationNames` even if no run reached them. */
+/** The record has the `expected` probes and the `declared` operations even if no run reached them. */
 export function tally(
   expected: readonly string[],
   figures: readonly Figure[] = [],
   accept: readonly Acceptance[] = [],
-  operationNames: readonly string[] = [],
+  declared: readonly DeclaredOperation[] = [],
 ) {
   const sums = { runs: 0, failed: 0, unknown: 0, broke: 0, events: 0, operations: 0, virtualMs: 0 };
   const { counts, classOf, isAccepted, toShrink, failed, add: addFailures } = failureClasses(accept);
@@ -102,7 +102,7 @@ export function tally(
   let compared: Compared | undefined;
   /** Runs without a verdict, grouped by normalised reason. */
   const undecided = new Map<string, Undecided>();
-  const exercised = sumOfCalls(operationNames);
+  const exercised = sumOfCalls(declared);
   const distributions = sumOfFigures(figures);
   const reached = new Map(expected.map((probe) => [probe, { runs: 0, times: 0 }]));
 
