@@ -14,8 +14,10 @@ export interface WaitOptions {
   readonly view: ClusterView;
   readonly nowMs: () => number;
   readonly pause: Pause;
-  /** How long the system may take to serve again. No wait is longer. */
+  /** How long the system may take to serve again. */
   readonly recoveryMs: number;
+  /** How much longer it may take now, because TCP has backed off. */
+  readonly backoffMs: () => number;
 }
 
 export class Waits {
@@ -70,7 +72,7 @@ export class Waits {
 
   /** Waits for an update to succeed, a little longer than the system may take to recover. */
   recovery(): Promise<boolean> {
-    return this.updates(1, this.#options.recoveryMs + 500);
+    return this.updates(1, this.#options.recoveryMs + this.#options.backoffMs() + 500);
   }
 
   /**

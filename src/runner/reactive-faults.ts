@@ -57,6 +57,7 @@ export function startReactiveFaults(
         untilMs,
         nowMs: time.nowMs,
         recoveryMs: recoveryTimeoutMs(system),
+        backoffMs: () => run.notes.replication.backoffMs(time.nowMs()),
         schedule: course.schedule.filter((fault) => !isInitial(fault)),
         machines: machinesOf(plan).filter(
           (name) => needs?.[name] === undefined || needSurvives(needs[name], 'partition'),

@@ -3,6 +3,7 @@
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { ClusterView } from '../../../nemesis/reactive/view.ts';
 import { minorityOf } from '../../../nemesis/topology.ts';
+import type { Definition } from '../../../systems/definition.ts';
 import type { NodeId, SystemFace } from '../../../systems/protocol.ts';
 import { defaultRecoveryS } from '../../../systems/server.ts';
 import { fieldsOf, type Json } from '../../core/json.ts';
@@ -11,6 +12,7 @@ import { baseName, faultStep } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import { failedClaim, isChecked, isClaimed } from '../claims.ts';
 import { removals } from '../../../nemesis/reactive/episodes.ts';
+import { tcpBackoff } from './tcp-backoff.ts';
 
 type Recovering = SystemFace & { readonly recoversWithinS?: number };
 
@@ -36,6 +38,8 @@ const steadyShapes: readonly Json[] = ['one', 'minority', 'halves', 'primaries',
 interface Period {
   readonly fromNs: number;
   readonly majority: readonly NodeId[];
+  /** For this long, TCP may still keep the majority apart. The time for recovery begins after that. */
+  readonly backoffMs: number;
   /** The updates that were invoked at nodes of the majority. */
   readonly attempts: Operation[];
 }
@@ -45,15 +49,22 @@ type Stall = Verdict & { readonly lateAttempts?: number };
 /** How many updates failed after an ordinary failover would have ended. 0 for the verdicts of other checks. */
 export const lateAttemptsOf = (verdict: Stall | undefined): number => verdict?.lateAttempts ?? 0;
 
-export function majorityProgress(system: Recovering, view: ClusterView) {
+export function majorityProgress(system: Definition, view: ClusterView) {
+  // The transport of protocols reconnects by itself, and a mere warning is not worth the longer waits.
+  const backoff = system.systemKind === 'servers' && isClaimed(system, 'majority-progress') ? tcpBackoff(view) : null;
   const obscuring = new Set<Json | undefined>();
   let isLasting = false;
+  /** A listed fault is recorded before it takes effect, so the links are read later, and dated back to this time. */
+  let lastFaultMs = 0;
   /** Undefined until the first operation after a fault; null if there is nothing more to check until the next. */
   let period: Period | null | undefined;
   let served = 0;
   let stall: Stall | null = null;
+  let warning: string | undefined;
 
-  const onFault = ({ f, type, value }: Operation): void => {
+  const onFault = ({ f, type, time, value }: Operation): void => {
+    if (type === 'invoke') backoff?.update(lastFaultMs);
+    lastFaultMs = time / 1e6;
     period = type === 'invoke' ? null : undefined;
     const step = faultStep(f);
     if (step === null || type === 'invoke') return;
@@ -68,16 +79,21 @@ export function majorityProgress(system: Recovering, view: ClusterView) {
     const majority = view.nodes.filter((node) => view.isAvailable(node));
     const isConnected = majority.every((a) => majority.every((b) => view.areConnected(a, b)));
     const isDue = majority.length > 0 && majority.length < view.nodes.length && isConnected;
-    return isDue && !isLasting && obscuring.size === 0 ? { fromNs, majority, attempts: [] } : null;
+    if (!isDue || isLasting || obscuring.size > 0) return null;
+    backoff?.update(lastFaultMs);
+    return { fromNs, majority, backoffMs: backoff?.remainingMs(majority, fromNs / 1e6) ?? 0, attempts: [] };
   };
-  const judge = ({ fromNs, majority, attempts }: Period, nowNs: number): void => {
+  const judge = ({ fromNs, majority, backoffMs, attempts }: Period, nowNs: number): void => {
     const timeoutNs = recoveryTimeoutMs(system) * 1e6;
     // Early failures are those of an ordinary failover.
-    const lateAttempts = attempts.filter(({ time }) => time - fromNs >= timeoutNs / 2).length;
-    if (nowNs - fromNs < timeoutNs || lateAttempts === 0) return;
+    const lateAttemptsFrom = (startNs: number): number =>
+      nowNs - startNs < timeoutNs ? 0 : attempts.filter(({ time }) => time - startNs >= timeoutNs / 2).length;
+    if (lateAttemptsFrom(fromNs) === 0) return;
     if (!majority.every((node) => view.isUp(node) && attempts.some((attempt) => attempt.node === node))) return;
     const reason = `none of ${count(attempts.length, 'update')} succeeded in ${duration(nowNs - fromNs)}, while ${majority.join(', ')} were up and connected`;
-    stall ??= { ...failedClaim(system, 'majority-progress', reason), lateAttempts };
+    const lateAttempts = lateAttemptsFrom(fromNs + backoffMs * 1e6);
+    if (lateAttempts > 0) stall ??= { ...failedClaim(system, 'majority-progress', reason), lateAttempts };
+    else warning ??= `${reason}. TCP's backoff after an earlier partition may explain that: a longer test would tell.`;
   };
 
   return {
@@ -96,10 +112,13 @@ export function majorityProgress(system: Recovering, view: ClusterView) {
       if (type === 'invoke' && period?.majority.includes(node) === true && view.isUpdate(operation))
         period.attempts.push(operation);
     },
+    /** How much longer than the time for recovery the current faults have to last, for a verdict on an outage. */
+    backoffMs: (nowMs: number): number => begin(nowMs * 1e6)?.backoffMs ?? 0,
     /** Null if the run had nothing to check. */
     verdict(): Verdict | null {
-      if (stall !== null || served === 0) return stall;
-      return { valid: true, summary: `Updates succeeded without a minority of the nodes ${count(served, 'time')}.` };
+      if (stall !== null || (served === 0 && warning === undefined)) return stall;
+      const summary = `Updates succeeded without a minority of the nodes ${count(served, 'time')}.`;
+      return { valid: true, summary, ...(warning !== undefined && { warning }) };
     },
   };
 }

@@ -70,6 +70,7 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
       coverage?.onOperation(operation, update);
       progress?.onOperation(operation);
     },
+    backoffMs: (nowMs: number): number => progress?.backoffMs(nowMs) ?? 0,
     hasMajorityStalled: (): boolean => progress?.verdict()?.valid === false,
     stop: (): void => void (isOver = true),
     verdicts(): Readonly<Record<string, Verdict>> {

@@ -93,7 +93,7 @@ export function siteLoad({ run, clients, prng }: TrialParts, source: WorkloadSou
       const calls: Call[] = [];
       let round = 0;
       await repeat(
-        recoveryTimeoutMs(run.subject.system),
+        recoveryTimeoutMs(run.subject.system) + run.notes.replication.backoffMs(time.nowMs()),
         () => isDone() || calls.some(isOk),
         () => {
           calls.push(...start('update', at[round % at.length]));
