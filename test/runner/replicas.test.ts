@@ -44,10 +44,15 @@ describe('a server', () => {
     ['withFailingReads', 'unreadable', /a replica can't be read: n3/],
     ['byDigest', 'stuck', /disagree on the data: .* at n1, n2; .* at n3/],
     ['byStatus', 'stuck', /n3 has not caught up: it has applied the log up to 3, and n1/],
+    ['repairedByReads', 'stuck', /n3 has not caught up: it has applied the log up to 0, and n/],
   ])('breaks its claim: %s, with a follower that is %s', async (definition, follower, reason) => {
     const verdict = await verdictOf(definition, follower);
     expect(verdict?.valid).toBe(false);
     expect(verdict?.reason).toMatch(reason);
+  });
+
+  it('may have a follower that learns of a commit only with the next entry', async () => {
+    expect((await verdictOf('repairedByReads', 'lazy'))?.summary).toContain('n1, n2, n3 caught up');
   });
 
   it('may fail some reads of its replicas', async () => {

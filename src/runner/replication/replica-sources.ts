@@ -19,7 +19,7 @@ const plainOperations: ReadonlySet<string> = new Set(['read', 'write', 'cas', 'a
 const retryPauseMs = 200;
 
 /** Empty if the run's own final reads have compared the nodes, or if the nodes are no replicas. */
-export function replicaSources(run: Run): readonly ReplicaSource[] {
+export function replicaSources(run: Run, keysMax = Infinity): readonly ReplicaSource[] {
   const { system, workload } = run.subject;
   const isCompared = run.demands.isConvergence || workload.comparesNodes === true;
   if (system.systemKind === 'protocol') return isCompared ? [] : [positions(run)];
@@ -28,7 +28,7 @@ export function replicaSources(run: Run): readonly ReplicaSource[] {
   // The nodes of a service keep their data in the servers that it needs.
   const isService = system.needs !== undefined || system.promises !== undefined;
   if (isCompared || (isService && !isClaimed(system, 'replicas-agree'))) return [];
-  return [reads(run), ...reported];
+  return [reads(run, keysMax), ...reported];
 }
 
 /** The probe `applied`, or else `commit`, of the node and of each of its parts, with the probe `digest` beside it. */
@@ -70,7 +70,7 @@ function digests({ cluster, subject: { system } }: Run): ReplicaSource {
 }
 
 /** These reads stay out of the history: a follower's own copy may be stale without breaking linearizability. */
-function reads({ cluster, plan, notes, ending, subject: { system } }: Run): ReplicaSource {
+function reads({ cluster, plan, notes, ending, subject: { system } }: Run, keysMax: number): ReplicaSource {
   const used = new Set(notes.log.history.flatMap(({ process, f }) => (process === 'nemesis' ? [] : f)));
   const keys = used.has('read') && [...used].every((f) => plainOperations.has(f)) ? [...notes.watched.keys] : [];
   // Without `final` or the claim, a follower may well refuse to read.
@@ -101,7 +101,7 @@ function reads({ cluster, plan, notes, ending, subject: { system } }: Run): Repl
     };
     const replicas: Replica[] = [];
     try {
-      for (const key of keys) {
+      for (const key of keys.slice(0, keysMax)) {
         const group = `the key ${key}`;
         if (agreed.has(group)) continue;
         const response = await read(key);

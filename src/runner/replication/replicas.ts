@@ -31,8 +31,7 @@ export async function checkReplicas(run: Run): Promise<Verdict | null> {
   // Trials poll seldom. Statuses from before the last updates would agree, although a node no longer follows.
   const statusMs = run.plan.simulator.os?.statusMs;
   if (statusMs !== undefined) await run.cluster.clock.sleep(statusMs);
-  // Reads may go through the log. Once they have begun, no two statuses may be from the same position.
-  const atRest = await untilAgreed(run, nodes, [lastStatuses(run)], timeoutMs, divergences);
+  const atRest = await untilAgreedAtRest(run, nodes, timeoutMs);
   const { problems, compared } =
     atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
   if (run.ending.signal.aborted) return null;
@@ -50,6 +49,20 @@ export async function checkReplicas(run: Run): Promise<Verdict | null> {
   const remedy =
     system.systemKind === 'servers' ? 'add "replicaDigest" to the definition' : 'report the probe "applied"';
   return { valid: true, summary: 'Not checked.', warning: `The replicas could not be compared: ${remedy}.` };
+}
+
+/**
+ * Reads may go through the log. Once they have begun, no two statuses may be from the same position, and many of them
+ * lead to a snapshot that repairs a replica which is stuck.
+ */
+async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: number) {
+  const statuses = [lastStatuses(run)];
+  const result = await untilAgreed(run, nodes, statuses, timeoutMs, divergences);
+  if (result.problems.length > 0 || run.subject.system.systemKind !== 'servers') return result;
+  if ((await untilAgreed(run, nodes, statuses, 0)).problems.length === 0) return result;
+  const idleMs = run.time.nowMs() - (run.notes.log.history.at(-1)?.time ?? Infinity) / 1e6;
+  // One key is read, because a follower may learn of a commit only with the next entry.
+  return untilAgreed(run, nodes, replicaSources(run, 1), timeoutMs - Math.max(0, Math.min(idleMs, timeoutMs / 2)));
 }
 
 /**

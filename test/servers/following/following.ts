@@ -69,3 +69,20 @@ export const withFailingReads: ServerDefinition = {
     },
   }),
 };
+
+let entries = 0;
+/** Reads go through the log. n3 lags until the next entry if it is `lazy`, and otherwise until a snapshot after six. */
+export const repairedByReads: ServerDefinition = {
+  ...opaque,
+  client: (node) => ({
+    ...client(node),
+    final(key) {
+      entries++;
+      return valueAt(leaderOf(node), key);
+    },
+  }),
+  status({ name, settings }) {
+    const lags = name === 'n3' && entries < (settings['follower'] === 'lazy' ? 1 : 6);
+    return Promise.resolve({ applied: lags ? 0 : 1 + entries });
+  },
+};
