@@ -22,7 +22,7 @@ export interface FaultInterval extends Idle {
   readonly nodes: readonly string[];
   /** Sides of a partition, each a list of nodes; empty for other faults. */
   readonly groups: readonly (readonly string[])[];
-  /** The links that a partition cut: `n1 | n2 n3`, or `n1 → n2` for one direction. Absent for other faults. */
+  /** The links that were cut or clogged: `n1 | n2 n3`, or `n1 → n2` for one direction. Absent for other faults. */
   readonly cut?: string;
   /** The nodes that were paused. */
   readonly paused: readonly string[];
@@ -58,8 +58,8 @@ function groupsIn(value: Json | undefined): readonly (readonly string[])[] {
 }
 
 function cutOf(kind: string, done: Json, nodes: readonly string[]): string | undefined {
-  if (baseName(kind) !== 'partition') return undefined;
-  const edges = groupsIn(fieldsOf(done)['edges']).map(([from = '', to = '']) => [from, to] as const);
+  const links = fieldsOf(done)[baseName(kind) === 'partition' ? 'edges' : 'clogged'];
+  const edges = groupsIn(links).map(([from = '', to = '']) => [from, to] as const);
   // A cut may also separate a server that the nodes need.
   return edges.length === 0 ? undefined : describeEdges(edges, [...new Set([...nodes, ...edges.flat()])]);
 }

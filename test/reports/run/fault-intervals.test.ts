@@ -36,6 +36,8 @@ describe('fault intervals', () => {
     const done = { edges: links.split(' ').map((link) => link.split('>')) };
     const all = faultIntervals(history([1, 'info', 'start-partition', { id: 0, shape: 'listed', done }]), nodes);
     expect([...all.map(targetsOf), ...all.map(faultLabel)]).toEqual([text, `partition ${text}`]);
+    const clog = { id: 0, shape: 'listed', done: { clogged: done.edges } };
+    expect(faultIntervals(history([1, 'info', 'start-packet', clog]), nodes).map(targetsOf)).toEqual([text]);
   });
 
   it.each<Json>([
