@@ -46,6 +46,8 @@ function drawer({ notes: { log } }: Run, clients: TrialClients, first: Generator
 export interface WorkloadSource extends CallSource {
   /** A call that is certain to change something, as far as others can be left out. */
   drawChange(thread: number): What | null;
+  /** Leaves out the remaining calls on this key, where calls can be left out. */
+  skipKey(key: string): void;
   /** Null if the workload has no plain read of a key. */
   read(key: string): What | null;
   /** `isViolated`, without its growing intervals. */
@@ -97,6 +99,9 @@ export function workloadSource(
   return {
     isInvalid,
     read: (key) => (hasReads ? { f: 'read', key, value: null } : null),
+    skipKey(key) {
+      for (let left = hasReads ? (options.mix?.operationsPerKey ?? 0) : 0; left > 0 && draw(0)?.key === key;) left--;
+    },
     drawChange(thread) {
       const isOther = (what: What | null): boolean =>
         what !== null && !(workload.updates?.includes(what.f) ?? what.f !== 'read');

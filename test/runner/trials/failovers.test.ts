@@ -5,9 +5,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { lateAttemptsOf } from '../../../src/runner/replication/majority-progress.ts';
+import { failoverOdds, failoverWeights } from '../../../src/runner/trials/sites/odds.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
@@ -20,6 +21,28 @@ import { run, trialPlan } from '../races/runs.ts';
 const folder = temporaryFolder('failovers');
 const linux = join(import.meta.dirname, '../../sim/linux');
 const count = 12;
+
+/** Until the end of the test, runs make only this trial. */
+function onlyTrial(name: keyof typeof failoverWeights.without): void {
+  const set = (object: object, fields: object) => {
+    const before = { ...object };
+    Object.assign(object, fields);
+    onTestFinished(() => void Object.assign(object, before));
+  };
+  set(failoverOdds, { crashesFirst: 0 });
+  for (const weights of Object.values(failoverWeights))
+    set(weights, Object.fromEntries(Object.keys(weights).map((one) => [one, Number(one === name)])));
+}
+
+/** Registers that the clients keep themselves, so that the expression `read` decides what a node returns. */
+const registers = (read: string): string => `
+  workloads: ['register'],
+  consistency: 'sequential',
+  status: async ({ name }) => ({ role: name === 'n2' ? 'leader' : 'follower' }),
+  client: ((data) => ({ name }) => ({
+    write: async (key, value) => void data.set(key, value),
+    read: async (key) => (${read}) ?? null,
+  }))(new Map())`;
 
 describe.runIf(canCompile)('trials with failovers', () => {
   let program: string;
@@ -70,6 +93,45 @@ describe.runIf(canCompile)('trials with failovers', () => {
     const faults = faultsOf(await runWith('upgrading', ['kill', 'upgrade']));
     expect(new Set(['hold', ...faults.map(({ kind }) => kind)])).toEqual(new Set(['hold', 'kill', 'upgrade']));
     expect(faults).not.toContainEqual(expect.objectContaining({ stops: 'thread' }));
+  });
+
+  it('deliver late messages to the old leader link by link, the oldest last', async () => {
+    onlyTrial('lateMessages');
+    const kinds = ['pause', 'partition', 'packet'];
+    const outcome = await runWith('clogged', kinds, '0', `survives: ${JSON.stringify(kinds)}`);
+    expect(outcome).toMatchObject({ failures: [], unknown: null });
+    const [slow, prompt, outgoing] = faultsOf(outcome).filter((fault) => 'clogged' in fault);
+    expect([slow, prompt].map((fault) => fault?.clogged.join()).sort()).toEqual(['n1,n2', 'n3,n2']);
+    expect(prompt?.untilMs).toBeLessThan(slow?.untilMs ?? 0);
+    expect(slow?.untilMs).toBeLessThan(outgoing?.untilMs ?? 0);
+    expect(responses(await run(outcome.listed()))).toEqual(responses(outcome));
+  });
+
+  it('clog no link of a system that does not survive partitions', async () => {
+    const faults = faultsOf(await runWith('unclogged', ['pause', 'packet'], '0', "survives: ['pause', 'packet']"));
+    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['hold', 'pause']));
+  });
+
+  it("retry an administrator's command at the leader, and then take the leader out", async () => {
+    onlyTrial('interruptedCommand');
+    const commands = "faultCommands: { transfer: { shapes: ['leader'], request: async () => {} } }";
+    const outcome = await runWith('commands', ['pause', 'transfer'], '0', commands);
+    expect(outcome).toMatchObject({ failures: [], unknown: null });
+    const atLeader = faultsOf(outcome).filter((fault) => 'node' in fault && fault.node === 'n2');
+    expect(atLeader.map(({ kind }) => kind).join()).toContain('command,command,pause');
+  });
+
+  it.each([
+    ['all nodes have the keys', 'data.get(key)', false, []],
+    ['one node lacks them', "name === 'n3' ? null : data.get(key)", true, ['replicas-agree']],
+    ['all nodes lack them', 'null', true, ['updates']],
+  ])('compare the keys after each trial if the status has no digest: %s', async (name, read, endsEarly, checks) => {
+    const plan = await planWith(name.replaceAll(' ', '-'), ['pause'], '0', registers(read));
+    onlyTrial('relay');
+    let made = 0;
+    const { failures } = await simulate(plan, await subjectOf(plan), { onActivity: () => made++ });
+    expect(made === 1).toBe(endsEarly);
+    expect(failures.map(({ check }) => check).filter((check) => check !== 'consistency')).toEqual(checks);
   });
 
   it('are not judged by statuses from before their end', async () => {

@@ -7,32 +7,25 @@ import { minorityOf } from '../../../../nemesis/topology.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { End } from '../faults.ts';
-import { pickWeighted } from '../trial.ts';
 import type { SeenSite } from './catalog.ts';
-import { crashNode, cutOff, endAll, leaderOf, mayCrash } from './node-faults.ts';
-import { durationsMs, failoverOdds, odds, removalWeights, updateCounts } from './odds.ts';
+import {
+  clog,
+  commandsFor,
+  crashNode,
+  endAll,
+  leaderOf,
+  mayClog,
+  mayCrash,
+  othersThan,
+  remove,
+  runCommand,
+} from './node-faults.ts';
+import { commandRetries, durationsMs, failoverOdds, odds, updateCounts } from './odds.ts';
 import { anyCall, atFunction, catchingUp, holdDuring, type SiteParts, type Target } from './trial.ts';
 
-const othersThan = ({ run, prng }: SiteParts, ...nodes: readonly NodeId[]): readonly NodeId[] =>
-  prng.shuffle(run.plan.nodes.filter((node) => !nodes.includes(node)));
-
-/** Takes the nodes out of the cluster, each with a fault that it allows. */
-async function remove(parts: SiteParts, nodes: readonly NodeId[], how: keyof typeof removalWeights): Promise<End> {
-  const { faults, prng } = parts;
-  const { partition, pause, crash } = removalWeights[how];
-  const ends: End[] = [];
-  for (const node of nodes) {
-    const ways = [
-      { weight: faults.allows(node, 'partition') ? partition : 0, inject: () => cutOff(parts, node) },
-      { weight: faults.allows(node, 'pause') ? pause : 0, inject: () => faults.inject({ kind: 'pause', node }) },
-      { weight: mayCrash(parts, node) ? crash : 0, inject: () => crashNode(parts, node) },
-    ];
-    const way = pickWeighted(ways, prng);
-    if (way !== undefined) ends.push(await way.inject());
-    parts.struck.add(node);
-  }
-  return endAll(ends);
-}
+/** A node that was paused has no status at first. */
+const hasSteppedDown = ({ run }: SiteParts, node: NodeId): boolean =>
+  !isLeading(run.notes.replication.probesOf(node)['role'] ?? 'leader');
 
 /** Brings the node back, and crashes it at a site while it catches up. Resolves to its restart; null if it is up. */
 async function crashInCatchUp(parts: SiteParts, node: NodeId, bringBack: End): Promise<End | null> {
@@ -69,11 +62,8 @@ function leaderSite(parts: SiteParts, leader: NodeId): Target {
 
 /** A thread stops in the middle of a request, and goes on when its node no longer leads. What it has checked is stale. */
 async function staleThread(parts: SiteParts): Promise<boolean> {
-  const { run, clients, faults, load, prng } = parts;
+  const { clients, load, prng } = parts;
   const leader = leaderOf(parts);
-  // A node that was paused has no status at first.
-  const hasSteppedDown = (): boolean => !isLeading(run.notes.replication.probesOf(leader)['role'] ?? 'leader');
-  if (!faults.allows(leader, 'pause')) return false;
   const { place, release } = await holdDuring(parts, leaderSite(parts, leader), 'thread', async (isHeld) => {
     for (const mix of prng.shuffle(['update', 'read'] as const)) {
       if (!isHeld()) load.start(mix, leader);
@@ -85,7 +75,8 @@ async function staleThread(parts: SiteParts): Promise<boolean> {
     await load.untilServed(othersThan(parts, leader));
     await clients.ended(load.start('read', leader), durationsMs.gap);
     await bringBack();
-    if (prng.next() < failoverOdds.learnsFirst) await load.idleUntil(hasSteppedDown, durationsMs.election);
+    if (prng.next() < failoverOdds.learnsFirst)
+      await load.idleUntil(() => hasSteppedDown(parts, leader), durationsMs.election);
   }
   await release();
   return place !== null;
@@ -99,8 +90,10 @@ async function divergedLeader(parts: SiteParts): Promise<boolean> {
   await load.race(leader);
   const bringBack = await remove(parts, [leader], 'isolate');
   await load.burst(leader, prng.pick(updateCounts.uncommitted));
+  load.nextKey();
   if (await load.untilServed(others)) await load.write(others, prng.pick(updateCounts.missed));
   await clients.sleep(prng.pick(durationsMs.upkeep));
+  load.nextKey();
   const restart = await rejoin(parts, leader, bringBack, 'diverged');
   await restart?.();
   return true;
@@ -118,11 +111,14 @@ async function relay(parts: SiteParts): Promise<boolean> {
   const lags = prng.next() < failoverOdds.lags;
   if (lags) await load.write([leader], prng.pick(updateCounts.missed));
   const bringBackBehind = await remove(parts, behind, 'any');
+  load.nextKey();
   await load.burst(leader, prng.pick(updateCounts.uncommitted));
+  load.nextKey();
   if (prng.next() < failoverOdds.stepsDown) await clients.sleep(durationsMs.election);
   const restart = await rejoin(parts, laggard, bringBackLaggard, lags ? 'lagging' : 'current');
   if (restart === null) await load.untilServed([laggard, leader]);
   const bringBackAhead = await remove(parts, ahead, 'any');
+  load.nextKey();
   await restart?.();
   await bringBackBehind();
   await load.untilServed([laggard, ...behind]);
@@ -147,5 +143,98 @@ async function majorityCrash(parts: SiteParts): Promise<boolean> {
   return victims.length > 0;
 }
 
+/**
+ * The leader stops in the middle of a request, which one follower has been slow to acknowledge. When it has been
+ * replaced, it gets a new request, and then the old acknowledgements and retries, from one node after the other.
+ */
+async function lateMessages(parts: SiteParts): Promise<boolean> {
+  const { clients, load, prng, struck } = parts;
+  const leader = leaderOf(parts);
+  const others = othersThan(parts, leader);
+  const [slow = leader, ...prompt] = others;
+  const mix = prng.next() < failoverOdds.lateRead ? 'read' : 'update';
+  const deliveries = [await clog(parts, [[slow, leader]])];
+  let messagesLeft = others.length + prng.int(others.length);
+  const target: Target = {
+    site: null,
+    matches: (node, { kind }) => node === leader && kind === 'message' && messagesLeft-- === 0,
+  };
+  const { release } = await holdDuring(parts, target, 'node', (isHeld) => {
+    load.start(mix, prompt[0]);
+    return clients.until(isHeld, durationsMs.call);
+  });
+  for (const node of prompt) deliveries.unshift(await clog(parts, [[node, leader]]));
+  deliveries.push(
+    await clog(
+      parts,
+      others.map((node) => [leader, node]),
+    ),
+  );
+  struck.add(leader);
+  await load.untilServed(others);
+  await release();
+  load.start(mix, leader);
+  for (const deliver of deliveries) {
+    await clients.sleep(durationsMs.slack);
+    await deliver();
+  }
+  return true;
+}
+
+/** Makes the node the most up-to-date one of the remaining majority. Most protocols then elect it. */
+async function promote(parts: SiteParts, node: NodeId): Promise<void> {
+  const { run, load } = parts;
+  const { view } = run.notes.replication;
+  const leader = leaderOf(parts);
+  if (leader === node || !view.hasLeaders) return;
+  const behind = othersThan(parts, leader, node).slice(0, minorityOf(run.plan.nodes.length));
+  const bringBackBehind = await remove(parts, behind, 'suspend');
+  if (!(await load.untilServed([leader]))) return bringBackBehind();
+  const bringBackAhead = await remove(parts, othersThan(parts, node, ...behind).slice(0, behind.length), 'suspend');
+  await bringBackBehind();
+  await load.idleUntil(() => view.leaders().some((one) => one !== leader), durationsMs.election);
+  await bringBackAhead();
+}
+
+/**
+ * An administrator keeps retrying a command at a leader whose followers wait for their disks. The leader is replaced
+ * meanwhile, and later leads again, with whatever the command has left in its memory.
+ */
+async function interruptedCommand(parts: SiteParts): Promise<boolean> {
+  const { clients, faults, load, prng } = parts;
+  const leader = leaderOf(parts);
+  const others = othersThan(parts, leader);
+  const name = prng.pick(commandsFor(parts, 'leader'));
+  const releases: End[] = [];
+  for (const follower of others) {
+    const matches: Target['matches'] = (node, { kind }) => node === follower && kind === 'sync';
+    releases.push((await faults.holdAtSite({ site: null, stops: 'thread', matches })).end);
+  }
+  await load.burst(leader, prng.pick(updateCounts.uncommitted));
+  await runCommand(parts, leader, name);
+  for (let retries = prng.pick(commandRetries); retries > 0; retries--) {
+    await clients.sleep(durationsMs.call);
+    await runCommand(parts, leader, name);
+  }
+  const bringBack = await remove(parts, [leader], 'suspend');
+  await endAll(releases)();
+  const isServed = await load.untilServed(others);
+  await bringBack();
+  // Another election would end the outage before the check of progress sees it.
+  if (!isServed) return true;
+  await load.idleUntil(() => hasSteppedDown(parts, leader), durationsMs.election);
+  await promote(parts, leader);
+  return true;
+}
+
+/** Whether the run allows the faults without which the trial makes no sense. */
+export function isPossible(parts: SiteParts, trial: keyof typeof failoverTrials): boolean {
+  const { nodes } = parts.run.plan;
+  const mayPause = nodes.every((node) => parts.faults.allows(node, 'pause'));
+  if (trial === 'lateMessages') return mayPause && nodes.every((node) => mayClog(parts, node));
+  if (trial === 'interruptedCommand') return mayPause && commandsFor(parts, 'leader').length > 0;
+  return trial !== 'staleThread' || mayPause;
+}
+
 /** Each resolves to whether it has injected its faults, and has ended them by then. */
-export const failoverTrials = { staleThread, divergedLeader, relay, majorityCrash };
+export const failoverTrials = { staleThread, divergedLeader, relay, majorityCrash, lateMessages, interruptedCommand };

@@ -30,13 +30,13 @@ export function siteLoad({ run, clients, prng }: TrialParts, source: WorkloadSou
       ? source.drawChange(thread)
       : ((mix === 'read' ? source.read(lastKey) : null) ?? source.draw(thread));
   /** Starts no call if all clients of the node are busy. */
-  const start = (mix: Mix, node = prng.pick(nodes)): readonly Call[] => {
+  const start = (mix: Mix | What, node = prng.pick(nodes)): readonly Call[] => {
     const thread = clients.threadAt(nodes.indexOf(node));
     if (thread === undefined || nodes[thread % nodes.length] !== node || cluster.listens?.(node) === false) return [];
-    const what = draw(mix, thread);
+    const what = typeof mix === 'string' ? draw(mix, thread) : mix;
     if (what === null) return [];
     started++;
-    lastKey = what.key ?? lastKey;
+    if (what !== mix) lastKey = what.key ?? lastKey;
     return [clients.start(thread, what)];
   };
   const call = async (mix: Mix, node?: NodeId, ms: number = durationsMs.call): Promise<boolean> => {
@@ -63,6 +63,8 @@ export function siteLoad({ run, clients, prng }: TrialParts, source: WorkloadSou
     start,
     call,
     started: (): number => started,
+    /** Later updates go to another key. They would hide the loss of an earlier one by overwriting it. */
+    nextKey: (): void => source.skipKey(lastKey),
     /** A read before any update, if the workload has one. */
     async readFirst(node: NodeId): Promise<void> {
       if (source.read(lastKey) !== null) await call('read', node);

@@ -4,10 +4,11 @@ import { edgesOf } from '../../../../nemesis/topology.ts';
 import { faultActionsOf } from '../../../../systems/fault-commands.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { definitionAt } from '../../../../systems/roles.ts';
+import type { Edge } from '../../../cluster/faults.ts';
 import { machinesOf } from '../../../store/plan.ts';
 import type { End } from '../faults.ts';
-import type { TrialParts } from '../trial.ts';
-import { odds } from './odds.ts';
+import { pickWeighted, type TrialParts } from '../trial.ts';
+import { failoverOdds, odds, removalWeights } from './odds.ts';
 
 export interface FaultParts extends TrialParts {
   /** The nodes that a fault has hit, and that have not been read since. */
@@ -52,11 +53,51 @@ export function cutOff({ run, faults, struck }: FaultParts, node: NodeId): Promi
   return faults.inject({ kind: 'partition', edges: edgesOf(node, machinesOf(run.plan)) });
 }
 
-/** The administrator's actions that may hit any one node. One with `stop` needs its node alive, and is left out. */
-export function commandsFor({ run: { subject, plan }, faults }: TrialParts): readonly string[] {
+/** Queues the messages on these edges. Unlike after a partition, TCP delivers them as soon as the fault ends. */
+export const clog = ({ faults }: TrialParts, clogged: readonly Edge[]): Promise<End> =>
+  faults.inject({ kind: 'packet', clogged });
+
+export const othersThan = ({ run, prng }: TrialParts, ...nodes: readonly NodeId[]): readonly NodeId[] =>
+  prng.shuffle(run.plan.nodes.filter((node) => !nodes.includes(node)));
+
+/** A clog is a partition while it lasts, so the system has to claim that it survives both. */
+export const mayClog = ({ faults }: TrialParts, node: NodeId): boolean =>
+  faults.allows(node, 'packet') && faults.allows(node, 'partition');
+
+/** Takes the nodes out of the cluster, each with a fault that it allows. */
+export async function remove(
+  parts: FaultParts,
+  nodes: readonly NodeId[],
+  how: keyof typeof removalWeights,
+): Promise<End> {
+  const { run, faults, prng } = parts;
+  const { partition, pause, crash } = removalWeights[how];
+  const ends: End[] = [];
+  for (const node of nodes) {
+    const isolate = (): Promise<End> =>
+      mayClog(parts, node) && prng.next() < failoverOdds.clog
+        ? clog(parts, edgesOf(node, machinesOf(run.plan)))
+        : cutOff(parts, node);
+    const ways = [
+      { weight: faults.allows(node, 'partition') ? partition : 0, inject: isolate },
+      { weight: faults.allows(node, 'pause') ? pause : 0, inject: () => faults.inject({ kind: 'pause', node }) },
+      { weight: mayCrash(parts, node) ? crash : 0, inject: () => crashNode(parts, node) },
+    ];
+    const way = pickWeighted(ways, prng);
+    if (way !== undefined) ends.push(await way.inject());
+    parts.struck.add(node);
+  }
+  return endAll(ends);
+}
+
+/** The administrator's actions that may hit any one node, or the leader. One with `stop` needs its node alive, and is left out. */
+export function commandsFor(
+  { run: { subject, plan }, faults }: TrialParts,
+  shape: 'one' | 'leader',
+): readonly string[] {
   const actions = subject.system.systemKind === 'servers' ? faultActionsOf(subject.system) : {};
   return Object.entries(actions)
-    .filter(([, { stop, shapes }]) => stop === undefined && (shapes?.includes('one') ?? true))
+    .filter(([, { stop, shapes }]) => stop === undefined && (shapes?.includes(shape) ?? true))
     .map(([name]) => name)
     .filter((name) => plan.nodes.every((node) => faults.allows(node, name)));
 }

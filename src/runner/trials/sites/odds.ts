@@ -39,12 +39,33 @@ export const failoverOdds = {
   learnsFirst: 0.75,
   /** A leader is without a majority for long enough to notice. */
   stepsDown: 0.75,
+  /** A partition queues messages. If it drops them, TCP's backoff adds up over the trials, until a run mostly waits. */
+  clog: 0.75,
+  /** The requests around late messages are reads, which may bypass the log and its checks. */
+  lateRead: 0.75,
 } as const;
+
+/** How often an administrator repeats a command. */
+export const commandRetries = [0, 1, 1, 2] as const;
 
 /** The trials with a failover. A thread can be stale at far more places if functions are sites. */
 export const failoverWeights = {
-  withFunctions: { staleThread: 8, divergedLeader: 4, relay: 2, majorityCrash: 2 },
-  without: { staleThread: 1, divergedLeader: 4, relay: 6, majorityCrash: 0.5 },
+  withFunctions: {
+    staleThread: 8,
+    divergedLeader: 4,
+    relay: 2,
+    majorityCrash: 2,
+    lateMessages: 3,
+    interruptedCommand: 3,
+  },
+  without: {
+    staleThread: 1,
+    divergedLeader: 4,
+    relay: 6,
+    majorityCrash: 0.5,
+    lateMessages: 0.5,
+    interruptedCommand: 1,
+  },
 } as const;
 
 /** How a node is taken out. A restart costs most, and clears what has gone wrong in memory. */

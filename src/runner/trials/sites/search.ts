@@ -7,7 +7,8 @@ import { recovers } from '../recovery.ts';
 import { pickWeighted, type TrialParts } from '../trial.ts';
 import type { WorkloadSource } from '../workload-source.ts';
 import { Catalog, type SeenSite } from './catalog.ts';
-import { failoverTrials } from './failovers.ts';
+import { failoverTrials, isPossible } from './failovers.ts';
+import { areKeysIntact } from './keys.ts';
 import { siteLoad } from './load.ts';
 import { commandsFor, runCommand } from './node-faults.ts';
 import {
@@ -95,10 +96,10 @@ function failoverSearches(parts: SiteParts): readonly Search[] {
   // What the set-up has just made may so far be only in the logs, and any election would settle it.
   const crashesFirst = parts.prng.next() < failoverOdds.crashesFirst;
   const isFirst = (): boolean => parts.run.notes.trials.startsMs.length === 1;
-  return Object.entries(failoverTrials).map(([name, trial]) => ({
-    weight: weights[name as keyof typeof failoverTrials],
+  return (Object.keys(failoverTrials) as (keyof typeof failoverTrials)[]).map((name) => ({
+    weight: isPossible(parts, name) ? weights[name] : 0,
     decay: 0.95,
-    makeTrial: () => (crashesFirst && isFirst() ? failoverTrials.majorityCrash : trial)(parts),
+    makeTrial: () => failoverTrials[crashesFirst && isFirst() ? 'majorityCrash' : name](parts),
   }));
 }
 
@@ -118,7 +119,7 @@ function searchesOf(parts: SiteParts): readonly Search[] {
     { weight: catalog.hasFunctions ? searchWeights.function : 0, decay: 1, makeTrial: () => functionTrial(parts) },
     underLoad('commonCall'),
     underLoad('background'),
-    ...commandsFor(parts).map((name) => ({
+    ...commandsFor(parts, 'one').map((name) => ({
       weight: searchWeights.command,
       decay: 0.7,
       makeTrial: () => commandTrial(parts, name),
@@ -126,7 +127,8 @@ function searchesOf(parts: SiteParts): readonly Search[] {
   ];
 }
 
-type Health = 'serving' | 'stuck' | 'diverged';
+/** After `stuck` and `suspect`, the check of progress and the final reads decide. */
+type Health = 'serving' | 'stuck' | 'suspect' | 'diverged';
 
 /** Reads what the faults of a trial have left. */
 async function afterFaults(parts: SiteParts): Promise<Health> {
@@ -141,13 +143,14 @@ async function afterFaults(parts: SiteParts): Promise<Health> {
 }
 
 /** The same after a failover. The next trial needs all nodes back, and has to know the leader. */
-async function afterFailover(parts: SiteParts): Promise<Health> {
+async function afterFailover(parts: SiteParts, source: WorkloadSource): Promise<Health> {
   const { run, load, struck } = parts;
   const { nodes } = run.plan;
   const { view } = run.notes.replication;
   for (const node of struck) await load.untilListens(node);
   for (const node of nodes.filter((one) => struck.has(one))) await load.readBack(node);
   struck.clear();
+  load.nextKey();
   if (!(await load.untilServed(nodes))) return 'stuck';
   // A replica that has caught up may still be unable to follow.
   for (const count of [0, updateCounts.afterwards]) {
@@ -155,6 +158,7 @@ async function afterFailover(parts: SiteParts): Promise<Health> {
     await parts.clients.sleep(run.plan.simulator.os?.statusMs ?? 0);
     if (!(await reportsAgreement(run))) return 'diverged';
   }
+  if (!(await areKeysIntact(parts, source))) return 'suspect';
   await load.idleUntil(() => !view.hasLeaders || view.leaders().length > 0, durationsMs.election);
   return 'serving';
 }
@@ -195,7 +199,7 @@ export async function searchSites(common: TrialParts, source: WorkloadSource): P
       thread.onProgress();
       if (notes.replication.hasMajorityStalled()) break;
       if (parts.struck.size === 0) continue;
-      health = await (hasFailovers ? afterFailover(parts) : afterFaults(parts));
+      health = await (hasFailovers ? afterFailover(parts, source) : afterFaults(parts));
       if (health !== 'serving' || source.isInvalid()) break;
     }
     await clients.idle();
