@@ -116,9 +116,13 @@ export function faultEvents(faults: readonly FaultInterval[], nodes: readonly st
       return [
         { ...period, details, text: `Fault: ${faultLabel(fault)}${ended ? `, for ${duration(toNs - fromNs)}` : ''}.` },
       ];
-    const start = { ...period, details, text: `The network is cut: ${cut}.` };
+    const [begins, ends] =
+      'clogged' in fieldsOf(fault.done)
+        ? [`Messages are held back: ${cut}.`, `The held messages are released: ${cut}.`]
+        : [`The network is cut: ${cut}.`, `The cut ${cut} heals.`];
+    const start = { ...period, details, text: begins };
     const logs = { topic: 'healing', nodes, fromNs: toNs, toNs: toNs + recoveryNs } as const;
-    return ended ? [start, { kind: 'fault', ns: toNs, text: `The cut ${cut} heals.`, logs }] : [start];
+    return ended ? [start, { kind: 'fault', ns: toNs, text: ends, logs }] : [start];
   });
 }
 

@@ -82,6 +82,9 @@ it('a lost write is reported with its leaders, cut, traffic, disk and log lines'
     }),
     ...fault('power', 5, 6, { nodes: ['n1'] }),
   ];
+  expect(runOf(trace, fault('packet', 1, 7, { clogged: [['n1', 'n2']] })).lines).toEqual(
+    expect.arrayContaining(['Messages are held back: n1 → n2.', 'The held messages are released: n1 → n2.']),
+  );
   expect(runOf(trace, faults).lines).toEqual([
     'n1 is leader.',
     'The network is cut: n1 | n2.',
