@@ -4,6 +4,7 @@
  */
 
 import type { History, Operation } from '../src/history/operation.ts';
+import type { Check } from './checks.ts';
 
 export type Valid = true | false | 'unknown';
 
@@ -18,7 +19,17 @@ export interface Verdict {
   readonly advice?: string;
   /** Something suspicious that is no violation, in a sentence or two. It is shown next to the run's verdict. */
   readonly warning?: string;
+  /** The parts that this verdict covers, such as assertions or test commands, each with its own result. */
+  readonly checks?: readonly Check[];
+  /** See `notChecked`. */
+  readonly isChecked?: false;
 }
+
+/**
+ * The verdict of a check that had nothing to judge; `reason` is a clause. A run lists it as not checked, and has no
+ * verdict only if the user asked for that check by name.
+ */
+export const notChecked = (reason: string): Verdict => ({ valid: 'unknown', isChecked: false, reason });
 
 /** A pure function from a history to a verdict, with its name and descriptions. */
 export interface Checker<Evidence extends Verdict = Verdict> {

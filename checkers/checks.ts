@@ -1,0 +1,18 @@
+/** The account of a run: each claim, assertion, test command and requested fault has passed, failed, or was not checked. */
+
+/** `checker` is any verdict that is no claim of the definition. */
+export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault';
+
+export interface CheckSubject {
+  readonly kind: CheckKind;
+  /** The same in every run, since a campaign adds checks up by kind and name. */
+  readonly name: string;
+  /** The user asked for it by name. A test or campaign in which no run has checked it has no verdict. */
+  readonly isRequired: boolean;
+}
+
+/** A fault has passed if it took effect. A reason is a clause. */
+export type CheckResult =
+  { readonly status: 'passed' } | { readonly status: 'failed' | 'not-checked'; readonly reason: string };
+
+export type Check = CheckSubject & CheckResult;
