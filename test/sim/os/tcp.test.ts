@@ -192,6 +192,53 @@ it.each([
   await apart('keeps quiet', '', work, { env: { KEEPALIVE: JSON.stringify(given) } });
 });
 
+it('keep-alive gets a reset from a peer whose closed socket has timed out during a partition', async () => {
+  const work = async ({ machines, clock, lines, there }: Pair): Promise<void> => {
+    await machines.network.cut(wholeLink);
+    await there.kill();
+    await clock.sleep(150_000);
+    await machines.network.cut([]);
+    await clock.sleep(40_000);
+    expect(lines.map(([, text]) => text)).toEqual(['error read ECONNRESET', 'closed']);
+  };
+  await apart('keeps quiet', '', work, { env: { KEEPALIVE: '[180000]' } });
+});
+
+it('keep-alive resets the peer when it gives up', async () => {
+  const work = async ({ machines, clock, lines }: Pair): Promise<void> => {
+    await machines.network.cut([['n1', 'n2']]);
+    await clock.sleep(15_000);
+    expect(lines.map(([, text]) => text)).toEqual(['error read ETIMEDOUT', 'closed', 'server ECONNRESET']);
+  };
+  await apart('keeps quiet', '', work, { env: { PRINTS_ERRORS: '1' } });
+});
+
+it.each(['responds and resets', 'syncs, responds and resets'])(
+  'a reset does not overtake the response of a server that %s',
+  async (manner) => {
+    const work = async ({ clock, lines }: Pair): Promise<void> => {
+      await clock.sleep(5000);
+      expect(lines.map(([, text]) => text)).toEqual(Array(30).fill('hello ECONNRESET'));
+    };
+    await apart(manner, '', work, { scripts: [server, pathOf('./tcp/repeating-client.mjs')] });
+  },
+);
+
+it.each([
+  ['syncs, responds and resets', 'ECONNRESET'],
+  ['syncs, responds and closes', ''],
+])('a connection ends without a response when a server that %s is killed in its sync', async (manner, events) => {
+  const work = async ({ clock, lines, disk, there }: Pair): Promise<void> => {
+    await disk({ kind: 'stall' });
+    await clock.sleep(2000);
+    expect(lines).toEqual([]);
+    await there.kill();
+    await clock.sleep(1000);
+    expect(lines[0]?.[1]).toBe(events);
+  };
+  await apart(manner, '', work, { scripts: [server, pathOf('./tcp/repeating-client.mjs')] });
+});
+
 it('a program keeps its event order when other code restores process.nextTick, as Vitest does', async () => {
   const { nextTick } = process;
   await apart('echoes', '', async ({ clock, lines, there }) => {

@@ -68,6 +68,10 @@ export interface Wire {
    * when the one before it is acknowledged.
    */
   send(bytes: number, arrive: (delayUs: number, cause: Cause) => void, awaitsAck?: boolean): void;
+  /** Runs `action` when the segments sent so far have reached the link, unless the machine loses power first. */
+  afterSegments(action: () => void): void;
+  /** The time until the last segment on the link arrives; 0 or less once it has. */
+  inFlightUs(): number;
   /** Delays all segments from now on, as a slow path would. Returns the function that lets them go. */
   readonly stop: () => () => void;
   /** Whether a segment is unacknowledged, and a timer runs for it. */
@@ -139,7 +143,6 @@ function sender({ time, netOf, linkOf, latencyOf }: Network, from: Station, to: 
   const link = linkOf(from, to);
   let lastUs = 0;
   return {
-    /** The time until the last segment arrives; 0 or less once it has. */
     inFlightUs: (): number => lastUs - nowUs(),
     /** Returns false if the segment is lost. */
     sendOnce(segment: Segment): boolean {
@@ -156,19 +159,20 @@ function sender({ time, netOf, linkOf, latencyOf }: Network, from: Station, to: 
   };
 }
 
-/** Passes segments to `send` in order. Those behind a stop wait until it is lifted. */
-function stoppable(from: Station, send: (segment: Segment) => void) {
-  let queue: (Segment | { isLifted: boolean })[] = [];
+/** Runs transmissions in order. Those behind a stop wait until it is lifted. */
+function stoppable(from: Station) {
+  let queue: ((() => void) | { isLifted: boolean })[] = [];
   const flush = (): void => {
     for (let [next] = queue; next !== undefined && (!('isLifted' in next) || next.isLifted); [next] = queue) {
       queue.shift();
-      if (!('isLifted' in next)) send(next);
+      if (!('isLifted' in next)) next();
     }
   };
   return {
-    pass(segment: Segment): void {
-      if (queue.length === 0) send(segment);
-      else queue.push(segment);
+    pass: (transmit: () => void): void => {
+      const { cuts } = from;
+      const unlessPowerCut = (): void => (from.cuts === cuts ? transmit() : undefined);
+      from.later(() => (queue.length === 0 ? unlessPowerCut() : queue.push(unlessPowerCut)));
     },
     stop(): () => void {
       const stop = { isLifted: false };
@@ -183,17 +187,15 @@ function stoppable(from: Station, send: (segment: Segment) => void) {
   };
 }
 
-/** Passes a segment to `leave` as soon as the link is not clogged. After a power cut, the sender has forgotten it. */
+/** Passes a segment to `leave` as soon as the link is not clogged. */
 function whenUnclogged(
   { netOf, linkOf, hold }: Network,
   from: Station,
   to: Station,
   leave: (segment: Segment) => void,
 ) {
-  const { cuts } = from;
   const link = linkOf(from, to);
   return (segment: Segment): void => {
-    if (from.cuts !== cuts) return;
     if (from === to || !link.clogged) {
       leave(segment);
       return;
@@ -207,12 +209,8 @@ function whenUnclogged(
 const mayRetry = (tries: number, isOrphan: boolean, leftUs: number): boolean =>
   leftUs === Infinity ? tries <= (isOrphan ? orphanRetriesMax : retriesMax) : leftUs > 0;
 
-function makeWire(
-  network: Network,
-  from: Station,
-  to: Station,
-  { isOrphan, userTimeoutUs, onTimeout }: WireEvents,
-): Wire {
+function makeWire(network: Network, from: Station, to: Station, events: WireEvents): Wire {
+  const { isOrphan, userTimeoutUs, onTimeout } = events;
   const { time, causes, linkOf, hold, latencyOf } = network;
   const there = linkOf(from, to);
   const back = linkOf(to, from);
@@ -294,15 +292,18 @@ function makeWire(
     }
   };
 
-  const stops = stoppable(from, whenUnclogged(network, from, to, leave));
+  const transmit = whenUnclogged(network, from, to, leave);
+  const stops = stoppable(from);
 
   return {
     stop: stops.stop,
     send(bytes, arrive, awaitsAck = false) {
       if (from.cuts !== cuts) return;
       const segment: Segment = { cause: causes.next(), arrive, left: bytes, tries: 0, awaitsAck };
-      from.later(() => stops.pass(segment));
+      stops.pass(() => transmit(segment));
     },
+    afterSegments: stops.pass,
+    inFlightUs,
     isRetransmitting: () => cancel !== null,
     isIdle: () => waiting.length === 0 && stops.isEmpty() && inFlightUs() <= 0,
     isLossy: () => there.loss > 0 || there.bytesPerS > 0,

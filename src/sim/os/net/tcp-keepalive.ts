@@ -31,6 +31,7 @@ export interface Probed {
   isRetransmitting(): boolean;
   /** Calls `acknowledged` with the round-trip time, unless the probe or its ACK is lost. */
   sendProbe(acknowledged: (roundTripUs: number) => void): void;
+  /** Aborts the connection, and sends an RST. */
   timeOut(): void;
 }
 

@@ -216,15 +216,35 @@ export class TcpSocket implements Connection {
     };
     this.#wire.send(headerBytes + (payload?.bytes.length ?? 0), arrive, payload?.awaitsAck);
   }
-  /** An RST is not retransmitted. If it is lost, the peer keeps the connection until it sends something. */
+  /**
+   * An RST is accepted only in sequence (RFC 5961), so it never overtakes data. It is not retransmitted: if it is lost, the
+   * peer keeps the connection until it sends something.
+   */
   #sendReset(): void {
     const { peer, owner } = this;
     const cause = this.#world.causes.next();
-    this.#world.wires.pass(owner.host, this.#remote, cause, 0, (latencyUs) => {
-      if (latencyUs < 0) return;
-      peer?.deliver(latencyUs, cause, 'reset', (exists) => {
-        if (exists) peer.fail(peer.#peerFin === null ? 'ECONNRESET' : 'EPIPE');
+    this.#resendAfterKill(() => this.#sendReset());
+    this.#wire.afterSegments(() => {
+      if (this.#isAborted) this.#wire.end();
+      this.#world.wires.pass(owner.host, this.#remote, cause, 0, (latencyUs) => {
+        if (latencyUs < 0) return;
+        peer?.deliver(Math.max(latencyUs, this.#wire.inFlightUs()), cause, 'reset', (exists) => {
+          if (exists) peer.fail(peer.#peerFin === null ? 'ECONNRESET' : 'EPIPE');
+        });
       });
+    });
+  }
+  /** A kill during a blocking call cancels what the turn has sent after that call. The kernel still ends the connection. */
+  #resendAfterKill(send: () => void): void {
+    const { host, open } = this.owner;
+    let isSent = false;
+    const onExit = (): void => {
+      this.#setTimer(exitCleanupUs, () => (isSent || host.cuts !== this.#powerCuts ? undefined : send()));
+    };
+    open.add(onExit);
+    host.later(() => {
+      isSent = true;
+      open.delete(onExit);
     });
   }
   /** Returns a function that cancels the timer. */
@@ -318,8 +338,8 @@ export class TcpSocket implements Connection {
     const [first, second] = this.#split(chunk);
     if (first !== undefined && second !== undefined) this.#sendData(first, []);
     this.#traceLost(messages);
-    this.#sendReset();
     this.fail('ECONNRESET');
+    this.#sendReset();
     this.#schedule();
   }
   /** The `connection` fault: the first bytes of this write get through, and the others late or never. */
@@ -393,9 +413,11 @@ export class TcpSocket implements Connection {
   #sendFin(messages = this.#traceEnd()): void {
     const kernel = (peer: TcpSocket): void => {
       peer.#traceArrival(messages);
-      peer.#peerFin ??= 'received';
+      if (peer.#isAborted) peer.#sendReset();
+      else peer.#peerFin ??= 'received';
     };
     this.#send('end', kernel, { bytes: noBytes, awaitsAck: false, messages });
+    this.#resendAfterKill(() => this.#sendFin([]));
   }
   close(isReset = false): void {
     if (this.#isClosed) return;
@@ -404,7 +426,7 @@ export class TcpSocket implements Connection {
     const messages = this.#traceEnd();
     this.#detach();
     const release = (): void => {
-      if (this.#error !== null || owner.host.cuts !== this.#powerCuts) {
+      if (this.#error !== null || this.#isAborted || owner.host.cuts !== this.#powerCuts) {
         this.#traceLost(messages);
         return;
       }
@@ -412,7 +434,6 @@ export class TcpSocket implements Connection {
       if (isReset || this.#awaitsAccept || this.#receiveQueue.length > 0) {
         this.#traceLost(messages);
         this.#isAborted = true;
-        this.#wire.end();
         this.#sendReset();
       } else if (!hasSentFin) this.#sendFin(messages);
       this.#receiveQueue = [];
@@ -432,10 +453,10 @@ export class TcpSocket implements Connection {
   #dropOverflow(): void {
     for (const { messages } of this.#overflow.splice(0)) this.#traceLost(messages);
   }
-  /** The kernel aborts the connection. */
+  /** The kernel aborts the connection, also one that its program has closed. */
   fail(code: string): void {
-    if (this.#isClosed || this.#error !== null) return;
-    this.#error = code;
+    if (this.#isAborted) return;
+    if (!this.#isClosed) this.#error ??= code;
     this.#isAborted = true;
     this.#dropOverflow();
     this.#wire.end();
@@ -453,7 +474,10 @@ export class TcpSocket implements Connection {
       isOpen: () => !this.#isClosed && this.#error === null && this.owner.host.cuts === this.#powerCuts,
       isRetransmitting: () => this.#wire.isRetransmitting(),
       sendProbe: (acknowledged) => this.#sendProbe(acknowledged),
-      timeOut: () => this.timeOut(),
+      timeOut: () => {
+        this.#sendReset();
+        this.timeOut();
+      },
     });
     this.#keepAlive.set(options);
     this.#restartWindowTimer();
@@ -479,7 +503,7 @@ export class TcpSocket implements Connection {
   #receive(chunk: Buffer, messages: readonly TracedMessage[]): void {
     this.#traceArrival(messages);
     this.#isAsked = true;
-    if (this.#isClosed) this.#sendReset();
+    if (this.#isClosed || this.#isAborted) this.#sendReset();
     else if (this.#error === null) this.#receiveQueue.push(chunk);
   }
   pause(): void {

@@ -1,4 +1,4 @@
-// Treats its only connection as MANNER says.
+// Treats each connection as MANNER says.
 import { fsyncSync, openSync, writeSync } from 'node:fs';
 import { createServer } from 'node:net';
 
@@ -20,9 +20,13 @@ const manners = {
       fsyncSync(log);
       socket.write(chunk);
     }),
+  'responds and resets': (socket) =>
+    socket.resume().on('data', (chunk) => (socket.write(chunk), socket.resetAndDestroy())),
+  'syncs, responds and resets': (socket) => manners['syncs first'](socket).on('data', () => socket.resetAndDestroy()),
+  'syncs, responds and closes': (socket) => manners['syncs first'](socket).on('data', () => socket.destroy()),
   echoes: (socket) => socket.pipe(socket),
 };
 createServer({ allowHalfOpen: true, pauseOnConnect: true }, (socket) => {
-  socket.on('error', () => undefined);
+  socket.on('error', ({ code }) => process.env.PRINTS_ERRORS && console.log('server', code));
   manners[manner](socket);
 }).listen(Number(process.env.PORT), '0.0.0.0');
