@@ -2,7 +2,8 @@
 
 import { healingOf } from '../src/history/nemesis-record.ts';
 import type { History, Operation } from '../src/history/operation.ts';
-import { duration } from '../src/history/format.ts';
+import { count, duration } from '../src/history/format.ts';
+import { OutageWatch } from './outage.ts';
 import { untested } from './service.ts';
 import type { Checker, Verdict } from './verdict.ts';
 
@@ -25,16 +26,30 @@ export interface AvailabilityVerdict extends Verdict {
   readonly recoveredAfterMs: number | null;
 }
 
+export interface AvailabilityOptions {
+  readonly hasShare?: boolean;
+  /** How long the system may take to accept updates again. Successful reads would hide that it does not. */
+  readonly updates?: { readonly limitMs: number; readonly isUpdate: (invocation: Operation) => boolean } | undefined;
+}
+
+const recoveryAdvice =
+  'Look at the roles and the last log lines of the nodes. If the system needs longer to recover, raise "recoversWithinS" or --time-limit. If it never recovers, it has a bug.';
+
 /**
  * Healing is the completion of the last nemesis operation `heal`. The verdict is unknown if no operation was `ok` after
- * it. It is also unknown if the system was already down for most of the time under faults, unless the system declares a
- * success rate (`hasShare`): then that rate decides how much is enough.
+ * it, or if the run ends in an outage of its updates. It is also unknown if the system was already down for most of the
+ * time under faults, unless the system declares a success rate (`hasShare`): then that rate decides how much is enough.
  */
-export function availability({ hasShare = false } = {}): Checker<AvailabilityVerdict> {
+export function availability({ hasShare = false, updates }: AvailabilityOptions = {}): Checker<AvailabilityVerdict> {
   return {
     name: 'availability',
     description: 'the longest time without a success, and whether successes came back after healing',
-    check: hasShare ? recovery : check,
+    check(history) {
+      const verdict = recovery(history);
+      if (hasShare || verdict.valid !== true) return verdict;
+      const problem = untested(history) ?? finalOutage(history, updates);
+      return problem === null ? verdict : { ...verdict, valid: 'unknown', ...problem };
+    },
     summary,
   };
 }
@@ -45,10 +60,27 @@ function summary({ before, recoveredAfterMs: after }: AvailabilityVerdict): stri
   return `The longest time without an ok was ${duration(before.ms * 1e6)}${healed}.`;
 }
 
-function check(history: History): AvailabilityVerdict {
-  const verdict = recovery(history);
-  const problem = verdict.valid === true ? untested(history) : null;
-  return problem === null ? verdict : { ...verdict, valid: 'unknown', ...problem };
+function finalOutage(history: History, updates: AvailabilityOptions['updates']) {
+  const healed = healingOf(history);
+  if (healed === undefined || updates === undefined) return null;
+  const outage = new OutageWatch({ fromMs: healed.time / 1e6, limitMs: updates.limitMs });
+  const updating = new Set<Operation['process']>();
+  let endMs = 0;
+  for (const operation of history) {
+    const { process, type, time, index } = operation;
+    if (process === 'nemesis' || index < healed.index) continue;
+    if (type === 'invoke' && updates.isUpdate(operation)) {
+      updating.add(process);
+      outage.onAttempt(operation);
+    } else if (updating.delete(process)) {
+      endMs = time / 1e6;
+      if (type === 'ok') outage.onSuccess(endMs);
+      else outage.onFailure(operation);
+    }
+  }
+  if (outage.evidence(endMs).length === 0) return null;
+  const reason = `after all faults had ended, none of the last ${count(outage.attempts.length, 'update')} succeeded, in ${duration(outage.lengthMs(endMs) * 1e6)}`;
+  return { reason, advice: recoveryAdvice };
 }
 
 function recovery(history: History): AvailabilityVerdict {
@@ -68,8 +100,7 @@ function recovery(history: History): AvailabilityVerdict {
   const problem = since.some(({ type }) => type === 'invoke')
     ? {
         reason: 'the system never became available again: no operation succeeded after all faults had ended',
-        advice:
-          'Look at the roles and the last log lines of the nodes. If the system needs longer to recover, raise --time-limit. If it never recovers, it has a bug.',
+        advice: recoveryAdvice,
       }
     : {
         reason: 'no operation was tried after all faults had ended, so it is unknown whether the system recovered',

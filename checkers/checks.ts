@@ -16,3 +16,15 @@ export type CheckResult =
   { readonly status: 'passed' } | { readonly status: 'failed' | 'not-checked'; readonly reason: string };
 
 export type Check = CheckSubject & CheckResult;
+
+export type SkippedCheck = CheckSubject & { readonly reason: string };
+
+export const checkId = ({ kind, name }: Pick<CheckSubject, 'kind' | 'name'>): string => `${kind} ${name}`;
+
+/** Those that are not checked in any of their entries, which may be from several runs. */
+export function neverChecked(checks: readonly Check[]): readonly SkippedCheck[] {
+  return [...Map.groupBy(checks, checkId).values()].flatMap((entries) => {
+    const skipped = entries.flatMap((check) => (check.status === 'not-checked' ? [check] : []));
+    return skipped.length < entries.length ? [] : (skipped.find(({ isRequired }) => isRequired) ?? skipped.slice(0, 1));
+  });
+}

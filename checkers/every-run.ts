@@ -1,6 +1,6 @@
 /** Assembles the checkers of a run: those of its workload, and those that every run gets. */
 
-import { availability } from './availability.ts';
+import { availability, type AvailabilityOptions } from './availability.ts';
 import { latencies, messageCount, type Traffic } from './costs.ts';
 import { crashes, type Crash, invariants, type BrokenInvariant } from './crashes.ts';
 import { exceptions, refusals } from './exceptions.ts';
@@ -33,6 +33,7 @@ export interface Observed {
     readonly endsEarly: boolean;
     /** Absent if messages were not counted. */
     readonly traffic?: Traffic;
+    readonly updates?: AvailabilityOptions['updates'];
   } | null;
   /** Null if the history is not to be checked against the consistency models. */
   readonly consistency:
@@ -58,7 +59,7 @@ export function everyRun(
       ? []
       : [
           faults(measured.faults, measured),
-          availability({ hasShare: servers?.availability !== undefined }),
+          availability({ hasShare: servers?.availability !== undefined, updates: measured.updates }),
           exceptions(),
         ]),
     ...(servers === null ? [] : [refusals()]),

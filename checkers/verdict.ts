@@ -23,6 +23,8 @@ export interface Verdict {
   readonly checks?: readonly Check[];
   /** See `notChecked`. */
   readonly isChecked?: false;
+  /** See `notApplicable`. */
+  readonly isApplicable?: false;
 }
 
 /**
@@ -30,6 +32,9 @@ export interface Verdict {
  * verdict only if the user asked for that check by name.
  */
 export const notChecked = (reason: string): Verdict => ({ valid: 'unknown', isChecked: false, reason });
+
+/** The same for a check that the user's own options rule out, as `--faults none` does a failover. It never prevents a verdict. */
+export const notApplicable = (reason: string): Verdict => ({ ...notChecked(reason), isApplicable: false });
 
 /** A pure function from a history to a verdict, with its name and descriptions. */
 export interface Checker<Evidence extends Verdict = Verdict> {

@@ -37,6 +37,7 @@ export function byzantine({ traitors = {}, budget }: Pick<System, 'traitors' | '
   return {
     name,
     description: 'makes nodes Byzantine: they send conflicting messages to different peers',
+    changesQuorum: true,
     colour: '#5b3a70',
     needs: [],
     isInborn: true,

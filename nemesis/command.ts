@@ -30,7 +30,7 @@ export interface CommandNode extends NodePlace {
   readonly random: Random;
 }
 
-export interface CommandFaultDefinition extends Pick<FaultKind, 'name' | 'description'> {
+export interface CommandFaultDefinition extends Pick<FaultKind, 'name' | 'description' | 'changesQuorum'> {
   readonly colour?: string;
   /** Whom it hits; by default one node or the leader. */
   readonly shapes?: readonly ('one' | 'minority' | 'majority' | 'all' | 'leader')[];
@@ -92,6 +92,7 @@ export function actionFault(action: Action): FaultKind {
     description,
     colour,
     needs,
+    changesQuorum: action.changesQuorum === true,
     aimed: ['primaries'],
     shapes(nodes, capabilities) {
       if (needs.some((need) => capabilities[need] !== true)) return [];

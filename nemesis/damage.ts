@@ -20,6 +20,7 @@ const shapes = ['bit-flip', 'truncate', 'restore'] as const;
 export const damage: FaultKind = {
   name: 'damage',
   description: 'flips bits in the files of a server, truncates them or restores an old copy, and restarts it',
+  changesQuorum: true,
   colour: '#6b4226',
   needs: ['real', damageCapability, 'kill'],
   damaging: shapes,

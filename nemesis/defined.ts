@@ -7,10 +7,11 @@ import type { FaultKind } from './fault.ts';
 import { holdOf } from './hold.ts';
 
 function definedFault(name: string, action: FaultAction): FaultKind {
-  const { description = 'runs commands of the definition', shapes, request, stop } = action;
+  const { description = 'runs commands of the definition', shapes, request, stop, changesQuorum = false } = action;
   return actionFault({
     name,
     description,
+    changesQuorum,
     ...(shapes === undefined ? {} : { shapes }),
     needs: request !== undefined && stop === undefined ? [] : [commandsCapability],
     hasStop: stop !== undefined,

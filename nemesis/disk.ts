@@ -44,6 +44,7 @@ export const disk: FaultKind = {
   name: 'disk',
   description:
     'makes disks slow or full, stalls or fails syncs and writes, tears what is written in a crash, damages durable records',
+  changesQuorum: true,
   colour: '#8a6d3b',
   needs: ['disk'],
   damaging: ['bit-flip', 'misdirected'],

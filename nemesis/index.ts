@@ -60,7 +60,7 @@ export type FaultBearer = Pick<System, 'traitors' | 'moves' | 'budget' | 'advers
   Administered &
   Needing &
   Upgradable &
-  Pick<ServerSystem, 'faultCommands' | 'damage'> & { readonly runsGo?: boolean };
+  Pick<ServerSystem, 'faultCommands' | 'damage' | 'excludedFaults'> & { readonly runsGo?: boolean };
 
 /**
  * All faults for a system: the common ones, client faults, and those that need support from the system, such as
@@ -121,11 +121,13 @@ export function survivedFaults(
   system: Pick<System, 'survives'> & FaultBearer,
   workload?: { readonly name: string },
 ): readonly FaultKind[] {
-  const isSurvived = (name: string): boolean => system.survives.includes(name);
+  const { survives, excludedFaults = [] } = system;
+  const isSurvived = (name: string): boolean => survives.includes(name) && !excludedFaults.includes(name);
   return faultKindsOf(system).filter(
     ({ name, coveredBy = [], workloads }) =>
       // It would do nothing. It is still known, because stored plans and command lines may name it.
       (name !== 'stall' || system.runsGo !== false) &&
+      !excludedFaults.includes(name) &&
       (isSurvived(name) || (coveredBy.length > 0 && coveredBy.every(isSurvived))) &&
       (workload === undefined || workloads === undefined || workloads.includes(workload.name)),
   );

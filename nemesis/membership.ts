@@ -105,6 +105,7 @@ export function membership(system: Administered): FaultKind {
   return {
     name: 'membership',
     description: 'removes, adds and replaces members, as an administrator does',
+    changesQuorum: true,
     colour: '#8a5a9e',
     needs: isOfServers ? ['anew'] : [],
     repeating: ['many'],
@@ -183,7 +184,7 @@ export function membership(system: Administered): FaultKind {
           // In runs without measurements, faults must end on time.
           if (isMeasured) await back;
           else back.catch(() => undefined);
-          return undefined;
+          return isMeasured ? undefined : evidence();
         },
       });
     },

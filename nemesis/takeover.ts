@@ -77,6 +77,7 @@ export function takeover({ membership }: Pick<System, 'membership'>): FaultKind 
   return {
     name: 'takeover',
     description: 'makes another node the leader without the old leader noticing',
+    changesQuorum: true,
     colour: '#b0578d',
     needs: ['cut'],
     workloads: ['read-levels'],

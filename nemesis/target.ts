@@ -1,6 +1,6 @@
 /** Implements `NemesisTarget` on a cluster: overlapping faults are merged, and ending one leaves the others active. */
 
-import type { FaultControl } from '../src/cluster/faults.ts';
+import type { Edge, FaultControl } from '../src/cluster/faults.ts';
 import { messageOf } from '../src/core/errors.ts';
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 import type { NodeId } from '../systems/protocol.ts';
@@ -17,6 +17,8 @@ import { product, troubleName, type AnyTrouble, type TroubleName, type Troubles 
 
 const noClients: ClientControl = { clients: 0, killClient: () => Promise.resolve(null) };
 
+const hasEdge = (edges: readonly Edge[], [a, b]: Edge): boolean => edges.some(([from, to]) => from === a && to === b);
+
 /** Expects that all nodes run and nothing is broken at the start, and that all faults go through it, not through `control`. */
 export function nemesisTarget(
   control: FaultControl,
@@ -31,6 +33,7 @@ export function nemesisTarget(
     Partial<Record<TroubleName, (trouble: AnyTrouble) => Promise<Holding>>>
   >;
   const hold = ((trouble: AnyTrouble) => (own[troubleName(trouble)] ?? merged.hold)(trouble)) as AnyHold;
+  const isPartitioned = (edge: Edge): boolean => merged.present('partition').some(({ edges }) => hasEdge(edges, edge));
   const target: NemesisTarget = {
     nodes: control.nodes,
     clock: control.clock,
@@ -51,11 +54,9 @@ export function nemesisTarget(
     unsynced: async (node) => (await control.unsynced?.(node)) ?? null,
     clients: clientControl.clients,
     mayKill: memory.spend,
-    isCut(edge) {
-      const cut = merged.present('partition').flatMap(({ edges }) => edges);
-      const clogged = merged.present('packet.clogged').flatMap((one) => one.clogged);
-      return [...cut, ...clogged].some(([from, to]) => from === edge[0] && to === edge[1]);
-    },
+    isPartitioned,
+    isCut: (edge) =>
+      isPartitioned(edge) || merged.present('packet.clogged').some(({ clogged }) => hasEdge(clogged, edge)),
     delayOf(edge) {
       const rules = mergeRules(merged.present('packet.rules').flatMap((one) => one.rules));
       const rule = rules.find(({ edges }) => edges.some((other) => edgeKey(other) === edgeKey(edge)));

@@ -1,7 +1,7 @@
 /** `defineSystem`, which creates a system from a definition of servers or of a service. */
 
 import { type AnyServiceDefinition, type ServiceDefinition, withClients } from './operations/service.ts';
-import { canChangeMembers, type Role, type ServerDefinition, type ServerSystem } from './server.ts';
+import { declaredFaults, type ServerDefinition, type ServerSystem } from './server.ts';
 
 /** A system that knows the types of its own operations, for scenarios to call them. */
 export type DefinedSystem<Model> = ServerSystem & { readonly promises?: { readonly promise?: new () => Model } };
@@ -21,16 +21,9 @@ export function defineSystem<Model = object, Each extends string = string>(
 ): DefinedSystem<Model> {
   const definition = given as ServerDefinition | ServiceDefinition<object, string>;
   const { compose } = definition;
-  // A role may be anything until the definition is validated.
-  const upgrades = [definition, ...Object.values<Role | null>(definition.roles ?? {})].map((part) => part?.upgrade);
   const system = {
     description: 'real servers',
-    survives: [
-      ...['partition', 'packet', 'kill', 'pause', 'power', 'clock'],
-      ...(canChangeMembers(definition) ? ['membership'] : []),
-      ...Object.keys(definition.faultCommands ?? {}),
-      ...(upgrades.some((upgrade) => upgrade !== undefined) ? ['upgrade'] : []),
-    ],
+    survives: ['partition', 'packet', 'kill', 'pause', 'power', 'clock', ...declaredFaults(definition)],
     // If it is not a list, validating the definition reports that.
     ...(Array.isArray(compose?.nodes) ? { sizes: [compose.nodes.length] } : {}),
     ...('operations' in definition ? withClients(definition) : definition),

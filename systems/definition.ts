@@ -7,7 +7,16 @@ import { isServerSystem, type ServerSystem } from './server.ts';
 type Lists = Required<Pick<System, 'mutants' | 'invariants' | 'figures' | 'variations'>>;
 
 /** Fields of servers that can be read of any definition. */
-const serverFields = ['promises', 'needs', 'compose', 'damage', 'recoversWithinS', 'everyNodeRecovers'] as const;
+const serverFields = [
+  'promises',
+  'needs',
+  'compose',
+  'damage',
+  'excludedFaults',
+  'replicaDigest',
+  'recoversWithinS',
+  'everyNodeRecovers',
+] as const;
 type WithoutServerFields = Readonly<Partial<Record<(typeof serverFields)[number], never>>>;
 
 /** The tag is not called `kind`, because a definition may have fields of its own. */

@@ -12,6 +12,8 @@ export interface FaultCommands {
   readonly description?: string;
   /** Whom it hits; by default one node or the leader. */
   readonly shapes?: readonly ('one' | 'minority' | 'majority' | 'all' | 'leader')[];
+  /** Afterwards a majority of the nodes may be no quorum, as when it removes a member. Later outages do not count against `majority-progress`. */
+  readonly changesQuorum?: boolean;
   /** The command that begins the fault. It has to end within 30 s. */
   readonly start: (node: FaultedNode) => readonly string[];
   /** The command that ends the fault. It also runs if `start` has failed, and if Clew dies. */

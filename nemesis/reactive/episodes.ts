@@ -91,6 +91,8 @@ async function laggardLeads(stage: Stage): Promise<void> {
   const [laggard = leader, ...followers] = except(stage, [leader]);
   const bringBack = await remove('any', [laggard]);
   await wait.updates(lagUpdates, Math.max(2500, wait.failoverMs()));
+  // A leader may serve until its queue for the laggard is full.
+  if (stage.toleratesMinority) await wait.recovery();
   await bringBack();
   const behind = followers.slice(0, minorityOf(view.nodes.length));
   const reconnect = await remove('any', behind);

@@ -114,6 +114,13 @@ export class ClusterView {
     return !this.#target.isCut([a, b]) && !this.#target.isCut([b, a]);
   }
 
+  /** Whether the node is paused, or no message gets through between it and these, in either direction. */
+  isIsolated(node: NodeId, others: readonly NodeId[]): boolean {
+    const target = this.#target;
+    if (target.state(node).status === 'paused') return true;
+    return others.every((other) => target.isCut([node, other]) && target.isCut([other, node]));
+  }
+
   /** The nodes that are up and report that they lead, highest term first. */
   leaders(): readonly NodeId[] {
     const up = this.nodes.filter((node) => this.isUp(node));

@@ -9,6 +9,8 @@ const pollMs = 10;
 const initialFailoverMs = 1000;
 /** Clients that try no update for this long are not waited for. */
 const idleMs = 2000;
+/** A wait for recovery lasts this much longer than an outage may, so that the outage can be judged. */
+export const overrunMs = 500;
 
 export interface WaitOptions {
   readonly view: ClusterView;
@@ -72,7 +74,7 @@ export class Waits {
 
   /** Waits for an update to succeed, a little longer than the system may take to recover. */
   recovery(): Promise<boolean> {
-    return this.updates(1, this.#options.recoveryMs + this.#options.backoffMs() + 500);
+    return this.updates(1, this.#options.recoveryMs + this.#options.backoffMs() + overrunMs);
   }
 
   /**

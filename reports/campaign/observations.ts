@@ -1,10 +1,12 @@
-/** The warnings of a campaign's runs, and the situations that they covered. */
+/** The checks and warnings of a campaign's runs, and the situations that they covered. */
 
 import type { CampaignObservations } from '../../src/store/observations.ts';
 import { count, number } from '../format/values.ts';
 import type { Section } from '../html/document.ts';
 import { html } from '../html/html.ts';
 import { coverageTable } from '../run/coverage.ts';
+import type { CheckTotal } from '../../src/store/check-totals.ts';
+import { overNumbers, wideTable } from '../html/wide-table.ts';
 
 export const describeWarnings = ({ warnings = [] }: CampaignObservations): readonly string[] =>
   warnings.map(({ warning, seed, count: runs }) => `${count(runs, 'run')}, the first with seed ${seed}: ${warning}`);
@@ -17,11 +19,40 @@ export function describeSites({ sites }: CampaignObservations): readonly string[
   return [`tried ${number(calls.tried)} of the ${number(calls.seen)} file operations and messages seen${ofFunctions}`];
 }
 
+/** In how many runs each claim was checked, and each fault took effect. */
+export function describeCheckTotals({ checks = [] }: CampaignObservations): readonly string[] {
+  return Object.entries({ claim: 'runs that checked each claim', fault: 'runs with each fault' }).flatMap(
+    ([kind, label]) => {
+      const checked = checks.filter((one) => one.kind === kind && one.passed + one.failed > 0);
+      const totals = checked.map(({ name, passed, failed }) => `${name} ${number(passed + failed)}`);
+      return totals.length === 0 ? [] : [`${label}: ${totals.join(', ')}`];
+    },
+  );
+}
+
+function checksSection(checks: readonly CheckTotal[]): Section {
+  const rows = checks
+    .toSorted((a, b) => b.notChecked - a.notChecked)
+    .map(
+      ({ kind, name, passed, failed, notChecked, reason = '' }) =>
+        html`<tr class="${passed + failed === 0 ? 'failed' : ''}">
+          <td>${kind}</td>
+          <td>${name}</td>
+          ${[passed, failed, notChecked].map((runs) => html`<td class="number">${number(runs)}</td>`)}
+          <td>${reason}</td>
+        </tr>`,
+    );
+  const body = html`<p class="note">The numbers count runs. A fault has passed if it took effect.</p>
+    ${wideTable(['Kind', 'Name', ...['Passed', 'Failed', 'Not checked'].map((title) => overNumbers(title)), 'Why not'], rows)}`;
+  return { id: 'checks', title: 'Checks', body };
+}
+
 export function observationSections(record: CampaignObservations): readonly Section[] {
-  const { situations } = record;
+  const { situations, checks } = record;
   const warnings = describeWarnings(record).map((text) => html`<p>${text}</p>`);
   return [
     ...(warnings.length === 0 ? [] : [{ id: 'warnings', title: 'Warnings', body: html`${warnings}` }]),
+    ...(checks === undefined ? [] : [checksSection(checks)]),
     ...describeSites(record).map((text) => ({ id: 'sites', title: 'Sites', body: html`<p>The runs ${text}.</p>` })),
     ...(situations === undefined
       ? []

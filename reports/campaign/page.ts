@@ -19,6 +19,7 @@ import {
   commandToRepeat,
   describeOutcome,
   describeSeeds,
+  describeUnchecked,
   describeUndecided,
   type CampaignAnswer,
 } from './summary.ts';
@@ -71,22 +72,24 @@ const headlines: Readonly<Record<CampaignAnswer, string>> = {
   unknown: 'Some runs are undecided',
 };
 
-const headlineOf = (record: CampaignRecord): string =>
-  record.runs === 0 || record.unknown === record.runs
-    ? 'No run was judged'
-    : answerOf(record) === 'valid' && record.accepted !== undefined
-      ? 'Only accepted failures'
-      : headlines[answerOf(record)];
+function headlineOf(record: CampaignRecord): string {
+  const { runs, unknown, accepted, pendingSuspects } = record;
+  const answer = answerOf(record);
+  if (unknown === runs) return 'No run was judged';
+  if (answer === 'unknown' && unknown === 0 && pendingSuspects === undefined) return 'A required check never ran';
+  return answer === 'valid' && accepted !== undefined ? 'Only accepted failures' : headlines[answer];
+}
 
 function header(record: CampaignRecord, { startedAt, seconds }: CampaignTiming): Html {
   const { asked, runs, failed, unknown, events, virtualMs } = record;
   const answer = answerOf(record);
   const total = seedCount(asked);
   const left = total - runs;
+  const unchecked = failed > 0 ? [] : describeUnchecked(record);
   const reason =
     failed > 0
       ? `${describeOutcome(record)}. The failures fall into ${count(record.failures.filter(({ accepted }) => accepted === undefined).length, 'class', 'classes')}.`
-      : unknown > 0 || runs === 0 || record.accepted !== undefined
+      : unknown > 0 || runs === 0 || record.accepted !== undefined || unchecked.length > 0
         ? sentence(describeOutcome(record))
         : `${count(runs, 'run')} passed all checks.`;
   return html`<header class="banner ${answer}">
@@ -101,6 +104,7 @@ function header(record: CampaignRecord, { startedAt, seconds }: CampaignTiming):
         <span>${symbols[answer]} ${verdictLabels[answer]}</span> <span class="headline">${headlineOf(record)}</span>
       </h1>
       <p class="reason">${reason}${left > 0 && ` ${count(left, 'seed')} of ${number(total)} were not run.`}</p>
+      ${unchecked.length > 0 && html`<div class="remarks">${unchecked.map((line) => html`<p>${sentence(line)}</p>`)}</div>`}
       <dl class="facts">
         ${fact('Runs', number(runs))} ${fact('Seeds', describeSeeds(asked))}
         ${fact('Virtual time', duration(virtualMs * 1e6))} ${fact('Events', number(events))}

@@ -7,14 +7,20 @@ import { clewCommand, quote, settingArg } from '../../src/core/shell.ts';
 import { proposedFile, type CampaignAsked, type CampaignRecord } from '../../src/store/campaign.ts';
 import type { VerdictStatus } from '../run/summary.ts';
 import { count, number, shorten } from '../format/values.ts';
+import { checkedInNoRun } from '../../src/store/check-totals.ts';
+import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
 
 export type CampaignAnswer = Exclude<VerdictStatus, 'unfinished' | 'placed'>;
 
-type Counts = Pick<CampaignRecord, 'runs' | 'failed' | 'unknown' | 'accepted' | 'compared' | 'pendingSuspects'>;
+type Counts = Pick<
+  CampaignRecord,
+  'runs' | 'failed' | 'unknown' | 'accepted' | 'compared' | 'pendingSuspects' | 'checks'
+>;
 
-/** A campaign without any run, or with a suspect that it had no time to confirm, is `unknown`. */
-export function answerOf({ runs, failed, unknown, pendingSuspects = [] }: Counts): CampaignAnswer {
+/** A campaign without any run, with a suspect that it had no time to confirm, or with a required check that never ran, is `unknown`. */
+export function answerOf({ runs, failed, unknown, pendingSuspects = [], checks }: Counts): CampaignAnswer {
   if (failed > 0) return 'invalid';
+  if (checkedInNoRun(checks).some(({ isRequired }) => isRequired)) return 'unknown';
   return unknown > 0 || runs === 0 || pendingSuspects.length > 0 ? 'unknown' : 'valid';
 }
 
@@ -29,8 +35,13 @@ export function describeOutcome(counts: Counts): string {
   const { accepted = 0 } = counts;
   const noFailure = accepted === 0 ? 'nothing failed' : 'nothing new failed';
   const verdicts = describeVerdicts(counts, describeSuspectCount(counts) ?? noFailure);
-  return accepted === 0 ? verdicts : `${verdicts}; ${count(accepted, 'run')} had only accepted failures`;
+  const outcome = accepted === 0 ? verdicts : `${verdicts}; ${count(accepted, 'run')} had only accepted failures`;
+  const skipped = counts.failed + counts.unknown > 0 ? [] : checkedInNoRun(counts.checks);
+  return skipped.length === 0 ? outcome : `${outcome}, but ${describeSkippedCount(skipped)}`;
 }
+
+export const describeUnchecked = ({ checks }: Pick<CampaignRecord, 'checks'>): readonly string[] =>
+  describeSkipped(checkedInNoRun(checks)).map((line) => `checked in no run: ${line}`);
 
 function describeVerdicts({ runs, failed, unknown }: Counts, noFailure: string): string {
   if (runs === 0) return 'no run was made';
@@ -92,7 +103,9 @@ export function commandFor(seed: number, asked: CampaignAsked): string {
     ...(workload === null ? [] : [`--workload ${quote(workload)}`]),
     ...(nodes === null ? [] : [`--nodes ${nodes}`]),
     ...(asked.concurrency === undefined ? [] : [`--concurrency ${quote(String(asked.concurrency))}`]),
-    ...(faults === null ? [] : [`--faults ${quote(faults.length === 0 ? 'none' : faults.join(','))}`]),
+    ...(faults === null
+      ? []
+      : [`--faults ${quote(faults.length === 0 ? 'none' : asked.hasAllFaults === true ? 'all' : faults.join(','))}`]),
     ...Object.entries(settings).map((setting) => `--set ${quote(settingArg(setting))}`),
     ...(beyondBudget ? ['--beyond-budget'] : []),
     ...(asked.consistency === undefined ? [] : [`--consistency ${quote(asked.consistency)}`]),

@@ -9,6 +9,7 @@ import type { ReportSubject } from './subject.ts';
 import { symbols, type VerdictStatus, type Summary } from './summary.ts';
 import { number } from '../format/values.ts';
 import { shortReason } from './short-reason.ts';
+import { describeSkipped } from '../format/checks.ts';
 
 export const verdictLabels: Readonly<Record<VerdictStatus, string>> = {
   valid: 'Valid',
@@ -36,7 +37,10 @@ const beginsWithWord = (text: string): boolean => /^[a-z]+ /.test(text);
 export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlySet<number>): Html {
   const { answer, counts, faults } = summary;
   // A run that was ended early on purpose is listed among the facts, not as a warning.
-  const remarks = summary.remarks.filter((remark) => remark !== subject.cut);
+  const remarks = [
+    ...summary.remarks.filter((remark) => remark !== subject.cut),
+    ...(answer === 'invalid' ? [] : describeSkipped(summary.skipped).map((line) => `Not checked: ${line}.`)),
+  ];
   const unsure = counts.info + counts.open;
   const issue = issueText(subject, summary);
   const found = summary.checkers.flatMap(({ verdict, answer: one }) =>

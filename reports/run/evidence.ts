@@ -193,7 +193,7 @@ export function failingHistory({ checkers }: Composed): History | null {
 
 /** The checker's own evidence: everything in a verdict but the fields that all verdicts have. */
 export function evidenceOf(verdict: Verdict): readonly (readonly [name: string, value: Json])[] {
-  const common = ['valid', 'reason', 'summary', 'advice', 'warning'];
+  const common = ['valid', 'reason', 'summary', 'advice', 'warning', 'checks', 'isChecked', 'isApplicable'];
   return Object.entries(verdict as unknown as Readonly<Record<string, Json>>).filter(
     ([name]) => !common.includes(name),
   );

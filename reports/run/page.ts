@@ -58,6 +58,7 @@ import { coverageTable } from './coverage.ts';
 import { sequenceOf } from '../sequence/sequence.ts';
 import { sequenceView } from '../sequence/view.ts';
 import { shortReason } from './short-reason.ts';
+import { checksSection } from './checks.ts';
 
 type ColouredFault = FaultInterval & { readonly colour: string };
 
@@ -584,6 +585,7 @@ async function render(subject: ReportSubject): Promise<string> {
     cut(view),
     ...(view.quoted === null ? [held(view), sent] : [sent, held(view)]),
     transcript(view),
+    checksSection(view.summary.otherChecks),
     covered(view),
     consistency(view),
     checkers(view),

@@ -17,6 +17,8 @@ import { standings } from '../protocols/members.ts';
 import { answeredBy, nodeStories, type NodeStory } from '../protocols/timeline.ts';
 import { count, inLines, labelledField, number, operation, sentence } from '../format/values.ts';
 import type { Coverage } from '../../src/store/coverage.ts';
+import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
+import { describeSkippedCount } from '../format/checks.ts';
 
 /**
  * `unfinished`: the run ended before there was a verdict. `placed`: the history was only classified among the
@@ -53,6 +55,10 @@ export interface Summary {
   readonly coverage: Coverage | null;
   /** Failing checkers first. */
   readonly checkers: readonly CheckerLine[];
+  /** The checks that have no line among the `checkers`. */
+  readonly otherChecks: readonly Check[];
+  /** Those of them that did not run. */
+  readonly skipped: readonly SkippedCheck[];
   readonly counts: OutcomeCounts;
   readonly calls: readonly Call[];
   /** The calls by the index of their invocation or completion. */
@@ -70,7 +76,7 @@ export interface Summary {
 export interface Summarised {
   readonly history: History;
   /** Null when there is no verdict. */
-  readonly results: (Composed & { readonly coverage?: Coverage }) | null;
+  readonly results: (Composed & { readonly coverage?: Coverage; readonly checks?: readonly Check[] }) | null;
   readonly nodes: readonly string[];
   readonly trace: readonly TraceRecord[];
   /** What the system calls a term: `view`, `ballot`. */
@@ -241,9 +247,18 @@ export function summarise(run: Summarised): Summary {
     stoodIn(run.trace),
   ];
   const cause = doubt ?? checkers.find((line) => line.answer === 'unknown' && line.says === reason);
+  const otherChecks = (run.results?.checks ?? checkers.flatMap(({ verdict }) => verdict.checks ?? [])).filter(
+    ({ kind, name }) => !(['checker', 'claim'].includes(kind) && checkers.some((line) => line.name === name)),
+  );
+  const skipped = neverChecked(otherChecks);
   return {
     answer,
-    headline: headlines[answer],
+    otherChecks,
+    skipped,
+    headline:
+      answer === 'valid' && skipped.length > 0
+        ? `${headlines.valid}, but ${describeSkippedCount(skipped)}`
+        : headlines[answer],
     lead: leadOf(Object.values(run.results?.checkers ?? {})),
     reason,
     answered: answer === 'invalid' ? describeAnswered(checkers, byIndex, stories, run) : null,

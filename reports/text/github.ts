@@ -7,10 +7,11 @@ import { subjectOfRun } from '../run/subject.ts';
 import { summarise, symbols } from '../run/summary.ts';
 import type { FaultFate } from '../../src/history/nemesis-record.ts';
 import { fateOf, targetsOf } from '../run/fault-intervals.ts';
-import { answerOf, describeOutcome, describeUndecided } from '../campaign/summary.ts';
+import { answerOf, describeOutcome, describeUnchecked, describeUndecided } from '../campaign/summary.ts';
 import { count, duration, moment, number, sentence, shorten, visibleLine } from '../format/values.ts';
 import { describeUnmatched } from '../../src/store/acceptance.ts';
 import type { CampaignRecord, CampaignTiming } from '../../src/store/campaign.ts';
+import { describeSkipped } from '../format/checks.ts';
 
 const faultsMax = 50;
 const textMax = 300;
@@ -61,6 +62,7 @@ export function renderGithub(data: RunData): string {
     ...checkers.map(({ name, answer: one, says }) =>
       row(plainMarkdown(name), `${symbols[one]} ${one}`, plainMarkdown(says)),
     ),
+    ...describeSkipped(summary.skipped).map((line) => row('', 'not checked', plainMarkdown(line))),
     '',
   ];
   if (faults.length > 0) {
@@ -112,10 +114,11 @@ export function renderGithubCampaign(record: CampaignRecord, { seconds }: Campai
     `## ${symbols[answer]} Campaign of ${plainMarkdown(subject)}: ${answer}`,
     '',
     sentence(`${outcome}, in ${duration(seconds * 1e9)}: ${duration(virtualMs * 1e6)} of virtual time`),
-    ...[...describeUndecided(record), ...(record.unmatched ?? []).map(describeUnmatched)].flatMap((line) => [
-      '',
-      `- ${plainMarkdown(line)}`,
-    ]),
+    ...[
+      ...describeUndecided(record),
+      ...describeUnchecked(record),
+      ...(record.unmatched ?? []).map(describeUnmatched),
+    ].flatMap((line) => ['', `- ${plainMarkdown(line)}`]),
     ...(never.length === 0 ? [] : ['', `Never reached: ${never.map(plainMarkdown).join(', ')}.`]),
     ...(failures.length === 0
       ? []

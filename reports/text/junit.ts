@@ -10,6 +10,8 @@ import { shareableRun } from '../run/shareable.ts';
 import { subjectOfRun } from '../run/subject.ts';
 import { summarise, type CheckerLine, type Summary } from '../run/summary.ts';
 import { count } from '../format/values.ts';
+import { checkId, type SkippedCheck } from '../../checkers/checks.ts';
+import { checkedInNoRun } from '../../src/store/check-totals.ts';
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3);
 
@@ -21,16 +23,25 @@ function outcome({ name, answer, says }: CheckerLine, accepted: readonly string[
   return xml`<error message="${says}" type="${answer}">${says}</error>`;
 }
 
-function cases(run: RunData, { checkers, answer, reason }: Summary): readonly Html[] {
+function uncheckedCase(suite: string, check: SkippedCheck, isError = false): Html {
+  const message = `not checked: ${check.reason}`;
+  const result = isError
+    ? xml`<error message="${message}" type="unknown"></error>`
+    : xml`<skipped message="${message}"></skipped>`;
+  return xml`<testcase classname="${suite}" name="${checkId(check)}" time="0">${result}</testcase>\n`;
+}
+
+function cases(run: RunData, { checkers, skipped, answer, reason }: Summary): readonly Html[] {
   const suite = `clew.${run.test.system}.${run.test.workload}`;
   if (answer === 'unfinished') {
     const error = xml`<error message="${reason}" type="unfinished"></error>`;
     return [xml`<testcase classname="${suite}" name="run" time="0">${error}</testcase>\n`];
   }
-  return checkers.map((line) => {
+  const ofCheckers = checkers.map((line) => {
     const time = seconds(run.results?.tookMs[line.name] ?? 0);
     return xml`<testcase classname="${suite}" name="${line.name}" time="${time}">${outcome(line, acceptedIn(run.results).checkers)}</testcase>\n`;
   });
+  return [...ofCheckers, ...skipped.map((check) => uncheckedCase(suite, check))];
 }
 
 /** The text of `junit.xml`. */
@@ -51,7 +62,7 @@ export function renderJunit(data: RunData): string {
     ['mutant', test.mutant ?? 'none'],
     ['command', test.command],
   ] as const;
-  const suite = xml`<testsuite name="${test.system} ${test.workload} seed ${test.seed}" tests="${all.length}" failures="${failures}" errors="${errors}" skipped="${skipped}" time="${seconds(results?.tookMs['run'] ?? 0)}" timestamp="${test.startedAt}">
+  const suite = xml`<testsuite name="${test.system} ${test.workload} seed ${test.seed}" tests="${all.length}" failures="${failures}" errors="${errors}" skipped="${skipped + summary.skipped.length}" time="${seconds(results?.tookMs['run'] ?? 0)}" timestamp="${test.startedAt}">
 <properties>
 ${properties.map(([name, value]) => xml`<property name="${name}" value="${value}"/>\n`)}</properties>
 ${all}${remarks.length > 0 && xml`<system-out>${remarks.join('\n')}</system-out>\n`}</testsuite>`;
@@ -93,9 +104,12 @@ export function renderCampaignJunit(record: CampaignRecord, { startedAt, seconds
       ? xml`<testcase classname="${suite}" name="${count(held, 'run')} passed all checks" time="0"></testcase>\n`
       : runs === 0 &&
         xml`<testcase classname="${suite}" name="runs" time="0"><error message="no run was made" type="unknown"></error></testcase>\n`;
-  const errors = open.length + (runs === 0 ? 1 : 0);
-  const tests = wrong.length + errors + (held > 0 ? 1 : 0);
-  return documentOf(xml`<testsuite name="campaign of ${asked.system}, seeds ${describeSeeds(asked)}" tests="${tests}" failures="${wrong.length - skipped}" errors="${errors}" skipped="${skipped}" time="${seconds(1000 * took)}" timestamp="${startedAt}">
-${wrong}${open}${rest}<system-out>${notes.join('\n')}</system-out>
+  const unchecked = checkedInNoRun(record.checks);
+  const isError = ({ isRequired }: SkippedCheck): boolean => isRequired && failed === 0;
+  const optional = unchecked.filter((check) => !isError(check)).length;
+  const errors = open.length + (runs === 0 ? 1 : 0) + unchecked.length - optional;
+  const tests = wrong.length + errors + optional + (held > 0 ? 1 : 0);
+  return documentOf(xml`<testsuite name="campaign of ${asked.system}, seeds ${describeSeeds(asked)}" tests="${tests}" failures="${wrong.length - skipped}" errors="${errors}" skipped="${skipped + optional}" time="${seconds(1000 * took)}" timestamp="${startedAt}">
+${wrong}${open}${unchecked.map((check) => uncheckedCase(suite, check, isError(check)))}${rest}<system-out>${notes.join('\n')}</system-out>
 </testsuite>`);
 }

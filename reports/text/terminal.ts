@@ -14,6 +14,7 @@ import { summarise, symbols, type VerdictStatus } from '../run/summary.ts';
 import { count, duration, number, shorten, visibleLine } from '../format/values.ts';
 import { leadLines } from './lead.ts';
 import { coverageLine } from '../run/coverage.ts';
+import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
 
 /** Each function colours a text, or returns it unchanged if colours are off. */
 export type Colours = Readonly<Record<'bold' | 'dim' | 'green' | 'red' | 'yellow', (text: string) => string>>;
@@ -71,6 +72,7 @@ export function renderTerminal(
     remarks,
     coverage,
     checkers: all,
+    skipped,
     counts,
     calls,
     faults,
@@ -87,8 +89,9 @@ export function renderTerminal(
   const text = visibleLine(shorten(reason, saysMax));
   // These sentences may begin with a key, a client's name or a program's error, and input must not begin a line.
   const label = answer === 'valid' || answer === 'placed' ? '' : 'reason: ';
+  const caveat = answer === 'valid' && skipped.length > 0 ? `  ${yellow(`(${describeSkippedCount(skipped)})`)}` : '';
   const lines = [
-    `${interrupted ? bold(yellow('interrupted')) : verdict}  ${dim(visibleLine(subject))}`,
+    `${interrupted ? bold(yellow('interrupted')) : verdict}  ${dim(visibleLine(subject))}${caveat}`,
     ...leadSentences(lead).map((sentence) => bold(visibleLine(sentence))),
     ...leadLines(lead, faults, endNs).map(visibleLine),
     ...(!interrupted
@@ -102,6 +105,9 @@ export function renderTerminal(
     ...checkers.map(({ answer: one, says }, i) => {
       return `  ${paint[one](symbols[one])} ${(names[i] ?? '').padEnd(nameWidth)}  ${says === reason ? 'see above' : visibleLine(shorten(says, saysMax))}`;
     }),
+    ...(interrupted ? [] : describeSkipped(skipped)).map(
+      (line) => `  ${yellow('– not checked:')} ${visibleLine(line)}`,
+    ),
     ...(checkers.length > 0 ? [''] : []),
     ...explained.flatMap(([headline = '', ...more]) => [
       bold(`violation: ${visibleLine(headline)}`),

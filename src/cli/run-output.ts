@@ -170,7 +170,7 @@ export interface ResultJson extends Partial<RunJson>, Pick<RunResult, 'unmatched
   /** The number of runs requested. `runs` has fewer if one of them ended the series. */
   readonly asked: number;
   readonly runs: readonly (Omit<RunJson, 'report' | 'command' | 'remarks'> &
-    Pick<RunSummary, 'failures'> & {
+    Pick<RunSummary, 'failures' | 'checks'> & {
       /** Why the run broke; null where it did not. */
       readonly error: string | null;
     })[];

@@ -17,6 +17,7 @@ export function failedClaim(system: Claimant, claim: Claim, problem: string): Ve
   return {
     valid: true,
     summary: 'It did not hold, but the definition does not claim it.',
+    checks: [{ kind: 'claim', name: claim, isRequired: false, status: 'failed', reason: problem }],
     warning: `${problem}. "claims: ['${claim}']" in the definition makes this a violation, and "claims: []" hides it.`,
   };
 }

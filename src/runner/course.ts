@@ -16,24 +16,16 @@ import {
   scheduled,
   sleep,
   stagger,
-  timeLimit,
 } from '../workloads/generator/index.ts';
 import type { Generator } from '../workloads/generator/generator.ts';
 import { lostNodes } from '../history/nemesis-record.ts';
 import type { Json, Operation } from '../history/operation.ts';
-import {
-  isTimed,
-  reactiveOf,
-  type DrawnCourse,
-  type ListedCourse,
-  type OperationRecord,
-  type StepsCourse,
-} from '../store/plan.ts';
+import { isTimed, type DrawnCourse, type ListedCourse, type OperationRecord, type StepsCourse } from '../store/plan.ts';
 import { completionOf } from '../workloads/completion.ts';
 import { withMethods } from '../workloads/methods.ts';
 import type { WorkloadOptions } from '../workloads/workload.ts';
 import { progressEndMs } from './liveness.ts';
-import { recoveryPeriod, recoveryWatch } from './recovery.ts';
+import { recoveryPeriod } from './recovery.ts';
 import { traitorsOf } from './run-faults.ts';
 import type { Run } from './run.ts';
 import { startReactiveFaults } from './reactive-faults.ts';
@@ -132,16 +124,8 @@ const sleepUntil = (isOver: () => boolean): Generator => lift(() => (isOver() ? 
 /** Clients run for the whole time limit, and longer if the system needs more time to recover. */
 function forTime(run: Run, { timeLimitS }: { readonly timeLimitS: number }, operations: Generator) {
   const healAtMs = timeLimitS * 1000 - recoveryMs(timeLimitS);
-  if (reactiveOf(run.plan) !== undefined) {
-    const isOver = recoveryPeriod(run);
-    return { healAtMs, calls: unless(() => run.time.nowMs() >= timeLimitS * 1000 && isOver(), operations) };
-  }
-  const longestS = Math.max(timeLimitS, healAtMs / 1000 + recoversWithinS(run));
-  const calls = timeLimit(longestS, operations);
-  // Schedules before version 3 were recorded with the whole time for recovery.
-  if (longestS === timeLimitS || run.plan.version < 3) return { healAtMs, calls };
-  const hasRecovered = recoveryWatch(run);
-  return { healAtMs, calls: unless(() => run.time.nowMs() >= timeLimitS * 1000 && hasRecovered(), calls) };
+  const isOver = recoveryPeriod(run);
+  return { healAtMs, calls: unless(() => run.time.nowMs() >= timeLimitS * 1000 && isOver(), operations) };
 }
 
 function untilProgress({ plan, notes, time }: Run, { schedule, reactive }: DrawnCourse, operations: Generator) {

@@ -5,7 +5,7 @@ import { spectrumModelNamed, spectrumNames } from '../../checkers/spectrum/latti
 import { programsOf, sampleParts, type ServerSystem } from '../../systems/server.ts';
 import { postgres } from '../sim/servers/postgres.ts';
 import { redis } from '../sim/servers/redis.ts';
-import { faultKinds, faultKindsOf } from '../../nemesis/index.ts';
+import { faultKinds, faultKindsOf, serviceFaults } from '../../nemesis/index.ts';
 import { attempt, unknownName, UsageError } from '../core/errors.ts';
 import { isObject } from '../core/json.ts';
 import { checkOperations } from './definition-operations.ts';
@@ -49,6 +49,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   paper: [text, "'the documentation, 2026'"],
   workloads: [texts, "['register']"],
   survives: [texts, "['kill', 'partition']"],
+  excludedFaults: [texts, "['power']"],
   budget: [object, '{ … }'],
   claims: [claims, "['replicas-agree']"],
   sizes: [numbers, '[3]'],
@@ -156,6 +157,7 @@ export function checkDefinition(module: string, definition: Readonly<Record<stri
     refuse(`"cwd" of "run" is ${toText(place)}, and has to be the path of a folder: write "cwd: import.meta.dirname"`);
   checkNeeds(system);
   checkFaultCommands(system, refuse);
+  checkExcludedFaults(system, refuse);
 }
 
 function checkCompose(
@@ -195,6 +197,13 @@ function checkFaultCommands(system: ServerSystem, refuse: (why: string) => never
     if (!Array.isArray(own) || own.length === 0 || !own.every((shape) => shapes.includes(shape)))
       wrong(`has "shapes" that are not a list of ${shapes.join(', ')}`);
   }
+}
+
+function checkExcludedFaults(system: ServerSystem, refuse: (why: string) => never): void {
+  if (system.excludedFaults === undefined) return;
+  const known = [...faultKindsOf(system), ...serviceFaults([])].map(({ name }) => name);
+  const unknown = system.excludedFaults.find((name) => !known.includes(name));
+  if (unknown !== undefined) refuse(`"excludedFaults": ${unknownName('fault', unknown, known).message}`);
 }
 
 /** Host names reserved for nodes and clients. */

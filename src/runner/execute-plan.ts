@@ -6,7 +6,7 @@
 import { everyRun } from '../../checkers/every-run.ts';
 import { hungCalls, neverReturns } from '../../checkers/hung-calls.ts';
 import { noResponse, serverErrors } from '../../checkers/server-errors.ts';
-import { judge, type Checker, type Verdict } from '../../checkers/verdict.ts';
+import { judge, notChecked, type Checker, type Verdict } from '../../checkers/verdict.ts';
 import { count } from '../../reports/format/values.ts';
 import { isModelFree } from '../../systems/operations/promises.ts';
 import type { NodeId } from '../../systems/protocol.ts';
@@ -35,6 +35,10 @@ import { isIdleHold, traitorsOf } from './run-faults.ts';
 import { clusterOf } from './select-cluster.ts';
 import { runTrials } from './trials/run-trials.ts';
 import { checkInvariants } from './reexecution.ts';
+import { isAmong, type ProgressFailure } from './liveness.ts';
+import { healedWithinMs } from './recovery.ts';
+import { claimVerdicts } from './replication/verdicts.ts';
+import { checksOf } from './run-checks.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
@@ -294,6 +298,7 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
     measured: isTimed(plan.course)
       ? {
           faults: plan.course.asked ?? [],
+          updates: { limitMs: healedWithinMs(system), isUpdate: (one) => isAmong(subject.workload.updates ?? [], one) },
           endsEarly: healingOf(history) === undefined,
           ...(messages === undefined ? {} : { traffic: { messages, timeLimitS: plan.course.timeLimitS } }),
         }
@@ -308,31 +313,24 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
     tookMs[checker.name] = Math.round(performance.now() - began);
   };
   checkers.forEach(check);
-  if (plan.progress !== null) {
-    if (stuck === null) verdicts['progress'] = { valid: true };
-    else {
-      const { kind, reason, operation } = stuck;
-      const { steps, others } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
-      // The evidence for a stall is the last operation that got no result.
-      const findings = operation === undefined ? {} : { findings: [{ kind, reason, operation, others, steps }] };
-      verdicts['progress'] = { valid: false, reason, ...findings };
-    }
-  }
-  Object.assign(verdicts, notes.replication.verdicts());
+  if (plan.progress !== null) verdicts['progress'] = progressVerdict(run, stuck, hasCrashedLate);
   errorCheckers(run).forEach(check);
-  if (notes.end.replicas !== null) verdicts['replicas-agree'] = notes.end.replicas;
+  Object.assign(verdicts, claimVerdicts(run, verdicts['progress']));
   if (hooks.signal?.aborted === true) verdicts['interrupted'] = interrupted;
   noteUnsupported(verdicts, cluster.native?.());
-  const ordered = plan.found === undefined ? verdicts : leadingWith(plan.found.failure, verdicts);
+  const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
+  const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
   const failures = Object.entries(ordered).flatMap(([name, verdict]) => {
     if (verdict.valid !== false) return [];
     if (name === 'progress' && stuck !== null) return [{ check: name, kind: stuck.kind, reason: stuck.reason }];
     // The run of a protocol ends at its first violation, so the others of the same checker have the same cause.
     return isServer ? failuresOf(name, verdict) : [failureOf(name, verdict)];
   });
-  const undecided = Object.values(verdicts).find(({ valid }) => valid === 'unknown');
+  const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');
   return {
+    /** Of the checkers that had something to judge. */
     verdicts: ordered,
+    checks: checksOf(run, verdicts),
     /** One for each class, the most informative first; empty if all checks passed. */
     failures: failures.map((one) => ({ ...one, reason: withUnsupported(one.reason, cluster.native?.()) })),
     /** Why the verdict is unknown; null if it is known. */
@@ -340,6 +338,23 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
     /** By checker, ms of real time. */
     tookMs,
   };
+}
+
+function progressVerdict(
+  { ending, notes: { progress } }: Run,
+  stuck: ProgressFailure | null,
+  hasCrashedLate: boolean,
+): Verdict {
+  if (stuck === null) {
+    if (hasCrashedLate) return notChecked('a node crashed after healing');
+    if (ending.signal.aborted || progress?.phase() === null) return notChecked('the run ended early');
+    return progress?.hasServed() === true ? { valid: true } : notChecked('clients made too few calls after healing');
+  }
+  const { kind, reason, operation } = stuck;
+  const { steps, others } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
+  // The evidence for a stall is the last operation that got no result.
+  const findings = operation === undefined ? {} : { findings: [{ kind, reason, operation, others, steps }] };
+  return { valid: false, reason, ...findings };
 }
 
 /** Checks the errors and timeouts of servers. Schedules before version 3 keep the verdicts that they were stored with. */

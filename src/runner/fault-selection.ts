@@ -7,6 +7,8 @@ import type { ClusterKind } from '../cluster/cluster.ts';
 import type { Capabilities } from '../cluster/faults.ts';
 import { UsageError } from '../core/errors.ts';
 import type { Subject } from './extensions.ts';
+import type { Check } from '../../checkers/checks.ts';
+import { declaredFaults } from '../../systems/server.ts';
 
 /** The faults that the options ask for. */
 export interface FaultRequest {
@@ -50,4 +52,30 @@ export function requireInjectable(faults: readonly FaultKind[], cluster: FaultTa
   if (missing === undefined) return faults;
   const why = whyImpossible(missing, cluster.machines, cluster.capabilities);
   throw new UsageError(`the ${cluster.kind} cluster can't do the fault ${missing.name} here: ${why}`);
+}
+
+/** The faults that `--faults all` leaves out although the definition has them, each with its reason. */
+export function omittedFaults(system: Subject['system'], cluster: FaultTarget): readonly Check[] {
+  const { machines, capabilities } = cluster;
+  const omitted = (name: string, reason: string): Check => ({
+    kind: 'fault',
+    name,
+    isRequired: false,
+    status: 'not-checked',
+    reason,
+  });
+  const declared = system.systemKind === 'servers' ? declaredFaults(system) : [];
+  const unlisted = declared.filter(
+    (name) => !system.survives.includes(name) && system.excludedFaults?.includes(name) !== true,
+  );
+  const unsupported = survivedFaults(system).filter(
+    (fault) =>
+      system.survives.includes(fault.name) &&
+      !isInjectable(fault, cluster) &&
+      fault.needs.some((need) => capabilities[need] !== true),
+  );
+  return [
+    ...unlisted.map((name) => omitted(name, 'missing in "survives"; list it there or in "excludedFaults"')),
+    ...unsupported.map((fault) => omitted(fault.name, whyImpossible(fault, machines, capabilities))),
+  ];
 }

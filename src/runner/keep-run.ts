@@ -13,7 +13,7 @@ import { messageWithPlace } from '../core/user-code.ts';
 import { formatOperation } from '../history/writer.ts';
 import { acceptanceOf, type Acceptance, type AcceptedFailures } from '../store/acceptance.ts';
 import { createRunDirectory, linkLatest, makeDirectories, runFile } from '../store/layout.ts';
-import { extensionsOf, formatPlan, reactiveOf, type RunPlan } from '../store/plan.ts';
+import { extensionsOf, formatPlan, isTimed, reactiveOf, type RunPlan } from '../store/plan.ts';
 import type { RunData } from '../store/read.ts';
 import { inStoreOrElsewhere, losses, openRecording } from '../store/recording.ts';
 import type { ResultsRecord } from '../store/run.ts';
@@ -32,6 +32,8 @@ import { clusterOf, disksFor } from './select-cluster.ts';
 import { recordOf, type AboutPlan } from './test-record.ts';
 import { traceRecords } from './trace-record.ts';
 import { writeFullTrace } from './reexecution.ts';
+import type { Check } from '../../checkers/checks.ts';
+import { missingChecksVerdict } from './run-checks.ts';
 
 /** Either a new directory in the store, which `latest` then points to, or the given directory, which is replaced. */
 export type RunPlace = { readonly store: string } | { readonly directory: string };
@@ -47,6 +49,8 @@ export interface KeepOptions extends Pick<RunHooks, 'confirms'> {
    * traces.
    */
   readonly place?: { readonly number: number; readonly total: number };
+  /** The checks of the series so far. Its last run has no verdict if a required one has run in none. */
+  readonly earlierChecks?: () => readonly Check[];
   readonly signal?: AbortSignal;
   readonly evidence?: EvidenceOptions;
 }
@@ -60,6 +64,8 @@ export interface RunSummary {
   readonly hash: string | null;
   /** Each class of failure that the run has, with its reason, and the reason for accepting it. Absent if it has none. */
   readonly failures?: readonly { readonly failure: string; readonly reason: string; readonly accepted?: string }[];
+  /** Each claim, assertion, checker and kind of fault, with its result. */
+  readonly checks?: readonly Check[];
   /** The error that broke the run itself, which then has no verdict; otherwise null. */
   readonly broke: unknown;
   /** Another machine made the run, and sent only its verdict. */
@@ -125,18 +131,26 @@ export async function keepRun(
     (thrown: unknown) => void (broke ??= thrown),
   );
   for (const text of describeKept(kept, directory)) observer.onEvent({ kind: 'message', level: 'info', text });
-  const { verdicts, tookMs, hash, history } = outcome ?? {
+  const {
+    verdicts: ofCheckers,
+    tookMs,
+    hash,
+    history,
+  } = outcome ?? {
     verdicts: { run: { valid: 'unknown', reason: `the run broke: ${messageWithPlace(broke)}` } as const },
     tookMs: { run: Math.round(performance.now() - began) },
     hash: null,
     history: [],
   };
+  const checks = [...(outcome?.checks ?? []), ...(about.omittedFaults ?? [])];
+  const verdicts = isInvalid ? ofCheckers : withMissingChecks(ofCheckers, checks, plan, options);
   const complain = (text: string): void => observer.onEvent({ kind: 'message', level: 'warning', text });
   const pictures = outcome === null ? [] : picturesBy(subject.workload, history, verdicts, complain);
   const { failures, accepted, verdict } = withAcceptances(verdicts, outcome?.failures ?? [], accept);
   const results: ResultsRecord = {
     version: 1,
     ...compose(verdicts),
+    checks,
     tookMs,
     hash,
     ...(accepted.failures.length === 0 ? {} : { accepted }),
@@ -169,10 +183,24 @@ export async function keepRun(
     directory,
     ...verdict,
     hash,
+    checks,
     ...(failures.length === 0 ? {} : { failures }),
     broke,
     ...(missing === null ? {} : { lost: { problem: missing, data } }),
   };
+}
+
+/** Only for the last run of a test. A schedule from a campaign is one run of many, and need not check everything. */
+function withMissingChecks(
+  verdicts: Readonly<Record<string, Verdict>>,
+  checks: readonly Check[],
+  plan: RunPlan,
+  { place, earlierChecks }: KeepOptions,
+): Readonly<Record<string, Verdict>> {
+  const isUndecided = Object.values(verdicts).some(({ valid }) => valid === 'unknown');
+  if (isUndecided || !isTimed(plan.course) || place?.number !== place?.total) return verdicts;
+  const missing = missingChecksVerdict([...checks, ...(earlierChecks?.() ?? [])]);
+  return missing === null ? verdicts : { ...verdicts, 'required-checks': missing };
 }
 
 /** Stores what a reactive nemesis did. The run's own plan would react again, and differently if the program has changed. */

@@ -14,6 +14,7 @@ import { isLeading } from '../core/roles.ts';
 import type { Operation } from '../history/operation.ts';
 import type { ProgressPhase } from '../store/plan.ts';
 import { generalized } from './cause.ts';
+import { OutageWatch, pendingMarginMs, type OutageRule } from '../../checkers/outage.ts';
 
 export type ProgressFailure =
   /** Clients kept sending operations, and none succeeded. */
@@ -35,10 +36,13 @@ interface NodeStatus {
   role?: string;
   term?: number;
   leader?: string | null;
+  /** A server has reported a role before, and now gives no status. */
+  isSilent?: boolean;
 }
 
 /** `n1 follows n3 in term 4`. */
-function describeStatus(node: NodeId, { role, term, leader }: NodeStatus, isServer: boolean): string {
+function describeStatus(node: NodeId, { role, term, leader, isSilent }: NodeStatus, isServer: boolean): string {
+  if (isSilent === true) return `${node} does not answer`;
   const inTerm = term === undefined ? '' : ` in term ${term}`;
   if (isLeading(role)) return `${node} leads${inTerm}`;
   if (leader !== undefined && leader !== null) return `${node} waits for ${leader}${inTerm}`;
@@ -51,8 +55,6 @@ function describeStatus(node: NodeId, { role, term, leader }: NodeStatus, isServ
 const successesNeeded = 5;
 /** Roles that are unchanged for this long are stable: several times the longest election timeout. */
 const steadyMs = 3000;
-/** Operations invoked this close to the end might still succeed, so they do not count. */
-const pendingMarginMs = 2600;
 
 /** The deadline of the liveness phase. */
 export const progressEndMs = ({ fromMs, settleMs }: ProgressPhase): number => fromMs + 2 * settleMs;
@@ -61,17 +63,17 @@ export const progressEndMs = ({ fromMs, settleMs }: ProgressPhase): number => fr
 function trackStatuses(quorum: readonly NodeId[], isServers: boolean) {
   /** For every running node, because the quorum may be waiting for a node outside it. */
   const statuses = new Map<NodeId, NodeStatus>();
-  /**
-   * Servers are polled, and only changes are reported, so a server that restarts with the same status reports nothing.
-   */
-  const lastReported = new Map<NodeId, NodeStatus>();
+  const withRoles = new Set<NodeId>();
   return {
     onNodeEvent({ kind, name, node, detail }: NodeEvent): void {
-      if (kind === 'start') statuses.set(node, (isServers ? lastReported.get(node) : undefined) ?? {});
+      if (kind === 'start') statuses.set(node, { isSilent: isServers && withRoles.has(node) });
       else if (kind === 'exit') statuses.delete(node);
       const status = kind === 'probe' ? statuses.get(node) : undefined;
       if (status === undefined) return;
-      lastReported.set(node, status);
+      if (name === 'role') {
+        withRoles.add(node);
+        status.isSilent = isServers && typeof detail !== 'string';
+      }
       if (name === 'role' && typeof detail === 'string') status.role = detail;
       else if (name === 'term' && typeof detail === 'number') status.term = detail;
       else if (name === 'leader' && (typeof detail === 'string' || detail === null)) status.leader = detail;
@@ -138,59 +140,45 @@ function refusals() {
 export const isAmong = (updates: readonly string[], { f, value }: Operation): boolean =>
   updates.includes(f) && (f !== 'txn' || (isList(value) && value.some((step) => isList(step) && step[0] !== 'r')));
 
-/** The operations that began late in the phase, and whether any of them succeeded. */
-function lateOperations() {
-  let asked = 0;
-  let last: number | null = null;
-  let hasSucceeded = false;
-  const nodes = new Set<NodeId | undefined>();
-  return {
-    ask({ index, node }: Operation): void {
-      asked++;
-      last = index;
-      nodes.add(node);
-    },
-    succeed: (): void => void (hasSucceeded = true),
-    /** `what` is an operation name, or `operation` for all kinds. */
-    describe(what: string): string {
-      if (asked === 1) return `the only ${what} did not succeed`;
-      return what === 'operation'
-        ? `none of ${asked} operations succeeded`
-        : `none of ${asked} ${what} operations succeeded`;
-    },
-    /** The last of them, by its index in the history. */
-    last: () => last,
-    /** Whether at least `atLeast` were invoked, every node in `all` was tried, and none succeeded. */
-    allFailed: (atLeast: number, all: readonly NodeId[]): boolean =>
-      asked >= atLeast && !hasSucceeded && all.every((node) => nodes.has(node)),
-  };
+/** The system has the first half of the phase to recover. An outage must not fill the second. */
+const ruleOf = ({ fromMs, settleMs }: ProgressPhase): OutageRule => ({
+  fromMs: fromMs + settleMs,
+  limitMs: settleMs,
+  failoverMs: 0,
+});
+
+/** `what` is an operation name, or `operation` for all kinds. */
+function describeAttempts({ attempts: { length } }: OutageWatch, what: string): string {
+  if (length === 1) return `the only ${what} did not succeed`;
+  return `none of ${length} ${what === 'operation' ? '' : `${what} `}operations succeeded`;
 }
 
 /** With fewer updates of a kind, conflicts with others may explain all failures. */
 const updatesNeeded = 5;
 
 /** Checks that updates of each kind succeed if any were tried. Successful reads would hide that they don't. */
-function updatesWatch(updates: readonly string[]) {
-  const kinds = new Map<string, { isDone: boolean; readonly late: ReturnType<typeof lateOperations> }>();
+function updatesWatch(updates: readonly string[], phase: ProgressPhase) {
+  const kinds = new Map<string, { isDone: boolean; readonly late: OutageWatch }>();
   const kindOf = (operation: Operation) => {
     if (!isAmong(updates, operation)) return undefined;
-    const kind = kinds.get(operation.f) ?? { isDone: false, late: lateOperations() };
+    const kind = kinds.get(operation.f) ?? { isDone: false, late: new OutageWatch(ruleOf(phase)) };
     kinds.set(operation.f, kind);
     return kind;
   };
   return {
     ask(operation: Operation, isLate: boolean): void {
       const kind = kindOf(operation);
-      if (isLate) kind?.late.ask(operation);
+      if (isLate) kind?.late.onAttempt(operation);
     },
-    succeed(invocation: Operation, isLate: boolean): void {
+    succeed(invocation: Operation, atMs: number): void {
       const kind = kindOf(invocation);
       if (kind !== undefined) kind.isDone = true;
-      if (isLate) kind?.late.succeed();
+      kind?.late.onSuccess(atMs);
     },
     areServed: (): boolean => [...kinds.values()].every(({ isDone }) => isDone),
     /** An update kind of which every late operation failed. */
-    stalledKind: (able: readonly NodeId[]) => [...kinds].find(([, { late }]) => late.allFailed(updatesNeeded, able)),
+    stalledKind: (able: readonly NodeId[]) =>
+      [...kinds].find(([, { late }]) => late.evidence(progressEndMs(phase), able).length >= updatesNeeded),
   };
 }
 
@@ -198,24 +186,27 @@ function updatesWatch(updates: readonly string[]) {
 const nodeCallsNeeded = 2;
 
 /** Checks that each of these nodes serves. The successes of the others would hide one that is stuck. */
-function nodesWatch(nodes: readonly NodeId[]) {
-  const all = new Map(nodes.map((node) => [node, { isDone: false, late: lateOperations(), refused: refusals() }]));
+function nodesWatch(nodes: readonly NodeId[], phase: ProgressPhase) {
+  const all = new Map(
+    nodes.map((node) => [node, { isDone: false, late: new OutageWatch(ruleOf(phase)), refused: refusals() }]),
+  );
   const of = (invocation: Operation | undefined) => all.get(invocation?.node ?? '');
   return {
-    askLate: (invocation: Operation): void => of(invocation)?.late.ask(invocation),
+    askLate: (invocation: Operation): void => of(invocation)?.late.onAttempt(invocation),
     refuseLate: (invocation: Operation | undefined, error: string): void => of(invocation)?.refused.add(error),
-    succeed(invocation: Operation | undefined, isLate: boolean): void {
+    succeed(invocation: Operation | undefined, atMs: number): void {
       const node = of(invocation);
       if (node !== undefined) node.isDone = true;
-      if (isLate) node?.late.succeed();
+      node?.late.onSuccess(atMs);
     },
     areServed: (): boolean => [...all.values()].every(({ isDone }) => isDone),
     /** `span` says when the operations were invoked. */
     failure(span: string): ProgressFailure | null {
-      const [node, stuck] = [...all].find(([, { late }]) => late.allFailed(nodeCallsNeeded, [])) ?? [];
+      const [node, stuck] =
+        [...all].find(([, { late }]) => late.evidence(progressEndMs(phase)).length >= nodeCallsNeeded) ?? [];
       if (node === undefined || stuck === undefined) return null;
-      const reason = `at ${node}, ${stuck.late.describe('operation')} ${span}${stuck.refused.describe()}`;
-      const operation = omitUndefined({ operation: stuck.late.last() ?? undefined });
+      const reason = `at ${node}, ${describeAttempts(stuck.late, 'operation')} ${span}${stuck.refused.describe()}`;
+      const operation = omitUndefined({ operation: stuck.late.attempts.at(-1)?.index });
       return { kind: 'no-progress', reason, steps: stuck.refused.each(), others: [], ...operation };
     },
   };
@@ -236,9 +227,9 @@ export function progressWatch(phase: ProgressPhase, options: ProgressOptions = {
   const settledMs = fromMs + settleMs;
   const endOfPhaseMs = progressEndMs(phase);
   let successes = 0;
-  const late = lateOperations();
-  const watched = updatesWatch(updates);
-  const nodes = nodesWatch(isEveryNode ? quorum : []);
+  const late = new OutageWatch(ruleOf(phase));
+  const watched = updatesWatch(updates, phase);
+  const nodes = nodesWatch(isEveryNode ? quorum : [], phase);
   /** Once set, only the final steps of the run remain, and they may outlast the phase. */
   let wasEnough = false;
   const invoked = new Map<Operation['process'], Operation>();
@@ -258,11 +249,11 @@ export function progressWatch(phase: ProgressPhase, options: ProgressOptions = {
       const { type, process, time, error } = operation;
       if (process === 'nemesis') return;
       const atMs = time / 1e6;
-      const isLate = (ms: number): boolean => ms >= settledMs && ms <= endOfPhaseMs - pendingMarginMs;
+      const isLate = (ms: number): boolean => ms >= settledMs && ms <= endOfPhaseMs - pendingMarginMs(settleMs);
       if (type === 'invoke') {
         invoked.set(process, operation);
         if (atMs >= fromMs) watched.ask(operation, isLate(atMs));
-        if (isLate(atMs)) late.ask(operation);
+        if (isLate(atMs)) late.onAttempt(operation);
         if (isLate(atMs)) nodes.askLate(operation);
         return;
       }
@@ -274,14 +265,14 @@ export function progressWatch(phase: ProgressPhase, options: ProgressOptions = {
         nodes.refuseLate(invocation, error);
         return;
       }
-      if (invocation !== undefined && atMs <= endOfPhaseMs) lastOk = { invocation, completion: operation };
-      const isInTime = atMs >= settledMs && atMs <= endOfPhaseMs;
+      if (atMs > endOfPhaseMs) return;
+      if (invocation !== undefined) lastOk = { invocation, completion: operation };
       if (since >= fromMs) {
         successes++;
-        nodes.succeed(invocation, isInTime);
-        if (invocation !== undefined) watched.succeed(invocation, isInTime);
+        nodes.succeed(invocation, atMs);
+        if (invocation !== undefined) watched.succeed(invocation, atMs);
       }
-      if (isInTime) late.succeed();
+      late.onSuccess(atMs);
     },
     /** `atMs` since the test's start. */
     onNodeEvent(event: NodeEvent, atMs: number): void {
@@ -304,25 +295,27 @@ export function progressWatch(phase: ProgressPhase, options: ProgressOptions = {
       wasEnough ||= isServed && (!role || atMs - lastChangeMs() >= steadyMs);
       return wasEnough;
     },
+    /** Whether the clients have had the successes that the phase demands, however few. */
+    hasServed: (): boolean => wasEnough || (successes > 0 && watched.areServed()),
     /** Null if there was progress, now or at an earlier `isOver`, or if there were too few operations to decide. */
     failure(endMs: number): ProgressFailure | null {
       if (endMs < endOfPhaseMs || wasEnough) return null;
       const span = `from ${seconds(settleMs)} to ${seconds(2 * settleMs)} after ${quorum.join(', ')} ${quorum.length === 1 ? 'was' : 'were'} healed`;
       // With servers, a node that could have served requests may never have received one.
       const able = isServers ? quorum : [];
-      const noneSucceeded = late.allFailed(1, able);
+      const noneSucceeded = late.evidence(endOfPhaseMs, able).length > 0;
       const [update, stalled] = noneSucceeded ? ['operation', { late }] : (watched.stalledKind(able) ?? ['', null]);
       if (stalled !== null) {
         const never =
           isServers && lastOk === null
             ? '; none succeeded before, either: "test --faults none --logs" shows what the nodes print'
             : '';
-        const reason = `${stalled.late.describe(update)} ${span}: ${statuses.describe().join(', ')}${refused.describe()}${never}`;
+        const reason = `${describeAttempts(stalled.late, update)} ${span}: ${statuses.describe().join(', ')}${refused.describe()}${never}`;
         const ended = noneSucceeded ? [endOfProgress(lastOk), ...leaders.describe()] : [];
         const steps = [...ended, ...statuses.describe(), ...refused.each()];
         const others = lastOk === null || !noneSucceeded ? [] : [lastOk.invocation.index];
-        const last = stalled.late.last();
-        return { kind: 'no-progress', reason, steps, others, ...(last === null ? {} : { operation: last }) };
+        const operation = stalled.late.attempts.at(-1)?.index;
+        return { kind: 'no-progress', reason, steps, others, ...omitUndefined({ operation }) };
       }
       return nodes.failure(span) ?? unstableRoles(roleChanges, phase, span, statuses.describe());
     },

@@ -5,6 +5,8 @@ import { faultStep, lostNodes } from '../history/nemesis-record.ts';
 import type { Operation } from '../history/operation.ts';
 import { isAmong } from './liveness.ts';
 import type { Run } from './run.ts';
+import { overrunMs } from '../../nemesis/reactive/waits.ts';
+import type { Definition } from '../../systems/definition.ts';
 
 /**
  * Returns whether the run may go on to its final reads: there was no fault, or since healing the clients of every node
@@ -13,7 +15,7 @@ import type { Run } from './run.ts';
  * Successes show recovery only where results must be current. A lagging replica, or a queue that has yet to redeliver a
  * message, also responds; such systems get the whole time after a fault.
  */
-export function recoveryWatch({ plan, subject, demands, notes }: Run): () => boolean {
+function recoveryWatch({ plan, subject, demands, notes }: Run): () => boolean {
   const { history } = notes.log;
   const { updates = [] } = subject.workload;
   const isVisible = demands.checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
@@ -49,23 +51,32 @@ export function recoveryWatch({ plan, subject, demands, notes }: Run): () => boo
 }
 
 /**
- * Returns whether the time to recover from reactive faults is over. It counts from the actual healing, since on a slow
- * system these faults outlast their period. A system that declares no such time gets one too: faults without pauses
- * leave timeouts that have backed off.
+ * Returns whether the time to recover is over. It counts from the actual healing, since on a slow system faults outlast
+ * their period. While updates fail, it lasts until that outage can be judged.
  */
 export function recoveryPeriod(run: Run): () => boolean {
-  const { recoversWithinS = 0, settlesWithinS = defaultRecoveryS } = run.subject.system;
+  const { system } = run.subject;
   const { log, replication } = run.notes;
+  const { view } = replication;
   const hasRecovered = recoveryWatch(run);
   let healing: Operation | undefined;
   let seen = 0;
   return () => {
-    healing ??= log.history.slice(seen).find(({ process, f }) => process === 'nemesis' && f === 'heal');
+    healing ??= log.history
+      .slice(seen)
+      .find(({ process, f, type }) => process === 'nemesis' && f === 'heal' && type !== 'invoke');
     seen = log.history.length;
     if (healing === undefined) return false;
+    const nowMs = run.time.nowMs();
     const healedMs = healing.time / 1e6;
-    const elapsedS = (run.time.nowMs() - healedMs) / 1000;
-    if (recoversWithinS > 0) return elapsedS >= recoversWithinS || hasRecovered();
-    return elapsedS >= settlesWithinS || replication.view.isServing(healedMs) || replication.view.isIdle(healedMs);
+    const waitMs = healedWithinMs(system) + replication.backoffMs(healedMs) + overrunMs;
+    if (nowMs >= healedMs + waitMs || hasRecovered()) return true;
+    return (
+      nowMs >= healedMs + 1000 * (system.recoversWithinS ?? 0) && (view.isServing(healedMs) || view.isIdle(healedMs))
+    );
   };
 }
+
+/** How long after the final healing clients may have to wait. */
+export const healedWithinMs = ({ recoversWithinS = 0, settlesWithinS = defaultRecoveryS }: Definition): number =>
+  1000 * (recoversWithinS > 0 ? recoversWithinS : settlesWithinS);

@@ -18,6 +18,9 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { type ListedCourse, type RunPlan, isTimed, reactiveOf } from '../store/plan.ts';
 import { administered } from '../workloads/protocol-client.ts';
 import { MortalClients } from './interpreter.ts';
+import type { CheckResult } from '../../checkers/checks.ts';
+import type { FaultControl } from '../cluster/faults.ts';
+import { messageOf } from '../core/errors.ts';
 
 export function runFaults(
   plan: RunPlan,
@@ -33,9 +36,15 @@ export function runFaults(
   const memory = memoryBudget(system.budget, nodes.length);
   /** The clients, which faults may kill. */
   const mortals = new MortalClients(concurrency);
-  const recorded = recordingTarget(nemesisTarget(administered(cluster), memory, mortals), startMs, {
-    waits: !isMeasured,
-  });
+  /** By kind of fault, the results that the history does not show. */
+  const effects = new Map<string, CheckResult>();
+  const recorded = recordingTarget(
+    nemesisTarget(notingActions(administered(cluster), effects), memory, mortals),
+    startMs,
+    {
+      waits: !isMeasured,
+    },
+  );
   const target: RecordingTarget = {
     ...recorded,
     strikes: strikesOf(recorded, {
@@ -62,6 +71,7 @@ export function runFaults(
     target,
     mortals,
     memory,
+    effects,
     nemesis: { ...nemesis, invoke },
     /** The faults injected so far, and the times of healing. */
     listed(): Pick<ListedCourse, 'faults' | 'healMs'> {
@@ -69,6 +79,26 @@ export function runFaults(
         return { kind: 'byzantine', node, traitor, atMs: 0, untilMs: null };
       });
       return { faults: [...traitors, ...target.records()], healMs };
+    },
+  };
+}
+
+/** An administrator's action may end long after its fault, which does not wait for it. */
+function notingActions(control: FaultControl, effects: Map<string, CheckResult>): FaultControl {
+  const { beginAction } = control;
+  if (beginAction === undefined) return control;
+  return {
+    ...control,
+    beginAction(node, name) {
+      const action = beginAction(node, name);
+      action.started.then(
+        () => effects.set(name, { status: 'passed' }),
+        (error: unknown) => {
+          if (!effects.has(name))
+            effects.set(name, { status: 'not-checked', reason: `it was refused: ${messageOf(error)}` });
+        },
+      );
+      return action;
     },
   };
 }

@@ -122,6 +122,7 @@ export async function runAll(
     const summary = await keepRun(plan, subject, { store }, observer, {
       about,
       place: { number, total },
+      earlierChecks: () => runs.flatMap(({ checks = [] }) => checks),
       logs,
       accept,
       signal,

@@ -16,7 +16,7 @@ import { testsWorkload } from '../core/tests-workload.ts';
 import { machinesOf, withReactiveFaults, type RunPlan } from '../store/plan.ts';
 import { recoveryMs } from './course.ts';
 import { judgedBy, systemUnder, type Subject } from './extensions.ts';
-import { faultsFor } from './fault-selection.ts';
+import { faultsFor, omittedFaults } from './fault-selection.ts';
 import type { ResolvedOptions } from './resolve-test.ts';
 import type { Selection } from './select-cluster.ts';
 import { commandOf, defaults } from './test-options.ts';
@@ -113,7 +113,8 @@ export function planTest(
     : common.settings;
   const system = systemUnder(asked.system, settings);
   const capabilities = capabilitiesWithin(machines, system.budget, common.nodes.length);
-  const faults = faultsFor(asked, system, { kind, machines: machinesOf(common), capabilities });
+  const target = { kind, machines: machinesOf(common), capabilities };
+  const faults = faultsFor(asked, system, target);
   const options = { ...asked, system, faults };
   const isReactive = mayReact && faults.some(({ isInborn }) => isInborn !== true);
   const timed = {
@@ -131,6 +132,7 @@ export function planTest(
   const plan = isReactive ? withReactiveFaults(timed, { untilMs: untilHealedMs(common.course.timeLimitS) }) : timed;
   const about: AboutPlan = {
     clusterReason: reason,
+    omittedFaults: asked.faultSource === 'all' ? omittedFaults(system, target) : [],
     command: commandOf({ ...options, cluster: kind, seed }),
     faultIntervalS: isReactive ? 0 : intervalS,
     ...(kind === 'sim' ? { world: { kind: world, traits: traitsOf(plan.simulator) } } : {}),

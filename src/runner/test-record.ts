@@ -15,15 +15,19 @@ import type { Subject } from './extensions.ts';
 import { extensionOptions } from './modules.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import { testsWorkload } from '../core/tests-workload.ts';
+import type { Check } from '../../checkers/checks.ts';
 
 /** Facts about a run that its plan does not hold. Whatever the caller leaves out is derived from the plan. */
-export type AboutPlan = Partial<Pick<TestRecord, 'clusterReason' | 'command' | 'faultIntervalS' | 'world'>>;
+export type AboutPlan = Partial<Pick<TestRecord, 'clusterReason' | 'command' | 'faultIntervalS' | 'world'>> & {
+  /** The faults that the definition has and the run does not. They are stored with the results. */
+  readonly omittedFaults?: readonly Check[];
+};
 
 export function recordOf(
   plan: RunPlan,
   subject: Subject,
   run: { readonly runId: string; readonly startedAt: Date; readonly directory: string },
-  about: AboutPlan,
+  { omittedFaults: _omittedFaults, ...about }: AboutPlan,
 ): TestRecord {
   const { course, cluster = 'sim', modules, failFast, consistency } = plan;
   const { rate, mix = {}, schedule } = course.kind === 'drawn' ? course : { rate: 0, schedule: [] };

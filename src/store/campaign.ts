@@ -40,6 +40,8 @@ export interface CampaignAsked {
   readonly concurrency?: number | string;
   /** Names, and paths of modules that export `fault`. Null: the faults that the system claims to tolerate. */
   readonly faults: readonly string[] | null;
+  /** `faults` is what `all` stood for, and the user has named none of them. */
+  readonly hasAllFaults?: true;
   readonly beyondBudget: boolean;
   /** Absent: runs have the faults, workload and settings that the mutant says it needs. */
   readonly hints?: false;

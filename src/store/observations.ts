@@ -1,6 +1,8 @@
-/** What the runs of a campaign have noticed besides failures: the situations that they covered, and warnings. */
+/** What the runs of a campaign have noticed besides failures: their checks, the situations that they covered, and warnings. */
 
 import { situations, type Coverage, type Situation } from './coverage.ts';
+import type { SkippedCheck } from '../../checkers/checks.ts';
+import { sumOfChecks, type CheckTotal, type RunChecks } from './check-totals.ts';
 
 /** The ids of the sites that a run has seen, and of those at which it has made a trial. */
 export type SiteCoverage = Readonly<Record<'calls' | 'functions' | 'tried', readonly number[]>>;
@@ -10,6 +12,8 @@ export const siteIdsIn = (found: unknown): readonly number[] =>
   Array.isArray(found) ? found.filter((id): id is number => Number.isInteger(id)) : [];
 
 export interface RunObservations {
+  /** Absent in results of earlier versions, and if the run broke. */
+  readonly checks?: RunChecks;
   /** Present if the run had trials at sites. */
   readonly sites?: SiteCoverage;
   /** Present if the run had reactive faults. */
@@ -26,6 +30,8 @@ export interface CampaignWarning {
 }
 
 export interface CampaignObservations {
+  /** Sorted by kind and name. Absent if no run has listed its checks. */
+  readonly checks?: readonly CheckTotal[];
   /** The numbers of different sites; absent if no run had trials at sites. */
   readonly sites?: Readonly<Record<'calls' | 'functions', { readonly seen: number; readonly tried: number }>>;
   /** The sums over the runs that had reactive faults; absent if none had. */
@@ -34,7 +40,8 @@ export interface CampaignObservations {
 }
 
 /** The sum does not depend on the order of the runs. */
-export function sumOfObservations() {
+export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) {
+  const checks = sumOfChecks(expectedChecks);
   const names = Object.keys(situations) as Situation[];
   const times = new Map<Situation, number>();
   const byChecker = new Map<string, CampaignWarning>();
@@ -45,6 +52,7 @@ export function sumOfObservations() {
   });
   return {
     add(run: RunObservations & { readonly seed: number }): void {
+      checks.add(run.seed, run.checks);
       for (const part of ['calls', 'functions', 'tried'] as const)
         for (const id of siteIdsIn(run.sites?.[part])) sites[part].add(id);
       for (const name of names) {
@@ -61,6 +69,7 @@ export function sumOfObservations() {
       const sums = names.filter((name) => times.has(name)).map((name) => [name, times.get(name)]);
       const warnings = [...byChecker.keys()].sort().flatMap((checker) => byChecker.get(checker) ?? []);
       return {
+        ...checks.all(),
         ...(sums.length === 0 ? {} : { situations: Object.fromEntries(sums) as Coverage }),
         ...(sites.calls.size + sites.functions.size === 0
           ? {}

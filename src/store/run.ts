@@ -13,6 +13,7 @@ import type { AcceptedFailures } from './acceptance.ts';
 import type { FirstPlan, LaterPlan } from './first-plan.ts';
 import type { DrawnCourse, RunPlan } from './plan.ts';
 import type { Coverage } from './coverage.ts';
+import type { Check } from '../../checkers/checks.ts';
 
 /** The names of the files in a run directory. */
 export const runFiles = {
@@ -118,6 +119,8 @@ export function planOfTest({ plan, laterPlan, planVersion }: TestRecord): RunPla
 /** `results.json`: the verdicts and, for deterministic runs, the hash of all events. */
 export interface ResultsRecord extends Composed {
   readonly version: 1;
+  /** Each claim, assertion, checker and kind of fault, with its result. Absent in runs of earlier versions. */
+  readonly checks?: readonly Check[];
   /** How long the parts of the run took, ms of real time. */
   readonly tookMs: Readonly<Record<string, number>>;
   readonly hash: string | null;

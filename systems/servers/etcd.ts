@@ -96,8 +96,8 @@ export const system = defineSystem({
   workloads: ['register'],
   // The term in a member's status is that of the last entry that it has applied, which a new leader may share with the old.
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms'],
-  // Without `defragment`, during which a member serves nothing.
-  survives: ['partition', 'packet', 'kill', 'pause', 'power', 'clock', 'membership', 'transfer', 'compact-history'],
+  // A member serves nothing during it.
+  excludedFaults: ['defragment'],
   settingNames: ['reads', 'etcd'],
   sizes: [3],
   install: 'apt-get install etcd-server',
@@ -168,6 +168,10 @@ export const system = defineSystem({
   }),
   async status(node) {
     const { header, leader, raftTerm } = await statusOf(node);
-    return { role: leader === header.member_id ? 'leader' : 'follower', term: Number(raftTerm) };
+    return {
+      role: leader === header.member_id ? 'leader' : 'follower',
+      term: Number(raftTerm),
+      applied: Number(header.revision),
+    };
   },
 });

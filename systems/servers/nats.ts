@@ -28,7 +28,7 @@ const attemptsMax = 5;
 const timeoutMs = 1_500;
 
 interface StreamDetail {
-  readonly cluster?: { readonly leader?: string; readonly raft_group?: string };
+  readonly cluster?: { readonly leader?: string; readonly raft_group?: string; readonly replicas?: readonly object[] };
   readonly state: Readonly<Record<'messages' | 'bytes' | 'last_seq', number>>;
 }
 
@@ -39,10 +39,15 @@ async function streamAt({ host }: ServerNode): Promise<StreamDetail | undefined>
   return report.account_details?.[0]?.stream_detail?.[0];
 }
 
-/** Old servers name no Raft group, and don't report its term. */
 async function status(node: ServerNode): Promise<Readonly<Record<string, Json>>> {
-  const { leader, raft_group: group } = (await streamAt(node))?.cluster ?? {};
-  const role = leader === node.name ? 'leader' : 'follower';
+  const { cluster, state } = (await streamAt(node)) ?? {};
+  return { ...(await roleAt(node, cluster)), ...(state && { applied: state.last_seq }) };
+}
+
+/** Old servers name no Raft group, and don't report its term. */
+async function roleAt(node: ServerNode, { leader, raft_group: group, replicas = [] }: StreamDetail['cluster'] = {}) {
+  // A server whose Raft node has not started names itself as the leader, and lists no other replica.
+  const role = leader === node.name && replicas.length > 0 ? 'leader' : 'follower';
   if (role !== 'leader' || group === undefined) return { role };
   const response = await fetch(`http://${node.host}:8222/raftz?acc=$G`);
   if (!response.ok) return { role };

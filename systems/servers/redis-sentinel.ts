@@ -21,8 +21,8 @@ export const system = defineSystem({
   paper: 'High availability with Redis Sentinel, redis.io/docs (2024)',
   workloads: ['append'],
   claims: ['replicas-agree'],
-  // Without `failover`, which a Sentinel performs without the agreement of the others.
-  survives: ['partition', 'packet', 'kill', 'pause', 'power', 'clock', 'rewrite-log'],
+  // A Sentinel performs it without the agreement of the others.
+  excludedFaults: ['failover'],
   settingNames: ['minReplicas'],
   sizes: [3],
   install: 'apt-get install redis-server redis-sentinel',

@@ -24,14 +24,18 @@ function loggerFlags(): readonly string[] {
 }
 
 /** `role` is `leader`, `follower`, or why it does not serve. Only the leader's last transaction has the current epoch. */
-async function status({ host }: ServerNode): Promise<{ role: string; term?: number }> {
+async function status({ host }: ServerNode): Promise<{ role: string; term?: number; applied?: number }> {
   const socket = connect(port, host);
   socket.end('srvr');
   const report = await text(socket);
   // During an election the whole report is one sentence.
   const role = /^Mode: (.*)$/m.exec(report)?.[1] ?? (report.includes('not currently serving') ? 'looking' : report);
-  const zxid = /^Zxid: (0x\w+)$/m.exec(report)?.[1];
-  return role === 'leader' && zxid !== undefined ? { role, term: Number(BigInt(zxid) >> 32n) } : { role };
+  const zxid = BigInt(/^Zxid: (0x\w+)$/m.exec(report)?.[1] ?? 0);
+  // A new leader answers just before it sets its epoch, but proposes nothing until then.
+  const hasEpoch = role === 'leader' && !/^Proposal sizes.*: -1\//m.test(report);
+  // An epoch begins with the counter 0, which is no transaction, so followers need not reach it.
+  const isTransaction = BigInt.asUintN(32, zxid) > 0n;
+  return { role, ...(hasEpoch && { term: Number(zxid >> 32n) }), ...(isTransaction && { applied: Number(zxid) }) };
 }
 
 async function open({ host }: ServerNode): Promise<Client> {

@@ -55,9 +55,9 @@ describe('if no client is served', () => {
     return watch.failure(25_000);
   }
 
-  it('the reason has the errors of clients, and the status of servers from before their restart', () => {
+  it('the reason has the errors of clients, and no status of servers from before their restart', () => {
     expect(refused(['n1', 'n2'], true)?.reason).toMatch(
-      /^none of 16 operations succeeded .*: n1 is follower, n2 is follower; clients got the error "seat 11000 is taken" \(16 times\); none succeeded before, either: .*--logs/,
+      /^none of 16 operations succeeded .*: n1 does not answer, n2 does not answer; clients got the error "seat 11000 is taken" \(16 times\); none succeeded before, either: .*--logs/,
     );
   });
 

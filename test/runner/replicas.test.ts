@@ -69,8 +69,8 @@ describe('a server', () => {
     expect(await verdictOf('byReads', 'wrong', '[]')).toBeUndefined();
   });
 
-  it('gets a warning if its claim could not be checked', async () => {
-    expect((await verdictOf('opaque', 'wrong'))?.warning).toContain('add "replicaDigest"');
+  it('does not pass a claim that could not be checked', async () => {
+    expect(await verdictOf('opaque', 'wrong')).toBeUndefined();
   });
 });
 
@@ -97,7 +97,11 @@ describe('a protocol', async () => {
 
   it('is not checked while a fault lasts, as one may in a shrunk schedule', async () => {
     const faults = [{ kind: 'pause', node: 'n3', atMs: 0, untilMs: null }] as const;
-    const { verdicts } = await simulate(withCourse(plan, { faults, healMs: [] }), subject);
+    const { verdicts, checks } = await simulate(withCourse(plan, { faults, healMs: [] }), subject);
     expect(verdicts).not.toHaveProperty('replicas-agree');
+    expect(checks.find(({ name }) => name === 'replicas-agree')).toMatchObject({
+      status: 'not-checked',
+      reason: 'a fault lasted until the end of the run',
+    });
   });
 });

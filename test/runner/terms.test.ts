@@ -28,12 +28,15 @@ it.each([
 });
 
 it('a definition without claims gets a warning, which an empty list hides', () => {
-  const { valid, warning } = verdictsOf('n1 term 3, n1 term 2', {})['monotonic-terms'] ?? {};
+  const { valid, warning } = verdictsOf('n1 term 3, n1 term 2', {})['monotonic-terms'];
   expect(valid).toBe(true);
   expect(warning).toContain('the term of n1 fell from 3 to 2');
-  expect(verdictsOf('n1 term 3, n1 term 2', { claims: [] })).toEqual({});
+  expect(verdictsOf('n1 term 3, n1 term 2', { claims: [] })['monotonic-terms'].isChecked).toBe(false);
 });
 
-it('a claim about something that no node reports gets a warning', () => {
-  expect(verdictsOf('n1 term 3')['monotonic-commits']?.warning).toContain('no node reported');
+it('a claim about something that no node reports is not checked', () => {
+  expect(verdictsOf('n1 term 3')['monotonic-commits']).toMatchObject({
+    isChecked: false,
+    reason: 'no node reported a number as "commit" in its status',
+  });
 });

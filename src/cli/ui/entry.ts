@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import type { Verdict } from '../../../checkers/verdict.ts';
-import { answerOf, describeSeeds, describeUndecided } from '../../../reports/campaign/summary.ts';
+import { answerOf, describeSeeds, describeUnchecked, describeUndecided } from '../../../reports/campaign/summary.ts';
 import { entryStates, type Cause, type Entry, type EntryState } from '../../../reports/ui/entry.ts';
 import { attempt, messageOf } from '../../core/errors.ts';
 import { fieldsOf, isObject, type Fields, type Json } from '../../core/json.ts';
@@ -11,6 +11,7 @@ import { classOf, failureOf, nameNow } from '../../runner/failures.ts';
 import { campaignFile, seedCount, type CampaignAsked, type Suspect, type Undecided } from '../../store/campaign.ts';
 import { readIfThere, runFile } from '../../store/layout.ts';
 import type { Place } from './places.ts';
+import type { CheckTotal } from '../../store/check-totals.ts';
 
 /** Never rejects: an unreadable folder gets the state `unreadable`. */
 export async function entryOf(place: Place): Promise<Entry> {
@@ -133,8 +134,10 @@ async function aboutCampaign({ directory }: Place): Promise<Fields> {
   const classes = (failures as readonly Fields[]).map(({ failure, count, reason }) => ({ failure, count, reason }));
   const left = seedCount(asked) - runs;
   const pendingSuspects = (record['pendingSuspects'] ?? []) as unknown as readonly Suspect[];
-  const state = failed === 0 && timing === null ? 'unfinished' : answerOf({ runs, failed, unknown, pendingSuspects });
-  const [undecided] = describeUndecided({
+  const checks = (record['checks'] ?? []) as unknown as readonly CheckTotal[];
+  const state =
+    failed === 0 && timing === null ? 'unfinished' : answerOf({ runs, failed, unknown, pendingSuspects, checks });
+  const [undecided = state === 'unknown' ? describeUnchecked({ checks })[0] : undefined] = describeUndecided({
     undecided: (record['undecided'] ?? []) as unknown as readonly Undecided[],
     pendingSuspects,
   });

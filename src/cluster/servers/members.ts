@@ -97,6 +97,7 @@ export class Members {
         value === null ? this.#present() : this.#change(control, value as readonly NodeId[], node),
       gather: (timeoutMs) => this.#gather(control, timeoutMs),
       hasLeft: (node) => this.#hasLeft(node),
+      areAllMembers: () => this.#nodesIn('member').length === this.#options.nodes.length,
     };
   }
 

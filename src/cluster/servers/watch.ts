@@ -3,12 +3,15 @@
 import type { Json, NodeId } from '../../../systems/protocol.ts';
 import type { Site } from '../machines/software.ts';
 import type { Driver } from './calls.ts';
+import { isLeading } from '../../core/roles.ts';
 
 const everyMs = 200;
 /** The timeout of a `status` call. */
 const statusMs = 1_000;
 /** The timeout of an `invariant` call, which may read all of a node's data. */
 const invariantMs = 5_000;
+
+type Status = Readonly<Record<string, Json>>;
 
 export type Watch = ReturnType<typeof watch>;
 
@@ -20,7 +23,7 @@ export function watch(
   statusEveryMs = everyMs,
 ) {
   const { clock } = site;
-  const probes = new Map<NodeId, Readonly<Record<string, Json>>>();
+  const probes = new Map<NodeId, Status>();
   /** The last result of each node's invariant; null if the last call got no response. */
   const invariants = new Map<NodeId, 'holds' | 'broken' | null>(nodes.map((node) => [node, null]));
 
@@ -29,15 +32,17 @@ export function watch(
     site.look(node).status === 'up' && driver.call({ what, node }, withinMs).catch(() => false);
   /** For the report, and for faults that aim at the leader. */
   const watchStatus = async (node: NodeId): Promise<void> => {
+    /** The process that gave the last status. */
+    let reporter = 0;
     while (!site.isOver()) {
+      const { starts } = site.look(node);
       const answer = await ask(node, 'status', statusMs);
-      const found = answer === false ? {} : withRole(answer as Readonly<Record<string, Json>>);
-      const before = probes.get(node) ?? {};
-      // The term comes first: observers pair a new role with the last term that they saw.
-      const fields = Object.entries({ ...blank(before), ...found });
-      for (const [name, value] of fields.sort(([a], [b]) => Number(b === 'term') - Number(a === 'term'))) {
-        if (JSON.stringify(before[name]) !== JSON.stringify(value)) site.emit(node, 'probe', name, value);
-      }
+      // A response may outlive its process, and says nothing about the next one.
+      const isCurrent = answer !== false && site.look(node).starts === starts;
+      const found = isCurrent ? withRole(answer as Status) : {};
+      for (const [name, value] of changesOf(probes.get(node) ?? {}, found, starts !== reporter))
+        site.emit(node, 'probe', name, value);
+      reporter = starts;
       probes.set(node, found);
       await clock.sleep(statusEveryMs);
     }
@@ -60,7 +65,7 @@ export function watch(
   if (hasInvariant) for (const node of nodes) void watchInvariant(node);
   return {
     /** The node's last reported status. */
-    probes: (node: NodeId): Readonly<Record<string, Json>> => probes.get(node) ?? {},
+    probes: (node: NodeId): Status => probes.get(node) ?? {},
     /** Waits a few seconds for nodes whose invariant is currently unknown. */
     async settle(): Promise<void> {
       const deadline = clock.now() + 2 * invariantMs;
@@ -70,11 +75,22 @@ export function watch(
   };
 }
 
+/** The fields to emit. Observers forget a node's status when it exits, and pair a role with the last term that they saw. */
+function changesOf(before: Status, now: Status, isNewProcess: boolean): readonly (readonly [string, Json])[] {
+  const leadsNewTerm = isLeading(now['role']) && now['term'] !== undefined && now['term'] !== before['term'];
+  return Object.entries({ ...blank(before), ...now })
+    .filter(
+      ([name, value]) =>
+        isNewProcess || (name === 'role' && leadsNewTerm) || JSON.stringify(before[name]) !== JSON.stringify(value),
+    )
+    .sort(([a], [b]) => Number(b === 'term') - Number(a === 'term'));
+}
+
 /** Reports show a node that leads any shard as a leader. */
-function withRole(status: Readonly<Record<string, Json>>): Readonly<Record<string, Json>> {
+function withRole(status: Status): Status {
   const { leads } = status;
   return Array.isArray(leads) ? { role: leads.length > 0 ? 'leader' : 'follower', ...status } : status;
 }
 
-const blank = (probes: Readonly<Record<string, Json>>): Readonly<Record<string, null>> =>
+const blank = (probes: Status): Readonly<Record<string, null>> =>
   Object.fromEntries(Object.keys(probes).map((name) => [name, null]));

@@ -1,17 +1,17 @@
-/** Checks that updates succeed while a minority of the nodes is down or cut off, and nothing else is wrong. */
+/** Checks that updates succeed while at most a minority of the nodes is down or cut off, and nothing else is wrong. */
 
-import type { Verdict } from '../../../checkers/verdict.ts';
+import { OutageWatch } from '../../../checkers/outage.ts';
+import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import type { FaultKind } from '../../../nemesis/fault.ts';
 import type { ClusterView } from '../../../nemesis/reactive/view.ts';
 import { minorityOf } from '../../../nemesis/topology.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { NodeId, SystemFace } from '../../../systems/protocol.ts';
 import { defaultRecoveryS } from '../../../systems/server.ts';
-import { fieldsOf, type Json } from '../../core/json.ts';
 import { count, duration } from '../../history/format.ts';
-import { baseName, faultStep } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import { failedClaim, isChecked, isClaimed } from '../claims.ts';
-import { removals } from '../../../nemesis/reactive/episodes.ts';
+import { excusingFaults } from './excusing-faults.ts';
 import { tcpBackoff } from './tcp-backoff.ts';
 
 type Recovering = SystemFace & { readonly recoversWithinS?: number };
@@ -27,21 +27,25 @@ export function toleratesMinority(system: SystemFace, nodes: number): boolean {
   return budget.amnesia === undefined && budget.power === undefined && budget.progress(nodes) >= minorityOf(nodes);
 }
 
-/** The faults whose effect the view shows. Progress is not required while any other is active. */
-const visibleFaults: readonly string[] = removals.any;
-/** These leave nothing behind. After others, such as a change of members, a majority of the nodes may be no quorum. */
-const transientFaults = [...visibleFaults, 'packet', 'clock', 'hold'];
-/** The shapes that hit the same nodes for as long as they last. */
-const steadyShapes: readonly Json[] = ['one', 'minority', 'halves', 'primaries', 'leader-minority', 'listed'];
-
-/** A time in which no fault began or ended. */
+/** A time in which no fault began or ended, and a majority had to serve. */
 interface Period {
-  readonly fromNs: number;
   readonly majority: readonly NodeId[];
-  /** For this long, TCP may still keep the majority apart. The time for recovery begins after that. */
-  readonly backoffMs: number;
-  /** The updates that were invoked at nodes of the majority. */
-  readonly attempts: Operation[];
+  /** Its beginning, or its latest success. */
+  sinceMs: number;
+  hasServed: boolean;
+  /** The outage as clients see it. */
+  readonly seen: OutageWatch;
+  /** The same from the end of TCP's backoff on, which may keep the majority apart. */
+  readonly counted: OutageWatch;
+}
+
+interface ProgressOptions {
+  readonly faults?: readonly FaultKind[];
+  readonly areAllMembers?: () => boolean;
+  /** TCP backs off only on such links, and not where messages are queued. */
+  readonly losesPackets?: (a: NodeId, b: NodeId) => boolean;
+  /** That phase judges an outage with all nodes up. */
+  readonly hasLivenessPhase?: boolean;
 }
 
 type Stall = Verdict & { readonly lateAttempts?: number };
@@ -49,76 +53,121 @@ type Stall = Verdict & { readonly lateAttempts?: number };
 /** How many updates failed after an ordinary failover would have ended. 0 for the verdicts of other checks. */
 export const lateAttemptsOf = (verdict: Stall | undefined): number => verdict?.lateAttempts ?? 0;
 
-export function majorityProgress(system: Definition, view: ClusterView) {
+export function majorityProgress(system: Definition, view: ClusterView, options: ProgressOptions = {}) {
+  const { faults = [], areAllMembers = () => false, losesPackets = (a, b) => !view.areConnected(a, b) } = options;
+  const isDemanded = isClaimed(system, 'majority-progress');
   // The transport of protocols reconnects by itself, and a mere warning is not worth the longer waits.
-  const backoff = system.systemKind === 'servers' && isClaimed(system, 'majority-progress') ? tcpBackoff(view) : null;
-  const obscuring = new Set<Json | undefined>();
-  let isLasting = false;
+  const backoff = system.systemKind === 'servers' && isDemanded ? tcpBackoff(view.nodes, losesPackets) : null;
+  const judgesWholeCluster = isDemanded && options.hasLivenessPhase !== true;
+  const excuses = excusingFaults(faults, areAllMembers);
+  const limitMs = recoveryTimeoutMs(system);
+  const results = periodResults(system, view);
   /** A listed fault is recorded before it takes effect, so the links are read later, and dated back to this time. */
   let lastFaultMs = 0;
-  /** Undefined until the first operation after a fault; null if there is nothing more to check until the next. */
+  /** Undefined until the first operation after a fault; null if there is nothing to check until the next. */
   let period: Period | null | undefined;
-  let served = 0;
-  let stall: Stall | null = null;
-  let warning: string | undefined;
 
-  const onFault = ({ f, type, time, value }: Operation): void => {
-    if (type === 'invoke') backoff?.update(lastFaultMs);
-    lastFaultMs = time / 1e6;
-    period = type === 'invoke' ? null : undefined;
-    const step = faultStep(f);
-    if (step === null || type === 'invoke') return;
-    const kind = baseName(step.kind);
-    const { id, shape = null, done } = fieldsOf(value);
-    const isVisible = visibleFaults.includes(kind) && steadyShapes.includes(shape) && !('perEventMs' in fieldsOf(done));
-    isLasting ||= !transientFaults.includes(kind);
-    if (step.verb === 'stop') obscuring.delete(id);
-    else if (!isVisible) obscuring.add(id);
-  };
-  const begin = (fromNs: number): Period | null => {
-    const majority = view.nodes.filter((node) => view.isAvailable(node));
-    const isConnected = majority.every((a) => majority.every((b) => view.areConnected(a, b)));
-    const isDue = majority.length > 0 && majority.length < view.nodes.length && isConnected;
-    if (!isDue || isLasting || obscuring.size > 0) return null;
+  const backoffMs = (nowMs: number): number => {
     backoff?.update(lastFaultMs);
-    return { fromNs, majority, backoffMs: backoff?.remainingMs(majority, fromNs / 1e6) ?? 0, attempts: [] };
+    return backoff?.remainingMs(connectedMajority(view), nowMs) ?? 0;
   };
-  const judge = ({ fromNs, majority, backoffMs, attempts }: Period, nowNs: number): void => {
-    const timeoutNs = recoveryTimeoutMs(system) * 1e6;
-    // Early failures are those of an ordinary failover.
-    const lateAttemptsFrom = (startNs: number): number =>
-      nowNs - startNs < timeoutNs ? 0 : attempts.filter(({ time }) => time - startNs >= timeoutNs / 2).length;
-    if (lateAttemptsFrom(fromNs) === 0) return;
-    if (!majority.every((node) => view.isUp(node) && attempts.some((attempt) => attempt.node === node))) return;
-    const reason = `none of ${count(attempts.length, 'update')} succeeded in ${duration(nowNs - fromNs)}, while ${majority.join(', ')} were up and connected`;
-    const lateAttempts = lateAttemptsFrom(fromNs + backoffMs * 1e6);
-    if (lateAttempts > 0) stall ??= { ...failedClaim(system, 'majority-progress', reason), lateAttempts };
-    else warning ??= `${reason}. TCP's backoff after an earlier partition may explain that: a longer test would tell.`;
+  const begin = (nowMs: number): Period | null => {
+    const majority = connectedMajority(view);
+    if (majority.length === 0 || excuses.isAnyActive() || excuses.lastingKind() !== undefined) return null;
+    if (majority.length === view.nodes.length && !judgesWholeCluster) return null;
+    const seen = new OutageWatch({ fromMs: nowMs, limitMs });
+    const counted = new OutageWatch({ fromMs: nowMs + backoffMs(nowMs), limitMs });
+    return { majority, sinceMs: nowMs, hasServed: false, seen, counted };
   };
 
   return {
     onOperation(operation: Operation): void {
       const { process, type, time, node = '' } = operation;
-      if (period && view.isServing(period.fromNs / 1e6)) {
-        served++;
-        period = null;
-      }
+      const nowMs = time / 1e6;
+      if (period && view.isServing(period.sinceMs)) results.onSuccess(period, nowMs);
       if (process === 'nemesis') {
-        if (period) judge(period, time);
-        onFault(operation);
+        if (period) results.onEnd(period, nowMs);
+        if (type === 'invoke') backoff?.update(lastFaultMs);
+        else excuses.onCompletion(operation);
+        lastFaultMs = nowMs;
+        period = type === 'invoke' ? null : undefined;
         return;
       }
-      if (period === undefined) period = begin(time);
-      if (type === 'invoke' && period?.majority.includes(node) === true && view.isUpdate(operation))
-        period.attempts.push(operation);
+      if (period === undefined) period = begin(nowMs);
+      if (period === null || type === 'ok' || !view.isUpdate(operation)) return;
+      for (const outage of [period.seen, period.counted]) {
+        if (type !== 'invoke') outage.onFailure(operation);
+        else if (period.majority.includes(node)) outage.onAttempt(operation);
+      }
+      results.judge(period, nowMs);
     },
     /** How much longer than the time for recovery the current faults have to last, for a verdict on an outage. */
-    backoffMs: (nowMs: number): number => begin(nowMs * 1e6)?.backoffMs ?? 0,
-    /** Null if the run had nothing to check. */
-    verdict(): Verdict | null {
-      if (stall !== null || (served === 0 && warning === undefined)) return stall;
-      const summary = `Updates succeeded without a minority of the nodes ${count(served, 'time')}.`;
-      return { valid: true, summary, ...(warning !== undefined && { warning }) };
+    backoffMs,
+    verdict: (): Verdict => results.verdict(excuses.lastingKind()),
+  };
+}
+
+/** Empty unless the other nodes are wholly out: a leader that can still send keeps its followers from electing another. */
+function connectedMajority(view: ClusterView): readonly NodeId[] {
+  const majority = view.nodes.filter((node) => view.isAvailable(node));
+  const fits = (node: NodeId): boolean =>
+    majority.includes(node)
+      ? majority.every((other) => view.areConnected(node, other))
+      : !view.isUp(node) || view.isIsolated(node, majority);
+  return view.nodes.every(fits) ? majority : [];
+}
+
+/** Sums up the periods of a run. */
+function periodResults(system: Definition, view: ClusterView) {
+  let served = 0;
+  let stall: { readonly period: Period; readonly sinceMs: number; readonly verdict: Stall } | null = null;
+  /** By majority: null if it has served, or else a long outage whose fault ended too early for a verdict. */
+  const undecided = new Map<string, string | null>();
+  const describe = ({ seen, majority }: Period, nowMs: number): string =>
+    `none of ${count(seen.attempts.length, 'update')} succeeded in ${duration(seen.lengthMs(nowMs) * 1e6)}, while ${majority.join(', ')} were up and connected`;
+  const record = (period: Period, nowMs: number): void => {
+    const { majority, counted, sinceMs } = period;
+    // The verdict is about the first outage, in its whole length.
+    if (stall !== null && (stall.period !== period || stall.sinceMs !== sinceMs)) return;
+    const lateAttempts = counted.evidence(nowMs, majority).length;
+    if (lateAttempts === 0 || !majority.every((node) => view.isUp(node))) return;
+    stall = {
+      period,
+      sinceMs,
+      verdict: { ...failedClaim(system, 'majority-progress', describe(period, nowMs)), lateAttempts },
+    };
+  };
+  return {
+    judge(period: Period, nowMs: number): void {
+      if (stall === null) record(period, nowMs);
+    },
+    onSuccess(period: Period, nowMs: number): void {
+      if (stall !== null) record(period, nowMs);
+      if (!period.hasServed && period.majority.length < view.nodes.length) served++;
+      if (!period.hasServed) undecided.set(period.majority.join(), null);
+      period.hasServed = true;
+      period.sinceMs = nowMs;
+      period.seen.onSuccess(nowMs);
+      period.counted.onSuccess(nowMs);
+    },
+    onEnd(period: Period, nowMs: number): void {
+      record(period, nowMs);
+      const { seen, majority } = period;
+      const isLong = seen.attempts.length > 0 && seen.lengthMs(nowMs) >= recoveryTimeoutMs(system) / 2;
+      if (seen.evidence(nowMs, majority).length > 0 || (isLong && !undecided.has(majority.join())))
+        undecided.set(majority.join(), describe(period, nowMs));
+    },
+    verdict(lastingKind: string | undefined): Verdict {
+      if (stall !== null) return stall.verdict;
+      const outage = [...undecided.values()].find((one) => one !== null);
+      if (outage !== undefined)
+        return notChecked(`${outage}, but the fault ended within the time for recovery and TCP's backoff`);
+      const extent = lastingKind === undefined ? '' : ` before the fault ${lastingKind}, which may change the quorum`;
+      if (served === 0) return notChecked(`no fault took only a minority of the nodes out for long enough${extent}`);
+      return {
+        valid: true,
+        summary: `Updates succeeded without a minority of the nodes ${count(served, 'time')}${extent}.`,
+      };
     },
   };
 }

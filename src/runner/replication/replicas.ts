@@ -1,7 +1,7 @@
 /** Checks the claim `replicas-agree` at the end of a run: waits until all nodes have caught up and have the same data. */
 
 import { divergences, replicaComparison, type Replica } from '../../../checkers/replicas.ts';
-import type { Verdict } from '../../../checkers/verdict.ts';
+import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { rowOf, type FaultRecord } from '../../../nemesis/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { defaultRecoveryS, neededBy } from '../../../systems/server.ts';
@@ -14,27 +14,32 @@ import { recoveryTimeoutMs } from './majority-progress.ts';
 import { lastStatuses, replicaSources, type ReplicaSource } from './replica-sources.ts';
 import { traitorsOf } from '../run-faults.ts';
 import type { Run } from '../run.ts';
+import { roleOf } from '../../../systems/roles.ts';
 
 const claim = 'replicas-agree';
 const pauseMs = { first: 50, max: 1_000 };
 /** As long as the final reads of servers that converge. */
 const claimedTimeoutS = 60;
 
-/** Call it after the last operation. Null if the check does not apply to this run. */
-export async function checkReplicas(run: Run): Promise<Verdict | null> {
+/** Call it after the last operation. */
+export async function checkReplicas(run: Run): Promise<Verdict> {
   const { system } = run.subject;
-  if (!isChecked(system, claim) || !isHealthy(run)) return null;
+  if (!isChecked(system, claim)) return notApplicable('it is not claimed');
   const sources = replicaSources(run);
-  const nodes = sources.length === 0 ? [] : await replicaNodes(run);
-  if (nodes.length < 2) return null;
+  if (sources.length === 0) return notApplicable("the workload's final reads compare the nodes instead");
+  if (run.cluster.nodes.length - neededBy(system).length < 2) return notApplicable('it needs at least two nodes');
+  const obstacle = whyUnhealthy(run);
+  if (obstacle !== null) return notChecked(obstacle);
+  const nodes = await replicaNodes(run);
+  if (nodes.length < 2) return notChecked('too few nodes are known to be healthy members');
   const timeoutMs = 1000 * timeoutS(run);
   // Trials poll seldom. Statuses from before the last updates would agree, although a node no longer follows.
   const statusMs = run.plan.simulator.os?.statusMs;
   if (statusMs !== undefined) await run.cluster.clock.sleep(statusMs);
   const atRest = await untilAgreedAtRest(run, nodes, timeoutMs);
-  const { problems, compared } =
+  const { problems, compared, omitted } =
     atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
-  if (run.ending.signal.aborted) return null;
+  if (run.ending.signal.aborted) return notChecked('the run ended early');
   const [first] = problems;
   if (first !== undefined)
     return failedClaim(
@@ -44,11 +49,34 @@ export async function checkReplicas(run: Run): Promise<Verdict | null> {
     );
   const agreeing = nodes.filter((node) => compared.has(node));
   if (agreeing.length > 0)
-    return { valid: true, summary: `${agreeing.join(', ')} caught up and agreed after healing.` };
-  if (!isClaimed(system, claim) || run.notes.watched.keys.size === 0) return null;
+    return {
+      valid: true,
+      summary: `${agreeing.join(', ')} caught up and agreed after healing.`,
+      ...aboutOmitted(run, omitted),
+    };
+  if (system.replicaDigest !== undefined)
+    return notChecked('"replicaDigest" returned a value for no two nodes of a role or shard');
   const remedy =
     system.systemKind === 'servers' ? 'add "replicaDigest" to the definition' : 'report the probe "applied"';
-  return { valid: true, summary: 'Not checked.', warning: `The replicas could not be compared: ${remedy}.` };
+  return notChecked(`the replicas could not be compared: ${remedy}`);
+}
+
+/** A node that shows no data while its peers do may be an arbiter, or a replica that has lost everything. */
+function aboutOmitted({ subject: { system } }: Run, nodes: readonly NodeId[]): Pick<Verdict, 'checks' | 'warning'> {
+  const hasDigest = system.replicaDigest !== undefined;
+  if (nodes.length === 0 || !(hasDigest || isClaimed(system, claim))) return {};
+  const reason = `the node ${hasDigest ? 'returned no digest' : 'showed no data of its own'}, unlike others of its role`;
+  const warning = `"replicaDigest" returned nothing for ${nodes.join(', ')}. That is for nodes that never store data, such as arbiters, which should have a role of their own. An empty replica must return a digest.`;
+  return {
+    checks: nodes.map((node) => ({
+      kind: 'claim',
+      name: `${claim} at ${node}`,
+      isRequired: false,
+      status: 'not-checked',
+      reason,
+    })),
+    ...(hasDigest && { warning }),
+  };
 }
 
 /**
@@ -76,17 +104,18 @@ export async function reportsAgreement(run: Run): Promise<boolean> {
   return problems.length === 0;
 }
 
-/** Whether the run has ended with all faults healed, and with no failure that would explain a lagging node. */
-function isHealthy({ plan, ending, notes, time, faults }: Run): boolean {
+/** Null if the run has ended with all faults healed, and with no failure that would explain a lagging node. */
+function whyUnhealthy({ plan, ending, notes, time, faults }: Run): string | null {
   const { course } = plan;
-  if (course.kind === 'steps' || ending.signal.aborted || notes.watched.crashes.length > 0) return false;
-  if ((notes.progress?.failure(time.nowMs()) ?? null) !== null) return false;
+  if (notes.watched.crashes.length > 0) return 'a node has crashed';
+  if (course.kind === 'steps' || ending.signal.aborted) return 'the run ended early';
+  if ((notes.progress?.failure(time.nowMs()) ?? null) !== null) return 'the system made no progress';
   const { faults: injected, healMs } = course.kind === 'listed' ? course : faults.listed();
   const isOver = (fault: FaultRecord): boolean =>
     rowOf(fault).ends !== undefined ||
     (fault.untilMs ?? Infinity) <= time.nowMs() ||
     healMs.some((atMs) => atMs >= fault.atMs);
-  return injected.every(isOver);
+  return injected.every(isOver) ? null : 'a fault lasted until the end of the run';
 }
 
 /** The nodes that have to agree: the honest members that can still start. None if too few are left to repair each other. */
@@ -129,20 +158,27 @@ async function untilAgreed(
   compare = replicaComparison(),
 ) {
   const { clock } = run.cluster;
+  const { system } = run.subject;
   const deadline = clock.now() + timeoutMs;
   const agreed = new Set<string>();
   /** The nodes that had another node to be compared with. */
   const compared = new Set<NodeId>();
+  const withData = new Set<NodeId>();
+  const isOmitted = (node: NodeId): boolean =>
+    !withData.has(node) && [...withData].some((other) => roleOf(system, other) === roleOf(system, node));
   for (let delayMs = pauseMs.first; ; delayMs = Math.min(2 * delayMs, pauseMs.max)) {
     const isLast = clock.now() >= deadline || run.ending.signal.aborted;
     const { replicas, errors } = await readRound(nodes, sources, agreed);
+    // A position in the log does not make up for a missing digest.
+    for (const { node, applied } of replicas)
+      if (applied === undefined || system.replicaDigest === undefined) withData.add(node);
     const disagreements = compare(replicas);
     for (const [group, members] of Map.groupBy(replicas, (replica) => replica.group)) {
       if (members.length > 1) for (const { node } of members) compared.add(node);
       if (errors.length === 0 && !disagreements.some((one) => one.group === group)) agreed.add(group);
     }
     const problems = [...disagreements.map(({ problem }) => problem), ...errors];
-    if (problems.length === 0 || isLast) return { problems, compared };
+    if (problems.length === 0 || isLast) return { problems, compared, omitted: nodes.filter(isOmitted) };
     await clock.sleep(delayMs);
   }
 }

@@ -3,22 +3,19 @@
  * with each loss, so the next attempt may take as long again as the losses have lasted.
  */
 
-import type { ClusterView } from '../../../nemesis/reactive/view.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 
 /** Linux's `TCP_RTO_MIN` and `TCP_RTO_MAX`. */
 const rtoMs = { min: 200, max: 120_000 } as const;
 
-export function tcpBackoff(view: Pick<ClusterView, 'nodes' | 'areConnected'>) {
+export function tcpBackoff(all: readonly NodeId[], losesPackets: (a: NodeId, b: NodeId) => boolean) {
   /** `untilMs` is infinite while the link is cut. */
-  const links = view.nodes.flatMap((a, i) =>
-    view.nodes.slice(0, i).map((b) => ({ a, b, sinceMs: 0, untilMs: -Infinity })),
-  );
+  const links = all.flatMap((a, i) => all.slice(0, i).map((b) => ({ a, b, sinceMs: 0, untilMs: -Infinity })));
   return {
     /** Reads which links are cut. `atMs` is when that last changed. */
     update(atMs: number): void {
       for (const link of links) {
-        if (!view.areConnected(link.a, link.b)) {
+        if (losesPackets(link.a, link.b)) {
           // If the next attempt falls into this partition too, the timeout keeps growing.
           if (atMs > link.untilMs) link.sinceMs = atMs;
           link.untilMs = Infinity;

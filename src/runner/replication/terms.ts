@@ -1,6 +1,6 @@
 /** Checks the terms, roles and commit indexes that nodes report. */
 
-import type { Verdict } from '../../../checkers/verdict.ts';
+import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import type { Claim, NodeId, SystemFace } from '../../../systems/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
 import { isLeading } from '../../core/roles.ts';
@@ -45,14 +45,12 @@ export function termsWatch(system: SystemFace, nodes: readonly NodeId[]) {
     leaders.set(term, node);
     lastLed.set(node, term);
   };
-  const verdictOf = (claim: Claim, summary: string, needs: string): readonly (readonly [Claim, Verdict])[] => {
-    if (!isChecked(system, claim) || (isSharded && !isClaimed(system, claim))) return [];
+  const verdictOf = (claim: Claim, summary: string, needs: string): Verdict => {
     const problem = problems.get(claim);
-    if (problem !== undefined) return [[claim, failedClaim(system, claim, problem)]];
-    if (!isClaimed(system, claim)) return [];
-    if (reported.has(claim)) return [[claim, { valid: true, summary }]];
-    const warning = `The definition claims ${claim}, but no node reported ${needs}.`;
-    return [[claim, { valid: true, summary: 'There was nothing to check.', warning }]];
+    const warns = isChecked(system, claim) && !isSharded && problem !== undefined;
+    if (!isClaimed(system, claim) && !warns) return notApplicable('it is not claimed');
+    if (problem !== undefined) return failedClaim(system, claim, problem);
+    return reported.has(claim) ? { valid: true, summary } : notChecked(`no node reported ${needs}`);
   };
 
   return {
@@ -71,15 +69,18 @@ export function termsWatch(system: SystemFace, nodes: readonly NodeId[]) {
         process[name] = detail;
       }
     },
-    verdicts: (): Readonly<Record<string, Verdict>> =>
-      Object.fromEntries([
-        ...verdictOf(
-          'one-leader-per-term',
-          `${count(leaders.size, 'term')} had a leader, and none had two.`,
-          'that it leads a numbered "term"',
-        ),
-        ...verdictOf('monotonic-terms', 'No term fell.', 'a number as "term"'),
-        ...verdictOf('monotonic-commits', 'No commit index fell.', 'a number as "commit" in its status'),
-      ]),
+    verdicts: () => ({
+      'one-leader-per-term': verdictOf(
+        'one-leader-per-term',
+        `${count(leaders.size, 'term')} had a leader, and none had two.`,
+        'that it leads a numbered "term"',
+      ),
+      'monotonic-terms': verdictOf('monotonic-terms', 'No term fell.', 'a number as "term"'),
+      'monotonic-commits': verdictOf(
+        'monotonic-commits',
+        'No commit index fell.',
+        'a number as "commit" in its status',
+      ),
+    }),
   };
 }

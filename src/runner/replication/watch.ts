@@ -1,10 +1,9 @@
 /** Observes the replication of a cluster during a run: for the reactive nemesis, for the claims, and for coverage. */
 
-import type { Verdict } from '../../../checkers/verdict.ts';
 import type { NemesisTarget } from '../../../nemesis/fault.ts';
 import { ClusterView } from '../../../nemesis/reactive/view.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
-import type { NodeEvent } from '../../cluster/cluster.ts';
+import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import type { Fields } from '../../core/json.ts';
 import { isLeading } from '../../core/roles.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -23,7 +22,12 @@ export interface Election {
   readonly node: NodeId;
 }
 
-export function replicationWatch(plan: RunPlan, { system, workload: { updates } }: Subject, target: NemesisTarget) {
+export function replicationWatch(
+  plan: RunPlan,
+  { system, workload: { updates }, faults }: Subject,
+  cluster: Cluster,
+  target: NemesisTarget,
+) {
   const { nodes } = plan;
   /** In a workload that only reads, reads have to show that the system serves. */
   let onlyReads = true;
@@ -42,11 +46,19 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
   // Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again.
   const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
   const checksProgress = isTimed(plan.course) || isListedTest || trialsOf(plan)?.sites?.failovers === true;
-  const progress = checksProgress && toleratesMinority(system, nodes.length) ? majorityProgress(system, view) : null;
+  const progress =
+    checksProgress && toleratesMinority(system, nodes.length)
+      ? majorityProgress(system, view, {
+          faults,
+          hasLivenessPhase: plan.progress !== null,
+          areAllMembers: () => cluster.faults.areAllMembers?.() === true,
+          losesPackets: (a, b) => target.isPartitioned?.([a, b]) === true || target.isPartitioned?.([b, a]) === true,
+        })
+      : null;
   const hasSiteTrials = trialsOf(plan)?.sites !== undefined;
   const probes = new Map<NodeId, Fields>();
   const elections: Election[] = [];
-  const needsView = coverage !== null || progress !== null || hasSiteTrials;
+  const needsView = coverage !== null || progress !== null || hasSiteTrials || isTimed(plan.course);
   /** The exits of the cluster's shutdown are no faults. */
   let isOver = false;
   return {
@@ -71,12 +83,11 @@ export function replicationWatch(plan: RunPlan, { system, workload: { updates } 
       progress?.onOperation(operation);
     },
     backoffMs: (nowMs: number): number => progress?.backoffMs(nowMs) ?? 0,
-    hasMajorityStalled: (): boolean => progress?.verdict()?.valid === false,
+    hasMajorityStalled: (): boolean => progress?.verdict().valid === false,
     stop: (): void => void (isOver = true),
-    verdicts(): Readonly<Record<string, Verdict>> {
-      const verdict = progress?.verdict() ?? null;
-      return { ...terms.verdicts(), ...(verdict === null ? {} : { 'majority-progress': verdict }) };
-    },
+    termVerdicts: terms.verdicts,
+    /** Null if outages under faults are not judged in this run. */
+    progressVerdict: () => progress?.verdict() ?? null,
     /** Null for a single node, and for the runs of a campaign that have timed faults, unless servers report their status. */
     coverage: (): Coverage | null => coverage?.coverage() ?? null,
   };

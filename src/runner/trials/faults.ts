@@ -72,6 +72,10 @@ export function trialFaults(run: Run, { faults }: Trials, { sleep }: TrialClient
     mayHold: (step: CallStep): boolean => machinesOf(step).every((machine) => of(machine).length > 0),
     mayHoldLong: (step: CallStep): boolean =>
       machinesOf(step).every((machine) => slowness[step.kind].some((kind) => of(machine).includes(kind))),
+    /** A long hold is how trials inject the faults that allow it. */
+    noteLongHold(step: CallStep): void {
+      for (const kind of slowness[step.kind]) run.faults.effects.set(kind, { status: 'passed' });
+    },
     inject(trouble: AnyTrouble): Promise<End> {
       injected++;
       return recorded(trouble, () => begin(trouble as Trouble, target));

@@ -170,6 +170,7 @@ export const moves: Readonly<Record<Exclude<Trials['moves'][number], 'together' 
       const { run, clients, faults, prng } = trial;
       const more = isolations(trial, nodeOf(trial, held.call));
       const end = more.length > 0 && prng.next() < 0.3 ? await faults.inject(prng.pick(more)) : null;
+      if (held.step !== null) faults.noteLongHold(held.step);
       // Mostly the client is still waiting at the end.
       const timeoutMs = Math.min(run.cluster.clients?.answersWithinMs ?? Infinity, prng.pick([5000, 5000, 45_000]));
       await clients.sleep(prng.pick([0.7, 0.7, 0.7, 1.2]) * timeoutMs);

@@ -53,6 +53,8 @@ export type CampaignProgress =
   | { readonly kind: 'suspect'; readonly seed: number; readonly failure: string; readonly reason: string }
   /** The first run without a verdict that has this advice. */
   | { readonly kind: 'undecided'; readonly seed: number; readonly reason: string; readonly advice: string }
+  /** The first run with a checker's warning, or without one of its checks. */
+  | { readonly kind: 'warning'; readonly seed: number; readonly text: string }
   | { readonly kind: 'shrinking'; readonly failure: string; readonly seed: number; readonly progress: ShrinkProgress }
   | { readonly kind: 'shrunk'; readonly failure: string; readonly smallest: Smallest }
   /** This many runs in a row broke, so the campaign stops. */

@@ -105,6 +105,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     workload,
     nodes,
     faults: chosen,
+    ...(faults?.[0] === 'all' && { hasAllFaults: true }),
     beyondBudget: options.beyondBudget ?? false,
     ...(options.hints === false ? { hints: false } : {}),
     // Milestones are states of protocols.

@@ -33,6 +33,7 @@ import { minimalRuns } from './minimal-runs.ts';
 import type { CampaignOptions, CampaignProgress, Shrunk } from './campaign-api.ts';
 import { drawFor } from './strategy.ts';
 import { tally } from './tally.ts';
+import { expectedFaults, firstWarnings } from './campaign-checks.ts';
 
 export type Campaign = Awaited<ReturnType<typeof runCampaign>>;
 
@@ -64,6 +65,7 @@ export async function runCampaign(
   let isEnough = false;
   let brokeInARow = 0;
   const advise = adviser(onProgress);
+  const warn = firstWarnings(asked, onProgress);
   const shrunk: Shrunk = { smallest: new Map(), problems: new Map() };
   let suspects: readonly Suspect[] = [];
   const record = () => withSuspects(withProposedSeeds(sum.record(asked, shrunk, code), proposals), suspects);
@@ -142,6 +144,7 @@ export async function runCampaign(
       onProgress({ kind: 'hopeless', runs: hopeless });
     }
     advise(result);
+    warn(result);
     isEnough ||= sum.runs() === 1 && needsOtherDefinition(result);
     for (const one of result.failures.filter(({ failure }) => !sum.isAccepted(failure))) {
       const times = sum.failed(one.failure).length;
@@ -196,6 +199,7 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     system.figures,
     acceptedFor(accept, system.name),
     declaredOperations(system),
+    await expectedFaults(asked),
   );
   const done = new Set<number>();
   const draw = await drawFor(asked);

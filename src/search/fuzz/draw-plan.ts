@@ -39,6 +39,8 @@ export interface Choices {
   readonly rate?: number;
   /** The least number of clients. */
   readonly clients?: number;
+  /** As many nodes as the system tolerates stay out while progress is checked. */
+  readonly hasBareQuorum?: boolean;
   readonly mix?: WorkloadMix;
   readonly network?: SimulatorKnobs['network'];
 }
@@ -58,7 +60,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
   const faultsMs = Math.max(takesMs, Math.round(factor * (choices.lengthMs ?? draw('length').pick(swarm.lengthsMs))));
   const faults = drawFaults(setup, choices, kinds, faultsMs).map((fault, id) => ({ ...fault, id }));
   const lost = [...new Set([...damagedBy(faults, kinds), ...Object.keys(traitorsIn(faults))])];
-  const { quorum, lasting } = drawProgress(setup, kinds, lost, draw('progress'));
+  const { quorum, lasting } = drawProgress(setup, kinds, lost, draw('progress'), choices);
   const needs = setup.machines.slice(nodes.length);
   const faultModules = Object.values(options.faults?.modules ?? {});
   return {
@@ -210,6 +212,7 @@ function drawProgress(
   kinds: readonly FaultKind[],
   lost: readonly NodeId[],
   draw: Random,
+  { hasBareQuorum = false }: Choices,
 ): { readonly quorum: readonly NodeId[] | null; readonly lasting: readonly Trouble[] } {
   // A node that has lost its state recovers it from the others, so none of them may stay down.
   const mayForget = system.budget?.amnesia !== undefined && kinds.some(({ name }) => baseName(name) === 'kill');
@@ -219,7 +222,7 @@ function drawProgress(
   // After membership changes, the faulty nodes might be the only members.
   const mayBreak = kinds.some(({ name }) => name === 'membership') ? 0 : most - lost.length;
   const healthy = draw.shuffle(nodes).filter((node) => !lost.includes(node));
-  const drawn = healthy.slice(0, draw.int(mayBreak + 1));
+  const drawn = healthy.slice(0, hasBareQuorum ? mayBreak : draw.int(mayBreak + 1));
   const broken = within(1 / 2, drawn, nodes, system.budget?.power?.(nodes.length), lost);
   const names = new Set(kinds.map(({ name }) => name));
   const lasting = new Map<NodeId, Trouble>();

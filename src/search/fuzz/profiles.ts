@@ -15,6 +15,7 @@ import { isReplicated } from '../../runner/reactive-faults.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
+import { isClaimed } from '../../runner/claims.ts';
 
 interface Profile {
   /** Its share of the seeds after the opening, relative to the other profiles that apply. */
@@ -247,7 +248,16 @@ function drawFailovers(setup: Setup, odds: number, isShuffled: boolean): RunPlan
       isSolitary !== true && takesMs === undefined && (isWanted(name) || prng.next() < odds),
   );
   const lengthMs = setup.system.systemKind === 'servers' ? 30_000 : 15_000;
-  const plan = drawPlan(setup, { kinds, lengthMs, intervalMs: 1500, rate: 20, clients: 2 * setup.nodes.length });
+  // So that the first run of a campaign checks this claim.
+  const hasBareQuorum = !isShuffled && isClaimed(setup.system, 'majority-progress');
+  const plan = drawPlan(setup, {
+    kinds,
+    hasBareQuorum,
+    lengthMs,
+    intervalMs: 1500,
+    rate: 20,
+    clients: 2 * setup.nodes.length,
+  });
   // Without a share of readers, each node gets one.
   const { reads: _reads, readers: _readers, ...mix } = plan.course.mix;
   return withReactiveFaults(

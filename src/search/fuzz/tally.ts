@@ -13,6 +13,7 @@ import { sumOfFigures } from '../../store/figures.ts';
 import type { SeedResult } from '../../store/seed-results.ts';
 import type { Shrunk } from './campaign-api.ts';
 import { sumOfObservations } from '../../store/observations.ts';
+import type { SkippedCheck } from '../../../checkers/checks.ts';
 
 /** The fields of a failed run that its class keeps, for shrinking and for the summary. */
 export type FailedRun = Pick<SeedResult, 'seed' | 'operations' | 'plan' | 'syncScope'>;
@@ -95,6 +96,7 @@ export function tally(
   figures: readonly Figure[] = [],
   accept: readonly Acceptance[] = [],
   declared: readonly DeclaredOperation[] = [],
+  expectedChecks: readonly SkippedCheck[] = [],
 ) {
   const sums = { runs: 0, failed: 0, unknown: 0, broke: 0, events: 0, operations: 0, virtualMs: 0 };
   const { counts, classOf, isAccepted, toShrink, failed, add: addFailures } = failureClasses(accept);
@@ -106,7 +108,7 @@ export function tally(
   const distributions = sumOfFigures(figures);
   const reached = new Map(expected.map((probe) => [probe, { runs: 0, times: 0 }]));
 
-  const observations = sumOfObservations();
+  const observations = sumOfObservations(expectedChecks);
   const notJudged = (seed: number, reason: string): void => {
     sums.unknown++;
     const name = generalized(reason);

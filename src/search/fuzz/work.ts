@@ -15,6 +15,7 @@ import { milestones } from './milestones.ts';
 import { simulate } from './simulate.ts';
 import type { Draw } from './strategy.ts';
 import type { RunObservations } from '../../store/observations.ts';
+import { runChecksOf } from '../../store/check-totals.ts';
 
 export { drawFor, type Draw } from './strategy.ts';
 
@@ -69,11 +70,12 @@ export async function runSeed(
   };
 }
 
-function observationsOf({ situations, sites, verdicts }: Outcome): RunObservations {
+function observationsOf({ situations, sites, verdicts, checks }: Outcome): RunObservations {
   const warnings = Object.entries(verdicts).flatMap(([name, { warning }]) =>
     warning === undefined ? [] : [[name, warning] as const],
   );
   return {
+    checks: runChecksOf(checks),
     ...(sites === null ? {} : { sites }),
     ...(situations === null ? {} : { situations }),
     ...(warnings.length === 0 ? {} : { warnings: Object.fromEntries(warnings) }),

@@ -3,6 +3,8 @@ import { ClusterView } from '../../../nemesis/reactive/view.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { majorityProgress } from '../../../src/runner/replication/majority-progress.ts';
 import type { Definition } from '../../../systems/definition.ts';
+import { definedFaults } from '../../../nemesis/defined.ts';
+import { membership } from '../../../nemesis/membership.ts';
 
 const system = { systemKind: 'servers', claims: ['majority-progress'], recoversWithinS: 20 } as unknown as Definition;
 
@@ -54,13 +56,84 @@ it.each([
       backoffMs,
       verdict: { valid: false },
     });
-    expect(outageDuring([...earlier, cut('n2', 300, dueS - 1)], isListed).verdict?.valid).not.toBe(false);
+    expect(outageDuring([...earlier, cut('n2', 300, dueS - 1)], isListed).verdict.valid).not.toBe(false);
   }
 });
 
-it('an outage whose fault ends too early for a verdict gives a warning', () => {
+it('an outage whose fault ends too early for a verdict is not checked', () => {
   expect(outageDuring([cut('n1', 0, 10), cut('n2', 10, 35)]).verdict).toMatchObject({
-    valid: true,
-    warning: expect.stringMatching(/in 25 s, while n1, n3 were up and connected\. TCP's backoff/) as string,
+    isChecked: false,
+    reason: expect.stringMatching(/in 25 s, while n1, n3 were up and connected, but the fault ended/) as string,
   });
+});
+
+interface Minute {
+  /** A fault that has ended before. */
+  readonly earlier?: readonly [kind: string, done?: object];
+  readonly fault?: readonly [kind: string, done: object];
+  readonly isCut?: (edge: readonly string[]) => boolean;
+  /** The result of the update in this second; null if there is none. */
+  readonly result?: (s: number) => 'ok' | 'fail' | null;
+  readonly areAllMembers?: boolean;
+}
+
+/** n1 is out for a minute, in which n2 and n3 get updates. */
+function verdictOf({
+  earlier,
+  fault = ['partition', {}],
+  result = () => 'fail',
+  areAllMembers = false,
+  ...links
+}: Minute) {
+  const { isCut = ([a, b]) => (a === 'n1') !== (b === 'n1') } = links;
+  const view = new ClusterView(
+    ['n1', 'n2', 'n3'],
+    { isCut, state: () => ({ status: 'running' }) as never },
+    () => true,
+  );
+  const start = () => ['true'];
+  const faults = [
+    membership({}),
+    ...definedFaults({ faultCommands: { compact: { start }, evict: { start, changesQuorum: true } } }),
+  ];
+  const progress = majorityProgress(system, view, { faults, areAllMembers: () => areAllMembers });
+  const record = (s: number, types: readonly string[], fields: object) => {
+    for (const type of types) {
+      const operation = { time: s * 1e9 + (type === 'invoke' ? 0 : 1e6), type, ...fields } as Operation;
+      view.onOperation(operation);
+      progress.onOperation(operation);
+    }
+  };
+  const nemesis = (s: number, verb: string, [kind, done]: NonNullable<Minute['earlier']>) =>
+    record(s, ['invoke', 'info'], {
+      process: 'nemesis',
+      f: `${verb}-${kind}`,
+      value: { id: kind, shape: 'listed', done },
+    });
+  if (earlier) for (const verb of ['start', 'stop']) nemesis(0, verb, earlier);
+  nemesis(0, 'start', fault);
+  for (let s = 1; s < 60; s++) {
+    const type = result(s);
+    if (type !== null) record(s, ['invoke', type], { process: 0, f: 'write', node: s % 2 ? 'n2' : 'n3' });
+  }
+  nemesis(60, 'stop', fault);
+  return progress.verdict().valid;
+}
+
+it.each<[string, boolean | 'unknown', Minute]>([
+  ['an outage after a command', false, { earlier: ['compact'] }],
+  ['an outage after a listed command', false, { earlier: ['command', { name: 'compact' }] }],
+  ['an outage after a command that changes the quorum', 'unknown', { earlier: ['command', { name: 'evict' }] }],
+  ['an outage after a change of members', 'unknown', { earlier: ['membership'] }],
+  ['an outage after all members have returned', false, { earlier: ['membership'], areAllMembers: true }],
+  ['an outage on queued links', false, { fault: ['packet', { clogged: [] }] }],
+  ['an outage on lossy links', 'unknown', { fault: ['packet', { rules: [] }] }],
+  ['an outage while a deaf node can still send', 'unknown', { isCut: ([a, b]) => a !== b && b === 'n1' }],
+  ['an outage with all nodes up, of which one got no update', 'unknown', { isCut: () => false }],
+  ['an outage after a first success', false, { result: (s) => (s === 1 ? 'ok' : 'fail') }],
+  ['an outage that ends too late', false, { result: (s) => (s > 30 ? 'ok' : 'fail') }],
+  ['outages below the limit', true, { result: (s) => (s % 15 === 0 ? 'ok' : 'fail') }],
+  ['idle clients', true, { result: (s) => (s === 1 ? 'ok' : s > 55 ? 'fail' : null) }],
+])('the verdict on %s is %s', (_, valid, minute) => {
+  expect(verdictOf(minute)).toBe(valid);
 });

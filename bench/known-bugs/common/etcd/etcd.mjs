@@ -25,7 +25,7 @@ const configuration = (node, cluster, state) =>
 /** Clew's own definition of etcd, with the installed program, frequent snapshots and all its administrator's actions. */
 export const etcd = {
   ...system,
-  survives: [...new Set([...system.survives, ...Object.keys(system.faultCommands)])],
+  excludedFaults: [],
   // With a file, etcd ignores its flags. So there is a file for each cluster that the node may join.
   files(node) {
     const files = { 'etcd.json': configuration(node, initialCluster(node.nodes), 'new') };

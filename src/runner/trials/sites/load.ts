@@ -8,6 +8,7 @@ import { isOk } from '../source.ts';
 import type { TrialParts } from '../trial.ts';
 import type { WorkloadSource } from '../workload-source.ts';
 import { durationsMs } from './odds.ts';
+import { overrunMs } from '../../../../nemesis/reactive/waits.ts';
 
 export type Load = ReturnType<typeof siteLoad>;
 type Mix = 'update' | 'read' | 'any';
@@ -95,7 +96,7 @@ export function siteLoad({ run, clients, prng }: TrialParts, source: WorkloadSou
       const calls: Call[] = [];
       let round = 0;
       await repeat(
-        recoveryTimeoutMs(run.subject.system) + run.notes.replication.backoffMs(time.nowMs()),
+        recoveryTimeoutMs(run.subject.system) + run.notes.replication.backoffMs(time.nowMs()) + overrunMs,
         () => isDone() || calls.some(isOk),
         () => {
           calls.push(...start('update', at[round % at.length]));

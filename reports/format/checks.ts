@@ -1,0 +1,21 @@
+/** Describes the checks that did not run, for all outputs of runs and campaigns. */
+
+import type { SkippedCheck } from '../../checkers/checks.ts';
+import { count, number, shorten } from './values.ts';
+
+const namesMax = 8;
+const reasonMax = 300;
+
+export const describeSkippedCount = ({ length }: readonly SkippedCheck[]): string =>
+  `${count(length, 'check')} did not run`;
+
+/** One line for the checks of a kind that have the same reason, the required ones first: `faults clock, power: …`. */
+export function describeSkipped(checks: readonly SkippedCheck[]): readonly string[] {
+  const sorted = checks.toSorted((a, b) => Number(b.isRequired) - Number(a.isRequired));
+  return [...Map.groupBy(sorted, ({ kind, reason }) => `${kind} ${reason}`).values()].map((group) => {
+    const { kind, reason } = group[0] as SkippedCheck;
+    const names = group.slice(0, namesMax).map(({ name }) => (kind === 'assertion' ? `"${name}"` : name));
+    const more = group.length > namesMax ? ` and ${number(group.length - namesMax)} more` : '';
+    return `${kind}${group.length > 1 ? 's' : ''} ${names.join(', ')}${more}: ${shorten(reason, reasonMax)}`;
+  });
+}

@@ -1,0 +1,31 @@
+/** The table of a run's claims, assertions, test commands and faults. */
+
+import type { Check } from '../../checkers/checks.ts';
+import type { Section } from '../html/document.ts';
+import { html, type Html } from '../html/html.ts';
+import { wideTable } from '../html/wide-table.ts';
+
+const marks: Readonly<Record<Check['status'], Html>> = {
+  failed: html`<span class="answer invalid">✗ failed</span>`,
+  'not-checked': html`<span class="answer unknown">– not checked</span>`,
+  passed: html`<span class="answer valid">✓ passed</span>`,
+};
+
+/** `checks` are those without a row among the checkers. Faults that took effect have their own section. */
+export function checksSection(checks: readonly Check[]): Section | null {
+  const shown = Object.keys(marks)
+    .flatMap((status) => checks.filter((check) => check.status === status))
+    .filter(({ kind, status }) => kind !== 'fault' || status !== 'passed');
+  const rows = shown.map(
+    (check) =>
+      html`<tr>
+        <td>${check.kind}</td>
+        <td>${check.name}</td>
+        <td class="nowrap">${marks[check.status]}</td>
+        <td>${check.status !== 'passed' && check.reason}</td>
+      </tr>`,
+  );
+  return rows.length === 0
+    ? null
+    : { id: 'checks', title: 'Other checks', body: wideTable(['Kind', 'Name', 'Result', 'Why'], rows) };
+}

@@ -1,0 +1,59 @@
+/** Says for each kind of fault of a run whether it took effect. */
+
+import type { Check, CheckResult } from '../../checkers/checks.ts';
+import { faultActionsOf } from '../../systems/fault-commands.ts';
+import { fieldsOf, isList } from '../core/json.ts';
+import { baseName, nemesisRecord, type RecordedFault } from '../history/nemesis-record.ts';
+import { isTimed, trialsOf, type RunPlan } from '../store/plan.ts';
+import type { Run } from './run.ts';
+
+/** The kinds that the plan requests, or allows its trials. */
+export function plannedFaults({ course }: RunPlan): readonly string[] {
+  if (course.kind === 'steps') return [];
+  if (course.kind === 'listed') return course.faults.map(({ kind }) => kind);
+  return (
+    course.asked ?? [...course.schedule.map(({ kind }) => kind), ...Object.values(course.trials?.faults ?? {}).flat()]
+  );
+}
+
+/** These may do nothing although they were injected. They know that without a measurement. */
+const selfReporting = ['membership', 'power'];
+
+/** Whether a fault is required is left to the checker `faults` in a test, and to the options in a campaign. */
+export function faultChecks({ plan, subject: { system }, notes, faults }: Run): readonly Check[] {
+  if (plan.course.kind !== 'drawn') return [];
+  const isMeasured = isTimed(plan.course);
+  const byKind = Map.groupBy(nemesisRecord(notes.log.history).faults, ({ kind }) => kind);
+  const actions = system.systemKind === 'servers' ? faultActionsOf(system) : {};
+  const resultOf = (name: string): CheckResult | null => {
+    const recorded = byKind.get(name) ?? [];
+    const isAction = Object.hasOwn(actions, baseName(name));
+    const noted =
+      isMeasured || !(isAction || recorded.length === 0)
+        ? undefined
+        : faults.effects.get(isAction ? baseName(name) : name);
+    if (noted !== undefined) return noted;
+    if (recorded.some((fault) => fault.effect === 'observed' || (!isMeasured && !isAction && wasInjected(fault))))
+      return { status: 'passed' };
+    const last = recorded.at(-1);
+    if (last !== undefined)
+      return {
+        status: 'not-checked',
+        reason: `it had no known effect: ${last.errors[0] ?? last.detail ?? 'the run ended first'}`,
+      };
+    // Trials may use the faults of their plan, and don't have to.
+    return trialsOf(plan) === undefined ? { status: 'not-checked', reason: 'it never began' } : null;
+  };
+  return [...new Set(plannedFaults(plan))].flatMap((name): readonly Check[] => {
+    const result = resultOf(name);
+    return result === null ? [] : [{ kind: 'fault', name, isRequired: false, ...result }];
+  });
+}
+
+/** Campaigns don't measure effects, which would change the timing of their faults. */
+function wasInjected({ kind, shape, done, errors, effect, isMissed, isRefused }: RecordedFault): boolean {
+  const { nodes } = fieldsOf(done);
+  if (errors.length > 0 || effect === 'absent' || isMissed === true || isRefused === true) return false;
+  if (nodes !== undefined && isList(nodes) && nodes.length === 0) return false;
+  return shape === 'listed' || !selfReporting.includes(baseName(kind));
+}
