@@ -131,19 +131,9 @@ export async function keepRun(
     (thrown: unknown) => void (broke ??= thrown),
   );
   for (const text of describeKept(kept, directory)) observer.onEvent({ kind: 'message', level: 'info', text });
-  const {
-    verdicts: ofCheckers,
-    tookMs,
-    hash,
-    history,
-  } = outcome ?? {
-    verdicts: { run: { valid: 'unknown', reason: `the run broke: ${messageWithPlace(broke)}` } as const },
-    tookMs: { run: Math.round(performance.now() - began) },
-    hash: null,
-    history: [],
-  };
-  const checks = [...(outcome?.checks ?? []), ...(about.omittedFaults ?? [])];
-  const verdicts = isInvalid ? ofCheckers : withMissingChecks(ofCheckers, checks, plan, options);
+  const { tookMs, hash, history, ...judged } = outcome ?? brokenOutcome(broke, performance.now() - began);
+  const checks = [...judged.checks, ...(about.omittedFaults ?? [])];
+  const verdicts = isInvalid ? judged.verdicts : withMissingChecks(judged.verdicts, checks, plan, options);
   const complain = (text: string): void => observer.onEvent({ kind: 'message', level: 'warning', text });
   const pictures = outcome === null ? [] : picturesBy(subject.workload, history, verdicts, complain);
   const { failures, accepted, verdict } = withAcceptances(verdicts, outcome?.failures ?? [], accept);
@@ -189,6 +179,14 @@ export async function keepRun(
     ...(missing === null ? {} : { lost: { problem: missing, data } }),
   };
 }
+
+const brokenOutcome = (error: unknown, ranMs: number) => ({
+  verdicts: { run: { valid: 'unknown', reason: `the run broke: ${messageWithPlace(error)}` } as const },
+  checks: [],
+  tookMs: { run: Math.round(ranMs) },
+  hash: null,
+  history: [],
+});
 
 /** Only for the last run of a test. A schedule from a campaign is one run of many, and need not check everything. */
 function withMissingChecks(

@@ -337,6 +337,8 @@ function unstableRoles(
 ): ProgressFailure | null {
   const [settledMs, endOfPhaseMs] = [phase.fromMs + phase.settleMs, progressEndMs(phase)];
   const lateChanges = roleChanges.filter(({ atMs }) => atMs >= settledMs && atMs <= endOfPhaseMs);
+  // The phase may be shorter than `steadyMs`.
+  if (lateChanges.length === 0) return null;
   let quiet = settledMs;
   for (const { atMs } of [...lateChanges, { atMs: endOfPhaseMs }]) {
     if (atMs - quiet >= steadyMs) return null;

@@ -54,7 +54,11 @@ type Stall = Verdict & { readonly lateAttempts?: number };
 export const lateAttemptsOf = (verdict: Stall | undefined): number => verdict?.lateAttempts ?? 0;
 
 export function majorityProgress(system: Definition, view: ClusterView, options: ProgressOptions = {}) {
-  const { faults = [], areAllMembers = () => false, losesPackets = (a, b) => !view.areConnected(a, b) } = options;
+  const {
+    faults = [],
+    areAllMembers = () => false,
+    losesPackets = (a: NodeId, b: NodeId) => !view.areConnected(a, b),
+  } = options;
   const isDemanded = isClaimed(system, 'majority-progress');
   // The transport of protocols reconnects by itself, and a mere warning is not worth the longer waits.
   const backoff = system.systemKind === 'servers' && isDemanded ? tcpBackoff(view.nodes, losesPackets) : null;
