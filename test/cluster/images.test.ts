@@ -1,14 +1,18 @@
 /** Reading images from archives and layouts. */
 
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync, zstdCompressSync } from 'node:zlib';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { deserialize, serialize } from 'node:v8';
+import { constants, gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterEach, expect, it, vi } from 'vitest';
 import { loadImage, type Image } from '../../src/cluster/images/load.ts';
-import { contentPath, digestOf } from '../../src/cluster/images/store.ts';
+import { contentPath, digestOf, digestOfValue } from '../../src/cluster/images/store.ts';
+import { decompressed } from '../../src/cluster/images/streams.ts';
 import { childrenAt, nodeAt } from '../../src/cluster/images/tree.ts';
-import { configOf, savedImage, tarOf } from '../sim/containers/archives.ts';
+import { configOf, ociArchive, savedImage, tarOf } from '../sim/containers/archives.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('images');
@@ -107,4 +111,50 @@ it.each<[string, (archive: Buffer) => Buffer]>([
 ])('an archive that %s is called damaged', async (_what, damage) => {
   const archive = await savedImage('app', [await tarOf([{ name: 'a', content: Buffer.alloc(2e6, 'a') }])]);
   await expect(load(damage(archive))).rejects.toThrow(/^the image archive \S+ is damaged: .+$/);
+});
+
+it.each([1, 7, 1e6])('all frames of a zstd stream are read from chunks of %i bytes', async (size) => {
+  // One frame fills the decompressor's buffer exactly.
+  const parts = [randomBytes(300), Buffer.alloc(2 ** 18), Buffer.alloc(0), Buffer.alloc(7e5, 'text'), randomBytes(9)];
+  const skippable = ['502a4d1803000000010203', '', '5f2a4d1800000000', '', ''];
+  const stream = Buffer.concat(
+    parts.flatMap((part, i) => [
+      Buffer.from(skippable[i] ?? '', 'hex'),
+      zstdCompressSync(part, { params: { [constants.ZSTD_c_checksumFlag]: i % 2 } }),
+    ]),
+  );
+  const chunks = Array.from({ length: Math.ceil(stream.length / size) }, (_, i) =>
+    stream.subarray(i * size, (i + 1) * size),
+  );
+  expect(digestOf(await buffer(await decompressed(Readable.from(chunks))))).toBe(digestOf(Buffer.concat(parts)));
+});
+
+it('an index gives its image for amd64, whatever it lacks of other platforms and wherever it was saved', async () => {
+  const { put, finish } = ociArchive();
+  const imageFor = (architecture: string, layers: readonly Buffer[] = []) => ({
+    ...put({ config: put(configOf(layers, architecture)) }),
+    platform: { os: 'linux', architecture },
+  });
+  const absent = { digest: `sha256:${digestOf('absent')}` };
+  const absentLayer = Buffer.from('absent');
+  const others = [
+    { ...absent, platform: { os: 'windows', architecture: 'amd64' } },
+    { ...put({ config: absent }), platform: { os: 'linux', architecture: 's390x' } },
+    imageFor('riscv64', [absentLayer]),
+    imageFor('arm64'),
+  ];
+  const saved = [{ Config: `blobs/sha256/${digestOf(configOf([], 'arm64'))}`, RepoTags: ['app:latest'] }];
+  for (const more of [[], [{ name: 'manifest.json', content: JSON.stringify(saved) }]])
+    expect((await load(await finish([...others, imageFor('amd64')], more))).platform).toBe('linux/amd64');
+  await expect(load(await finish([...others, imageFor('amd64', [absentLayer])]))).rejects.toThrow(
+    'is damaged: the layer',
+  );
+  await expect(load(await finish(others.slice(0, 1)))).rejects.toThrow('is damaged: it lacks');
+});
+
+it('the deepest path within the limit can be copied, hashed and cached', async () => {
+  const path = `${'d/'.repeat(255)}file`;
+  const image = await load(await savedImage('app', [await tarOf([{ name: path, content: 'deep' }])]));
+  const copy = deserialize(serialize(image)) as Image;
+  expect([textAt(copy, path), digestOfValue(copy)]).toEqual(['deep', digestOfValue(image)]);
 });

@@ -4,6 +4,7 @@ import { createReadStream, globSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fieldsOf, listOf, type Json } from '../../core/json.ts';
 import { importLayer } from './layers.ts';
+import { checkLimit } from './limits.ts';
 import { digestOf, type Chunks } from './store.ts';
 import { decompressed, peek, readTar } from './streams.ts';
 
@@ -21,6 +22,7 @@ export interface ImageConfig {
     readonly Interval?: number;
     readonly Timeout?: number;
     readonly StartPeriod?: number;
+    readonly StartInterval?: number;
     readonly Retries?: number;
   } | null;
 }
@@ -35,9 +37,12 @@ export interface ImageManifest {
   readonly layers: readonly string[];
 }
 
+export const simulatedPlatform = 'linux/amd64';
+
 const documentBytesMax = 2 ** 22;
 const tarBlockBytes = 512;
-const nameAnnotations = ['io.containerd.image.name', 'org.opencontainers.image.ref.name'];
+const nameAnnotation = 'io.containerd.image.name';
+const tagAnnotation = 'org.opencontainers.image.ref.name';
 
 const textsOf = (values: Json | undefined): readonly string[] =>
   listOf(values).filter((one) => typeof one === 'string');
@@ -47,10 +52,24 @@ function blobOf(descriptor: Json | undefined): string {
   return `blobs/${digest.replace(':', '/')}`;
 }
 
+interface Document {
+  readonly value: Json;
+  readonly digest: string;
+}
+
+class MissingDocument extends Error {}
+class MissingLayer extends Error {}
+
 /** The manifests may come after the layers, so each file is recognised by its content. */
 class Archive {
   readonly #documents = new Map<string, Buffer>();
   readonly #layers = new Set<string>();
+  /** Indexes may list a document many times. */
+  readonly #parsed = new Map<string, Document>();
+  #documentBytes = 0;
+  #indexEntries = 0;
+  /** Why the first image was skipped. */
+  #skipped: Error | undefined;
 
   async add(path: string, content: Chunks): Promise<void> {
     const { head, chunks } = await peek(await decompressed(content), tarBlockBytes);
@@ -62,45 +81,85 @@ class Archive {
     const parts: Buffer[] = [];
     let size = 0;
     for await (const chunk of chunks) if ((size += chunk.length) <= documentBytesMax) parts.push(chunk);
-    if (size <= documentBytesMax) this.#documents.set(posix.normalize(path), Buffer.concat(parts));
+    if (size > documentBytesMax) return;
+    this.#documentBytes += size;
+    checkLimit('it', this.#documentBytes, 'bytes of manifests and configurations');
+    this.#documents.set(posix.normalize(path), Buffer.concat(parts));
   }
 
   images(): readonly ImageManifest[] {
-    if (!this.#documents.has('manifest.json')) return this.#ociImages('index.json', []);
-    return listOf(this.#read('manifest.json').value)
-      .map(fieldsOf)
-      .map(({ Config = null, RepoTags }) => this.#image(textsOf([Config]).join(), textsOf(RepoTags)));
+    if (this.#documents.has('manifest.json')) return this.#savedImages();
+    const images = this.#ociImages('index.json', [nameAnnotation, tagAnnotation]);
+    if (images.length === 0 && this.#skipped !== undefined) throw this.#skipped;
+    return images;
   }
 
-  #read(path: string): { readonly value: Json; readonly digest: string } {
+  /** `manifest.json` has only the platform of the machine that saved an image. The others are in `index.json`. */
+  #savedImages(): readonly ImageManifest[] {
+    const images = this.#entriesOf(this.#read('manifest.json').value).map(({ Config = null, RepoTags }) =>
+      this.#image(textsOf([Config]).join(), textsOf(RepoTags)),
+    );
+    const needsIndex =
+      this.#documents.has('index.json') && images.some(({ platform }) => platform !== simulatedPlatform);
+    return needsIndex ? [...images, ...this.#ociImages('index.json', [nameAnnotation])] : images;
+  }
+
+  #entriesOf(index: Json) {
+    this.#indexEntries += listOf(index).length;
+    checkLimit('it', this.#indexEntries, 'entries in its indexes');
+    return listOf(index).map(fieldsOf);
+  }
+
+  #read(path: string): Document {
+    const known = this.#parsed.get(path);
+    if (known !== undefined) return known;
     const bytes = this.#documents.get(path);
-    if (bytes === undefined) throw new Error(`it lacks ${path}`);
+    if (bytes === undefined) throw new MissingDocument(`it lacks ${path}`);
     const digest = digestOf(bytes);
     const expected = /[\da-f]{64}/.exec(path)?.[0] ?? (path.startsWith('blobs/') ? null : digest);
     if (digest !== expected) throw new Error(`${path} does not match its digest`);
-    return { value: JSON.parse(bytes.toString()) as Json, digest };
+    const document = { value: JSON.parse(bytes.toString()) as Json, digest };
+    this.#parsed.set(path, document);
+    return document;
   }
 
-  #ociImages(path: string, names: readonly string[]): readonly ImageManifest[] {
+  /** `nameKeys` are the annotations that name an image. */
+  #ociImages(
+    path: string,
+    nameKeys: readonly string[],
+    names: readonly string[] = [],
+    depth = 1,
+  ): readonly ImageManifest[] {
     const { manifests, config } = fieldsOf(this.#read(path).value);
     if (manifests === undefined) return [this.#image(blobOf(config), names)];
-    return listOf(manifests).flatMap((descriptor) => {
-      const { annotations, platform } = fieldsOf(descriptor);
-      const { architecture = 'amd64' } = fieldsOf(platform);
-      // An index also lists attestations, and platforms that were not copied.
-      if (architecture === 'unknown' || (architecture !== 'amd64' && !this.#documents.has(blobOf(descriptor))))
+    checkLimit('it', depth, 'levels of nested indexes');
+    return this.#entriesOf(manifests).flatMap((descriptor) => {
+      const { annotations, platform } = descriptor;
+      const { os = 'linux', architecture = 'amd64' } = fieldsOf(platform);
+      const isAttestation = architecture === 'unknown';
+      if (isAttestation) return [];
+      const own = textsOf(nameKeys.map((key) => fieldsOf(annotations)[key] ?? null));
+      try {
+        return this.#ociImages(blobOf(descriptor), nameKeys, [...names, ...own], depth + 1);
+      } catch (thrown) {
+        // An index also lists platforms that were not copied, or only in part.
+        const isOther = textsOf([os, architecture]).join('/') !== simulatedPlatform;
+        const isAbsent = thrown instanceof MissingDocument || (isOther && thrown instanceof MissingLayer);
+        if (platform === undefined || !isAbsent) throw thrown;
+        this.#skipped ??= thrown;
         return [];
-      const own = textsOf(nameAnnotations.map((key) => fieldsOf(annotations)[key] ?? null));
-      return this.#ociImages(blobOf(descriptor), [...names, ...own]);
+      }
     });
   }
 
   #image(configPath: string, names: readonly string[]): ImageManifest {
     const { value, digest } = this.#read(configPath);
     const { os = 'linux', architecture = null, config, rootfs } = fieldsOf(value);
-    const layers = textsOf(fieldsOf(rootfs)['diff_ids']);
+    const { diff_ids: digests } = fieldsOf(rootfs);
+    checkLimit('an image in it', listOf(digests).length, 'layers');
+    const layers = textsOf(digests);
     const missing = layers.find((layer) => !this.#layers.has(layer));
-    if (missing !== undefined) throw new Error(`the layer ${missing} is missing, or does not match its digest`);
+    if (missing !== undefined) throw new MissingLayer(`the layer ${missing} is missing, or does not match its digest`);
     const platform = textsOf([os, architecture]).join('/');
     return { names, digest: `sha256:${digest}`, platform, config: fieldsOf(config), layers };
   }

@@ -3,13 +3,17 @@
 import { createReadStream, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { storeBytes, storeStream } from './store.ts';
-import { emptyDirectory, fixedAttributes, type ImageNode } from './tree.ts';
+import { checkDepth, emptyDirectory, fixedAttributes, type ImageNode } from './tree.ts';
 
 /** A stream for each small file would take most of the time. */
 const smallFileBytes = 2 ** 20;
 
 /** Null if there is nothing, or a socket or device. */
-export async function importFolder(path: string, isLeftOut: (path: string) => boolean): Promise<ImageNode | null> {
+export async function importFolder(
+  path: string,
+  isLeftOut: (path: string) => boolean,
+  depth = 0,
+): Promise<ImageNode | null> {
   const stats = lstatSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return null;
   const { size } = stats;
@@ -21,9 +25,10 @@ export async function importFolder(path: string, isLeftOut: (path: string) => bo
     return { kind: 'file', ...attributes, size, digest };
   }
   if (!stats.isDirectory()) return null;
+  checkDepth(path, depth);
   const directory = { ...emptyDirectory(), ...attributes };
   for (const name of readdirSync(path).toSorted()) {
-    const child = isLeftOut(join(path, name)) ? null : await importFolder(join(path, name), isLeftOut);
+    const child = isLeftOut(join(path, name)) ? null : await importFolder(join(path, name), isLeftOut, depth + 1);
     if (child !== null) directory.children.set(name, child);
   }
   return directory;

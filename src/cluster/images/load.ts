@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, delimiter, join, resolve } from 'node:path';
 import { messageOf, UsageError } from '../../core/errors.ts';
-import { importPath, importStream, type ImageManifest } from './archive.ts';
+import { importPath, importStream, simulatedPlatform, type ImageManifest } from './archive.ts';
 import { stackLayers } from './layers.ts';
 import { recordsOf, type Chunks } from './store.ts';
 import type { ImageDirectory } from './tree.ts';
@@ -11,8 +11,6 @@ import type { ImageDirectory } from './tree.ts';
 export interface Image extends ImageManifest {
   readonly root: ImageDirectory;
 }
-
-export const simulatedPlatform = 'linux/amd64';
 
 interface Source {
   /** For messages. */
@@ -23,7 +21,7 @@ interface Source {
   readonly isWanted: (image: ImageManifest) => boolean;
 }
 
-const catalogues = recordsOf<readonly ImageManifest[]>('images');
+const catalogues = recordsOf<readonly ImageManifest[]>('catalogue');
 
 /** `redis:latest` for `docker.io/library/redis`. */
 function canonical(name: string): string {
@@ -88,6 +86,7 @@ async function imageIn({ title, version, read, isWanted }: Source, say: (line: s
     catalogues.set(version, all);
     return assemble(all);
   } catch (thrown) {
+    if (thrown instanceof UsageError) throw new UsageError(`${title} is refused: ${thrown.message}`);
     const problem =
       (thrown as NodeJS.ErrnoException).syscall === undefined ? 'is damaged' : "can't be copied into the cache";
     throw new UsageError(`${title} ${problem}: ${messageOf(thrown)}`);

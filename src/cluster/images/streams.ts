@@ -4,6 +4,7 @@ import { pipeline, Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { extract, type Header } from 'tar-stream';
 import type { Chunks } from './store.ts';
+import { isZstd, splitAtFrames } from './zstd-frames.ts';
 
 /** The first `length` bytes, and the stream from its beginning. */
 export async function peek(source: Chunks, length: number): Promise<{ head: Buffer; chunks: Chunks }> {
@@ -25,10 +26,10 @@ export async function peek(source: Chunks, length: number): Promise<{ head: Buff
 /** For gzip and zstd. Other streams stay as they are. */
 export async function decompressed(source: Chunks): Promise<Chunks> {
   const { head, chunks } = await peek(source, 4);
-  const magic = head.toString('hex');
-  const create = magic.startsWith('1f8b') ? createGunzip : magic === '28b52ffd' ? createZstdDecompress : null;
+  const options = { chunkSize: 2 ** 18 };
   // An error destroys the last stream, whose reader gets it.
-  return create === null ? chunks : pipeline(chunks, create({ chunkSize: 2 ** 18 }), () => undefined);
+  if (isZstd(head)) return pipeline(splitAtFrames(chunks), createZstdDecompress(options), () => undefined);
+  return head.toString('hex').startsWith('1f8b') ? pipeline(chunks, createGunzip(options), () => undefined) : chunks;
 }
 
 /** Content that `visit` does not read is skipped. */

@@ -1,6 +1,7 @@
 /** The files of an image, as an index. Names, owners and links exist only here, so reading an image needs no root. */
 
 import { posix } from 'node:path';
+import { checkLimit } from './limits.ts';
 
 export interface Attributes {
   /** With the type bits of a FIFO. */
@@ -47,9 +48,13 @@ export const emptyDirectory = (mode = 0o755): ImageDirectory => ({
 
 const symlinksMax = 40;
 
+export const checkDepth = (path: string, depth: number): void =>
+  checkLimit(`the path ${path.slice(0, 60)}…`, depth, 'levels of folders');
+
 /** Follows symbolic links, which never lead out of `root`. With `creates`, missing names become directories. */
 export function nodeAt(root: ImageNode, path: string, creates = false, symlinks = 0): ImageNode | undefined {
   const names = posix.resolve('/', path).split('/').filter(Boolean);
+  checkDepth(path, names.length);
   let node = root;
   for (const [i, name] of names.entries()) {
     if (node.kind !== 'directory' || symlinks > symlinksMax) return undefined;

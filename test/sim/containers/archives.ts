@@ -15,11 +15,11 @@ export function tarOf(entries: readonly TarEntry[]): Promise<Buffer> {
   return buffer(archive);
 }
 
-export const configOf = (layers: readonly Buffer[]): string =>
+export const configOf = (layers: readonly Buffer[], architecture = 'amd64'): string =>
   JSON.stringify({
     os: 'linux',
-    architecture: 'amd64',
-    config: {},
+    architecture,
+    config: { Env: ['OF_IMAGE=yes'] },
     rootfs: { diff_ids: layers.map((layer) => `sha256:${digestOf(layer)}`) },
   });
 
@@ -37,6 +37,21 @@ export function savedImage(name: string, layers: readonly Buffer[]): Promise<Buf
     { name: manifest.Config, content: config },
     { name: 'manifest.json', content: JSON.stringify([manifest]) },
   ]);
+}
+
+/** Collects the blobs of an OCI archive of the image `app`. */
+export function ociArchive() {
+  const blobs: TarEntry[] = [];
+  const put = (value: object | string) => {
+    const content = Buffer.isBuffer(value) || typeof value === 'string' ? value : JSON.stringify(value);
+    blobs.push({ name: `blobs/sha256/${digestOf(content)}`, content });
+    return { digest: `sha256:${digestOf(content)}` };
+  };
+  const finish = (manifests: readonly object[], more: readonly TarEntry[] = []): Promise<Buffer> => {
+    const named = { ...put({ manifests }), annotations: { 'io.containerd.image.name': 'app' } };
+    return tarOf([...blobs, { name: 'index.json', content: JSON.stringify({ manifests: [named] }) }, ...more]);
+  };
+  return { put, finish };
 }
 
 /** Writes the image `busybox`, from this machine's static BusyBox. */

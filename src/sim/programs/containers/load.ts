@@ -1,7 +1,8 @@
 /** Turns the compose project of a definition into the containers that the simulator runs. */
 
 import type { ComposeProject } from '../../../../systems/server.ts';
-import { simulatedPlatform, type Image } from '../../../cluster/images/load.ts';
+import { simulatedPlatform } from '../../../cluster/images/archive.ts';
+import type { Image } from '../../../cluster/images/load.ts';
 import { digestOfValue } from '../../../cluster/images/store.ts';
 import { describeMerge } from '../../../cluster/servers/compose/changes.ts';
 import { checkLabels } from '../../../cluster/servers/compose/labels.ts';
