@@ -100,6 +100,8 @@ interface Troubled {
   readonly node: NodeId;
   readonly incarnation: string | null;
   readonly before: DiskObservation | null;
+  /** Null if the disk has data of the node. */
+  readonly whyUnused: () => Promise<string | null>;
   readonly release: Release;
 }
 
@@ -107,8 +109,17 @@ const noResponse: Finding = { effect: 'unknown', detail: 'was down or did not an
 
 async function hold(target: NemesisTarget, node: NodeId, trouble: Parameters<NemesisTarget['addDiskTrouble']>[1]) {
   const seen = target.state(node).status === 'running' ? await target.observe(node) : null;
+  // Looking at a real disk suspends its faults, so one that has data now is not looked at again.
+  const look = async () => (await target.whyDiskUnused?.(node)) ?? null;
+  const whyUnused = (await look()) === null ? () => Promise.resolve(null) : look;
   const release = await target.addDiskTrouble(node, trouble);
-  return { node, incarnation: seen?.incarnation ?? null, before: seen?.disk ?? null, release } satisfies Troubled;
+  return {
+    node,
+    incarnation: seen?.incarnation ?? null,
+    before: seen?.disk ?? null,
+    whyUnused,
+    release,
+  } satisfies Troubled;
 }
 
 /** Polls the node's disk until `judge` returns a finding. `isLast` is true for the final poll, at the timeout. */
@@ -166,10 +177,15 @@ function steady(
   held: readonly Troubled[],
   find: (troubled: Troubled) => Promise<Finding>,
 ): ActiveFault {
+  const findOnData = async (troubled: Troubled): Promise<Finding> => {
+    const finding = await find(troubled);
+    const why = await troubled.whyUnused();
+    return why === null ? finding : { effect: 'unknown', detail: `${why}, so the fault reached no data` };
+  };
   return {
     done: { nodes, ...asked },
     async observe() {
-      const findings = await Promise.all(held.map(find));
+      const findings = await Promise.all(held.map(findOnData));
       return weigh(findings.map((finding, i) => ({ subject: nodes[i] ?? '', finding })));
     },
     async undo() {

@@ -29,8 +29,6 @@ export const power: FaultKind = {
   },
 };
 
-const unusedDisk: Finding = { effect: 'unknown', detail: 'had no file in a volume, so this was only a kill' };
-
 interface Unpowered extends Victim {
   readonly loss: Finding;
 }
@@ -41,9 +39,10 @@ async function cutPower(nodes: readonly NodeId[], target: NemesisTarget): Promis
     const victim = await killNode(target, node);
     try {
       const unsynced = (await target.unsynced?.(node)) ?? null;
-      const isUnused = unsynced === null && (await target.isDiskUnused?.(node)) === true;
+      const whyUnused = (await target.whyDiskUnused?.(node)) ?? null;
       const hasLost = await target.losePower(node);
-      return { ...victim, loss: isUnused ? unusedDisk : findLoss(hasLost, unsynced) };
+      if (whyUnused === null) return { ...victim, loss: findLoss(hasLost, unsynced) };
+      return { ...victim, loss: { effect: 'unknown', detail: `${whyUnused}, so this was only a kill` } };
     } catch (thrown) {
       await victim.release();
       throw thrown;
@@ -59,7 +58,7 @@ async function cutPower(nodes: readonly NodeId[], target: NemesisTarget): Promis
       return weigh(
         findings.map(({ subject, finding }, i) => ({
           subject,
-          finding: finding === unusedDisk ? finding : both(finding, returns[i]),
+          finding: finding.effect === 'unknown' ? finding : both(finding, returns[i]),
         })),
       );
     },

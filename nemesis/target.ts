@@ -48,6 +48,7 @@ export function nemesisTarget(
       atEnd: control.atEnd,
       damageFiles: control.damageFiles,
       isDiskUnused: control.isDiskUnused,
+      whyDiskUnused: control.whyDiskUnused,
     }),
     ...waysOf(hold),
     losePower,

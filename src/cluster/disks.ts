@@ -131,10 +131,13 @@ export async function diskFolders(
 
 /** Whether containers have no file on this disk of `diskFolders`. */
 export async function isUnused({ folder, faulty }: Disk): Promise<boolean> {
-  // Listing a disk that a fault stalls would block.
-  if (folder === undefined || faulty !== undefined) return false;
+  if (folder === undefined) return false;
   const root = dirname(folder);
-  const entries = await readdir(root, { recursive: true, withFileTypes: true });
+  // A running server may remove a folder meanwhile, which shows that it uses the disk.
+  const list = () => readdir(root, { recursive: true, withFileTypes: true }).catch(() => null);
+  // Listing a disk that a fault stalls would block.
+  const entries = await (faulty?.unhindered(list) ?? list());
+  if (entries === null) return false;
   // The files at the root are Clew's own markers.
   return entries.every((entry) => !entry.isFile() || entry.parentPath === root);
 }

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Engine } from '../../src/cluster/docker/engine.ts';
 import { adapted } from '../../src/cluster/servers/compose/adapt.ts';
 import { describeChanges } from '../../src/cluster/servers/compose/changes.ts';
+import { scopedNames, withScopedHosts } from '../../src/cluster/servers/compose/host-names.ts';
 import {
   identityOf,
   isIsolated,
@@ -109,7 +110,6 @@ describe('a compose project that Clew runs', () => {
   });
 
   it.each<[string, Partial<Project>]>([
-    ['the volume "data"', { volumes: { data: { external: true } } }],
     ['/dev/sdb of the volume "data"', { volumes: { data: { driver_opts: { type: 'ext4', device: '/dev/sdb' } } } }],
     ['the container "theirs"', { services: { db: { image: 'db', volumes_from: ['container:theirs:rw'] } } }],
     ['the container "theirs"', { services: { db: { image: 'db', external_links: ['theirs:store'] } } }],
@@ -253,5 +253,36 @@ it("a mount goes on a node's disk unless a running service shares it", { tags: [
   };
   const { ownerOf, unreached } = storagePlan({ services }, ['db'], undefined);
   expect(['own', 'common', '/shop/a/db', '/shop/b', '/shop/c'].map(ownerOf)).toEqual(['db', null, null, 'db', null]);
-  expect(unreached).toEqual(['/common of db', '/nested of db']);
+  expect(unreached).toEqual(['/common', '/nested'].map((target) => ({ service: 'db', target })));
+});
+
+it('a new volume replaces an external one, with a notice', () => {
+  const external = { services: {}, volumes: { data: { external: true, name: 'theirs' } } };
+  const copy = adapted(external, surroundings);
+  expect(copy.volumes).toEqual({ data: { driver_opts: {}, labels: surroundings.labels } });
+  expect(describeChanges(external, copy, () => undefined).join()).toContain('the external volume data starts empty');
+});
+
+describe('a host name of several services', () => {
+  const services = {
+    left: { networks: { a: { aliases: ['db'] } } },
+    right: { networks: { b: { aliases: ['DB'] } } },
+    onB: { networks: { b: null }, extra_hosts: ['own=10.9.9.9'] },
+    onBoth: { networks: { b: null, a: null } },
+    linking: { networks: { a: null, b: null }, links: ['right:db'] },
+  };
+
+  it.each([
+    ['onB', 'right'],
+    ['onBoth', 'left'],
+    ['linking', 'right'],
+  ])('leads %s to %s', (client, owner) => {
+    expect([...scopedNames({ services }, client)]).toEqual([['db', [owner]]]);
+  });
+
+  it('is an extra host on Docker, and is refused if its service has no fixed address', () => {
+    const copy = withScopedHosts({ services }, { left: '10.0.0.2', right: '10.0.0.3' }).project;
+    expect(identityOf(copy, 'onB').extraHosts).toEqual(['own:10.9.9.9', 'db:10.0.0.3']);
+    expect(() => withScopedHosts({ services }, { left: '10.0.0.2' })).toThrow('host name "db", which means right');
+  });
 });

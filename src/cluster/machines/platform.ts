@@ -86,8 +86,8 @@ export interface Machine {
   sync(): Promise<void>;
   /** Discards unsynced writes; false if nothing was lost. Call it only while no program runs. */
   losePower(): Promise<boolean>;
-  /** Present where programs may keep their data elsewhere: whether they have no file on the disk. */
-  isDiskUnused?(): Promise<boolean>;
+  /** Present where programs may keep their data elsewhere. See `FaultControl.whyDiskUnused`. */
+  whyDiskUnused?(): Promise<string | null>;
   /** Present with the capability `disk` on real machines. */
   readonly faulty?: FaultyDisk;
   /** Reads its files, also while no program runs. Absent where they are not kept. */

@@ -30,7 +30,7 @@ import { observeHost } from '../host-client.ts';
 import { lineReader } from '../node-log.ts';
 import { clockSupport, processClock, type ProcessClock } from '../process-clock.ts';
 import { treeOf } from '../process-tree.ts';
-import { diskFaultsOf, isUnused, powerOf } from '../disks.ts';
+import { diskFaultsOf, isUnused, powerOf, type Disk } from '../disks.ts';
 import { projectOf, RunningProject } from './compose/running.ts';
 import { companionProgram, startCompanions } from './companions.ts';
 import { offerDetours } from './detour.ts';
@@ -69,17 +69,22 @@ function clocks(): true | string {
 }
 
 function diskCapabilities(options: ServerOptions): Readonly<Record<'power' | 'damage' | 'disk', true | string>> {
-  const own = dataPower(options);
-  return { power: own, damage: own, disk: own === true ? diskFaultsOf(options.faultNeeds) : own };
+  const { system, module } = options.deployment;
+  const hasVolume = definitionsOf(system).every((definition) => volumeOf(definition) !== undefined);
+  const noVolume = 'the system does not say which "volume" has its data';
+  // A compose file has no definition that could name it. Only `damage` needs it, as the base of its paths.
+  const power = hasVolume || isComposeFile(module) ? dataPower(options) : noVolume;
+  return {
+    power,
+    damage: hasVolume ? power : noVolume,
+    disk: power === true ? diskFaultsOf(options.faultNeeds) : power,
+  };
 }
 
-/** True if the nodes' data is on disks of Clew's own, which all faults of disks need; else the reason why not. */
-function dataPower({ deployment, losesPower, faultNeeds = [] }: ServerOptions): true | string {
+/** True if the nodes get disks of Clew's own, which all faults of disks need; else the reason why not. */
+function dataPower({ losesPower, faultNeeds = [] }: ServerOptions): true | string {
   const isNeeded = faultNeeds.includes(damageCapability) || faultNeeds.includes('disk');
-  const isKnown = definitionsOf(deployment.system).every((definition) => volumeOf(definition) !== undefined);
-  return isKnown
-    ? (whyApart() ?? powerOf(isNeeded || losesPower))
-    : 'the system does not say which "volume" has its data';
+  return whyApart() ?? powerOf(isNeeded || losesPower);
 }
 
 interface Server {
@@ -158,6 +163,13 @@ interface MachineOptions {
   readonly project: RunningProject | null;
 }
 
+async function whyDiskUnused(disk: Disk, sharedMounts: readonly string[] = []): Promise<string | null> {
+  if (!(await isUnused(disk))) return null;
+  return sharedMounts.length === 0
+    ? 'had no file in a volume'
+    : `shared ${sharedMounts.join(', ')} with another running service`;
+}
+
 /** A machine that consists of a node's containers. */
 function serverMachine({
   machines,
@@ -202,7 +214,7 @@ function serverMachine({
     // Without `volume`, programs run in the folder of their disk, and one that writes nothing there has no data.
     ...(definition.volume === undefined && project === null
       ? {}
-      : { isDiskUnused: () => isUnused(machines.diskOf(node)) }),
+      : { whyDiskUnused: () => whyDiskUnused(machines.diskOf(node), project?.sharedMountsOf(node)) }),
     restartsAfter: (status, restarts) => project?.restartsAfter(node, status, restarts) ?? false,
     ...(mount === null ? {} : { assertions: assertionFiles(mount.source, mount.target) }),
     files: (root) => nodeFiles(servers?.[0]?.container.handle, volume, machines.diskOf(node).folder, root),

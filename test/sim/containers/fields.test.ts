@@ -11,8 +11,10 @@ it('all unsupported fields are refused by their paths', () => {
     volumes: [{ type: 'image', target: '/a' }],
     of_the_future: 1,
   };
-  expect(() => checkFields({ services: { web }, volumes: { data: { external: true } } })).toThrow(
-    'support services.web.privileged, services.web.volumes.type: image, services.web.of_the_future, volumes.data.external:',
+  expect(() =>
+    checkFields({ services: { web }, volumes: { data: { driver: 'nfs' }, theirs: { external: true } } }),
+  ).toThrow(
+    'support services.web.privileged, services.web.volumes.type: image, services.web.of_the_future, volumes.data.driver: nfs:',
   );
 });
 

@@ -38,6 +38,12 @@ function project(name: string, compose: object, files: Readonly<Record<string, s
   };
 }
 
+/** With a compose that prints the file as it is. That is faster, and the older `docker-compose` lacks some fields. */
+function verbatimProject(name: string, compose: object) {
+  const { folder, read, run } = project(name, compose, { 'bin/docker': '#!/bin/sh\ncat "${3:-$0}"' });
+  return { read, run: (line: string) => run(line, { PATH: `${folder}/bin:${process.env['PATH']}` }) };
+}
+
 /** Commands, and what they print in the service `tests` below. */
 const facts = {
   'id -u; id -g; echo $HOME; pwd; hostname': '7 8 /home/app /work box',
@@ -56,7 +62,10 @@ const facts = {
 describe.runIf(hasTools)('a simulated compose project', () => {
   beforeAll(async () => {
     execFileSync('gcc', ['-static', '-o', join(home, 'mapped'), resolve(import.meta.dirname, 'mapped.c')]);
-    await saveBusybox(archive, [{ name: 'bin/mapped', mode: 0o755, content: readFileSync(join(home, 'mapped')) }]);
+    await saveBusybox(archive, [
+      { name: 'bin/mapped', mode: 0o755, content: readFileSync(join(home, 'mapped')) },
+      { name: 'etc/own', type: 'directory', mode: 0o750 },
+    ]);
   });
 
   it('has the users, mounts, names and order of starts that it has on Docker, and replays exactly', async () => {
@@ -129,6 +138,57 @@ describe.runIf(hasTools)('a simulated compose project', () => {
     expect(idling.text).toContain('none of them');
     expect(idling.code).toBe(2);
     expect((await run(`${once} --seed 2`)).text).toContain('sums agree: the assertion is false on tests');
+  });
+
+  it('follows Docker in aliases, health checks, optional jobs, variables and volumes', async () => {
+    const server = (network: string) => ({
+      // As in official images, a temporary server passes the health check.
+      ...shell(`echo ${network} >/v/${network}; sleep 3; httpd -f -h /etc`),
+      healthcheck: { test: 'true', interval: '5s' },
+      networks: { [network]: { aliases: ['db'] } },
+      volumes: ['first:/v'],
+    });
+    const tests = {
+      ...shell(
+        'echo $(wget -qO- http://db/hostname; nslookup -type=a db | grep -c ^Name; cat /v/*; stat -c %a /etc/own /new) ${OF_IMAGE-unset}; sleep 999',
+      ),
+      networks: { b: null },
+      environment: { OF_IMAGE: null },
+      volumes: ['second:/v'],
+      tmpfs: ['/etc/own', '/new'],
+      depends_on: {
+        right: { condition: 'service_healthy' },
+        job: { condition: 'service_completed_successfully', required: false },
+      },
+      labels: { 'clew.test': 'sleep 0.5' },
+    };
+    const services = { left: server('a'), right: server('b'), job: shell('exit 3'), tests };
+    const volumes = { first: { name: 'one' }, second: { name: 'one', external: true } };
+    const { run, read } = verbatimProject('differences', { services, volumes });
+    expect(await run(once)).toMatchObject({ code: 0 });
+    expect(read('store/latest/services/tests.log')).toContain('right 1 a b 750 1777 unset\n');
+  });
+
+  it.each([
+    ['loses the unsynced data of its only running writer', 'cat /v/job', 0, 'job synced 20'],
+    ['has no verdict with two running writers', 'touch /v/other', 2, 'job synced lost 40'],
+  ])('a power cut on a shared volume %s', async (_name, other, code, kept) => {
+    const common = { volumes: ['data:/v'], depends_on: { job: { condition: 'service_completed_successfully' } } };
+    // The job leaves 20 in the mapped counter, and db adds 20.
+    const write = 'sleep 1; echo synced >/v/db; sync; echo lost >>/v/db; mapped /v/counter';
+    const show = 'echo kept $(cat /v/job /v/db; od -An -td4 -N4 /v/counter)';
+    const services = {
+      job: { ...shell('echo job >/v/job; mapped /v/counter'), volumes: common.volumes },
+      db: { ...shell(`if [ -e /v/db ]; then ${show} >/v/result; else ${write}; fi; sleep 999`), ...common },
+      tests: { ...idle, ...common, labels: { 'clew.test': `${other}; cat /v/result; sleep 1` } },
+    };
+    const { run, read } = verbatimProject(`power-${code}`, { services, volumes: { data: null } });
+    const result = await run(
+      'test compose.yml --cluster sim --world plain --seed 1 --faults power --fault-interval 5 --time-limit 15',
+    );
+    expect(result).toMatchObject({ code });
+    expect(read('store/latest/services/tests.log')).toContain(`kept ${kept}\n`);
+    expect(read('store/latest/history.jsonl').includes('db shared /v with another writer')).toBe(code === 2);
   });
 
   it('names the service whose start hangs, with its log', async () => {

@@ -47,8 +47,7 @@ export function adapted(project: Project, surroundings: Surroundings): Project {
     services: mapValues(services, (_service, name) => adaptedService(project, name, surroundings)),
     networks: { clew: { external: true, name: network }, ...Object.fromEntries(outside) },
     volumes: mapValues(volumes, (volume, name) => {
-      const { external = false, driver_opts: options = {}, name: _name, ...own } = volume ?? {};
-      if (external !== false) throw notOwn(`the volume "${name}"`);
+      const { external: _external, driver_opts: options = {}, name: _name, ...own } = volume ?? {};
       const allLabels = { ...labelsOf(own['labels']), ...labels };
       const device = folderOfVolume?.(name) ?? null;
       // Unlike a plain bind mount, it begins with the image's files and their owners.

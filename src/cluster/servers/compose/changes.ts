@@ -63,15 +63,24 @@ export function describeChanges(
     }));
   });
   const ofVolumes = Object.entries(project.volumes ?? {}).flatMap(([key, volume]) =>
-    ownName(key, volume?.['name']).map((field) => ({ field, owner: `the volume ${key}` })),
+    ownName(key, volume?.name).map((field) => ({ field, owner: `the volume ${key}` })),
   );
   const ignored = [...Map.groupBy([...ofServices, ...ofNetworks, ...ofVolumes], ({ field }) => field)].map(
     ([field, all]) => `${field} of ${[...new Set(all.map(({ owner }) => owner))].join(', ')}`,
   );
-  return [...(ignored.length === 0 ? [] : [`not applied: ${ignored.join('; ')}`]), ...describeMerge(project)];
+  return [...(ignored.length === 0 ? [] : [`not applied: ${ignored.join('; ')}`]), ...describeCommonChanges(project)];
 }
 
-export function describeMerge(project: Project): readonly string[] {
+/** What differs both on Docker and in the simulator. */
+export function describeCommonChanges(project: Project): readonly string[] {
+  const external = Object.entries(project.volumes ?? {}).filter(([, volume]) => Boolean(volume?.external));
+  return [
+    ...describeMerge(project),
+    ...external.map(([key]) => `the external volume ${key} starts empty; yours is neither read nor written`),
+  ];
+}
+
+function describeMerge(project: Project): readonly string[] {
   const attached = Object.values(project.services).filter(({ network_mode: mode }) => mode === undefined);
   const networks = new Set(attached.flatMap((service) => Object.keys(service.networks ?? { default: null })));
   return networks.size < 2

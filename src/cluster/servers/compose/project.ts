@@ -15,7 +15,7 @@ export interface Service {
   readonly networks?: Readonly<Record<string, { readonly aliases?: readonly string[] } | null>>;
   readonly extra_hosts?: readonly string[] | Readonly<Record<string, string | readonly string[]>>;
   readonly network_mode?: string;
-  readonly depends_on?: Readonly<Record<string, { readonly condition?: string }>>;
+  readonly depends_on?: Readonly<Record<string, { readonly condition?: string; readonly required?: boolean }>>;
   readonly restart?: string;
   readonly entrypoint?: string | readonly string[] | null;
   readonly command?: string | readonly string[] | null;
@@ -30,6 +30,7 @@ export interface Service {
     readonly interval?: string;
     readonly timeout?: string;
     readonly start_period?: string;
+    readonly start_interval?: string;
     readonly retries?: number;
     readonly disable?: boolean;
   };
@@ -67,6 +68,7 @@ interface FileReference {
 }
 
 interface Volume {
+  readonly name?: string;
   readonly external?: unknown;
   readonly driver?: string;
   readonly driver_opts?: Readonly<Record<string, string>>;
@@ -108,7 +110,7 @@ export function identityOf({ services }: Project, name: string): NetworkIdentity
  * Compose takes `name=address`, `name:address` and a map to one address or several, with IPv6 addresses in brackets or
  * not. The engine takes only `name:address`, without brackets.
  */
-function extraHostsOf(hosts: NonNullable<Service['extra_hosts']>): readonly string[] {
+export function extraHostsOf(hosts: NonNullable<Service['extra_hosts']>): readonly string[] {
   const lines = Array.isArray(hosts)
     ? (hosts as readonly string[])
     : Object.entries(hosts).flatMap(([host, addresses]) => [addresses].flat().map((address) => `${host}=${address}`));
@@ -136,6 +138,26 @@ export function parseMount(volume: string | Mount): Mount {
   };
 }
 
+/** Volumes with one `name` are one volume, so all their mounts get the first one's key. */
+export function mergeVolumesByName(project: Project): Project {
+  const { services, volumes = {} } = project;
+  const keysByName = Map.groupBy(Object.keys(volumes), (key) => volumes[key]?.name);
+  const merged = (volume: string | Mount): string | Mount => {
+    const mount = parseMount(volume);
+    const name = mount.type === 'volume' ? volumes[mount.source ?? '']?.name : undefined;
+    const source = name === undefined ? undefined : keysByName.get(name)?.[0];
+    if (source === undefined) return volume;
+    return typeof volume === 'string' ? volume.replace(/^[^:]*/, source) : { ...volume, source };
+  };
+  return {
+    ...project,
+    services: mapValues(services, (service) => ({
+      ...service,
+      ...(service.volumes && { volumes: service.volumes.map(merged) }),
+    })),
+  };
+}
+
 /** The services whose volumes this one mounts too. */
 export const volumeLenders = ({ volumes_from: entries = [] }: Service): readonly string[] =>
   entries.map((entry) => entry.replace(/^service:/, '').split(':')[0] ?? '');
@@ -152,6 +174,13 @@ export function restartsAfter({ restart = 'no', deploy }: Service, status: strin
 /** Such as a migration: another service waits for its end. */
 export const isJob = ({ services }: Project, name: string): boolean =>
   Object.values(services).some((one) => one.depends_on?.[name]?.condition === 'service_completed_successfully');
+
+/** A job that may fail: each service that waits for it has `required: false`. */
+export const isOptionalJob = (project: Project, name: string): boolean =>
+  isJob(project, name) &&
+  Object.values(project.services)
+    .flatMap((one) => one.depends_on?.[name] ?? [])
+    .every(({ required }) => required === false);
 
 export const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(folder.replace(/\/?$/, '/'));
 

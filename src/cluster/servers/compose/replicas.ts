@@ -1,10 +1,23 @@
 /** Gives each replica of a service a node of its own: `web` with two replicas becomes `web-1` and `web-2`. */
 
 import { UsageError } from '../../../core/errors.ts';
+import { checkLimit } from '../../images/limits.ts';
 import { mapValues, type Project, type Service } from './project.ts';
 
+const replicaCount = ({ deploy, scale }: Service = {}): number => Math.max(0, deploy?.replicas ?? scale ?? 1);
+
+export function checkReplicas({ services }: Project): void {
+  let total = 0;
+  for (const [name, service] of Object.entries(services)) {
+    const count = replicaCount(service);
+    checkLimit(`the service ${name}, with ${count} replicas,`, count, 'containers');
+    total += count;
+  }
+  checkLimit(`the project, with ${total} services and replicas,`, total, 'containers');
+}
+
 export function replicaNames({ services }: Project, name: string): readonly string[] {
-  const count = services[name]?.deploy?.replicas ?? services[name]?.scale ?? 1;
+  const count = replicaCount(services[name]);
   return count === 1 ? [name] : Array.from({ length: count }, (_, i) => `${name}-${i + 1}`);
 }
 

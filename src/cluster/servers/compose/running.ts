@@ -20,7 +20,16 @@ import type { ContainerFactory, ImageContainers } from '../images.ts';
 import { assertionsMount, copies, realPathOf } from '../mounts.ts';
 import { adapted } from './adapt.ts';
 import { describeChanges } from './changes.ts';
-import { identityOf, isIsolated, mapValues, restartsAfter, type Mount, type Project } from './project.ts';
+import { withScopedHosts } from './host-names.ts';
+import {
+  identityOf,
+  isIsolated,
+  isOptionalJob,
+  mapValues,
+  restartsAfter,
+  type Mount,
+  type Project,
+} from './project.ts';
 import { loadProject } from './read.ts';
 import { checkServices, splitReplicas } from './replicas.ts';
 import { containersOf, exitFailures, keepLogs, startFailures, type ServiceContainer } from './services.ts';
@@ -53,15 +62,18 @@ export class RunningProject {
   /** By the folder that holds them. */
   readonly #copies = new Map<string, ReturnType<typeof copies>>();
   #copy: Project;
-  #unreached: readonly string[] = [];
+  readonly #scopedNames: readonly string[];
+  #unreached: ReturnType<typeof storagePlan>['unreached'] = [];
 
   /** Throws a UsageError for a project that can't be run, before anything is started. */
   constructor(source: Source, options: ServerOptions, machines: Machines) {
-    this.#source = source;
+    const { project, names } = withScopedHosts(source.project, machines.addresses);
+    this.#source = { ...source, project };
+    this.#scopedNames = names;
     this.#options = options;
     this.#machines = machines;
     this.#uplinks = Object.fromEntries(source.needUplinks.map((name, i) => [name, `${machines.name}-uplink-${i}`]));
-    this.#copy = this.#adapt(source.project);
+    this.#copy = this.#adapt(project);
   }
 
   identityOf(node: NodeId): NetworkIdentity {
@@ -72,12 +84,22 @@ export class RunningProject {
     return restartsAfter(this.#source.project.services[node] ?? {}, status, restarts);
   }
 
+  /** The paths of the node's writable mounts that are not on its disk. */
+  sharedMountsOf(node: NodeId): readonly string[] {
+    return this.#unreached.filter(({ service }) => service === node).map(({ target }) => target);
+  }
+
   /** How the run differs from what the project says, as sentences. */
   notices(): readonly string[] {
     const { project, isInternal } = this.#source;
     const notices = [...describeChanges(project, this.#copy, (service) => this.#dataOf(service)?.target)];
-    if (this.#unreached.length > 0)
-      notices.push(`faults of disks and power cuts don't reach mounts that are shared: ${this.#unreached.join(', ')}`);
+    if (this.#scopedNames.length > 0)
+      notices.push(
+        `host names that differ between networks are right in /etc/hosts, but not in DNS: ${this.#scopedNames.join(', ')}`,
+      );
+    const unreached = this.#unreached.map(({ service, target }) => `${target} of ${service}`);
+    if (unreached.length > 0)
+      notices.push(`faults of disks and power cuts don't reach mounts that are shared: ${unreached.join(', ')}`);
     if (isInternal && this.#machines.engine.isPodman)
       notices.push('"internal" is not applied, since clients could not reach such a network of Podman');
     return notices.map((notice) => `compose: ${notice}`);
@@ -117,7 +139,9 @@ export class RunningProject {
 
   /** The failures of services that are no nodes. */
   async failures(): Promise<readonly ServiceFailure[]> {
-    return exitFailures(await this.#unwatched());
+    return exitFailures(
+      (await this.#unwatched()).filter(({ service }) => !isOptionalJob(this.#source.project, service)),
+    );
   }
 
   /** Keeps the output of services that are no nodes. Call it before the containers are removed. */

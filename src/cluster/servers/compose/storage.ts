@@ -52,7 +52,7 @@ export function storagePlan(project: Project, nodes: readonly NodeId[], replaced
   const unreached = uses.filter(
     ({ service, source, mount }) => nodes.includes(service) && mount.read_only !== true && ownerOf(source) === null,
   );
-  return { ownerOf, unreached: unreached.map(({ service, mount }) => `${mount.target} of ${service}`) };
+  return { ownerOf, unreached: unreached.map(({ service, mount: { target } }) => ({ service, target })) };
 }
 
 /** The project with a named volume at each of these paths of each service, in place of an anonymous one. */

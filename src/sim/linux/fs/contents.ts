@@ -35,6 +35,8 @@ class Copies extends Map<File, MemoryFile> {}
 export class Contents {
   readonly #kernel: Kernel;
   readonly #copies = new Copies();
+  /** Those of shared volumes that this machine has mapped. */
+  readonly #sharedCopies = new Copies();
   readonly #mappedReal = new Map<File, MappedFile>();
   /** Installed files are read in pieces: a JVM reads a few pages of an archive that has 100 MB. */
   readonly #realFiles = new Map<string, number>();
@@ -49,7 +51,17 @@ export class Contents {
         // No program is left to get an error of the disk.
         resultOf(thrown);
       }
+      this.#releaseSharedCopies();
     });
+  }
+  /** A copy that outlived its mappings would keep what a power cut takes from the file. */
+  #releaseSharedCopies(): void {
+    for (const [file, copy] of this.#sharedCopies) {
+      copy.machines.delete(this.#kernel.host.name);
+      if (copy.machines.size > 0) continue;
+      this.#copiesFor(file).delete(file);
+      ftruncateSync(copy.fd, 0);
+    }
   }
   /** The mappings of a file on a shared volume are the same memory in all containers. */
   #sharersOf(file: File) {
@@ -117,8 +129,7 @@ export class Contents {
   /** The real file behind a mapping. `mayWrite`: the mapping is shared, and the file is open for writing. */
   mappable(file: File, mayWrite: boolean): MappedFile {
     let copy = this.#copiesFor(file).get(file);
-    copy?.machines.add(this.#kernel.host.name);
-    if (copy !== undefined) return copy;
+    if (copy !== undefined) return this.#use(file, copy);
     const realPath = unchangedPath(file);
     if (realPath !== undefined && !mayWrite && !isShared(file)) {
       // Fails with EACCES here, and not in the stub.
@@ -133,9 +144,15 @@ export class Contents {
       // Zeros that are not written take no memory.
       if (!piece.equals(Buffer.alloc(piece.length))) writeSync(copy.fd, piece, 0, piece.length, at);
     }
-    copy.machines.add(this.#kernel.host.name);
     this.#copiesFor(file).set(file, copy);
     this.#beforeChange(file, 0);
+    return this.#use(file, copy);
+  }
+  #use(file: File, copy: MemoryFile): MemoryFile {
+    const { name, disk } = this.#kernel.host;
+    copy.machines.add(name);
+    disk.joinVolume(file);
+    if (isShared(file)) this.#sharedCopies.set(file, copy);
     return copy;
   }
   /** Writes the pages that programs have changed through mappings. */
@@ -153,7 +170,7 @@ export class Contents {
     }
   }
   collectAll(): void {
-    for (const file of this.#copies.keys()) this.#collect(file);
+    for (const file of [...this.#copies.keys(), ...this.#sharedCopies.keys()]) this.#collect(file);
   }
 
   /** Only the calling thread waits for the disk. `action` makes the changes durable. */

@@ -29,6 +29,7 @@ import { PageCache, type PowerCut, type SyncScope } from './durability.ts';
 import {
   devices,
   isInMemory,
+  isShared,
   makeEntries,
   type Directory,
   type EntriesOptions,
@@ -102,6 +103,10 @@ export interface Disk extends View, Pick<PageCache, 'syncAll' | 'interrupt' | 's
    * recover from that.
    */
   protectSyncs(): void;
+  /** Makes this machine a writer of the entry's volume, if that is shared. */
+  joinVolume(entry: Entry): void;
+  /** Leaves shared volumes to their other writers. What this machine has written there becomes durable. */
+  leaveVolumes(): void;
   /** The latency of an asynchronous operation, by the name of its system call. */
   takesUs(operation: string): number;
 }
@@ -137,16 +142,32 @@ function makeWatchers() {
   return { watch, notify, touched: (entry: Entry): void => notify({ kind: 'content', entry }) };
 }
 
+/** Finds the page cache that records the changes of an entry: null in memory, and maybe not `own` on a shared volume. */
+function pageCaches(own: PageCache, mounts: Mounts | undefined) {
+  const of = (entry: Entry): PageCache | null => {
+    if (isShared(entry)) return mounts?.sharedVolumeOf(entry)?.addWriter(own) ?? null;
+    return isInMemory(entry) ? null : own;
+  };
+  const forChange = (entry: Entry): PageCache | null => {
+    if (!isInMemory(entry)) mounts?.written.add(entry.device);
+    return of(entry);
+  };
+  return { own, of, forChange };
+}
+
+type PageCaches = ReturnType<typeof pageCaches>;
+
 type Writing = Pick<Disk, 'write' | 'truncate'>;
 
-function writing(options: DiskOptions, durability: PageCache, touched: Disk['touched']): Writing {
+function writing(options: DiskOptions, caches: PageCaches, touched: Disk['touched']): Writing {
   const { nowMs, isFull, onWrite } = options;
   const changed = (file: File): void => {
     file.changedMs = file.statusMs = nowMs();
   };
   return {
     write(file, requested, at) {
-      const isOnDisk = !isInMemory(file);
+      const cache = caches.forChange(file);
+      const isOnDisk = cache === caches.own;
       const room = blocksOf(file.size) * pageBytes - at;
       const isShort = isOnDisk && room > 0 && requested.length > room && isFull();
       const chunk = isShort ? requested.subarray(0, room) : requested;
@@ -154,10 +175,10 @@ function writing(options: DiskOptions, durability: PageCache, touched: Disk['tou
       // As after `ftruncate`, the pages of a large hole are not dirty. ZooKeeper preallocates its logs in this way.
       const from = at - file.size > pageBytes ? at : Math.min(at, file.size);
       if (isOnDisk) onWrite(chunk.length > room);
-      durability.writeBack();
+      cache?.writeBack();
       resize(file, Math.max(file.size, to));
       file.data.set(chunk, at);
-      if (isOnDisk) durability.written(file, from, to);
+      cache?.written(file, from, to);
       changed(file);
       touched(file);
       return chunk.length;
@@ -165,10 +186,11 @@ function writing(options: DiskOptions, durability: PageCache, touched: Disk['tou
     truncate(file, size) {
       const before = file.size;
       if (size !== before) {
-        durability.writeBack();
+        const cache = caches.forChange(file);
+        cache?.writeBack();
         resize(file, size);
         if (size < before) file.replacingSize = 0;
-        if (!isInMemory(file)) durability.resized(file, before);
+        cache?.resized(file, before);
         changed(file);
       }
       touched(file);
@@ -184,11 +206,12 @@ function reportErrors(target: SyncTarget): void {
 
 type Syncing = Pick<Disk, 'sync' | 'needsSync' | 'startSync' | 'protectSyncs'>;
 
-function syncing({ onSync, blockForSync }: DiskOptions, durability: PageCache): Syncing {
+function syncing({ onSync, blockForSync }: DiskOptions, caches: PageCaches): Syncing {
+  const durability = caches.own;
   let isProtected = false;
   const needsSync: Disk['needsSync'] = (entry, scope) => {
     durability.writeBack();
-    return !isInMemory(entry) && durability.needsSync(entry, scope);
+    return caches.of(entry) === durability && durability.needsSync(entry, scope);
   };
   const checkDisk = (target: SyncTarget, abort: () => void): void => {
     try {
@@ -231,6 +254,7 @@ export function makeDisk(options: DiskOptions): Disk {
 
   const inMemory: Directory[] = [];
   const view: View = { root, child, credentials: superuser, mounts: options.image && new Mounts() };
+  const caches = pageCaches(durability, view.mounts);
   const locate = (path: string, syscall: string, follows: Follows): Location => {
     try {
       return walkAnyLength(view, root, path, follows);
@@ -254,12 +278,13 @@ export function makeDisk(options: DiskOptions): Disk {
     if (entry) entry.device = slot.directory.device;
     if (entry?.kind === 'file' && entry.links === 0) numbers.recycle(entry);
     setName(slot, after);
-    if (before && !isInMemory(before)) numbers.unlinked(before);
+    if (before && caches.of(before) === durability) numbers.unlinked(before);
     slot.directory.changedMs = slot.directory.statusMs = nowMs();
     return { ...slot, before, after };
   };
   const record = (changes: readonly NameChange[]): void => {
-    if (!changes.some(({ directory }) => isInMemory(directory))) durability.named(changes);
+    const affected = changes.map(({ directory }) => caches.forChange(directory));
+    if (!affected.includes(null)) affected[0]?.named(changes);
   };
   const put = <Target extends Entry | null | undefined>(path: string, syscall: string, entry: Target): Target => {
     record([change(path, syscall, entry)]);
@@ -273,8 +298,12 @@ export function makeDisk(options: DiskOptions): Disk {
     takesUs,
     ...showing,
     ...watching,
-    ...writing(options, durability, watching.touched),
-    ...syncing(options, durability),
+    ...writing(options, caches, watching.touched),
+    ...syncing(options, caches),
+    joinVolume: (entry) => void caches.of(entry),
+    leaveVolumes() {
+      for (const { shared } of view.mounts?.all ?? []) shared?.removeWriter(durability);
+    },
     restore: (folder) => put(folder, 'rmdir', undefined),
     exists,
     read: (file, at, most) => file.data.subarray(at, Math.max(at, Math.min(file.size, at + most))),

@@ -12,11 +12,11 @@ import type { ImageDirectory, ImageNode } from '../../../cluster/images/tree.ts'
 
 /** The numbers of the file systems. Only the disk has faults, and survives a power cut. */
 export const devices = { disk: 0x801, kernel: 0x15, '/dev/shm': 0x16, '/run': 0x17 } as const;
-/** Those of a container's mounts. A shared volume belongs to no machine, so no fault reaches it. */
+/** Those of a container's mounts. `shared-volume.ts` says on whose disk a shared one is. */
 const firstDevices = { own: 0x1000, shared: 0x2000, tmpfs: 0x3000 } as const;
 export const mountedDevice = (kind: keyof typeof firstDevices, ordinal: number): number => firstDevices[kind] + ordinal;
 export const isShared = ({ device }: Entry): boolean => device >= firstDevices.shared && device < firstDevices.tmpfs;
-export const isInMemory = ({ device }: Entry): boolean => device < devices.disk || device >= firstDevices.shared;
+export const isInMemory = ({ device }: Entry): boolean => device < devices.disk || device >= firstDevices.tmpfs;
 export const isTmpfs = ({ device }: Entry): boolean => device >= firstDevices.tmpfs;
 
 interface Lower {

@@ -1,6 +1,7 @@
 /** The mount table of a container. Other containers may have the same directories, at other paths and with other rights. */
 
 import { devices, type Directory, type Entry } from './entries.ts';
+import type { SharedVolume } from './shared-volume.ts';
 
 export interface Name {
   readonly directory: Directory;
@@ -11,6 +12,7 @@ export interface Mount extends Name {
   readonly path: string;
   readonly entry: Entry;
   readonly isReadOnly: boolean;
+  readonly shared?: SharedVolume | undefined;
 }
 
 export class Mounts {
@@ -18,6 +20,8 @@ export class Mounts {
   isRootReadOnly = false;
   /** Where this container last saw each mounted directory. */
   readonly places = new Map<Directory, Name>();
+  /** The devices that this container has tried to change, except those in memory. */
+  readonly written = new Set<number>();
 
   reset(isRootReadOnly: boolean): void {
     this.all = [];
@@ -32,6 +36,9 @@ export class Mounts {
   }
   at(directory: Directory, name: string): Mount | undefined {
     return this.all.find((mount) => mount.directory === directory && mount.name === name);
+  }
+  sharedVolumeOf({ device }: Entry): SharedVolume | undefined {
+    return this.all.find(({ entry }) => entry.device === device)?.shared;
   }
   /** Without its path, an inode is writable if any mount of its file system is. */
   isReadOnly({ device }: Entry, path?: string): boolean {

@@ -12,10 +12,10 @@ import type { SimulatedHost } from '../../os/host.ts';
 import type { Parent } from '../../os/process.ts';
 import type { Simulation } from '../simulation.ts';
 import { assertionsFolder, FileSystems } from './file-systems.ts';
-import type { ContainerSpec, ProjectSpec } from './spec.ts';
+import type { ContainerSpec, HealthCheck, ProjectSpec } from './spec.ts';
 
 const pollUs = 50e3;
-/** Each check costs CPU time, and so does waiting for the project's own interval, which is often 30 s. */
+/** For `checksEarly`. Each check costs CPU time, and so does waiting for the project's own interval, which is often 30 s. */
 const healthPauseUs = { first: 300e3, max: 10e6, growth: 1.5 };
 const restartDelayUs = 1e6;
 const quotedLines = 5;
@@ -26,6 +26,7 @@ interface ContainerState {
   readonly host: SimulatedHost;
   main: LinuxProgram | null;
   starts: number;
+  startedUs: number;
   /** How its main program has ended; null before its start and while it runs. */
   status: string | null;
   healthy: Promise<void> | null;
@@ -50,6 +51,10 @@ const hasEnded = ({ spec, status, starts }: ContainerState): boolean =>
 const startFailure = (state: ContainerState, problem: string): ServiceFailed =>
   new ServiceFailed(`the compose project did not start: the service ${state.spec.name} ${problem}: ${outputOf(state)}`);
 
+/** How long Docker waits before a check, also before the first (moby, `daemon/health.go`). */
+export const checkIntervalUs = (health: HealthCheck, sinceStartUs: number): number =>
+  sinceStartUs < health.startPeriodUs ? health.startIntervalUs : health.intervalUs;
+
 export class Engine {
   readonly fileSystems: FileSystems;
   readonly #options: EngineOptions;
@@ -65,18 +70,31 @@ export class Engine {
     this.#options = options;
     this.#time = simulation.world.time;
     this.#deadlineUs = Math.max(this.#time.nowUs(), project.startsAtUs) + startsWithinUs;
-    this.fileSystems = new FileSystems(project);
-    const addressesOf = (alias: string): readonly string[] => {
-      const found = project.containers.filter(({ aliases }) => aliases.includes(alias));
-      for (const { name } of found) onLookup?.(name);
-      return found.map(({ name }) => simulation.hostOf(name).address);
-    };
+    this.fileSystems = new FileSystems(project, this.#time.nowUs);
+    const resolverOf =
+      ({ scopedNames }: ContainerSpec) =>
+      (alias: string): readonly string[] => {
+        const found =
+          scopedNames.get(alias) ??
+          project.containers.filter(({ aliases }) => aliases.includes(alias)).map(({ name }) => name);
+        for (const name of found) onLookup?.(name);
+        return found.map((name) => simulation.hostOf(name).address);
+      };
     const nameOf = (address: string): string | undefined => simulation.world.find(address)?.name;
     for (const spec of project.containers) {
       const host = simulation.hostOf(spec.name);
-      host.container = { ...spec, shared: this.#shared, addressesOf, nameOf, hasTraffic: false };
+      host.container = { ...spec, shared: this.#shared, addressesOf: resolverOf(spec), nameOf, hasTraffic: false };
       this.fileSystems.install(host, spec);
-      this.#states.set(spec.name, { spec, host, main: null, starts: 0, status: null, healthy: null, lastLines: [] });
+      this.#states.set(spec.name, {
+        spec,
+        host,
+        main: null,
+        starts: 0,
+        startedUs: 0,
+        status: null,
+        healthy: null,
+        lastLines: [],
+      });
     }
   }
 
@@ -84,10 +102,11 @@ export class Engine {
   async start(name: string, parent: Parent): Promise<void> {
     const state = this.#stateOf(name);
     const { spec, host, lastLines } = state;
-    if (state.starts === 0) await this.#untilDependenciesMet(state);
+    if (state.starts === 0) await this.#untilDependenciesMet(state, parent);
     if (this.#isStopped) return;
     this.fileSystems.emptyTmpfs(host, spec);
     state.status = null;
+    state.startedUs = this.#time.nowUs();
     const command = { argv: spec.argv, isMain: true, hasInput: spec.service['stdin_open'] === true };
     state.main = this.#spawn(state, command, state.starts++, {
       line(text) {
@@ -106,15 +125,18 @@ export class Engine {
     const exit = (status: string): void => {
       if (this.#isStopped) return;
       line(`${name} exited with ${status}`);
-      if (!hasEnded(this.#stateOf(name))) this.#time.control(restartDelayUs, () => void this.supervise(name, line));
+      const state = this.#stateOf(name);
+      // Its kernel first writes what it has stored through mappings.
+      if (hasEnded(state)) this.#time.control(0, () => state.host.disk.leaveVolumes());
+      else this.#time.control(restartDelayUs, () => void this.supervise(name, line));
     };
     return this.start(name, { line, exit });
   }
 
-  /** Null unless the container has ended with an error. */
+  /** Null unless the container has ended with an error that matters. */
   failureOf(service: string): ServiceFailure | null {
     const state = this.#stateOf(service);
-    if (!hasEnded(state) || state.status === 'code 0') return null;
+    if (!hasEnded(state) || state.status === 'code 0' || state.spec.isOptionalJob) return null;
     return { service, problem: `the service ${service} exited with ${state.status ?? ''}`, output: outputOf(state) };
   }
 
@@ -196,20 +218,25 @@ export class Engine {
     return started;
   }
 
-  async #untilDependenciesMet({ spec }: ContainerState): Promise<void> {
+  async #untilDependenciesMet({ spec }: ContainerState, parent: Parent): Promise<void> {
     await this.#sleep(Math.max(0, this.#options.project.startsAtUs - this.#time.nowUs()));
-    for (const [name, { condition }] of Object.entries(spec.service.depends_on ?? {})) {
+    for (const [name, { condition, required = true }] of Object.entries(spec.service.depends_on ?? {})) {
       // Compose accepts a missing service only if it is not required.
       const other = this.#states.get(name);
       if (other === undefined) continue;
       // On Docker, starting a container takes about as long, and projects rely on that lead.
       do await this.#sleep(4 * pollUs);
       while (other.starts === 0);
-      if (condition === 'service_completed_successfully') await this.#untilCompleted(other);
-      if (condition !== 'service_healthy') continue;
-      if (other.spec.health === null)
-        throw startFailure(other, `has no health check, though ${spec.name} waits for it`);
-      await this.untilHealthy(name);
+      try {
+        if (condition === 'service_completed_successfully') await this.#untilCompleted(other);
+        if (condition !== 'service_healthy') continue;
+        if (other.spec.health === null)
+          throw startFailure(other, `has no health check, though ${spec.name} waits for it`);
+        await this.untilHealthy(name);
+      } catch (thrown) {
+        if (required || !(thrown instanceof ServiceFailed)) throw thrown;
+        parent.line(`${spec.name} starts without its optional dependency ${name}`);
+      }
     }
   }
 
@@ -223,12 +250,16 @@ export class Engine {
   }
 
   async #checkHealth(state: ContainerState): Promise<void> {
-    const { name, health } = state.spec;
+    const { name, health, checksEarly = false } = state.spec;
     if (health === null) return;
-    const beganUs = this.#time.nowUs();
+    const beganUs = state.startedUs;
     for (let attempt = 0, pausedUs = 0; ; attempt++) {
-      const pauseUs = Math.min(healthPauseUs.max, healthPauseUs.first * healthPauseUs.growth ** attempt);
-      await this.#sleep(pauseUs);
+      const nowUs = this.#time.nowUs();
+      // An interval of minutes, or a chain of services, must not use up the time for the start.
+      const pauseUs = checksEarly
+        ? Math.min(healthPauseUs.max, healthPauseUs.first * healthPauseUs.growth ** attempt)
+        : Math.max(healthPauseUs.first, Math.min(checkIntervalUs(health, pausedUs), (this.#deadlineUs - nowUs) / 4));
+      await this.#sleep(attempt === 0 ? Math.max(0, beganUs + pauseUs - nowUs) : pauseUs);
       pausedUs += pauseUs;
       if (hasEnded(state)) throw startFailure(state, `exited with ${state.status ?? ''}`);
       let output = '';

@@ -46,7 +46,7 @@ const supported: Support = {
   version: true,
   services: { '*': service },
   networks: { '*': { ...all(true, 'name internal labels attachable'), driver: /^bridge$/ } },
-  volumes: { '*': { name: true, labels: true, driver: /^local$/ } },
+  volumes: { '*': { ...all(true, 'name labels external'), driver: /^local$/ } },
   secrets: fileSource,
   configs: fileSource,
 };

@@ -7,6 +7,7 @@ import { assertionsDevice } from '../../os/fs/assertions-device.ts';
 import type { Disk } from '../../os/fs/disk.ts';
 import { entryFromImage, mountedDevice, type Directory, type Entry } from '../../os/fs/entries.ts';
 import { asDirectory, pathOf, walk, type Location } from '../../os/fs/lookup.ts';
+import { SharedVolume } from '../../os/fs/shared-volume.ts';
 import type { Host } from '../../os/world.ts';
 import type { ContainerSpec, MountSpec, ProjectSpec, VolumeSpec } from './spec.ts';
 
@@ -36,13 +37,30 @@ function addDockerFiles({ disk, address }: Host, { hostname, extraHosts }: Conta
   for (const [path, text] of Object.entries(files)) disk.write(disk.create(path, 0o644), Buffer.from(text), 0);
 }
 
+const writtenMounts = ({ disk: { mounts } }: Host) =>
+  mounts?.all.filter(({ entry }) => mounts.written.has(entry.device)) ?? [];
+
+/** See `FaultControl.whyDiskUnused`. */
+export function whyDiskUnused(node: Host, nodes: readonly Host[]): string | null {
+  const written = writtenMounts(node);
+  if (written.some(({ shared }) => shared?.hasSeveralWriters !== true)) return null;
+  if (written.length > 0) return `shared ${written.map(({ path }) => path).join(', ')} with another writer`;
+  if (node.disk.mounts?.written.size === 0) return 'had written no file to a disk';
+  // A proxy's pid file must not stand in for data that no fault reaches.
+  const hasUnreachedData = nodes.flatMap(writtenMounts).some(({ shared }) => shared?.hasSeveralWriters === true);
+  return hasUnreachedData ? 'had written to no volume' : null;
+}
+
 export class FileSystems {
   readonly #project: ProjectSpec;
   /** The roots of the volumes. */
   readonly #roots = new Map<string, Entry>();
+  readonly #shared = new Map<string, SharedVolume>();
 
-  constructor(project: ProjectSpec) {
+  constructor(project: ProjectSpec, nowUs: () => number) {
     this.#project = project;
+    for (const [key, { kind }] of project.volumes)
+      if (kind === 'shared') this.#shared.set(key, new SharedVolume(nowUs));
   }
 
   /** Discards all that the container has written before. */
@@ -56,6 +74,8 @@ export class FileSystems {
     makeDirectory(disk, spec.directory);
 
     disk.syncAll();
+    disk.leaveVolumes();
+    disk.mounts?.written.clear();
   }
 
   /** Call it before each start of the container. */
@@ -88,6 +108,6 @@ export class FileSystems {
       throw new UsageError(`${host.name} can't mount ${volume} at ${target}: only one of them is a directory`);
     const path = pathOf(location);
     if (location.entry === undefined) disk[entry.kind === 'directory' ? 'mkdir' : 'create'](path, 0o755);
-    disk.mounts?.add({ directory, name, path, entry, isReadOnly });
+    disk.mounts?.add({ directory, name, path, entry, isReadOnly, shared: this.#shared.get(volume) });
   }
 }

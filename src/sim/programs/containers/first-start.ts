@@ -13,7 +13,7 @@ import { RunError } from '../../../core/errors.ts';
 import { listenToAssertions } from '../../os/fs/assertions-device.ts';
 import type { Entry } from '../../os/fs/entries.ts';
 import { makeSimulation } from '../simulation.ts';
-import { Engine } from './engine.ts';
+import { checkIntervalUs, Engine } from './engine.ts';
 import { loadedProjects, type ContainerSpec, type ProjectSpec, type VolumeSpec } from './spec.ts';
 
 interface FirstStart {
@@ -76,9 +76,9 @@ async function runAlone(
   const { startLinux } = await import('../../linux/start.ts');
   const engine = new Engine({
     simulation,
-    project,
+    project: { ...project, containers: project.containers.map((one) => ({ ...one, checksEarly: true })) },
     startLinux,
-    startsWithinUs,
+    startsWithinUs: 2 * startsWithinUs,
     onLookup: (other) => (other === name ? undefined : giveUp()),
   });
   listenToAssertions(host, giveUp);
@@ -92,6 +92,8 @@ async function runAlone(
     const first = await countStart();
     if (first < savedEventsMin) return null;
     // A health check may pass at a temporary server, while the entry point still runs its scripts.
+    const firstCheckUs = spec.health === null ? 0 : Math.min(checkIntervalUs(spec.health, 0), startsWithinUs / 2);
+    await time.sleep(Math.max(0, firstCheckUs - time.nowUs()));
     for (let before = 0; time.happened() - before > idleEventsMax;) {
       if (time.nowUs() > startsWithinUs) return null;
       before = time.happened();
@@ -144,7 +146,11 @@ export async function withFirstStarts(
     announce(`runs begin after the first start of ${spec.name}, unless it has the label clew.cache-start: "false"`);
     result = {
       ...result,
-      containers: result.containers.with(project.containers.indexOf(spec), { ...spec, root: start.root }),
+      containers: result.containers.with(project.containers.indexOf(spec), {
+        ...spec,
+        root: start.root,
+        checksEarly: true,
+      }),
       volumes: new Map([...result.volumes, ...start.volumes]),
       startsAtUs: Math.max(result.startsAtUs, start.endsUs),
     };

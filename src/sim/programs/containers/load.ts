@@ -4,8 +4,9 @@ import type { ComposeProject } from '../../../../systems/server.ts';
 import { simulatedPlatform } from '../../../cluster/images/archive.ts';
 import type { Image } from '../../../cluster/images/load.ts';
 import { digestOfValue } from '../../../cluster/images/store.ts';
-import { describeMerge } from '../../../cluster/servers/compose/changes.ts';
+import { describeCommonChanges } from '../../../cluster/servers/compose/changes.ts';
 import { checkLabels } from '../../../cluster/servers/compose/labels.ts';
+import { isJob } from '../../../cluster/servers/compose/project.ts';
 import { checkServices, replicaNames, splitReplicas } from '../../../cluster/servers/compose/replicas.ts';
 import {
   announce,
@@ -25,7 +26,7 @@ import { clientsName } from '../simulation.ts';
 
 async function resolveProject(original: ProjectSource): Promise<ProjectSpec> {
   checkLabels(original.project);
-  for (const notice of [...checkFields(original.project), ...describeMerge(original.project)]) announce(notice);
+  for (const notice of [...checkFields(original.project), ...describeCommonChanges(original.project)]) announce(notice);
   const names = Object.keys(original.project.services)
     .flatMap((name) => replicaNames(original.project, name))
     .toSorted();
@@ -54,16 +55,23 @@ async function resolveProject(original: ProjectSource): Promise<ProjectSpec> {
       env,
       directory,
       user,
-      health,
+      health && { argv: health.argv, timeoutUs: health.timeoutUs, withinUs: health.withinUs },
       targets,
       service['labels'],
       service.restart,
     ]);
     return { ...settings, mounts };
   });
-  const shared = [...volumes].flatMap(([key, { kind }]) => (kind === 'shared' ? key : []));
+  const writersOf = (key: string) =>
+    containers.filter(
+      ({ name, mounts }) =>
+        !isJob(project, name) && mounts.some(({ volume, isReadOnly }) => volume === key && !isReadOnly),
+    );
+  const shared = [...volumes.keys()].filter((key) => writersOf(key).length > 1);
   if (shared.length > 0)
-    announce(`faults of disks and power cuts don't reach mounts that are shared: ${shared.join(', ')}`);
+    announce(
+      `faults of disks and power cuts don't reach these mounts once two services write to them: ${shared.join(', ')}`,
+    );
   return { containers, volumes, digests, startsAtUs: 0 };
 }
 

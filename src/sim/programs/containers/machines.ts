@@ -10,6 +10,7 @@ import { compiled } from '../launch.ts';
 import { assertionsAt } from '../machine.ts';
 import type { Simulation } from '../simulation.ts';
 import { Engine } from './engine.ts';
+import { whyDiskUnused } from './file-systems.ts';
 import type { ProjectSpec } from './spec.ts';
 
 type ContainerMachines = Pick<ServerMachines, 'all' | 'containers' | 'digests' | 'failedServices'> & {
@@ -40,6 +41,11 @@ export async function containerMachines(
     let isCreated = false;
     return {
       ...machine,
+      whyDiskUnused: async () =>
+        whyDiskUnused(
+          hostOf(name),
+          plain.map((node) => hostOf(node.name)),
+        ),
       write: () => Promise.resolve(),
       restartsAfter: (status, restarts) => restartsAfter(service, status, restarts),
       // Only a reset empties containers, and it does so with all of them. Jobs then run again.

@@ -6,7 +6,8 @@ import type { Image } from '../../../cluster/images/load.ts';
 import { contentPath } from '../../../cluster/images/store.ts';
 import { nodeAt } from '../../../cluster/images/tree.ts';
 import { commandOf } from '../../../cluster/servers/compose/command.ts';
-import { identityOf, type Project, type Service } from '../../../cluster/servers/compose/project.ts';
+import { scopedNames } from '../../../cluster/servers/compose/host-names.ts';
+import { identityOf, isOptionalJob, type Project, type Service } from '../../../cluster/servers/compose/project.ts';
 import { UsageError } from '../../../core/errors.ts';
 import { notSimulated } from './fields.ts';
 import type { ContainerSpec, HealthCheck } from './spec.ts';
@@ -52,14 +53,25 @@ function userOf(name: string, service: Service, { root, config }: Image) {
 }
 
 function healthOf({ healthcheck: own = {} }: Service, { config }: Image): HealthCheck | null {
-  const { Test = [], Interval = 0, Timeout = 0, StartPeriod = 0, Retries = 0 } = config.Healthcheck ?? {};
+  const {
+    Test = [],
+    Interval = 0,
+    Timeout = 0,
+    StartPeriod = 0,
+    StartInterval = 0,
+    Retries = 0,
+  } = config.Healthcheck ?? {};
   const [form = 'NONE', ...words] = typeof own.test === 'string' ? ['CMD-SHELL', own.test] : (own.test ?? Test);
   if (form === 'NONE' || own.disable === true) return null;
   const intervalUs = durationUs(own.interval) || Interval / 1000 || 30e6;
+  const startPeriodUs = durationUs(own.start_period) || StartPeriod / 1000;
   return {
     argv: form === 'CMD' ? words : ['/bin/sh', '-c', ...words],
     timeoutUs: durationUs(own.timeout) || Timeout / 1000 || 30e6,
-    withinUs: (durationUs(own.start_period) || StartPeriod / 1000) + intervalUs * ((own.retries ?? Retries) || 3),
+    intervalUs,
+    startIntervalUs: durationUs(own.start_interval) || StartInterval / 1000 || 5e6,
+    startPeriodUs,
+    withinUs: startPeriodUs + intervalUs * ((own.retries ?? Retries) || 3),
   };
 }
 
@@ -87,6 +99,19 @@ function aliasesOf(project: Project, projectName: string, name: string): readonl
   return names.flatMap((one) => [one, ...domains.map((domain) => `${one}.${domain}`)]).map((one) => one.toLowerCase());
 }
 
+function environmentOf(service: Service, { config }: Image, hostname: string, home: string): ContainerSpec['env'] {
+  const variables = new Map(Object.entries({ PATH: defaultPath, HOSTNAME: hostname, HOME: home }));
+  for (const [name = '', value = ''] of (config.Env ?? []).map((line) => line.split(/=(.*)/s)))
+    variables.set(name, value);
+  const own = (service['environment'] ?? {}) as Readonly<Record<string, string | number | null>>;
+  for (const [name, value] of Object.entries(own)) {
+    if (value === null) variables.delete(name);
+    else variables.set(name, String(value));
+  }
+  // The runtime sets HOME even if the service removes it.
+  return { ...Object.fromEntries(variables), HOME: variables.get('HOME') ?? home };
+}
+
 export function settingsOf(
   project: Project,
   projectName: string,
@@ -101,23 +126,20 @@ export function settingsOf(
   const { home, ...user } = userOf(name, service, image);
   const argv = commandOf(service, config);
   if (argv.length === 0) throw new UsageError(`neither the service ${name} nor its image has a command`);
-  const own = Object.entries((service['environment'] ?? {}) as Readonly<Record<string, string | number | null>>);
-  const variables = [
-    ...(config.Env ?? []).map((line) => line.split(/=(.*)/s, 2)),
-    ...own.flatMap(([variable, value]) => (value === null ? [] : [[variable, String(value)]])),
-  ];
   return {
     name,
     service,
     hostname,
     aliases: aliasesOf(project, projectName, name),
+    scopedNames: scopedNames(project, name),
     extraHosts,
     root,
     argv,
-    env: { PATH: defaultPath, HOSTNAME: hostname, HOME: home, ...(Object.fromEntries(variables) as object) },
+    env: environmentOf(service, image, hostname, home),
     directory: (service.working_dir ?? config.WorkingDir ?? '') || '/',
     user,
     health: healthOf(service, image),
+    isOptionalJob: isOptionalJob(project, name),
     hasInit: service['init'] === true,
     limits: limitsOf(name, service),
     memoryBytes: memoryBytesOf(service),

@@ -22,6 +22,10 @@ export interface MountSpec {
 export interface HealthCheck {
   readonly argv: readonly string[];
   readonly timeoutUs: number;
+  readonly intervalUs: number;
+  /** Replaces `intervalUs` during the start period. */
+  readonly startIntervalUs: number;
+  readonly startPeriodUs: number;
   /** After this time Docker would call the container unhealthy. */
   readonly withinUs: number;
 }
@@ -29,6 +33,8 @@ export interface HealthCheck {
 export interface ContainerSpec extends ContainerSettings {
   readonly name: string;
   readonly aliases: readonly string[];
+  /** The aliases under which it finds only some of their containers. */
+  readonly scopedNames: ReadonlyMap<string, readonly string[]>;
   /** `name:address`. */
   readonly extraHosts: readonly string[];
   readonly root: ImageDirectory;
@@ -38,6 +44,9 @@ export interface ContainerSpec extends ContainerSettings {
   /** Outer ones come first. */
   readonly mounts: readonly MountSpec[];
   readonly health: HealthCheck | null;
+  /** Its first start is cached, so no temporary server can pass an early health check. */
+  readonly checksEarly?: boolean;
+  readonly isOptionalJob: boolean;
   readonly stopSignal: number;
   readonly service: Service;
 }

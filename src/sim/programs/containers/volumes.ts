@@ -30,8 +30,9 @@ function tmpfsUse(
   container: string,
   target: string,
   options: Readonly<Record<string, string | number | undefined>>,
+  covered?: ImageNode,
 ): Use {
-  const { mode = 0o1777, uid = 0, gid = 0 } = options;
+  const { mode = covered?.mode ?? 0o1777, uid = 0, gid = 0 } = options;
   const other = Object.keys(options).find((name) => !/^(?:mode|uid|gid|size|rw|exec|nodev)$/.test(name));
   if (other !== undefined) throw notSimulated(`the option ${other} of the tmpfs of ${container}`);
   const files = { ...emptyDirectory(modeOf(mode)), uid: Number(uid), gid: Number(gid) };
@@ -72,7 +73,7 @@ function usesOf({ project, folder }: ProjectSource, container: string, { root, c
     read_only: isReadOnly,
     ...options
   }: Mount): Use => {
-    if (type === 'tmpfs') return tmpfsUse(container, target, { ...options.tmpfs });
+    if (type === 'tmpfs') return tmpfsUse(container, target, { ...options.tmpfs }, nodeAt(root, target));
     if (type === 'bind') return { container, source: realPathOf(source), target, isReadOnly };
     return {
       container,
@@ -88,7 +89,12 @@ function usesOf({ project, folder }: ProjectSource, container: string, { root, c
     ...volumes.map(parseMount).map(useOf),
     ...[tmpfs].flat().map((line) => {
       const [target = '', ...options] = line.split(/[:,]/);
-      return tmpfsUse(container, target, Object.fromEntries(options.map((one) => one.split('=') as [string, string])));
+      return tmpfsUse(
+        container,
+        target,
+        Object.fromEntries(options.map((one) => one.split('=') as [string, string])),
+        nodeAt(root, target),
+      );
     }),
     ...fileUses(project, folder, container, 'secrets'),
     ...fileUses(project, folder, container, 'configs'),
