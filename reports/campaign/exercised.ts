@@ -8,7 +8,19 @@ import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { truncateNames } from '../format/truncate.ts';
 
-const headings = ['calls', 'succeeded', 'overlapped', 'met a fault'] as const;
+const wordings = {
+  operations: {
+    headings: ['operation', 'calls', 'succeeded', 'overlapped', 'met a fault'],
+    note: 'How often each operation returned a result, overlapped another call on the same key, and was in progress during a fault. An operation that never succeeded was hardly tested, unless a recording expects its refusal.',
+  },
+  commands: {
+    headings: ['command', 'starts', 'exited with 0', 'overlapped', 'met a fault'],
+    note: 'How often each test command exited with 0, ran beside another, and ran during a fault. An assertion may fail in a command that exits with 0.',
+  },
+} as const;
+const wordingOf = (all: readonly Exercised[]) =>
+  wordings[all.some(({ isCommand }) => isCommand) ? 'commands' : 'operations'];
+
 const numbersOf = ({ calls, succeeded, overlapped, metFault }: Exercised): readonly string[] =>
   [calls, succeeded, overlapped, metFault].map((amount) => number(amount));
 
@@ -34,7 +46,7 @@ export function exercisedLines(
     shown.map(({ operation }) => operation),
     nameMax,
   );
-  const rows = [['operation', ...headings], ...shown.map((one, i) => [names[i] ?? '', ...numbersOf(one)])];
+  const rows = [wordingOf(all).headings, ...shown.map((one, i) => [names[i] ?? '', ...numbersOf(one)])];
   const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
   const lines = rows.map((row, place) => {
     const line = row.map((cell, i) => (i === 0 ? cell.padEnd(widthOf(i)) : cell.padStart(widthOf(i)))).join('  ');
@@ -55,11 +67,9 @@ export function exercisedSection(record: Pick<CampaignRecord, 'exercised'>): Sec
       ${numbersOf(one).map((cell) => html`<td class="number">${cell}</td>`)}
     </tr>`;
   };
-  const columns = headings.map((heading) => overNumbers(heading.charAt(0).toUpperCase() + heading.slice(1)));
-  const body = html`<p class="note">
-      How often each operation returned a result, overlapped another call on the same key, and was in progress during a
-      fault. An operation that never succeeded was hardly tested, unless a recording expects its refusal.
-    </p>
-    ${wideTable(['Operation', ...columns], all.map(row))}`;
+  const { headings, note } = wordingOf(all);
+  const [first = '', ...others] = headings.map((heading) => heading.charAt(0).toUpperCase() + heading.slice(1));
+  const body = html`<p class="note">${note}</p>
+    ${wideTable([first, ...others.map((heading) => overNumbers(heading))], all.map(row))}`;
   return { id: 'exercised', title: 'What was exercised', body };
 }

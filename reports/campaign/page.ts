@@ -195,7 +195,8 @@ function coverage({ coverage: all, runs }: CampaignRecord): Section | null {
     </tr>`;
   };
   const body = html`<p class="note">
-      The coverage points that the protocol declares, and how many of the ${count(runs, 'run')} reached each.
+      The system’s coverage points, such as ‘sometimes’ assertions, and how many of the ${count(runs, 'run')} reached
+      each.
       ${
         never.length === 0
           ? 'Every point was reached.'

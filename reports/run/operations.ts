@@ -1,7 +1,7 @@
 /** Statistics of client operations: counts by f and type, latencies, throughput. */
 
 import { equal } from '../../src/core/json.ts';
-import { isTestCommand } from '../../src/core/tests-workload.ts';
+import { groupCalls, isTestCommand } from '../../src/core/tests-workload.ts';
 import { MISMATCH, type History } from '../../src/history/operation.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import type { Pair } from '../../src/history/pairs.ts';
@@ -99,10 +99,9 @@ function row(f: string, all: readonly Call[]): Row {
   return { f, counts: tally(all), p50, p99, max };
 }
 
-/** A row for each f, the most frequent first. */
+/** A row for each f or test command, the most frequent first. */
 export function rows(all: readonly Call[]): readonly Row[] {
-  const byF = Map.groupBy(all, (call) => call.invocation.f);
-  return [...byF].sort((a, b) => b[1].length - a[1].length).map(([f, some]) => row(f, some));
+  return [...groupCalls(all)].sort((a, b) => b[1].length - a[1].length).map(([f, some]) => row(f, some));
 }
 
 /** One slice of the test's time. Quantiles are over `ok` operations completed in it, in ns; NaN when there are none. */

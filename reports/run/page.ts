@@ -26,7 +26,7 @@ import { anomaliesTable, lossPlot } from './lead-view.ts';
 import type { Rows } from './links.ts';
 import { colour, html, type Html } from '../html/html.ts';
 import { standingKey } from '../protocols/members.ts';
-import { logFilesOf, logLine } from '../text/node-logs.ts';
+import { logFilesOf, logLine, storedLogLine } from '../text/node-logs.ts';
 import { narrativeOf, type Narrative } from '../protocols/narrative.ts';
 import { narrativeView } from '../protocols/narrative-view.ts';
 import { clientOf, rows, sample, sliceLength, slices, type Call } from './operations.ts';
@@ -497,9 +497,8 @@ const filesBeside = (text: string, files: readonly (readonly [file: string, labe
 function operations({ subject, summary }: View): Section | null {
   if (summary.calls.length === 0) return null;
   const legend = summary.calls.some(({ invocation }) => isTestCommand(invocation))
-    ? html`ok: the command exited with 0. Failed: it did not, but may have changed data. Unknown: it was killed. ‘test’
-      and ‘drive’ run until the faults end, ‘check’ after healing, and ‘reach’ asks whether any test has reached another
-      service.`
+    ? html`ok: the command exited with 0. Failed: it did not, but may have changed data. Unknown: it was killed or
+      skipped. An assertion may fail in a command that exits with 0.`
     : html`ok: it happened. Failed: it did not happen. Unknown (‘info’ in the history): there was no definite response,
       so it may have happened, or may happen later.`;
   const note = html`<p class="note">${legend}</p>`;
@@ -515,19 +514,30 @@ function operations({ subject, summary }: View): Section | null {
 const afterNs = 0.2e9;
 
 /** Up to when the node logs are shown, and a description of that moment: the first violation. */
-function focusOf({ quoted, summary }: View): { readonly untilNs: number; readonly what: string } | null {
+function focusOf({ quoted, summary, subject }: View): { readonly untilNs: number; readonly what: string } | null {
+  // What follows the last operation is Clew's own teardown.
+  const justAfter = (ns: number): number => Math.min(ns + afterNs, summary.endNs);
   const ended = summary.byIndex.get(quoted?.operation ?? -1)?.completion;
   if (ended !== undefined && ended !== null) {
-    if (quoted?.unmet !== undefined) return { untilNs: ended.time + afterNs, what: 'the last response' };
+    if (quoted?.unmet !== undefined) return { untilNs: justAfter(ended.time), what: 'the last response' };
     // An acknowledged write was most likely lost through the next fault.
     const [next] = quoted?.kind === 'lost' ? summary.faults.filter(({ toNs }) => toNs > ended.time) : [];
     return next === undefined
-      ? { untilNs: ended.time + afterNs, what: 'the wrong response' }
-      : { untilNs: next.toNs + afterNs, what: `the fault ${next.kind}, the first after the acknowledgement` };
+      ? { untilNs: justAfter(ended.time), what: 'the wrong response' }
+      : { untilNs: justAfter(next.toNs), what: `the fault ${next.kind}, the first after the acknowledgement` };
   }
-  const crashes = summary.stories.flatMap(({ node, crashes: some }) => some.map(({ atNs }) => ({ node, atNs })));
-  const crash = crashes.sort((a, b) => a.atNs - b.atNs)[0];
-  return crash === undefined ? null : { untilNs: crash.atNs + afterNs, what: `the crash of ${crash.node}` };
+  const [first] = subject.trace
+    .filter(({ kind }) => kind === 'crash' || kind === 'violation')
+    .sort((a, b) => a.time - b.time);
+  if (first !== undefined)
+    return {
+      untilNs: Math.max(first.time, justAfter(first.time)),
+      what: `the ${first.kind === 'crash' ? 'crash of' : 'violation at'} ${first.node}`,
+    };
+  // A run that was cut off has had no teardown, and its log files may be longer than its trace.
+  return ['valid', 'unfinished'].includes(summary.answer) || subject.logs.length === 0 || summary.calls.length === 0
+    ? null
+    : { untilNs: summary.endNs, what: 'the last operation' };
 }
 
 function logs(view: View): Section | null {
@@ -536,7 +546,9 @@ function logs(view: View): Section | null {
   const files = [...logFilesOf(subject)];
   const whole = files.length === 0 ? null : filesBeside('Whole logs, as plain text:', files);
   if (focus !== null) {
-    const excerpts = logExcerpts(subject.nodes, subject.trace, focus.untilNs);
+    // The tests of a compose project run in a service that is no node.
+    const sources = new Set([...subject.nodes, ...files.map(([, node]) => node)]);
+    const excerpts = logExcerpts([...sources], subject.trace, focus.untilNs);
     const note = html`<p class="note">
       The last lines of each node up to ${moment(focus.untilNs)}, just after ${focus.what}.
     </p>`;
@@ -690,7 +702,7 @@ function logTails(logs: readonly NodeLog[]): readonly Html[] {
           <pre class="log" tabindex="0">
 ${tail
               .slice(-linesMax)
-              .map((text) => `${shorten(text, lineMax)}\n`)
+              .map((text) => `${shorten(storedLogLine(text), lineMax)}\n`)
               .join('')}</pre>`,
     );
 }

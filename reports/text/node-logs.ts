@@ -1,16 +1,24 @@
 /** The whole log of each node as plain text, with the times of the report. */
 
+import { attempt } from '../../src/core/errors.ts';
+import { fieldsOf, type Json } from '../../src/core/json.ts';
 import { fileName } from '../../src/store/layout.ts';
 import type { RunData } from '../../src/store/read.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { moment, value, visible } from '../format/values.ts';
 
 /** What a node printed, or an event such as its start, without the time. */
-export function logLine({ kind, name, detail }: TraceRecord): string {
+export function logLine({ kind, name, detail }: Pick<TraceRecord, 'kind' | 'name' | 'detail'>): string {
   const what = kind === 'probe' || kind === 'log' ? name : kind === name ? kind : `${kind} ${name}`;
   return detail === undefined || detail === null
     ? what
     : `${what} ${typeof detail === 'string' ? detail : value(detail)}`;
+}
+
+/** The same for a line of `log.jsonl`. One that is cut off stays as it is. */
+export function storedLogLine(text: string): string {
+  const { kind, name, detail = null } = fieldsOf(attempt(() => JSON.parse(text) as Json, null));
+  return typeof kind === 'string' && typeof name === 'string' ? logLine({ kind, name, detail }) : text;
 }
 
 /** The nodes that have a log, by the name of its file: real processes, and simulated programs that printed something. */

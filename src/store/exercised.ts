@@ -1,6 +1,7 @@
 /** What runs exercised: for each operation, how often it succeeded, overlapped another call, and met a fault. */
 
 import { fieldsOf } from '../core/json.ts';
+import { groupCalls, isTestCommand } from '../core/tests-workload.ts';
 import { nemesisRecord } from '../history/nemesis-record.ts';
 import type { History } from '../history/operation.ts';
 import { pairs, type Pair } from '../history/pairs.ts';
@@ -20,9 +21,11 @@ export interface Exercised {
   readonly metFault: number;
   /** The service refused it in the recording too, so it need not succeed. */
   readonly isExpectedRefusal?: true;
+  /** It is a test command, which succeeds by exiting with 0. */
+  readonly isCommand?: true;
 }
 
-export type DeclaredOperation = Pick<Exercised, 'operation' | 'isExpectedRefusal'>;
+export type DeclaredOperation = Pick<Exercised, 'operation' | 'isExpectedRefusal' | 'isCommand'>;
 
 const endOf = ({ completion }: Pair): number => completion?.index ?? Infinity;
 
@@ -34,20 +37,16 @@ export function callCountsOf(history: History): Readonly<Record<string, CallCoun
   );
   const faults = nemesisRecord(history).faults;
   const overlapping = overlappingIn(calls);
-  const counts = new Map<string, CallCounts>();
-  for (const call of calls) {
-    const { invocation, completion } = call;
-    const [all, succeeded, overlapped, metFault] = counts.get(invocation.f) ?? [0, 0, 0, 0];
-    const isSuccess = completion?.type === 'ok' && fieldsOf(completion.value)['refused'] === undefined;
-    const meets = faults.some(({ start, stop }) => start < endOf(call) && invocation.index < (stop ?? Infinity));
-    counts.set(invocation.f, [
-      all + 1,
-      succeeded + Number(isSuccess),
-      overlapped + Number(overlapping.has(call)),
-      metFault + Number(meets),
-    ]);
-  }
-  return Object.fromEntries(counts);
+  const isSuccess = ({ completion }: Pair): boolean =>
+    completion?.type === 'ok' && fieldsOf(completion.value)['refused'] === undefined;
+  const meetsFault = (call: Pair): boolean =>
+    faults.some(({ start, stop }) => start < endOf(call) && call.invocation.index < (stop ?? Infinity));
+  return Object.fromEntries(
+    Array.from(groupCalls(calls), ([name, own]) => {
+      const countOf = (test: (call: Pair) => boolean): number => own.filter(test).length;
+      return [name, [own.length, countOf(isSuccess), countOf((call) => overlapping.has(call)), countOf(meetsFault)]];
+    }),
+  );
 }
 
 /** `calls` are in invocation order. */
@@ -56,7 +55,9 @@ function overlappingIn(calls: readonly Pair[]): ReadonlySet<Pair> {
   /** For each key, the call so far that ends last. */
   const latest = new Map<string | undefined, Pair>();
   for (const call of calls) {
-    const { key, index } = call.invocation;
+    const { index } = call.invocation;
+    // Any two test commands may use the same data.
+    const key = isTestCommand(call.invocation) ? undefined : call.invocation.key;
     const other = latest.get(key);
     if (other !== undefined && endOf(other) > index) found.add(other).add(call);
     if (other === undefined || endOf(call) > endOf(other)) latest.set(key, call);

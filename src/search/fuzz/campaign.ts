@@ -6,6 +6,7 @@
 import type { Definition } from '../../../systems/definition.ts';
 import { clewCode } from '../../core/code.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
+import { testsWorkload } from '../../core/tests-workload.ts';
 import { loadSimulated } from '../../runner/extensions.ts';
 import { nameNow } from '../../runner/failures.ts';
 import { isExpectedRefusal } from '../../runner/races/evidence.ts';
@@ -185,11 +186,20 @@ function threadsFor({ asked, jobs, failFast, budgetMs }: CampaignOptions): Pool 
 const expectedCoverage = (system: Definition): readonly string[] =>
   system.systemKind === 'servers' ? Object.keys(system.promises?.sometimes ?? {}) : (system.coverage ?? []);
 
-const declaredOperations = ({ promises }: Definition): readonly DeclaredOperation[] =>
-  Object.entries(promises?.operations ?? {}).map(([operation, one]) => ({
+function declaredOperations(system: Definition, workload: string | null): readonly DeclaredOperation[] {
+  const runsTests =
+    workload === null ? system.workloads.every((name) => name === testsWorkload) : workload === testsWorkload;
+  const tests = system.systemKind === 'servers' ? system.compose?.tests : undefined;
+  if (runsTests && tests !== undefined)
+    // A `first` command runs before the history begins.
+    return tests.commands
+      .filter(({ kind }) => kind !== 'first')
+      .map(({ name }) => ({ operation: name, isCommand: true }));
+  return Object.entries(system.promises?.operations ?? {}).map(([operation, one]) => ({
     operation,
     ...(isExpectedRefusal(one) && { isExpectedRefusal: true }),
   }));
+}
 
 /** The tally and the seeds of the results from earlier sessions. */
 async function earlierResults({ asked, directory, farm, budgetMs, strategies, accept = [] }: CampaignOptions) {
@@ -198,7 +208,7 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     expectedCoverage(system),
     system.figures,
     acceptedFor(accept, system.name),
-    declaredOperations(system),
+    declaredOperations(system, asked.workload),
     await expectedFaults(asked),
   );
   const done = new Set<number>();
