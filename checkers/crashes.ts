@@ -3,7 +3,8 @@
  * right.
  */
 
-import type { Checker, Verdict } from './verdict.ts';
+import type { Check } from './checks.ts';
+import { notApplicable, type Checker, type Verdict } from './verdict.ts';
 import { andMore, count } from '../src/history/format.ts';
 
 /** An exception in a node's protocol. `atMs` is the time since the test started. */
@@ -19,13 +20,18 @@ interface CrashesVerdict extends Verdict {
   readonly restarts?: Readonly<Record<string, number>>;
 }
 
-/** Invalid if a node crashed by itself. Kills by the nemesis are not in `crashes`, nor are the exits in `restarts`. */
+/**
+ * Invalid if a node crashed by itself. Kills by the nemesis are not in `crashes`, nor are the exits in `restarts`.
+ * `isByPolicy`: only a restart policy allows those exits, so they may be crashes all the same.
+ */
 export function crashes(
   crashes: readonly Crash[],
   restarts: Readonly<Record<string, number>> = {},
+  isByPolicy = false,
 ): Checker<CrashesVerdict> {
   const restarted = Object.entries(restarts).map(([node, times]) => `${node} ${count(times, 'time')}`);
-  const counted = restarted.length === 0 ? {} : { restarts };
+  const warning = `Services exited by themselves, and their restart policy excuses that: ${restarted.join(', ')}.`;
+  const counted = restarted.length === 0 ? {} : { restarts, ...(isByPolicy && { warning }) };
   return {
     name: 'crashes',
     description: 'nodes that stopped with an exception or a violated invariant',
@@ -61,26 +67,60 @@ interface InvariantsVerdict extends Verdict {
   readonly broken: readonly BrokenInvariant[];
 }
 
-/**
- * Invalid if an invariant was broken during the run. Unknown if the nodes in `silent` did not respond to the final
- * check.
- */
+/** What is known of servers besides their violations. */
+export interface ServerInvariants {
+  /** Which nodes responded to the last poll of the definition's `invariant`; null if it has none. */
+  readonly polled: { readonly responding: readonly string[]; readonly silent: readonly string[] } | null;
+  /** Those inside the programs. */
+  readonly assertions: readonly Check[];
+}
+
+/** Whether a server's violation is of its definition's `invariant`, and not of an assertion in its program. */
+export const isPolled = ({ name, node }: Pick<BrokenInvariant, 'name' | 'node'>): boolean =>
+  name === `the invariant at ${node}`;
+
+function polledCheck(
+  broken: readonly BrokenInvariant[],
+  { responding, silent }: NonNullable<ServerInvariants['polled']>,
+): Check {
+  const subject = { kind: 'assertion', name: 'invariant', isRequired: true } as const;
+  const first = broken.find(isPolled);
+  if (first !== undefined) return { ...subject, status: 'failed', reason: first.message };
+  if (responding.length > 0 && silent.length === 0) return { ...subject, status: 'passed' };
+  return {
+    ...subject,
+    status: 'not-checked',
+    reason: `no response from ${silent.join(', ') || 'any node'} at the end`,
+  };
+}
+
+/** Invalid if an invariant was broken during the run. Unknown if a server did not respond to the final check. */
 export function invariants(
   broken: readonly BrokenInvariant[],
-  silent: readonly string[] = [],
+  servers: ServerInvariants | null = null,
 ): Checker<InvariantsVerdict> {
+  const { polled = null, assertions = [] } = servers ?? {};
+  const checks = [...(polled === null ? [] : [polledCheck(broken, polled)]), ...assertions];
+  const passed = checks.filter(({ status }) => status === 'passed').length;
+  const evidence = { broken: [...broken], ...(servers !== null && { checks }) };
   return {
     name: 'invariants',
     description: 'the invariants that the system declares',
-    summary: () => 'Every invariant held at all times.',
+    summary: () =>
+      passed === checks.length ? 'Every invariant held at all times.' : `${count(passed, 'assertion')} held.`,
     check() {
       const [first] = broken;
-      if (first === undefined && silent.length > 0) {
-        const reason = `it is unknown whether the invariant holds at the end: no response from ${silent.join(', ')}`;
-        return { valid: 'unknown', reason, broken: [] };
+      if (first !== undefined)
+        return { valid: false, reason: `${first.name}: ${first.message}${andMore(broken.length)}`, ...evidence };
+      if (polled !== null && polled.silent.length > 0) {
+        const reason = `it is unknown whether the invariant holds at the end: no response from ${polled.silent.join(', ')}`;
+        return { valid: 'unknown', reason, ...evidence };
       }
-      if (first === undefined) return { valid: true, broken: [] };
-      return { valid: false, reason: `${first.name}: ${first.message}${andMore(broken.length)}`, broken: [...broken] };
+      // Each of `checks` says for itself whether it is required.
+      return {
+        ...(servers !== null && passed === 0 ? notApplicable('no assertion was checked') : { valid: true }),
+        ...evidence,
+      };
     },
   };
 }

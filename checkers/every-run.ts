@@ -2,7 +2,7 @@
 
 import { availability, type AvailabilityOptions } from './availability.ts';
 import { latencies, messageCount, type Traffic } from './costs.ts';
-import { crashes, type Crash, invariants, type BrokenInvariant } from './crashes.ts';
+import { crashes, type Crash, invariants, type BrokenInvariant, type ServerInvariants } from './crashes.ts';
 import { exceptions, refusals } from './exceptions.ts';
 import { faults } from './fault-evidence.ts';
 import { consistency, type SpectrumOptions } from './spectrum/spectrum.ts';
@@ -18,8 +18,9 @@ export interface Observed {
   readonly broken: readonly BrokenInvariant[] | null;
   /** Null for protocols. */
   readonly servers: {
-    /** The servers that did not respond to the final invariant check. */
-    readonly silent: readonly string[];
+    readonly invariants: ServerInvariants;
+    /** The operations are test commands. Their exit codes say nothing about single requests. */
+    readonly runsTests: boolean;
     /** By node, how often it exited on purpose. */
     readonly restarts?: Readonly<Record<string, number>>;
     /** The share of operations that have to succeed. Absent: any. */
@@ -48,21 +49,24 @@ export function everyRun(
   ofWorkload: readonly Checker[],
   { crashes: crashed, broken, servers, measured, consistency: placed }: Observed,
 ): readonly Checker[] {
+  const ofRequests = (...checkers: readonly Checker[]) => (servers?.runsTests === true ? [] : checkers);
   return [
-    ...(broken === null ? [] : [invariants(broken, servers?.silent)]),
-    crashes(crashed, servers?.restarts),
+    ...(broken === null ? [] : [invariants(broken, servers?.invariants)]),
+    crashes(crashed, servers?.restarts, servers?.runsTests),
     ...ofWorkload,
-    ...(measured === null ? [] : [stats()]),
+    ...(measured === null ? [] : ofRequests(stats())),
     ...(placed === null ? [] : [consistency(placed.atLeast, placed)]),
     ...(servers?.availability === undefined ? [] : [successes(servers.availability)]),
     ...(measured === null
       ? []
       : [
           faults(measured.faults, measured),
-          availability({ hasShare: servers?.availability !== undefined, updates: measured.updates }),
-          exceptions(),
+          ...ofRequests(
+            availability({ hasShare: servers?.availability !== undefined, updates: measured.updates }),
+            exceptions(),
+          ),
         ]),
-    ...(servers === null ? [] : [refusals()]),
+    ...(servers === null ? [] : ofRequests(refusals())),
     ...(measured?.traffic === undefined ? [] : [messageCount(measured.traffic), latencies()]),
   ];
 }

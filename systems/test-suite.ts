@@ -25,7 +25,16 @@ export interface TestCommand {
   readonly timeoutS: number;
   /** For how long an ordinary test is repeated until it passes, after the start and after healing. */
   readonly recoveryS: number;
+  /** The exit codes that no fault excuses. */
+  readonly violationCodes?: readonly number[];
+  /** A regular expression for the lines of output that fail the command, whatever its exit code and the faults. */
+  readonly violationPattern?: string;
 }
+
+export const isDriver = ({ kind }: TestCommand): boolean => kind.endsWith('_driver');
+
+/** Such a command may destroy data, so nothing runs after it. */
+export const isFinal = ({ kind }: TestCommand): boolean => kind === 'eventually' || kind === 'finally';
 
 export interface TestSuite {
   readonly commands: readonly TestCommand[];
@@ -33,9 +42,14 @@ export interface TestSuite {
   readonly setupSignal: 'required' | 'possible' | 'none';
   /** Whether tests can reach other services through files. */
   readonly sharesVolume: boolean;
+  /** What the project expects and does not get from Clew, as sentences. */
+  readonly warnings?: readonly string[];
 }
 
-/** A run has one template, one of its `first` commands, and either one singleton or the other drivers. Seeds take turns. */
+/**
+ * A run has one template, one of its `first` commands, either one singleton or the other drivers, and one final command.
+ * Consecutive seeds go through all combinations.
+ */
 export function commandsOfRun({ commands }: TestSuite, seed: number): readonly TestCommand[] {
   const templates = Map.groupBy(
     commands.filter(({ kind }) => kind !== 'ordinary'),
@@ -50,5 +64,12 @@ export function commandsOfRun({ commands }: TestSuite, seed: number): readonly T
       orNone(firsts).map((first) => [...first, ...chosen, ...ofKind('anytime', 'eventually', 'finally')]),
     );
   });
-  return [...commands.filter(({ kind }) => kind === 'ordinary'), ...(variants[seed % variants.length] ?? [])];
+  const [round, index] = [Math.floor(seed / variants.length), seed % variants.length];
+  const variant = variants[index] ?? [];
+  const finals = variant.filter(isFinal);
+  const final = finals[(round + index) % finals.length];
+  return [
+    ...commands.filter(({ kind }) => kind === 'ordinary'),
+    ...variant.filter((one) => one === final || !isFinal(one)),
+  ];
 }

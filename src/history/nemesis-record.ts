@@ -129,6 +129,9 @@ export function nemesisRecord(history: History): NemesisRecord {
 export const healingOf = (history: History): Operation | undefined =>
   nemesisRecord(history).healings.findLast(({ completion }) => completion !== null)?.completion ?? undefined;
 
+export const beginsHealing = ({ process, type, f }: History[number]): boolean =>
+  process === 'nemesis' && type === 'invoke' && f === 'heal';
+
 /** The nodes that refused to start at the last healing, because of their damaged data. */
 export const lostNodes = (history: History): readonly string[] =>
   listOf(fieldsOf(healingOf(history)?.value)['lost']).filter((node) => typeof node === 'string');

@@ -18,7 +18,7 @@ import {
   stagger,
 } from '../workloads/generator/index.ts';
 import type { Generator } from '../workloads/generator/generator.ts';
-import { lostNodes } from '../history/nemesis-record.ts';
+import { beginsHealing, lostNodes } from '../history/nemesis-record.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { isTimed, type DrawnCourse, type ListedCourse, type OperationRecord, type StepsCourse } from '../store/plan.ts';
 import { completionOf } from '../workloads/completion.ts';
@@ -55,14 +55,18 @@ export function courseOf(run: Run): Generator {
 const heal = { f: 'heal', value: null };
 
 export function optionsOf(
-  { plan, subject: { system }, cluster, demands }: Run,
+  { plan, subject: { system }, cluster, demands, notes }: Run,
   mix: DrawnCourse['mix'],
 ): WorkloadOptions {
   const { isConvergence, isLess, settling } = demands;
   const { seed, concurrency, nodes } = plan;
   const hostile = shareOf(Object.keys(traitorsOf(plan)), nodes, system.budget?.power?.(nodes.length));
   const promised = { isConvergence, isLess: isLess && system.systemKind === 'servers', ...settling };
-  return { seed, concurrency, nodes, mix, hostile, ...promised, ...omitUndefined({ tests: cluster.tests?.commands }) };
+  const tests = cluster.tests && {
+    tests: cluster.tests.commands,
+    isHealed: () => notes.log.history.some(beginsHealing),
+  };
+  return { seed, concurrency, nodes, mix, hostile, ...promised, ...tests };
 }
 
 /** The final reads. They are generated lazily, for the keys used by then. */

@@ -4,6 +4,7 @@ import { modelFor, type SpectrumModel, spectrumModelNamed, spectrumNames } from 
 import type { Checker, LesserPromise } from '../../checkers/verdict.ts';
 import type { SystemFace } from '../../systems/protocol.ts';
 import { isServerSystem } from '../../systems/server.ts';
+import type { TestRunner } from '../cluster/cluster.ts';
 import { unknownName } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import type { RunPlan } from '../store/plan.ts';
@@ -33,13 +34,14 @@ export function demandsOf(
   { consistency, settings, nodes }: Pick<RunPlan, 'consistency' | 'settings'> & Partial<Pick<RunPlan, 'nodes'>>,
   { system, workload }: { readonly system: SystemFace; readonly workload: Workload },
   budgetMs: number,
+  tests?: TestRunner,
 ): Demands {
   const asked = consistency?.atLeast ?? null;
   const atLeast = asked === null ? promisedBy(system, workload, settings) : modelNamed(asked);
   const isServer = isServerSystem(system);
   const isOwn = isServer || system.consistency !== undefined;
   const isLess = isOwn && atLeast !== null && modelFor(atLeast, 'operations') !== 'linearizable';
-  const all = workload.checkers(budgetMs);
+  const all = workload.checkers(budgetMs, tests);
   const checkers = isLess ? checkersOfLess(all, { mayLose: system.mayLose ?? false }) : all;
   const isConvergence = isServer && atLeast === 'convergence';
   const settling = isServer

@@ -14,7 +14,8 @@ import { defaultRecoveryS } from '../../systems/server.ts';
 import type { Definition } from '../../systems/definition.ts';
 import type { Cluster, ClusterKind } from '../cluster/cluster.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
-import { healingOf, lostNodes } from '../history/nemesis-record.ts';
+import { testsWorkload } from '../core/tests-workload.ts';
+import { healingOf } from '../history/nemesis-record.ts';
 import type { History, Operation } from '../history/operation.ts';
 import { isTimed, type RunPlan } from '../store/plan.ts';
 import { callText } from '../workloads/service/call-text.ts';
@@ -33,6 +34,7 @@ import { prepare, type Run } from './run.ts';
 import type { RunHooks } from './run-events.ts';
 import { isIdleHold, traitorsOf } from './run-faults.ts';
 import { clusterOf } from './select-cluster.ts';
+import { serverInvariants } from './server-invariants.ts';
 import { runTrials } from './trials/run-trials.ts';
 import { checkInvariants } from './reexecution.ts';
 import { isAmong, type ProgressFailure } from './liveness.ts';
@@ -153,6 +155,7 @@ async function runPhases(run: Run): Promise<void> {
   // Schedules of protocols that were stored without this check keep their hashes.
   if (cluster.runsServers !== true) notes.end.hash = cluster.hash();
   if (hooks.replicas !== 'skip') notes.end.replicas = await checkReplicas(run);
+  if (cluster.checkRestarts !== undefined && !notes.watched.hasFaults()) await cluster.checkRestarts(ending.signal);
   await cluster.settle?.();
 }
 
@@ -284,13 +287,15 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   const isServer = system.systemKind === 'servers';
   const { isPlaced, atLeast, budgetMs, settling } = demands;
   const messages = cluster.messages?.();
-  const lost = isServer ? lostNodes(history) : [];
+  const invariants = serverInvariants(run);
+  const hasAssertions = isServer && watched.broken.length + invariants.assertions.length > 0;
   const checkers = everyRun(demands.checkers, {
     crashes: watched.crashes,
-    broken: hasInvariants(system, cluster.kind) || (isServer && watched.broken.length > 0) ? watched.broken : null,
+    broken: hasInvariants(system, cluster.kind) || hasAssertions ? watched.broken : null,
     servers: isServer
       ? {
-          silent: plan.nodes.filter((node) => !watched.asked.has(node) && !lost.includes(node)),
+          invariants,
+          runsTests: subject.workload.name === testsWorkload,
           restarts: watched.restarts,
           ...omitUndefined({ availability: system.availability?.(plan.settings) }),
         }

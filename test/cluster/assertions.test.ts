@@ -4,9 +4,13 @@ import { appendFileSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { assertionChecks } from '../../checkers/assertions.ts';
+import { invariants } from '../../checkers/crashes.ts';
 import { assertionFiles } from '../../src/cluster/assertion-files.ts';
 import { withAssertions } from '../../src/cluster/go/antithesis.ts';
-import { eventOfAssertion } from '../../src/cluster/servers/assertions.ts';
+import type { ServerMachines } from '../../src/cluster/machines/platform.ts';
+import type { Site } from '../../src/cluster/machines/software.ts';
+import { watchAssertions } from '../../src/cluster/servers/assertions.ts';
 import { subjectOf } from '../../src/runner/extensions.ts';
 import { simulate } from '../../src/search/fuzz/simulate.ts';
 import { running } from '../../src/sim/os/process.ts';
@@ -25,6 +29,63 @@ const lineOf = (fields: object): string =>
       ...fields,
     },
   });
+
+/** The events and checks of a node that writes these lines. */
+function watch(lines: readonly string[], { node = 'n1', hasDiskFailed = false } = {}) {
+  const events: { kind: string; name: string; detail: unknown }[] = [];
+  const site = {
+    machines: { all: [{ name: node, assertions: { onLine: (read: (line: string) => void) => lines.forEach(read) } }] },
+    isOver: () => false,
+    emit: (_node: string, kind: string, name: string, detail: unknown) => events.push({ kind, name, detail }),
+  } as unknown as Site<ServerMachines>;
+  const results = watchAssertions(site, () => hasDiskFailed).results();
+  return { events, checks: assertionChecks(results, { isIgnored: false, isPartial: false }) };
+}
+
+const eventOfAssertion = (node: string, line: string) => watch([line], { node }).events[0] ?? null;
+
+describe('an assertion', () => {
+  it.each([
+    ['always', true, [], 'not-checked', true],
+    ['always', true, [true], 'passed', true],
+    ['always', true, [false, true], 'failed', true],
+    ['always', false, [], 'not-checked', false],
+    ['sometimes', true, [false], 'not-checked', false],
+    ['sometimes', true, [true, false], 'passed', false],
+    ['reachability', true, [], 'not-checked', false],
+    ['reachability', false, [], 'passed', false],
+    ['reachability', false, [true], 'failed', false],
+  ])('of the type %s with must_hit %s and the conditions %j is %s', (type, mustHit, conditions, status, isRequired) => {
+    const hits = [...conditions.map((condition) => ({ condition })), { hit: false }];
+    const lines = hits.map((hit) => lineOf({ assert_type: type, must_hit: mustHit, ...hit }));
+    expect(watch(lines).checks).toMatchObject([{ kind: 'assertion', status, isRequired }]);
+  });
+
+  it('is not checked if a disk error excuses its failure', () => {
+    const { checks } = watch([lineOf({ condition: true }), lineOf({})], { hasDiskFailed: true });
+    expect(checks).toMatchObject([{ status: 'not-checked' }]);
+  });
+
+  it('is found in merged lines, and the damaged part is reported', () => {
+    const line = `${lineOf({}).slice(0, 30)}${lineOf({ message: 'a' })}${lineOf({ message: 'b' })}\0\0`;
+    expect(watch([line]).checks.map(({ name }) => name)).toEqual(['a', 'b', 'malformed assertions']);
+  });
+
+  it('still fails after more assertions than a run lists', () => {
+    const flood = Array.from({ length: 1001 }, (_, i) => lineOf({ message: `row ${i}`, condition: true }));
+    expect(watch([...flood, lineOf({})]).checks.slice(1000)).toMatchObject([
+      { name: 'sane', status: 'failed' },
+      { name: 'surplus assertions', status: 'not-checked' },
+    ]);
+  });
+});
+
+it('an invariant for which no node has responded is required and not checked', () => {
+  expect(invariants([], { polled: { responding: [], silent: [] }, assertions: [] }).check([])).toMatchObject({
+    isChecked: false,
+    checks: [{ status: 'not-checked', isRequired: true }],
+  });
+});
 
 describe('a line', () => {
   it('with a false "always" or a reached "unreachable" is a violation with its source line', () => {
@@ -55,7 +116,7 @@ describe('a line', () => {
     lineOf({ assert_type: 'reachability', must_hit: undefined }),
     lineOf({ assert_type: 'reachability', must_hit: false, hit: false }),
     lineOf({ message: 'Go application under test compiled with CGO enabled' }),
-  ])('that is malformed, or only a declaration, is ignored (%#)', (line) => {
+  ])('that is malformed, or only a declaration, is no event (%#)', (line) => {
     expect(eventOfAssertion('n1', line)).toBeNull();
   });
 
@@ -75,13 +136,19 @@ it('the files of real programs are read by whole lines, also after a truncation,
   const files = assertionFiles(join(home, 'n1'));
   const lines: string[] = [];
   files.onLine((line) => lines.push(line));
+  const losses: string[] = [];
+  files.onLoss?.((loss) => losses.push(loss));
   const path = files.pathOf(0);
   const after = (write: () => void): readonly string[] => (write(), files.poll?.(), lines.splice(0));
   expect(after(() => writeFileSync(path, 'first\nsec'))).toEqual(['first']);
   expect(after(() => appendFileSync(path, 'ond\n'))).toEqual(['second']);
+  expect(after(() => appendFileSync(path, '{}'))).toEqual(['{}']);
+  expect(losses).toEqual([]);
+  expect(after(() => writeFileSync(path, 'FIRST', { flag: 'r+' }))).toEqual(['FIRST', 'second', '{}']);
+  expect(losses).toEqual(['overwritten']);
   expect(after(() => writeFileSync(path, 'third\n'))).toEqual(['third']);
   appendFileSync(path, 'last\nhalf');
-  expect(after(() => files.clear?.())).toEqual(['last']);
+  expect(after(() => files.clear?.())).toEqual(['last', 'half']);
   expect(after(() => appendFileSync(path, 'a line after the restart\n'))).toEqual(['a line after the restart']);
   writeFileSync(join(home, 'other'), 'secret\n');
   expect(after(() => symlinkSync(join(home, 'other'), files.pathOf(1)))).toEqual([]);

@@ -17,6 +17,7 @@ it('the templates of an image run on Docker, and their exits and assertions are 
   };
   const scripts = {
     parallel_driver_get: 'wget -qO /dev/null http://web/hostname',
+    anytime_killed: 'if mkdir /once; then kill -9 $$; fi',
     finally_fail: `echo '${JSON.stringify(assertion)}' >>$ANTITHESIS_SDK_LOCAL_OUTPUT; echo a row is lost; exit 3`,
   };
   mkdirSync(join(folder, 'image/main'), { recursive: true });
@@ -30,12 +31,13 @@ it('the templates of an image run on Docker, and their exits and assertions are 
       command: 'httpd -f -h /etc',
       healthcheck: { test: 'wget -qO- http://127.0.0.1/hostname', interval: '1s', retries: 60 },
     },
-    tests: { image, command: 'sleep infinity', depends_on: ['web'] },
+    tests: { image, command: 'sleep infinity', depends_on: ['web'], labels: { 'clew.recovery': '1' } },
+    worker: { image, command: 'sh -c "exit 4"', restart: 'always', labels: { 'clew.faults': 'false' } },
   };
   writeFileSync(join(folder, 'compose.yml'), JSON.stringify({ services, networks: { default: { internal: true } } }));
 
   const { code, stderr } = await clewAlone(
-    'test compose.yml --faults none --time-limit 1'.split(' '),
+    'test compose.yml --faults none --time-limit 2 --seed 1'.split(' '),
     {},
     undefined,
     folder,
@@ -44,6 +46,9 @@ it('the templates of an image run on Docker, and their exits and assertions are 
   const read = (file: string): string => readFileSync(join(folder, 'store/latest', file), 'utf8');
   expect(read('results.json')).toContain('tests/main/finally_fail exited with code 3: a row is lost');
   expect(read('results.json')).toContain('the assertion is false on tests');
+  expect(read('results.json')).toContain('anytime_killed exited with code 137');
+  expect(read('results.json')).toContain('it still exits with code 4');
+  expect(read('report.html')).not.toContain('&quot;kind&quot;');
   expect(read('history.jsonl')).toMatch(/"reach".*"value":true/);
   const id = execFileSync('docker', ['inspect', '--format={{.Id}}', image], { encoding: 'utf8' }).trim();
   expect(JSON.parse(read('schedule.json'))).toMatchObject({ containers: { [`image ${image}`]: id } });

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { operation as formatOperation } from '../../reports/format/values.ts';
 import { answeringNode, describeWrong } from '../../reports/run/operations.ts';
 import type { Operation } from '../../src/history/operation.ts';
+import { callCountsOf } from '../../src/store/exercised.ts';
 import { testExits } from '../../src/workloads/test-commands/checker.ts';
 import { commandsOfRun, type TestCommand } from '../../systems/test-suite.ts';
 
@@ -12,7 +13,7 @@ const historyOf = (words: string): readonly Operation[] =>
     .flatMap((word) => {
       const [f = '', outcome = 'info'] = word.split(':');
       const what = f === 'fault' ? ({ process: 'nemesis', f: 'start-kill' } as const) : { process: 0, f, key: 'tests' };
-      return ['invoke', outcome].map((type) => ({ ...what, type: type as Operation['type'], value: null }));
+      return ['invoke', outcome].map((type) => ({ ...what, type: type as Operation['type'], value: { CLEW_SEED: 1 } }));
     })
     .map((operation, index) => ({ ...operation, index, time: index }));
 
@@ -27,6 +28,23 @@ it.each([
   ['fault', 'unknown'],
 ])('the verdict on "%s" is %s', (words, valid) => {
   expect(testExits.check(historyOf(words)).valid).toBe(valid);
+});
+
+it('failures that faults excuse are listed by message, unless a label calls them violations', () => {
+  const errors = ['row 17 is lost', 'refused', 'row 4 is lost'];
+  const history = historyOf('fault test:fail test:fail test:fail check:ok').map((one) =>
+    one.type === 'fail' ? { ...one, error: errors.shift() ?? '' } : one,
+  );
+  expect(testExits.check(history).checks).toMatchObject([
+    { name: 'tests', status: 'passed' },
+    { name: 'tests row # is lost', status: 'not-checked', isRequired: false },
+    { name: 'tests refused', status: 'not-checked', isRequired: false },
+  ]);
+  expect(testExits.check(history.map((one) => ({ ...one, value: { isViolation: true } }))).valid).toBe(false);
+});
+
+it('a campaign counts starts by command', () => {
+  expect(callCountsOf(historyOf('test:fail check:ok'))).toEqual({ tests: [2, 1, 0, 0] });
 });
 
 it('reports name a test by its command, and not by the node that its client is bound to', () => {
@@ -45,12 +63,20 @@ it('reports name a test by its command, and not by the node that its client is b
   expect(describeWrong({ invocation, completion: { ...invocation, type: 'fail' } }, '')).toBe('should have passed');
 });
 
-it('a run has one template, one first command, and a singleton only without other drivers', () => {
-  const kinds = ['first', 'first', 'parallel_driver', 'singleton_driver', 'finally', 'serial_driver'] as const;
+it('a run has one template, one first and one final command, and a singleton only without other drivers', () => {
+  const kinds = [
+    'first',
+    'first',
+    'parallel_driver',
+    'singleton_driver',
+    'finally',
+    'eventually',
+    'serial_driver',
+  ] as const;
   const commands = kinds.map((kind, i): TestCommand => ({
     name: String(i),
     kind,
-    template: i < 5 ? 'a' : 'b',
+    template: i < 6 ? 'a' : 'b',
     service: 'tests',
     argv: [],
     timeoutS: 1,
@@ -60,5 +86,5 @@ it('a run has one template, one first command, and a singleton only without othe
     commandsOfRun({ commands, setupSignal: 'none', sharesVolume: false }, seed)
       .map(({ name }) => name)
       .join('');
-  expect([0, 1, 2, 3, 4].map(namesOf)).toEqual(['024', '124', '034', '134', '5']);
+  expect(Array.from({ length: 9 }, (_, seed) => namesOf(seed)).join(' ')).toBe('024 125 034 135 6 025 124 035 134');
 });

@@ -5,6 +5,7 @@
 
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Program } from '../../../systems/server.ts';
+import type { AssertionLoss } from '../../core/assertion-results.ts';
 import { RunError } from '../../core/errors.ts';
 import type { Address } from '../protocol-host/config.ts';
 import type { Clock } from '../clock.ts';
@@ -111,6 +112,8 @@ export interface AssertionSource {
   /** The path for the machine's program with this number. */
   pathOf(program: number): string;
   onLine(listener: (line: string) => void): void;
+  /** Absent where no line can be lost. `reason` is a clause. */
+  onLoss?(listener: (loss: AssertionLoss, reason: string) => void): void;
   /** Reads the new lines. Absent where lines arrive as they are written. */
   poll?(): void;
   /** Reads the new lines, and removes all. Call it only while no program runs. */
@@ -163,16 +166,36 @@ export interface ExecRequest {
   readonly seed: number;
   readonly timeoutMs: number;
   readonly line: (text: string) => void;
+  /** Kills the command. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A service that is restarted whenever it exits, and has exited at least once. */
+export interface RestartState {
+  /** Its latest start, on the cluster's clock. */
+  readonly startedAtMs: number;
+  /** How that start has ended; null while it runs. */
+  readonly exit: { readonly status: string; readonly output: string } | null;
+}
+
+export interface ServiceHealthCheck {
+  readonly argv: readonly string[];
+  readonly timeoutMs: number;
+  /** For how long it may fail after a start, until Docker calls the service unhealthy. */
+  readonly withinMs: number;
 }
 
 /** What tests need of the containers of a compose project. */
 export interface ProjectContainers {
   /** The services that are no nodes. */
-  readonly bystanders: readonly { readonly name: string; readonly assertions: AssertionSource }[];
+  readonly bystanders: readonly { readonly name: string; readonly assertions?: AssertionSource }[];
   /** As `docker exec`. Resolves to the `status` of a `TestExit`. */
   exec(request: ExecRequest): Promise<string>;
   /** Waits for all health checks. Rejects with a `ServiceFailed`. */
   untilHealthy(withinMs: number, isOver: () => boolean): Promise<void>;
+  healthCheckOf(service: string): ServiceHealthCheck | null;
+  /** For a service that is no node. Null if it has never exited, or has ended for good. */
+  restartStateOf(service: string): Promise<RestartState | null>;
   /** False if the service has certainly had no connection. */
   hasTraffic(service: string): Promise<boolean>;
 }

@@ -24,6 +24,8 @@ export interface Software<Own extends Machines = Machines> {
     | 'reset'
     | 'dataChanges'
     | 'tests'
+    | 'assertions'
+    | 'checkRestarts'
     | 'containerDigests'
   >;
   /** Preparation that runs while the machines are being created. */

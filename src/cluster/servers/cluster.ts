@@ -13,7 +13,7 @@ import { machineCluster } from '../machines/cluster.ts';
 import type { Platform, ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site, Software } from '../machines/software.ts';
 import { Answers } from './answers.ts';
-import { watchAssertions } from './assertions.ts';
+import { watchAssertions, type AssertionWatch } from './assertions.ts';
 import type { ControlSide, Driver } from './calls.ts';
 import { connectClient } from './client.ts';
 import { commandFaults } from './commands.ts';
@@ -25,6 +25,7 @@ import { Members } from './members.ts';
 import { outsideServices } from './outside.ts';
 import { makeParts, type Parts } from './parts.ts';
 import { resetter } from './reset.ts';
+import { checkRestarts } from './restart-loops.ts';
 import { startServers } from './start.ts';
 import { Supervisor } from './supervisor.ts';
 import { nodeVersions } from './versions.ts';
@@ -91,6 +92,17 @@ async function reportFailedServices({ machines, emit }: Site<ServerMachines>): P
     emit(service, 'crash', problem, output);
 }
 
+function abortAtRefusal(
+  platform: Platform<ServerMachines>,
+  system: ServerSystem,
+  node: string,
+  line: string,
+): UsageError {
+  const error = new UsageError(`${system.name} sent a request that ${node} refused. ${line}`);
+  platform.abort?.(error);
+  return error;
+}
+
 const outsideFaults = (system: ServerSystem, driver: () => Driver): Partial<FaultControl> =>
   outsideServices(system).length === 0
     ? {}
@@ -152,7 +164,7 @@ function servers(
   let site: Site<ServerMachines> | null = null;
   let driver: Driver | null = null;
   let watched: Watch | null = null;
-  let readAssertions: (() => void) | null = null;
+  let assertions: AssertionWatch | null = null;
   /** The first feature that a stand-in lacked, or a bug in `restarts`. The run has no verdict then: see `refusalOf`. */
   let refusal: UsageError | null = null;
 
@@ -186,6 +198,8 @@ function servers(
     own: {
       runsServers: true,
       ...(tests && { tests }),
+      assertions: () => secretsOf(system.promises).hide(assertions?.results()),
+      checkRestarts: (signal) => checkRestarts({ system, site: at(), stateOfNode: life.restartStateOf, signal }),
       clients: clients.about,
       containerDigests: () => site?.machines.digests,
       restart: (node, delayMs) => supervisor.crashed(node, delayMs),
@@ -195,14 +209,14 @@ function servers(
         const error = refusal ?? clients.mistake();
         if (error !== null) throw error;
         await watched?.settle();
-        readAssertions?.();
+        assertions?.poll();
         await Promise.all([platform.kind === 'sim' ? null : logs.readFiles(), reportFailedServices(at())]);
       },
     },
     load: () => Promise.resolve(),
     async start(started) {
       site = started;
-      readAssertions = watchAssertions(started, (node) => hasFailed(node) || damage.mayExit(node), tests?.onSetUp);
+      assertions = watchAssertions(started, (node) => hasFailed(node) || damage.mayExit(node), tests?.onSetUp);
       const { machines } = started;
       const assigned = await parts.assign(machines.all);
       const connecting = machines
@@ -224,10 +238,8 @@ function servers(
     logFiles: (node) => (own.includes(node) ? (system.logFiles ?? []) : []),
     said(node, line) {
       logs.printed(node, line);
-      if (refusal === null && !own.includes(node) && isRefusal(line)) {
-        refusal = new UsageError(`${system.name} sent a request that ${node} refused. ${line}`);
-        platform.abort?.(refusal);
-      }
+      if (refusal === null && !own.includes(node) && isRefusal(line))
+        refusal = abortAtRefusal(platform, system, node, line);
       return { node, at: at().clock.now(), kind: 'log', name: line };
     },
     skew: (machine, skew) => machine.skew(skew),

@@ -251,7 +251,12 @@ function serverMachine({
     async skew(skew) {
       const since = Date.now();
       await each(async (server) => {
-        const pid = await server.container.pid();
+        const pid = await server.container.pid().catch(async (thrown: unknown) => {
+          if ((await server.container.handle.inspect()).State.Running) throw thrown;
+          return null;
+        });
+        // It has just exited. Its next start gets the skew.
+        if (pid === null) return;
         server.clock ??= processClock(() => treeOf(pid).map((process) => process.pid));
         server.clock.set(skew, since);
       });

@@ -6,9 +6,9 @@ import { messageOf, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { restartProbe } from '../../core/roles.ts';
 import type { NodeVersions, Version } from '../faults.ts';
-import type { ServerMachine, ServerMachines } from '../machines/platform.ts';
+import type { RestartState, ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site, Software } from '../machines/software.ts';
-import { whileStarting } from '../../core/printed.ts';
+import { quoted, whileStarting } from '../../core/printed.ts';
 import type { Members } from './members.ts';
 import type { Parts } from './parts.ts';
 import type { Supervisor } from './supervisor.ts';
@@ -30,7 +30,10 @@ interface LifecycleOptions {
 /** A server that exits on purpose would often do so again at once. */
 const restartDelayMs = 1_000;
 
-type Lifecycle = Pick<Software<ServerMachines>, 'run' | 'ended' | 'restarts' | 'faults'>;
+type Lifecycle = Pick<Software<ServerMachines>, 'run' | 'ended' | 'restarts' | 'faults'> & {
+  /** Null if the node has never exited on purpose, or is down for another reason. */
+  readonly restartStateOf: (node: NodeId) => RestartState | null;
+};
 
 export function lifecycle({
   site,
@@ -46,6 +49,7 @@ export function lifecycle({
   /** The version of each node's last start. */
   const running = new Map<NodeId, Version>();
   const restartCounts = new Map<NodeId, number>();
+  const lastStarts = new Map<NodeId, RestartState>();
   const isOnPurpose = (node: NodeId, status: string): boolean => {
     const { machines, look } = site();
     const machine = machines.all.find(({ name }) => name === node) as ServerMachine;
@@ -64,6 +68,7 @@ export function lifecycle({
     async run(machine, isRestart) {
       const { name } = machine;
       site().emit(name, 'start', 'start');
+      lastStarts.set(name, { startedAtMs: site().clock.now(), exit: null });
       members.started(name);
       const { runs, server } = parts.of(machine);
       const version = versions.of(name);
@@ -94,8 +99,15 @@ export function lifecycle({
       }
       if (!isOnPurpose(node, how)) return false;
       restartCounts.set(node, (restartCounts.get(node) ?? 0) + 1);
+      const exit = { status: how, output: quoted(site().look(node).printed) };
+      lastStarts.set(node, { startedAtMs: 0, ...lastStarts.get(node), exit });
       if (supervisor.crashed(node, restartDelayMs, 'exit')) site().emit(node, 'probe', restartProbe, how);
       return true;
+    },
+    restartStateOf(node) {
+      const { status, isRestarting } = site().look(node);
+      const isSupervised = restartCounts.has(node) && !members.mayEnd(node) && (status !== 'down' || isRestarting);
+      return isSupervised ? (lastStarts.get(node) ?? null) : null;
     },
     faults: (control) => members.faults(supervisor.faults(control)),
   };

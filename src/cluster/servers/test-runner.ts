@@ -72,18 +72,23 @@ export function testRunner(options: TestRunnerOptions): TestRunner & { readonly 
   const { suite, site } = options;
   const commands = commandsOfRun(suite, options.seed);
   return {
+    suite,
     commands,
     untilSetUp: () => untilSetUp(options, () => isSetUp),
     onSetUp: () => void (isSetUp = true),
-    async run({ service, argv, timeoutS }, seed) {
+    async run({ service, argv, timeoutS, violationCodes = [], violationPattern }, seed, signal) {
+      const pattern = violationPattern === undefined ? null : new RegExp(violationPattern);
+      let match = undefined as string | undefined;
       const last: string[] = [];
       const line = (text: string): void => {
         site().emit(service, 'log', text);
+        if (pattern?.test(text) === true) match ??= text.trim().slice(0, lineMax);
         if (text.trim() !== '' && last.push(text.trim().slice(0, lineMax)) > quotedLines) last.shift();
       };
       if (site().isOver()) return { status: 'down', output: '' };
-      const status = await containersAt(site()).exec({ service, argv, seed, timeoutMs: 1000 * timeoutS, line });
-      return { status, output: last.join(' | ') };
+      const status = await containersAt(site()).exec({ service, argv, seed, timeoutMs: 1000 * timeoutS, line, signal });
+      const isViolation = match !== undefined || violationCodes.some((code) => status === `code ${code}`);
+      return { status, output: match ?? last.join(' | '), isViolation };
     },
     async haveReachedSystem() {
       const services = new Set(commands.map(({ service }) => service));

@@ -3,6 +3,7 @@
  * Also evaluates `sometimes`, which must be true in at least one run.
  */
 
+import type { Check } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import type { DescribedChecker, Verdict } from '../../../checkers/verdict.ts';
 import type { AnyPromises } from '../../../systems/operations/promises.ts';
@@ -10,7 +11,7 @@ import { UsageError, messageOf } from '../../core/errors.ts';
 import type { History } from '../../history/operation.ts';
 import { count } from '../../history/format.ts';
 import { callText, valueText } from './call-text.ts';
-import { seenIn, type SeenAt } from './seen.ts';
+import { seenIn } from './seen.ts';
 
 export interface StatementsVerdict extends Verdict {
   readonly findings: readonly Finding[];
@@ -32,24 +33,33 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
   return {
     name: 'statements',
     description: 'statements of the definition that do not hold',
-    summary: ({ looked }) => `All statements of the definition held (${count(looked, 'time')}).`,
+    summary: ({ looked, checks = [] }) =>
+      `All statements ${checks.some(({ status, isRequired }) => isRequired && status !== 'passed') ? 'that were evaluated' : 'of the definition'} held (${count(looked, 'time')}).`,
     check(history) {
       const findings: Finding[] = [];
+      const evaluated = new Set<string>();
       let looked = 0;
       for (const [key, seen] of seenIn(history)) {
         for (const call of seen) {
-          const broken = brokenBy(call, always);
-          looked += call.answer === undefined ? 0 : 1;
-          if (broken === undefined) continue;
-          const answer = valueText(call.answer ?? null);
-          const reason = `${callText(call.name, call.given)} returned ${answer}, which breaks "${broken}"`;
-          findings.push({ kind: broken, reason, operation: call.at, others: [] });
+          const { name, answer, given: args } = call;
+          if (answer === undefined) continue;
+          looked++;
+          for (const [sentence, { [name]: holds }] of Object.entries(always)) {
+            if (holds === undefined) continue;
+            evaluated.add(sentence);
+            if (asked(sentence, () => holds(answer, ...args))) continue;
+            const reason = `${callText(name, args)} returned ${valueText(answer)}, which breaks "${sentence}"`;
+            findings.push({ kind: sentence, reason, operation: call.at, others: [] });
+            // Later statements may rely on this one, and throw.
+            break;
+          }
         }
         const atTheEnd = seen.filter((call) => call.atTheEnd && !call.isUnknown);
         const last = atTheEnd.at(-1);
         if (last === undefined) continue;
         for (const [sentence, holds] of Object.entries(inTheEnd)) {
           looked++;
+          evaluated.add(sentence);
           const answer = asked(sentence, () => holds(seen));
           if (answer === true) continue;
           const where = each === undefined ? '' : `${key}: `;
@@ -72,19 +82,41 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
       const sentences = Object.keys({ ...always, ...inTheEnd });
       const firsts = sentences.flatMap((sentence) => inTime.find(({ kind }) => kind === sentence) ?? []);
       const [first] = firsts;
-      if (first === undefined) return { valid: true, findings: [], looked };
-      return { valid: false, reason: first.reason, findings: firsts, looked };
+      const checks = [...statementChecks(promises, evaluated, firsts), ...sometimesChecks(promises, history)];
+      if (first === undefined) return { valid: true, findings: [], looked, checks };
+      return { valid: false, reason: first.reason, findings: firsts, looked, checks };
     },
   };
 }
 
-function brokenBy({ name, answer, given }: SeenAt, always: NonNullable<AnyPromises['always']>): string | undefined {
-  if (answer === undefined) return undefined;
-  const broken = Object.entries(always).find(([sentence, statements]) => {
-    const holds = statements[name];
-    return holds !== undefined && !asked(sentence, () => holds(answer, ...given));
+function statementChecks(
+  { always = {}, inTheEnd }: AnyPromises,
+  evaluated: ReadonlySet<string>,
+  findings: readonly Finding[],
+): readonly Check[] {
+  return Object.keys({ ...always, ...inTheEnd }).map((name): Check => {
+    const subject = { kind: 'assertion', name, isRequired: true } as const;
+    const finding = findings.find(({ kind }) => kind === name);
+    if (finding !== undefined) return { ...subject, status: 'failed', reason: finding.reason };
+    if (evaluated.has(name)) return { ...subject, status: 'passed' };
+    const operations = always[name];
+    const reason =
+      operations === undefined
+        ? 'no final read got a response'
+        : `it was applied to no result of ${Object.keys(operations).join(' or ')}`;
+    return { ...subject, status: 'not-checked', reason };
   });
-  return broken?.[0];
+}
+
+function sometimesChecks(promises: AnyPromises, history: History): readonly Check[] {
+  if (promises.sometimes === undefined) return [];
+  const satisfied = cameTrue(promises, history);
+  return Object.keys(promises.sometimes).map((name): Check => {
+    const subject = { kind: 'assertion', name, isRequired: false } as const;
+    return satisfied.includes(name)
+      ? { ...subject, status: 'passed' }
+      : { ...subject, status: 'not-checked', reason: 'it was never true' };
+  });
 }
 
 /** The `sometimes` statements that were true for at least one key. */

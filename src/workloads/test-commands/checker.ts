@@ -2,25 +2,39 @@
  * Judges the exits of test commands. The key of an operation is the name of a command. `drive` runs one that has to pass in
  * spite of faults, and `test` an ordinary test. After healing, `check` runs a final command, and `reach` asks whether any
  * test has reached the system.
+ *
+ * The value of an unsuccessful completion has the `status` and `isViolation` of its `TestExit`, or the status `skipped`. That of
+ * a successful one lists the errors of earlier attempts in `retried`.
  */
 
 import type { Finding } from '../../../checkers/finding.ts';
 import type { Checker, Verdict } from '../../../checkers/verdict.ts';
-import { fieldsOf } from '../../core/json.ts';
+import { count } from '../../history/format.ts';
+import { fieldsOf, listOf } from '../../core/json.ts';
 import type { History } from '../../history/operation.ts';
-import { pairs } from '../../history/pairs.ts';
+import { pairs, type Pair } from '../../history/pairs.ts';
+import { commandChecks, excusedChecks, type RunTests } from './checks.ts';
 
 export const afterHealing = 'fails after healing';
 
-function check(history: History): Verdict & { readonly findings?: readonly Finding[] } {
-  const all = [...pairs(history)];
+const statusOf = ({ completion }: Pair) => fieldsOf(completion?.value)['status'];
+
+function judgeFailures(history: History, all: readonly Pair[]) {
   const firstFault = history.find(({ process, f }) => process === 'nemesis' && f !== 'heal')?.index ?? Infinity;
   const findings = new Map<string, Finding>();
+  /** By command, its first failure. */
+  const failures = new Map<string, string>();
+  const excused: { readonly name: string; readonly error: string }[] = [];
   for (const { invocation, completion } of all) {
     const { f, key = '', index } = invocation;
-    if (completion?.type !== 'fail' || (f === 'test' && completion.index > firstFault)) continue;
+    const { first, isViolation, retried } = fieldsOf(completion?.value);
+    for (const error of listOf(retried)) if (typeof error === 'string') excused.push({ name: key, error });
+    if (completion?.type !== 'fail') continue;
+    if (f === 'test' && completion.index > firstFault && isViolation !== true && first === undefined) {
+      excused.push({ name: key, error: completion.error ?? 'failed' });
+      continue;
+    }
     // A command that failed before the run began has no operation of its own.
-    const { first } = fieldsOf(completion.value);
     const name = typeof first === 'string' ? first : key;
     const isFinal = f === 'check' && first === undefined;
     const when =
@@ -32,12 +46,15 @@ function check(history: History): Verdict & { readonly findings?: readonly Findi
     const kind = `${name} ${isFinal ? afterHealing : 'fails'}`;
     const reason = `${when}${name} ${completion.error ?? 'failed'}`;
     if (!findings.has(kind)) findings.set(kind, { kind, reason, operation: index, others: [] });
+    if (!failures.has(name)) failures.set(name, reason);
   }
-  const [finding] = findings.values();
-  if (finding !== undefined) return { valid: false, reason: finding.reason, findings: [...findings.values()] };
+  return { findings: [...findings.values()], failures, excused };
+}
 
+/** Whether a run without failures has tested anything. */
+function judgeCompleteness(all: readonly Pair[]): Verdict {
   const ofKind = (...names: readonly string[]) => all.filter(({ invocation }) => names.includes(invocation.f));
-  const unfinished = ofKind('check').find(({ completion }) => completion?.type !== 'ok');
+  const unfinished = ofKind('check').find((call) => call.completion?.type !== 'ok' && statusOf(call) !== 'skipped');
   if (unfinished !== undefined)
     return {
       valid: 'unknown',
@@ -59,9 +76,30 @@ function check(history: History): Verdict & { readonly findings?: readonly Findi
   return { valid: true };
 }
 
-export const testExits: Checker = {
+function timeoutWarnings(all: readonly Pair[]): readonly string[] {
+  const killed = all.filter((call) => call.completion?.type === 'info' && statusOf(call) === 'timeout');
+  return [...Map.groupBy(killed, ({ invocation }) => invocation.key ?? '')].map(
+    ([name, { length }]) => `The command ${name} was killed ${count(length, 'time')} at its clew.timeout.`,
+  );
+}
+
+/** Without `tests`, it knows only the commands in the history. */
+export const testExitsOf = (tests?: RunTests): Checker<Verdict & { readonly findings?: readonly Finding[] }> => ({
   name: 'test-commands',
   description: 'test commands that fail',
-  summary: () => 'Every test that had to pass exited with 0.',
-  check,
-};
+  summary: ({ checks = [] }) =>
+    `${count(checks.filter(({ status }) => status === 'passed').length, 'command')} passed.`,
+  check(history) {
+    const all = pairs(history);
+    const { findings, failures, excused } = judgeFailures(history, all);
+    const [finding] = findings;
+    const warning = [...(tests?.suite.warnings ?? []), ...timeoutWarnings(all)].join(' ');
+    return {
+      ...(finding === undefined ? judgeCompleteness(all) : { valid: false, reason: finding.reason, findings }),
+      checks: [...commandChecks(all, failures, tests), ...excusedChecks(excused)],
+      ...(warning !== '' && { warning }),
+    };
+  },
+});
+
+export const testExits = testExitsOf();

@@ -11,7 +11,7 @@ import { random } from '../../core/random.ts';
 import { any, lift, onThreads, phases, stagger } from '../generator/index.ts';
 import { passes } from '../promises.ts';
 import type { Workload } from '../workload.ts';
-import { afterHealing, testExits } from './checker.ts';
+import { afterHealing, testExits, testExitsOf } from './checker.ts';
 import { TestSession } from './session.ts';
 
 /** Each start of a program costs as much as hundreds of requests. */
@@ -32,6 +32,13 @@ const ofKind = (all: readonly TestCommand[], ...kinds: readonly TestCommand['kin
 
 const seedFor = (seed: number, purpose: string): number => random(seed, purpose).int(1e9);
 
+/**
+ * Antithesis kills the drivers when an `eventually` command starts, which leaves their work half done. Only half of such runs
+ * do so, since a driver may check its results at its end.
+ */
+const stopsDrivers = (tests: readonly TestCommand[], seed: number): boolean =>
+  ofKind(tests, 'eventually').length > 0 && seedFor(seed, 'stop') % 2 === 0;
+
 export const testCommands: Workload = {
   name: testsWorkload,
   description: 'runs the tests of a compose project, and checks their exit codes',
@@ -41,7 +48,10 @@ export const testCommands: Workload = {
     cluster.endStart?.();
     await sessionOf(cluster).prepare('first', seedFor(seed, 'first'));
   },
-  generator({ tests = [], seed: runSeed }) {
+  onHealing(cluster, seed) {
+    if (stopsDrivers(cluster.tests?.commands ?? [], seed)) sessionOf(cluster).stopDrivers();
+  },
+  generator({ tests = [], seed: runSeed, isHealed }) {
     const start = ({ name, kind }: TestCommand, seed: number) => ({
       f: kind === 'ordinary' ? 'test' : 'drive',
       key: name,
@@ -49,9 +59,8 @@ export const testCommands: Workload = {
     });
     const repeated = ofKind(tests, 'ordinary', 'parallel_driver', 'serial_driver', 'anytime');
     const threads = ofKind(tests, 'parallel_driver', 'anytime').length > 0 ? parallelMax : 1;
-    const starts = lift(({ seed }) =>
-      repeated.length === 0 ? null : start(random(seed, 'choice').pick(repeated), seed),
-    );
+    const isOver = (): boolean => repeated.length === 0 || (stopsDrivers(tests, runSeed) && isHealed?.() === true);
+    const starts = lift(({ seed }) => (isOver() ? null : start(random(seed, 'choice').pick(repeated), seed)));
     return any(
       lift(ofKind(tests, 'singleton_driver').map((command) => start(command, runSeed))),
       onThreads((thread) => Number(thread) < threads, stagger(intervalS, starts)),
@@ -72,5 +81,5 @@ export const testCommands: Workload = {
     return { invoke: (operation) => session.invoke(operation), close: () => undefined };
   },
   promise: passes(testExits),
-  checkers: () => [testExits],
+  checkers: (_budgetMs, tests) => [testExitsOf(tests)],
 };

@@ -49,6 +49,17 @@ it('inTheEnd is checked only after final reads, and its result is the reason', (
   });
 });
 
+it('each statement is a check, and only a sometimes need not be checked', () => {
+  expect(check(['order', 7, true]).checks).toMatchObject(
+    [true, true, false].map((isRequired) => ({ status: 'not-checked', isRequired })),
+  );
+  expect(check(['stock', null, 0], ['stock', null, -1, 1]).checks?.map(({ status }) => status)).toEqual([
+    'failed',
+    'passed',
+    'passed',
+  ]);
+});
+
 it('cameTrue lists the sometimes statements that held in a run', () => {
   expect(cameTrue(promises, history(['stock', null, 1]))).toEqual([]);
   expect(cameTrue(promises, history(['stock', null, 0]))).toEqual(['it was sold out']);

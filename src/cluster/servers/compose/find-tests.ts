@@ -1,17 +1,23 @@
 /** Finds the tests of a compose project: commands that labels name, and test templates in the layout of Antithesis. */
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { templateKinds, type TestCommand, type TestSuite } from '../../../../systems/test-suite.ts';
 import { attempt, UsageError } from '../../../core/errors.ts';
-import { childrenAt } from '../../images/tree.ts';
+import { omitUndefined } from '../../../core/omit-undefined.ts';
+import { contentPath } from '../../images/store.ts';
+import { childrenAt, nodeAt } from '../../images/tree.ts';
+import { outputFolderVariable, outputVariable } from '../assertions.ts';
 import { commandOf, wordsOf } from './command.ts';
 import { checkLabels, flagOf, labelOf } from './labels.ts';
-import { isJob, isWithin, parseMount, type Project } from './project.ts';
+import { isJob, isWithin, labelsOf, parseMount, type Project } from './project.ts';
 import { replicaNames } from './replicas.ts';
 import { imageOf, type ProjectSource } from './source.ts';
 
 const templatesFolder = '/opt/antithesis/test/v1';
+const stopFaultsVariable = 'ANTITHESIS_STOP_FAULTS';
+/** Helpers may be in a folder of the template, and links may form a cycle. */
+const searchDepth = 3;
 const defaults = { timeoutS: 120, recoveryS: 30 };
 
 function commonFields(project: Project, service: string) {
@@ -21,6 +27,10 @@ function commonFields(project: Project, service: string) {
     service,
     timeoutS: Number(labelOf(project, service, 'clew.timeout') ?? defaults.timeoutS),
     recoveryS: Number(labelOf(project, service, 'clew.recovery') ?? defaults.recoveryS),
+    ...omitUndefined({
+      violationCodes: labelOf(project, service, 'clew.violation-codes')?.split(',').map(Number),
+      violationPattern: labelOf(project, service, 'clew.violation-pattern'),
+    }),
   };
 }
 
@@ -32,11 +42,14 @@ async function templatesOf(source: ProjectSource, service: string) {
     .map(parseMount)
     .filter(({ type }) => type === 'bind')
     .toSorted((a, b) => b.target.length - a.target.length);
+  const boundPath = (path: string): string | undefined => {
+    const above = binds.find(({ target }) => isWithin(path, target));
+    return above && join(above.source ?? '', posix.relative(above.target, path));
+  };
   const namesIn = (folder: string): readonly string[] => {
-    const above = binds.find(({ target }) => isWithin(folder, target));
-    const names = above
-      ? attempt(() => readdirSync(join(above.source ?? '', posix.relative(above.target, folder))), [])
-      : (childrenAt(root, folder)?.keys() ?? []);
+    const bound = boundPath(folder);
+    const names =
+      bound === undefined ? (childrenAt(root, folder)?.keys() ?? []) : attempt(() => readdirSync(bound), []);
     const mountPoints = binds
       .filter(({ target }) => isWithin(target, folder))
       .map(({ target }) => posix.relative(folder, target).split('/')[0] ?? '');
@@ -51,7 +64,28 @@ async function templatesOf(source: ProjectSource, service: string) {
   const isIdle = /^(?:\S*(?:tini|dumb-init) (?:-- )?)?\S*(?:sleep \w+|tail -f \/dev\/null)$/.test(
     commandOf(own, config).join(' '),
   );
-  return { service, files, isIdle };
+  const filesWith = (text: string, path = templatesFolder, depth = 0): readonly string[] => {
+    const node = nodeAt(root, path);
+    const file = boundPath(path) ?? (node?.kind === 'file' ? contentPath(node.digest) : '');
+    if (attempt(() => statSync(file).isFile() && readFileSync(file).includes(text), false)) return [path];
+    return depth < searchDepth ? namesIn(path).flatMap((name) => filesWith(text, `${path}/${name}`, depth + 1)) : [];
+  };
+  return { service, files, isIdle, filesWith };
+}
+
+function warningsOf({ services }: Project, stoppingFaults: readonly string[]): readonly string[] {
+  const redirected = Object.entries(services).flatMap(([name, service]) =>
+    [outputVariable, outputFolderVariable]
+      .filter((variable) => Boolean(labelsOf(service['environment'])[variable]))
+      .map((variable) => `The service ${name} sets ${variable}, so Clew does not read the assertions that go there.`),
+  );
+  const unsupported = stoppingFaults
+    .slice(0, 1)
+    .map(
+      (path) =>
+        `${path} mentions ${stopFaultsVariable}, which Clew does not provide: faults go on, so a check of recovery may be a false alarm.`,
+    );
+  return [...unsupported, ...redirected];
 }
 
 /** An application's image often has its tests too. They then run only in the service that does nothing else. */
@@ -130,6 +164,10 @@ export async function findTests(source: ProjectSource): Promise<TestSuite> {
   return {
     commands,
     setupSignal: signals.includes(true) ? 'required' : signals.length === 0 && maySignal ? 'possible' : 'none',
+    warnings: warningsOf(
+      project,
+      hosts.flatMap(({ filesWith }) => filesWith(stopFaultsVariable)),
+    ),
     sharesVolume: commands.some(({ service }) => sharesVolume(project, service)),
   };
 }

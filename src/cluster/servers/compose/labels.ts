@@ -1,6 +1,6 @@
 /** The labels by which a compose file says how to test it. */
 
-import { unknownName, UsageError } from '../../../core/errors.ts';
+import { attempt, unknownName, UsageError } from '../../../core/errors.ts';
 import { labelsOf, type Project } from './project.ts';
 
 const flag = { pattern: /^(?:true|false)$/i, expected: '"true" or "false"' };
@@ -10,6 +10,14 @@ const labels = {
   'clew.test': { pattern: /\S/, expected: 'a command' },
   'clew.timeout': seconds,
   'clew.recovery': seconds,
+  'clew.violation-codes': {
+    pattern: /^[1-9]\d{0,2}(?:, ?[1-9]\d{0,2})*$/,
+    expected: 'exit codes, such as "3" or "3,4"',
+  },
+  'clew.violation-pattern': {
+    pattern: { test: (value: string) => attempt(() => !new RegExp(value).test(''), false) },
+    expected: 'a regular expression that does not match an empty line',
+  },
   'clew.faults': flag,
   'clew.signals-setup': flag,
   'clew.cache-start': flag,

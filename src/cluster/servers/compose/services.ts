@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { engineDoes } from '../../docker/engine.ts';
 import { outputLines } from '../../docker/output.ts';
 import type { EngineRun } from '../../docker/owner.ts';
-import type { ServiceFailure } from '../../machines/platform.ts';
+import type { RestartState, ServiceFailure, ServiceHealthCheck } from '../../machines/platform.ts';
 
 const linesMax = { quoted: 5, kept: 100_000 };
 
@@ -59,6 +59,26 @@ export async function startFailures(containers: readonly ServiceContainer[]): Pr
     return [{ service, problem: `the health check of the service ${service} failed`, output }];
   });
   return [...(await exitFailures(containers)), ...unhealthy];
+}
+
+export function healthCheckOf({ info }: ServiceContainer): ServiceHealthCheck | null {
+  // Times are in ns, and 0 stands for Docker's default.
+  const { Test = [], Interval = 0, Timeout = 0, StartPeriod = 0, Retries = 0 } = info.Config.Healthcheck ?? {};
+  const [form = 'NONE', ...words] = Test;
+  if (form === 'NONE') return null;
+  return {
+    argv: form === 'CMD' ? words : ['/bin/sh', '-c', ...words],
+    timeoutMs: (Timeout || 30e9) / 1e6,
+    withinMs: (StartPeriod + (Interval || 30e9) * (Retries || 3)) / 1e6,
+  };
+}
+
+/** For a container that the engine restarts. */
+export async function restartStateOf(container: ServiceContainer): Promise<RestartState | null> {
+  const { State, RestartCount } = await engineDoes(`inspecting ${container.service}`, container.handle.inspect());
+  if (!State.Restarting && (RestartCount === 0 || !State.Running)) return null;
+  const exit = State.Restarting ? { status: `code ${State.ExitCode}`, output: await lastOutput(container) } : null;
+  return { startedAtMs: Date.parse(State.StartedAt), exit };
 }
 
 /** Writes `services/NAME.log` in the run's directory. */

@@ -35,8 +35,12 @@ export const drivers = {
   },
 } as const satisfies Readonly<Record<string, Driver>>;
 
+const numberOf = (name: keyof typeof drivers): number => 0x100 + drivers[name].minor;
+
+export const isAssertionsDevice = (entry: Entry): boolean => deviceNumbers.get(entry) === numberOf('clew-assertions');
+
 export function asDevice(entry: Entry, name: keyof typeof drivers): Entry {
-  deviceNumbers.set(entry, 0x100 + drivers[name].minor);
+  deviceNumbers.set(entry, numberOf(name));
   return entry;
 }
 

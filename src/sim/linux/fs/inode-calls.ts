@@ -5,6 +5,7 @@ import { typeOf } from '../../os/fs/inodes.ts';
 import { asDirectory, isRemoved } from '../../os/fs/lookup.ts';
 import { ACCESS, checkAccess, isOwner } from '../../os/fs/permissions.ts';
 import { AT, E, encodeName, fail, getLong, has, longs, O, padded, S, shorts, struct } from '../abi.ts';
+import { isAssertionsDevice } from './devices.ts';
 import type { Blocking, Syscall, Syscalls, Thread } from '../kernel.ts';
 import { traceFile } from '../tracing.ts';
 import { Contents } from './contents.ts';
@@ -46,6 +47,8 @@ function touched({ kernel }: Thread, entry: Entry): number {
 }
 
 function chmod(thread: Thread, entry: Entry, mode: number): number {
+  // The C++ SDK sets the mode of its output, and stays silent if that fails. Other users must still be able to write.
+  if (isAssertionsDevice(entry)) return 0;
   posix.chmod(callerOf(thread), entry, mode);
   return touched(thread, entry);
 }

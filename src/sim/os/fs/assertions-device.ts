@@ -4,7 +4,7 @@
  */
 
 import { StringDecoder } from 'node:string_decoder';
-import { lineReader } from '../../../cluster/node-log.ts';
+import { isCompleteRecord } from '../../../cluster/assertion-files.ts';
 import type { Process } from '../process.ts';
 import type { Host } from '../world.ts';
 
@@ -16,10 +16,9 @@ export const listenToAssertions = (host: Host, listener: (line: string) => void)
   void listeners.set(host, listener);
 
 export function writeAssertions(process: Process, chunk: Uint8Array): void {
-  // Each process has its own buffer, so that the half line of a killed one spoils no other line.
-  const { decoder, read } = process.own('assertions', () => ({
-    decoder: new StringDecoder(),
-    read: lineReader((line) => process.outside(() => listeners.get(process.host)?.(line))),
-  }));
-  read(decoder.write(chunk));
+  // All processes of a Linux machine share this buffer, as they would share a file. The parser separates merged lines.
+  const buffer = process.own('assertions', () => ({ decoder: new StringDecoder(), rest: '' }));
+  const lines = (buffer.rest + buffer.decoder.write(chunk)).split('\n');
+  buffer.rest = isCompleteRecord(lines.at(-1) ?? '') ? '' : (lines.pop() ?? '');
+  for (const line of lines) process.outside(() => listeners.get(process.host)?.(line));
 }

@@ -1,7 +1,12 @@
 /** What Docker and Compose do for a project, on simulated machines: the order of starts, health checks, restarts and `exec`. */
 
 import { posix } from 'node:path';
-import { ServiceFailed, type ExecRequest, type ServiceFailure } from '../../../cluster/machines/platform.ts';
+import {
+  ServiceFailed,
+  type ExecRequest,
+  type RestartState,
+  type ServiceFailure,
+} from '../../../cluster/machines/platform.ts';
 import { outputFolderVariable, outputVariable } from '../../../cluster/servers/assertions.ts';
 import { restartsAfter } from '../../../cluster/servers/compose/project.ts';
 import { RunError } from '../../../core/errors.ts';
@@ -140,17 +145,32 @@ export class Engine {
     return { service, problem: `the service ${service} exited with ${state.status ?? ''}`, output: outputOf(state) };
   }
 
+  /** See `ProjectContainers.restartStateOf`. */
+  restartStateOf(service: string): RestartState | null {
+    const state = this.#stateOf(service);
+    const { starts, startedUs, status } = state;
+    if (hasEnded(state) || (starts <= 1 && status === null)) return null;
+    return { startedAtMs: startedUs / 1000, exit: status === null ? null : { status, output: outputOf(state) } };
+  }
+
   /** See `ProjectContainers.exec`. */
-  exec({ service, argv, seed, timeoutMs, line }: ExecRequest, more: Partial<LinuxCommand> = {}): Promise<string> {
+  exec(
+    { service, argv, seed, timeoutMs, line, signal }: ExecRequest,
+    more: Partial<LinuxCommand> = {},
+  ): Promise<string> {
     const state = this.#stateOf(service);
     if (!state.host.running()) return Promise.resolve('down');
     return new Promise((resolve) => {
-      const cancel = this.#time.clock.after(timeoutMs, () => {
+      const kill = (status: string): void => {
         program.signalSession(SIGKILL);
-        resolve('timeout');
-      });
+        resolve(status);
+      };
+      const stop = (): void => kill('stopped');
+      const cancel = this.#time.clock.after(timeoutMs, () => kill('timeout'));
+      signal?.addEventListener('abort', stop);
       const exit = (status: string): void => {
         cancel();
+        signal?.removeEventListener('abort', stop);
         this.#time.control(0, () => resolve(status === 'SIGKILL' && !state.host.running() ? 'down' : status));
       };
       const command = { ...more, argv, seed, env: { CLEW_SEED: String(seed), ...more.env } };

@@ -84,6 +84,11 @@ export async function containerMachines(
         const awaited = names.filter((name) => hostOf(name).running() || !bystanders.includes(name));
         await Promise.all(awaited.map((name) => engine.untilHealthy(name)));
       },
+      healthCheckOf(service) {
+        const health = project.containers.find(({ name }) => name === service)?.health ?? null;
+        return health && { argv: health.argv, timeoutMs: health.timeoutUs / 1000, withinMs: health.withinUs / 1000 };
+      },
+      restartStateOf: async (service) => engine.restartStateOf(service),
       hasTraffic: async (service) => hostOf(service).container?.hasTraffic === true,
     },
     remove: () => engine.stop(),

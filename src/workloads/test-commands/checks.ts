@@ -1,0 +1,71 @@
+/** Lists each test command of a project as passed, failed or not checked, and the failures that faults have excused. */
+
+import type { Check } from '../../../checkers/checks.ts';
+import { isFinal } from '../../../systems/test-suite.ts';
+import type { TestRunner } from '../../cluster/cluster.ts';
+import { fieldsOf } from '../../core/json.ts';
+import type { Pair } from '../../history/pairs.ts';
+
+export type RunTests = Pick<TestRunner, 'suite' | 'commands'>;
+
+const messagesMax = 10;
+const messageMax = 200;
+
+const optional = (name: string, reason: string): Check => ({
+  kind: 'command',
+  name,
+  isRequired: false,
+  status: 'not-checked',
+  reason,
+});
+
+/**
+ * A command that the run has invoked is required: it must exit with 0 in some run. The others are not, since no single run
+ * can have them all. `failures` has the reasons of those that have failed.
+ */
+export function commandChecks(
+  all: readonly Pair[],
+  failures: ReadonlyMap<string, string>,
+  tests?: RunTests,
+): readonly Check[] {
+  // After a failure before the faults, operations only repeat that failure.
+  const calls = all.filter(
+    ({ invocation, completion }) => invocation.key !== undefined && fieldsOf(completion?.value)['first'] === undefined,
+  );
+  const byName = Map.groupBy(calls, ({ invocation }) => invocation.key ?? '');
+  const known = new Map(tests?.suite.commands.map((command) => [command.name, command]));
+  return [...new Set([...known.keys(), ...byName.keys(), ...failures.keys()])].map((name): Check => {
+    const subject = { kind: 'command', name, isRequired: true } as const;
+    const [failure, own, command] = [failures.get(name), byName.get(name), known.get(name)];
+    if (failure !== undefined) return { ...subject, status: 'failed', reason: failure };
+    if (own?.some(({ completion }) => completion?.type === 'ok') === true) return { ...subject, status: 'passed' };
+    if (own !== undefined)
+      return { ...subject, status: 'not-checked', reason: `it ${own[0]?.completion?.error ?? 'did not end'}` };
+    if (command !== undefined && tests?.commands.includes(command) === false)
+      return optional(
+        name,
+        isFinal(command) ? 'a run has one final command, and other seeds draw this one' : 'only other seeds draw it',
+      );
+    return command?.kind === 'first' && calls.length > 0
+      ? { ...subject, status: 'passed' }
+      : optional(name, 'the run ended before its turn');
+  });
+}
+
+/** Ids, addresses and times differ between failures of one cause. Test frameworks print that cause last. */
+function normalize(error: string): string {
+  const text = error.replaceAll(/(code \d+)|[\w.-]+/g, (word, code?: string) => code ?? (/\d/.test(word) ? '#' : word));
+  return text.length > messageMax ? `… ${text.slice(-messageMax)}` : text;
+}
+
+/** The message is part of the name, so that a campaign lists a rare message beside the frequent ones. */
+export function excusedChecks(excused: readonly { readonly name: string; readonly error: string }[]): readonly Check[] {
+  const names = [...new Set(excused.map(({ name, error }) => `${name} ${normalize(error)}`))];
+  const reason = 'faults excuse this failure; if it is a bug, name it in the label clew.violation-pattern';
+  return [
+    ...names.slice(0, messagesMax).map((name) => optional(name, reason)),
+    ...(names.length > messagesMax
+      ? [optional('failures with other messages', 'faults excuse them; the history has them all')]
+      : []),
+  ];
+}
