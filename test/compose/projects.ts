@@ -17,7 +17,7 @@ export interface Project {
   readonly files?: Texts;
 }
 
-/** In `env`, `CLEW_IMAGES` names an archive of `saveBusybox`, or `IMAGE` an image of `buildBusybox`. */
+/** In `env`, `CLEW_IMAGES` names an archive of `saveBusybox`. */
 export function writeProject(folder: string, { compose, files }: Project, env: Texts) {
   for (const [path, text] of Object.entries({ 'compose.yml': JSON.stringify(compose), '.git': '', ...files })) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -27,13 +27,13 @@ export function writeProject(folder: string, { compose, files }: Project, env: T
     folder,
     read: (path: string) => readFileSync(join(folder, path), 'utf8'),
     async run(line: string, more: Texts = {}) {
-      const { code, stdout, stderr } = await clew(line.split(' '), { IMAGE: '', ...env, ...more }, undefined, folder);
+      const { code, stdout, stderr } = await clew(line.split(' '), { ...env, ...more }, undefined, folder);
       return { code, text: `${stdout}\n${stderr}`.replaceAll(/\s+/g, ' ') };
     },
   };
 }
 
-const image = '${IMAGE:-busybox}';
+const image = 'busybox';
 export const idle = { image, command: 'sleep infinity' };
 export const shell = (script: string) => ({ image, command: ['sh', '-c', script.replaceAll('$', () => '$$')] });
 

@@ -3,40 +3,20 @@
  * @module-tag long
  */
 
-import { execFileSync, execSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { attempt } from '../../../src/core/errors.ts';
-import { clew } from '../../cli/clew.ts';
+import { canSimulateProjects, idle, shell, writeProject } from '../../compose/projects.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { canSimulate } from '../linux/compile.ts';
 import { saveBusybox } from './archives.ts';
-
-const check = 'test -x /bin/busybox && ! ldd /bin/busybox && { command -v docker-compose || docker compose version; }';
-const hasTools = canSimulate && attempt(() => execSync(check, { stdio: 'pipe' }).length > 0, false);
 
 const home = temporaryFolder('containers');
 const archive = join(home, 'busybox.tar');
-const idle = { image: 'busybox', command: 'sleep infinity' };
-const shell = (script: string) => ({ image: 'busybox', command: ['sh', '-c', script.replaceAll('$', () => '$$')] });
 const once = 'test compose.yml --cluster sim --faults none --time-limit 1 --seed 1';
 
-function project(name: string, compose: object, files: Readonly<Record<string, string>> = {}) {
-  const folder = join(home, name);
-  for (const [path, text] of Object.entries({ 'compose.yml': JSON.stringify(compose), '.git': '', ...files })) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text, { mode: 0o755 });
-  }
-  return {
-    folder,
-    read: (path: string) => readFileSync(join(folder, path), 'utf8'),
-    async run(line: string, env: Readonly<Record<string, string>> = {}) {
-      const { code, stdout, stderr } = await clew(line.split(' '), { CLEW_IMAGES: archive, ...env }, undefined, folder);
-      return { code, text: `${stdout}\n${stderr}`.replaceAll(/\s+/g, ' ') };
-    },
-  };
-}
+const project = (name: string, compose: object, files: Readonly<Record<string, string>> = {}) =>
+  writeProject(join(home, name), { compose, files }, { CLEW_IMAGES: archive });
 
 /** With a compose that prints the file as it is. That is faster, and the older `docker-compose` lacks some fields. */
 function verbatimProject(name: string, compose: object) {
@@ -59,7 +39,7 @@ const facts = {
   'wc -l </deep/shared/starts': '3',
 };
 
-describe.runIf(hasTools)('a simulated compose project', () => {
+describe.runIf(canSimulateProjects)('a simulated compose project', () => {
   beforeAll(async () => {
     execFileSync('gcc', ['-static', '-o', join(home, 'mapped'), resolve(import.meta.dirname, 'mapped.c')]);
     await saveBusybox(archive, [
