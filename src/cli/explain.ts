@@ -15,7 +15,7 @@ import { coloursOf } from './colours.ts';
 import { explanationText } from './explain-text.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
-import { shortPath, printLoss } from './run-output.ts';
+import { describeReport, shortPath, printLoss } from './run-output.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
 import { parseCount, parseSeconds, withExtensions } from './option-values.ts';
 import { stderr, stdout } from './terminal.ts';
@@ -152,7 +152,7 @@ async function textOf(record: ExplanationRecord, plan: RunPlan, directory: strin
         : '';
   const subject = `${plan.system}${plan.mutant === null ? '' : ` (mutant ${plan.mutant})`}, ${size}${count(plan.nodes.length, 'node')}`;
   const where = {
-    report: shortPath(runFile(directory, 'report')),
+    report: describeReport(directory),
     schedule: `${shortPath(runFile(directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`,
   };
   return explanationText(record, { subject, ...where, isFull: flags.full === true }, coloursOf(process.stdout));

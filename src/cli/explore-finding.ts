@@ -17,7 +17,7 @@ import { runFile } from '../store/layout.ts';
 import { extensionsOf, type RunPlan } from '../store/plan.ts';
 import { coloursOf } from './colours.ts';
 import type { Exploration } from './exploration.ts';
-import { printLoss, shortPath } from './run-output.ts';
+import { describeReport, printLoss, shortPath } from './run-output.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';
 
 /** Reports a safety violation, and returns the exit code. */
@@ -89,7 +89,7 @@ async function storeAndPrint(
   const { bold, dim, red } = coloursOf(process.stdout);
   const schedule = `${shortPath(runFile(directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`;
   stdout.write(`${joinLines([red(bold(title))])}\n\n${text.trimEnd()}\n\n`);
-  stdout.write(`  ${dim('report')}  ${shortPath(runFile(directory, 'report'))}\n`);
+  stdout.write(`  ${dim('report')}  ${describeReport(directory)}\n`);
   stdout.write(`  ${dim('again')}   ${clewCommand()} replay ${schedule}\n`);
   if (lost === undefined) return code;
   printLoss(lost.problem, directory, (line) => stderr.write(`${line}\n`));

@@ -22,7 +22,7 @@ import { interruptible } from './interrupt.ts';
 import { printError } from './error-line.ts';
 import { onStderr } from './live-line.ts';
 import type { MatrixFlags } from './matrix.ts';
-import { shortPath, printLoss, addToStepSummary } from './run-output.ts';
+import { shortPath, describeReport, printLoss, addToStepSummary } from './run-output.ts';
 import {
   parseCount,
   parseFaults,
@@ -261,7 +261,11 @@ async function search(
   const text =
     flags.json === true
       ? JSON.stringify({ ...result.record, timing: result.timing, directory })
-      : campaignText(result, { directory, report: shortPath(report), isInterrupted }, coloursOf(process.stdout));
+      : campaignText(
+          result,
+          { directory, report: describeReport(options.directory), isInterrupted },
+          coloursOf(process.stdout),
+        );
   const { record, timing } = result;
   const hopeless = flags.json === true || isInterrupted ? null : whyAllBroke(record);
   if (hopeless === null) stdout.write(`${text}\n`);

@@ -118,10 +118,13 @@ export function printLoss(problem: unknown, directory: string, write: (line: str
 }
 
 /** The path of the run's report as the reader would type it; null where there is none. */
-function reportOf({ directory }: RunData): string | null {
+function reportOf({ directory }: Pick<RunData, 'directory'>): string | null {
   const path = join(directory, runFiles.report);
   return existsSync(path) ? shortPath(path) : null;
 }
+
+/** The same for a summary, of a run or a campaign. A full disk leaves no report. */
+export const describeReport = (directory: string): string => reportOf({ directory }) ?? 'could not be written';
 
 /** What `--json` says of one run. A run that was cut off has no verdict: `valid` is then null. */
 export interface RunJson {

@@ -226,9 +226,15 @@ async function openRun(plan: RunPlan, subject: Subject, where: RunPlace, about: 
   const test = recordOf(plan, subject, { runId, startedAt, directory }, about);
   await lost.attempt(() => writeJson(runFile(directory, 'test'), test));
   await lost.attempt(() => writePlan(directory, plan));
-  if ('store' in where && problem === null) await lost.attempt(() => linkLatest(where.store, directory));
+  if ('store' in where && problem === null) await markLatest(where.store, directory, observer);
   return { runId, directory, test, lost };
 }
+
+/** No data is lost without the link `latest`, so an error is only a warning. */
+export const markLatest = (store: string, directory: string, observer: RunObserver): Promise<void> =>
+  linkLatest(store, directory).catch((thrown: unknown) =>
+    observer.onEvent({ kind: 'message', level: 'warning', text: messageOf(thrown) }),
+  );
 
 /** Marks the accepted failures, and computes the verdict without them. */
 function withAcceptances(

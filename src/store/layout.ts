@@ -1,6 +1,6 @@
 /** Where the files of a run are: `<store>/<system>/<time>-<seed>/`, and `<store>/latest` points to the last run. */
 
-import { mkdir, readFile, realpath, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, readFile, realpath, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { UsageError, RunError, messageOf } from '../core/errors.ts';
 import { runFiles, type TestRecord } from './run.ts';
@@ -134,8 +134,11 @@ export async function createRunDirectory(
   }
 }
 
-/** The error codes for unsupported symbolic links: on Windows for ordinary users, and on file systems such as exFAT. */
-const withoutLinks = ['EPERM', 'ENOTSUP', 'ENOSYS'];
+/**
+ * The error codes for unsupported symbolic links: on Windows for ordinary users, and on file systems such as exFAT.
+ * Wine reports success, and the link is then missing.
+ */
+const withoutLinks = ['EPERM', 'ENOTSUP', 'ENOSYS', 'ENOENT'];
 
 /**
  * Points `<store>/latest` at `directory` atomically: a reader sees the old run or the new one, never nothing. The link
@@ -148,10 +151,12 @@ export async function linkLatest(store: string, directory: string): Promise<void
   const temporary = join(store, `.latest-${String(process.pid)}-${fileName(target)}`);
   try {
     await rm(temporary, { force: true });
-    await symlink(target, temporary, 'dir').catch(async (thrown: unknown) => {
-      if (!withoutLinks.includes(codeOf(thrown))) throw thrown;
-      await writeFile(temporary, `${target.replaceAll(sep, '/')}\n`);
-    });
+    await symlink(target, temporary, 'dir')
+      .then(() => lstat(temporary))
+      .catch(async (thrown: unknown) => {
+        if (!withoutLinks.includes(codeOf(thrown))) throw thrown;
+        await writeFile(temporary, `${target.replaceAll(sep, '/')}\n`);
+      });
     await rename(temporary, link).catch(async (thrown: unknown) => {
       if (codeOf(thrown) !== 'EPERM') throw thrown;
       // Windows can't rename over a link to a directory, so it takes two steps there.

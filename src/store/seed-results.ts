@@ -3,7 +3,7 @@
  * in memory.
  */
 
-import { readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { appendFile, open, type FileHandle } from 'node:fs/promises';
 import { RunError } from '../core/errors.ts';
 import { messageWithPlace } from '../core/user-code.ts';
@@ -106,10 +106,10 @@ export async function sortSeedResults(
       starts[place] = start;
       ends[place] = end;
     }
-    await writeAtomically(path, inOrder(file, starts, ends));
   } finally {
     await file.close();
   }
+  await writeAtomically(path, inOrder(path, starts, ends));
   if (onResult === undefined) return;
   const sorted = await open(path).catch(cannot('read', path));
   try {
@@ -157,19 +157,24 @@ function resultOf(line: Buffer): SeedResult | null {
 
 /**
  * The lines from `starts` to `ends`, in chunks. The reads are synchronous, since awaiting millions of small reads takes
- * far longer.
+ * far longer. The file is closed after the last chunk: Windows can't replace an open file.
  */
-function* inOrder(file: FileHandle, starts: Float64Array, ends: Float64Array): Generator<Buffer, void> {
+function* inOrder(path: string, starts: Float64Array, ends: Float64Array): Generator<Buffer, void> {
   let piece = Buffer.allocUnsafe(pieceBytes);
   let filled = 0;
-  for (const [place, start] of starts.entries()) {
-    const length = (ends[place] ?? 0) - start;
-    if (filled + length > piece.length) {
-      yield piece.subarray(0, filled);
-      piece = Buffer.allocUnsafe(Math.max(pieceBytes, length));
-      filled = 0;
+  const file = openSync(path, 'r');
+  try {
+    for (const [place, start] of starts.entries()) {
+      const length = (ends[place] ?? 0) - start;
+      if (filled + length > piece.length) {
+        yield piece.subarray(0, filled);
+        piece = Buffer.allocUnsafe(Math.max(pieceBytes, length));
+        filled = 0;
+      }
+      filled += readSync(file, piece, filled, length, start);
     }
-    filled += readSync(file.fd, piece, filled, length, start);
+  } finally {
+    closeSync(file);
   }
   yield piece.subarray(0, filled);
 }

@@ -1,4 +1,4 @@
-/** A store on a system that refuses symbolic links, as Windows does for an ordinary user. */
+/** A store on a system that refuses symbolic links and some renames, as Windows does. */
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,3 +36,31 @@ it.each(['../1', '/etc/1', 'raft/../../1', 'raft/..', 'release notes'])(
     expect(followLatest(path)).toBe(path);
   },
 );
+
+it('a run keeps its exit code if store/latest is in the way', { tags: ['long'] }, async () => {
+  mkdirSync(join(folder, 'blocked/latest'), { recursive: true });
+  const words = 'test raft --cluster sim --time-limit 1 --faults none --store blocked'.split(' ');
+  const { code, stderr } = await clew(words, {}, undefined, folder);
+  expect(code).toBe(0);
+  expect(stderr).toContain('cannot link');
+});
+
+// Windows does not replace an open file. The disk is full just when the report is written.
+const refusingRenames = `
+const fs = require('node:fs'), { rename } = fs.promises;
+const isOpen = (path) => fs.globSync('/proc/self/fd/*').some((fd) => fs.existsSync(fd) && fs.readlinkSync(fd) === require('node:path').resolve(path));
+fs.promises.rename = async (from, to) => {
+  if (isOpen(to)) throw Object.assign(new Error(), { code: 'EPERM' });
+  if (to.endsWith('report.html')) throw Object.assign(new Error(), { code: 'ENOSPC' });
+  return rename(from, to);
+};
+require('node:module').syncBuiltinESMExports();`;
+
+it('a campaign replaces no open file, and names no report that it could not write', { tags: ['long'] }, async () => {
+  writeFileSync(join(folder, 'renames.cjs'), refusingRenames);
+  const words = 'fuzz raft --seeds 1..1 --jobs 1 --store full'.split(' ');
+  const { stdout, stderr } = await clewAlone(words, { NODE_OPTIONS: '--require ./renames.cjs' }, undefined, folder);
+  // Only the first error is printed, and the results are sorted before the report is written.
+  expect(stderr).toContain('report.html: no space left');
+  expect(stdout).toContain('report  could not be written');
+});

@@ -17,7 +17,8 @@ import { clewCommand } from '../../core/shell.ts';
 import { sumUp, type RunResult } from '../../runner/run-test.ts';
 import { resolveOptions } from '../../runner/resolve-test.ts';
 import type { TestOptions } from '../../runner/test-options.ts';
-import { createRunDirectory, linkLatest, runFile } from '../../store/layout.ts';
+import { markLatest } from '../../runner/keep-run.ts';
+import { createRunDirectory, runFile } from '../../store/layout.ts';
 import { extensionsOf, type ModuleRecords } from '../../store/plan.ts';
 import { readPlan } from '../../store/read-plan.ts';
 import type { TestRecord } from '../../store/run.ts';
@@ -90,7 +91,7 @@ export async function runTestElsewhere(
     await unpackRun(files, directory);
     await bringHome(directory, records);
     const isWhole = verdict.valid !== true;
-    if (isWhole) await linkLatest(storeDirectory, directory);
+    if (isWhole) await markLatest(storeDirectory, directory, observer);
     const problem = broke === null ? null : new RunError(`${broke} (on ${done.machine})`);
     summaries.push({ seed, directory, ...verdict, broke: problem, isVerdictOnly: !isWhole });
     observer.onEvent({ kind: 'done', number, total, valid: verdict.valid, reason: verdict.reason, directory });
