@@ -1,18 +1,19 @@
 /** Clew's cache folders. They hold executable code, so no other user may write to them. */
 
-import { lstatSync, mkdirSync, statSync } from 'node:fs';
+import { accessSync, constants, lstatSync, mkdirSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { attempt, messageOf, RunError } from './errors.ts';
 import { packageRoot } from './package.ts';
 
-/** The cache folder of the installed packages; null if it belongs to another user, who could put code there. */
+/** The cache folder of the installed packages; null if it is read-only, or belongs to another user, who could put code there. */
 export function packageCache(): string | null {
   const own = resolve(packageRoot);
   const modules = dirname(own).endsWith('node_modules') ? dirname(own) : join(own, 'node_modules');
   const folder = join(modules, '.cache/clew');
   const isOwn = attempt(() => {
     mkdirSync(folder, { recursive: true });
+    accessSync(folder, constants.W_OK);
     return statSync(folder).uid === process.getuid?.();
   }, false);
   return isOwn ? folder : null;

@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { faultKindsOf } from '../../../nemesis/index.ts';
 import type { DiskImage, Json, NodeId } from '../../../systems/protocol.ts';
-import { settingsHere } from '../../../systems/server.ts';
+import { lacksHere, settingsHere } from '../../../systems/server.ts';
 import { definedIn } from '../../../systems/define.ts';
 import { simulatedServices } from '../../sim/programs/cluster.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
@@ -13,6 +13,9 @@ import type { ScenarioSettings, ServiceScenarioOptions } from './scenario-option
 
 const noDisk: DiskImage = { values: new Map(), logs: new Map() };
 
+/** Each limit of a stand-in is printed once in a process, not for each seed. */
+const warnings = new Set<string>();
+
 /** Loads the module of the system. A UsageError where there is none, or where its programs can't be simulated. */
 export async function serviceCast(options: ServiceScenarioOptions, settings: ScenarioSettings): Promise<MakeCast> {
   const { system } = options;
@@ -20,6 +23,10 @@ export async function serviceCast(options: ServiceScenarioOptions, settings: Sce
   const module = await moduleOf(options);
   const { ids, needs, seed, simulator } = settings;
   const chosen = settingsHere(system, options.settings ?? {});
+  for (const limit of lacksHere(system, chosen)) {
+    if (!warnings.has(limit)) process.emitWarning(limit);
+    warnings.add(limit);
+  }
   return ({ idiom, onStep }) => {
     const cluster = simulatedServices({
       deployment: { system, module, mutant: null, settings: chosen },

@@ -8,7 +8,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { RunError } from '../../core/errors.ts';
-import { libraryFile } from './library.ts';
+import { preloadVariables } from './library.ts';
 import type { UnsyncedLog } from './unsynced.ts';
 
 /** The clocks of the simulated machine, as the server sees them, in microseconds. */
@@ -131,7 +131,7 @@ export class LockstepServer {
           PATH: '/usr/bin:/bin',
           LC_ALL: 'C',
           TZ: 'UTC',
-          LD_PRELOAD: libraryFile(),
+          ...preloadVariables(),
           CLEW_LOCKSTEP: String(seed),
           CLEW_LOCKSTEP_DIRECTORY: workspace,
         },

@@ -104,6 +104,7 @@ export async function launchScript(context: LaunchContext, requested: Program): 
     folder: script.home ?? requested.cwd,
     begin(directory, parent) {
       host.disk.show(treeOf(path));
+      if (requested.readsFolder !== undefined) host.disk.show(requested.readsFolder);
       const modules = isClews(path) ? { [sidecarModuleName]: sidecar } : {};
       const command = {
         argv: ['/usr/bin/node', path, ...given],

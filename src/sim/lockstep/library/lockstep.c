@@ -15,6 +15,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <pwd.h>
 #include <signal.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -850,6 +851,13 @@ enum { nobody = 65534 };
 static uid_t not_root(long user) { return user == 0 ? nobody : (uid_t)user; }
 PUBLIC uid_t getuid(void) { return not_root(CALL(getuid)); }
 PUBLIC uid_t geteuid(void) { return not_root(CALL(geteuid)); }
+/* It also wants the user's name, and in a container a user may have none. */
+PUBLIC struct passwd *getpwuid(uid_t user) {
+  static struct passwd entry = {.pw_name = "nobody", .pw_passwd = "", .pw_gecos = "", .pw_dir = "/", .pw_shell = ""};
+  entry.pw_uid = user;
+  entry.pw_gid = (gid_t)CALL(getgid);
+  return &entry;
+}
 static int stat_at(int directory, const char *path, struct stat *to, int flags) {
   long found = CALL(newfstatat, directory, path, to, flags);
   if (found == 0) to->st_uid = not_root(to->st_uid);
@@ -910,6 +918,7 @@ __attribute__((constructor)) static void begins(void) {
   self->due_ns = self->alarm_ns = NEVER;
   shared = all;
   unsetenv("LD_PRELOAD");
+  unsetenv("LD_LIBRARY_PATH");
   unsetenv("CLEW_LOCKSTEP");
   unsetenv("CLEW_LOCKSTEP_DIRECTORY");
   extern int sigaction(int, const struct sigaction *, struct sigaction *);

@@ -3,7 +3,7 @@
  * runs start from a copy of it.
  */
 
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   appendFileSync,
@@ -23,7 +23,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { packageCache, userCache } from '../../../core/cache-folders.ts';
 import { attempt, messageOf, RunError } from '../../../core/errors.ts';
-import { libraryFile, whyNoLibrary } from '../../lockstep/library.ts';
+import { libraryFile, preloadVariables, whyNoLibrary } from '../../lockstep/library.ts';
 import { icuOptions, templateIn } from './options.ts';
 
 export interface Installed {
@@ -39,39 +39,58 @@ const startsWithinMs = 10_000;
 const madeWithinMs = 120_000;
 const newestFirst = (a: string, b: string): number => b.localeCompare(a, 'en', { numeric: true });
 
-/** The output of `program --version`; empty if it can't be started. */
-function printed(program: string, env?: NodeJS.ProcessEnv): string {
-  const stdio: ['ignore', 'pipe', 'ignore'] = ['ignore', 'pipe', 'ignore'];
-  const options = { encoding: 'utf8', env, stdio, timeout: startsWithinMs } as const;
-  return attempt(() => execFileSync(program, ['--version'], options), '');
+/** The output of `program --version`, and what to report if that is not as expected. */
+function probe(program: string, env?: NodeJS.ProcessEnv): { readonly output: string; readonly problem: string } {
+  const { error, stdout, stderr } = spawnSync(program, ['--version'], {
+    encoding: 'utf8',
+    env,
+    timeout: startsWithinMs,
+  });
+  if (error !== undefined) return { output: '', problem: error.message };
+  return { output: stdout, problem: (stderr.trim() || `it printed "${stdout.trim()}"`).replace(/\n[^]*/, '') };
 }
-/** If the library loads, it prints this in place of the server's version. */
-const takesLibrary = (program: string): boolean =>
-  printed(program, { LD_PRELOAD: libraryFile(), CLEW_LOCKSTEP: 'probe' }) === 'lockstep\n';
 
-let known: { readonly found: readonly Installed[]; readonly why: string } | null = null;
+/** The server in this folder, or why it can't run in lockstep. */
+export function serverIn(programs: string): Installed | string {
+  const program = join(programs, 'postgres');
+  const plain = probe(program);
+  const [, version] = /\(PostgreSQL\) (\d[\w.]*)/.exec(plain.output) ?? [];
+  if (version === undefined) return `${program} does not start (${plain.problem})`;
+  // If the library loads, it prints this in place of the server's version.
+  const { output, problem } = probe(program, { ...preloadVariables(), CLEW_LOCKSTEP: 'probe' });
+  return output === 'lockstep\n'
+    ? { version, programs }
+    : `${program} does not load Clew's lockstep library (${problem})`;
+}
 
-/** All servers that can run in lockstep, the preferred one first. `why` explains why there are no others. */
-export function installed(): { readonly found: readonly Installed[]; readonly why: string } {
+interface Installations {
+  /** All servers that can run in lockstep, the preferred one first. */
+  readonly found: readonly Installed[];
+  /** If there is none: the reason, and whether installing one would help. */
+  readonly why: string;
+  readonly isMissing: boolean;
+}
+
+let known: Installations | null = null;
+
+export function installed(): Installations {
   return (known ??= findInstalled());
 }
 
-function findInstalled(): NonNullable<typeof known> {
+function findInstalled(): Installations {
   const why = whyNoLibrary();
-  if (why !== null) return { found: [], why };
+  if (why !== null) return { found: [], why, isMissing: false };
   const named = installedPaths.flatMap((pattern) => globSync(pattern).toSorted(newestFirst));
   const folders = [...(process.env['PATH'] ?? '').split(delimiter), ...named].map((folder) => resolve(folder));
   const found: Installed[] = [];
   const refused: string[] = [];
   for (const folder of new Set(folders)) {
     if (!['postgres', 'initdb'].every((name) => existsSync(join(folder, name)))) continue;
-    const program = join(folder, 'postgres');
-    const [, version] = /\(PostgreSQL\) (\d[\w.]*)/.exec(printed(program)) ?? [];
-    if (version === undefined || !takesLibrary(program)) refused.push(program);
-    else if (!found.some((one) => one.version === version)) found.push({ version, programs: folder });
+    const server = serverIn(folder);
+    if (typeof server === 'string') refused.push(server);
+    else if (!found.some(({ version }) => version === server.version)) found.push(server);
   }
-  const others = refused.length === 0 ? '' : `; ${refused.join(', ')} can't be started with Clew's lockstep library`;
-  return { found, why: `no installed PostgreSQL can run in lockstep with the simulator${others}` };
+  return { found, why: refused.join('; ') || 'PostgreSQL is not installed', isMissing: refused.length === 0 };
 }
 
 /** The base configuration of every server. Memory and processes for many clients would slow down each start. */
@@ -149,7 +168,7 @@ export async function prepareDatabase(one: Installed): Promise<void> {
   mkdirSync(dirname(directory), { recursive: true });
   // Another process may be creating the same one: the first to finish wins.
   const own = mkdtempSync(join(dirname(directory), 'new-'));
-  const env = { PATH: '/usr/bin:/bin', LC_ALL: 'C', TZ: 'UTC', LD_PRELOAD: libraryFile(), CLEW_LOCKSTEP: 'template' };
+  const env = { PATH: '/usr/bin:/bin', LC_ALL: 'C', TZ: 'UTC', ...preloadVariables(), CLEW_LOCKSTEP: 'template' };
   const run = async (name: string, args: readonly string[]): Promise<void> => {
     await promisify(execFile)(join(one.programs, name), args, { env, timeout: madeWithinMs });
   };
