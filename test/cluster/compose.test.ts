@@ -121,11 +121,11 @@ describe('a compose project that Clew runs', () => {
   });
 
   it('reuses the image that the user has built, and gets a disk that can lose power', () => {
-    const disk = { type: 'bind', source: '/disk', target: '/var/lib/db' };
+    const disk = { source: '/disk', target: '/var/lib/db' };
     const db = adapted(project, { ...surroundings, dataOf: () => disk }).services['db'];
     expect(db?.image).toBe('shop-db');
     expect(db?.['labels']).toEqual({ tier: 'data', 'clew.run': '1' });
-    expect(db?.volumes).toContainEqual(disk);
+    expect(db?.volumes).toContain('/disk:/var/lib/db:z');
     expect(db?.volumes).not.toContain('data:/var/lib/db');
   });
 });

@@ -32,6 +32,9 @@ export const confined: Docker.HostConfig = {
   LogConfig: { Type: 'none', Config: {} },
 };
 
+/** A bind mount of a folder that Clew has made. `z` labels it for containers, which SELinux otherwise keeps out. */
+export const bindOf = (source: string, target: string): string => `${source}:${target}:z`;
+
 export type Container = ReturnType<typeof control>;
 
 /** Environment variables in the engine's format. */

@@ -85,15 +85,24 @@ export const variablesFor = ({ host, certificates }: EngineAddress): Environment
   ...(certificates === null ? {} : { DOCKER_CERT_PATH: certificates, DOCKER_TLS_VERIFY: '1' }),
 });
 
+const reportedApart = new Map<string, string | null>();
+
+/** Records what an engine's own report implies, such as being rootless. Selecting a cluster opens its engine, before faults are chosen. */
+export function setReportedApart({ host }: EngineAddress, why: string | null): void {
+  reportedApart.set(host, why);
+}
+
 /**
- * Why this process can't reach the engine's networks or see its processes, as far as local checks show; null if it
- * probably can. CLEW_DOCKER_APART=1 forces a reason.
+ * Why this process can't reach the engine's networks or see its processes, by local checks and the engine's report; null
+ * if it probably can. CLEW_DOCKER_APART=1 forces a reason.
  */
 export function whyApart(environment: Environment = process.env, system = platform()): string | null {
   if (environment['CLEW_DOCKER_APART'] === '1') return 'CLEW_DOCKER_APART=1';
   if (system !== 'linux') return `the engine's networks are not those of ${system}`;
   const { host, isRemote: isFar } = engineAddress(environment);
   if (isFar) return 'the engine runs on another machine';
+  const reported = reportedApart.get(host) ?? null;
+  if (reported !== null) return reported;
   const path = pathOf(host);
   // A Unix socket is listed only in the network namespace that opened it, though it is reachable from all.
   if (path !== null && !listensHere(path)) return 'the engine runs outside of the network namespace of this process';

@@ -6,7 +6,7 @@ import Docker from 'dockerode';
 
 import { messageOf, RunError } from '../../core/errors.ts';
 import { within } from '../settled.ts';
-import { connectionTo, engineAddress, whyApart, type EngineAddress } from './engine-address.ts';
+import { connectionTo, engineAddress, setReportedApart, whyApart, type EngineAddress } from './engine-address.ts';
 
 /** A running engine, and what its location allows. */
 export interface Engine {
@@ -36,12 +36,10 @@ export interface EngineInfo {
 export function engineTraits(
   info: EngineInfo,
   machine: { readonly platform: string; readonly kernel: string; readonly architecture: string },
-  apart: string | null,
 ): Omit<Engine, 'docker' | 'address'> {
   const names: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64: 'arm64', amd64: 'x64' };
   const linux = machine.platform === 'linux';
-  const reasons: readonly (string | false | null)[] = [
-    apart,
+  const reasons: readonly (string | false)[] = [
     info.OperatingSystem?.includes('Docker Desktop') === true && 'Docker Desktop runs in a virtual machine',
     info.SecurityOptions?.some((option) => option.includes('rootless')) === true &&
       'the engine runs without root, in a network of its own',
@@ -83,7 +81,9 @@ export async function openEngine({ isBrief = false } = {}): Promise<Engine> {
     throw new RunError(`the Docker engine at ${name} runs ${info.OSType ?? 'unknown'} containers; switch it to Linux`);
   }
   const machine = { platform: platform(), kernel: release(), architecture: arch() };
-  return { docker, address, ...engineTraits(info, machine, whyApart()) };
+  const traits = engineTraits(info, machine);
+  setReportedApart(address, traits.apart);
+  return { docker, address, ...traits, apart: whyApart() };
 }
 
 /** Waits for a response of the engine, with a timeout. */

@@ -7,7 +7,7 @@ import type Docker from 'dockerode';
 import { noDisk, type Disk } from '../disks.ts';
 import { realProcesses } from '../faults.ts';
 import type { HostMachine, Listener } from '../machines/platform.ts';
-import { archiveOf, confined, control, variables, type Container } from './container.ts';
+import { archiveOf, bindOf, confined, control, variables, type Container } from './container.ts';
 import { engineDoes } from './engine.ts';
 import type { Machines } from './machines.ts';
 import type { EngineRun } from './owner.ts';
@@ -115,18 +115,20 @@ function createContainer(
       HostConfig: {
         ...confined,
         NetworkMode: network,
-        Mounts: [
-          disk?.folder === undefined
-            ? {
-                Type: 'volume',
-                // Podman does not label the volume, so it could not be found later. An anonymous volume is removed with
-                // its container.
-                Source: engine.isPodman ? '' : containerName,
-                Target: dataDirectory,
-                VolumeOptions: { NoCopy: true, Labels: { ...labels }, DriverConfig: { Name: 'local', Options: {} } },
-              }
-            : { Type: 'bind', Source: disk.folder, Target: dataDirectory },
-        ],
+        ...(disk?.folder === undefined
+          ? {
+              Mounts: [
+                {
+                  Type: 'volume',
+                  // Podman does not label the volume, so it could not be found later. An anonymous volume is removed with
+                  // its container.
+                  Source: engine.isPodman ? '' : containerName,
+                  Target: dataDirectory,
+                  VolumeOptions: { NoCopy: true, Labels: { ...labels }, DriverConfig: { Name: 'local', Options: {} } },
+                },
+              ],
+            }
+          : { Binds: [bindOf(disk.folder, dataDirectory)] }),
         Init: false,
         Memory: memoryBytesMax,
         MemorySwap: memoryBytesMax,

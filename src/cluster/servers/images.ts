@@ -13,6 +13,7 @@ import { engineDoes } from '../docker/engine.ts';
 import { pull } from '../docker/image.ts';
 import { containerNameOf } from '../docker/machine.ts';
 import type { Machines } from '../docker/machines.ts';
+import { bindOf } from '../docker/container.ts';
 import { assertionsMount } from './mounts.ts';
 
 /** The node's directory in a container. */
@@ -126,9 +127,9 @@ export async function imageContainers(system: ServerSystem, machines: Machines):
               NetworkMode: `container:${containerNameOf({ name }, node)}`,
               LogConfig: { Type: 'none', Config: {} },
               Binds: [
-                ...(data === undefined ? [] : [`${data}:${volume}`]),
+                ...(data === undefined || volume === undefined ? [] : [bindOf(data, volume)]),
                 ...kept.map((one) => one.join(':')),
-                ...(mount === null ? [] : [`${mount.source}:${mount.target}`]),
+                ...(mount === null ? [] : [bindOf(mount.source, mount.target)]),
               ],
             },
           }),

@@ -98,7 +98,8 @@ async function withContainer(
   const Mounts = Object.entries(folders).map(([Target, Source]) => {
     return { Type: 'bind' as const, Source, Target, ReadOnly: Target === '/from' };
   });
-  const HostConfig = { Mounts, NetworkMode: 'none' };
+  // The user's folders must keep their SELinux labels.
+  const HostConfig = { Mounts, NetworkMode: 'none', SecurityOpt: ['label=disable'] };
   const options = { Image: image, Entrypoint: [node, '-e', program], Labels: { ...labels }, HostConfig };
   const doing = engine.docker.createContainer(options).then(async (container) => {
     await work(container).finally(() => container.remove({ force: true }));

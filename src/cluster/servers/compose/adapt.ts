@@ -2,6 +2,7 @@
 
 import { statSync } from 'node:fs';
 
+import { bindOf } from '../../docker/container.ts';
 import { UsageError } from '../../../core/errors.ts';
 import { outputFolderVariable, outputVariable } from '../assertions.ts';
 import {
@@ -23,7 +24,7 @@ export interface Surroundings {
   /** Where a folder or file of the user's is copied to. */
   readonly copyOf: (path: string) => string;
   /** The mount that replaces a node's data volume; null if there is none. */
-  readonly dataOf: (node: string) => Mount | null;
+  readonly dataOf: (node: string) => { readonly source: string; readonly target: string } | null;
   /** The folder on a node's disk that holds this volume; null if the engine keeps it. */
   readonly folderOfVolume?: (volume: string) => string | null;
   /** By service, a second network through which it reaches the outside, where the first is internal. */
@@ -107,7 +108,7 @@ function adaptedService(
       ...(kept.volumes ?? [])
         .filter((volume) => parseMount(volume).target !== data?.target)
         .map((one) => ownMount(one, copyOf)),
-      ...(data === null ? [] : [data]),
+      ...(data === null ? [] : [bindOf(data.source, data.target)]),
     ],
   };
   const mount = assertionsOf?.(name) ?? null;
@@ -117,7 +118,7 @@ function adaptedService(
       outputFolderVariable,
       mount.target,
     ),
-    volumes: [...(service.volumes ?? []), `${mount.source}:${mount.target}`],
+    volumes: [...(service.volumes ?? []), bindOf(mount.source, mount.target)],
   };
   const host = hosts[name];
   if (host !== undefined) {

@@ -21,15 +21,7 @@ import { assertionsMount, copies, realPathOf } from '../mounts.ts';
 import { adapted } from './adapt.ts';
 import { describeChanges } from './changes.ts';
 import { withScopedHosts } from './host-names.ts';
-import {
-  identityOf,
-  isIsolated,
-  isOptionalJob,
-  mapValues,
-  restartsAfter,
-  type Mount,
-  type Project,
-} from './project.ts';
+import { identityOf, isIsolated, isOptionalJob, mapValues, restartsAfter, type Project } from './project.ts';
 import { loadProject } from './read.ts';
 import { checkServices, splitReplicas } from './replicas.ts';
 import { containersOf, exitFailures, keepLogs, startFailures, type ServiceContainer } from './services.ts';
@@ -165,10 +157,10 @@ export class RunningProject {
     return folder === undefined ? null : dirname(folder);
   }
 
-  #dataOf(node: NodeId): Mount | null {
+  #dataOf(node: NodeId) {
     const source = this.#machines.diskOf(node).folder;
     const target = this.#options.deployment.system.volume;
-    return source === undefined || target === undefined ? null : { type: 'bind', source, target };
+    return source === undefined || target === undefined ? null : { source, target };
   }
 
   #adapt(project: Project): Project {
