@@ -1,8 +1,12 @@
 /** Probes which clusters and tools work on this machine, for `clew doctor`. It leaves no lasting changes. */
 
+import { release, type } from 'node:os';
+import { isAbsolute } from 'node:path';
 import { execa } from 'execa';
 import { isTimeout } from '../cluster/settled.ts';
+import { findTool, probeEnvironment } from '../cluster/tools.ts';
 import { messageOf } from '../core/errors.ts';
+import { whyNoLinux } from '../core/linux-support.ts';
 import { leastNode } from '../core/package.ts';
 
 /** The result of probing one tool or feature. */
@@ -21,7 +25,7 @@ export interface MachineFinding {
 interface Answer {
   /** Null if the program timed out. */
   readonly ok: boolean | null;
-  /** Its output in one line, or its errors if there was none. */
+  /** Its output in one line, or its errors if it failed. */
   readonly text: string;
 }
 
@@ -29,12 +33,17 @@ interface Answer {
 export type RunProgram = (command: string, ...args: readonly string[]) => Promise<Answer>;
 
 const endsWithinMs = 5_000;
+const notInstalled: Answer = { ok: false, text: 'not installed, or not in PATH' };
 
 export const runProgram: RunProgram = async (command, ...args) => {
-  const result = await execa(command, args, { reject: false, timeout: endsWithinMs, stdin: 'ignore' });
+  // On Windows, cmd.exe would be started for a missing program, and complain in its own words.
+  if (process.platform === 'win32' && !isAbsolute(command) && findTool(command) === null) return notInstalled;
+  const env = probeEnvironment();
+  const result = await execa(command, args, { env, reject: false, timeout: endsWithinMs, stdin: 'ignore' });
   if (result.timedOut) return { ok: null, text: `did not answer within ${endsWithinMs / 1000} s` };
-  if (result.code === 'ENOENT') return { ok: false, text: 'not installed, or not in PATH' };
-  const text = (result.stdout.trim() || result.stderr.trim()).replaceAll(/\s*\n\s*/g, '; ');
+  if (result.code === 'ENOENT') return notInstalled;
+  const [first, second] = result.failed ? [result.stderr, result.stdout] : [result.stdout, result.stderr];
+  const text = (first.trim() || second.trim()).replaceAll(/\s*\n\s*/g, '; ');
   return { ok: !result.failed, text: text === '' && result.failed ? (result.shortMessage ?? '') : text };
 };
 
@@ -62,9 +71,13 @@ const missing = (why: string, isTimedOut = false): Pick<MachineFinding, 'there' 
   detail: why,
 });
 
-async function docker(): Promise<MachineFinding> {
+async function docker(isLinux: boolean): Promise<MachineFinding> {
   const { withinSeconds, openEngine } = await import('../cluster/docker/engine.ts');
-  const about = { name: 'docker', neededFor: 'the docker cluster: real nodes in containers', get: apt('docker.io') };
+  const about = {
+    name: 'docker',
+    neededFor: 'the docker cluster: real nodes in containers',
+    get: isLinux ? apt('docker.io') : 'Docker Desktop',
+  };
   try {
     const engine = await openEngine({ isBrief: true });
     const { Version, ApiVersion, Os, Arch } = await withinSeconds(engine.docker.version());
@@ -116,12 +129,12 @@ async function servers(): Promise<readonly MachineFinding[]> {
   return bundledServers.map(({ doctor }) => doctor());
 }
 
-async function chromium(run: RunProgram): Promise<MachineFinding> {
+async function chromium(run: RunProgram, isLinux: boolean): Promise<MachineFinding> {
   const names = [process.env['CHROMIUM'], 'chromium', 'chromium-browser', 'google-chrome'];
   const about = {
     name: 'chromium',
     neededFor: 'the browser tests of Clew itself; reports need no browser to be made',
-    get: apt('chromium'),
+    get: isLinux ? apt('chromium') : 'Chrome or Chromium',
   };
   for (const name of names) {
     if (name === undefined || name === '') continue;
@@ -153,44 +166,23 @@ export async function leftBehind(): Promise<readonly string[]> {
 /** Tools print markers below the command that failed; the first line has the message. */
 const firstOf = (text: string): string => text.split('; ')[0] ?? text;
 
-/** Runs all probes. `run` starts programs; `root` is whether this process runs as root. */
-export async function inspect(run: RunProgram, root: boolean): Promise<readonly MachineFinding[]> {
+async function linuxFeatures(run: RunProgram, root: boolean): Promise<readonly MachineFinding[]> {
   const tc = 'tc qdisc add dev lo root netem delay 1ms';
   const base = 'perl -e 1 && { nft "add table inet t; add chain inet t c { type filter hook input priority 0; }';
   const queue = `${base}; add rule inet t c queue num 0 bypass" || iptables -A INPUT -j NFQUEUE --queue-num 0; }`;
   const table = 'nft "add table bridge t; add chain bridge t c { type filter hook forward priority 0; }"';
-  const [kernel, nftables, netem, nfqueue, ...rest] = await Promise.all([
-    run('uname', '-sr'),
+  const [nftables, netem, nfqueue, namespaces, ip, unshare, serverClocks, serverDisks] = await Promise.all([
     inNamespace(run, root, `nft --version && ${table}`),
     inNamespace(run, root, tc),
     inNamespace(run, root, queue),
-    docker(),
     netns(root),
     tool(run, 'ip', ['-V'], 'the netns cluster', apt('iproute2')),
     tool(run, 'unshare', ['--version'], 'the netns cluster', apt('util-linux')),
     clocks(),
     disks(),
-    tool(
-      run,
-      'go',
-      ['version'],
-      'programs in Go, and for etcd and nats in the simulator; 1.23 or newer',
-      'https://go.dev/dl',
-    ),
-    servers(),
-    chromium(run),
   ]);
-  const [engine, namespaces, ip, unshare, serverClocks, serverDisks, go, needed, browser] = rest;
+  const whyNoNative = whyNoLinux();
   return [
-    {
-      name: 'node',
-      there: Number(process.versions.node.split('.')[0]) >= leastNode,
-      detail: `${process.version} at ${process.execPath}`,
-      neededFor: 'everything; 24 or newer, and the simulator is tested with 24 and 26',
-      get: 'npm ci in a checkout brings its own',
-    },
-    { name: 'kernel', there: kernel.ok, detail: kernel.text, neededFor: 'netns, which needs Linux', get: '' },
-    engine,
     namespaces,
     ip,
     unshare,
@@ -217,6 +209,54 @@ export async function inspect(run: RunProgram, root: boolean): Promise<readonly 
     },
     serverClocks,
     serverDisks,
+    {
+      name: 'native',
+      there: whyNoNative === null,
+      detail: whyNoNative ?? 'x86-64, with seccomp filters',
+      neededFor: 'Linux programs and containers in the simulator',
+      get: '',
+    },
+  ];
+}
+
+/** Runs all probes. `run` starts programs; `root` is whether this process runs as root. */
+export async function inspect(
+  run: RunProgram,
+  root: boolean,
+  platform: string = process.platform,
+): Promise<readonly MachineFinding[]> {
+  const isLinux = platform === 'linux';
+  const [engine, features, go, needed, browser] = await Promise.all([
+    docker(isLinux),
+    isLinux ? linuxFeatures(run, root) : [],
+    tool(
+      run,
+      'go',
+      ['version'],
+      'programs in Go, and for etcd and nats in the simulator; 1.23 or newer',
+      'https://go.dev/dl',
+    ),
+    isLinux ? servers() : [],
+    chromium(run, isLinux),
+  ]);
+  return [
+    {
+      name: 'node',
+      there: Number(process.versions.node.split('.')[0]) >= leastNode,
+      detail: `${process.version} at ${process.execPath}`,
+      neededFor: 'everything; 24 or newer, and the simulator is tested with 24 and 26',
+      get: 'npm ci in a checkout brings its own',
+    },
+    {
+      name: 'kernel',
+      there: isLinux,
+      detail: `${type()} ${release()}`,
+      neededFor:
+        'netns, faults of real clocks and disks, and installed servers such as PostgreSQL in the simulator: these need Linux',
+      get: platform === 'win32' ? 'WSL 2' : 'a virtual machine or a container with Linux',
+    },
+    engine,
+    ...features,
     go,
     ...needed,
     browser,

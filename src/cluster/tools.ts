@@ -18,10 +18,17 @@ export function toolEnvironment(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: path };
 }
 
+/** The same for probes, whose first line of errors is their result. Perl would first warn of a locale that is not installed. */
+export const probeEnvironment = (): NodeJS.ProcessEnv => ({ ...toolEnvironment(), LC_ALL: 'C' });
+
 /** The path of a program that is installed; null if it is not. */
 export function findTool(name: string, path = toolEnvironment()['PATH'] ?? ''): string | null {
   const directories = path.split(delimiter);
-  return directories.map((directory) => join(directory, name)).find((path) => existsSync(path)) ?? null;
+  const files = process.platform === 'win32' ? [`${name}.exe`, name] : [name];
+  return (
+    directories.flatMap((directory) => files.map((file) => join(directory, file))).find((path) => existsSync(path)) ??
+    null
+  );
 }
 
 /** A command line, and its standard input. */

@@ -115,7 +115,7 @@ describe('the doctor', () => {
   const tools = ['ip', 'unshare', 'nft', 'netem', 'NFQUEUE', 'go', 'chromium'];
 
   it('gives the purpose of each tool, and how to get a missing one', async () => {
-    const findings = await inspect(nothing, false);
+    const findings = await inspect(nothing, false, 'linux');
     for (const name of tools) {
       const finding = findings.find((one) => one.name === name);
       expect(finding).toMatchObject({ there: false });
@@ -128,7 +128,7 @@ describe('the doctor', () => {
 
   it('does not report a tool that timed out as missing', async () => {
     const silent: RunProgram = () => Promise.resolve({ ok: null, text: 'did not answer within 5 s' });
-    const text = describeFindings(await inspect(silent, false), coloursOf({ isTTY: false }));
+    const text = describeFindings(await inspect(silent, false, 'linux'), coloursOf({ isTTY: false }));
     expect(text).toMatch(/^ip +\? +did not answer within 5 s$/m);
     expect(text).not.toContain('apt install iproute2');
   });
@@ -139,6 +139,20 @@ describe('the doctor', () => {
       ok: false,
       text: 'no such disk',
     });
+  });
+
+  it('looks in the folders of system tools, and in a locale that exists', { tags: ['posix'] }, async () => {
+    expect((await runProgram('sh', '-c', 'echo $LC_ALL $PATH')).text).toMatch(/^C .*:\/usr\/sbin:\/sbin:/);
+  });
+
+  it.each(['win32', 'darwin'])('neither starts nor recommends tools of Linux on %s', async (platform) => {
+    const started: string[] = [];
+    const run: RunProgram = (command) => {
+      started.push(command);
+      return nothing(command);
+    };
+    expect(describeFindings(await inspect(run, false, platform), coloursOf({ isTTY: false }))).not.toContain('apt ');
+    expect(started.filter((command) => !command.includes('chrom'))).toEqual(['go']);
   });
 
   it('waits five seconds for a program', { tags: ['posix', 'long'] }, async () => {
@@ -163,7 +177,7 @@ describe('the doctor', () => {
   });
 
   it('finds the installed tools', async () => {
-    const findings = await inspect(everything, true);
+    const findings = await inspect(everything, true, 'linux');
     for (const name of tools) expect(findings.find((one) => one.name === name)).toMatchObject({ there: true });
   });
 });

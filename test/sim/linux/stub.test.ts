@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { attempt } from '../../../src/core/errors.ts';
+import { probeStub } from '../../../src/core/linux-support.ts';
 import { stubFile, whyNoLinux } from '../../../src/sim/linux/support.ts';
 import { signatures } from '../../../src/sim/linux/syscall-names.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
@@ -74,4 +75,11 @@ it.runIf(canSimulate)('no real process outlives a Clew that is killed', { tags: 
   expect(stubs.length).toBeGreaterThanOrEqual(3);
   // A zombie has no command line.
   await expect.poll(() => stubs.filter((pid) => read(`/proc/${pid}/cmdline`).includes('stub-x64'))).toEqual([]);
+});
+
+it('the probe of the stub names a missing file, and emulation if seccomp is refused', { tags: ['posix'] }, () => {
+  const file = join(folder, 'emulated');
+  expect(probeStub(file)).toContain(`${file} ENOENT`);
+  writeFileSync(file, '#!/bin/sh\nexit 2', { mode: 0o755 });
+  expect(probeStub(file)).toMatch(/refuses seccomp filters, .* emulation/);
 });

@@ -440,7 +440,7 @@ static void on_signal(int reason, siginfo_t *info, ucontext_t *context) {
 }
 
 /* Even the gate lets through only what the stub needs: no sockets, and no way to start a program. */
-static void install_filter(void) {
+static long install_filter(void) {
 #define LOAD(field, plus) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field) + plus)
 #define TRAP BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP)
 #define REQUIRE(value) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0), TRAP
@@ -456,13 +456,14 @@ static void install_filter(void) {
   };
   struct sock_fprog filter = {sizeof rules / sizeof *rules, rules};
   real(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1);
-  checked(real(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &filter), SYS_seccomp);
+  return real(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &filter);
 }
 
-/* The only argument is Clew's pid. */
+/* The only argument is Clew's pid. With 0, the exit code tells whether this machine has the traps: linux-support.ts. */
 void start(const char *argument) {
   long clew = 0;
   while (*argument) clew = 10 * clew + *argument++ - '0';
+  if (clew == 0) real(SYS_exit_group, install_filter() < 0 ? 2 : real(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV) < 0 ? 3 : 0);
   die_with(clew);
   root_pid = real(SYS_getpid, 0);
   /* Ctrl-C must reach only Clew. A session of its own would be scheduled apart from Clew, which is slow. */
@@ -485,7 +486,7 @@ void start(const char *argument) {
   real(SYS_setrlimit, RLIMIT_CORE, zeros);
   checked(real(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV), SYS_prctl);
   trap_cpuid();
-  install_filter();
+  checked(install_filter(), SYS_seccomp);
   /* The first stop tells Clew where the functions of the vDSO are, and the counted unlock. */
   register long wrapper __asm__("r8") = (long)counted_unlock, target __asm__("r9") = (long)&unlock_target;
   long number = SYS_getpid;
