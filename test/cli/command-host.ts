@@ -3,6 +3,7 @@
  * process ends this host too.
  */
 
+import { fileURLToPath } from 'node:url';
 import type { CommandLine } from './clew.ts';
 
 const source = new URL('../../src/cli/', import.meta.url);
@@ -17,7 +18,7 @@ process.on('message', ({ words, env, cwd, end, isInterrupted = false }: CommandL
   for (const name of Object.keys(process.env)) if (!(name in env)) Reflect.deleteProperty(process.env, name);
   Object.assign(process.env, NODE_COMPILE_CACHE === undefined ? {} : { NODE_COMPILE_CACHE }, env);
   process.chdir(cwd);
-  process.argv.splice(1, Infinity, new URL('clew.mjs', source).pathname, ...words);
+  process.argv.splice(1, Infinity, fileURLToPath(new URL('clew.mjs', source)), ...words);
   process.exitCode = undefined;
   if (isInterrupted) process.on('newListener', interrupt);
   void run().then(() => {

@@ -2,6 +2,7 @@
  * The conformance tests that every cluster must pass. They use a probe system whose nodes do what each request says.
  */
 
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 
 import type { Json, NodeId, Response } from '../../systems/protocol.ts';
@@ -46,7 +47,7 @@ export function conformance(name: string, runId: string, make: (options: Cluster
       cluster = make({
         deployment: {
           system,
-          module: new URL('probe-system.ts', import.meta.url).pathname,
+          module: fileURLToPath(new URL('probe-system.ts', import.meta.url)),
           mutant: null,
           settings: {},
         },

@@ -87,7 +87,7 @@ describe.runIf(clockSupport() === true)('the clock of a process', () => {
     const { off, clock } = await teller([
       'sh',
       '-c',
-      `read line; echo 0; exec ${process.execPath} -e "process.stdin.on('data', () => console.log(Date.now()))"`,
+      `read line; echo 0; exec "${process.execPath}" -e "process.stdin.on('data', () => console.log(Date.now()))"`,
     ]);
     clock.set({ offsetMs: 60_000, rate: 1 }, Date.now());
     await expect.poll(async () => Math.abs((await off()) - 60_000)).toBeLessThan(busyMs);

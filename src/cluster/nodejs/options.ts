@@ -63,3 +63,9 @@ export function withPaths(args: readonly string[], { options }: NodeOptions, fol
   }
   return changed;
 }
+
+/** Splits `NODE_OPTIONS` as Node does: double quotes keep spaces, and a backslash within them escapes. */
+export const splitNodeOptions = (text = ''): readonly string[] =>
+  (text.match(/(?:"(?:\\.|[^"\\])*"|[^\s"])+/g) ?? []).map((word) =>
+    word.replaceAll(/"((?:\\.|[^"\\])*)"/g, (_, quoted: string) => quoted.replaceAll(/\\(.)/g, '$1')),
+  );

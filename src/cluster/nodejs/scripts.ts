@@ -6,7 +6,7 @@ import type { Program } from '../../../systems/server.ts';
 import { isCheckout, packageRoot } from '../../core/package.ts';
 import { goRunOf } from '../go/command.ts';
 import { asNode, mainFile } from './command-lines.ts';
-import { optionsIn, preloadsIn, withPaths, type NodeOptions } from './options.ts';
+import { optionsIn, preloadsIn, splitNodeOptions, withPaths, type NodeOptions } from './options.ts';
 import { packageOf } from './packages.ts';
 
 export interface Script {
@@ -34,7 +34,7 @@ export function scriptOf(program: Program, module: string): Script | null {
   if (scriptArg === undefined) return null;
   const before = program.command.length - command.length;
   const isInCommand = program.command[place + before] === scriptArg;
-  const more = (env['NODE_OPTIONS'] ?? '').split(/\s+/).filter(Boolean);
+  const more = splitNodeOptions(env['NODE_OPTIONS']);
   const all = [
     ...optionsIn([...more, ...implied], 0).options.map((option) => ({ ...option, place: -1 })),
     ...options.map((option) => ({ ...option, place: isInCommand ? option.place + before : -1 })),

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
-import { optionsIn } from '../../../../cluster/nodejs/options.ts';
+import { optionsIn, splitNodeOptions } from '../../../../cluster/nodejs/options.ts';
 import { Sink } from '../../../os/fs/process-files.ts';
 import { unguarded } from '../../../os/isolation/fence.ts';
 import { pipeBetween } from '../../../os/net/tcp-connect.ts';
@@ -73,7 +73,7 @@ function nodeProgram({ words, env, directory }: Invocation, prepare: () => void)
   const valueOf = (name: string): string | undefined => options.findLast((one) => one.name === name)?.value;
   const [printed, type] = [valueOf('--print'), valueOf('--input-type')];
   const text = printed === undefined ? valueOf('--eval') : `console.log(eval(${JSON.stringify(printed)}))`;
-  const more = optionsIn((env['NODE_OPTIONS'] ?? '').split(/\s+/).filter(Boolean), 0).options;
+  const more = optionsIn(splitNodeOptions(env['NODE_OPTIONS']), 0).options;
   const all = [...more, ...options].filter(({ name }) => !/^--(?:eval|print|input-type)$/.test(name));
   const node = { words: words.slice(0, place), options: all, folder: directory };
   const [first = '', ...given] = words.slice(place);
