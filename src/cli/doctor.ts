@@ -57,8 +57,9 @@ export function doctorCommand(): Command {
         return;
       }
       const { inspect, leftBehind, runProgram } = await import('./machine.ts');
-      const [findings, left] = await Promise.all([inspect(runProgram, process.getuid?.() === 0), leftBehind()]);
+      const findings = await inspect(runProgram, process.getuid?.() === 0);
       stdout.write(`${describeFindings(findings, coloursOf(process.stdout))}\n`);
+      const left = await leftBehind();
       stdout.write(
         `\n${[describeLeftovers(left), ...describeLeftRunning().map((line) => joinLines([line]))].join('\n')}\n`,
       );

@@ -171,15 +171,13 @@ async function linuxFeatures(run: RunProgram, root: boolean): Promise<readonly M
   const base = 'perl -e 1 && { nft "add table inet t; add chain inet t c { type filter hook input priority 0; }';
   const queue = `${base}; add rule inet t c queue num 0 bypass" || iptables -A INPUT -j NFQUEUE --queue-num 0; }`;
   const table = 'nft "add table bridge t; add chain bridge t c { type filter hook forward priority 0; }"';
-  const [nftables, netem, nfqueue, namespaces, ip, unshare, serverClocks, serverDisks] = await Promise.all([
+  const [namespaces, serverClocks, serverDisks] = await Promise.all([netns(root), clocks(), disks()]);
+  const [nftables, netem, nfqueue, ip, unshare] = await Promise.all([
     inNamespace(run, root, `nft --version && ${table}`),
     inNamespace(run, root, tc),
     inNamespace(run, root, queue),
-    netns(root),
     tool(run, 'ip', ['-V'], 'the netns cluster', apt('iproute2')),
     tool(run, 'unshare', ['--version'], 'the netns cluster', apt('util-linux')),
-    clocks(),
-    disks(),
   ]);
   const whyNoNative = whyNoLinux();
   return [
@@ -226,9 +224,11 @@ export async function inspect(
   platform: string = process.platform,
 ): Promise<readonly MachineFinding[]> {
   const isLinux = platform === 'linux';
-  const [engine, features, go, needed, browser] = await Promise.all([
+  // Some probes block this thread. On a busy machine, others that ran meanwhile would time out.
+  const features = isLinux ? await linuxFeatures(run, root) : [];
+  const needed = isLinux ? await servers() : [];
+  const [engine, go, browser] = await Promise.all([
     docker(isLinux),
-    isLinux ? linuxFeatures(run, root) : [],
     tool(
       run,
       'go',
@@ -236,7 +236,6 @@ export async function inspect(
       'programs in Go, and for etcd and nats in the simulator; 1.23 or newer',
       'https://go.dev/dl',
     ),
-    isLinux ? servers() : [],
     chromium(run, isLinux),
   ]);
   return [
