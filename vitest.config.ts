@@ -65,6 +65,8 @@ const anywhere = {
 /** The file in which .ci/run counts the tests. */
 const report = process.env['CLEW_TEST_REPORT'];
 
+const packed = { globalSetup: ['test/package/packed.ts'] };
+
 // What they measure is measured against the clock.
 const oneByOne = { fileParallelism: false };
 
@@ -79,7 +81,7 @@ export default defineConfig({
     // Failures with their output, and the totals. `--reporter=default` lists the files and shows what passing tests print.
     reporters: [
       process.env['CI'] === undefined ? 'minimal' : 'default',
-      skipReporter(),
+      skipReporter(report),
       ...(report === undefined ? [] : [new JsonReporter({ outputFile: report })]),
     ],
     sequence: { sequencer: LongFirst },
@@ -99,8 +101,8 @@ export default defineConfig({
       project('netns', ['test/netns/**/*.test.ts'], 300_000, oneByOne),
       project('docker', ['test/docker/**/*.test.ts'], 300_000, oneByOne),
       // Packs Clew and installs it elsewhere, from npm's cache or the registry.
-      project('package', ['test/package/**/*.test.ts'], 1_200_000, oneByOne),
-      project('compat', ['test/compat/*.test.ts'], 1_200_000, { maxConcurrency: 2 }),
+      project('package', ['test/package/**/*.test.ts'], 1_200_000, { ...oneByOne, ...packed }),
+      project('compat', ['test/compat/*.test.ts'], 1_200_000, { maxConcurrency: 2, ...packed }),
       project('browser', ['test/browser/**/*.test.ts'], 120_000, oneByOne),
     ],
   },

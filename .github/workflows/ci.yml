@@ -20,7 +20,7 @@ jobs:
       fail-fast: false
       matrix:
         # All of `.ci/run --list`.
-        job: [browser, check, compat, docker, go, long, netns, orders, package, quick, raft-docker, raft-netns]
+        job: [browser, check, compat, docker, go, long, netns, orders, package, quick, raft-docker, raft-netns, user]
     runs-on: ubuntu-24.04
     timeout-minutes: 35
     steps:
@@ -45,18 +45,16 @@ jobs:
       - uses: actions/checkout@v7
       - run: apt-get update && apt-get install -y gcc gcc-aarch64-linux-gnu
       - run: .ci/rebuild-binaries
-  # The two commands of the README, on the oldest Node that it names.
+  # The two commands of the README and a campaign, on the oldest Node that it names.
   readme:
     name: ${{ matrix.os }}, ${{ matrix.command }}
     strategy:
       fail-fast: false
       matrix:
         os: [macos-15, windows-2025]
-        command: ['npm run test:jepsen -- raft', 'npm test']
+        command: ['npm run test:jepsen -- raft', 'npm test', 'npm run clew -- fuzz raft --seeds 1..20']
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
-    # These platforms are untested (docs/install.md), so they do not hold up a release. Remove this line once the jobs pass.
-    continue-on-error: true
     defaults:
       run:
         # PowerShell takes the `--` for itself.

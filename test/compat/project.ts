@@ -5,7 +5,8 @@ import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } 
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
-import { packageRoot, packageVersion } from '../../src/core/package.ts';
+import { packageVersion } from '../../src/core/package.ts';
+import { tarball } from '../package/packed.ts';
 
 export const released = join(import.meta.dirname, 'released');
 
@@ -27,6 +28,8 @@ const variables = Object.entries(process.env).filter(
 /** Whether this machine has a program, the platform `linux-x64`, or `postgresql-VERSION`, where an empty version is any. */
 export function isAvailable(need: string): boolean {
   if (need === 'linux-x64') return need === `${process.platform}-${process.arch}`;
+  // Debian keeps the server outside PATH, where Clew finds it too.
+  if (need === 'postgres') return isAvailable('postgresql-');
   if (!need.startsWith('postgresql-')) return searchPath.some((folder) => existsSync(join(folder, need)));
   return ['postgres', ...globSync('/usr/lib/postgresql/*/bin/postgres')].some((server) => {
     const { status, stdout } = spawnSync(server, ['--version'], { encoding: 'utf8' });
@@ -84,9 +87,7 @@ const dependencies = [
 ];
 
 export async function createProject(project: string): Promise<void> {
-  await expectSuccess(
-    run(project, 'npm', ['pack', '--pack-destination', project], { cwd: packageRoot, timeout: 600_000 }),
-  );
+  cpSync(tarball(), join(project, `clew-${packageVersion()}.tgz`));
   const allowScripts = { esbuild: true, 'msgpackr-extract': false };
   const manifest = { name: 'kept', version: '1.0.0', private: true, type: 'module', allowScripts };
   writeFileSync(join(project, 'package.json'), JSON.stringify(manifest));

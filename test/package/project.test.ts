@@ -1,6 +1,6 @@
 /** Clew as its users get it: packed, installed into a separate project, and run there. */
 
-import { copyFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { packageVersion } from '../../src/core/package.ts';
 import { managers, oldVersions, writeOldProject, writeYarnSettings } from './old-project.ts';
 import { installTool, outside } from './outside.ts';
+import { newProject } from './packed.ts';
 
 const launcher = resolve(import.meta.dirname, '../../src/cli/clew.mjs');
 let folder: string;
@@ -18,7 +19,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'clew-package-'));
   project = join(folder, 'my system');
   inProject = outside(project);
-  await execa(process.execPath, [launcher, 'init', project]);
+  await cp(newProject(), project, { recursive: true });
   await inProject('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund');
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));

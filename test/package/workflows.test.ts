@@ -126,3 +126,7 @@ it('every nightly job, and every system with mutants, gets its turn within two w
   const tested = nights.flatMap((night) => night.systems.map(({ name }) => name));
   expect(systems.filter(({ name, mutants }) => mutants.length > 0 && !tested.includes(name))).toEqual([]);
 });
+
+it('no job of ci.yml may fail without consequence', () => {
+  expect(read('.github/workflows/ci.yml')).not.toContain('continue-on-error');
+});
