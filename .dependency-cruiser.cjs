@@ -8,7 +8,7 @@ const systemApi =
 /** The table that says how troubles are written down and told. */
 const troubles = '^nemesis/troubles\\.ts$';
 /** What judges and draws one kind of data. What judges a service's own operations calls its developer's class. */
-const judging = '^src/workloads/(?!service/)[^/]+/(checker|picture|holdings|sequential)\\.ts$';
+const judging = '^src/workloads/(?!service/)[^/]+/(checker|checks|picture|holdings|sequential)\\.ts$';
 /** How histories write calls of a service's own operations. */
 const ownCalls = '^src/workloads/service/(calls|call-text)\\.ts$';
 
@@ -181,6 +181,7 @@ module.exports = {
         '^src/history/',
         '^src/core/(json|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
       ],
+      ['^src/core/assertion-results\\.ts$', '^systems/test-suite\\.ts$'],
     ),
     {
       name: 'dependencies-below-properties',

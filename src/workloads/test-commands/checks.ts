@@ -1,12 +1,15 @@
 /** Lists each test command of a project as passed, failed or not checked, and the failures that faults have excused. */
 
 import type { Check } from '../../../checkers/checks.ts';
-import { isFinal } from '../../../systems/test-suite.ts';
-import type { TestRunner } from '../../cluster/cluster.ts';
+import type { TestCommand, TestSuite } from '../../../systems/test-suite.ts';
 import { fieldsOf } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
 
-export type RunTests = Pick<TestRunner, 'suite' | 'commands'>;
+export interface RunTests {
+  readonly suite: TestSuite;
+  /** Those that the run has drawn. */
+  readonly commands: readonly TestCommand[];
+}
 
 const messagesMax = 10;
 const messageMax = 200;
@@ -44,7 +47,9 @@ export function commandChecks(
     if (command !== undefined && tests?.commands.includes(command) === false)
       return optional(
         name,
-        isFinal(command) ? 'a run has one final command, and other seeds draw this one' : 'only other seeds draw it',
+        ['eventually', 'finally'].includes(command.kind)
+          ? 'a run has one final command, and other seeds draw this one'
+          : 'only other seeds draw it',
       );
     return command?.kind === 'first' && calls.length > 0
       ? { ...subject, status: 'passed' }
