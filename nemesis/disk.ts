@@ -10,7 +10,7 @@ import type { Random } from '../src/core/random.ts';
 import { count } from '../src/history/format.ts';
 import { background } from './background.ts';
 import { durationText, untilObserved, weigh, type Finding } from './measure.ts';
-import type { ActiveFault, FaultKind, FaultPlan, NemesisTarget, Release } from './fault.ts';
+import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, Release } from './fault.ts';
 import { someNodes } from './group.ts';
 import { endAll, holdAll, holdTogether, releaseAll } from './hold.ts';
 import { planNode, planNodes, planNumber, unknownShape } from './fault-plan.ts';
@@ -171,6 +171,19 @@ async function stall(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFaul
   );
 }
 
+const noData = (why: string): Finding => ({ effect: 'unknown', detail: `${why}, so the fault reached no data` });
+
+/** Undefined if some disk has data. It takes no virtual time, so campaigns know it too, though they measure no effects. */
+async function evidenceOfNoData(held: readonly Troubled[]): Promise<Evidence | undefined> {
+  const findings = [];
+  for (const { node, whyUnused } of held) {
+    const why = await whyUnused();
+    if (why === null) return undefined;
+    findings.push({ subject: node, finding: noData(why) });
+  }
+  return { ...weigh(findings), reachedNoData: true };
+}
+
 function steady(
   nodes: readonly NodeId[],
   asked: { readonly syncMs?: number },
@@ -180,7 +193,7 @@ function steady(
   const findOnData = async (troubled: Troubled): Promise<Finding> => {
     const finding = await find(troubled);
     const why = await troubled.whyUnused();
-    return why === null ? finding : { effect: 'unknown', detail: `${why}, so the fault reached no data` };
+    return why === null ? finding : noData(why);
   };
   return {
     done: { nodes, ...asked },
@@ -190,7 +203,7 @@ function steady(
     },
     async undo() {
       await releaseAll(held);
-      return undefined;
+      return evidenceOfNoData(held);
     },
   };
 }
@@ -233,7 +246,7 @@ async function fail(plan: FaultPlan, kind: FailingShape, target: NemesisTarget):
     async undo() {
       await releaseAll(held);
       await Promise.all(nodes.map((node) => restartIfDown(target, node)));
-      return undefined;
+      return evidenceOfNoData(held);
     },
   };
 }

@@ -2,13 +2,14 @@
  * The nemesis, as a process of the test. Its operations start and stop the faults of a schedule, and their completions
  * record what was done and whether it had an effect.
  * - `start-<kind>` {id} completes with {id, kind, shape, done, error?}.
- * - `stop-<kind>` {id} completes with {id, kind, shape, evidence: {effect, detail, isMissed?, isRefused?}, error?}.
+ * - `stop-<kind>` {id} completes with {id, kind, shape, evidence: {effect, detail, isMissed?, isRefused?, reachedNoData?}, error?}.
  * - `heal` completes with {ended, started, silent, lost?, errors}; see `Healed`.
  * All completions are `info`, as in Jepsen. Any error is in `error`.
  */
 
 import type { Json, NodeId } from '../systems/protocol.ts';
 import { messageOf, RunError } from '../src/core/errors.ts';
+import { omitUndefined } from '../src/core/omit-undefined.ts';
 import { messageWithPlace } from '../src/core/user-code.ts';
 import { scheduled } from '../src/workloads/generator/time.ts';
 import { faultStep } from '../src/history/nemesis-record.ts';
@@ -27,7 +28,7 @@ export type Ended = {
   readonly id: number;
   readonly kind: string;
   readonly shape: string;
-  readonly evidence: Readonly<Pick<Evidence, 'effect' | 'detail' | 'isMissed' | 'isRefused'>>;
+  readonly evidence: Readonly<Pick<Evidence, 'effect' | 'detail' | 'isMissed' | 'isRefused' | 'reachedNoData'>>;
   readonly error?: string;
 };
 
@@ -130,9 +131,8 @@ export function makeNemesis(
       // The fault stays active, and healing tries again.
       errors.push(`ending it: ${messageOf(thrown)}`);
     }
-    const { effect, detail, isMissed, isRefused } = evidence;
-    const idle = { ...(isMissed === undefined ? {} : { isMissed }), ...(isRefused === undefined ? {} : { isRefused }) };
-    const measured = { effect, detail, ...idle };
+    const { effect, detail, isMissed, isRefused, reachedNoData } = evidence;
+    const measured = { effect, detail, ...omitUndefined({ isMissed, isRefused, reachedNoData }) };
     return { ...identity, evidence: measured, ...(errors.length > 0 ? { error: errors.join('; ') } : {}) };
   };
 

@@ -33,6 +33,8 @@ export interface Idle {
   readonly isMissed?: true;
   /** The cluster refused the nemesis's request. */
   readonly isRefused?: true;
+  /** The disks that it hit had no data of their nodes. */
+  readonly reachedNoData?: true;
 }
 
 /** A fault as the nemesis recorded it. */
@@ -175,6 +177,7 @@ function enterEnd(fault: Writable<RecordedFault>, { index, type, time }: Operati
   if (assumedEffects.has(fault.detail)) Object.assign(fault, unmeasured);
   if (evidence['isMissed'] === true) fault.isMissed = true;
   if (evidence['isRefused'] === true) fault.isRefused = true;
+  if (evidence['reachedNoData'] === true) fault.reachedNoData = true;
   if (typeof report['error'] === 'string') fault.errors = [...fault.errors, report['error']];
 }
 

@@ -35,7 +35,7 @@ export function faultChecks({ plan, subject: { system }, notes, faults }: Run): 
     if (noted !== undefined) return noted;
     if (recorded.some((fault) => fault.effect === 'observed' || (!isMeasured && !isAction && wasInjected(fault))))
       return { status: 'passed' };
-    const last = recorded.at(-1);
+    const last = recorded.findLast(({ isMissed }) => isMissed !== true) ?? recorded.at(-1);
     if (last !== undefined)
       return {
         status: 'not-checked',
@@ -51,9 +51,19 @@ export function faultChecks({ plan, subject: { system }, notes, faults }: Run): 
 }
 
 /** Campaigns don't measure effects, which would change the timing of their faults. */
-function wasInjected({ kind, shape, done, errors, effect, isMissed, isRefused }: RecordedFault): boolean {
+function wasInjected({
+  kind,
+  shape,
+  done,
+  errors,
+  effect,
+  isMissed,
+  isRefused,
+  reachedNoData,
+}: RecordedFault): boolean {
   const { nodes } = fieldsOf(done);
   if (errors.length > 0 || effect === 'absent' || isMissed === true || isRefused === true) return false;
+  if (reachedNoData === true) return false;
   if (nodes !== undefined && isList(nodes) && nodes.length === 0) return false;
   return shape === 'listed' || !selfReporting.includes(baseName(kind));
 }

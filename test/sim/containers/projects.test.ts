@@ -171,6 +171,15 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
     expect(read('store/latest/history.jsonl').includes('db shared /v with another writer')).toBe(code === 2);
   });
 
+  it('a campaign has no verdict if its disk faults reach no data', async () => {
+    const db = { ...shell('echo >/v/db; sleep 999'), volumes: ['data:/v'] };
+    const tests = { ...idle, volumes: ['data:/v'], labels: { 'clew.test': 'echo >/v/tests; sleep 1' } };
+    const { run } = verbatimProject('disk', { services: { db, tests }, volumes: { data: null } });
+    const { code, text } = await run('fuzz compose.yml --faults disk --seeds 1 --jobs 1');
+    expect(text).toContain('db shared /v with another writer, so the fault reached no data');
+    expect(code).toBe(2);
+  });
+
   it('names the service whose start hangs, with its log', async () => {
     const db = { ...shell('echo waiting for a lock; sleep 999'), healthcheck: { test: 'false', interval: '1s' } };
     const { run } = project('hangs', { services: { db, tests: { ...idle, labels: { 'clew.test': 'true' } } } });
