@@ -16,7 +16,7 @@ import { joinLines, stderr } from './terminal.ts';
 
 const say = (...lines: readonly string[]): void => stderr.write(`${joinLines(lines)}\n`);
 
-/** Returns the exit code for the files. The first failure that is back is stored, and printed like the run of a test. */
+/** Returns the exit code for the files. The first variation that fails is stored, and printed like the run of a test. */
 export async function runRegressions(
   { system, settings, mutant, workload, accept }: FuzzOptions,
   store: string,

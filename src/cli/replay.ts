@@ -17,6 +17,7 @@ interface Flags extends NamedExtensions {
   readonly failFast?: boolean;
   readonly variations?: number | false;
   readonly budget?: number;
+  readonly accept?: readonly string[];
   readonly store?: string;
   readonly json?: boolean;
 }
@@ -77,16 +78,22 @@ export function replayCommand(): Command {
     .option('--no-variations', 'run only the stored schedule')
     .option('--budget <time>', 'CPU time for the variations (default: 2m)', parseSeconds)
     .option('--store <dir>', 'directory for the files of the new runs (default: store)')
+    .option(
+      '--accept <class>',
+      'another class of failure that variations may have; * stands for any text; can be repeated',
+      (failure: string, before: readonly string[] | undefined) => [...(before ?? []), failure],
+    )
     .option('--json', 'print the result as one JSON document; progress and errors go to stderr')
     .action(replayRun);
 }
 
 async function replayRun(run: string, flags: Flags): Promise<void> {
-  const { hosts, sshConfig, runs, failFast, variations, budget, store, json = false, ...named } = flags;
+  const { hosts, sshConfig, runs, failFast, variations, budget, accept = [], store, json = false, ...named } = flags;
   const { replayFix } = await import('../search/fuzz/fixes/replay-fix.ts');
   const { describeFix } = await import('../search/fuzz/fixes/check-fix.ts');
   const options = { run, named, ...omitUndefined({ hosts, sshConfig, runs, failFast, storeDirectory: store }) };
-  const varying = variations === false ? null : { variations, budgetS: budget };
+  const known = accept.map((failure) => ({ failure, reason: '--accept' }));
+  const varying = variations === false ? null : { variations, budgetS: budget, accept: known };
   const result = await runAndReport((observer, signal) => replayFix(options, varying, observer, signal), {
     json,
     jsonFields,

@@ -21,21 +21,21 @@ export interface CheckFixOptions {
   readonly variations?: number | undefined;
   /** CPU seconds for the variations of one failure. The default is 120. */
   readonly budgetS?: number | undefined;
-  /** Known failures, which do not count. */
+  /** Known failures, which do not count. The stored one always does. */
   readonly accept?: readonly Acceptance[] | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface FixCheck {
-  /** True: the failure is gone. Unknown: the time ran out, or fewer than half of the variations passed. */
+  /** False: a variation has a failure that is not accepted. Unknown: the time ran out, or fewer than half had a verdict. */
   readonly valid: Valid;
   /** The stored class of failure. */
   readonly failure: string;
   readonly tried: number;
   readonly passed: number;
   readonly isOutOfTime: boolean;
-  /** The classes of other checkers that failed, and the reasons of unknown verdicts. */
-  readonly others: readonly string[];
+  /** Why variations had no verdict. */
+  readonly undecided: readonly string[];
   readonly holds: readonly MovedHold[];
   readonly sites: readonly MovedSite[];
   /** The variation that fails, with its failure as `found`. */
@@ -47,8 +47,8 @@ export const hasVariations = ({ cluster = 'sim', course }: RunPlan): boolean =>
   cluster === 'sim' && course.kind !== 'steps';
 
 /**
- * Runs `stored` and its variations, until one fails the checker of `failure`. Any class of that checker counts, since half
- * a fix often changes the symptom. Rejects if a run breaks.
+ * Runs `stored` and its variations, until one fails. Any failure that is not accepted counts, since half a fix often
+ * changes the symptom, and a fix may add a bug. Rejects if a run breaks.
  */
 export async function checkFix(
   stored: RunPlan,
@@ -67,7 +67,7 @@ export async function checkFix(
   const hasSites = isListed(plan) && plan.course.faults.some(isSiteHold);
   const endMs = threadCpuMs() + 1000 * budgetS;
   const state = { tried: 0, passed: 0, isOutOfTime: false, failing: null as RunPlan | null };
-  const others = new Set<string>();
+  const undecided = new Set<string>();
   const reference = new ReferenceInstance();
   const isSame = ({ check }: { readonly check: string }): boolean => check === checkOf(failure);
 
@@ -82,12 +82,13 @@ export async function checkFix(
       await reference.stop();
       outcome = await simulate(variation, subject, options);
     }
-    const failures = outcome.failures.filter((one) => acceptanceOf(accept, classOf(one)) === undefined);
-    const same = failures.find(isSame);
-    const other = failures.map(classOf)[0] ?? outcome.unknown;
-    if (same !== undefined) state.failing = { ...variation, found: { failure: classOf(same), reason: same.reason } };
-    else if (other === null) state.passed++;
-    else others.add(other);
+    const failures = outcome.failures.filter(
+      (one) => classOf(one) === nameNow(failure) || acceptanceOf(accept, classOf(one)) === undefined,
+    );
+    const found = failures.find(isSame) ?? failures[0];
+    if (found !== undefined) state.failing = { ...variation, found: { failure: classOf(found), reason: found.reason } };
+    else if (outcome.unknown === null) state.passed++;
+    else undecided.add(outcome.unknown);
     state.tried++;
     onProgress?.(state.tried);
     const faults = outcome.injected();
@@ -123,7 +124,7 @@ export async function checkFix(
     ...state,
     valid: failing !== null ? false : isOutOfTime || passed < tried / 2 ? 'unknown' : true,
     failure: nameNow(failure),
-    others: [...others],
+    undecided: [...undecided],
     holds,
     sites,
     failing: failing !== null && isListed(failing) ? await withNamedHolds(failing, subject) : failing,
@@ -132,11 +133,14 @@ export async function checkFix(
 
 /** The conclusion, and then its details. */
 export function describeFix(check: FixCheck): readonly string[] {
-  const { valid, failure, tried, passed, isOutOfTime, others, holds, sites, failing } = check;
+  const { valid, failure, tried, passed, isOutOfTime, undecided, holds, sites, failing } = check;
   const tally = `${passed === tried ? '' : `${passed} of `}${count(tried, 'variation')} passed`;
+  const found = failing?.found?.failure ?? failure;
   const conclusion =
     failing !== null
-      ? `"${failure}" is not fixed: variation ${tried} fails with "${failing.found?.failure ?? failure}"`
+      ? checkOf(found) === checkOf(failure)
+        ? `"${failure}" is not fixed: variation ${tried} fails with "${found}"`
+        : `"${failure}" did not show, but variation ${tried} fails with "${found}"`
       : valid === true
         ? `"${failure}" is gone: ${tally}`
         : `"${failure}" may still be there: ${tally}${isOutOfTime ? ', and there was no time for the others' : ''}`;
@@ -152,6 +156,6 @@ export function describeFix(check: FixCheck): readonly string[] {
     ...sites.map(({ was, is }) =>
       is === null ? `the held node no longer gets to ${was}` : `the hold before ${was} has moved to ${is}`,
     ),
-    ...others.slice(0, 3).map((other) => `a variation did not pass for another reason: ${other}`),
+    ...undecided.slice(0, 3).map((reason) => `a variation has no verdict: ${reason}`),
   ];
 }

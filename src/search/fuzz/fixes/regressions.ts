@@ -104,8 +104,8 @@ export function describeRegression(regression: Regression): readonly string[] {
 
 /**
  * Runs the files that `clew keep` has written for a system, each with the variations of `clew replay`. `system` is the path
- * of its module, from the working directory, or a bundled name. Writes no files. Rejects unless every failure is gone, and
- * with a UsageError if there is no file.
+ * of its module, from the working directory, or a bundled name. Writes no files. Rejects unless every failure is gone and
+ * no other shows; with a UsageError if there is no file.
  *
  * @example
  * test('fixed races stay fixed', () => checkRegressions('./shop.clew.ts'), 600_000);

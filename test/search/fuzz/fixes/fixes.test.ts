@@ -94,6 +94,13 @@ describe('replay', () => {
     expect(code).toBe(0);
   });
 
+  it('rejects a fix that crashes in a few variations, unless the crash is accepted', async () => {
+    const { code, stdout } = await replay('crashes');
+    expect(stdout).toMatch(/did not show, but variation \d+ fails with "crashes: /);
+    expect(code).toBe(1);
+    expect((await replay('crashes', '--variations', '1', '--accept', 'crashes: *')).code).toBe(0);
+  });
+
   it('gives no verdict if its time runs out', async () => {
     const { code, stdout } = await replay('wrong', '--budget', '0.001', '--json');
     expect(JSON.parse(stdout)).toMatchObject({ valid: 'unknown', variations: { valid: 'unknown' } });
@@ -117,6 +124,7 @@ describe('a regression file', () => {
     expect((await run('keep', schedule('unlocked'), '--system', system)).code).toBe(0);
     await expect(checkRegressions(system, { settings: { variant: 'wrong' } })).rejects.toThrow('is not fixed');
     await checkRegressions(system, { settings: { variant: 'locked' }, variations: 1 });
+    await expect(checkRegressions(system, { settings: { variant: 'crashes' } })).rejects.toThrow('"crashes: ');
     await checkRegressions(system, { accept: [{ failure: 'promise: *', reason: 'known' }] });
     expect(await fuzz('wrong')).toMatchObject({ code: 1, stderr: expect.stringContaining('is not fixed') as string });
     expect(await fuzz('locked')).toMatchObject({ code: 0, stderr: expect.stringContaining('is gone') as string });
