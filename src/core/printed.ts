@@ -201,25 +201,35 @@ export interface RecentOutput {
   readonly printed: Printed;
   /** The time of its last line, in ms. */
   readonly atMs: number;
+  /** The error has ended a thread. The process may live on for long, until its other threads have ended. */
+  readonly isUncaught: boolean;
 }
 
 /** Lines with a longer pause between them are about different events. */
 const pauseMs = 20;
 /** If a program runs silently for longer than this, its last output does not explain its exit. */
 const staleMs = 1_000;
+/** How a JVM, Python and Rust begin the report of an error that has ended a thread. */
+const threadDeath = /^Exception in thread |^thread '.*panicked at /;
 
 export function withRecentOutput(recent: RecentOutput | null, text: string, atMs: number): RecentOutput {
   const line = messageIn(text);
   const isErrorLine = !refusal.test(line) && /^\S/.test(line) && (levelOf(line) >= 0 || named.test(line));
   const gapMs = atMs - (recent?.atMs ?? -Infinity);
-  const isNew = gapMs > (isErrorLine ? pauseMs : staleMs);
-  return { printed: withLine(isNew || recent === null ? nothingPrinted : recent.printed, text), atMs };
+  const isUncaught = threadDeath.test(line);
+  if (recent?.isUncaught === true) {
+    const isOfReport = gapMs <= pauseMs || (gapMs <= staleMs && (/^\s/.test(line) || causedBy.test(line)));
+    if (isOfReport) return { ...recent, printed: withLine(recent.printed, text), atMs };
+    if (!isErrorLine && !isUncaught) return recent;
+  }
+  const isNew = isUncaught || gapMs > (isErrorLine ? pauseMs : staleMs);
+  return { printed: withLine(isNew || recent === null ? nothingPrinted : recent.printed, text), atMs, isUncaught };
 }
 
 /** Like `quoted`, for a program that exited at `nowMs`: only the output that may explain the exit. */
 export function quotedAtExit(printed: Printed, recent: RecentOutput | null, nowMs: number): string {
   if (printed.uncaught !== undefined || recent === null || printed.last.length === 0) return quoted(printed);
-  const isRecent = nowMs - recent.atMs <= staleMs && recent.printed.last.length > 0;
+  const isRecent = (recent.isUncaught || nowMs - recent.atMs <= staleMs) && recent.printed.last.length > 0;
   return isRecent ? quoted(recent.printed) : `its earlier output: ${printed.last.join(' | ')}`;
 }
 

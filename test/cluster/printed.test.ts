@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { nothingPrinted, quoted, quotedAtExit, withRecentOutput, withLine } from '../../src/core/printed.ts';
+import { nothingPrinted, quoted, quotedAtExit, whyEnded, withLine, withRecentOutput } from '../../src/core/printed.ts';
 import type { RecentOutput } from '../../src/core/printed.ts';
 
 const said = (text: string): string => quoted(text.split('\n').reduce(withLine, nothingPrinted));
@@ -80,4 +80,18 @@ test('a program that exits by itself is quoted from its latest error, unless tha
   const recent = lines.reduce<RecentOutput | null>((last, [atMs, text]) => withRecentOutput(last, text, atMs), null);
   expect(quotedAtExit(printed, recent, 500)).toBe('its last words: cannot go on | bye');
   expect(quotedAtExit(printed, recent, 9000)).toMatch(/^its earlier output: /);
+});
+
+test.each([
+  ['a JVM', ['Exception in thread "main" java.io.IOException: no log', '\tat a.Log.open(Log.java:7)']],
+  ['Python', ['Exception in thread Thread-1:', 'Traceback (most recent call last):', 'OSError: no log']],
+])('an error that ends a thread of %s explains a later exit, unless another error follows', (_, report) => {
+  const causeAfter = (last: string) => {
+    const lines = [...report.map((text) => [0, text] as const), [5000, last] as const];
+    const printed = lines.reduce((all, [, text]) => withLine(all, text), nothingPrinted);
+    const recent = lines.reduce<RecentOutput | null>((all, [atMs, text]) => withRecentOutput(all, text, atMs), null);
+    return whyEnded(`it exited: ${quotedAtExit(printed, recent, 5500)}`)?.line;
+  };
+  expect(causeAfter('pool closed')).toContain('no log');
+  expect(causeAfter('FATAL disk full')).toBe('FATAL disk full');
 });
