@@ -33,9 +33,9 @@ export const system = defineSystem({
     ],
   }),
   async client({ host }) {
-    // Each request is sent once.
+    // Each request is sent once, and times out before Clew calls its outcome unknown.
     const once = { lazyConnect: true, maxRetriesPerRequest: 0, autoResendUnfulfilledCommands: false };
-    const redis = new Redis({ host, ...once, retryStrategy: () => null });
+    const redis = new Redis({ host, ...once, commandTimeout: 2000, connectTimeout: 2000, retryStrategy: () => null });
     redis.on('error', () => undefined);
     await redis.connect();
     const known = new Set<string>();

@@ -8,7 +8,7 @@
  */
 
 import { defineSystem, redis } from 'clew/system';
-import { ask } from './ask.ts';
+import { ask, receive } from './ask.ts';
 import { isFixed } from './settings.ts';
 
 export const system = defineSystem({
@@ -24,10 +24,6 @@ export const system = defineSystem({
   }),
   client: (node) => ({
     enqueue: (key, job) => ask(node, 'POST', `/queues/${key}/jobs`, { body: job }),
-    async dequeue(key) {
-      const job = await ask(node, 'POST', `/queues/${key}/take`);
-      if (job !== null) await ask(node, 'DELETE', `/queues/${key}/jobs/${JSON.stringify(job)}`);
-      return job;
-    },
+    dequeue: (key) => receive(node, 'POST', `/queues/${key}/take`, `/queues/${key}/jobs`),
   }),
 });

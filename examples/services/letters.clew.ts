@@ -8,7 +8,7 @@
  */
 
 import { defineSystem, redis } from 'clew/system';
-import { ask } from './ask.ts';
+import { ask, receive } from './ask.ts';
 import { isFixed } from './settings.ts';
 
 export const system = defineSystem({
@@ -25,10 +25,6 @@ export const system = defineSystem({
   client: (node) => ({
     enqueue: (box, letter) => ask(node, 'POST', `/boxes/${box}/letters`, { body: letter }),
     // The client acknowledges each letter, so that it is not delivered again.
-    async dequeue(box) {
-      const letter = await ask(node, 'GET', `/boxes/${box}/sent`);
-      if (letter !== null) await ask(node, 'DELETE', `/boxes/${box}/sent/${JSON.stringify(letter)}`);
-      return letter;
-    },
+    dequeue: (box) => receive(node, 'GET', `/boxes/${box}/sent`, `/boxes/${box}/sent`),
   }),
 });

@@ -10,10 +10,11 @@
  * `--mix operationsPerKey=10000` a run uses only the queues that exist before the faults begin.
  */
 
+import { messageOf } from '../../src/core/errors.ts';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
 import type { Json } from '../protocol.ts';
-import type { ServerClient, ServerNode } from '../server.ts';
+import { Refused, type ServerClient, type ServerNode } from '../server.ts';
 import { choiceOf } from './settings.ts';
 import { untilSuccess } from './until.ts';
 
@@ -63,7 +64,7 @@ async function setup(nodes: readonly ServerNode[]): Promise<void> {
   }
 }
 
-async function client(node: ServerNode): Promise<ServerClient> {
+async function openSession(node: ServerNode) {
   const { connection, channel } = await open(node);
   const declared = new Set(firstQueues);
   const declare = async (queue: string): Promise<void> => {
@@ -74,21 +75,55 @@ async function client(node: ServerNode): Promise<ServerClient> {
   let returned = 0;
   channel.on('return', () => returned++);
   return {
-    async enqueue(queue, element) {
+    async publish(queue: string, element: Json): Promise<void> {
       await declare(queue);
       channel.sendToQueue(queue, Buffer.from(JSON.stringify(element)), { persistent: true, mandatory: true });
       await channel.waitForConfirms();
       // The broker also confirms a message that it has dropped for lack of a queue.
       if (returned > 0) throw new Error('the broker could not route the message');
     },
-    async dequeue(queue) {
+    async get(queue: string) {
       await declare(queue);
       const message = await channel.get(queue);
-      if (message === false) return null;
-      channel.ack(message);
-      return JSON.parse(message.content.toString()) as Json;
+      return message === false ? null : { text: message.content.toString(), acknowledge: () => channel.ack(message) };
     },
     close: () => connection.close(),
+  };
+}
+
+/** Shorter than Clew's own timeout, after which the outcome would be unknown. */
+const getTimeoutMs = 4_000;
+
+async function client(node: ServerNode): Promise<ServerClient> {
+  let session: ReturnType<typeof openSession> | null = null;
+  // Clew keeps a client that has thrown `Refused`, so it has to reconnect.
+  const connect = () => (session ??= openSession(node));
+  const close = async (): Promise<void> => {
+    const closing = session;
+    session = null;
+    await (await closing)?.close();
+  };
+  /** The broker has to keep a message until it is acknowledged. An unknown outcome would excuse a lost one. */
+  const receive = async (queue: string): Promise<string | null> => {
+    const timeout = Promise.withResolvers<never>();
+    const timer = setTimeout(() => timeout.reject(new Error(`no response within ${getTimeoutMs} ms`)), getTimeoutMs);
+    try {
+      const message = await Promise.race([connect().then((open) => open.get(queue)), timeout.promise]);
+      message?.acknowledge();
+      return message?.text ?? null;
+    } catch (thrown) {
+      // This requeues a message that arrives late. A broker that hangs would not confirm it in time.
+      close().catch(() => undefined);
+      throw new Refused(messageOf(thrown));
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+  await connect();
+  return {
+    enqueue: async (queue, element) => (await connect()).publish(queue, element),
+    dequeue: async (queue) => JSON.parse((await receive(queue)) ?? 'null') as Json,
+    close,
   };
 }
 
