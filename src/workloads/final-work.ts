@@ -17,6 +17,11 @@ export interface FinalWork<State> {
   after(state: State, completion: Operation): Outcome<State> | null;
   /** A key is abandoned after this long without progress. */
   readonly timeoutS: number;
+  /**
+   * Abandoned keys get another try with this timeout, one after the other and by one client, until one is abandoned again.
+   * Many clients may overload a slow cluster, or evict each other's sessions.
+   */
+  readonly aloneTimeoutS?: number;
 }
 
 export interface Outcome<State> {
@@ -46,13 +51,30 @@ interface Job<State> {
  */
 export function untilFinished<State>(work: FinalWork<State>, keys: readonly string[]): Generator {
   const jobs = keys.map((key) => ({ key, state: work.first, since: Infinity, attempts: 0, notBefore: 0 }));
-  return working(work, jobs, new Map());
+  const { aloneTimeoutS } = work;
+  if (aloneTimeoutS === undefined) return working(work, jobs, new Map(), { abandoned: [], after: () => null });
+  const alone: FinalWork<State> = { ...work, timeoutS: aloneTimeoutS, isFor: (_state, thread) => thread === 0 };
+  const retry = ([job, ...others]: readonly Job<State>[]): Generator | null =>
+    job === undefined
+      ? null
+      : working(alone, [job], new Map(), {
+          abandoned: [],
+          after: ({ length }) => (length === 0 ? retry(others) : null),
+        });
+  return working(work, jobs, new Map(), { abandoned: [], after: retry });
+}
+
+/** What follows when no key is left. */
+interface Sequel<State> {
+  readonly abandoned: readonly Job<State>[];
+  after(abandoned: readonly Job<State>[]): Generator | null;
 }
 
 function working<State>(
   work: FinalWork<State>,
   waiting: readonly Job<State>[],
   busy: ReadonlyMap<Process, Job<State>>,
+  sequel: Sequel<State>,
 ): Generator {
   const self: Generator = {
     next({ free, processOf, time }) {
@@ -72,6 +94,7 @@ function working<State>(
           work,
           waiting.filter((job) => job !== soonest),
           new Map(busy).set(process, begun),
+          sequel,
         ),
       };
     },
@@ -80,15 +103,18 @@ function working<State>(
       if (job === undefined || event.type === 'invoke') return self;
       const others = new Map([...busy].filter(([process]) => process !== event.process));
       const outcome = work.after(job.state, event);
-      if (outcome === null) return working(work, waiting, others);
+      if (outcome === null) return working(work, waiting, others, sequel);
       const { state, isProgress, restS: rest = isProgress ? 0 : restS } = outcome;
       const attempts = isProgress ? 0 : job.attempts + 1;
       const since = isProgress ? event.time : job.since;
       const isGivenUp = attempts >= attemptsMin && event.time - since >= work.timeoutS * 1e9;
-      if (isGivenUp) return working(work, waiting, others);
+      if (isGivenUp) {
+        const abandoned = [...sequel.abandoned, { ...job, state, since: Infinity, attempts: 0 }];
+        return working(work, waiting, others, { ...sequel, abandoned });
+      }
       const next = { key: job.key, state, since, attempts, notBefore: event.time + rest * 1e9 };
-      return working(work, [...waiting, next], others);
+      return working(work, [...waiting, next], others, sequel);
     },
   };
-  return self;
+  return (waiting.length + busy.size === 0 ? sequel.after(sequel.abandoned) : null) ?? self;
 }

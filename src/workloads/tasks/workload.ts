@@ -100,6 +100,7 @@ const emptied = ({ settlesWithinS = timeoutS }: WorkloadOptions, used: readonly 
     {
       first: { next: 'take', done: new Set(), leaseMs: leasesMs[0] },
       timeoutS: settlesWithinS,
+      aloneTimeoutS: 3 * settlesWithinS,
       next({ next, leaseMs }) {
         if (next === 'take') return { f: 'take', value: { leaseMs } };
         return next === 'count' ? { f: 'count', value: null } : { f: 'done', value: next };
