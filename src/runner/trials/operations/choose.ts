@@ -6,6 +6,8 @@ import { familyOf } from '../../races/calls.ts';
 import type { argumentDrawer, OwnCall } from './arguments.ts';
 import type { Oracle, OracleParts } from './oracles.ts';
 import type { PastCall } from './trial-calls.ts';
+import type { Entry } from './corpus.ts';
+import { namedIn } from '../../../workloads/service/random-calls.ts';
 
 export interface ChooserParts extends OracleParts {
   readonly oracle: Oracle;
@@ -66,6 +68,18 @@ export function chooser({ promises: { operations }, oracle, trial, corpus, args,
       return (
         calls.sort((a, b) => nearness(b, other) - nearness(a, other))[0] ?? callsOf(oracle.operations, 1, other)[0]
       );
+    },
+    /** Undefined if it needs a result that the trial lacks. */
+    onDataOf: (other: PastCall, f: string): OwnCall | undefined => callOf(f, other, 1)[0],
+    /** The other updates that can start after the entry's prefix, the nearest first. */
+    rivalsOf({ call, prefix }: Entry): readonly string[] {
+      const canStart = (rival: PastCall): boolean =>
+        rival.args.flatMap(namedIn).every((f) => prefix.some((past) => past.f === f));
+      return byWeight(updates())
+        .flatMap((f) => corpus.entriesOf(f)[0]?.call ?? [])
+        .filter((rival) => rival.f !== call.f && canStart(rival))
+        .sort((a, b) => nearness(b, call) - nearness(a, call))
+        .map(({ f }) => f);
     },
     /** The nearest come first. */
     reads(others: readonly PastCall[]): readonly OwnCall[] {

@@ -26,6 +26,8 @@ interface EntryAim {
   readonly entry: Entry;
   readonly step: number;
   readonly isTogether?: boolean;
+  /** Another operation, which overtakes the call. */
+  readonly rivalOperation?: string;
 }
 
 export type Corpus = ReturnType<typeof makeCorpus>;
@@ -84,16 +86,16 @@ export function makeCorpus(prng: Random) {
   const entriesOf = (f: string): readonly Entry[] => [...(entries.get(f)?.values() ?? [])];
   const isRead = (f: string): boolean => entries.has(f) && entriesOf(f).every(({ call }) => call.isRead);
   const updates = (): readonly string[] => [...entries.keys()].filter((f) => !isRead(f));
-  const aimAt = (entry: Entry, delay: number): void => {
+  const aimAt = (entry: Entry, delay: number, rival: Pick<EntryAim, 'rivalOperation'> = {}): void => {
     const { call, steps } = entry;
     const turnAt = (i: number): number => delay + i + 3 * prng.next();
     const chosen = stepsToHold(steps, call.isRead);
     for (const [i, step] of chosen.slice(0, call.isRead ? stepsMax.read : stepsMax.update).entries())
-      aims.push({ entry, step, turn: turnAt(i) });
+      aims.push({ entry, ...rival, step, turn: turnAt(i) });
     // A held timer stops its whole process, so a rival in that process has to begin before the timer is due.
     const timer = call.isRead ? -1 : steps.findIndex(({ kind }) => kind === 'timer');
     for (const i of timer < 0 ? [] : togetherTurns)
-      aims.push({ entry, step: timer + 1, isTogether: true, turn: turnAt(i) });
+      aims.push({ entry, ...rival, step: timer + 1, isTogether: true, turn: turnAt(i) });
   };
   return {
     aimAt,

@@ -11,6 +11,7 @@ import type { chooser, ChooserParts } from './choose.ts';
 import type { Entry } from './corpus.ts';
 import { recordingSetUp } from './recording.ts';
 import type { PastCall } from './trial-calls.ts';
+import { trialsOf } from '../../../store/plan.ts';
 
 interface SetUpParts extends ChooserParts {
   readonly choose: ReturnType<typeof chooser>;
@@ -22,8 +23,8 @@ export interface Opening {
   target?: PastCall | undefined;
   readonly step?: number;
   readonly isTogether?: boolean;
-  /** Its first rival: a request that the recording has as refused, or the same call by a second user who has made its prefix too. */
-  second?: PastCall | undefined;
+  /** Its first rival: another update, a request that the recording has as refused, or the same call by a second user who has made its prefix too. */
+  second?: OwnCall | undefined;
 }
 
 const odds = { entryCall: 0.5, secondUser: 0.2 } as const;
@@ -34,6 +35,20 @@ const surveyRounds = 6;
 const secondTries = 4;
 /** How many operations that have never succeeded a trial tries. */
 const retriesMax = 3;
+
+/** How many other updates overtake each update at each step. With three updates, that is every pair. */
+const rivalsMax = 2;
+
+/** Without a model a campaign has time for few trials, so chance would seldom bring the right pair to the right step. */
+function aimAtPairs({ run, oracle, corpus, choose }: SetUpParts): void {
+  if (oracle.isSpecification || trialsOf(run.plan)?.moves.includes('overtake') !== true) return;
+  const entries = corpus.updates().flatMap((f) => corpus.entriesOf(f).slice(0, 1));
+  // A large service has more aims than trials, and most races are between two calls of one operation.
+  const delay = entries.length > rivalsMax + 1 ? 2 : 0;
+  for (const entry of entries)
+    for (const rivalOperation of choose.rivalsOf(entry).slice(0, rivalsMax))
+      corpus.aimAt(entry, delay, { rivalOperation });
+}
 
 export function setUp(parts: SetUpParts) {
   const { run, promises, oracle, trial, corpus, args, prng, choose, perform } = parts;
@@ -114,16 +129,21 @@ export function setUp(parts: SetUpParts) {
     if (target !== undefined) await recording.repeatUntilRefused(() => perform(target, thread));
   };
   const begin = async (thread: number): Promise<Opening> => {
-    if (trial.number() === 0) await survey(thread);
+    if (trial.number() === 0) {
+      await survey(thread);
+      aimAtPairs(parts);
+    }
     const repeated = recording.nextToRepeat();
     if (repeated !== undefined) await seekLimit(repeated, thread);
     await reset();
-    const { entry, step, isTogether = false } = corpus.next();
+    const { entry, step, isTogether = false, rivalOperation } = corpus.next();
     const { target, second }: Opening = entry === undefined ? {} : await replay(entry, thread);
     if (entry !== undefined) {
       if (target === undefined) entry.prefix = entry.fullPrefix;
-      else if (step !== undefined) return { target, second, step, isTogether };
-      else if (prng.next() < odds.entryCall) {
+      else if (step !== undefined) {
+        const rival = rivalOperation === undefined ? second : choose.onDataOf(target, rivalOperation);
+        return { target, second: rival, step, isTogether };
+      } else if (prng.next() < odds.entryCall) {
         const hasSecond = !isRecorded(target.f) && prng.next() < odds.secondUser;
         return {
           target,
