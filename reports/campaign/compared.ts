@@ -1,7 +1,7 @@
 /** Shows what the comparison with sequential runs left open: undecided trials, and the parts of responses that it ignored. */
 
 import type { CampaignRecord } from '../../src/store/campaign.ts';
-import { describeExcused, describeSuspects, describeUnobserved, type Compared } from '../../src/store/compared.ts';
+import { describeExcused, describeUnobserved, type Compared } from '../../src/store/compared.ts';
 import { count, shorten } from '../format/values.ts';
 import type { Section } from '../html/document.ts';
 import { html } from '../html/html.ts';
@@ -27,7 +27,6 @@ const undecidedOf = ({ undecided }: Compared): readonly string[] =>
     .map(([cause, times]) => `${count(times, 'trial')} undecided: ${cause}`);
 
 const caveatsOf = (compared: Compared): readonly string[] => [
-  ...describeSuspects(compared),
   ...describeUnobserved(compared),
   ...describeExcused(compared),
 ];

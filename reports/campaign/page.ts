@@ -48,7 +48,7 @@ export function campaignDocument(
   const sections = [
     failures(record, reportAt),
     acceptedFailures(record),
-    undecided(record),
+    undecided(record, reportAt),
     ...observationSections(record),
     ...figureSections(record),
     exercisedSection(record),
@@ -140,13 +140,14 @@ function acceptedFailures(record: CampaignRecord): Section | null {
   return { id: 'accepted', title: 'Accepted failures', body };
 }
 
-function undecided(record: CampaignRecord): Section | null {
+function undecided(record: CampaignRecord, reportAt: (directory: string) => string): Section | null {
   const lines = describeUndecided(record);
   if (lines.length === 0) return null;
   const body = html`<p class="note">The checkers reached no verdict on these runs.</p>
     <ul>
       ${lines.map((line) => html`<li>${line}</li>`)}
-    </ul>`;
+    </ul>
+    ${(record.suspects ?? []).map(({ failure, directory }) => directory !== undefined && html`<p><a href="${reportAt(directory)}">The run that suggests ${failure}</a></p>`)}`;
   return { id: 'undecided', title: 'Undecided runs', body };
 }
 

@@ -65,13 +65,15 @@ const reasonMax = 300;
 export const describeUndecided = ({
   undecided = [],
   proposed = [],
+  suspects = [],
   pendingSuspects = [],
-}: Pick<CampaignRecord, 'undecided' | 'proposed' | 'pendingSuspects'>): readonly string[] => [
+}: Pick<CampaignRecord, 'undecided' | 'proposed' | 'suspects' | 'pendingSuspects'>): readonly string[] => [
   ...undecided.map(({ reason, count: times, seed }) => {
     const which = times === 1 ? `with seed ${seed}` : `the first with seed ${seed}`;
     const file = proposed.includes(seed) ? ` (its plan is ${proposedFile(seed)})` : '';
     return `${count(times, 'run')} undecided, ${which}${file}: ${shorten(reason, reasonMax)}`;
   }),
+  ...suspects.map(({ seed, failure, reason }) => `the suspect of seed ${seed}: ${failure}: ${reason}`),
   ...pendingSuspects.map(
     ({ seed, failure, reason }) =>
       `seed ${seed} was stopped before its suspect was confirmed: ${failure}: ${shorten(reason, reasonMax)}`,

@@ -94,7 +94,8 @@ export function renderCampaignJunit(record: CampaignRecord, { startedAt, seconds
         : xml`<skipped message="accepted (${accepted}): ${says}"></skipped>`;
     return xml`<testcase classname="${suite}" name="${failure}" time="0">${result}</testcase>\n`;
   });
-  const open = describeUndecided({ undecided, pendingSuspects: record.pendingSuspects ?? [] }).map(
+  const { suspects = [], pendingSuspects = [] } = record;
+  const open = describeUndecided({ undecided, suspects, pendingSuspects }).map(
     (says, i) =>
       xml`<testcase classname="${suite}" name="undecided ${i + 1}" time="0"><error message="${says}" type="unknown">${says}</error></testcase>\n`,
   );

@@ -87,6 +87,8 @@ export interface RunHooks {
   readonly races?: 'skip' | 'unconfirmed';
   /** Confirms a failure of such a service even if the plan has it as `found`. */
   readonly confirms?: boolean;
+  /** An unconfirmed suspect leaves the verdict as it is: the caller reads `compared`, and knows what is accepted. */
+  readonly talliesSuspects?: boolean;
   /** The instance for its sequential calls, which the caller stops. Absent: the run starts its own. */
   readonly reference?: ReferenceInstance;
   readonly onActivity?: (activity: Activity) => void;

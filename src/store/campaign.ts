@@ -194,6 +194,8 @@ export interface CampaignRecord extends CampaignObservations {
   readonly compared?: Compared;
   /** From runs that were cut short, as by the budget or an interrupt. Absent if there is none. */
   readonly pendingSuspects?: readonly Suspect[];
+  /** The first of each class that did not fail again by itself, in any run. Absent if there is none. */
+  readonly suspects?: readonly Suspect[];
   /** The distributions of the system's numeric metrics. Absent if it has none. */
   readonly figures?: readonly Distribution[];
   /** The seeds in `failures` and `undecided` that did not draw their own plan. Each has a file (`proposedFile`). */
@@ -269,10 +271,10 @@ export async function readCampaign(directory: string): Promise<ReadCampaign> {
   for (const file of ['campaign', 'results'] as const) {
     await hasPlainFile(directory, campaignFile(directory, file));
   }
-  // Old runs in this folder get replaced, so it must not be a link.
-  const failures = join(directory, 'failures');
-  if ((await lstat(failures).catch(() => null))?.isSymbolicLink() === true) {
-    throw new UsageError(`cannot resume the campaign in ${directory}: ${failures} is a link`);
+  // Old runs in these folders get replaced, so they must not be links.
+  for (const folder of [join(directory, 'failures'), join(directory, 'suspects')]) {
+    if ((await lstat(folder).catch(() => null))?.isSymbolicLink() === true)
+      throw new UsageError(`cannot resume the campaign in ${directory}: ${folder} is a link`);
   }
   let record: CampaignRecord;
   try {
@@ -301,4 +303,6 @@ export interface Suspect {
   readonly seed: number;
   readonly failure: string;
   readonly reason: string;
+  /** The folder of its run, relative to the campaign. Absent if the run was not stored. */
+  readonly directory?: string;
 }

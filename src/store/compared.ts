@@ -19,10 +19,7 @@ export interface Compared {
   readonly byData?: number;
 }
 
-export const describeSuspects = (compared: Compared | undefined): readonly string[] =>
-  Object.entries(compared?.suspects ?? {}).map(
-    ([failure, reason]) => `a suspect did not fail again by itself: ${failure}: ${reason}`,
-  );
+export const describeSuspect = (what: string): string => `a suspect did not fail again by itself: ${what}`;
 
 export function withoutAccepted(
   { suspects = {}, ...rest }: Compared,

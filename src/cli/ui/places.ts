@@ -57,7 +57,7 @@ export function placesIn(store: string): Places {
       const kind = isCampaign ? 'campaign' : 'run';
       const id = idFor(path.length === 0 ? [kind] : path);
       found.push({ id, kind, directory, stamp: stampOf(directory, kind), campaign });
-      if (isCampaign) look([...path, 'failures'], id);
+      for (const folder of isCampaign ? ['failures', 'suspects'] : []) look([...path, folder], id);
       return;
     }
     if (path.length === depthMax) return;

@@ -23,6 +23,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'restart'
     | 'reset'
     | 'dataChanges'
+    | 'advanceCounters'
     | 'tests'
     | 'assertions'
     | 'checkRestarts'

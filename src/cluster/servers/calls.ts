@@ -52,6 +52,7 @@ export type Call =
   | { readonly what: 'setup'; readonly resets?: true }
   /** For a needed server: its `initialize`; saving its data; restoring what was saved last; its `tables`. */
   | { readonly what: 'load' | 'snapshot' | 'restore' | 'tables'; readonly node: string }
+  | { readonly what: 'advance-counters'; readonly node: string; readonly count: number }
   /** Returns how many requests faults have affected so far. */
   | { readonly what: 'disturb'; readonly service: string; readonly troubles: readonly HttpTrouble[] }
   /** `client`: a name that the caller has chosen. */
@@ -151,6 +152,8 @@ export function answering(
         return (await restorers.get(call.node)?.(), null);
       case 'tables':
         return neededOf(call.node).tables?.(nodeOf(call.node));
+      case 'advance-counters':
+        return (await neededOf(call.node).advanceCounters?.(nodeOf(call.node), call.count), null);
       case 'disturb':
         return outside.disturb(call.service, call.troubles);
       case 'open':

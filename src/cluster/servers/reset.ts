@@ -101,6 +101,12 @@ export function resetter() {
       if (started === null) throw new RunError('only a running service without a model has data to compare');
       return secretsOf(started.system.promises).hide(dataChanges(firstTables, await readTables(started)));
     },
+    advanceCounters: async (count: number): Promise<void> => {
+      if (started === null) throw new RunError('only a running service without a model has counters to advance');
+      const { system, driver } = started;
+      for (const node of comparableNeeds(system))
+        await (await driver).call({ what: 'advance-counters', node, count }, retries.timeoutMs);
+    },
     reset: async (how: 'restore' | 'restart'): Promise<void> => {
       if (started === null) throw new RunError('only a running service without a model can be reset');
       await (how === 'restore' ? onSavedNeeds(started, 'restore', 2) : restart(started));

@@ -3,7 +3,7 @@
  * one to one, and lists are multisets. What else may differ is learnt from two sequential executions of one order.
  */
 
-import { canonical, isFields, isList, type Fields, type Json } from '../../core/json.ts';
+import { canonical, fieldsOf, isFields, isList, listOf, type Fields, type Json } from '../../core/json.ts';
 import { dataName } from '../../workloads/service/resets.ts';
 
 /** Why values at a path need not be equal. `everything`: a whole list, object or text is ignored. */
@@ -75,6 +75,8 @@ export class Comparison {
   readonly #ids = new Map<string, Json>();
   /** All ids that differ, as texts, to recognise them inside other values. */
   readonly #renamed = new Set<string>();
+  /** Of the tables that are being compared. */
+  #numberedColumns: readonly string[] = [];
 
   constructor(options: ComparisonOptions) {
     this.#options = options;
@@ -85,6 +87,7 @@ export class Comparison {
     const { noise, isLearning = false } = this.#options;
     // Equal elements of a list may have been paired either way, so their ids bind only this response.
     const local = new Map<string, Json>();
+    this.#numberedColumns = operation === dataName ? numberedColumns(one, other) : [];
     const mismatches = this.#compare(one, other, operation);
     const freeColumns = operation === dataName ? renamablePaths(mismatches) : [];
     const all = mismatches.map((found): Mismatch => {
@@ -145,7 +148,8 @@ export class Comparison {
     if (both((value) => tokenForm.test(value)) && !/\s.*\s/.test(String(one)))
       return [{ ...found, allowance: 'token' }];
     const isCounted = (idName.test(path) || authorName.test(path)) && both((value) => /^\d+$/.test(value));
-    if (rule === 'id' || isCounted || both((value) => uuid.test(value))) return [{ ...found, allowance: 'id' }];
+    if (rule === 'id' || isCounted || this.#numberedColumns.includes(path) || both((value) => uuid.test(value)))
+      return [{ ...found, allowance: 'id' }];
     // Tables come without their counters, so nothing else shows that a text was made from one.
     if (path.startsWith(dataName) && both(isNumberedText) && withoutNumbers(one) === withoutNumbers(other))
       return [{ ...found, allowance: 'id' }];
@@ -221,6 +225,29 @@ export class Comparison {
       return best.at === 0 ? best.found : [...best.found, { path, one, other, allowance: 'order' as const }];
     });
   }
+}
+
+/**
+ * The paths of the columns that number the written rows consecutively, with the same numbers in both executions. The service
+ * may draw those from a counter of its own, in another order than it writes the rows.
+ */
+function numberedColumns(one: Json, other: Json): readonly string[] {
+  return Object.entries(fieldsOf(one)).flatMap(([table, rows]) => {
+    const isNumbered = (column: string): boolean => {
+      const [these = [], those = []] = [rows, fieldsOf(other)[table]].map((all) =>
+        listOf(all)
+          .map((row) => Number(fieldsOf(row)[column] ?? NaN))
+          .sort((a, b) => a - b),
+      );
+      return (
+        these.length > 1 &&
+        these.every((number, i) => Number.isInteger(number) && number - i === these[0] && number === those[i])
+      );
+    };
+    return Object.keys(fieldsOf(listOf(rows)[0]))
+      .filter(isNumbered)
+      .map((column) => `${dataName}.${table}[].${column}`);
+  });
 }
 
 type TextPairs = readonly (readonly [string, string])[];

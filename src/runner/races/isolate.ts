@@ -68,3 +68,11 @@ export function isolatedPlans(plan: RunPlan, trial: Trial): readonly RunPlan[] {
     ({ kind: 'hold', step, atMs: atMs - 2 * earlyMs, untilMs: lastMs }) as unknown as FaultRecord;
   return [planOf(course), ...addedSteps.map((step) => planOf({ operations, faults: [added(step)] }, laterMs))];
 }
+
+/** One of the `isolatedPlans`, with only the faults that reorder calls. Null if that leaves no race, or removes nothing. */
+export function withoutFaults(plan: RunPlan, { calls }: Trial): RunPlan | null {
+  const course = plan.course as ListedCourse;
+  const faults = course.faults.filter(({ kind }: AnyTrouble) => kind === 'hold' || kind === 'stall');
+  const hasOverlap = calls.some((call, i) => (calls[i + 1]?.invocation.index ?? Infinity) < call.end);
+  return hasOverlap && faults.length < course.faults.length ? { ...plan, course: { ...course, faults } } : null;
+}

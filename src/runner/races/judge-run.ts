@@ -9,7 +9,7 @@ import type { Verdict } from '../../../checkers/verdict.ts';
 import type { AnyPromises } from '../../../systems/operations/promises.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { count } from '../../history/format.ts';
-import { describeExcused, describeSuspects, type Compared } from '../../store/compared.ts';
+import { describeExcused, describeSuspect, type Compared } from '../../store/compared.ts';
 import { trialsOf, type RunPlan } from '../../store/plan.ts';
 import { howOf, resetName } from '../../workloads/service/resets.ts';
 import { classOf, type RunFailure } from '../failures.ts';
@@ -17,7 +17,7 @@ import type { Run } from '../run.ts';
 import { trialsIn, withoutData } from './calls.ts';
 import { missingEvidence, warningsAbout } from './evidence.ts';
 import { classOfViolation, findingOf, rankOf } from './findings.ts';
-import { isolatedPlans } from './isolate.ts';
+import { isolatedPlans, withoutFaults } from './isolate.ts';
 import type { Violation } from './judge-trial.ts';
 import { Screening } from './screening.ts';
 
@@ -46,8 +46,19 @@ async function confirm<Outcome extends { readonly failures: readonly RunFailure[
   const confirmed = new Map<string, Outcome>();
   const violations: Violation[] = [];
   const unconfirmed: Violation[] = [];
+  const add = (violation: Violation, outcome: Outcome): void => {
+    if (confirmed.has(classOfViolation(violation))) return;
+    confirmed.set(classOfViolation(violation), outcome);
+    violations.push(violation);
+  };
+  const failingRun = async (plan: RunPlan | null, violation: Violation): Promise<Outcome | null> => {
+    const outcome = plan && (await execute(plan));
+    return outcome?.failures.some((one) => classOf(one) === classOfViolation(violation)) === true ? outcome : null;
+  };
   for (const [failure, all] of classes) {
-    if (confirmed.size === confirmMax.classes) break;
+    if (confirmed.size >= confirmMax.classes) break;
+    /** These fail without their faults too, so they are races. Another trial of the class may still need its fault. */
+    const races = new Set<Violation>();
     const tries = all
       .toSorted((a, b) => a.trial.calls.length - b.trial.calls.length)
       .flatMap((violation) =>
@@ -56,30 +67,36 @@ async function confirm<Outcome extends { readonly failures: readonly RunFailure[
       .toSorted((a, b) => a.round - b.round);
     for (const { violation, alone } of tries.slice(0, confirmMax.runs)) {
       if (hooks.signal?.aborted === true) break;
+      if (races.has(violation)) continue;
       hooks.onActivity?.({ text: `confirming ${failure}` });
-      const outcome = await execute(alone);
-      if (!outcome.failures.some((one) => classOf(one) === failure)) continue;
-      confirmed.set(failure, outcome);
-      violations.push(violation);
-      break;
+      const outcome = await failingRun(alone, violation);
+      if (outcome === null) continue;
+      const race = { ...violation, check: 'races' } as const;
+      const faultless = violation.check === 'races' ? null : await failingRun(withoutFaults(alone, race.trial), race);
+      if (faultless === null) {
+        add(violation, outcome);
+        break;
+      }
+      add(race, faultless);
+      races.add(violation);
     }
-    if (!confirmed.has(failure)) unconfirmed.push(...all);
+    if (!confirmed.has(failure)) unconfirmed.push(...all.filter((one) => !races.has(one)));
   }
   return { confirmed, violations, unconfirmed };
 }
 
 /**
- * By class, the reason of an unconfirmed violation that nothing excuses. The fault of an earlier trial excuses an error,
+ * For each class, an unconfirmed violation that nothing excuses. The fault of an earlier trial excuses an error,
  * since a pool may keep a broken connection. Fresh starts may show that the sequential instance was at fault.
  */
 async function remainingSuspects(unconfirmed: readonly Violation[], screening: Screening) {
   const isAftermath = ({ trial }: Violation): boolean =>
     trial.followsFault && trial.calls.some(({ response }) => response.kind === 'error' || response.kind === 'rejected');
-  const suspects: Record<string, string> = {};
-  for (const [failure, all] of Map.groupBy(unconfirmed, classOfViolation)) {
+  const suspects: Violation[] = [];
+  for (const all of Map.groupBy(unconfirmed, classOfViolation).values()) {
     for (const violation of all.filter((one) => !isAftermath(one))) {
       if ((await screening.judgeAfresh(violation.trial)).kind !== 'failed') continue;
-      suspects[failure] = screening.describe(violation).reason;
+      suspects.push(violation);
       break;
     }
   }
@@ -97,8 +114,9 @@ const tally = (all: readonly string[]): Readonly<Record<string, number>> =>
 function comparisonOf(
   screening: Screening,
   unconfirmed: readonly Violation[],
-  suspects: Record<string, string>,
+  remaining: readonly Violation[],
 ): Compared {
+  const suspects = Object.fromEntries(remaining.map((one) => [classOfViolation(one), screening.describe(one).reason]));
   const { counts, undecided, excused, effects, judging } = screening;
   const sorted = <Value>(map: ReadonlyMap<string, Value>) =>
     Object.fromEntries([...map].toSorted(([a], [b]) => (a < b ? -1 : 1)));
@@ -149,12 +167,13 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   const compared = comparisonOf(screening, unconfirmed, suspects);
   const verdictOf = (check: Violation['check'], summary: string): RacesVerdict => {
     const findings = violations.filter((one) => one.check === check).map((one) => findingOf(one, promises));
-    return findings[0] === undefined
-      ? { valid: true, summary, findings }
-      : { valid: false, reason: findings[0].reason, findings };
+    if (findings[0] !== undefined) return { valid: false, reason: findings[0].reason, findings };
+    const open = suspects.filter((one) => one.check === check).map((one) => findingOf(one, promises));
+    if (open[0] === undefined || hooks.talliesSuspects === true) return { valid: true, summary, findings };
+    return { valid: 'unknown', reason: describeSuspect(open[0].reason), findings: open };
   };
   const explained = `A sequential order explained ${count(screening.counts.passed, 'trial')}`;
-  const races = verdictOf('races', `${[explained, ...describeSuspects(compared)].join('; ')}.`);
+  const races = verdictOf('races', `${explained}.`);
   const lacking =
     races.valid === true
       ? missingEvidence(plan, promises, all.map(withoutData), compared, notes.watched.lastLogs)

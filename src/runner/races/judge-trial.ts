@@ -16,6 +16,7 @@ import {
   type Search,
   type Witness,
 } from './orders.ts';
+import { dataName } from '../../workloads/service/resets.ts';
 
 export interface Violation {
   readonly trial: Trial;
@@ -92,6 +93,41 @@ async function learnFrom(
   return result ?? 'again';
 }
 
+const skippedIds = 10_000;
+
+/**
+ * Overlapping calls draw from a sequence in any order, and may leave gaps. A column that holds such a number moves with
+ * the sequence, unlike an amount, and is renamed like an id from then on. Returns whether there is a new such column.
+ */
+async function learnCounters(
+  trial: Trial,
+  attempts: readonly Attempt[],
+  { reference, noise }: Judging,
+): Promise<boolean> {
+  const distanceOf = ({ one, other }: Difference): number =>
+    typeof one === 'object' || typeof other === 'object' ? NaN : Math.abs(Number(one) - Number(other));
+  const attempt = attempts.find(
+    ({ order, at, differences }) => order[at]?.f === dataName && differences.some((one) => distanceOf(one) > 0),
+  );
+  if (attempt === undefined) return false;
+  const { order, execution, at } = attempt;
+  const shifted = await reference.executeWithGap(order, skippedIds);
+  const compare = responseComparer(trial, {
+    noise: { ...noise, used: new Map() },
+    keys: [execution.key, shifted.key],
+    isLearning: true,
+  });
+  const differences = compare(
+    order[at] as TrialCall,
+    execution.responses[at] as Response,
+    shifted.responses[at] as Response,
+  );
+  // Rows may be paired in another order, so the distance is not exact.
+  const counters = (differences ?? []).filter((one) => distanceOf(one) > skippedIds / 2 && !noise.rules.has(one.path));
+  for (const { path } of counters) noise.rules.set(path, 'id');
+  return counters.length > 0;
+}
+
 /** Why a failed attempt proves nothing; null if it does. */
 function doubtAbout({ order, execution, at }: Attempt): string | null {
   for (const [i, response] of execution.responses.slice(0, at + 1).entries()) {
@@ -137,6 +173,7 @@ export async function judgeTrial(trial: Trial, judging: Judging, system: ServerS
       if (result === 'again') continue rounds;
       if (result !== null) return erratic(result);
     }
+    if (await learnCounters(trial, found.attempts, judging)) continue;
     const wrong = nearest.order[nearest.at] as TrialCall;
     if (wrong.invocation.index < raceStart)
       return trial.followsFault

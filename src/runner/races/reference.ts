@@ -22,6 +22,8 @@ type Step = {
   readonly pauseMs: number;
   /** Absent: the execution's own object. */
   readonly object: string | undefined;
+  /** The sequences of the databases skip so many values before this call. */
+  readonly skippedIds?: number;
 };
 
 /** More than a second, so that what depends on the time shows as a difference. */
@@ -68,7 +70,9 @@ async function perform(
     const response = responses[n - 1];
     return response?.kind === 'result' ? { answer: response.value } : undefined;
   };
-  for (const { f, args: drawn, user, node, cookiesOf, pauseMs, object = key } of steps) {
+  for (const { f, args: drawn, user, node, cookiesOf, pauseMs, object = key, skippedIds } of steps) {
+    // An open transaction may block this. Then no column counts as a counter, and all are compared.
+    if (skippedIds !== undefined) await cluster.advanceCounters?.(skippedIds).catch(() => undefined);
     await cluster.clock.sleep(pauseMs);
     const args = withAnswers(drawn, resultOf).asked;
     const value = {
@@ -134,8 +138,22 @@ export class Reference {
   }
 
   /** A twin makes the same calls slowly, and with other random numbers. */
-  async execute(order: readonly TrialCall[], isTwin = false, isFresh = this.startsFresh): Promise<Execution> {
-    const steps = stepsOf(order, isTwin, this.#plan.nodes[0] ?? '');
+  execute(order: readonly TrialCall[], isTwin = false, isFresh = this.startsFresh): Promise<Execution> {
+    return this.#execute(stepsOf(order, isTwin, this.#plan.nodes[0] ?? ''), isTwin, isFresh);
+  }
+
+  /** The sequences of the databases skip some values before the first call that raced. */
+  executeWithGap(order: readonly TrialCall[], skippedIds: number): Promise<Execution> {
+    const first = order.findIndex(({ isRacing }) => isRacing);
+    const steps = stepsOf(order, false, this.#plan.nodes[0] ?? '');
+    return this.#execute(
+      steps.map((step, i) => (i === first ? { ...step, skippedIds } : step)),
+      false,
+      this.startsFresh,
+    );
+  }
+
+  async #execute(steps: readonly Step[], isTwin: boolean, isFresh: boolean): Promise<Execution> {
     const name = keyOf(steps) + this.#configuration;
     const fresh = remembered.get(this.#system) ?? new Map<string, Execution>();
     remembered.set(this.#system, fresh);

@@ -51,6 +51,8 @@ export type CampaignProgress =
   | { readonly kind: 'failure'; readonly seed: number; readonly failure: string; readonly reason: string }
   /** The first trial with a failure of this class, before it is confirmed. */
   | { readonly kind: 'suspect'; readonly seed: number; readonly failure: string; readonly reason: string }
+  /** The run of an unconfirmed suspect is repeated for its report. */
+  | { readonly kind: 'storing'; readonly seed: number }
   /** The first run without a verdict that has this advice. */
   | { readonly kind: 'undecided'; readonly seed: number; readonly reason: string; readonly advice: string }
   /** The first run with a checker's warning, or without one of its checks. */

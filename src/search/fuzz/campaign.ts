@@ -11,15 +11,7 @@ import { loadSimulated } from '../../runner/extensions.ts';
 import { nameNow } from '../../runner/failures.ts';
 import { isExpectedRefusal } from '../../runner/races/evidence.ts';
 import { acceptedFor } from '../../store/acceptance.ts';
-import {
-  campaignFile,
-  hasSeed,
-  seedCount,
-  seedsOf,
-  type CampaignRecord,
-  type CampaignTiming,
-  type Suspect,
-} from '../../store/campaign.ts';
+import { campaignFile, hasSeed, seedCount, seedsOf, type CampaignTiming, type Suspect } from '../../store/campaign.ts';
 import type { DeclaredOperation } from '../../store/exercised.ts';
 import { losses } from '../../store/recording.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../store/seed-results.ts';
@@ -32,9 +24,11 @@ import { proposals as proposalsOf } from './proposals.ts';
 import { withProposedSeeds, writeProposed } from './proposed-files.ts';
 import { minimalRuns } from './minimal-runs.ts';
 import type { CampaignOptions, CampaignProgress, Shrunk } from './campaign-api.ts';
-import { drawFor } from './strategy.ts';
+import { drawFor, withProposed } from './strategy.ts';
 import { tally } from './tally.ts';
 import { expectedFaults, firstWarnings } from './campaign-checks.ts';
+import { suspectList } from './suspects.ts';
+import { plansOf } from '../../store/proposed-plan.ts';
 
 export type Campaign = Awaited<ReturnType<typeof runCampaign>>;
 
@@ -60,7 +54,7 @@ export async function runCampaign(
   const startedAt = new Date().toISOString();
   const code = await clewCode();
   const began = performance.now();
-  const { sum, done, draw, proposals } = await earlierResults(options);
+  const { sum, suspects, done, draw, proposals } = await earlierResults(options);
   const total = seedCount(asked);
   let [busyMs, events, virtualMs] = [0, 0, 0];
   let isEnough = false;
@@ -68,8 +62,8 @@ export async function runCampaign(
   const advise = adviser(onProgress);
   const warn = firstWarnings(asked, onProgress);
   const shrunk: Shrunk = { smallest: new Map(), problems: new Map() };
-  let suspects: readonly Suspect[] = [];
-  const record = () => withSuspects(withProposedSeeds(sum.record(asked, shrunk, code), proposals), suspects);
+  let pending: readonly Suspect[] = [];
+  const record = () => withProposedSeeds(suspects.addTo(sum.record(asked, shrunk, code), pending), proposals);
   const writeRecord = (): Promise<void> => lost.attempt(() => writeJson(campaignFile(directory, 'campaign'), record()));
   const mayShrink = (): boolean => !signal.aborted && lost.first() === null;
   const mayGoOn = (): boolean =>
@@ -110,12 +104,14 @@ export async function runCampaign(
       for (const result of ran.results) take(result);
       reportProgress();
     });
-    suspects = workers.pendingSuspects();
+    pending = workers.pendingSuspects();
     if (hurry.signal.aborted) workers.abandon?.();
     await lost.attempt(() => sortSeedResults(directory, asked));
     await lost.attempt(() => writeProposed(directory, record(), draw, proposals));
     await writeRecord();
     for (const failure of sum.toShrink(options.failFast)) if (mayShrink()) await shrink(failure);
+    for (const suspect of options.shrinkMs === null ? [] : (record().suspects ?? []))
+      if (mayShrink()) await store(suspect);
   } finally {
     clearInterval(ticking);
     await lost.attempt(() => workers.end());
@@ -134,10 +130,18 @@ export async function runCampaign(
   const isComplete = sum.runs() - sum.broke() === total;
   return { record: record(), timing, isComplete };
 
+  function store(suspect: Suspect): Promise<void> {
+    const { seed } = suspect;
+    onProgress({ kind: 'storing', seed });
+    const plan = withProposed(draw, plansOf([seed], proposals.planOf).plans)(seed);
+    return lost.attempt(() => suspects.store(suspect, plan, directory, signal));
+  }
+
   function take(result: SeedResult): void {
     events += result.events;
     virtualMs += result.virtualMs;
     sum.add(result);
+    suspects.add(result);
     brokeInARow = result.broke === true ? brokeInARow + 1 : 0;
     if (sum.broke() === sum.runs()) isEnough ||= brokeInARow >= hopelessAtFirst;
     else if (brokeInARow === hopeless) {
@@ -164,12 +168,6 @@ function adviser(onProgress: (progress: CampaignProgress) => void): (result: See
     advised.add(advice);
     onProgress({ kind: 'undecided', seed, reason: unknown, advice });
   };
-}
-
-/** Leaves out the classes that another run has confirmed. */
-function withSuspects(record: CampaignRecord, suspects: readonly Suspect[]): CampaignRecord {
-  const pendingSuspects = suspects.filter((one) => !record.failures.some(({ failure }) => failure === one.failure));
-  return pendingSuspects.length === 0 ? record : { ...record, pendingSuspects };
 }
 
 /** Whether no trial can be compared until the definition changes, as when its recording does not replay. */
@@ -211,6 +209,7 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     declaredOperations(system, asked.workload),
     await expectedFaults(asked),
   );
+  const suspects = suspectList(sum.isAccepted);
   const done = new Set<number>();
   const draw = await drawFor(asked);
   const learning = budgetMs === 0 ? [] : (strategies ?? (await learningStrategies(asked, draw)));
@@ -220,6 +219,7 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     done.add(result.seed);
     const failures = result.failures.map(({ failure, reason }) => ({ failure: nameNow(failure), reason }));
     sum.add({ ...result, failures });
+    suspects.add(result);
     return result;
   };
   // Broken runs are repeated, unless no runs are started at all.
@@ -229,7 +229,7 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     if (!hasSeed(asked, result.seed) || done.has(result.seed) || !isKept(result)) continue;
     await addSeedResults(directory, [add(result, 'the queue')]);
   }
-  return { sum, done, draw, proposals };
+  return { sum, suspects, done, draw, proposals };
 }
 
 /** Adds up the timing of all sessions of a campaign. */

@@ -13,7 +13,11 @@ import { withProposed, type Draw } from './strategy.ts';
 
 /** Adds `proposed` to a record. */
 export function withProposedSeeds(record: CampaignRecord, { planOf }: Proposals): CampaignRecord {
-  const named = [...record.failures.flatMap(({ seeds }) => seeds), ...(record.undecided ?? []).map(({ seed }) => seed)];
+  const { failures, undecided = [], suspects = [], pendingSuspects = [] } = record;
+  const named = [
+    ...failures.flatMap(({ seeds }) => seeds),
+    ...[...undecided, ...suspects, ...pendingSuspects].map(({ seed }) => seed),
+  ];
   const proposed = [...new Set(named)].filter((seed) => planOf(seed) !== undefined).sort((a, b) => a - b);
   return proposed.length === 0 ? record : { ...record, proposed };
 }

@@ -5,7 +5,7 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packageVersion } from '../../core/package.ts';
 import { generalized } from '../../runner/cause.ts';
 import { rankOf } from '../../runner/races/findings.ts';
-import { describeSuspects, sumOfCompared, withoutAccepted, type Compared } from '../../store/compared.ts';
+import { describeSuspect, sumOfCompared, withoutAccepted, type Compared } from '../../store/compared.ts';
 import { acceptanceOf, unmatched, type Acceptance } from '../../store/acceptance.ts';
 import type { CampaignAsked, CampaignRecord, FailureClass, Reached, Undecided } from '../../store/campaign.ts';
 import { sumOfCalls, type DeclaredOperation } from '../../store/exercised.ts';
@@ -138,7 +138,8 @@ export function tally(
       sums.operations += operations;
       sums.virtualMs += virtualMs;
       const hasFailed = failures.some(({ failure }) => !isAccepted(failure));
-      const doubt = unknown ?? (hasFailed ? undefined : describeSuspects(comparison)[0]);
+      const [suspect] = Object.keys(comparison?.suspects ?? {});
+      const doubt = unknown ?? (hasFailed || suspect === undefined ? undefined : describeSuspect(suspect));
       if (doubt !== undefined) notJudged(seed, doubt);
       if (broke === true) sums.broke++;
       for (const [probe, times] of Object.entries(coverage)) {

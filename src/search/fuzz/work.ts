@@ -36,6 +36,7 @@ export async function runSeed(
   const prefix = checksExactness ? prefixCheck(plan, subject) : null;
   const outcome = await simulate(plan, subject, {
     ...prefix?.hooks,
+    talliesSuspects: true,
     ...omitUndefined({ onEvent: reached?.onEvent, onActivity }),
   });
   const { failures, unknown, hash, events, lastedMs, coverage, history, native } = outcome;

@@ -35,6 +35,8 @@ export function mysql(options: Readonly<Record<string, string>> = {}): NeededSer
       (await import('./mysql/setup.ts')).setUp(host, port, { sql, database }, directory),
     snapshot: async ({ host }) => (await import('./mysql/snapshot.ts')).snapshot(host, port),
     tables: async ({ host }) => (await import('./mysql/snapshot.ts')).tables(host, port),
+    advanceCounters: async ({ host }, count) =>
+      (await import('./mysql/snapshot.ts')).advanceCounters(host, port, count),
     prepare: ({ directory }) => [
       { unprivileged: true, command: ['mariadb-install-db', ...optionsIn(directory), '--skip-test-db'] },
     ],

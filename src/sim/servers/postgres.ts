@@ -151,6 +151,8 @@ export function postgres(options: Readonly<Record<string, string>> = {}): Needed
     ...((sql ?? user ?? database) === undefined ? {} : { initialize }),
     snapshot: async ({ host }) => (await import('./postgres/snapshot.ts')).snapshot({ host, port }),
     tables: async ({ host }) => (await import('./postgres/snapshot.ts')).tables({ host, port }),
+    advanceCounters: async ({ host }, count) =>
+      (await import('./postgres/snapshot.ts')).advanceCounters({ host, port }, count),
     paths: installedPaths,
     prepare: () => [{ unprivileged: true, command: ['sh', '-ec', first] }],
     run: (node) => ({

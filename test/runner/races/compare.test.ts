@@ -90,11 +90,17 @@ it('a long text that varies is ignored as a whole, unless it is one field of the
   expect([...noise.rules.values()]).toEqual(['everything', 'value']);
 });
 
-const orders = (...numbers: readonly string[]): Json => ({ orders: numbers.map((number, left) => ({ number, left })) });
+const orders = (...numbers: readonly Json[]): Json => ({
+  orders: numbers.map((number, i) => ({ number, left: 10 * i })),
+});
 
 it.each<[string, Json, Json, boolean]>([
   ['texts made from a counter', orders('ORD-03', 'ORD-01'), orders('ORD-01', 'ORD-02'), true],
   ['such a text that is given out twice', orders('ORD-01', 'ORD-01'), orders('ORD-01', 'ORD-02'), false],
+  ['consecutive numbers in another order', orders(8, 7), orders(7, 8), true],
+  ['such a number that is given out twice', orders(7, 7), orders(7, 8), false],
+  ['a count that is one short', orders(1), orders(2), false],
+  ['amounts in other rows', orders(5, 9), orders(9, 5), false],
   ['amounts as texts', orders('1.50'), orders('2.50'), false],
   ['documents as texts', orders('{"n":1}'), orders('{"n":2}'), false],
   ['rows of ids in another order', { tags: [a, b, a] }, { tags: [c, c, b] }, true],

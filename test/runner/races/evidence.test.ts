@@ -1,7 +1,9 @@
 // @module-tag long
 
-import { resolve } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { answerOf, describeOutcome } from '../../../reports/campaign/summary.ts';
 import { dataChanges } from '../../../src/cluster/servers/data-changes.ts';
 import { subjectOf } from '../../../src/runner/extensions.ts';
@@ -17,6 +19,8 @@ import { describeUnobserved, type Compared } from '../../../src/store/compared.t
 import type { RunPlan } from '../../../src/store/plan.ts';
 import type { NeededServer, ServerSystem } from '../../../systems/server.ts';
 import { run, trialPlan } from './runs.ts';
+import { suspectList } from '../../../src/search/fuzz/suspects.ts';
+import type { Suspect } from '../../../src/store/campaign.ts';
 
 const secret = resolve(import.meta.dirname, 'secret-polls.clew.ts');
 const planFor = (mode: string, count = 6, system = secret) =>
@@ -75,6 +79,17 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     expect(compared?.observed).toMatchObject({ vote: true });
   });
 
+  it('passes although a numeric column holds a number from a sequence', async () => {
+    const { failures, compared } = await run(await planFor('fixed', 3, resolve(import.meta.dirname, 'prizes.clew.ts')));
+    expect(failures).toEqual([]);
+    expect(compared?.ignored).toEqual({ '(data).db.prizes[].ticket': 'id' });
+  });
+
+  it('fails if one operation undoes the count of another', async () => {
+    const { failures } = await run(await planFor('fixed', 6, resolve(import.meta.dirname, 'likes.clew.ts')));
+    expect(failures.map(classOf)).toEqual(['races: wrong state (save)']);
+  });
+
   it('is no suspect for a value that it draws at its start', async () => {
     const { failures, compared } = await run({ ...(await planFor('named', 2)), seed: 5 });
     expect(compared?.ignored).toMatchObject({ 'vote.thanks': 'value' });
@@ -95,6 +110,16 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     expect(record.undecided?.[0]?.reason).toContain(failure);
     expect(describeOutcome({ ...record, runs: 2 })).toBe('1 of 2 runs judged, 1 unconfirmed suspect');
     expect(answerOf(recordWith([{ failure, reason: 'known' }]))).toBe('valid');
+
+    const suspects = suspectList(() => false);
+    suspects.add(result);
+    const first = () => suspects.addTo(record, []).suspects?.[0] as Suspect;
+    const directory = mkdtempSync(join(tmpdir(), 'clew-suspect-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    await suspects.store(first(), plan, directory, new AbortController().signal);
+    const report = readFileSync(join(directory, first().directory ?? '', 'report.html'), 'utf8');
+    expect(report).toContain('a suspect did not fail again by itself');
+    expect(report).toContain('the changed rows of the database');
   });
 });
 

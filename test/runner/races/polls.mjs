@@ -21,6 +21,16 @@ async function vote(poll) {
 
 const routes = {
   vote,
+  // The first call to insert wins, whichever number it has drawn.
+  async award() {
+    const [{ number }] = (await pool.query(`select nextval('tickets') + 500 as number`)).rows;
+    await pool.query(`insert into prizes values ('first', $1) on conflict do nothing`, [number]);
+    return true;
+  },
+  like: async () => (await pool.query('update likes set count = count + 1')).rowCount,
+  likes: async () => (await pool.query('select count from likes')).rows[0],
+  // Writes back what it has read, which undoes a like in between.
+  save: async () => (await pool.query('update likes set count = $1', [(await routes.likes()).count])).rowCount,
   draw: async () => (await pool.query(`select nextval('blocks') as id, nextval('tens') as number`)).rows[0],
   open: async () => (await pool.query('insert into polls values ($1) returning id', [crypto.randomUUID()])).rows[0],
   count: async (poll) => (await pool.query('select from votes where poll = $1', [poll])).rowCount,

@@ -39,6 +39,7 @@ it('a campaign with a pending suspect does not pass, and shows it', async () => 
     { bold: String, dim: String, green: String, red: String, yellow: String },
   );
   expect(text).toMatch(/^interrupted after 0 runs: 1 unconfirmed suspect/);
-  expect(text).toContain(`seed 1 was stopped before its suspect was confirmed: ${suspect.failure}: sold twice`);
+  expect(text).toContain(`${suspect.failure}  a suspect of seed 1, stopped before it was confirmed`);
+  expect(text).toMatch(/reason +sold twice\n +again .* --seeds 1\n/);
   expect(answerOf({ ...record, runs: 3 })).toBe('unknown');
 });

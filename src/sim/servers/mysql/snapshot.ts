@@ -91,3 +91,12 @@ export function tables(host: string, port: number): Promise<Tables> {
     return all;
   });
 }
+
+export function advanceCounters(host: string, port: number, count: number): Promise<void> {
+  return withConnection(host, port, async (connection) => {
+    const statements = [...(await tablesOf(connection))].flatMap(([table, next]) =>
+      next === null ? [] : `alter table ${table} auto_increment = ${BigInt(next) + BigInt(count)}`,
+    );
+    await connection.query([preamble, ...statements].join(';\n'));
+  });
+}

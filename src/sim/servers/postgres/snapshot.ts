@@ -120,3 +120,13 @@ export async function tables(address: Address): Promise<Tables> {
   }
   return all;
 }
+
+/** A sequence that would come near its end stays as it is. */
+export async function advanceCounters(address: Address, count: number): Promise<void> {
+  const next = 'coalesce(last_value, start_value)';
+  const query = `
+    select setval(format('%I.%I', schemaname, sequencename), ${next} + ${count} * increment_by) from pg_sequences
+    where schemaname !~ '^pg_' and ${next} + 2.0 * ${count} * increment_by between min_value and max_value`;
+  for (const database of await databasesOf(address))
+    await inSession(address, database, (session) => session.query(query));
+}
