@@ -15,6 +15,7 @@ import { simulate } from '../simulate.ts';
 import { isListed } from '../../shrink/edits.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
 import { holdsIn, randomVariation, varyHolds, type MovedHold } from './variations.ts';
+import { neverChecked } from '../../../../checkers/checks.ts';
 
 export interface CheckFixOptions {
   /** The number of variations of seed and timing. The default is 200 for a protocol, and 20 for programs. */
@@ -86,9 +87,10 @@ export async function checkFix(
       (one) => classOf(one) === nameNow(failure) || acceptanceOf(accept, classOf(one)) === undefined,
     );
     const found = failures.find(isSame) ?? failures[0];
+    const doubt = outcome.unknown ?? neverChecked(outcome.checks).find(({ name }) => name === checkOf(failure))?.reason;
     if (found !== undefined) state.failing = { ...variation, found: { failure: classOf(found), reason: found.reason } };
-    else if (outcome.unknown === null) state.passed++;
-    else undecided.add(outcome.unknown);
+    else if (doubt === undefined) state.passed++;
+    else undecided.add(doubt);
     state.tried++;
     onProgress?.(state.tried);
     const faults = outcome.injected();
