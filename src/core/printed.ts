@@ -218,7 +218,7 @@ export function withRecentOutput(recent: RecentOutput | null, text: string, atMs
   const gapMs = atMs - (recent?.atMs ?? -Infinity);
   const isUncaught = threadDeath.test(line);
   if (recent?.isUncaught === true) {
-    const isOfReport = gapMs <= pauseMs || (gapMs <= staleMs && (/^\s/.test(line) || causedBy.test(line)));
+    const isOfReport = gapMs <= pauseMs || (gapMs <= staleMs && /^\s|^Caused by: /.test(line));
     if (isOfReport) return { ...recent, printed: withLine(recent.printed, text), atMs };
     if (!isErrorLine && !isUncaught) return recent;
   }

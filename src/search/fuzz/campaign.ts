@@ -54,7 +54,8 @@ export async function runCampaign(
   const startedAt = new Date().toISOString();
   const code = await clewCode();
   const began = performance.now();
-  const { sum, suspects, done, draw, proposals } = await earlierResults(options);
+  const state = await earlierResults(options);
+  const { sum, suspects, done, draw, proposals } = state;
   const total = seedCount(asked);
   let [busyMs, events, virtualMs] = [0, 0, 0];
   let isEnough = false;
@@ -62,8 +63,8 @@ export async function runCampaign(
   const advise = adviser(onProgress);
   const warn = firstWarnings(asked, onProgress);
   const shrunk: Shrunk = { smallest: new Map(), problems: new Map() };
-  let pending: readonly Suspect[] = [];
-  const record = () => withProposedSeeds(suspects.addTo(sum.record(asked, shrunk, code), pending), proposals);
+
+  const record = () => withProposedSeeds(suspects.addTo(sum.record(asked, shrunk, code)), proposals);
   const writeRecord = (): Promise<void> => lost.attempt(() => writeJson(campaignFile(directory, 'campaign'), record()));
   const mayShrink = (): boolean => !signal.aborted && lost.first() === null;
   const mayGoOn = (): boolean =>
@@ -104,38 +105,28 @@ export async function runCampaign(
       for (const result of ran.results) take(result);
       reportProgress();
     });
-    pending = workers.pendingSuspects();
+    suspects.setPending(workers.pendingSuspects());
     if (hurry.signal.aborted) workers.abandon?.();
     await lost.attempt(() => sortSeedResults(directory, asked));
     await lost.attempt(() => writeProposed(directory, record(), draw, proposals));
     await writeRecord();
     for (const failure of sum.toShrink(options.failFast)) if (mayShrink()) await shrink(failure);
-    for (const suspect of options.shrinkMs === null ? [] : (record().suspects ?? []))
-      if (mayShrink()) await store(suspect);
+    if (mayShrink()) await lost.attempt(() => storeSuspects(record(), state, options, onProgress, signal));
   } finally {
     clearInterval(ticking);
     await lost.attempt(() => workers.end());
   }
   await writeRecord();
-  const taken = {
+  const timing = timingWith(earlier, {
     startedAt,
     seconds: (performance.now() - began) / 1000,
     jobs: options.jobs,
     busySeconds: busyMs / 1000,
     ...omitUndefined({ farm: farm?.record() }),
-  };
-  const timing = timingWith(earlier, taken);
+  });
   await lost.attempt(() => writeJson(campaignFile(directory, 'timing'), timing));
-  /** Whether the run of every seed came to an end. */
-  const isComplete = sum.runs() - sum.broke() === total;
-  return { record: record(), timing, isComplete };
-
-  function store(suspect: Suspect): Promise<void> {
-    const { seed } = suspect;
-    onProgress({ kind: 'storing', seed });
-    const plan = withProposed(draw, plansOf([seed], proposals.planOf).plans)(seed);
-    return lost.attempt(() => suspects.store(suspect, plan, directory, signal));
-  }
+  // It is complete if the run of every seed came to an end.
+  return { record: record(), timing, isComplete: sum.runs() - sum.broke() === total };
 
   function take(result: SeedResult): void {
     events += result.events;
@@ -168,6 +159,22 @@ function adviser(onProgress: (progress: CampaignProgress) => void): (result: See
     advised.add(advice);
     onProgress({ kind: 'undecided', seed, reason: unknown, advice });
   };
+}
+
+/** `--no-shrink` asks for no runs beyond those of the seeds. */
+async function storeSuspects(
+  record: CampaignRecord,
+  { suspects, draw, proposals }: Awaited<ReturnType<typeof earlierResults>>,
+  { directory, shrinkMs }: CampaignOptions,
+  onProgress: (progress: CampaignProgress) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const suspect of record.suspects ?? []) {
+    if (shrinkMs === null || signal.aborted) return;
+    const { seed } = suspect;
+    onProgress({ kind: 'storing', seed });
+    await suspects.store(suspect, withProposed(draw, plansOf([seed], proposals.planOf).plans)(seed), directory, signal);
+  }
 }
 
 /** Whether no trial can be compared until the definition changes, as when its recording does not replay. */

@@ -9,15 +9,18 @@ import type { SeedResult } from '../../store/seed-results.ts';
 
 export function suspectList(isAccepted: (failure: string) => boolean) {
   const firsts = new Map<string, Suspect>();
+  let pending: readonly Suspect[] = [];
   return {
+    /** Those of runs that were cut short. */
+    setPending: (suspects: readonly Suspect[]): void => void (pending = suspects),
     add({ seed, compared }: SeedResult): void {
       for (const [failure, reason] of Object.entries(compared?.suspects ?? {})) {
         if (!isAccepted(failure) && seed < (firsts.get(failure)?.seed ?? Infinity))
           firsts.set(failure, { seed, failure, reason });
       }
     },
-    /** Leaves out the classes that another run has confirmed. `pending` are from runs that were cut short. */
-    addTo(record: CampaignRecord, pending: readonly Suspect[]): CampaignRecord {
+    /** Leaves out the classes that another run has confirmed. */
+    addTo(record: CampaignRecord): CampaignRecord {
       const isOpen = (one: Suspect): boolean => !record.failures.some(({ failure }) => failure === one.failure);
       const suspects = [...firsts.values()].filter(isOpen).sort((a, b) => a.seed - b.seed);
       const pendingSuspects = pending.filter((one) => isOpen(one) && !firsts.has(one.failure));

@@ -113,7 +113,7 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
 
     const suspects = suspectList(() => false);
     suspects.add(result);
-    const first = () => suspects.addTo(record, []).suspects?.[0] as Suspect;
+    const first = () => suspects.addTo(record).suspects?.[0] as Suspect;
     const directory = mkdtempSync(join(tmpdir(), 'clew-suspect-'));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     await suspects.store(first(), plan, directory, new AbortController().signal);

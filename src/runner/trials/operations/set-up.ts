@@ -106,6 +106,7 @@ export function setUp(parts: SetUpParts) {
       for (const f of failing())
         if (!(await make(f, thread, isAnew)) && !isAnew && (await makeSecond(f, thread))) await make(f, thread);
     }
+    aimAtPairs(parts);
   };
   /** Repeats the prefix. If that succeeds, returns the entry's own calls for `thread`, referring to the new results. */
   const replay = async (entry: Entry, thread: number, user?: string): Promise<Opening> => {
@@ -129,10 +130,7 @@ export function setUp(parts: SetUpParts) {
     if (target !== undefined) await recording.repeatUntilRefused(() => perform(target, thread));
   };
   const begin = async (thread: number): Promise<Opening> => {
-    if (trial.number() === 0) {
-      await survey(thread);
-      aimAtPairs(parts);
-    }
+    if (trial.number() === 0) await survey(thread);
     const repeated = recording.nextToRepeat();
     if (repeated !== undefined) await seekLimit(repeated, thread);
     await reset();
