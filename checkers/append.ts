@@ -14,7 +14,7 @@ import { lostAppends, updates } from './data/updates.ts';
 import { findingOf, type AppendFact } from './append-fact.ts';
 import { inOrder, verdictOn, type DataVerdict } from './data/data-checker.ts';
 import { lossEvidence } from './data/loss.ts';
-import type { Checker } from './verdict.ts';
+import { notChecked, type Checker } from './verdict.ts';
 
 export interface AppendVerdict extends Omit<DataVerdict, 'counts'> {
   /** The number of acknowledged elements in all lists. */
@@ -43,8 +43,10 @@ function check(history: History): AppendVerdict {
   const findings = [...lists].flatMap(([key, list]) => factsOf(key, list)).map(findingOf);
   const counts = { duplicate: 0, lost: 0, unexpected: 0, diverged: 0, malformed: 0 };
   for (const { kind } of findings) counts[kind]++;
-  const loss = findings.length === 0 ? {} : lossEvidence(lostAppends(all));
-  return verdictOn(inOrder(findings, history), { valid: true }, { acknowledged, counts, ...loss });
+  const loss = findings.length === 0 ? {} : lossEvidence(lostAppends(all), history);
+  const hasRead = history.some(({ f, type }) => f === 'read' && type === 'ok');
+  const otherwise = hasRead ? { valid: true } : notChecked('no list was read');
+  return verdictOn(inOrder(findings, history), otherwise, { acknowledged, counts, ...loss });
 }
 
 interface Read {

@@ -6,7 +6,7 @@ import type { History, Operation } from '../src/history/operation.ts';
 import { pairs } from '../src/history/pairs.ts';
 import type { Finding } from './finding.ts';
 import { timeout } from './server-errors.ts';
-import type { DescribedChecker, Verdict } from './verdict.ts';
+import { notChecked, type DescribedChecker, type Verdict } from './verdict.ts';
 
 export interface HungCallsOptions {
   /** How long a call may wait without any fault. */
@@ -59,5 +59,6 @@ function verdictOf(history: History, { withinMs, mayFail, untilMs, describe }: H
   }
   const [first] = findings.values();
   const found = { findings: [...findings.values()], operations: calls.length };
+  if (calls.length === 0) return { ...notChecked('there were no calls'), ...found };
   return first === undefined ? { valid: true, ...found } : { valid: false, reason: first.reason, ...found };
 }

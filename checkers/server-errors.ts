@@ -8,7 +8,7 @@ import { nemesisRecord, type RecordedFault } from '../src/history/nemesis-record
 import type { History, Operation } from '../src/history/operation.ts';
 import { pairs } from '../src/history/pairs.ts';
 import type { Finding } from './finding.ts';
-import type { DescribedChecker, Verdict } from './verdict.ts';
+import { notChecked, type DescribedChecker, type Verdict } from './verdict.ts';
 
 export interface ServerErrorsOptions {
   /** The operations whose errors and timeouts the definition expects. */
@@ -136,6 +136,7 @@ function verdictOf(history: History, options: ServerErrorsOptions): ServerErrors
   }
   const [first] = findings.values();
   const operations = calls.length;
+  if (operations === 0) return { ...notChecked('no call ended before the first fault'), findings: [], operations };
   if (first === undefined) return { valid: true, findings: [], operations };
   return { valid: false, reason: first.reason, findings: [...findings.values()].slice(0, findingsMax), operations };
 }

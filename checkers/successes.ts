@@ -4,7 +4,7 @@ import { pairs } from '../src/history/pairs.ts';
 import { count, number } from '../src/history/format.ts';
 import { indexOf, isOk, processOf } from './data/data-checker.ts';
 import type { Finding } from './finding.ts';
-import type { Checker, Verdict } from './verdict.ts';
+import { notChecked, type Checker, type Verdict } from './verdict.ts';
 
 export interface SuccessesVerdict extends Verdict {
   readonly ok: number;
@@ -27,6 +27,7 @@ export function successes(share: number): Checker<SuccessesVerdict> {
     check(history) {
       const all = pairs(history);
       const counts = { ok: all.filter(isOk).length, operations: all.length };
+      if (all.length === 0) return { ...notChecked('there were no operations'), ...counts, findings: [] };
       const first = all.find((pair) => !isOk(pair));
       if (first === undefined || counts.ok / counts.operations >= share)
         return { valid: true, ...counts, findings: [] };

@@ -14,6 +14,7 @@ import { findingOf } from '../explanation/finding.ts';
 import { headline } from '../explanation/describe.ts';
 import type { Finding } from '../finding.ts';
 import { mergeValid, type Checker, type Valid, type Verdict } from '../verdict.ts';
+import { requireObservation } from '../observed.ts';
 
 /** The input from which the causal models are decided. */
 export interface CausalAnalysis {
@@ -67,7 +68,10 @@ export function causal(): Checker<CausalVerdict> {
     name: 'causal',
     description:
       'reads that no causal order of reads and writes allows, and orders of writes that sessions disagree on (CC, CCv)',
-    check: (history) => verdictOn(columnsOf(history)),
+    check(history) {
+      const columns = columnsOf(history);
+      return requireObservation(verdictOn(columns), columns);
+    },
     summary({ models }) {
       const holding = Object.keys(models).filter((model) => models[model] === true);
       return `No read contradicts causal consistency: ${holding.join(' and ')} hold.`;

@@ -16,8 +16,9 @@ import { notUnderstood } from '../../src/history/readers/unread.ts';
 import { andMore, count } from '../../src/history/format.ts';
 import type { Finding } from '../finding.ts';
 import type { Picture } from '../picture.ts';
-import type { DescribedChecker, Verdict } from '../verdict.ts';
+import { notChecked, type DescribedChecker, type Verdict } from '../verdict.ts';
 import { lossEvidence, type Loss, type Writes } from './loss.ts';
+import type { Check } from '../checks.ts';
 
 export type { Finding };
 export { listOf };
@@ -29,6 +30,8 @@ export interface Examined<Counted extends string> {
   readonly writes?: Writes;
   /** Why the result is unknown. */
   readonly doubt?: string | null;
+  /** Why it is open whether some updates of this key have survived, as a clause. Null if that was checked for all. */
+  readonly unchecked?: string | null;
   /** Time series by name. Only for kinds whose keys are checked together. */
   readonly overTime?: Readonly<Record<string, readonly Measured[]>>;
 }
@@ -64,6 +67,8 @@ export interface DataKind<Counted extends string = string, Own extends Options =
   readonly tested: Counted;
   /** The reason of the verdict in that case, in one sentence. */
   readonly untested: string;
+  /** It judges only the final state, so nothing was tested if every key is `unchecked`. Default: false. */
+  readonly needsFinalRead?: boolean;
   /** The summary of a history without violations, in one sentence. */
   summary(counts: Readonly<Record<Counted, number>>): string;
   /**
@@ -104,15 +109,34 @@ export function checkerOf<Counted extends string, Own extends Options>(
     check(history) {
       const stranger = firstObjection(history, kind);
       if (stranger !== null) return verdictOn([], { valid: 'unknown', reason: stranger }, { counts: {} });
-      const { counts, findings, doubt, overTime, writes } = examineKeys(history, kind, { ...kind.options, ...options });
-      const evidence = { counts, ...overTime, ...lossEvidence(writes) };
+      const { counts, findings, doubt, overTime, writes, unchecked } = examineKeys(history, kind, {
+        ...kind.options,
+        ...options,
+      });
+      const evidence = { counts, ...overTime, ...lossEvidence(writes, history) };
       if (doubt !== null) return verdictOn(findings, { valid: 'unknown', reason: doubt }, evidence);
-      if ((counts[tested] ?? 0) > 0) return verdictOn(findings, { valid: true }, evidence);
+      if ((counts[tested] ?? 0) > 0) return verdictOn(findings, verdictOnCoverage(name, kind, unchecked), evidence);
       const advice = `The checker ${name} looks at the operations ${operations.join(', ')}.`;
-      return verdictOn(findings, { valid: 'unknown', reason: untested, advice }, evidence);
+      return verdictOn(findings, { ...notChecked(untested), advice }, evidence);
     },
     summary: ({ counts }) => summary(counts),
   };
+}
+
+/** The verdict on a history without violations. `unchecked` has an entry for each key, if the kind reports that. */
+function verdictOnCoverage(
+  name: string,
+  { needsFinalRead = false }: Pick<DataKind, 'needsFinalRead'>,
+  unchecked: readonly (string | null)[],
+): Verdict {
+  if (unchecked.length === 0) return { valid: true };
+  const subject = { kind: 'checker', name: `${name} (final state)`, isRequired: false } as const;
+  const reasons = unchecked.filter((reason) => reason !== null);
+  if (reasons[0] === undefined) return { valid: true, checks: [{ ...subject, status: 'passed' }] };
+  const reason = `${reasons[0]}${andMore(reasons.length)}`;
+  if (needsFinalRead && reasons.length === unchecked.length) return notChecked(reason);
+  const check: Check = { ...subject, status: 'not-checked', reason };
+  return { valid: true, checks: [check] };
 }
 
 /**
@@ -167,11 +191,12 @@ export function notKnown(
 /** The objection to the first malformed operation, or null. */
 function firstObjection(
   history: History,
-  { objection, operations }: Pick<DataKind, 'operations'> & { readonly objection?: DataKind['objection'] },
+  { objection, operations, knows }: KnownOperations & { readonly objection?: DataKind['objection'] },
 ): string | null {
   if (objection === undefined) return null;
   for (const pair of pairs(history)) {
-    const found = operations.includes(pair.invocation.f) ? objection(pair) : null;
+    const { f } = pair.invocation;
+    const found = operations.includes(f) || knows?.(f) === true ? objection(pair) : null;
     if (found !== null) return `${processOf(pair)}: ${found}`;
   }
   return null;
@@ -187,12 +212,14 @@ function examineKeys<Counted extends string, Own extends Options>(
   readonly doubt: string | null;
   readonly overTime: Pick<DataVerdict, 'overTime'>;
   readonly writes: readonly Writes[];
+  readonly unchecked: readonly (string | null)[];
 } {
   const counts: Record<string, number> = {};
   const findings: Finding[] = [];
   const doubts: { readonly key: string | undefined; readonly doubt: string }[] = [];
   let overTime: Pick<DataVerdict, 'overTime'> = {};
   const writes: Writes[] = [];
+  const unchecked: (string | null)[] = [];
   const healthyFromNs = healthyFrom(history);
   const byKey = Map.groupBy(pairs(history), ({ invocation }) => (isWhole ? undefined : invocation.key));
   for (const [key, operations] of byKey) {
@@ -203,10 +230,18 @@ function examineKeys<Counted extends string, Own extends Options>(
       counts[name] = (counts[name] ?? 0) + counted;
     }
     if (examined.writes !== undefined) writes.push(examined.writes);
+    if (examined.unchecked !== undefined) unchecked.push(examined.unchecked && `${where}${examined.unchecked}`);
     if (examined.overTime !== undefined) overTime = { overTime: examined.overTime };
     if (typeof examined.doubt === 'string') doubts.push({ key, doubt: `${where}${examined.doubt}` });
   }
-  return { counts, findings: inOrder(findings, history), doubt: describeDoubt(doubts, byKey.size), overTime, writes };
+  return {
+    counts,
+    findings: inOrder(findings, history),
+    doubt: describeDoubt(doubts, byKey.size),
+    overTime,
+    writes,
+    unchecked,
+  };
 }
 
 /** At most this many keys are named. */
@@ -339,6 +374,23 @@ export function finalReads(reads: readonly Pair[], updates: readonly Pair[]): re
     if (invocation.index > over) last.set(completion?.node ?? invocation.node ?? String(invocation.process), read);
   }
   return last.size > 0 ? [...last.values()] : reads.slice(-1);
+}
+
+/** For `Examined.unchecked`. `reads` are the successful reads. */
+export function unreadUpdates(reads: readonly Pair[], updates: readonly Pair[]): string | null {
+  const last = reads.reduce((latest, read) => Math.max(latest, indexOf(read)), -1);
+  const { length } = updates.filter((update) => isOk(update) && acknowledgedAt(update) > last);
+  return length === 0 ? null : `no final read follows ${count(length, 'acknowledged update')}`;
+}
+
+/** For `DataKind.objection`: objects to the result of a successful operation, unless it `fits`. */
+export function resultObjection(
+  { invocation, completion }: Pair,
+  expected: string,
+  fits: (result: Json) => boolean,
+): string | null {
+  if (completion?.type !== 'ok' || fits(completion.value)) return null;
+  return `${invocation.f} returns ${expected}, not ${formatValue(completion.value)}`;
 }
 
 /** How long an update may take to reach every node, in ns. */

@@ -35,7 +35,7 @@ import {
   type Options,
 } from './data-checker.ts';
 import { lagFinding, lags, peaks, unseen } from './consumer-lag.ts';
-import { textOf, transactionOf, type Message, type Transaction } from './messages.ts';
+import { textOf, transactionObjection, transactionOf, type Message, type Transaction } from './messages.ts';
 import { cycleFinding } from './orders.ts';
 import { precedence, type Because } from './precedence.ts';
 
@@ -94,6 +94,8 @@ export interface KafkaOptions extends Options {
   readonly drained: boolean;
 }
 
+const isTransaction = ({ invocation: { f } }: Pair): boolean => f === 'send' || f === 'poll' || f === 'txn';
+
 export const kafka: DataKind<Counted, KafkaOptions> = {
   description: 'messages of a partitioned log that were lost, duplicated, reordered, or polled too early or too late',
   operations: ['send', 'poll', 'txn', 'assign', 'subscribe'],
@@ -101,10 +103,9 @@ export const kafka: DataKind<Counted, KafkaOptions> = {
   knows: (f) => ['crash', 'debug-topic-partitions'].includes(f),
   options: { lagMs: null, drained: false },
   isWhole: true,
+  objection: (pair) => (isTransaction(pair) ? transactionObjection(pair) : null),
   examine(operations, { lagMs, drained }) {
-    const transactions = operations
-      .filter(({ invocation: { f } }) => f === 'send' || f === 'poll' || f === 'txn')
-      .map(transactionOf);
+    const transactions = operations.filter(isTransaction).map(transactionOf);
     /** By key and value: the transaction that sent it, and the first acknowledged transaction that polled it. */
     const sender = new Map<string, Transaction>();
     const poller = new Map<string, Transaction>();

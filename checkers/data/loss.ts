@@ -1,6 +1,8 @@
 /** Counts the acknowledged writes that were lost, in all and over time. Reports state this before any detail. */
 
 import type { Pair } from '../../src/history/pairs.ts';
+import type { History } from '../../src/history/operation.ts';
+import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 
 /** An operation with several writes is listed once for each. */
 export interface Writes {
@@ -9,6 +11,8 @@ export interface Writes {
   readonly missing: readonly Pair[];
   /** So many of the missing ones, unknown which, may have been taken by an operation without a response. */
   readonly excused?: number;
+  /** The last reads, if the loss rests on them alone. */
+  readonly reads?: readonly Pair[];
 }
 
 /** How many acknowledged writes are missing at the end, out of how many. */
@@ -41,8 +45,23 @@ function windowFor(endNs: number): number {
   return decade * ([1, 2, 5].find((factor) => factor * decade >= least) ?? 10);
 }
 
+/**
+ * A run that ends at its first violation has no final reads, and its last read may just be stale. So reads show a loss
+ * only after the healing, or if they cover all nodes.
+ */
+function withoutStaleReads(keys: readonly Writes[], history: History): readonly Writes[] {
+  if (keys.every(({ missing }) => missing.length === 0)) return keys;
+  const nodes = [...new Set(history.flatMap(({ type, node }) => (type === 'ok' ? (node ?? []) : [])))];
+  const healedAt = nemesisRecord(history).healings[0]?.invocation.index ?? Infinity;
+  const areFinal = (reads: readonly Pair[]): boolean =>
+    reads.some(({ invocation }) => invocation.index > healedAt) ||
+    nodes.every((node) => reads.some(({ completion }) => completion?.node === node));
+  return keys.map((key) => (key.reads === undefined || areFinal(key.reads) ? key : { ...key, missing: [] }));
+}
+
 /** The `loss` field of a verdict, from the writes of all keys; empty if no write was lost. */
-export function lossEvidence(keys: readonly Writes[]): { readonly loss?: Loss } {
+export function lossEvidence(all: readonly Writes[], history: History): { readonly loss?: Loss } {
+  const keys = withoutStaleReads(all, history);
   const lost = keys.reduce((sum, { missing, excused = 0 }) => sum + missing.length - excused, 0);
   if (lost <= 0) return {};
   const acknowledged = keys.flatMap((writes) => writes.acknowledged.map(timeOf));

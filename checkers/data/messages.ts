@@ -3,6 +3,7 @@
 import type { Json } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { idOf, listOf, nameOf } from './data-checker.ts';
+import { isList, isFields, formatValue } from '../../src/core/json.ts';
 
 /** A value in a partition. The offset is null if the operation did not report it. */
 export interface Message {
@@ -51,3 +52,15 @@ function messageOf(key: string, value: Json): Message {
 
 /** Identifies a message by key and value, so that a send and a poll of it match. */
 export const textOf = ({ key, value }: Message): string => `${key}\n${idOf(value)}`;
+
+/** Why `transactionOf` would miss messages of this operation; null if it is well-formed. */
+export function transactionObjection({ invocation, completion }: Pair): string | null {
+  const value = completion?.value ?? invocation.value;
+  const isAccess = (access: Json): boolean => {
+    const [kind, operand = null] = listOf(access);
+    if (kind === 'poll') return operand === null || (isFields(operand) && Object.values(operand).every(isList));
+    return kind === 'send' ? listOf(access).length === 3 : kind === 'rebalance' && isList(operand);
+  };
+  if (completion?.type !== 'ok' || (isList(value) && value.every(isAccess))) return null;
+  return `${invocation.f} returns [["send", key, message], ["poll", { key: messages }], …], not ${formatValue(value)}`;
+}

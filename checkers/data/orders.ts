@@ -21,14 +21,21 @@ import {
   isOk,
   processOf,
   readerOf,
+  resultObjection,
   type DataKind,
   type Finding,
   type Id,
 } from './data-checker.ts';
 import { precedence, type Because } from './precedence.ts';
+import type { Json } from '../../src/history/operation.ts';
 
 // Causal reverse: a read sees a write, but misses another write that completed before the first was invoked. Strict
 // serializability forbids this.
+
+function valuesIn({ completion }: Pair): readonly Json[] {
+  const value = completion?.value ?? [];
+  return isList(value) ? value : [value];
+}
 
 export const causalReverse: DataKind<'writes' | 'reads'> = {
   description: 'reads that see a write but miss another write that completed before it began',
@@ -41,8 +48,7 @@ export const causalReverse: DataKind<'writes' | 'reads'> = {
     for (const write of writes.toReversed()) writeOf.set(idOf(write.invocation.value), write);
     const reads = operations.filter((pair) => pair.invocation.f === 'read' && isOk(pair));
     const findings = reads.flatMap((read): readonly Finding[] => {
-      const value = read.completion?.value ?? [];
-      const seen = new Set((isList(value) ? value : [value]).map(idOf));
+      const seen = new Set(valuesIn(read).map(idOf));
       let latest: Pair | null = null;
       for (const id of seen) {
         const write = writeOf.get(id);
@@ -60,7 +66,11 @@ export const causalReverse: DataKind<'writes' | 'reads'> = {
       }
       return [];
     });
-    return { findings, counts: { writes: acknowledged.length, reads: reads.length } };
+    const invoked = new Set(operations.map(({ invocation }) => idOf(invocation.value)));
+    const isUnknown = (value: Json): boolean => !invoked.has(idOf(value));
+    const unknown = reads.map((read) => valuesIn(read).find(isUnknown)).find((value) => value !== undefined);
+    const doubt = unknown === undefined ? null : `a read returned ${formatValue(unknown)}, which no client wrote`;
+    return { findings, doubt, counts: { writes: acknowledged.length, reads: reads.length } };
   },
   tested: 'reads',
   untested: 'nothing was read',
@@ -70,22 +80,27 @@ export const causalReverse: DataKind<'writes' | 'reads'> = {
 
 // Keys that only grow.
 
+/** Null for a value of another shape. */
+function entriesIn(value: Json): readonly (readonly [string, Json])[] | null {
+  if (typeof value !== 'object') return null;
+  const entries = isList(value) && value.length > 0 ? accesses(value, 'r') : Object.entries(value ?? {});
+  return entries && [...entries];
+}
+
+const hasNumbers = (value: Json): boolean =>
+  entriesIn(value)?.every(([, held]) => held === null || typeof held === 'number') === true;
+
 /** Keys and numbers that an operation saw or wrote. */
 function numbersIn({ completion }: Pair): ReadonlyMap<string, number> {
-  const value = completion?.value ?? null;
-  const entries =
-    typeof value !== 'object' || value === null
-      ? []
-      : isList(value)
-        ? (accesses(value, 'r') ?? [])
-        : Object.entries(value);
-  return new Map([...entries].filter((entry): entry is [string, number] => typeof entry[1] === 'number'));
+  const entries = entriesIn(completion?.value ?? null) ?? [];
+  return new Map(entries.filter((entry): entry is [string, number] => typeof entry[1] === 'number'));
 }
 
 export const monotonic: DataKind<'operations', { realtime: boolean }> = {
   description: 'operations on monotonic keys that have no valid order: one key grew between them while another shrank',
   operations: ['inc', 'read'],
   options: { realtime: true },
+  objection: (pair) => resultObjection(pair, 'numbers by key', hasNumbers),
   examine(operations, { realtime }) {
     const seen = operations.filter(isOk).flatMap((operation) => {
       const numbers = numbersIn(operation);
@@ -131,6 +146,8 @@ export const g2: DataKind<'inserts'> = {
   description: 'pairs of transactions that each should have seen what the other inserted (write skew with predicates)',
   operations: ['insert'],
   options: {},
+  objection: ({ invocation: { key, value } }) =>
+    key !== undefined || isList(value) ? null : `insert takes [key, [a, b]], not ${formatValue(value)}`,
   examine(operations) {
     const inserted = new Map<string, Pair>();
     const findings: Finding[] = [];

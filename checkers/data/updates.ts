@@ -32,6 +32,7 @@ import {
   nameOf,
   processOf,
   readerOf,
+  resultObjection,
   settledReads,
   type DataKind,
   type Finding,
@@ -124,7 +125,7 @@ export function lostAppends(operations: readonly Pair[]): readonly Writes[] {
     const late = key.reads.filter((read) => beganAt(read) > over);
     const lastByNode = new Map(late.map((read) => [homeOf(read.by), read]));
     const missing = missingFrom(key, [...lastByNode.values()]).map(pairOf);
-    return { acknowledged: key.appends.map(pairOf).filter(isOk), missing };
+    return { acknowledged: key.appends.map(pairOf).filter(isOk), missing, reads: late.map(pairOf) };
   });
 }
 
@@ -178,6 +179,10 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
   operations: ['append', 'add', 'write', 'cas', 'read', 'txn'],
   options: { mayLose: false },
   isWhole: true,
+  objection: (pair) =>
+    pair.invocation.f === 'txn'
+      ? resultObjection(pair, 'its micro-operations', (value) => isList(value) && value.every(isList))
+      : null,
   examine(operations, { mayLose }) {
     const nodes = new Set(
       operations
@@ -213,13 +218,15 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
         writes.missing.push(by);
       }
     }
-    return { findings, counts, doubt, writes };
+    const unchecked =
+      counts.unread === 0 ? null : `${count(counts.unread, 'key was', 'keys were')} not read late enough`;
+    return { findings, counts, doubt, writes, unchecked };
   },
-  tested: 'acknowledged',
-  untested: 'no update was acknowledged',
-  summary({ acknowledged, missing, replaced, read, unread, differing }) {
+  tested: 'read',
+  untested: 'no read came long enough after an acknowledged update to show a loss',
+  summary({ acknowledged, missing, replaced, unread, differing }) {
     const updated = count(acknowledged, 'acknowledged update');
-    if (read === 0) return `${updated}: no read came late enough to show a loss.`;
+
     const lost =
       missing === 0 ? 'none has vanished from all nodes' : `${missing} were lost, which the system's guarantee allows`;
     const apart = differing === 0 ? '' : `, but the nodes differ on ${count(differing, 'key')}`;

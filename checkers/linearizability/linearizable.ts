@@ -13,6 +13,8 @@ import { conclusion, linearizableSummary, objected } from './conclusion.ts';
 import { splitIntoParts } from './part.ts';
 import { streaming } from './streaming.ts';
 import type { LinearizableVerdict } from './verdict.ts';
+import { modelDescriptions } from '../models/names.ts';
+import { requireObservation } from '../observed.ts';
 
 export type CheckOptions = Partial<PartsOptions>;
 
@@ -54,7 +56,11 @@ export function linearizable<State>(
     description: 'an order of all operations, each between its invocation and completion, that the model allows',
     holdsIf: 'linearizable',
     summary: linearizableSummary,
-    check: (history) => checkLinearizable(history, model, { ...options, timeBudgetMs: budgetMs }),
+    check(history) {
+      const columns = columnsOf(history);
+      const verdict = checkLinearizable(columns, model, { ...options, timeBudgetMs: budgetMs });
+      return requireObservation(verdict, columns, !Object.hasOwn(modelDescriptions, model.name));
+    },
     watch(now) {
       const growing = streaming(model, { now, evidenceNow: options.now ?? checkDefaults.now });
       return {

@@ -9,7 +9,8 @@
  * |---|---|
  * | `["get", key]` | `{ value, version, revision }`, each optional; the value is null for a missing key |
  * | `["range", from, to, limit]` | `{ entries: [[key, result], …], count }` for the keys in [`from`, `to`) |
- * | `["put", key, value]`, `["delete", key]` | null |
+ * | `["put", key, value]` | null |
+ * | `["delete", key]` | null, or `{ deleted }`: 1 if the key existed, and otherwise 0 |
  * | `["put", key, value, lease]` | null; the key expires with the lease, whose name is a string |
  * | `["expire", lease]` | null; deletes the keys whose last put used this lease |
  *

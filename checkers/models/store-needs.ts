@@ -54,6 +54,7 @@ function look({ f, key, input, output, outcome }: ModelOperation, looks: Looks):
 }
 
 function lookAt(step: Step, result: Json, looks: Looks): boolean {
+  if (step[0] === 'delete' && result !== null) looks.tested.add(step[1]);
   if (changes(step) || result === null) return true;
   if (step[0] === 'get') {
     lookAtKey(step[1], result, looks);

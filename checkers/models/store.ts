@@ -13,7 +13,7 @@
  * revision than the last. The store may have changes that are not in the history, so revisions may have gaps.
  */
 
-import { canonical, equal, isFields, isList, listOf, formatValue } from '../../src/core/json.ts';
+import { canonical, equal, fieldsOf, formatValue, isFields, isList, listOf } from '../../src/core/json.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { byKey, impossible, type Model, type ModelOperation, textHash } from './model.ts';
@@ -231,7 +231,11 @@ function afterRequest(store: Store, operation: ModelOperation, context: Context)
       if (!isAnswer(next, step, result, entryOf)) return impossible;
     } else if (step[0] === 'put') next = changed(next, step[1], step[2], context, step[3]);
     else if (step[0] === 'expire') next = expired(next, step[1], context);
-    else if (entryOf(next, step[1] as string).value !== null) next = changed(next, step[1] as string, null, context);
+    else {
+      const exists = entryOf(next, step[1] as string).value !== null;
+      if ((fieldsOf(result)['deleted'] ?? Number(exists)) !== Number(exists)) return impossible;
+      if (exists) next = changed(next, step[1] as string, null, context);
+    }
   }
   const least = next === store ? store.revision : revisionAfter(store, context);
   if (revision === undefined) return next === store ? store : { ...next, revision: least };
@@ -347,7 +351,10 @@ export function describeRequest({ input, output, outcome }: ModelOperation): str
 function describeStep(step: Step, result: Json): string {
   const [what, first, second] = step;
   if (what === 'put') return `wrote ${first} = ${formatValue(second)}${step[3] === undefined ? '' : ' with a lease'}`;
-  if (what === 'delete') return `deleted ${first}`;
+  if (what === 'delete') {
+    const { deleted } = fieldsOf(result);
+    return `deleted ${first}${deleted === undefined ? '' : deleted === 0 ? ', which did not exist' : ', which existed'}`;
+  }
   if (what === 'expire') return 'ended a lease';
   const fields = isFields(result) ? result : {};
   if (what === 'get') {

@@ -12,6 +12,7 @@ import { watchLists } from '../transactions/watch-lists.ts';
 import type { Checker, Verdict } from '../verdict.ts';
 import { modelFor, describeStrongest, titleOf, type SpectrumModel } from './lattice.ts';
 import { checkSpectrum, promising } from './spectrum.ts';
+import { requireObservation } from '../observed.ts';
 
 export interface IsolationVerdict extends Verdict {
   readonly transactions: number;
@@ -42,16 +43,17 @@ export function isolation(level: IsolationLevel): Checker<IsolationVerdict> {
       const { valid, reason, models, strongest, anomalies = [], unseen } = promising(verdict, level);
       const found = models.find(({ model }) => model === modelFor(level, verdict.of));
       const cause = models.find(({ model }) => model === found?.follows) ?? found;
-      return {
+      const result = {
         valid,
         ...(reason === undefined ? {} : { reason }),
         transactions: columns.count,
         strongest,
         anomalies,
         ...(unseen === undefined ? {} : { unseen }),
-        ...(valid === false ? lossEvidence(lostAppends(pairs(history))) : {}),
+        ...(valid === false ? lossEvidence(lostAppends(pairs(history)), history) : {}),
         findings: valid === false ? (cause?.explanations ?? []).map(findingOf) : [],
       };
+      return requireObservation(result, columns);
     },
     watch: (now) => watchLists(level, checker.check, now),
   };

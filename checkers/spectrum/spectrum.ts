@@ -79,6 +79,7 @@ import {
 import { columnsWithLists } from '../../src/history/columns-builder.ts';
 import { listColumnsOf } from '../../src/history/list-builder.ts';
 import { areOnLists } from '../../src/history/list-columns.ts';
+import { requireObservation } from '../observed.ts';
 
 /** The result for one model. */
 export interface SpectrumResult {
@@ -441,7 +442,7 @@ function placeLists(
   if (lists.strange >= 0 || !isEmptyInit(init)) {
     const reason =
       lists.strange >= 0
-        ? `operation ${columns.invoked[lists.strange] ?? '?'} is not a list-append transaction`
+        ? `operation ${columns.invoked[lists.strange] ?? '?'} is not a list-append transaction, or completes with other steps than it was invoked with`
         : 'transactions on lists must begin with empty lists: instead of --init, begin the history with a transaction that appends the first elements';
     for (const { model } of transactionLattice) board.set(model, { valid: 'unknown', reason });
     return {};
@@ -691,8 +692,13 @@ export function consistency(
     name: 'consistency',
     description: 'which consistency models the history satisfies (with --consistency, or if a server guarantees one)',
     summary: spectrumSummary,
-    check: (history) =>
-      promising(checkSpectrum(columnsWithLists(history), { ...options, history, also: atLeast }), atLeast),
+    check(history) {
+      const columns = columnsWithLists(history);
+      return requireObservation(
+        promising(checkSpectrum(columns, { ...options, history, also: atLeast }), atLeast),
+        columns,
+      );
+    },
     ...(level !== null && isIsolationLevel(level) ? { watch: (now) => watchLists(level, checker.check, now) } : {}),
   };
   return checker;

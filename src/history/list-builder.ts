@@ -17,6 +17,7 @@ export interface ListBuilder {
   take(value: Json, isOk: boolean): boolean;
   /**
    * Assigns the staged micro-operations to `row`. They come from its completion, or from its invocation if it has none.
+   * A completion with other steps than its invocation is refused.
    */
   assign(row: number): void;
   /** Discards the staged micro-operations. */
@@ -27,6 +28,16 @@ export interface ListBuilder {
   reserve(times: number): void;
   /** The columns for this many rows. */
   columns(rows: number): ListColumns;
+}
+
+/** Whether the staged micro-operations are those from `at` on, but for the results of reads. */
+function areSameSteps(invoked: ListReads['micros'], at: number, { count, micros: done }: ListReads): boolean {
+  for (let i = 0; i < count; i++) {
+    const isAppend = done.length[i] === APPEND;
+    if (invoked.key[at + i] !== done.key[i] || (invoked.length[at + i] === APPEND) !== isAppend) return false;
+    if (isAppend && invoked.element[at + i] !== done.element[i]) return false;
+  }
+  return true;
 }
 
 export function listBuilder(): ListBuilder {
@@ -48,7 +59,12 @@ export function listBuilder(): ListBuilder {
     return number;
   };
 
+  const refuse = (row: number): void => {
+    if (strange < 0 || row < strange) strange = row;
+  };
+
   return {
+    refuse,
     leave: () => reads.begin(),
     scan(bytes, at, end, isOk) {
       reads.begin();
@@ -77,6 +93,8 @@ export function listBuilder(): ListBuilder {
       while (rows <= row) start[++rows] = start[rows - 1] as number;
       const at = start[row] as number;
       const more = count - (start[row + 1] as number) + at;
+      const isInvoked = more < count;
+      if (isInvoked && (more !== 0 || !areSameSteps(micros, at, reads))) refuse(row);
       const size = (start[rows] as number) + more;
       if (size > micros.key.length) grow(micros, 2 * size);
       // A completion usually has as many micro-operations as its invocation, and overwrites them. Otherwise later rows
@@ -95,9 +113,7 @@ export function listBuilder(): ListBuilder {
       for (const [i, versions] of reads.strays) others.push([row, i, versions]);
       reads.begin();
     },
-    refuse(row) {
-      if (strange < 0 || row < strange) strange = row;
-    },
+
     reserve(times) {
       grow(micros, Math.ceil(1.05 * (start[rows] as number) * times));
       start = wider(start, Math.ceil(1.05 * rows * times));
@@ -126,6 +142,7 @@ export function listColumnsOf({ count, input, output, outcome, values }: History
   const builder = listBuilder();
   for (let row = 0; row < count; row++) {
     const isOk = outcome[row] === outcomes.ok;
+    if (isOk && builder.take(values[input[row] as number] ?? null, false)) builder.assign(row);
     if (builder.take(values[(isOk ? output : input)[row] as number] ?? null, isOk)) builder.assign(row);
     else builder.refuse(row);
   }

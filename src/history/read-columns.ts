@@ -53,6 +53,8 @@ export interface ColumnsRead {
   readonly notes: readonly string[];
   /** Warnings to show before the verdict, because they may make it wrong. */
   readonly doubts: readonly string[];
+  /** Responses that the columns leave out and that no request explains, a clause each. With any, the history must not pass. */
+  readonly unexplained?: readonly string[];
   /** The initial value, if the history states one. */
   readonly init?: Json;
   /** The client names, by process number in the columns; absent if clients have no names. */
@@ -132,7 +134,10 @@ interface Begun {
   enough: number;
 }
 
-type Finished = Pick<ColumnsRead, 'columns' | 'format' | 'form' | 'lineOf' | 'doubts' | 'init' | 'clients'>;
+type Finished = Pick<
+  ColumnsRead,
+  'columns' | 'format' | 'form' | 'lineOf' | 'doubts' | 'unexplained' | 'init' | 'clients'
+>;
 
 interface Window {
   /** What is not read yet is `bytes[from, to)`. */
@@ -216,6 +221,7 @@ function finish(window: Window, begun: Begun, options: Reading): Finished {
     form: form as ReleasedFormat,
     lineOf,
     doubts: taken.doubts(options.source),
+    unexplained: taken.etcd.unexplained(taken.ignores),
     ...omitUndefined({ init: taken.init }),
     ...(taken.processes.names.length === 0 ? {} : { clients: taken.processes.names }),
   };

@@ -19,13 +19,13 @@ export interface HistoryPromise {
   readonly ifDecided?: HistoryPromise;
 }
 
-/** The guarantee that `checker` returns valid. */
-export function passes(checker: Checker): HistoryPromise {
+/** The guarantee that `checker` returns valid. With `mayLackReads`, a scenario that reads nothing keeps it too. */
+export function passes(checker: Checker, { mayLackReads = false } = {}): HistoryPromise {
   return {
     statement: `the history passes ${checker.name}`,
     problem(history) {
-      const { valid, reason = 'it does not' } = checker.check(history);
-      return valid === true ? null : reason;
+      const { valid, isChecked, reason = 'it does not' } = checker.check(history);
+      return valid === true || (mayLackReads && isChecked === false) ? null : reason;
     },
     ifDecided: notRefuted(checker),
   };
@@ -73,8 +73,8 @@ function misfit<State>(history: History, model: Model<State>): string | null {
 export const causallyConsistent: HistoryPromise = {
   statement: 'the history is causally consistent and converges',
   problem(history) {
-    const { valid, reason = 'it is not', findings } = causal().check(history);
-    if (valid === true) return null;
+    const { valid, isChecked, reason = 'it is not', findings } = causal().check(history);
+    if (valid === true || isChecked === false) return null;
     const [first] = findings;
     return [reason, ...(first === undefined ? [] : ['', ...findingLines(first, (position) => position + 1)])].join(
       '\n',

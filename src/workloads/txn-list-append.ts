@@ -98,6 +98,6 @@ export const txnListAppend: Workload = {
   },
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),
   open: requestClient,
-  promise: passes(checker),
+  promise: passes(checker, { mayLackReads: true }),
   checkers: () => [checker],
 };

@@ -45,6 +45,6 @@ export const txnRepeatedValues: Workload = {
   generator: ({ seed }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal) })),
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),
   open: requestClient,
-  promise: passes(checker),
+  promise: passes(checker, { mayLackReads: true }),
   checkers: () => [checker],
 };

@@ -293,7 +293,8 @@ describe('bad input to clew check', () => {
 
   it('ignores a truncated last line on request, and says so', async () => {
     const { code, stdout } = await check(file('torn.jsonl'), '--tolerate-cut');
-    expect(code).toBe(0);
+    // What is left has no read.
+    expect(code).toBe(2);
     expect(stdout).toContain('the last line is cut off and was left out');
   });
 });

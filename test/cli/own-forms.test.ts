@@ -104,10 +104,11 @@ test('results that the model does not use make the verdict unknown, except those
 test('a verdict on almost no successful operations has a warning', async () => {
   const lines = Array.from(
     { length: 30 },
-    (_, i) => `{"client":${i},"op":"write","key":"k${i}","value":2,"start":1,"end":${i === 0 ? 2 : null}}\n`,
+    (_, i) => `{"client":${i},"op":"read","key":"k${i}","value":null,"start":1,"end":${i === 0 ? 2 : null}}\n`,
   );
   const { stdout } = await clew(['check', file('few.jsonl', lines.join('')), '--model', 'register']);
   expect(stdout).toContain('Operations succeeded on only 1 of 30 keys');
   const none = await clew(['check', file('none.jsonl', lines.slice(1).join('')), '--model', 'register']);
-  expect(none.stdout).toContain('None of 29 operations succeeded');
+  expect(none.stdout).toContain('none of 29 operations succeeded');
+  expect(none.code).toBe(2);
 });

@@ -9,6 +9,7 @@ import { register } from '../../src/workloads/register.ts';
 import { withMethods } from '../../src/workloads/methods.ts';
 import type { Workload, WorkloadOptions } from '../../src/workloads/workload.ts';
 import { simulate } from './generator/simulate.ts';
+import { tasks } from '../../src/workloads/tasks/workload.ts';
 
 const options: WorkloadOptions = { seed: 1, concurrency: 4, nodes: ['n1', 'n2'] };
 
@@ -96,4 +97,11 @@ it('clients get only operations that they have methods for', () => {
   expect(() => withMethods(queue, lift(null), methods)).toThrow(
     'the workload queue needs clients with "enqueue" and "dequeue"',
   );
+});
+
+it('task queues that many clients could not drain are tried again, one after the other', () => {
+  const history = final(tasks, ['a', 'b'], ({ f }, atS) => (atS < 15 ? null : { value: f === 'count' ? 0 : null }));
+  const served = history.filter(({ type }) => type === 'ok');
+  expect(served.map(({ f, key }) => `${f} ${key}`)).toEqual(['take a', 'count a', 'take b', 'count b']);
+  expect(new Set(served.map(({ process }) => process)).size).toBe(1);
 });

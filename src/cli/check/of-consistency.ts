@@ -17,6 +17,7 @@ import type { ReadColumnsOptions } from '../../history/read-columns.ts';
 import { consistencyHints } from './consistency-hints.ts';
 import type { ExplicitOptions } from './hints.ts';
 import type { Question } from './question.ts';
+import { requireCoverage } from './coverage.ts';
 
 export interface ConsistencyOptions extends PlaceOptions {
   readonly read: ReadColumnsOptions;
@@ -49,7 +50,8 @@ export function ofConsistency(
       const { init = read.init, timeBudgetMs: total } = options;
       const timeBudgetMs = total === undefined ? undefined : Math.max(1, Math.round(total - spentMs));
       const asked = { ...options, ...omitUndefined({ init, timeBudgetMs }) };
-      const verdict = withSummary(await place({ bytes, columns, options: asked }, signal), spectrumSummary);
+      const placed = await place({ bytes, columns, options: asked }, signal);
+      const verdict = withSummary(requireCoverage(placed, read), spectrumSummary);
       const dataType = model && (await chosenModel(model, columns));
       const { promised, reason, strongest, of: kind, assumed = [] } = verdict;
       return {

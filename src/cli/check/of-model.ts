@@ -10,6 +10,7 @@ import { checkInParallel, type ParallelOptions } from './workers/parallel.ts';
 import type { ColumnsRead, ReadColumnsOptions } from '../../history/read-columns.ts';
 import { modelHints, type ExplicitOptions } from './hints.ts';
 import type { Answer, AnswerLines, Question } from './question.ts';
+import { requireCoverage } from './coverage.ts';
 
 export interface ModelOptions {
   readonly model: ModelChoice;
@@ -31,7 +32,10 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
       ...(signal === undefined ? {} : { signal }),
     });
     // Count operations as a reader of the file would, including failed ones.
-    const verdict = withSummary({ ...found, operations: read.columns.count }, linearizableSummary);
+    const verdict = withSummary(
+      { ...requireCoverage(found, read), operations: read.columns.count },
+      linearizableSummary,
+    );
     const proof = verdict.valid === false && check.evidence !== false ? await proofOf(verdict, read, model) : () => [];
     return {
       verdict,

@@ -7,7 +7,7 @@ import type { Finding } from '../../../checkers/finding.ts';
 import type { Progress } from '../../../checkers/linearizability/turns.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { Colours } from '../../../reports/text/terminal.ts';
-import { hardlyAnything } from './hardly-anything.ts';
+import { hardlyAnything } from './coverage.ts';
 import { readWithin, type Budgets } from './read-within.ts';
 import type { ColumnsRead, ReadColumnsOptions } from '../../history/read-columns.ts';
 import { unpacked } from '../../history/packed-transactions.ts';

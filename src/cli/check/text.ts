@@ -1,6 +1,6 @@
 /** The output of `clew check`, as text and as JSON. */
 
-import type { Valid } from '../../../checkers/verdict.ts';
+import type { Valid, Verdict } from '../../../checkers/verdict.ts';
 import { withClients } from '../../../reports/run/client-names.ts';
 import { count, inLines } from '../../../reports/format/values.ts';
 import { messageOf } from '../../core/errors.ts';
@@ -49,6 +49,9 @@ function mark(valid: Valid, { green, red, yellow, bold }: Colours, letterCase: '
   return letterCase === 'upper' ? bold(paint(`${sign} ${word.toUpperCase()}`)) : paint(`${sign} ${word}`);
 }
 
+const skippedChecks = ({ checks = [] }: Verdict): readonly string[] =>
+  checks.flatMap((check) => (check.status === 'not-checked' ? `not checked: ${check.name}: ${check.reason}` : []));
+
 /** Several lines: the verdict, the reason, the evidence, how it was decided. */
 export function answerText(
   { read, answer, readMs, checkMs, written }: Answered & Pick<FileAnswered, 'written'>,
@@ -64,6 +67,7 @@ export function answerText(
     ...read.doubts,
     answer.isPromise ? `${mark(answer.verdict.valid, colours, 'upper')}  ${heading}` : `history ${heading}`,
     ...says.map((line) => named(inLines(line, answer.lineOf))),
+    ...skippedChecks(answer.verdict).map((line) => colours.yellow(line)),
     ...(proof.length === 0 ? [] : ['', ...proof.map(named), '']),
     `${count(answer.operations, 'operation')}${how} in ${duration(checkMs)}, read in ${duration(readMs)} (${read.form})`,
     ...more,
@@ -80,7 +84,7 @@ export function tableRow(result: FileResult, colours: Colours): TableRow {
   if (result.kind === 'refused') return ['! no history', result.file, '', ''];
   if (result.kind === 'over-budget') return [mark('unknown', colours, 'lower'), result.file, '', ''];
   const { file, answer, checkMs } = result;
-  const took = `${duration(checkMs)} ${answer.decidedBy}`;
+  const took = [`${duration(checkMs)} ${answer.decidedBy}`, ...skippedChecks(answer.verdict)].join('; ');
   return [mark(answer.verdict.valid, colours, 'lower'), file, count(answer.operations, 'operation'), took];
 }
 

@@ -5,30 +5,33 @@
  *     {"Type": "txn", "Txn": {"OperationsOnSuccess": [{"Type": "put-operation", "Put": {"Key": "k", "Value": {"Value": "1"}}}]}}
  *
  * Anything with several keys, conditions or revisions is a `request` (checkers/models/requests.ts). Reads of an old revision are left out,
- * which never makes a valid history invalid.
+ * which never makes a valid history invalid. `etcd-gaps.ts` compares them with the compactions.
  */
 
-import { fieldsOf, isFields, jsonText, listOf, textOf, type Fields } from '../../core/json.ts';
+import { fieldsOf, isFields, isList, jsonText, listOf, textOf, type Fields } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
 import type { Call } from './calls.ts';
 import { INFO, OK } from './history-builder.ts';
 import { isEmpty, type FieldReader } from './field-reader.ts';
+import type { EtcdGaps, Interval } from './etcd-gaps.ts';
 
 const oldRevision = 'they read an old revision';
+const keylessTypes = ['leaseGrant', 'defragment', 'compact'];
 const ineffective = 'they change no key';
 
 /**
  * The operation in an etcd record. Returns the reason as a string if the record is skipped, and null for another tool's
  * record.
  */
-export function etcdCall(record: FieldReader, isOpen: boolean): Call | string | null {
+export function etcdCall(record: FieldReader, interval: Interval, gaps: EtcdGaps): Call | string | null {
   const input = record.known((value) => (isFields(value) && isOfEtcd(value) ? value : undefined), 'input');
   if (input === undefined) return null;
   const output = fieldsOf(record.value('output'));
+  gaps.add(input, output, interval);
   const error = [output['Error'], output['ClientError']].find((text) => typeof text === 'string' && text !== '');
   const type = input['Type'];
   const ended: Answered['ended'] = {
-    type: isOpen || error !== undefined ? INFO : OK,
+    type: interval.endsAt === Infinity || error !== undefined ? INFO : OK,
     ...(typeof error === 'string' ? { error } : {}),
   };
   if (type === 'leaseRevoke') {
@@ -40,7 +43,9 @@ export function etcdCall(record: FieldReader, isOpen: boolean): Call | string | 
     if (!isEmpty(range['Revision'] ?? null)) return oldRevision;
     return requested({ then: [rangeStep(range)] }, [output['Range'] ?? null], { output, ended });
   }
-  if (type !== 'txn') return ineffective;
+  if (keylessTypes.includes(type as string)) return ineffective;
+  // The model refuses what is passed on untranslated.
+  if (type !== 'txn') return { f: 'request', input, output: null, ...ended };
   const txn = fieldsOf(input['Txn']);
   const answer = fieldsOf(output['Txn']);
   const steps = (name: string): readonly Json[] => listOf(txn[name]).map((step) => stepOf(fieldsOf(step)));
@@ -59,7 +64,7 @@ export function etcdCall(record: FieldReader, isOpen: boolean): Call | string | 
 
 const isOfEtcd = (input: Fields): boolean =>
   ['Range', 'Txn'].some((name) => isFields(input[name])) ||
-  ['leaseGrant', 'leaseRevoke', 'defragment', 'compact'].includes(input['Type'] as string);
+  [...keylessTypes, 'leaseRevoke'].includes(input['Type'] as string);
 
 interface Answered {
   readonly output: Fields;
@@ -78,10 +83,16 @@ function requested(
 ): Call {
   const revision = output['Revision'];
   const done = (ok === false ? request.else : request.then) ?? [];
-  const results = done.map((step, i) => resultOf(step as Step, fieldsOf(answers[i])));
+  const results = done.map((step, i) => resultOf(step as Step, answers[i] ?? null));
   const [first] = request.then as readonly Step[];
   const isRevised = typeof revision === 'number' && revision > 0;
-  const isPlain = first !== undefined && (first[0] === 'get' || first[0] === 'delete' || first.length === 3);
+  const isPlain =
+    first !== undefined &&
+    (first[0] === 'get'
+      ? ended.type !== OK || isFields(results[0])
+      : first[0] === 'delete'
+        ? results[0] === null
+        : first.length === 3);
   if (!isRevised && request.if === undefined && done.length === 1 && isPlain && first[0] !== 'range') {
     const [f, key = null, value = null] = first;
     const read = f === 'get' && ended.type === OK ? (fieldsOf(results[0])['value'] ?? null) : null;
@@ -93,13 +104,13 @@ function requested(
 
 function stepOf(step: Fields): Json {
   const put = fieldsOf(step['Put']);
-  if (step['Type'] === 'put-operation') {
+  if (step['Type'] === 'put-operation' && put['Key'] !== undefined) {
     const lease = leaseOf(put);
     return ['put', textOf(put['Key']), valueOf(put['Value']), ...(lease === null ? [] : [lease])];
   }
-  return step['Type'] === 'range-operation'
-    ? rangeStep(fieldsOf(step['Range']))
-    : ['delete', textOf(fieldsOf(step['Delete'])['Key'])];
+  if (step['Type'] === 'range-operation' && isFields(step['Range'])) return rangeStep(step['Range']);
+  const { Key } = fieldsOf(step['Delete']);
+  return step['Type'] === 'delete-operation' && Key !== undefined ? ['delete', textOf(Key)] : [step];
 }
 
 function leaseOf({ LeaseID = null }: Fields): string | null {
@@ -113,8 +124,12 @@ function rangeStep(range: Fields): Json {
   return to === '' ? ['get', from] : ['range', from, to === '\0' ? null : to, limit === 0 ? null : limit];
 }
 
-function resultOf([what]: Step, answer: Fields): Json {
+/** Null if the result is unknown, as for a request that is only known to have been persisted. */
+function resultOf([what]: Step, answer: Json): Json {
+  if (!isFields(answer)) return answer;
+  if (what === 'delete' && answer['Deleted'] !== undefined) return { deleted: answer['Deleted'] };
   if (what !== 'get' && what !== 'range') return null;
+  if (!isList(answer['KVs'] ?? [])) return jsonText(answer);
   const entries = listOf(answer['KVs']).map((found): readonly [string, Json] => {
     const { Key, Value, ModRevision, Version } = fieldsOf(found);
     const known = {

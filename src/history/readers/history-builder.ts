@@ -20,6 +20,7 @@ import type { Left } from './field-reader.ts';
 import { unpackedBy, type TransactionPacker } from '../packed-transactions.ts';
 import { Statements } from './statement-rows.ts';
 import { Account, type Success } from './unread.ts';
+import { EtcdGaps } from './etcd-gaps.ts';
 
 /** `types.indexOf` is the number of a type. */
 export const types: readonly OperationType[] = ['invoke', 'ok', 'fail', 'info'];
@@ -71,6 +72,7 @@ export interface HistoryBuilder {
   lacksAnswer(): void;
   /** Collects writes without a value, and reads that return `""`. */
   readonly missing: MissingValues;
+  readonly etcd: EtcdGaps;
   /**
    * Records unrecognised fields of the next operation, of type `type`. On a `fail` or `info` they only give the reason,
    * and don't matter.
@@ -145,8 +147,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
   const problems = sequenceProblems(builder, names, placeOf);
   const place = (): string => (order.line === 0 ? placeOf(order.positions) : `on line ${order.line}`);
   const unread = (type: number, left: Iterable<Left>): void => {
-    const matters = type === INVOKE || type === OK;
-    for (const [name, value] of left) account.add(name, value, matters, place);
+    for (const [name, value] of left) account.add(name, value, type === INVOKE || type === OK, place);
   };
 
   return {
@@ -159,6 +160,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
     unread,
     statements,
     missing: new MissingValues(),
+    etcd: new EtcdGaps(),
     init: undefined,
     ignores,
     assumptions,

@@ -147,7 +147,7 @@ function takeInterval(
   statements?.describe(order.positions, { result: isFields(result) ? null : result, instant });
   const call =
     (statements === null ? null : scanOf(record, endsAt === Infinity)) ??
-    etcdCall(record, endsAt === Infinity) ??
+    etcdCall(record, { beginsAt, endsAt }, historyBuilder.etcd) ??
     callOf(record, endsAt === Infinity, start, ignores);
   if (typeof call === 'string') {
     historyBuilder.leaveOutAs(call);

@@ -4,11 +4,11 @@
  * | operation | invocation | completion |
  * |---|---|---|
  * | `transfer` | `{ from, to, amount }` | |
- * | `read` | | balances by account |
+ * | `read` | | balances by account, or a list of them by position |
  * | `txn` | `[["r", account, null], …]`: the same | the same with balances; null is 0 |
  */
 
-import { fieldsOf, isList, formatValue } from '../../core/json.ts';
+import { fieldsOf, formatValue, isFields, isList } from '../../core/json.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
@@ -17,7 +17,9 @@ import {
   acknowledgedAt,
   indexOf,
   isOk,
+  nameOf,
   readerOf,
+  resultObjection,
   type DataKind,
   type Finding,
 } from '../../../checkers/data/data-checker.ts';
@@ -28,15 +30,20 @@ interface Balances {
   readonly total: number;
 }
 
-function balancesOf(read: Pair): Balances {
-  const value = read.completion?.value ?? {};
+const isRead = ({ invocation: { f, value } }: Pair): boolean =>
+  f === 'read' || (f === 'txn' && accesses(value, 'r') !== null);
+
+/** Null for a value of another shape. `names` are those of the positions in a list. */
+function parseBalances(value: Json, names: readonly Json[] = []): Balances['byAccount'] | null {
+  if (value === null || isFields(value)) return Object.entries(value ?? {});
   const accessed = accesses(value, 'r');
-  const byAccount =
-    accessed !== null
-      ? Array.from(accessed, ([account, balance]) => [account, balance ?? 0] as const)
-      : typeof value === 'object' && !isList(value)
-        ? Object.entries(value)
-        : [];
+  if (accessed !== null) return Array.from(accessed, ([account, balance]) => [account, balance ?? 0]);
+  const isVector = isList(value) && value.every((balance) => balance === null || typeof balance === 'number');
+  return isVector ? value.map((balance, i) => [nameOf(names[i] ?? i), balance]) : null;
+}
+
+function balancesOf(read: Pair, { accounts }: BankOptions): Balances {
+  const byAccount = parseBalances(read.completion?.value ?? null, accounts ?? []) ?? [];
   const total = byAccount.reduce((sum, [, balance]) => sum + (typeof balance === 'number' ? balance : 0), 0);
   return { read, byAccount, total };
 }
@@ -54,10 +61,10 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
   description: 'reads of all accounts that see money appear or vanish, or accounts that were overdrawn',
   operations: ['transfer', 'read', 'txn'],
   options: { total: null, accounts: null, negative: false },
+  objection: (pair) =>
+    isRead(pair) ? resultObjection(pair, 'balances by account', (value) => parseBalances(value) !== null) : null,
   examine(operations, options) {
-    const isRead = ({ invocation: { f, value } }: Pair): boolean =>
-      f === 'read' || (f === 'txn' && accesses(value, 'r') !== null);
-    const reads = operations.filter((pair) => isRead(pair) && isOk(pair)).map(balancesOf);
+    const reads = operations.filter((pair) => isRead(pair) && isOk(pair)).map((read) => balancesOf(read, options));
     const accounts = options.accounts === null ? null : new Set(options.accounts.map(String));
     const mostCommon = options.total === null ? mostFrequent(reads) : null;
     const total = options.total ?? mostCommon?.total;
@@ -91,10 +98,11 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
       return says('overdrawn', `${formatValue(overdrawn[1])} as the balance of account ${overdrawn[0]}`);
     });
     const transfers = operations.filter((pair) => pair.invocation.f === 'transfer' && isOk(pair)).length;
-    return { findings, counts: { transfers, reads: reads.length } };
+    const isCompared = options.total !== null || reads.filter(({ byAccount }) => byAccount.length > 0).length > 1;
+    return { findings, counts: { transfers, reads: isCompared ? reads.length : 0 } };
   },
   tested: 'reads',
-  untested: 'the accounts were never read',
+  untested: 'the accounts were never read, or only once and without the option total',
   summary: ({ transfers, reads }) =>
     `${count(reads, 'read')} of all accounts agree on the total, after ${count(transfers, 'transfer')}.`,
 };

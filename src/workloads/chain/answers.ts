@@ -12,10 +12,10 @@
  * power.
  */
 
-import { isFields, type Fields } from '../../core/json.ts';
+import { fieldsOf, isFields, isList, type Fields } from '../../core/json.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
-import { hasWhole, isOk, listOf, readerOf } from '../../../checkers/data/data-checker.ts';
+import { hasWhole, isOk, listOf, readerOf, resultObjection } from '../../../checkers/data/data-checker.ts';
 import type { Lottery } from './apart.ts';
 
 /** What each account begins with. */
@@ -51,3 +51,11 @@ export function readIn(pair: Pair): Read | null {
     power: power as Lottery['power'],
   };
 }
+
+export const readObjection = (pair: Pair): string | null =>
+  pair.invocation.f === 'read'
+    ? resultObjection(pair, '{ transfers, balances, waiting }', (value) => {
+        const { transfers = null, waiting = [], balances = {} } = fieldsOf(value);
+        return isList(transfers) && isList(waiting) && isFields(balances);
+      })
+    : null;

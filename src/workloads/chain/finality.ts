@@ -4,7 +4,7 @@
  * key, one must be a prefix of the other.
  *
  * The guarantee is probabilistic, and depends on the share of the power that was cut off (`bound.ts`, `apart.ts`). A
- * contradiction that was likely under those faults gives an unknown verdict.
+ * contradiction that was likely under those faults violates nothing, and finality then counts as not checked.
  *
  * Confirmations also take time. If a read shows more of them than could have been mined since the transfer was
  * submitted, either the node did not wait or blocks come too fast to mean anything.
@@ -12,12 +12,12 @@
 
 import { findingOf, inOrder, verdictOn, type DataVerdict } from '../../../checkers/data/data-checker.ts';
 import type { Finding } from '../../../checkers/finding.ts';
-import type { DescribedChecker } from '../../../checkers/verdict.ts';
+import { notChecked, type DescribedChecker } from '../../../checkers/verdict.ts';
 import { canonical, formatValue } from '../../core/json.ts';
 import type { History, Json } from '../../history/operation.ts';
 import { pairs, type Pair } from '../../history/pairs.ts';
 import { count, duration, number } from '../../history/format.ts';
-import { isTransfer, readIn, type Read } from './answers.ts';
+import { isTransfer, readIn, readObjection, type Read } from './answers.ts';
 import { apartIn, type Apart } from './apart.ts';
 import { areEnough, areTooMany, probabilityAgainst, lossMost } from './bound.ts';
 
@@ -95,6 +95,8 @@ function check(history: History): FinalityVerdict {
     return { read, apart: found, chance: probabilityAgainst(confirmations, found.hostile, found.share, found.found) };
   };
   const all = pairs(history);
+  const [objection] = all.flatMap((pair) => readObjection(pair) ?? []);
+  if (objection !== undefined) return verdictOn([], { valid: 'unknown', reason: objection }, { reads: 0, early: {} });
   const asked = new Map<Json, Pair>(
     all.flatMap((pair) => {
       const { f, value } = pair.invocation;
@@ -137,13 +139,14 @@ function check(history: History): FinalityVerdict {
   }
   const evidence = { reads, early: Object.fromEntries(early) };
   const [beyond] = expected;
+  if (reads === 0) return verdictOn([], notChecked('no read showed a transfer with enough confirmations'), evidence);
   if (beyond === undefined || findings.length > 0)
     return verdictOn(inOrder(findings, history), { valid: true }, evidence);
   const { apart: bound, chance } = beyond.bound;
   const reason = `${beyond.reason}; ${describeBound(beyond.bound)}`;
   const advice =
     'Ask for more confirmations, or use shorter network faults: then such a read is guaranteed to be final.';
-  return verdictOn([], { valid: 'unknown', reason, advice }, { ...evidence, bound: { ...bound, chance } });
+  return verdictOn([], { ...notChecked(reason), advice }, { ...evidence, bound: { ...bound, chance } });
 }
 
 /** Describes the first difference between two reads. */

@@ -17,7 +17,7 @@ import { formatValue } from '../../core/json.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
-import { isTransfer, opening, readIn, type Read, type Transfer } from './answers.ts';
+import { isTransfer, opening, readIn, readObjection, type Read, type Transfer } from './answers.ts';
 
 type Say = (kind: string, why: string, others?: readonly (Pair | undefined)[]) => void;
 
@@ -75,9 +75,10 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
    * All transfers must be in the chain this long after the last transfer and the last fault. Null: no such guarantee.
    */
   options: { waitsMostS: null },
-  objection({ invocation: { f, value } }) {
+  objection(pair) {
+    const { f, value } = pair.invocation;
     return f === 'read' || isTransfer(value)
-      ? null
+      ? readObjection(pair)
       : `transfer takes { id, from, to, amount }, not ${formatValue(value)}`;
   },
   examine(operations, { waitsMostS }, healthyFromNs) {

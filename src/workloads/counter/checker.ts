@@ -14,12 +14,14 @@ import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import { counterCalls } from '../../../checkers/models/vocabulary.ts';
 import {
+  acknowledgedAt,
   finalReads,
   hasFailed,
   indexOf,
   isOk,
   readerOf,
   settledReads,
+  unreadUpdates,
   type DataKind,
   type Finding,
 } from '../../../checkers/data/data-checker.ts';
@@ -27,10 +29,15 @@ import {
 /** By how much an `add` or a `subtract` that may have happened changes the counter; 0 for everything else. */
 function amountOf(pair: Pair): number {
   const call = counterCalls.of(pair.invocation.f);
-  if (hasFailed(pair) || (call !== 'add' && call !== 'subtract')) return 0;
+  if (hasFailed(pair) || call === undefined || call === 'read') return 0;
   const { value } = pair.invocation;
   const amount = typeof value === 'number' ? value : 1;
-  return call === 'add' ? amount : -amount;
+  return call === 'subtract' ? -amount : amount;
+}
+
+function objection({ invocation: { f, value } }: Pair): string | null {
+  const isAmount = value === null || typeof value === 'number';
+  return isAmount || counterCalls.of(f) === 'read' ? null : `${f} takes a number, not ${formatValue(value)}`;
 }
 
 const readsOf = (operations: readonly Pair[]): readonly Pair[] =>
@@ -50,12 +57,14 @@ const noNumber = (read: Pair): Finding => {
 /**
  * Checks each read against bounds. Additions acknowledged before the read was invoked must count; other additions
  * invoked before it completed may count. Of those, negative amounts widen the lower bound and positive ones the upper.
+ * If they are few, some subset of them must also give the exact value.
  */
 export const counterKind: DataKind<'adds' | 'reads'> = {
   description: 'values of a counter that no subset of the concurrent additions explains',
   operations: ['add', 'subtract', 'read'],
   knows: (f) => counterCalls.of(f) !== undefined,
   options: {},
+  objection,
   examine(operations) {
     const findings: Finding[] = [];
     const reads = readsOf(operations);
@@ -63,6 +72,7 @@ export const counterKind: DataKind<'adds' | 'reads'> = {
     const ended = adds.filter(isOk).sort((a, b) => (a.completion?.index ?? 0) - (b.completion?.index ?? 0));
     const certain = runningSum(ended, ({ completion }) => completion?.index ?? 0);
     const begun = runningSum(adds, indexOf);
+    const concurrent = concurrentAdds(reads, adds, ended);
     // `reads` are in invocation order, as `certain` needs. `begun` is queried in completion order below.
     const bounds = new Map(reads.map((read) => [read, certain(indexOf(read))]));
     for (const read of reads.toSorted((a, b) => (a.completion?.index ?? 0) - (b.completion?.index ?? 0))) {
@@ -75,7 +85,11 @@ export const counterKind: DataKind<'adds' | 'reads'> = {
       const possible = begun(read.completion?.index ?? 0);
       const least = sure.positive + possible.negative;
       const most = possible.positive + sure.negative;
-      if (value >= least && value <= most) continue;
+      if (value >= least && value <= most) {
+        const open = value === least || value === most ? undefined : concurrent.get(read);
+        if (open !== undefined) findings.push(...noSubset(read, value, sure.positive + sure.negative, open));
+        continue;
+      }
       const reason =
         value > most
           ? `${readerOf(read)} read ${value}, but the counter can have been at most ${most} by then`
@@ -84,12 +98,42 @@ export const counterKind: DataKind<'adds' | 'reads'> = {
       const others = (value > most ? adds : ended).slice(Math.max(0, last - namedMax), last).map(indexOf);
       findings.push({ kind: value > most ? 'too-high' : 'too-low', reason, operation: indexOf(read), others });
     }
-    return { findings, counts: { adds: ended.length, reads: reads.length } };
+    return { findings, counts: { adds: ended.length, reads: reads.length }, unchecked: unreadUpdates(reads, adds) };
   },
   tested: 'reads',
   untested: 'the counter was never read',
   summary: ({ adds, reads }) => `${count(reads, 'read')} of counters fit ${count(adds, 'acknowledged addition')}.`,
 };
+
+/** A read with more concurrent additions is checked only against its bounds: their subsets leave few gaps. */
+const concurrentMax = 10;
+
+/** For each read that has few of them, the additions that may or may not count. `ended` is in completion order. */
+function concurrentAdds(
+  reads: readonly Pair[],
+  adds: readonly Pair[],
+  ended: readonly Pair[],
+): ReadonlyMap<Pair, readonly Pair[]> {
+  const concurrent = new Map<Pair, readonly Pair[]>();
+  // Sums of fractions depend on their order.
+  if (!adds.every((add) => Number.isInteger(amountOf(add)))) return concurrent;
+  const open = new Set<Pair>();
+  let [begun, done] = [0, 0];
+  for (const read of reads) {
+    for (let add = adds[begun]; add !== undefined && indexOf(add) < indexOf(read); add = adds[++begun]) open.add(add);
+    for (let add = ended[done]; add !== undefined && acknowledgedAt(add) < indexOf(read); add = ended[++done])
+      open.delete(add);
+    const during = adds.slice(begun, begun + concurrentMax + 1).filter((add) => indexOf(add) < acknowledgedAt(read));
+    if (open.size + during.length <= concurrentMax) concurrent.set(read, [...open, ...during]);
+  }
+  return concurrent;
+}
+
+function noSubset(read: Pair, value: number, known: number, concurrent: readonly Pair[]): readonly Finding[] {
+  if (sumsOf(concurrent.map(amountOf))(value - known)) return [];
+  const reason = `${readerOf(read)} read ${value}; the earlier additions make ${known}, and no subset of the ${count(concurrent.length, 'concurrent addition')} explains the difference`;
+  return [{ kind: 'wrong-sum', reason, operation: indexOf(read), others: concurrent.map(indexOf) }];
+}
 
 interface Sum {
   readonly positive: number;
@@ -170,16 +214,22 @@ export const pnCounterKind: DataKind<'adds' | 'reads'> = {
   operations: ['add', 'subtract', 'read'],
   knows: (f) => counterCalls.of(f) !== undefined,
   options: {},
+  objection,
   examine(operations) {
     const adds = operations.filter((pair) => amountOf(pair) !== 0);
     const finals = finalReads(readsOf(operations), adds);
     const begun = Math.min(...finals.map(indexOf));
     const isKnown = (add: Pair): boolean => isOk(add) && (add.completion?.index ?? Infinity) < begun;
     const findings = wrongSums(adds, { finals, isKnown, isAnyEnough: false });
-    return { findings, counts: { adds: adds.filter(isOk).length, reads: finals.length } };
+    return {
+      findings,
+      counts: { adds: adds.filter(isOk).length, reads: finals.length },
+      unchecked: unreadUpdates(finals, adds),
+    };
   },
   tested: 'reads',
   untested: 'the counter was never read',
+  needsFinalRead: true,
   summary: ({ adds }) => `The last reads are the sum of ${count(adds, 'acknowledged addition')}.`,
 };
 
@@ -193,7 +243,11 @@ export const settledCounter = ({ mayLose }: LesserPromise): DataKind<'adds' | 'r
     const adds = operations.filter((pair) => amountOf(pair) !== 0);
     const finals = [...settledReads(readsOf(operations), adds).values()];
     const findings = wrongSums(adds, { finals, isKnown: (add) => isOk(add) && !mayLose, isAnyEnough: true });
-    return { findings, counts: { adds: adds.filter(isOk).length, reads: finals.length } };
+    return {
+      findings,
+      counts: { adds: adds.filter(isOk).length, reads: finals.length },
+      unchecked: unreadUpdates(finals, adds),
+    };
   },
   untested: 'no counter was read a while after the last addition',
 });

@@ -12,7 +12,14 @@
 
 import { reportedState, type ReportedState } from '../../../checkers/eventual/strong-eventual.ts';
 import { definitions, disordered, type MadeUpdate } from '../../../checkers/eventual/data-types.ts';
-import { indexOf, isOk, readerOf, type DataKind, type Finding } from '../../../checkers/data/data-checker.ts';
+import {
+  indexOf,
+  isOk,
+  readerOf,
+  resultObjection,
+  type DataKind,
+  type Finding,
+} from '../../../checkers/data/data-checker.ts';
 import { canonical, fieldsOf, isList, formatValue, type Json } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
@@ -85,6 +92,12 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
   description: 'replicated data types whose state does not follow from the updates that the replica has seen',
   operations: ['read', 'increment', 'add', 'remove', 'write', 'put', 'insert', 'delete'],
   options: {},
+  objection(pair) {
+    const { f, key = null } = pair.invocation;
+    if (!Object.hasOwn(definitions, typeOf(pair)))
+      return `a key begins with its type, as in "or-set:3", unlike ${formatValue(key)}`;
+    return resultObjection(pair, '{ seen, state }', (value) => f !== 'read' || reportedState(value) !== null);
+  },
   examine(operations) {
     const [first] = operations;
     const type = first === undefined ? '' : typeOf(first);

@@ -18,11 +18,13 @@ import {
   isOk,
   listOf,
   readerOf,
+  resultObjection,
+  unreadUpdates,
   type DataKind,
   type Finding,
   type Id,
 } from '../../../checkers/data/data-checker.ts';
-import { fieldsOf, formatValue } from '../../core/json.ts';
+import { fieldsOf, formatValue, isList } from '../../core/json.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
@@ -38,6 +40,11 @@ interface Read {
 }
 
 type Add = (kind: string, read: Read, others: readonly (Pair | undefined)[], why: string) => void;
+
+function isReport(value: Json): boolean {
+  const { order = null, delivered = null } = fieldsOf(value);
+  return isList(delivered) && [null, 'none', 'fifo', 'causal', 'total'].some((known) => known === order);
+}
 
 function readsOf(operations: readonly Pair[]): readonly Read[] {
   const reads = operations.filter((pair) => pair.invocation.f === 'read' && isOk(pair));
@@ -161,6 +168,7 @@ export const deliveriesKind: DataKind<'delivered' | 'reads', { readonly settlesW
   operations: ['send', 'read'],
   /** All messages must be delivered everywhere this long after the last send and the last fault. */
   options: { settlesWithinS: 0 },
+  objection: (pair) => (pair.invocation.f === 'read' ? resultObjection(pair, '{ order, delivered }', isReport) : null),
   examine(operations, { settlesWithinS }, healthyFromNs) {
     const sends = new Map(
       operations.flatMap((pair) => (pair.invocation.f === 'send' ? [[idOf(pair.invocation.value), pair]] : [])),
@@ -176,12 +184,18 @@ export const deliveriesKind: DataKind<'delivered' | 'reads', { readonly settlesW
       0,
     );
     integrity(reads, sends, add);
-    agreement(reads, sends, Math.max(lastSent, healthyFromNs) + settlesWithinS * 1e9, add);
+    const settledFromNs = Math.max(lastSent, healthyFromNs) + settlesWithinS * 1e9;
+    agreement(reads, sends, settledFromNs, add);
     permanence(reads, add);
     orderOfCauses(reads, sends, add);
     oneOrder(reads, add);
     const delivered = new Set(reads.flatMap(({ places }) => [...places.keys()]));
-    return { findings, counts: { delivered: delivered.size, reads: reads.length } };
+    const settled = reads.map(({ pair }) => pair).filter(({ invocation }) => invocation.time >= settledFromNs);
+    return {
+      findings,
+      unchecked: unreadUpdates(settled, [...sends.values()]),
+      counts: { delivered: delivered.size, reads: reads.length },
+    };
   },
   tested: 'reads',
   untested: 'no node ever reported its deliveries',

@@ -239,6 +239,11 @@ export const holdersKind: DataKind<'acquired' | 'renewed', { readonly most: numb
   knows: (f) => ['observe', 'read', 'write', 'lock', 'unlock'].includes(f),
   /** With `isFreeAtEnd`, an acquire must succeed once all leases have expired. */
   options: { most: 1, isFreeAtEnd: false },
+  objection({ invocation: { f, value } }) {
+    const { leaseMs = 0, permits = 0, of = 0 } = fieldsOf(value);
+    if (f !== 'acquire' || [leaseMs, permits, of].every((one) => typeof one === 'number')) return null;
+    return `acquire takes numbers as { leaseMs, permits, of }, not ${formatValue(value)}`;
+  },
   examine(operations, { most: defaultMost, isFreeAtEnd }, healthyFromNs) {
     const most = sizeOf(operations, defaultMost);
     const holdings = holdingsOf(operations);

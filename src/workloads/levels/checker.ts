@@ -8,7 +8,7 @@ import type { Finding } from '../../../checkers/finding.ts';
 import { checkLinearizable } from '../../../checkers/linearizability/linearizable.ts';
 import { register } from '../../../checkers/models/register.ts';
 import { checkSpectrum } from '../../../checkers/spectrum/spectrum.ts';
-import type { Checker, DescribedChecker, Verdict } from '../../../checkers/verdict.ts';
+import { notChecked, type Checker, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { canonical, isList, formatValue } from '../../core/json.ts';
 import { columnsWithLists } from '../../history/columns-builder.ts';
@@ -72,7 +72,7 @@ export const onPlainValues = <Evidence extends Verdict>(checker: Checker<Evidenc
  * Combines the linearizability verdict with the other findings. If the history is valid and there is time, `place`
  * finds the consistency models that the reads of each level satisfy.
  */
-export function verdictOnLevels<Evidence extends object>(
+export function verdictOnLevels<Evidence extends Pick<LevelsVerdict, 'reads'>>(
   { valid, reason, advice }: Verdict,
   findings: readonly Finding[],
   evidence: Evidence,
@@ -81,7 +81,9 @@ export function verdictOnLevels<Evidence extends object>(
 ) {
   const isRight = valid === true && findings.length === 0;
   const placed = isRight && timeBudgetMs >= placingMs ? { placed: place(timeBudgetMs / 10) } : undefined;
-  const verdict = verdictOn(findings, omitUndefined({ valid, reason, advice }), { ...evidence, ...placed });
+  const isUnread = valid === true && Object.keys(evidence.reads).length === 0;
+  const otherwise = isUnread ? notChecked('nothing was read') : omitUndefined({ valid, reason, advice });
+  const verdict = verdictOn(findings, otherwise, { ...evidence, ...placed });
   return valid === false ? { ...verdict, ...omitUndefined({ reason }) } : verdict;
 }
 

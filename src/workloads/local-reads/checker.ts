@@ -4,7 +4,7 @@
  */
 
 import { linearizableSummary } from '../../../checkers/linearizability/conclusion.ts';
-import { checkLinearizable } from '../../../checkers/linearizability/linearizable.ts';
+import { linearizable } from '../../../checkers/linearizability/linearizable.ts';
 import type { LinearizableVerdict } from '../../../checkers/linearizability/verdict.ts';
 import { register } from '../../../checkers/models/register.ts';
 import type { DescribedChecker } from '../../../checkers/verdict.ts';
@@ -28,5 +28,5 @@ export const syncedReads = (budgetMs: number): DescribedChecker<LinearizableVerd
   name: 'synced-reads',
   description: 'writes, and reads after a sync, that no order explains',
   summary: linearizableSummary,
-  check: (history) => checkLinearizable(withoutLocal(history), register, { timeBudgetMs: budgetMs }),
+  check: (history) => linearizable(register, { budgetMs }).check(withoutLocal(history)),
 });

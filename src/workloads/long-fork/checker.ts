@@ -10,6 +10,7 @@ import {
   indexOf,
   isOk,
   readerOf,
+  resultObjection,
   type DataKind,
   type Finding,
 } from '../../../checkers/data/data-checker.ts';
@@ -32,6 +33,10 @@ export const longForkKind: DataKind<'writes' | 'reads'> = {
   description: 'pairs of writes that two readers saw in opposite orders',
   operations: ['txn', 'read', 'write'],
   options: {},
+  objection: (pair) =>
+    accesses(pair.invocation.value, 'w') === null
+      ? resultObjection(pair, '[["r", key, value], …] unless it only writes', (value) => accesses(value, 'r') !== null)
+      : null,
   examine(operations) {
     const written = new Set<string>();
     const groups = new Map<string, GroupRead[]>();

@@ -196,6 +196,10 @@ export const totalQueueKind: DataKind<TotalCounts, { once: boolean }> = {
         recovered,
       },
       writes: { acknowledged, ...(isMissing && excuse === null ? { missing, excused: unanswered } : { missing: [] }) },
+      unchecked:
+        missing.length === 0
+          ? null
+          : `dequeues of unknown outcome may have taken ${count(missing.length, 'missing element')}`,
       doubt:
         isMissing && excuse !== null ? `${count(missing.length, 'element')} never came out, which ${excuse}` : null,
     };

@@ -4,7 +4,7 @@
  */
 
 import type { Finding } from '../../../checkers/finding.ts';
-import type { DescribedChecker, Verdict } from '../../../checkers/verdict.ts';
+import { notChecked, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
 import type { AnyPromises } from '../../../systems/operations/promises.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { History } from '../../history/operation.ts';
@@ -62,6 +62,8 @@ function verdictOf(init: object, promises: AnyPromises, history: History, budget
   const changes = isWeaker ? changingIn(history, rehearsalOf(init, lessons).loose()) : () => true;
   const views = viewsOf(history, promises, changes);
   const operations = views.reduce((sum, { calls }) => sum + calls.length, 0);
+  if (!views.some(({ calls }) => calls.some(({ response }) => response !== undefined)))
+    return { ...notChecked('no call got a response that the model judges'), findings: [], operations };
   const waiting = new Map<View, Open>();
   for (const view of views) {
     const rehearsal = rehearsalOf(init, lessons);

@@ -78,7 +78,7 @@ export function serviceWorkload(promises: AnyPromises): Workload {
 
 /** Combines the checkers into one guarantee for scenarios. */
 function keeps(checkers: ReturnType<Workload['checkers']>): HistoryPromise {
-  const all = checkers.map(passes);
+  const all = checkers.map((checker) => passes(checker, { mayLackReads: true }));
   return {
     statement: 'the responses match the model, and the statements hold',
     problem: (history) => all.reduce<string | null>((found, each) => found ?? each.problem(history), null),

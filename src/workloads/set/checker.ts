@@ -21,6 +21,7 @@ import {
   isOk,
   processOf,
   readerOf,
+  unreadUpdates,
   type DataKind,
   type Examined,
   type Finding,
@@ -91,10 +92,14 @@ function lostElements({ adds, reads, elements }: SetHistory): readonly Finding[]
 }
 
 /** Counts only the lost elements whose add was acknowledged, and not those known only from a read. */
-function writesOf({ adds }: SetHistory, lost: readonly Finding[]): Writes {
+function writesOf({ adds, reads }: SetHistory, lost: readonly Finding[]): Writes {
   const acknowledged = adds.filter(isOk);
   const missing = new Set(lost.map(({ others: [add] }) => add));
-  return { acknowledged, missing: acknowledged.filter((add) => missing.has(indexOf(add))) };
+  return {
+    acknowledged,
+    missing: acknowledged.filter((add) => missing.has(indexOf(add))),
+    reads: finalReads(reads, adds),
+  };
 }
 
 /** Finds elements in `reads` that had not been added by then; each is reported once. */
@@ -131,11 +136,13 @@ export const setKind: DataKind<'acknowledged' | 'reads'> = {
     return {
       writes: writesOf(history, lost),
       findings: [...lost, ...unexpectedElements(history, finalReads(reads, adds))],
+      unchecked: unreadUpdates(reads, adds),
       counts: { acknowledged: adds.filter(isOk).length, reads: reads.length },
     };
   },
   tested: 'reads',
   untested: 'the set was never read',
+  needsFinalRead: true,
   summary: ({ acknowledged }) => `${count(acknowledged, 'acknowledged element')}, none missing from the last reads.`,
 };
 
@@ -170,6 +177,7 @@ export const setFullKind: DataKind<'stable' | 'stale' | 'reads', { linearizable:
     return {
       findings: [...lost, ...(linearizable ? stale : []), ...twice.values(), ...unexpectedElements(history, reads)],
       writes: writesOf(history, lost),
+      unchecked: unreadUpdates(reads, history.adds),
       counts: { stable, stale: stale.length, reads: reads.length },
     };
   },

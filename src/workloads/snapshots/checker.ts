@@ -31,8 +31,12 @@ export const snapshotsKind: DataKind<'snapshots', { readonly each: number }> = {
   isWhole: true,
   objection({ completion }) {
     if (completion?.type !== 'ok') return null;
+    const parts = Object.values(fieldsOf(completion.value)).map(fieldsOf);
     const isGood =
-      isFields(completion.value) && recordedIn(completion.value).every(({ held }) => Number.isFinite(held));
+      parts.length > 0 &&
+      parts.every(
+        ({ held, moving = {}, clock = {} }) => typeof held === 'number' && isFields(moving) && isFields(clock),
+      );
     return isGood ? null : 'snapshot returns { held, moving, clock } by node';
   },
   examine(operations, { each }) {

@@ -4,9 +4,9 @@
  * allowed, and counted.
  */
 
-import { verdictOn, type DataVerdict, type Finding } from '../../../checkers/data/data-checker.ts';
-import type { DescribedChecker } from '../../../checkers/verdict.ts';
-import { listOf, type Json } from '../../core/json.ts';
+import { resultObjection, verdictOn, type DataVerdict, type Finding } from '../../../checkers/data/data-checker.ts';
+import { notChecked, type DescribedChecker } from '../../../checkers/verdict.ts';
+import { isList, listOf, type Json } from '../../core/json.ts';
 import { baseName, nemesisRecord, nodesHit, type RecordedFault } from '../../history/nemesis-record.ts';
 import type { History } from '../../history/operation.ts';
 import { pairs, type Pair } from '../../history/pairs.ts';
@@ -41,6 +41,8 @@ export function suspicions(): DescribedChecker<SuspicionsVerdict> {
   };
 }
 
+const isNodeList = (value: Json): boolean => isList(value) && value.every((node) => typeof node === 'string');
+
 function check(history: History): SuspicionsVerdict {
   const reads = pairs(history).flatMap((operation): readonly Read[] => {
     const { invocation, completion } = operation;
@@ -48,6 +50,8 @@ function check(history: History): SuspicionsVerdict {
     if (invocation.f !== 'read' || completion?.type !== 'ok' || node === undefined) return [];
     return [{ operation, node, suspected: listOf(completion.value) }];
   });
+  const [reason] = reads.flatMap(({ operation }) => resultObjection(operation, 'a list of nodes', isNodeList) ?? []);
+  if (reason !== undefined) return verdictOn([], { valid: 'unknown', reason }, { reads: 0, mistakes: 0 });
   const faults = nemesisRecord(history).faults;
   const answers = new Map<Json, number[]>();
   for (const { node, operation } of reads) {
@@ -66,11 +70,10 @@ function check(history: History): SuspicionsVerdict {
     const { time } = operation.invocation;
     return suspected.some((node) => answered(node, time - aboutAgo, time));
   });
-  return verdictOn(
-    findings,
-    reads.length === 0 ? { valid: 'unknown', reason: 'no node reported its suspicions' } : { valid: true },
-    { reads: reads.length, mistakes: mistakes.length },
-  );
+  return verdictOn(findings, reads.length === 0 ? notChecked('no node reported its suspicions') : { valid: true }, {
+    reads: reads.length,
+    mistakes: mistakes.length,
+  });
 }
 
 const nameOf = (node: Json): string => (typeof node === 'string' ? node : 'a node');

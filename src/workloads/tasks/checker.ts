@@ -18,14 +18,16 @@ import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import {
-  findingOf,
   acknowledgedAt,
+  findingOf,
   hasFailed,
   hasWhole,
   idOf,
   indexOf,
   isOk,
+  isWhole,
   processOf,
+  resultObjection,
 } from '../../../checkers/data/data-checker.ts';
 import type { DataKind, Finding, Id } from '../../../checkers/data/data-checker.ts';
 import { tasksPicture } from './picture.ts';
@@ -121,6 +123,7 @@ function objection(operation: Pair): string | null {
   const { f, value } = operation.invocation;
   const answer = operation.completion?.value ?? null;
   if (f === 'done' && !hasWhole(value, 'id', 'lease')) return `done takes { id, lease }, not ${formatValue(value)}`;
+  if (f === 'count') return resultObjection(operation, 'a number of tasks', isWhole);
   if (f !== 'take') return null;
   const { leaseMs = 0 } = fieldsOf(value);
   if (typeof leaseMs !== 'number') return `take takes { leaseMs }, a number, not ${formatValue(value)}`;

@@ -2,9 +2,10 @@
 
 import {
   idOf,
-  isOk,
   indexOf,
+  isOk,
   processOf,
+  resultObjection,
   type DataKind,
   type Finding,
   type Id,
@@ -17,6 +18,7 @@ export const uniqueIdsKind: DataKind<'ids'> = {
   description: 'ids that were given out twice',
   operations: ['generate'],
   options: {},
+  objection: (pair) => resultObjection(pair, 'an id', (id) => id !== null),
   examine(operations) {
     const findings: Finding[] = [];
     const first = new Map<Id, Pair>();

@@ -142,7 +142,7 @@ const definitions: Partial<Record<DataKindName, Definition>> = {
         const sure = adds.filter((add) => ack(add) < start(read)).reduce((sum, add) => sum + Number(input(add)), 0);
         const open = adds.filter((add) => !(ack(add) < start(read)) && start(add) < end(read));
         const possible = sums(open.map((add) => Number(input(add)))).map((sum) => sum + sure);
-        return Number(output(read)) >= Math.min(...possible) && Number(output(read)) <= Math.max(...possible);
+        return possible.includes(Number(output(read)));
       });
     },
   },

@@ -52,7 +52,7 @@ it('the summary does not report a difference for the same elements in another or
   expect(summaryOf(history)).toBe('2 acknowledged updates: none has vanished from all nodes.');
 });
 
-it('the summary claims nothing if all reads came too early', () => {
+it('nothing is checked if all reads came too early', () => {
   const history = historyOf([0, 'n1', 'add', 1], [0.1, 'n1', 'read', []], [0.1, 'n2', 'read', []]);
-  expect(summaryOf(history)).toBe('1 acknowledged update: no read came late enough to show a loss.');
+  expect(updates({ mayLose: false }).check(history)).toMatchObject({ valid: 'unknown', isChecked: false });
 });

@@ -118,7 +118,7 @@ describe('finality', () => {
       reads: 3,
     });
     const verdict = judged(read(8, 'n1', [2], 1), read(9, 'n2', [1], 1), read(9.5, 'n1', [1], 1));
-    expect(verdict).toMatchObject({ valid: true, early: { 1: { reads: 3, takenBack: 1 } } });
+    expect(verdict).toMatchObject({ isChecked: false, early: { 1: { reads: 3, takenBack: 1 } } });
   });
 
   it('finds a reverted transfer, and the two reads that show it', () => {
@@ -129,9 +129,9 @@ describe('finality', () => {
     );
   });
 
-  it('is unknown if most of the power was cut off for long, and names the bound', () => {
+  it('is not checked if most of the power was cut off for long, and names the bound', () => {
     const verdict = judged(cut(1, 20), read(18, 'n1', [2]), read(18, 'n2', [1]));
-    expect(verdict).toMatchObject({ valid: 'unknown', findings: [], bound: { share: 0.75, chance: 1 } });
+    expect(verdict).toMatchObject({ isChecked: false, findings: [], bound: { share: 0.75, chance: 1 } });
     expect(verdict.reason).toMatch(
       /beyond the bound: 75 % of the mining power was cut off from n1, for about 31\.9 blocks/,
     );

@@ -210,7 +210,9 @@ describe('ids', () => {
       ] as const),
     ];
     const checker = modelChecker({ operations: {}, promise: Notes, holds: 'in the end' }, 5000);
-    const all = [...history(...events), heal].map((operation, index) => ({ ...operation, index }));
+    const final = history(['carl', 'all'], ['carl', { answer: [] }]);
+    const all = [...history(...events), heal, ...final].map((operation, index) => ({ ...operation, index }));
+    expect(checker.check(all.slice(0, -2)).isChecked).toBe(false);
     expect(checker.check(all).valid).toBe(true);
     expect(check(Notes, events, { holds: 'own changes' }).valid).toBe(true);
   });

@@ -29,8 +29,15 @@ export function trial(seed: number): Trial {
   const history = smallHistory(service, strength, seed);
   const again = random.pick(Object.keys(service.calls));
   const promises = promisesOf(service, strength === 'may happen again' ? { again } : { holds: strength });
-  const { valid } = modelChecker(promises, 20_000).check(history);
-  return { name, strength, seed, history, hasOrder: isRight(service, strength, history, again), valid };
+  const { valid, isChecked } = modelChecker(promises, 20_000).check(history);
+  return {
+    name,
+    strength,
+    seed,
+    history,
+    hasOrder: isRight(service, strength, history, again),
+    valid: isChecked === false || valid,
+  };
 }
 
 /** Few enough calls to try every order of them. */

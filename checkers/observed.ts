@@ -1,0 +1,49 @@
+/** A history without any result satisfies every model, so it says nothing about the system. */
+
+import { equal, listOf } from '../src/core/json.ts';
+import { APPEND, outcomes, UNKNOWN, type HistoryColumns } from '../src/history/columns.ts';
+import { count } from '../src/history/format.ts';
+import { packedAt } from '../src/history/packed-transactions.ts';
+import { isTransaction } from './models/micro-operations.ts';
+import { calls } from './models/vocabulary.ts';
+import { notChecked, type Verdict } from './verdict.ts';
+
+/** The bundled models allow these in any state. */
+const blindUpdates = calls({ write: ['put', 'set', 'append', 'add', 'enqueue', 'push', 'increment'] });
+
+function observes({ names, f, values, input, output, lists, packed }: HistoryColumns, row: number): boolean {
+  const [name, number] = [names[f[row] as number] as string, output[row] as number];
+  const result = values[number] ?? null;
+  if (!isTransaction(name))
+    return (
+      blindUpdates.of(name) === undefined || (result !== null && !equal(result, values[input[row] as number] ?? null))
+    );
+  if (packed !== undefined)
+    return packed.isWrite.subarray(packed.start[packedAt(number)], packed.start[packedAt(number) + 1]).includes(0);
+  const lengths = lists?.length.subarray(lists.start[row], lists.start[row + 1]) ?? [];
+  return (
+    lengths.some((length) => length !== APPEND && length !== UNKNOWN) ||
+    listOf(result)
+      .map(listOf)
+      .some(([kind]) => kind !== 'w' && kind !== 'append')
+  );
+}
+
+/**
+ * `verdict`, unless it is valid only because nothing was read. In a model of the user's own, any operation that
+ * succeeded may depend on the state.
+ */
+export function requireObservation<Evidence extends Verdict>(
+  verdict: Evidence,
+  columns: HistoryColumns,
+  isOwnModel = false,
+): Evidence {
+  if (verdict.valid !== true) return verdict;
+  const isObservation = (outcome: number, row: number): boolean =>
+    outcome === outcomes.ok ? isOwnModel || observes(columns, row) : outcome === outcomes.mismatch;
+  if (columns.outcome.some(isObservation)) return verdict;
+  const reason = columns.outcome.includes(outcomes.ok)
+    ? 'nothing was read'
+    : `none of ${count(columns.count, 'operation')} succeeded`;
+  return { ...verdict, ...notChecked(reason) };
+}
