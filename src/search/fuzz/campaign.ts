@@ -11,7 +11,14 @@ import { loadSimulated } from '../../runner/extensions.ts';
 import { nameNow } from '../../runner/failures.ts';
 import { isExpectedRefusal } from '../../runner/races/evidence.ts';
 import { acceptedFor } from '../../store/acceptance.ts';
-import { campaignFile, hasSeed, seedCount, seedsOf, type CampaignTiming, type Suspect } from '../../store/campaign.ts';
+import {
+  campaignFile,
+  hasSeed,
+  seedCount,
+  seedsOf,
+  type CampaignTiming,
+  type CampaignRecord,
+} from '../../store/campaign.ts';
 import type { DeclaredOperation } from '../../store/exercised.ts';
 import { losses } from '../../store/recording.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../store/seed-results.ts';
