@@ -49,7 +49,8 @@ export class Tuples {
       const index = slots[slot] ?? -1;
       if (index < 0) return slot;
       let i = 0;
-      for (let from = index * width; i < width && data[from + i] === tuple[i]; i++);
+      const from = index * width;
+      while (i < width && data[from + i] === tuple[i]) i++;
       if (i === width) return -1;
     }
   }

@@ -67,7 +67,7 @@ interface HistoryMatchers<R> {
   toPass: (checker: Checker | DataKindName, options?: Omit<ReadColumnsOptions, 'stdin'>) => R;
 }
 
-/* eslint-disable @typescript-eslint/no-unused-vars, @typescript-eslint/no-empty-object-type, @typescript-eslint/no-namespace, no-restricted-syntax --
+/* eslint-disable @typescript-eslint/no-empty-object-type, @typescript-eslint/no-namespace, clew/no-restricted-syntax --
    These merge with Vitest's own declarations, and must repeat their names and parameters. */
 declare module 'vitest' {
   interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> extends HistoryMatchers<R> {}
@@ -79,7 +79,7 @@ declare global {
     interface Matchers<R, T = {}> extends HistoryMatchers<R> {}
   }
 }
-/* eslint-enable */
+/* eslint-enable @typescript-eslint/no-empty-object-type, @typescript-eslint/no-namespace, clew/no-restricted-syntax */
 
 /** Options for reading a file or text, and the other options of `clew check --consistency`. */
 export interface ConsistencyOptions

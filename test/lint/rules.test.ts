@@ -1,17 +1,25 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { ESLint } from 'eslint';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { execa } from 'execa';
-import tseslint from 'typescript-eslint';
 import { describe, expect, it } from 'vitest';
+import config from '../../oxlint.config.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
-const eslint = new ESLint();
+const folder = temporaryFolder('lint');
+let count = 0;
 
 /** The rules that report `text`, were it the text of `file`. */
-async function reported(file: string, text: string): Promise<readonly string[]> {
-  const [result] = await eslint.lintText(text, { filePath: file });
-  return [...new Set(result?.messages.map(({ ruleId, message }) => ruleId ?? message))];
+async function reported(file: string, text: string, hasTypes = false): Promise<readonly string[]> {
+  const cwd = join(folder, String(++count));
+  mkdirSync(join(cwd, posix.dirname(file)), { recursive: true });
+  writeFileSync(join(cwd, file), text);
+  writeFileSync(join(cwd, '.oxlintrc.json'), JSON.stringify(hasTypes ? config : { ...config, options: {} }));
+  writeFileSync(join(cwd, 'tsconfig.json'), '{ "compilerOptions": { "strict": true, "types": [] } }');
+  const options = { cwd, reject: false, preferLocal: true, localDir: import.meta.dirname };
+  const { stdout, exitCode } = await execa('oxlint', ['--format', 'json'], options);
+  const { diagnostics } = JSON.parse(stdout) as { readonly diagnostics: readonly { readonly code: string }[] };
+  expect(exitCode).toBe(Math.min(diagnostics.length, 1));
+  return [...new Set(diagnostics.map(({ code }) => code.replace(/.*\((.*)\)/, '$1')))];
 }
 
 const system = 'systems/order/raft/system.ts';
@@ -97,11 +105,11 @@ describe('a checker or a report', { tags: ['long'] }, () => {
 
 describe('code anywhere', { tags: ['long'] }, () => {
   const forbidden: readonly (readonly [what: string, text: string, rule: string])[] = [
-    ['any', 'export const f = (a: any): unknown => a;', '@typescript-eslint/no-explicit-any'],
+    ['any', 'export const f = (a: any): unknown => a;', 'no-explicit-any'],
     [
       'a non-null assertion',
       'export const f = (a: string | null): string => a!;',
-      '@typescript-eslint/no-non-null-assertion',
+      'no-non-null-assertion',
     ],
     ['a default export', 'export default 1;', 'no-restricted-syntax'],
     ['a default export by renaming', 'const a = 1;\nexport { a as default };', 'no-restricted-syntax'],
@@ -111,7 +119,7 @@ describe('code anywhere', { tags: ['long'] }, () => {
     [
       'a type imported as a value',
       "import { Clock } from './cluster/clock.ts';\nexport type C = Clock;",
-      '@typescript-eslint/consistent-type-imports',
+      'consistent-type-imports',
     ],
     ['printing', 'console.log(1);\nexport {};', 'no-console'],
     ['loose equality', 'export const f = (a: unknown): boolean => a == 1;', 'eqeqeq'],
@@ -133,28 +141,8 @@ describe('code anywhere', { tags: ['long'] }, () => {
 });
 
 describe('the rules with types', { tags: ['long'] }, () => {
-  const folder = temporaryFolder('lint');
-  const config = readFileSync('.oxlintrc.json', 'utf8');
-
-  it('are all that ESLint leaves out', () => {
-    const { strictTypeChecked, stylisticTypeChecked, disableTypeChecked } = tseslint.configs;
-    const wanted = [...strictTypeChecked, ...stylisticTypeChecked].flatMap(({ rules = {} }) => Object.keys(rules));
-    const typed = wanted.filter((rule) => Object.hasOwn(disableTypeChecked.rules ?? {}, rule));
-    expect(typed.length).toBeGreaterThan(40);
-    expect(typed.filter((rule) => !config.includes(`"${rule.replace('@typescript-eslint', 'typescript')}"`))).toEqual(
-      [],
-    );
-  });
-
-  it('report a floating promise, and a switch that forgets a case', async () => {
-    writeFileSync(join(folder, '.oxlintrc.json'), config);
-    writeFileSync(join(folder, 'tsconfig.json'), '{ "compilerOptions": { "strict": true, "types": [] } }');
-    const text = "export const f = (a: 'b' | 'c', g: () => Promise<void>): void => { switch (a) { case 'b': g(); } };";
-    writeFileSync(join(folder, 'a.ts'), text);
-    const options = { cwd: folder, reject: false, preferLocal: true, localDir: import.meta.dirname };
-    const { stdout, exitCode } = await execa('oxlint', ['--format', 'unix'], options);
-    expect(stdout).toContain('no-floating-promises');
-    expect(stdout).toContain('switch-exhaustiveness-check');
-    expect(exitCode).toBe(1);
+  it('report a floating promise, a switch that forgets a case, and a type error', async () => {
+    const text = "export const f = (a: 'b' | 'c', g: () => Promise<void>): void => { switch (a) { case 'b': g(1); } };";
+    expect(await reported('a.ts', text, true)).toEqual(expect.arrayContaining(['no-floating-promises', 'switch-exhaustiveness-check', 'TS2554']));
   });
 });

@@ -10,7 +10,7 @@ import { curveOf } from './ecdsa.ts';
 import { drawExponent, drawGroup } from './key-pairs.ts';
 
 type Made<Real> = (new (...given: readonly unknown[]) => Real) & { readonly prototype: Real };
-const RealEcdh = realCrypto.ECDH as unknown as Made<realCrypto.ECDH> & typeof realCrypto.ECDH;
+const RealEcdh = realCrypto.ECDH as unknown as Made<realCrypto.ECDH>;
 const RealDiffieHellman = realCrypto.DiffieHellman as unknown as Made<realCrypto.DiffieHellman>;
 const RealGroup = realCrypto.DiffieHellmanGroup as unknown as Made<realCrypto.DiffieHellman>;
 

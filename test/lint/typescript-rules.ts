@@ -1,22 +1,11 @@
-// The rules of typescript-eslint's strict and stylistic sets that need types. eslint.config.js has all others.
-{
-  "plugins": ["typescript"],
-  "categories": {
-    "correctness": "off"
-  },
-  "ignorePatterns": [
-    "dist/",
-    "store/",
-    "test/sim/nodejs/typescript/",
-    "test/packages/cases/supplied/",
-    "test/compat/released/",
-    "bench/known-bugs/node/",
-    "bench/known-bugs/go/",
-    "**/*.js",
-    "**/*.cjs",
-    "**/*.mjs"
-  ],
-  "rules": {
+/** The strict and stylistic rule sets of typescript-eslint, for oxlint.config.ts. */
+
+import type { DummyRuleMap } from 'oxlint';
+
+export const typescriptRules: DummyRuleMap = {
+"no-var": "error", "prefer-rest-params": "error", "prefer-spread": "error", "typescript/ban-ts-comment": ["error", {"minimumDescriptionLength": 10}], "no-array-constructor": "error", "typescript/no-duplicate-enum-values": "error", "typescript/no-dynamic-delete": "error", "typescript/no-empty-object-type": "error", "typescript/no-explicit-any": "error", "typescript/no-extra-non-null-assertion": "error", "typescript/no-extraneous-class": "error", "typescript/no-invalid-void-type": "error", "typescript/no-misused-new": "error", "typescript/no-namespace": "error", "typescript/no-non-null-asserted-nullish-coalescing": "error", "typescript/no-non-null-asserted-optional-chain": "error", "typescript/no-non-null-assertion": "error", "typescript/no-require-imports": "error", "typescript/no-this-alias": "error", "typescript/no-unnecessary-type-constraint": "error", "typescript/no-unsafe-declaration-merging": "error", "typescript/no-unsafe-function-type": "error", "no-unused-expressions": "error", "no-useless-constructor": "error", "typescript/no-wrapper-object-types": "error", "typescript/prefer-as-const": "error", "typescript/prefer-literal-enum-member": "error", "typescript/prefer-namespace-keyword": "error", "typescript/triple-slash-reference": "error", "typescript/unified-signatures": "error", "typescript/adjacent-overload-signatures": "error", "typescript/array-type": "error", "typescript/ban-tslint-comment": "error", "typescript/class-literal-property-style": "error", "typescript/consistent-generic-constructors": "error", "typescript/consistent-indexed-object-style": "error", "typescript/consistent-type-assertions": "error", "typescript/no-confusing-non-null-assertion": "error", "no-empty-function": "error", "typescript/no-inferrable-types": "error", "typescript/prefer-for-of": "error", "typescript/prefer-function-type": "error",
+
+// These need types.
     "typescript/await-thenable": "error",
     "typescript/consistent-type-exports": "error",
     "typescript/dot-notation": "error",
@@ -24,8 +13,7 @@
     "typescript/no-base-to-string": "error",
     "typescript/no-confusing-void-expression": [
       "error",
-      {
-        "ignoreArrowShorthand": true
+      { "ignoreArrowShorthand": true
       }
     ],
     "typescript/no-deprecated": "error",
@@ -42,8 +30,7 @@
     "typescript/no-unnecessary-boolean-literal-compare": "error",
     "typescript/no-unnecessary-condition": [
       "error",
-      {
-        "allowConstantLoopConditions": "only-allowed-literals"
+      { "allowConstantLoopConditions": "only-allowed-literals"
       }
     ],
     "typescript/no-unnecessary-template-expression": "error",
@@ -74,8 +61,7 @@
     "typescript/related-getter-setter-pairs": "error",
     "typescript/restrict-plus-operands": [
       "error",
-      {
-        "allowAny": false,
+      { "allowAny": false,
         "allowBoolean": false,
         "allowNullish": false,
         "allowNumberAndString": false,
@@ -84,16 +70,14 @@
     ],
     "typescript/restrict-template-expressions": [
       "error",
-      {
-        "allowNumber": true,
+      { "allowNumber": true,
         "allowBoolean": true
       }
     ],
     "typescript/return-await": ["error", "error-handling-correctness-only"],
     "typescript/switch-exhaustiveness-check": [
       "error",
-      {
-        "considerDefaultExhaustiveForUnions": true
+      { "considerDefaultExhaustiveForUnions": true
       }
     ],
     "typescript/use-unknown-in-catch-callback-variable": "error",
@@ -103,6 +87,4 @@
     "typescript/require-await": "off",
     // Objects here are records of closures; in classes protocols call each other's methods by name.
     "typescript/unbound-method": "off"
-  },
-  "options": { "typeAware": true }
-}
+};

@@ -1,12 +1,9 @@
-/**
- * The lint rules that need no types. Those for `systems/` keep clocks, randomness, timers and promises out of protocols.
- * The rules with types are in .oxlintrc.json, because oxlint runs them ten times as fast.
- */
+/** The lint rules. Those for `systems/` keep clocks, randomness, timers and promises out of protocols. */
 
-import { defineConfig } from 'eslint/config';
-import tseslint from 'typescript-eslint';
+import { defineConfig } from 'oxlint';
+import { typescriptRules } from './test/lint/typescript-rules.ts';
 
-const byName = (names, message) => names.map((name) => ({ name, message }));
+const byName = (names: readonly string[], message: string) => names.map((name) => ({ name, message }));
 
 /** `no-restricted-syntax` is replaced, not merged, by a later block: each block spreads the lists it wants. */
 const everywhere = [
@@ -94,53 +91,44 @@ const protocolGlobals = [
 const sharedBySystems = '(protocol|parts/[\\w-]+|machines/[\\w-]+)\\.ts$';
 
 /** What lies beside a file, and besides what `allowed` matches. */
-const ownFolder = (allowed) => [
+const ownFolder = (allowed: string): ['error', object] => [
   'error',
   {
-    patterns: [
-      {
-        regex: `^(?!\\./(?!.*\\.\\./)|${allowed})`,
-        message: 'A system sees systems/protocol.ts, the files of its own folder, systems/parts and systems/machines.',
-      },
-    ],
+    pattern: `^(?!\\./(?!.*\\.\\./)|${allowed})`,
+    message: 'A system sees systems/protocol.ts, the files of its own folder, systems/parts and systems/machines.',
   },
 ];
 
 export default defineConfig(
-  {
-    ignores: [
+{
+plugins: ['typescript'], jsPlugins: [`${import.meta.dirname}/test/lint/plugin.mjs`], categories: { correctness: 'off' },
+// The rules need all types anyway, so type errors are reported here too.
+options: { typeAware: true, typeCheck: true, reportUnusedDisableDirectives: 'error' },
+ignorePatterns: [
       'dist/',
       'store/',
       'node_modules/',
       'test/sim/nodejs/typescript/',
       'test/packages/cases/supplied/',
       'test/compat/released/',
-      'bench/known-bugs/{node,go}/',
+      'bench/known-bugs/node/', 'bench/known-bugs/go/',
       '**/*.js',
       '**/*.cjs',
       '**/*.mjs',
     ],
-  },
-  {
-    files: ['**/*.ts'],
-    extends: [
-      tseslint.configs.strictTypeChecked,
-      tseslint.configs.stylisticTypeChecked,
-      tseslint.configs.disableTypeChecked,
-    ],
-    linterOptions: { reportUnusedDisableDirectives: 'error' },
-    rules: {
+rules: {
+...typescriptRules,
       eqeqeq: 'error',
       'no-console': 'error',
-      'no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
+      'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
       'object-shorthand': 'error',
       'prefer-const': 'error',
-      '@typescript-eslint/consistent-type-imports': ['error', { fixStyle: 'separate-type-imports' }],
-      '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
+      'typescript/consistent-type-imports': ['error', { fixStyle: 'separate-type-imports' }],
+      'no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
       // An interface is not assignable to Json's index signature, a type is.
-      '@typescript-eslint/consistent-type-definitions': 'off',
+      'typescript/consistent-type-definitions': 'off',
     },
-  },
+overrides: [
   {
     files: ['{src,checkers,reports,systems,nemesis}/**/*.ts'],
     rules: { 'max-lines-per-function': ['error', { max: 100, skipBlankLines: true, skipComments: true }] },
@@ -151,21 +139,21 @@ export default defineConfig(
   },
   {
     files: ['src/cli/**/*.ts'],
-    ignores: ['src/cli/terminal.ts'],
-    rules: { 'no-restricted-syntax': ['error', ...everywhere, noDefaultExport, terminalOnly] },
+    excludeFiles: ['src/cli/terminal.ts'],
+    rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, terminalOnly] },
   },
   {
     files: ['checkers/**/*.ts', 'reports/**/*.ts', 'src/workloads/**/*.ts'],
-    rules: { 'no-restricted-syntax': ['error', ...everywhere, noDefaultExport, vagueNames] },
+    rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, vagueNames] },
   },
   {
     files: ['**/*.config.ts'],
-    rules: { 'no-restricted-syntax': ['error', ...everywhere] },
+    rules: { 'clew/no-restricted-syntax': ['error', ...everywhere] },
   },
   {
     files: ['systems/**/*.ts'],
     rules: {
-      'no-restricted-syntax': ['error', ...everywhere, noDefaultExport, ...protocolSyntax],
+      'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, ...protocolSyntax],
       'no-restricted-globals': ['error', ...protocolGlobals],
       'no-restricted-properties': [
         'error',
@@ -176,45 +164,45 @@ export default defineConfig(
           message: 'Its last bit may differ between machines: use integers or a table.',
         })),
       ],
-      'no-restricted-imports': ownFolder('\\.\\./(protocol|machines/machine)\\.ts$'),
+      'clew/no-restricted-imports': ownFolder('\\.\\./(protocol|machines/machine)\\.ts$'),
     },
   },
   {
     // Real servers and services: these files start programs and speak to them.
     files: ['systems/{servers,operations}/*.ts'],
     rules: {
-      'no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
+      'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
       'no-restricted-globals': 'off',
       'no-restricted-properties': 'off',
-      'no-restricted-imports': 'off',
+      'clew/no-restricted-imports': 'off',
     },
   },
   {
     files: ['systems/*/*/**/*.ts'],
-    rules: { 'no-restricted-imports': ownFolder(`\\.\\./\\.\\./${sharedBySystems}`) },
+    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./\\.\\./${sharedBySystems}`) },
   },
   {
     // Stores, transactions and broadcast may stand on a protocol that orders commands.
     files: ['systems/{stores,transactions}/*/*.ts', 'systems/messages/broadcast/*.ts'],
-    rules: { 'no-restricted-imports': ownFolder(`\\.\\./\\.\\./(${sharedBySystems}|order/)`) },
+    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./\\.\\./(${sharedBySystems}|order/)`) },
   },
   {
     // Shards move by transactions.
     files: ['systems/transactions/shards/*.ts'],
-    rules: { 'no-restricted-imports': ownFolder(`\\.\\./(two-phase-commit/|\\.\\./(${sharedBySystems}|order/))`) },
+    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./(two-phase-commit/|\\.\\./(${sharedBySystems}|order/))`) },
   },
   {
     // What puts a machine on a protocol sees all of them, and the services see only that.
     files: ['systems/{order,services}/*.ts'],
-    rules: { 'no-restricted-imports': ownFolder(`\\.\\./(${sharedBySystems}|order/)`) },
+    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./(${sharedBySystems}|order/)`) },
   },
   {
     files: ['systems/services/*/*.ts'],
-    rules: { 'no-restricted-imports': ownFolder(`\\.\\./((?:on-any-order|in-turn)\\.ts$|\\.\\./${sharedBySystems})`) },
+    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./((?:on-any-order|in-turn)\\.ts$|\\.\\./${sharedBySystems})`) },
   },
   {
     // A folder in a system's own folder.
     files: ['systems/*/*/*/**/*.ts'],
-    rules: { 'no-restricted-imports': ownFolder(`\\.\\./(?!.*\\.\\./)|\\.\\./\\.\\./\\.\\./${sharedBySystems}`) },
+    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./(?!.*\\.\\./)|\\.\\./\\.\\./\\.\\./${sharedBySystems}`) },
   },
-);
+]});
