@@ -68,7 +68,7 @@ const report = process.env['CLEW_TEST_REPORT'];
 const packed = { globalSetup: ['test/package/packed.ts'] };
 
 // What they measure is measured against the clock.
-const oneByOne = { fileParallelism: false };
+const oneByOne = { fileParallelism: false, execArgv: anywhere.execArgv };
 
 /**
  * `unit` and `unit-vite` run anywhere; the others need what their name says. The time limits are about ten times what the slowest test of

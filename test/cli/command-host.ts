@@ -1,12 +1,15 @@
 /**
- * Runs command lines for `clew.ts` one after the other, so that Clew is loaded only once. A command that exits the
+ * Runs command lines for `command-hosts.ts` one after the other, so that Clew is loaded only once. A command that exits the
  * process ends this host too.
  */
 
-import { fileURLToPath } from 'node:url';
-import type { CommandLine } from './clew.ts';
+import { existsSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import type { CommandLine } from './command-hosts.ts';
 
-const source = new URL('../../src/cli/', import.meta.url);
+const [launcher = ''] = process.argv.slice(2);
+const launcherUrl = pathToFileURL(launcher);
+const main = existsSync(new URL('main.ts', launcherUrl)) ? 'main.ts' : '../../dist/src/cli/main.js';
 let count = 0;
 
 // Every command listens for errors of its output.
@@ -18,7 +21,7 @@ process.on('message', ({ words, env, cwd, end, isInterrupted = false }: CommandL
   for (const name of Object.keys(process.env)) if (!(name in env)) Reflect.deleteProperty(process.env, name);
   Object.assign(process.env, NODE_COMPILE_CACHE === undefined ? {} : { NODE_COMPILE_CACHE }, env);
   process.chdir(cwd);
-  process.argv.splice(1, Infinity, fileURLToPath(new URL('clew.mjs', source)), ...words);
+  process.argv.splice(1, Infinity, launcher, ...words);
   process.exitCode = undefined;
   if (isInterrupted) process.on('newListener', interrupt);
   void run().then(() => {
@@ -36,5 +39,5 @@ function interrupt(event: string | symbol): void {
 /** The first goes through the launcher, which prepares the process. The module behind it runs a command when it is evaluated. */
 function run(): Promise<unknown> {
   count++;
-  return import(new URL(count === 1 ? 'clew.mjs' : `main.ts?${count}`, source).href);
+  return import(new URL(count === 1 ? 'clew.mjs' : `${main}?${count}`, launcherUrl).href);
 }

@@ -82,7 +82,7 @@ describe('an interrupt', { timeout: 180_000 }, () => {
     'of test by %s keeps the data and writes the report',
     { tags: ['long'] },
     async (name) => {
-      const words = ['test', 'raft', '--cluster', 'sim', '--time-limit', '80000', '--store', store];
+      const words = ['test', 'raft', '--cluster', 'sim', '--time-limit', '2000', '--store', store];
       const { code, stdout, stderr } = await interrupted(words, (said) => said.includes('running'), { name });
       expect(stdout).toMatch(/^interrupted /);
       expect(stdout).not.toContain('✓');

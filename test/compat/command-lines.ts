@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { readTable, released, runClew } from './project.ts';
+import { readTable, released, runClew, runClewInHost } from './project.ts';
 import { breakingChanges, shapesOfOutput, type Shapes } from './shapes.ts';
 
 export interface CommandLine {
@@ -25,15 +25,20 @@ const shapesFile = join(released, 'shapes.json');
 const shapes = JSON.parse(readFileSync(shapesFile, 'utf8')) as Record<string, Shapes>;
 let started = 0;
 
-export async function expectToWork(
+/** Lines marked quick test each command in a process of its own. Most others can share one, which saves starting it. */
+const sharesProcess = ({ line, isQuick, needs, exitCodes }: CommandLine): boolean =>
+  !isQuick &&
+  /^(check|explain|list|replay|report|test) /.test(line) &&
+  !/ < |--queue|--help|--hosts/.test(line) &&
+  !needs.includes('ip') &&
+  !exitCodes.includes('stop');
+
+function runAlone(
   project: string,
-  { line, needs, exitCodes, text }: CommandLine,
-  queue = '',
-): Promise<void> {
-  const fresh = `made/${++started}`;
-  mkdirSync(join(project, fresh), { recursive: true });
-  const [words = '', inputFile] = line.replaceAll('{new}', fresh).replaceAll('{queue}', queue).split(' < ');
-  const args = words.split(' ');
+  { needs, exitCodes, text }: CommandLine,
+  args: readonly string[],
+  inputFile?: string,
+) {
   const command = runClew(project, args, {
     ...(inputFile === undefined ? {} : { inputFile }),
     // The first one builds Go's standard library.
@@ -47,7 +52,18 @@ export async function expectToWork(
       if (output.includes(text)) command.kill('SIGINT');
     });
   }
-  const { exitCode, timedOut, all, stdout } = await command;
+  return command;
+}
+
+export async function expectToWork(project: string, row: CommandLine, queue = ''): Promise<void> {
+  const { line, exitCodes, text } = row;
+  const fresh = `made/${++started}`;
+  mkdirSync(join(project, fresh), { recursive: true });
+  const [words = '', inputFile] = line.replaceAll('{new}', fresh).replaceAll('{queue}', queue).split(' < ');
+  const args = words.split(' ');
+  const { exitCode, timedOut, all, stdout } = await (sharesProcess(row)
+    ? runClewInHost(project, args)
+    : runAlone(project, row, args, inputFile));
   expect(exitCodes, all).toContain(timedOut ? 'a timeout' : String(exitCode));
   expect(all).toContain(text);
   const unwritten = args.filter((word) => word.startsWith(`${fresh}/`) && !existsSync(join(project, word)));

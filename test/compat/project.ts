@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
 import { packageVersion } from '../../src/core/package.ts';
+import { commandHosts } from '../cli/command-hosts.ts';
 import { tarball } from '../package/packed.ts';
 
 export const released = join(import.meta.dirname, 'released');
@@ -43,17 +44,19 @@ interface RunOptions {
   readonly timeout?: number;
 }
 
+const environmentOf = (project: string) => ({
+  ...Object.fromEntries(variables),
+  PATH: searchPath.join(delimiter),
+  CI: '1',
+  // Nothing here needs the machine's Docker engine, so none is found.
+  DOCKER_HOST: `unix://${project}/none.sock`,
+});
+
 /** Starts a program in the project. No exit code rejects. */
 export const run = (project: string, program: string, args: readonly string[], options: RunOptions = {}) =>
   execa(program, args, {
     cwd: options.cwd ?? project,
-    env: {
-      ...Object.fromEntries(variables),
-      PATH: searchPath.join(delimiter),
-      CI: '1',
-      // Nothing here needs the machine's Docker engine, so none is found.
-      DOCKER_HOST: `unix://${project}/none.sock`,
-    },
+    env: environmentOf(project),
     extendEnv: false,
     stdin: options.inputFile === undefined ? 'ignore' : { file: join(project, options.inputFile) },
     timeout: options.timeout ?? 180_000,
@@ -63,6 +66,17 @@ export const run = (project: string, program: string, args: readonly string[], o
 
 export const runClew = (project: string, args: readonly string[], options?: RunOptions) =>
   run(project, join(project, 'node_modules/.bin/clew'), args, options);
+
+let hosts: ReturnType<typeof commandHosts> | undefined;
+
+/** The same, in a process of the installed package that may have run other commands. */
+export async function runClewInHost(project: string, words: readonly string[]) {
+  hosts ??= commandHosts(join(project, 'node_modules/clew/src/cli/clew.mjs'), 600_000);
+  const { code, stdout, stderr } = await hosts.run({ words, env: environmentOf(project), cwd: project });
+  return { exitCode: code, timedOut: false, stdout, all: `${stderr}\n${stdout}` };
+}
+
+export const endHosts = (): void => hosts?.endIdle();
 
 export const runTsc = (project: string, folder: string) =>
   run(project, process.execPath, ['node_modules/typescript/bin/tsc', '-p', folder]);

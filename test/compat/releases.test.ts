@@ -2,15 +2,16 @@
 
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startRedis } from '../search/farm/redis.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { expectToWork, readCommandLines, type CommandLine } from './command-lines.ts';
-import { createProject, expectSuccess, isAvailable, released, run, runClew, runTsc } from './project.ts';
+import { createProject, endHosts, expectSuccess, isAvailable, released, run, runClew, runTsc } from './project.ts';
 import { compareTypes } from './types.ts';
 
 const project = temporaryFolder('compat');
 beforeAll(() => createProject(project));
+afterAll(endHosts);
 
 it('every exported type is compatible with that of each release', async () => {
   const { comparisons, errors, exitCode } = await compareTypes(project);
