@@ -1,6 +1,6 @@
 /** The lint rules. Those for `systems/` keep clocks, randomness, timers and promises out of protocols. */
 
-import { defineConfig } from 'oxlint';
+import { defineConfig, type OxlintConfig } from 'oxlint';
 import { typescriptRules } from './test/lint/typescript-rules.ts';
 
 const byName = (names: readonly string[], message: string) => names.map((name) => ({ name, message }));
@@ -99,110 +99,119 @@ const ownFolder = (allowed: string): ['error', object] => [
   },
 ];
 
-export default defineConfig(
-{
-plugins: ['typescript'], jsPlugins: [`${import.meta.dirname}/test/lint/plugin.mjs`], categories: { correctness: 'off' },
-// The rules need all types anyway, so type errors are reported here too.
-options: { typeAware: true, typeCheck: true, reportUnusedDisableDirectives: 'error' },
-ignorePatterns: [
-      'dist/',
-      'store/',
-      'node_modules/',
-      'test/sim/nodejs/typescript/',
-      'test/packages/cases/supplied/',
-      'test/compat/released/',
-      'bench/known-bugs/node/', 'bench/known-bugs/go/',
-      '**/*.js',
-      '**/*.cjs',
-      '**/*.mjs',
-    ],
-rules: {
-...typescriptRules,
-      eqeqeq: 'error',
-      'no-console': 'error',
-      'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
-      'object-shorthand': 'error',
-      'prefer-const': 'error',
-      'typescript/consistent-type-imports': ['error', { fixStyle: 'separate-type-imports' }],
-      'no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      // An interface is not assignable to Json's index signature, a type is.
-      'typescript/consistent-type-definitions': 'off',
+export default defineConfig<OxlintConfig>({
+  plugins: ['typescript'],
+  jsPlugins: [`${import.meta.dirname}/test/lint/plugin.mjs`],
+  categories: { correctness: 'off' },
+  // The rules need all types anyway, so type errors are reported here too.
+  options: { typeAware: true, typeCheck: true, reportUnusedDisableDirectives: 'error' },
+  ignorePatterns: [
+    'dist/',
+    'store/',
+    'node_modules/',
+    'test/sim/nodejs/typescript/',
+    'test/packages/cases/supplied/',
+    'test/compat/released/',
+    'bench/known-bugs/node/',
+    'bench/known-bugs/go/',
+    '**/*.js',
+    '**/*.cjs',
+    '**/*.mjs',
+  ],
+  rules: {
+    ...typescriptRules,
+    eqeqeq: 'error',
+    'no-console': 'error',
+    'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
+    'object-shorthand': 'error',
+    'prefer-const': 'error',
+    'typescript/consistent-type-imports': ['error', { fixStyle: 'separate-type-imports' }],
+    'no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
+    // An interface is not assignable to Json's index signature, a type is.
+    'typescript/consistent-type-definitions': 'off',
+  },
+  overrides: [
+    {
+      files: ['{src,checkers,reports,systems,nemesis}/**/*.ts'],
+      rules: { 'max-lines-per-function': ['error', { max: 100, skipBlankLines: true, skipComments: true }] },
     },
-overrides: [
-  {
-    files: ['{src,checkers,reports,systems,nemesis}/**/*.ts'],
-    rules: { 'max-lines-per-function': ['error', { max: 100, skipBlankLines: true, skipComments: true }] },
-  },
-  {
-    files: ['src/cluster/protocol-host/**/*.ts', 'bench/**/*.ts', 'examples/services/*.ts'],
-    rules: { 'no-console': 'off' },
-  },
-  {
-    files: ['src/cli/**/*.ts'],
-    excludeFiles: ['src/cli/terminal.ts'],
-    rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, terminalOnly] },
-  },
-  {
-    files: ['checkers/**/*.ts', 'reports/**/*.ts', 'src/workloads/**/*.ts'],
-    rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, vagueNames] },
-  },
-  {
-    files: ['**/*.config.ts'],
-    rules: { 'clew/no-restricted-syntax': ['error', ...everywhere] },
-  },
-  {
-    files: ['systems/**/*.ts'],
-    rules: {
-      'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, ...protocolSyntax],
-      'no-restricted-globals': ['error', ...protocolGlobals],
-      'no-restricted-properties': [
-        'error',
-        { object: 'Math', property: 'random', message: 'Use env.random(): the run’s seed decides it.' },
-        ...[...inexactMath, ...inexactMathToo].map((property) => ({
-          object: 'Math',
-          property,
-          message: 'Its last bit may differ between machines: use integers or a table.',
-        })),
-      ],
-      'clew/no-restricted-imports': ownFolder('\\.\\./(protocol|machines/machine)\\.ts$'),
+    {
+      files: ['src/cluster/protocol-host/**/*.ts', 'bench/**/*.ts', 'examples/services/*.ts'],
+      rules: { 'no-console': 'off' },
     },
-  },
-  {
-    // Real servers and services: these files start programs and speak to them.
-    files: ['systems/{servers,operations}/*.ts'],
-    rules: {
-      'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
-      'no-restricted-globals': 'off',
-      'no-restricted-properties': 'off',
-      'clew/no-restricted-imports': 'off',
+    {
+      files: ['src/cli/**/*.ts'],
+      excludeFiles: ['src/cli/terminal.ts'],
+      rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, terminalOnly] },
     },
-  },
-  {
-    files: ['systems/*/*/**/*.ts'],
-    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./\\.\\./${sharedBySystems}`) },
-  },
-  {
-    // Stores, transactions and broadcast may stand on a protocol that orders commands.
-    files: ['systems/{stores,transactions}/*/*.ts', 'systems/messages/broadcast/*.ts'],
-    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./\\.\\./(${sharedBySystems}|order/)`) },
-  },
-  {
-    // Shards move by transactions.
-    files: ['systems/transactions/shards/*.ts'],
-    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./(two-phase-commit/|\\.\\./(${sharedBySystems}|order/))`) },
-  },
-  {
-    // What puts a machine on a protocol sees all of them, and the services see only that.
-    files: ['systems/{order,services}/*.ts'],
-    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./(${sharedBySystems}|order/)`) },
-  },
-  {
-    files: ['systems/services/*/*.ts'],
-    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./((?:on-any-order|in-turn)\\.ts$|\\.\\./${sharedBySystems})`) },
-  },
-  {
-    // A folder in a system's own folder.
-    files: ['systems/*/*/*/**/*.ts'],
-    rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./(?!.*\\.\\./)|\\.\\./\\.\\./\\.\\./${sharedBySystems}`) },
-  },
-]});
+    {
+      files: ['checkers/**/*.ts', 'reports/**/*.ts', 'src/workloads/**/*.ts'],
+      rules: { 'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, vagueNames] },
+    },
+    {
+      files: ['**/*.config.ts'],
+      rules: { 'clew/no-restricted-syntax': ['error', ...everywhere] },
+    },
+    {
+      files: ['systems/**/*.ts'],
+      rules: {
+        'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport, ...protocolSyntax],
+        'no-restricted-globals': ['error', ...protocolGlobals],
+        'no-restricted-properties': [
+          'error',
+          { object: 'Math', property: 'random', message: 'Use env.random(): the run’s seed decides it.' },
+          ...[...inexactMath, ...inexactMathToo].map((property) => ({
+            object: 'Math',
+            property,
+            message: 'Its last bit may differ between machines: use integers or a table.',
+          })),
+        ],
+        'clew/no-restricted-imports': ownFolder('\\.\\./(protocol|machines/machine)\\.ts$'),
+      },
+    },
+    {
+      // Real servers and services: these files start programs and speak to them.
+      files: ['systems/{servers,operations}/*.ts'],
+      rules: {
+        'clew/no-restricted-syntax': ['error', ...everywhere, noDefaultExport],
+        'no-restricted-globals': 'off',
+        'no-restricted-properties': 'off',
+        'clew/no-restricted-imports': 'off',
+      },
+    },
+    {
+      files: ['systems/*/*/**/*.ts'],
+      rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./\\.\\./${sharedBySystems}`) },
+    },
+    {
+      // Stores, transactions and broadcast may stand on a protocol that orders commands.
+      files: ['systems/{stores,transactions}/*/*.ts', 'systems/messages/broadcast/*.ts'],
+      rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./\\.\\./(${sharedBySystems}|order/)`) },
+    },
+    {
+      // Shards move by transactions.
+      files: ['systems/transactions/shards/*.ts'],
+      rules: {
+        'clew/no-restricted-imports': ownFolder(`\\.\\./(two-phase-commit/|\\.\\./(${sharedBySystems}|order/))`),
+      },
+    },
+    {
+      // What puts a machine on a protocol sees all of them, and the services see only that.
+      files: ['systems/{order,services}/*.ts'],
+      rules: { 'clew/no-restricted-imports': ownFolder(`\\.\\./(${sharedBySystems}|order/)`) },
+    },
+    {
+      files: ['systems/services/*/*.ts'],
+      rules: {
+        'clew/no-restricted-imports': ownFolder(`\\.\\./((?:on-any-order|in-turn)\\.ts$|\\.\\./${sharedBySystems})`),
+      },
+    },
+    {
+      // A folder in a system's own folder.
+      files: ['systems/*/*/*/**/*.ts'],
+      rules: {
+        'clew/no-restricted-imports': ownFolder(`\\.\\./(?!.*\\.\\./)|\\.\\./\\.\\./\\.\\./${sharedBySystems}`),
+      },
+    },
+  ],
+});

@@ -13,7 +13,8 @@ export interface CheckSubject {
 
 /** A fault has passed if it took effect. A reason is a clause. */
 export type CheckResult =
-  { readonly status: 'passed' } | { readonly status: 'failed' | 'not-checked'; readonly reason: string };
+  | { readonly status: 'passed' }
+  | { readonly status: 'failed' | 'not-checked'; readonly reason: string };
 
 export type Check = CheckSubject & CheckResult;
 

@@ -38,7 +38,8 @@ export interface Observed {
   } | null;
   /** Null if the history is not to be checked against the consistency models. */
   readonly consistency:
-    (Pick<SpectrumOptions, 'timeBudgetMs' | 'settlesWithinS'> & { readonly atLeast: SpectrumModel | null }) | null;
+    | (Pick<SpectrumOptions, 'timeBudgetMs' | 'settlesWithinS'> & { readonly atLeast: SpectrumModel | null })
+    | null;
 }
 
 /**

@@ -46,7 +46,15 @@ export type Order = 'none' | 'session' | 'real-time';
  *   than one that was visible to it: directly, transitively, or because it overwrote that version.
  */
 export type Forbidden =
-  'ww' | 'dependencies' | 'one rw' | 'separate rw' | 'any rw' | 'lost-update' | 'atomic' | 'causal' | 'update-atomic';
+  | 'ww'
+  | 'dependencies'
+  | 'one rw'
+  | 'separate rw'
+  | 'any rw'
+  | 'lost-update'
+  | 'atomic'
+  | 'causal'
+  | 'update-atomic';
 
 /** Weakest first, in the order in which they are decided. */
 export const levelRules: Readonly<Record<IsolationLevel, { readonly forbidden: Forbidden; readonly order: Order }>> = {

@@ -701,8 +701,8 @@ function logTails(logs: readonly NodeLog[]): readonly Html[] {
         html`<h3 class="node">${node} <small>the end of ${path}</small></h3>
           <pre class="log" tabindex="0">
 ${tail
-              .slice(-linesMax)
-              .map((text) => `${shorten(storedLogLine(text), lineMax)}\n`)
-              .join('')}</pre>`,
+  .slice(-linesMax)
+  .map((text) => `${shorten(storedLogLine(text), lineMax)}\n`)
+  .join('')}</pre>`,
     );
 }

@@ -85,7 +85,8 @@ export function recordRequests(
   const onData = (given: unknown[], self: unknown): void => {
     const response = self as Http.ServerResponse;
     const request = response.req as
-      (Http.IncomingMessage & Record<string, { payload?: unknown } | undefined>) | undefined;
+      | (Http.IncomingMessage & Record<string, { payload?: unknown } | undefined>)
+      | undefined;
     const made = request && (request['_lightMyRequest'] ?? request['_shot']);
     if (request === undefined || made === undefined) return;
     let recorded = injected.get(response);

@@ -2,7 +2,16 @@
 
 export type FileAccess = {
   readonly verb:
-    'reads' | 'opens' | 'writes' | 'appends to' | 'cuts' | 'syncs' | 'removes' | 'renames' | 'copies' | 'does not find';
+    | 'reads'
+    | 'opens'
+    | 'writes'
+    | 'appends to'
+    | 'cuts'
+    | 'syncs'
+    | 'removes'
+    | 'renames'
+    | 'copies'
+    | 'does not find';
   /** For a rename or a copy, the new name. */
   readonly file: string;
   readonly from?: string;

@@ -122,7 +122,10 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   needs: optional(names),
   cluster: optional(
     oneOf(['sim', 'netns', 'docker', 'local', 'ssh', 'existing'] satisfies readonly (
-      ClusterKind | 'local' | 'ssh' | 'existing'
+      | ClusterKind
+      | 'local'
+      | 'ssh'
+      | 'existing'
     )[]),
   ),
   concurrency: whole(1, planLimits.concurrency),

@@ -7,7 +7,8 @@ import type { CreateProtocol, Env, Idiom, Json, NodeId, Protocol } from '../prot
 
 /** `first` is the sequence number of the first message. `confirmed` acknowledges all messages below that number. */
 export type Packet<Message> =
-  { readonly first: number; readonly messages: readonly Message[] } | { readonly confirmed: number };
+  | { readonly first: number; readonly messages: readonly Message[] }
+  | { readonly confirmed: number };
 
 export interface ChannelOptions {
   /** If false, messages are delivered in order of arrival, still exactly once. Default: true. */

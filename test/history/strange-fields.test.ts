@@ -34,7 +34,9 @@ const done = (client: number, f: string, input: Json, output: Json = null): Done
 });
 
 type Question =
-  { readonly model: ModelName } | { readonly checker: DataKindName } | { readonly consistency: SpectrumModel };
+  | { readonly model: ModelName }
+  | { readonly checker: DataKindName }
+  | { readonly consistency: SpectrumModel };
 
 /** One after the other. Without the operation `wrong`, the history has the other verdict. */
 const histories: readonly { readonly ask: Question; readonly all: readonly Done[]; readonly wrong: number }[] = [

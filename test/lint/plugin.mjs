@@ -16,7 +16,9 @@ export default {
     'no-restricted-syntax': {
       meta: { schema: false },
       create: (context) =>
-        Object.fromEntries(context.options.map(({ selector, message }) => [selector, (node) => context.report({ node, message })])),
+        Object.fromEntries(
+          context.options.map(({ selector, message }) => [selector, (node) => context.report({ node, message })]),
+        ),
     },
   },
 };

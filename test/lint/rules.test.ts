@@ -106,11 +106,7 @@ describe('a checker or a report', { tags: ['long'] }, () => {
 describe('code anywhere', { tags: ['long'] }, () => {
   const forbidden: readonly (readonly [what: string, text: string, rule: string])[] = [
     ['any', 'export const f = (a: any): unknown => a;', 'no-explicit-any'],
-    [
-      'a non-null assertion',
-      'export const f = (a: string | null): string => a!;',
-      'no-non-null-assertion',
-    ],
+    ['a non-null assertion', 'export const f = (a: string | null): string => a!;', 'no-non-null-assertion'],
     ['a default export', 'export default 1;', 'no-restricted-syntax'],
     ['a default export by renaming', 'const a = 1;\nexport { a as default };', 'no-restricted-syntax'],
     ['an enum', 'export enum A { b }', 'no-restricted-syntax'],
@@ -143,6 +139,8 @@ describe('code anywhere', { tags: ['long'] }, () => {
 describe('the rules with types', { tags: ['long'] }, () => {
   it('report a floating promise, a switch that forgets a case, and a type error', async () => {
     const text = "export const f = (a: 'b' | 'c', g: () => Promise<void>): void => { switch (a) { case 'b': g(1); } };";
-    expect(await reported('a.ts', text, true)).toEqual(expect.arrayContaining(['no-floating-promises', 'switch-exhaustiveness-check', 'TS2554']));
+    expect(await reported('a.ts', text, true)).toEqual(
+      expect.arrayContaining(['no-floating-promises', 'switch-exhaustiveness-check', 'TS2554']),
+    );
   });
 });

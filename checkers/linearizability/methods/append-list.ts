@@ -180,7 +180,8 @@ function appendsOf({ part, kind }: Lists): Appends {
  * is a read that shows an element that was never appended, or twice an element that was appended once.
  */
 type Levels =
-  { readonly kind: 'levels'; readonly level: Int32Array } | { readonly kind: 'strange'; readonly read: number };
+  | { readonly kind: 'levels'; readonly level: Int32Array }
+  | { readonly kind: 'strange'; readonly read: number };
 
 function levelsOf(lists: Lists, appends: Appends): Levels {
   const { part, initial, kind, order } = lists;

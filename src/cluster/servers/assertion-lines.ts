@@ -16,7 +16,9 @@ export interface Assertion {
 }
 
 export type SdkRecord =
-  Assertion | { readonly kind: 'setup-complete' } | { readonly kind: 'malformed'; readonly text: string };
+  | Assertion
+  | { readonly kind: 'setup-complete' }
+  | { readonly kind: 'malformed'; readonly text: string };
 
 /** Go's SDK reports this about its own build as a failed assertion. It concerns only Antithesis's platform. */
 const aboutTheBuild = 'Go application under test compiled with CGO enabled';

@@ -49,7 +49,8 @@ export function isolatedPlans(plan: RunPlan, trial: Trial): readonly RunPlan[] {
     };
   };
   const hold = course.faults.find((fault) => (fault as AnyTrouble).kind === 'hold') as
-    (FaultRecord & { step: number }) | undefined;
+    | (FaultRecord & { step: number })
+    | undefined;
   if (hold !== undefined) {
     const steps = stepShifts.map((shift) => hold.step + shift).filter((step) => step > 0);
     const faultsWith = (step: number) => course.faults.map((fault) => (fault === hold ? { ...hold, step } : fault));

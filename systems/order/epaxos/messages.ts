@@ -29,4 +29,7 @@ export type Heartbeat = {
 };
 
 export type EPaxosMessage =
-  Question | Answer | { readonly type: 'commit'; readonly decisions: readonly Decision[] } | Heartbeat;
+  | Question
+  | Answer
+  | { readonly type: 'commit'; readonly decisions: readonly Decision[] }
+  | Heartbeat;

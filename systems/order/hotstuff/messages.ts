@@ -86,4 +86,10 @@ export type Fetch = {
 };
 
 export type HotStuffMessage =
-  Ending | Proposal | Vote | NewView | Branch | Fetch | { readonly type: 'request'; readonly m: Command };
+  | Ending
+  | Proposal
+  | Vote
+  | NewView
+  | Branch
+  | Fetch
+  | { readonly type: 'request'; readonly m: Command };

@@ -75,7 +75,8 @@ interface Change {
 
 /** A change as it is sent to a neighbour. */
 type Shipped = { readonly key: string } & (
-  { readonly delta: Json; readonly seen: Seen } | { readonly operations: readonly Applied[] }
+  | { readonly delta: Json; readonly seen: Seen }
+  | { readonly operations: readonly Applied[] }
 );
 
 /** `upTo` is the sender's c, which the acknowledgement echoes. */

@@ -47,7 +47,8 @@ export interface Contents {
 }
 
 export type Reading =
-  { readonly kind: 'contents'; readonly contents: Contents } | Exclude<MethodAnswer, { kind: 'valid' }>;
+  | { readonly kind: 'contents'; readonly contents: Contents }
+  | Exclude<MethodAnswer, { kind: 'valid' }>;
 
 /** `initial` holds the container's initial elements, in an order in which they could have been inserted. */
 export function readContents(part: Part, isInsertion: (f: string) => boolean, initial: readonly Json[]): Reading {
