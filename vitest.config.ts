@@ -87,6 +87,10 @@ export default defineConfig({
     sequence: { sequencer: LongFirst },
     tags: [
       { name: 'long', description: 'what npm test leaves to test:long: whole campaigns, processes of their own' },
+      {
+        name: 'exhaustive',
+        description: 'costly further cases, which a plain .ci/run leaves to the jobs named more-*',
+      },
       ...platformTags,
     ],
     projects: [

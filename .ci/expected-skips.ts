@@ -21,7 +21,7 @@ const expectedSkips: readonly ExpectedSkip[] = [
     why: 'the commands of the manual get no Docker engine, so that they pull no image',
   },
   {
-    pattern: /^test\/docs\/command-lines.*: clew: .*(mariadb|mongo|kafka|nats|rabbitmq|zookeeper|valkey)/i,
+    pattern: /^test\/docs\/command-lines.*: clew: .*(galera|mariadb|mongo|kafka|nats|rabbitmq|zookeeper|valkey)/i,
     why: 'only the nightly workflow installs these servers',
   },
   {

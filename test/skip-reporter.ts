@@ -16,6 +16,8 @@ export const skipsFile = (report: string): string => `${report}.skips`;
 
 /** Null unless the test is left to another command. */
 function whyFiltered(test: TestCase, { config }: Vitest): string | null {
+  if (config.tagsFilter?.includes(test.tags.includes('exhaustive') ? '!exhaustive' : 'exhaustive') === true)
+    return 'left to another job of .ci/run by the tag exhaustive';
   const isLong = test.tags.includes('long');
   if (config.tagsFilter?.includes('long') === true && !isLong) return 'not tagged long: npm test runs them';
   if (config.tagsFilter?.includes('!long') === true && isLong)

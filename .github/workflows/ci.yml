@@ -20,7 +20,24 @@ jobs:
       fail-fast: false
       matrix:
         # All of `.ci/run --list`.
-        job: [browser, check, compat, docker, go, long, netns, orders, package, quick, raft-docker, raft-netns, user]
+        job:
+          [
+            browser,
+            check,
+            compat,
+            docker,
+            go,
+            long,
+            more-long,
+            more-orders,
+            more-package,
+            netns,
+            package,
+            quick,
+            raft-docker,
+            raft-netns,
+            user,
+          ]
     runs-on: ubuntu-24.04
     timeout-minutes: 35
     steps:

@@ -244,7 +244,7 @@ jobs:
           sudo apt-get update
           sudo apt-get purge -y 'mysql-server*' 'mysql-client*'
           sudo rm -rf /var/lib/mysql /etc/mysql
-          sudo apt-get install -y --no-install-recommends redis-server etcd-server mariadb-server zookeeper
+          sudo apt-get install -y --no-install-recommends redis-server etcd-server mariadb-server zookeeper libgoogle-gson-java libmariadb-java
       - name: The same hash twice
         run: |
           npm run --silent bench -- linux redis-sentinel --seeds 1..100 --length 2 --rate 20
@@ -252,6 +252,11 @@ jobs:
           for system in postgres mariadb zookeeper; do
             npm run --silent bench -- linux "$system" --seeds 1..20 --length 2 --rate 20
           done
+      - name: The tests of netns and compat that need MariaDB
+        if: ${{ !cancelled() }}
+        run: |
+          npm run test:netns -- -t MariaDB
+          npm run test:compat -- -t mysql
       - name: The speed
         if: ${{ !cancelled() }}
         run: npm run --silent bench -- linux redis-sentinel --seeds 1..10 --once --length 15 >> "$GITHUB_STEP_SUMMARY"

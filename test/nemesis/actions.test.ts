@@ -22,25 +22,29 @@ describe.each(['compact', 'compact-tool', 'upgrade'])('the action %s', (action) 
     expect([run?.failures, run?.unknown]).toEqual([[], null]);
   });
 
-  it('is struck by a kill, and the stored faults show the failure again and shrink', async () => {
-    const runs = await simulated({ ...options, faults: [action, 'kill:one'], runs: 3 });
-    const failed = runs.find(({ failures }) => failures.length > 0);
-    const plan = failed?.listed();
-    if (plan === undefined || !isListed(plan)) throw new Error('no run has failed');
-    expect(JSON.stringify(failed?.verdicts['faults'])).toMatch(/n1 was killed \d+ ms into/);
-    const subject = await subjectOf(plan);
-    const shrunk = await shrinkPlan(plan, [repeated(removeFaults)], {
-      classesOf: async (candidate) => (await simulate(candidate, subject)).failures.map(() => 'any'),
-      failure: 'any',
-      budgetMs: 1,
-      now: () => 0,
-    });
-    const needed = shrunk.plan.course.faults;
-    const kinds = action === 'upgrade' ? ['upgrade', 'kill', 'kill'] : ['command', 'kill'];
-    // A rollback needs the upgrade before it.
-    expect(needed.map(({ kind }) => kind).slice(-kinds.length)).toEqual(kinds);
-    expect(needed.length).toBeLessThanOrEqual(2 * kinds.length);
-  });
+  it(
+    'is struck by a kill, and the stored faults show the failure again and shrink',
+    { tags: action === 'upgrade' ? [] : ['exhaustive'] },
+    async () => {
+      const runs = await simulated({ ...options, faults: [action, 'kill:one'], runs: 3 });
+      const failed = runs.find(({ failures }) => failures.length > 0);
+      const plan = failed?.listed();
+      if (plan === undefined || !isListed(plan)) throw new Error('no run has failed');
+      expect(JSON.stringify(failed?.verdicts['faults'])).toMatch(/n1 was killed \d+ ms into/);
+      const subject = await subjectOf(plan);
+      const shrunk = await shrinkPlan(plan, [repeated(removeFaults)], {
+        classesOf: async (candidate) => (await simulate(candidate, subject)).failures.map(() => 'any'),
+        failure: 'any',
+        budgetMs: 1,
+        now: () => 0,
+      });
+      const needed = shrunk.plan.course.faults;
+      const kinds = action === 'upgrade' ? ['upgrade', 'kill', 'kill'] : ['command', 'kill'];
+      // A rollback needs the upgrade before it.
+      expect(needed.map(({ kind }) => kind).slice(-kinds.length)).toEqual(kinds);
+      expect(needed.length).toBeLessThanOrEqual(2 * kinds.length);
+    },
+  );
 });
 
 it('each command is undone, also on a node that is dead, paused or without power', async () => {

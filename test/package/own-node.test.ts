@@ -12,13 +12,17 @@ const folder = temporaryFolder('own-node');
 const source = `file:${join(folder, 'clew.tgz')}`;
 beforeAll(() => copyFile(tarball(), join(folder, 'clew.tgz')));
 
-it.each(managers)('the project keeps its Node when $name installs the package', (manager) =>
-  expectNodeUnchanged(folder, manager, source),
-);
+for (const manager of managers)
+  it(
+    `the project keeps its Node when ${manager.name} installs the package`,
+    { tags: manager === npm ? [] : ['exhaustive'] },
+    () => expectNodeUnchanged(folder, manager, source),
+  );
 
 it('the project keeps its Node when install scripts are off', () =>
   expectNodeUnchanged(folder, { ...npm, add: [...npm.add, '--ignore-scripts'] }, source));
 
 // Each install from git is a build, so the other managers are in test/slow/package.
-it('the project keeps its Node when npm installs Clew from git', async () =>
-  expectNodeUnchanged(folder, npm, await commitCheckout(folder)));
+it('the project keeps its Node when npm installs Clew from git', { tags: ['exhaustive'] }, async () =>
+  expectNodeUnchanged(folder, npm, await commitCheckout(folder)),
+);

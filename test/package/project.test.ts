@@ -38,50 +38,57 @@ test('an update is lost', { timeout: 120_000 }, async () => {
   expect(counterexample?.text).toContain('possible state: 2');
 });`;
 
-it('the service project passes too, with fast-check 5 and Node 26, and on real processes', async () => {
-  const service = join(folder, 'my service');
-  const linkFolders = await installTool(folder, `node-linux-${process.arch}@26.15.1`);
-  // `init` does not take a Node in node_modules/.bin for the user's own, since npx puts those in the PATH.
-  const theirNode = linkFolders.map((links) => resolve(links, `../node-linux-${process.arch}/bin`));
-  const inService = outside(service, ...theirNode);
-  await outside(project, ...theirNode)('npx', 'clew', 'init', '--service', service);
-  await inService('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--save-dev', 'fast-check@5.0.1');
-  await copyFile(resolve(import.meta.dirname, '../../examples/counter.ts'), join(service, 'counter.ts'));
-  await writeFile(join(service, 'counter.test.ts'), ofCounter);
-  expect(await readdir(join(service, 'node_modules'))).not.toContain('node');
-  await inService('npm', 'run', 'check');
-  expect(await inService('npm', 'test')).toMatch(/Tests +3 passed/);
-  const twice = ['--seeds', '1..2', '--check-determinism'];
-  expect(await inService('npx', 'clew', 'fuzz', ...twice)).toContain('the same, event by event');
-  const words = ['--cluster', 'netns', '--time-limit', '15', '--faults', 'kill', '--seed', '1'];
-  expect(await inService('npx', 'clew', 'test', ...words)).toContain('✓ VALID');
-});
-
-it.each(managers)(
-  '$name installs Clew next to dependencies from 2024, and it runs there',
-  async ({ name, from, add }) => {
-    const old = join(folder, `old-${name}`);
-    await writeOldProject(old);
-    await copyFile(join(project, `clew-${packageVersion()}.tgz`), join(old, 'clew.tgz'));
-    const tools = await installTool(folder, from);
-    const inOld = outside(old, dirname(process.execPath), ...tools, join(old, 'node_modules/.bin'));
-    await writeYarnSettings(old);
-    await inOld(name, ...add, 'clew@file:./clew.tgz');
-
-    for (const [dependency, version] of Object.entries(oldVersions)) {
-      const manifest = await readFile(join(old, 'node_modules', dependency, 'package.json'), 'utf8');
-      expect(JSON.parse(manifest)).toMatchObject({ name: dependency, version });
-    }
-    expect(await inOld('vitest', 'run', '--testTimeout=120000')).toMatch(/Tests +2 passed/);
-    const words = ['./system.ts', '--cluster', 'sim', '--time-limit', '3', '--faults', 'none'];
-    expect(await inOld('clew', 'test', ...words)).toContain('✓ VALID');
-    await expect(inOld('clew', 'work', 'redis://127.0.0.1:1')).rejects.toThrow(
-      'needs bullmq 6.7.0 or newer (found 5.7.13)',
-    );
-    // The types do not depend on the manager.
-    if (name === 'pnpm') await inOld('tsc');
+it(
+  'the service project passes too, with fast-check 5 and Node 26, and on real processes',
+  { tags: ['exhaustive'] },
+  async () => {
+    const service = join(folder, 'my service');
+    const linkFolders = await installTool(folder, `node-linux-${process.arch}@26.15.1`);
+    // `init` does not take a Node in node_modules/.bin for the user's own, since npx puts those in the PATH.
+    const theirNode = linkFolders.map((links) => resolve(links, `../node-linux-${process.arch}/bin`));
+    const inService = outside(service, ...theirNode);
+    await outside(project, ...theirNode)('npx', 'clew', 'init', '--service', service);
+    await inService('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', '--save-dev', 'fast-check@5.0.1');
+    await copyFile(resolve(import.meta.dirname, '../../examples/counter.ts'), join(service, 'counter.ts'));
+    await writeFile(join(service, 'counter.test.ts'), ofCounter);
+    expect(await readdir(join(service, 'node_modules'))).not.toContain('node');
+    await inService('npm', 'run', 'check');
+    expect(await inService('npm', 'test')).toMatch(/Tests +3 passed/);
+    const twice = ['--seeds', '1..2', '--check-determinism'];
+    expect(await inService('npx', 'clew', 'fuzz', ...twice)).toContain('the same, event by event');
+    const words = ['--cluster', 'netns', '--time-limit', '15', '--faults', 'kill', '--seed', '1'];
+    expect(await inService('npx', 'clew', 'test', ...words)).toContain('✓ VALID');
   },
 );
+
+for (const { name, from, add } of managers)
+  it(
+    `${name} installs Clew next to dependencies from 2024, and it runs there`,
+    // pnpm is the strictest about peers and undeclared packages.
+    { tags: name === 'pnpm' ? [] : ['exhaustive'] },
+    async () => {
+      const old = join(folder, `old-${name}`);
+      await writeOldProject(old);
+      await copyFile(join(project, `clew-${packageVersion()}.tgz`), join(old, 'clew.tgz'));
+      const tools = await installTool(folder, from);
+      const inOld = outside(old, dirname(process.execPath), ...tools, join(old, 'node_modules/.bin'));
+      await writeYarnSettings(old);
+      await inOld(name, ...add, 'clew@file:./clew.tgz');
+
+      for (const [dependency, version] of Object.entries(oldVersions)) {
+        const manifest = await readFile(join(old, 'node_modules', dependency, 'package.json'), 'utf8');
+        expect(JSON.parse(manifest)).toMatchObject({ name: dependency, version });
+      }
+      expect(await inOld('vitest', 'run', '--testTimeout=120000')).toMatch(/Tests +2 passed/);
+      const words = ['./system.ts', '--cluster', 'sim', '--time-limit', '3', '--faults', 'none'];
+      expect(await inOld('clew', 'test', ...words)).toContain('✓ VALID');
+      await expect(inOld('clew', 'work', 'redis://127.0.0.1:1')).rejects.toThrow(
+        'needs bullmq 6.7.0 or newer (found 5.7.13)',
+      );
+      // The types do not depend on the manager.
+      if (name === 'pnpm') await inOld('tsc');
+    },
+  );
 
 it.each(['sim', 'netns'])('its system runs on the cluster %s, values from clew/system included', async (cluster) => {
   const text = await readFile(join(project, 'system.ts'), 'utf8');

@@ -94,11 +94,15 @@ it('some workflow runs every test file', async () => {
     ...(await linesOf('.ci/run --list')),
     ...nightly.flatMap(({ steps }) => steps.map(({ run }) => run)),
   ];
-  const covered = new Set<string>();
+  // Tags and names select no files, so many commands have the same list.
+  const selections = new Set<string>();
   for (const [, name = '', args = ''] of commands.join('\n').matchAll(/npm run (test\S*)(?: -- (.*))?/g)) {
     const options = /^vitest run (.*)/.exec(scripts[name] ?? '')?.[1];
-    if (options === undefined) continue;
-    for (const line of await linesOf(`vitest list ${options} ${args} --filesOnly`))
+    if (options !== undefined) selections.add(`${options} ${args}`.replaceAll(/--tags-filter=\S+|-t \S+/g, '').trim());
+  }
+  const covered = new Set<string>();
+  for (const selection of selections) {
+    for (const line of await linesOf(`vitest list ${selection} --filesOnly`))
       covered.add(line.replace(/^\[.+?\] /, ''));
   }
   // These run in projects of their own, which test/compat and project.test.ts make.

@@ -30,5 +30,7 @@ describe.each(real)('$name', (system) => {
   const few = 2;
   const promise = 'keeps its promises in drawn worlds with drawn faults, and makes progress after them';
   it(promise, () => keepsItsPromises(seeds.slice(0, few)));
-  it(`${promise}: more seeds`, { timeout: 300_000, tags: ['long'] }, () => keepsItsPromises(seeds.slice(few)));
+  it(`${promise}: more seeds`, { timeout: 300_000, tags: ['long', 'exhaustive'] }, () =>
+    keepsItsPromises(seeds.slice(few)),
+  );
 });

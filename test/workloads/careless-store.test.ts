@@ -78,7 +78,9 @@ describe.each(served)('%s', (workload, showsDoubles) => {
     if (showsDoubles) expect(await found(workload, 'doubles', models)).toEqual(all(models, 'invalid'));
   };
   it('is checked under weak models', () => check(isOfTransactions(workload) ? ['read-committed'] : ['convergence']));
-  it('is checked under every model', { tags: ['long'], timeout: 120_000 }, () => check(modelsOf(workload)));
+  it('is checked under every model', { tags: ['long', 'exhaustive'], timeout: 120_000 }, () =>
+    check(modelsOf(workload)),
+  );
 });
 
 describe('lists of a system with a weaker guarantee', () => {

@@ -52,23 +52,28 @@ it('this file covers every system that has mutants', () => {
   expect(bugs.map(([system]) => system).sort()).toEqual(withBugs.map(({ name }) => name).sort());
 });
 
+/** Systems whose reports have different sections. */
+const sample = ['raft', 'paxos', 'locks', 'causal-store', 'broadcast', 'deferred-update'];
+
 describe('the report of a planted bug', { tags: ['long'] }, () => {
-  it.each(bugs)(
-    'in %s (%s) has the reason, the wrong response, and the messages that led to it',
-    async (system, mutant, seed) => {
-      // One by one: of several runs together, those that fail are simulated again for their reports.
-      for (let i = 0; i < runsMax; i++) {
-        const asked = { system, mutant, seed: seed + i, cluster: 'sim', failFast: true, timeLimitS: 30 } as const;
-        const { runs, valid } = await runTest(
-          { ...asked, storeDirectory },
-          silentObserver,
-          new AbortController().signal,
-        );
-        if (valid !== false) continue;
-        expectToTell(readFileSync(join(runs[0]?.directory ?? '', 'report.html'), 'utf8'));
-        return;
-      }
-      throw new Error(`none of ${runsMax} runs fails`);
-    },
-  );
+  for (const [system, mutant, seed] of bugs)
+    it(
+      `in ${system} (${mutant}) has the reason, the wrong response, and the messages that led to it`,
+      { tags: sample.includes(system) ? [] : ['exhaustive'] },
+      async () => {
+        // One by one: of several runs together, those that fail are simulated again for their reports.
+        for (let i = 0; i < runsMax; i++) {
+          const asked = { system, mutant, seed: seed + i, cluster: 'sim', failFast: true, timeLimitS: 30 } as const;
+          const { runs, valid } = await runTest(
+            { ...asked, storeDirectory },
+            silentObserver,
+            new AbortController().signal,
+          );
+          if (valid !== false) continue;
+          expectToTell(readFileSync(join(runs[0]?.directory ?? '', 'report.html'), 'utf8'));
+          return;
+        }
+        throw new Error(`none of ${runsMax} runs fails`);
+      },
+    );
 });

@@ -93,16 +93,17 @@ describe('the check that a mutant names', () => {
     }
     expect([...found]).toContain(killedBy);
   };
-  const isLong = ({ system }: (typeof cases)[number]): boolean => system === 'shards';
-  it.each(cases.filter((one) => !isLong(one)))('finds $mutant of $system: $killedBy', isFound);
-  it.each(cases.filter(isLong))('finds $mutant of $system: $killedBy', { tags: ['long'] }, isFound);
+  const isCostly = ({ mutant }: (typeof cases)[number]): boolean =>
+    ['lease-trusts-clocks', 'serves-on', 'longest-log'].includes(mutant);
+  it.each(cases.filter((one) => !isCostly(one)))('finds $mutant of $system: $killedBy', isFound);
+  it.each(cases.filter(isCostly))('finds $mutant of $system: $killedBy', { tags: ['exhaustive'] }, isFound);
 
   const needing = systems.flatMap(({ name: system, mutants }) =>
     mutants.filter(({ variations }) => variations !== undefined).map(({ name: mutant }) => ({ system, mutant })),
   );
   it.each(needing)(
     'finds $mutant of $system for the bug, not for its settings',
-    { tags: ['long'], timeout: 240_000 },
+    { tags: ['exhaustive'], timeout: 240_000 },
     async (options) => {
       const draw = await drawFor((await resolveFuzz(options)).asked);
       // A campaign of a minute makes some hundred runs.

@@ -21,12 +21,16 @@ describe.skipIf(installed().found.length === 0)('an installed PostgreSQL', { tag
     expect(hasty.failed).toEqual(['progress']);
   });
 
-  it('lets the fixed tours service pass twenty seeds, which the buggy one does not', async () => {
-    const firstFailure = async (fixed: boolean): Promise<number | null> => {
-      for (const seed of twenty) if ((await run(tours, { seed, settings: { fixed } })).failed.length > 0) return seed;
-      return null;
-    };
-    expect(await firstFailure(true)).toBeNull();
-    expect(await firstFailure(false)).not.toBeNull();
-  });
+  it(
+    'lets the fixed tours service pass twenty seeds, which the buggy one does not',
+    { tags: ['exhaustive'] },
+    async () => {
+      const firstFailure = async (fixed: boolean): Promise<number | null> => {
+        for (const seed of twenty) if ((await run(tours, { seed, settings: { fixed } })).failed.length > 0) return seed;
+        return null;
+      };
+      expect(await firstFailure(true)).toBeNull();
+      expect(await firstFailure(false)).not.toBeNull();
+    },
+  );
 });

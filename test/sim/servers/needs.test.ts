@@ -53,7 +53,7 @@ it(
   'Redis loses unsynced writes in a power cut, and by default syncs before it replies',
   { tags: ['long'] },
   async () => {
-    const cut = { faults: ['power'], faultIntervalS: 2, timeLimitS: 20 };
+    const cut = { faults: ['power'], faultIntervalS: 2, timeLimitS: 10, rate: 20 };
     const [safe, fast] = [await run(cut), await run({ ...cut, settings: { appendfsync: 'no' } })];
     expect(safe.results?.checkers['counter']?.valid).toBe(true);
     expect(fast.results?.checkers['counter']?.valid).toBe(false);

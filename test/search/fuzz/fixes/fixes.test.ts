@@ -131,23 +131,27 @@ describe('a regression file', () => {
     expect((await fuzz('wrong', '--no-regressions')).stderr).not.toContain('clew-regressions');
   });
 
-  it('of a cluster is shrunk first, and its variations tell the bug from its fix', async () => {
-    await run(
-      ...'test raft --cluster sim --mutant stale-read --no-hints --seed 1 --runs 20 --time-limit 10 --fail-fast'.split(
-        ' ',
-      ),
-    );
-    expect((await run('keep', 'store/latest')).code).toBe(0);
-    const [file = ''] = globSync(join(project, 'clew-regressions/raft/*.json'));
-    const text = readFileSync(file, 'utf8');
-    expect(text.length).toBeLessThan(3000);
-    const plan = JSON.parse(text) as RunPlan;
-    // Another seed stands for a change that only moves the timing.
-    let { seed } = plan;
-    do writeFileSync(file, JSON.stringify({ ...plan, seed: ++seed }));
-    while ((await run('replay', file, '--no-variations')).code === 1);
-    expect((await run('replay', file)).stdout).toContain('is not fixed');
-    writeFileSync(file, JSON.stringify({ ...plan, mutant: null }));
-    expect((await run('replay', file)).stdout).toContain('is gone: 201 variations passed');
-  });
+  it(
+    'of a cluster is shrunk first, and its variations tell the bug from its fix',
+    { tags: ['long', 'exhaustive'] },
+    async () => {
+      await run(
+        ...'test raft --cluster sim --mutant stale-read --no-hints --seed 1 --runs 20 --time-limit 10 --fail-fast'.split(
+          ' ',
+        ),
+      );
+      expect((await run('keep', 'store/latest')).code).toBe(0);
+      const [file = ''] = globSync(join(project, 'clew-regressions/raft/*.json'));
+      const text = readFileSync(file, 'utf8');
+      expect(text.length).toBeLessThan(3000);
+      const plan = JSON.parse(text) as RunPlan;
+      // Another seed stands for a change that only moves the timing.
+      let { seed } = plan;
+      do writeFileSync(file, JSON.stringify({ ...plan, seed: ++seed }));
+      while ((await run('replay', file, '--no-variations')).code === 1);
+      expect((await run('replay', file)).stdout).toContain('is not fixed');
+      writeFileSync(file, JSON.stringify({ ...plan, mutant: null }));
+      expect((await run('replay', file)).stdout).toContain('is gone: 201 variations passed');
+    },
+  );
 });

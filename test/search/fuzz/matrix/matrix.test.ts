@@ -22,7 +22,7 @@ async function matrix(
   signal = new AbortController().signal,
 ): Promise<MatrixRecord> {
   const asked = { system: file(name), nodes: 3, campaigns: 2, killBudget: '300ms', control: 4, shrinkBudgetS: 600 };
-  const resolved = await resolveMatrix({ jobs: 2, ...asked, ...more });
+  const resolved = await resolveMatrix({ jobs: 1, ...asked, ...more });
   return runMatrix({ ...resolved, command: 'clew', directory }, onProgress, signal);
 }
 
@@ -32,7 +32,7 @@ describe('a kill matrix', () => {
     { tags: ['long'] },
     async () => {
       const told: MatrixProgress[] = [];
-      const record = await matrix('right', { killBudget: '60s' }, (progress) => told.push(progress));
+      const record = await matrix('right', { killBudget: '60s', jobs: 2 }, (progress) => told.push(progress));
       expect(record.mutants.map(({ name }) => name)).toEqual(['always-forgets', 'often-forgets']);
       const [always, often] = record.mutants;
       expect(always?.hunts.map(({ seeds, firstSeed }) => [seeds, firstSeed])).toEqual([

@@ -6,7 +6,7 @@ import { runCampaign, type Campaign } from '../../../../src/search/fuzz/campaign
 import { resolveFuzz } from '../../../../src/search/fuzz/campaign-options.ts';
 
 async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Campaign> {
-  const { asked, ...how } = await resolveFuzz({ system: 'canary', seeds, nodes: 3, jobs: 2, shrinkBudgetS: 600 });
+  const { asked, ...how } = await resolveFuzz({ system: 'canary', seeds, nodes: 3, jobs: 1, shrinkBudgetS: 600 });
   const settings = forgetfulPerMille === undefined ? {} : { forgetfulPerMille };
   const directory = await mkdtemp(join(tmpdir(), 'clew-canary-'));
   const options = { ...how, asked: { ...asked, settings }, directory, earlier: null };
@@ -17,7 +17,7 @@ async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Camp
 
 /** What a bird in a mine is for: as long as it falls, the pipeline from a seed to a small schedule is alive. */
 describe('the canary', () => {
-  it('fails in about 1 % of its runs, which are classified and shrunk', { tags: ['long'] }, async () => {
+  it('fails in about 1 % of its runs, which are classified and shrunk', { tags: ['long', 'exhaustive'] }, async () => {
     const { record } = await campaign('1..200');
     expect(record.runs).toBe(200);
     expect(record.failures.map(({ failure }) => failure)).toEqual(['linearizable']);

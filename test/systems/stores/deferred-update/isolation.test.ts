@@ -55,7 +55,7 @@ const long = { settings: { commitsKept: 1, stepMs: 50 }, mix: { transactionLengt
 /** A run may show a weaker anomaly of the same bug first. */
 const runsMax = 10;
 
-describe('a mutant shows its anomaly by name:', { tags: ['long'] }, () => {
+describe('a mutant shows its anomaly by name:', { tags: ['long', 'exhaustive'] }, () => {
   it.each(system.mutants.map(({ name }) => name))('%s', async (mutant) => {
     const named = `(${anomalies[mutant] ?? 'no anomaly'})`;
     for (let seed = 1; seed <= runsMax; seed++) {
