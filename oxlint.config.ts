@@ -1,7 +1,7 @@
 /** The lint rules. Those for `systems/` keep clocks, randomness, timers and promises out of protocols. */
 
 import { defineConfig, type OxlintConfig } from 'oxlint';
-import { typescriptRules } from './test/lint/typescript-rules.ts';
+import { typescriptRules } from './.ci/lint-rules.ts';
 
 const byName = (names: readonly string[], message: string) => names.map((name) => ({ name, message }));
 
@@ -101,7 +101,7 @@ const ownFolder = (allowed: string): ['error', object] => [
 
 export default defineConfig<OxlintConfig>({
   plugins: ['typescript'],
-  jsPlugins: [`${import.meta.dirname}/test/lint/plugin.mjs`],
+  jsPlugins: [`${import.meta.dirname}/.ci/lint-plugin.mjs`],
   categories: { correctness: 'off' },
   // The rules need all types anyway, so type errors are reported here too.
   options: { typeAware: true, typeCheck: true, reportUnusedDisableDirectives: 'error' },

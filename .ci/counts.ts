@@ -6,8 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { JsonTestResults } from 'vitest/node';
-import { skipsFile, type Skip } from '../test/skip-reporter.ts';
-import { whyExpected } from './expected-skips.ts';
+import { skipsFile, whyExpected, type Skip } from './expected-skips.ts';
 
 const print = (line: string): void => void process.stderr.write(`${line}\n`);
 

@@ -1,6 +1,13 @@
 /** The tests that `.ci/run` may skip. Any other skip fails it. */
 
-import type { Skip } from '../test/skip-reporter.ts';
+export interface Skip {
+  readonly file: string;
+  readonly name: string;
+  readonly reason: string;
+}
+
+/** Vitest's JSON report has no reasons, and counts tests that a filter left out as skipped. */
+export const skipsFile = (report: string): string => `${report}.skips`;
 
 interface ExpectedSkip {
   /** Matches `FILE: FULL NAME: REASON`. */

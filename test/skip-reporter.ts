@@ -3,16 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
+import { skipsFile, type Skip } from '../.ci/expected-skips.ts';
 import { platformTags } from './platform.ts';
-
-export interface Skip {
-  readonly file: string;
-  readonly name: string;
-  readonly reason: string;
-}
-
-/** Vitest's JSON report has no reasons, and counts tests that a filter left out as skipped. */
-export const skipsFile = (report: string): string => `${report}.skips`;
 
 /** Null unless the test is left to another command. */
 function whyFiltered(test: TestCase, { config }: Vitest): string | null {

@@ -2,8 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { whyExpected } from '../.ci/expected-skips.ts';
-import { skipsFile } from './skip-reporter.ts';
+import { skipsFile, whyExpected } from '../.ci/expected-skips.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const report = join(temporaryFolder('skips'), 'report.json');

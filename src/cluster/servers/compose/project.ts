@@ -67,7 +67,7 @@ interface FileReference {
   readonly mode?: string | number;
 }
 
-interface Volume {
+export interface Volume {
   readonly name?: string;
   readonly external?: unknown;
   readonly driver?: string;
