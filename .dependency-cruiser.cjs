@@ -6,7 +6,7 @@ const core = '^src/core/';
 const systemApi =
   '^systems/((protocol|server|define|definition|server-node|fault-commands|refused|roles|test-suite)\\.ts$|operations/)';
 /** The table that says how troubles are written down and told. */
-const troubles = '^nemesis/troubles\\.ts$';
+const troubles = '^nemesis/target/troubles\\.ts$';
 /** What judges and draws one kind of data. What judges a service's own operations calls its developer's class. */
 const judging = '^src/workloads/(?!service/)[^/]+/(checker|checks|picture|holdings|sequential)\\.ts$';
 /** How histories write calls of a service's own operations. */
@@ -207,7 +207,7 @@ module.exports = {
         '^src/history/',
         '^src/workloads/index\\.ts$',
         ownCalls,
-        '^checkers/(finding|earlier-findings|picture)\\.ts$',
+        '^checkers/(checks|finding|earlier-findings|picture)\\.ts$',
         '^src/cluster/(faults|sites)\\.ts$',
         troubles,
         core,
@@ -315,7 +315,7 @@ module.exports = {
       'store',
       'The store knows the formats of what it holds, not the code that produced it.',
       '^src/store/(?!transcript/)',
-      ['^src/store/', '^src/history/', troubles, core],
+      ['^src/store/', '^src/history/', '^checkers/checks\\.ts$', troubles, core],
       ['^checkers/', '^nemesis/', '^src/cluster/', sim('engine/'), '^src/workloads/', systemApi],
     ),
     ...only(

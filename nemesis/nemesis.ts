@@ -14,7 +14,7 @@ import { messageWithPlace } from '../src/core/user-code.ts';
 import { scheduled } from '../src/workloads/generator/time.ts';
 import { faultStep } from '../src/history/nemesis-record.ts';
 import type { Generator, Invocation } from '../src/workloads/generator/generator.ts';
-import { downNodes, missed } from './alive.ts';
+import { downNodes, missed } from './effects/alive.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, ScheduledFault } from './fault.ts';
 
 export interface NemesisCompletion {

@@ -5,7 +5,7 @@ import type { Capabilities } from '../src/cluster/faults.ts';
 import { UsageError } from '../src/core/errors.ts';
 import { key, random, uniform } from '../src/core/random.ts';
 import { count } from '../src/history/format.ts';
-import { traitorsIn } from './byzantine.ts';
+import { traitorsIn } from './faults/byzantine.ts';
 import type { FaultKind, ScheduledFault } from './fault.ts';
 
 export interface ScheduleOptions {

@@ -13,6 +13,7 @@ const serverFields = [
   'compose',
   'damage',
   'excludedFaults',
+  'faultCommands',
   'replicaDigest',
   'recoversWithinS',
   'everyNodeRecovers',

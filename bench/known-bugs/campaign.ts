@@ -5,7 +5,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
-import type { FaultRecord } from '../../nemesis/troubles.ts';
+import type { FaultRecord } from '../../nemesis/target/troubles.ts';
 import type { SeedResult } from '../../src/store/seed-results.ts';
 import { isTheBug, type Case, type Failure } from './cases.ts';
 import { processTree } from './process-tree.ts';

@@ -1,15 +1,16 @@
 /**
- * Loaded into each thread of a campaign, it switches off the run profiles, moves and trials with failovers that
+ * Loaded into each thread of a campaign, it switches off the run profiles, moves and scenarios at sites that
  * `CLEW_BENCH_WITHOUT` names. So Clew needs no option that only this benchmark would use.
  */
 
-import { failoverOdds, failoverWeights } from '../../src/runner/trials/sites/odds.ts';
+import { weights } from '../../nemesis/scenarios/library.ts';
+import { failoverOdds } from '../../nemesis/scenarios/odds.ts';
 import type { Setup } from '../../src/search/fuzz/draw-setup.ts';
 import { profiles } from '../../src/search/fuzz/profiles.ts';
 import { trialMoves, type RunPlan } from '../../src/store/plan.ts';
 
 const names = process.env['CLEW_BENCH_WITHOUT']?.split(',') ?? [];
-const known = [...Object.keys(profiles), ...trialMoves, ...Object.keys(failoverWeights.without)];
+const known = [...Object.keys(profiles), ...trialMoves, ...Object.keys(weights.failoversAtCalls)];
 const unknown = names.filter((name) => !known.includes(name));
 if (unknown.length > 0) throw new RangeError(`--without ${unknown.join()}: choose from ${known.join(', ')}`);
 
@@ -25,6 +26,6 @@ for (const [name, profile] of Object.entries(profiles)) {
   Object.assign(profile, { draw: (setup: Setup, isOpening: boolean) => withoutMoves(draw(setup, isOpening)) });
   if (names.includes(name)) Object.assign(profile, { appliesTo: () => false });
 }
-for (const weights of Object.values(failoverWeights))
-  for (const name of names.filter((one) => one in weights)) Object.assign(weights, { [name]: 0 });
+for (const column of [weights.failoversAtCalls, weights.failoversAtFunctions])
+  for (const name of names.filter((one) => one in column)) Object.assign(column, { [name]: 0 });
 if (names.includes('majorityCrash')) Object.assign(failoverOdds, { crashesFirst: 0 });

@@ -1,7 +1,7 @@
 /** The checks and warnings of a campaign's runs, and the situations that they covered. */
 
 import type { CampaignObservations } from '../../src/store/observations.ts';
-import { count, number } from '../format/values.ts';
+import { count, duration, number, sentence } from '../format/values.ts';
 import type { Section } from '../html/document.ts';
 import { html } from '../html/html.ts';
 import { coverageTable } from '../run/coverage.ts';
@@ -18,6 +18,9 @@ export function describeSites({ sites }: CampaignObservations): readonly string[
     functions.seen === 0 ? '' : `, and ${number(functions.tried)} of ${count(functions.seen, 'function')}`;
   return [`tried ${number(calls.tried)} of the ${number(calls.seen)} file operations and messages seen${ofFunctions}`];
 }
+
+export const describeLongestOutage = ({ longestOutageMs: ms }: CampaignObservations): readonly string[] =>
+  ms === undefined ? [] : [`no node was out for longer than ${duration(ms * 1e6)}, so longer timeouts were not tested`];
 
 /** In how many runs each claim was checked, and each fault took effect. */
 export function describeCheckTotals({ checks = [] }: CampaignObservations): readonly string[] {
@@ -53,6 +56,11 @@ export function observationSections(record: CampaignObservations): readonly Sect
   return [
     ...(warnings.length === 0 ? [] : [{ id: 'warnings', title: 'Warnings', body: html`${warnings}` }]),
     ...(checks === undefined ? [] : [checksSection(checks)]),
+    ...describeLongestOutage(record).map((text) => ({
+      id: 'outage',
+      title: 'Longest outage',
+      body: html`<p>${sentence(text)}</p>`,
+    })),
     ...describeSites(record).map((text) => ({ id: 'sites', title: 'Sites', body: html`<p>The runs ${text}.</p>` })),
     ...(situations === undefined
       ? []

@@ -14,7 +14,9 @@ export function describeSkipped(checks: readonly SkippedCheck[]): readonly strin
   const sorted = checks.toSorted((a, b) => Number(b.isRequired) - Number(a.isRequired));
   return [...Map.groupBy(sorted, ({ kind, reason }) => `${kind} ${reason}`).values()].map((group) => {
     const { kind, reason } = group[0] as SkippedCheck;
-    const names = group.slice(0, namesMax).map(({ name }) => (kind === 'assertion' ? `"${name}"` : name));
+    const names = group
+      .slice(0, namesMax)
+      .map(({ name }) => (kind === 'assertion' || kind === 'command' ? `"${name}"` : name));
     const more = group.length > namesMax ? ` and ${number(group.length - namesMax)} more` : '';
     return `${kind}${group.length > 1 ? 's' : ''} ${names.join(', ')}${more}: ${shorten(reason, reasonMax)}`;
   });

@@ -1,6 +1,6 @@
 /** The faults of a run as short labels with start and end times. */
 
-import { formatTrouble, rowOf } from '../../nemesis/troubles.ts';
+import { formatTrouble, rowOf } from '../../nemesis/target/troubles.ts';
 import { planOfTest, type TestRecord } from '../../src/store/run.ts';
 import type { FaultInterval } from '../run/fault-intervals.ts';
 

@@ -85,3 +85,12 @@ export function random(seed: number, ...parts: readonly (string | number)[]): Ra
     },
   };
 }
+
+/** Undefined if no weight is above 0. */
+export function pickWeighted<One extends { readonly weight: number }>(
+  possible: readonly One[],
+  prng: Random,
+): One | undefined {
+  let left = prng.next() * possible.reduce((sum, { weight }) => sum + weight, 0);
+  return possible.find(({ weight }) => (left -= weight) < 0);
+}

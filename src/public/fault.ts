@@ -18,13 +18,13 @@ export type { Capabilities, Capability, Edge, NodePlace, Observation, PacketRule
 export type { Random } from '../core/random.ts';
 export { random } from '../core/random.ts';
 
-export { commandFault, type CommandFaultDefinition, type CommandNode } from '../../nemesis/command.ts';
+export { commandFault, type CommandFaultDefinition, type CommandNode } from '../../nemesis/faults/command.ts';
 export { allDone, background } from '../../nemesis/background.ts';
-export { type Finding, untilObserved, weigh } from '../../nemesis/measure.ts';
-export { someNodes } from '../../nemesis/group.ts';
-export { observeSilence } from '../../nemesis/silence.ts';
+export { type Finding, untilObserved, weigh } from '../../nemesis/effects/measure.ts';
+export { someNodes } from '../../nemesis/selection/group.ts';
+export { observeSilence } from '../../nemesis/effects/silence.ts';
 export { holdAll, releaseAll } from '../../nemesis/hold.ts';
 export { planEdges, planGroups, planNode, planNodes, planNumber } from '../../nemesis/fault-plan.ts';
-export type { AnyTrouble, Trouble } from '../../nemesis/troubles.ts';
+export type { AnyTrouble, Trouble } from '../../nemesis/target/troubles.ts';
 export { allEdges, edgesOf, split } from '../../nemesis/topology.ts';
-export { findReturn, killNode, type Victim } from '../../nemesis/victim.ts';
+export { findReturn, killNode, type Victim } from '../../nemesis/faults/victim.ts';

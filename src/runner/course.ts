@@ -1,8 +1,8 @@
 /** Turns the course of a plan (its schedule of operations and faults) into a generator. */
 
-import { perform } from '../../nemesis/records.ts';
-import { shareOf } from '../../nemesis/shares.ts';
-import { isSiteHold, type FaultRecord } from '../../nemesis/troubles.ts';
+import { perform } from '../../nemesis/target/records.ts';
+import { shareOf } from '../../nemesis/selection/shares.ts';
+import { isSiteHold } from '../../nemesis/target/troubles.ts';
 import { NoAnswer } from '../cluster/cluster.ts';
 import { stepMs, type RequestStep } from '../cluster/steps.ts';
 import { RunError } from '../core/errors.ts';
@@ -19,7 +19,7 @@ import {
 } from '../workloads/generator/index.ts';
 import type { Generator } from '../workloads/generator/generator.ts';
 import { beginsHealing, lostNodes } from '../history/nemesis-record.ts';
-import type { Json, Operation } from '../history/operation.ts';
+import type { Operation } from '../history/operation.ts';
 import { isTimed, type DrawnCourse, type ListedCourse, type OperationRecord, type StepsCourse } from '../store/plan.ts';
 import { completionOf } from '../workloads/completion.ts';
 import { withMethods } from '../workloads/methods.ts';
@@ -28,8 +28,9 @@ import { progressEndMs } from './liveness.ts';
 import { recoveryPeriod } from './recovery.ts';
 import { traitorsOf } from './run-faults.ts';
 import type { Run } from './run.ts';
-import { startReactiveFaults } from './reactive-faults.ts';
+import { playUnderSteadyLoad } from './scenarios/play.ts';
 import { unmeasured } from '../history/nemesis-record.ts';
+import { faultRecorder, faultValue } from './fault-records.ts';
 
 const healTimeoutMs = 15_000;
 /** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
@@ -99,7 +100,7 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   const broken =
     reactive === undefined
       ? unless(() => mayBeLate && run.time.nowMs() >= healAtMs, faults.nemesis.generator())
-      : sleepUntil(startReactiveFaults(run, course, reactive));
+      : sleepUntil(playUnderSteadyLoad(run, course));
   const isEverQuiet = course.schedule.some(({ kind }) => kind === 'quiet');
   const gatedCalls = isEverQuiet ? gated(() => (faults.mortals.isQuiet() ? 'shut' : 'open'), calls) : calls;
   return phases(
@@ -132,12 +133,14 @@ function forTime(run: Run, { timeLimitS }: { readonly timeLimitS: number }, oper
   return { healAtMs, calls: unless(() => run.time.nowMs() >= timeLimitS * 1000 && isOver(), operations) };
 }
 
-function untilProgress({ plan, notes, time }: Run, { schedule, reactive }: DrawnCourse, operations: Generator) {
+function untilProgress({ plan, notes, time, faults }: Run, { schedule, reactive }: DrawnCourse, operations: Generator) {
   const { nowMs } = time;
+  // Scenarios may end before their time, and healing follows at once.
   const healAtMs =
-    plan.progress?.fromMs ?? reactive?.untilMs ?? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs));
+    plan.progress?.fromMs ??
+    (reactive === undefined ? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs)) : 0);
   const isOver = (): boolean =>
-    nowMs() >= healAtMs && (notes.progress?.isOver(nowMs()) ?? nowMs() >= healAtMs + afterwardsMs);
+    notes.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs;
   return { healAtMs, calls: unless(isOver, operations) };
 }
 
@@ -228,15 +231,6 @@ export function operationRecords(
 /** Yields no client operation, but lasts until `atMs`. */
 const until = (atMs: number): Generator => scheduled([{ atMs, template: { type: 'log', f: 'log', value: 'the end' } }]);
 
-/** Records a fault in the history that was injected without the nemesis. */
-export const faultRecorder =
-  ({ notes, time }: Run) =>
-  (f: string, value: Json): void => {
-    const nowNs = Math.round(time.nowMs() * 1e6);
-    const begun = notes.log.invoke({ type: 'invoke', process: 'nemesis', f, value, time: nowNs }, nowNs);
-    notes.log.complete(begun, { type: 'info', value }, nowNs);
-  };
-
 /** A run of explicit steps, from `clew explore`. Each request has its own client, which sends it once to one node. */
 function stepsCourse(run: Run, { steps }: StepsCourse): Generator {
   const { cluster, plan, time } = run;
@@ -270,13 +264,4 @@ function stepsCourse(run: Run, { steps }: StepsCourse): Generator {
   });
   played.catch(fail);
   return clients(until(endMs));
-}
-
-export function faultValue(record: FaultRecord, id: number, begins: boolean): Json {
-  const { kind, atMs: _atMs, untilMs: _untilMs, ...what } = record;
-  const nodes = 'node' in what ? { nodes: [what.node] } : {};
-  const outcome = begins
-    ? { done: { ...nodes, ...(what as Readonly<Record<string, Json>>) } }
-    : { evidence: unmeasured };
-  return { id, kind, shape: 'listed', ...outcome };
 }

@@ -32,7 +32,7 @@ import type { Judged } from './races/judge-run.ts';
 import { checkReplicas } from './replication/replicas.ts';
 import { prepare, type Run } from './run.ts';
 import type { RunHooks } from './run-events.ts';
-import { isIdleHold, traitorsOf } from './run-faults.ts';
+import { isIdleHold, longestRemovalMs, traitorsOf } from './run-faults.ts';
 import { clusterOf } from './select-cluster.ts';
 import { serverInvariants } from './server-invariants.ts';
 import { runTrials } from './trials/run-trials.ts';
@@ -230,7 +230,8 @@ function listedPlan({ plan, faults, notes }: Run): RunPlan {
   const operations = operationRecords(notes.log.history, plan);
   const { faults: all, healMs } = faults.listed();
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
-  return { ...plan, progress: notes.progress?.phase() ?? null, course };
+  // What version 5 adds concerns only drawn plans.
+  return { ...plan, version: plan.version === 5 ? 4 : plan.version, progress: notes.progress?.phase() ?? null, course };
 }
 
 function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | null, invariants: TimedVerdicts) {
@@ -248,6 +249,8 @@ function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | nu
     ...omitUndefined({ compared: modelFree?.compared, confirmed: modelFree?.confirmed }),
     /** The faults as they were injected. */
     injected: () => faults.listed().faults,
+    /** The longest time for which a fault took a node out. Null where a status shows the failovers. */
+    longestOutageMs: run.can.outlastTimeouts ? longestRemovalMs(faults.listed().faults) : null,
     /** When each trial began, in ms; empty unless the run consists of trials. */
     trialStartsMs: notes.trials.startsMs,
     elections: notes.replication.elections,

@@ -3,8 +3,8 @@
 import type { Check, CheckResult } from '../../checkers/checks.ts';
 import { faultActionsOf } from '../../systems/fault-commands.ts';
 import { fieldsOf, isList } from '../core/json.ts';
-import { baseName, nemesisRecord, type RecordedFault } from '../history/nemesis-record.ts';
-import { isTimed, trialsOf, type RunPlan } from '../store/plan.ts';
+import { baseName, idleFate, nemesisRecord, type RecordedFault } from '../history/nemesis-record.ts';
+import { isTimed, type RunPlan } from '../store/plan.ts';
 import type { Run } from './run.ts';
 
 /** The kinds that the plan requests, or allows its trials. */
@@ -22,16 +22,14 @@ const selfReporting = ['membership', 'power'];
 /** Whether a fault is required is left to the checker `faults` in a test, and to the options in a campaign. */
 export function faultChecks({ plan, subject: { system }, notes, faults }: Run): readonly Check[] {
   if (plan.course.kind !== 'drawn') return [];
+  const isScheduled = isTimed(plan.course) || plan.course.schedule.length > 0;
   const isMeasured = isTimed(plan.course);
   const byKind = Map.groupBy(nemesisRecord(notes.log.history).faults, ({ kind }) => kind);
-  const actions = system.systemKind === 'servers' ? faultActionsOf(system) : {};
+  const actions = faultActionsOf(system);
   const resultOf = (name: string): CheckResult | null => {
     const recorded = byKind.get(name) ?? [];
     const isAction = Object.hasOwn(actions, baseName(name));
-    const noted =
-      isMeasured || !(isAction || recorded.length === 0)
-        ? undefined
-        : faults.effects.get(isAction ? baseName(name) : name);
+    const noted = isMeasured ? undefined : faults.effects.get(isAction ? baseName(name) : name);
     if (noted !== undefined) return noted;
     if (recorded.some((fault) => fault.effect === 'observed' || (!isMeasured && !isAction && wasInjected(fault))))
       return { status: 'passed' };
@@ -41,8 +39,8 @@ export function faultChecks({ plan, subject: { system }, notes, faults }: Run): 
         status: 'not-checked',
         reason: `it had no known effect: ${last.errors[0] ?? last.detail ?? 'the run ended first'}`,
       };
-    // Trials may use the faults of their plan, and don't have to.
-    return trialsOf(plan) === undefined ? { status: 'not-checked', reason: 'it never began' } : null;
+    // Trials and scenarios may use the faults of their plan, and don't have to.
+    return isScheduled ? { status: 'not-checked', reason: 'it never began' } : null;
   };
   return [...new Set(plannedFaults(plan))].flatMap((name): readonly Check[] => {
     const result = resultOf(name);
@@ -51,19 +49,9 @@ export function faultChecks({ plan, subject: { system }, notes, faults }: Run): 
 }
 
 /** Campaigns don't measure effects, which would change the timing of their faults. */
-function wasInjected({
-  kind,
-  shape,
-  done,
-  errors,
-  effect,
-  isMissed,
-  isRefused,
-  reachedNoData,
-}: RecordedFault): boolean {
-  const { nodes } = fieldsOf(done);
-  if (errors.length > 0 || effect === 'absent' || isMissed === true || isRefused === true) return false;
-  if (reachedNoData === true) return false;
-  if (nodes !== undefined && isList(nodes) && nodes.length === 0) return false;
-  return shape === 'listed' || !selfReporting.includes(baseName(kind));
+function wasInjected(fault: RecordedFault): boolean {
+  const { kind, done, errors, effect, reachedNoData } = fault;
+  const { nodes = null } = fieldsOf(done);
+  const isIdle = idleFate(fault) !== undefined || reachedNoData === true || (isList(nodes) && nodes.length === 0);
+  return errors.length === 0 && effect !== 'absent' && !isIdle && !selfReporting.includes(baseName(kind));
 }

@@ -68,10 +68,12 @@ export function omittedFaults(system: Subject['system'], cluster: FaultTarget): 
   const unlisted = declared.filter(
     (name) => !system.survives.includes(name) && system.excludedFaults?.includes(name) !== true,
   );
+  // A fault that only lacks nodes, as a partition of one does, is no omission.
+  const larger = { ...cluster, machines: [...machines, 'a', 'b'] };
   const unsupported = survivedFaults(system).filter(
     (fault) =>
       system.survives.includes(fault.name) &&
-      !isInjectable(fault, cluster) &&
+      !isInjectable(fault, larger) &&
       fault.needs.some((need) => capabilities[need] !== true),
   );
   return [

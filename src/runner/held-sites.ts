@@ -1,7 +1,7 @@
 /** Records holds at sites in the history. Such a hold may wait for seconds, and is a fault only once it stops a thread. */
 
 import { describeSite, type HeldSite } from '../cluster/sites.ts';
-import { faultRecorder } from './course.ts';
+import { faultRecorder } from './fault-records.ts';
 import type { Run } from './run.ts';
 
 /** Beyond the ids of the run's other faults. */

@@ -5,7 +5,7 @@ import { faultStep, lostNodes } from '../history/nemesis-record.ts';
 import type { Operation } from '../history/operation.ts';
 import { isAmong } from './liveness.ts';
 import type { Run } from './run.ts';
-import { overrunMs } from '../../nemesis/reactive/waits.ts';
+import { overrunMs } from '../../nemesis/scenarios/waits.ts';
 import type { Definition } from '../../systems/definition.ts';
 
 /**

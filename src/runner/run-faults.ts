@@ -4,14 +4,14 @@
  * from a list.
  */
 
-import { traitorsIn } from '../../nemesis/byzantine.ts';
+import { traitorsIn } from '../../nemesis/faults/byzantine.ts';
 import type { FaultKind } from '../../nemesis/fault.ts';
-import { memoryBudget } from '../../nemesis/memory.ts';
+import { memoryBudget } from '../../nemesis/selection/memory.ts';
 import { makeNemesis, type Nemesis } from '../../nemesis/nemesis.ts';
-import { begin, recordingTarget, type RecordingTarget } from '../../nemesis/records.ts';
-import { strikesOf } from '../../nemesis/strikes.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
-import { isSiteHold, type AnyTrouble, type FaultRecord } from '../../nemesis/troubles.ts';
+import { begin, recordingTarget, type RecordingTarget } from '../../nemesis/target/records.ts';
+import { strikesOf } from '../../nemesis/faults/strikes.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
+import { isSiteHold, troubleName, type AnyTrouble, type FaultRecord } from '../../nemesis/target/troubles.ts';
 import type { NodeId, SystemFace } from '../../systems/protocol.ts';
 import { neededBy } from '../../systems/server.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -21,6 +21,7 @@ import { MortalClients } from './interpreter.ts';
 import type { CheckResult } from '../../checkers/checks.ts';
 import type { FaultControl } from '../cluster/faults.ts';
 import { messageOf } from '../core/errors.ts';
+import { isRemoval } from '../../nemesis/scenarios/stage.ts';
 
 export function runFaults(
   plan: RunPlan,
@@ -72,6 +73,7 @@ export function runFaults(
     mortals,
     memory,
     effects,
+    healMs,
     nemesis: { ...nemesis, invoke },
     /** The faults injected so far, and the times of healing. */
     listed(): Pick<ListedCourse, 'faults' | 'healMs'> {
@@ -102,6 +104,11 @@ function notingActions(control: FaultControl, effects: Map<string, CheckResult>)
     },
   };
 }
+
+export const longestRemovalMs = (faults: readonly FaultRecord[]): number =>
+  faults
+    .filter((fault) => isRemoval(troubleName(fault)))
+    .reduce((most, { atMs, untilMs }) => Math.max(most, Math.round((untilMs ?? atMs) - atMs)), 0);
 
 /** A hold that has ended without stopping a call, or whose site was not reached. */
 export const isIdleHold = (record: FaultRecord): boolean =>

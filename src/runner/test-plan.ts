@@ -1,9 +1,9 @@
 /** Turns the resolved options of a test into the plan of each run. */
 
-import { damageableOf } from '../../nemesis/damage.ts';
+import { damageableOf } from '../../nemesis/faults/damage.ts';
 import type { ScheduledFault } from '../../nemesis/fault.ts';
-import { damageMaxOf } from '../../nemesis/membership.ts';
-import { capabilitiesWithin } from '../../nemesis/memory.ts';
+import { damageMaxOf } from '../../nemesis/faults/membership.ts';
+import { capabilitiesWithin } from '../../nemesis/selection/memory.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import type { Settings } from '../../systems/protocol.ts';
 import type { Definition } from '../../systems/definition.ts';
@@ -12,7 +12,6 @@ import { simulatedWorld } from '../sim/programs/capabilities.ts';
 import { simulatorDefaults, type SimulatorKnobs } from '../sim/engine/knobs.ts';
 import { knobsOf, traitsOf } from '../sim/engine/draw-knobs.ts';
 import { random } from '../core/random.ts';
-import { testsWorkload } from '../core/tests-workload.ts';
 import { machinesOf, withReactiveFaults, type RunPlan } from '../store/plan.ts';
 import { recoveryMs } from './course.ts';
 import { judgedBy, systemUnder, type Subject } from './extensions.ts';
@@ -21,7 +20,7 @@ import type { ResolvedOptions } from './resolve-test.ts';
 import type { Selection } from './select-cluster.ts';
 import { commandOf, defaults } from './test-options.ts';
 import type { AboutPlan } from './test-record.ts';
-import { isReplicated } from './reactive-faults.ts';
+import { abilitiesOfPlan } from './abilities.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -101,11 +100,7 @@ export function planTest(
   seed: number,
 ): PlannedRun {
   const { plan: common, world, hints } = asked;
-  // Test commands don't show which node serves.
-  const mayReact =
-    asked.faultIntervalS === null &&
-    common.workload !== testsWorkload &&
-    isReplicated(asked.system, common.nodes.length);
+  const mayReact = asked.faultIntervalS === null && abilitiesOfPlan({ ...common, cluster: kind }, asked).failOver;
   const intervalS = asked.faultIntervalS ?? (mayReact ? reactiveIntervalS : defaults.faultIntervalS);
   const isDrawn = kind === 'sim' && world === 'drawn';
   const settings = isDrawn

@@ -3,7 +3,7 @@
  * of course and fault, so plans with newer kinds are stored in another field.
  */
 
-import type { FaultRecord, Trouble } from '../../nemesis/troubles.ts';
+import type { FaultRecord, Trouble } from '../../nemesis/target/troubles.ts';
 import type { DiskTrouble } from '../cluster/faults.ts';
 import type { DrawnCourse, ListedCourse, RunPlan } from './plan.ts';
 
@@ -44,7 +44,7 @@ export interface LaterPlan extends RunPlan {
 }
 
 /**
- * The fields of `test.json` that hold the plan. Versions 3 and 4 have the shape of version 1, so released programs can read
+ * The fields of `test.json` that hold the plan. Versions 3 to 5 have the shape of version 1, so released programs can read
  * them as that. The real version, which only a replay needs, is stored beside the plan, with the type that 0.4.0 gave it.
  */
 export function planFields(plan: RunPlan): { plan?: FirstPlan; laterPlan?: LaterPlan; planVersion?: 3 } {

@@ -18,6 +18,8 @@ export interface RunObservations {
   readonly sites?: SiteCoverage;
   /** Present if the run had reactive faults. */
   readonly situations?: Coverage;
+  /** The longest time for which a fault took a node out. Present for servers without a status. */
+  readonly longestOutageMs?: number;
   /** By checker. Absent if there are none. */
   readonly warnings?: Readonly<Record<string, string>>;
 }
@@ -29,7 +31,7 @@ export interface CampaignWarning {
   readonly count: number;
 }
 
-export interface CampaignObservations {
+export interface CampaignObservations extends Pick<RunObservations, 'longestOutageMs'> {
   /** Sorted by kind and name. Absent if no run has listed its checks. */
   readonly checks?: readonly CheckTotal[];
   /** The numbers of different sites; absent if no run had trials at sites. */
@@ -42,6 +44,7 @@ export interface CampaignObservations {
 /** The sum does not depend on the order of the runs. */
 export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) {
   const checks = sumOfChecks(expectedChecks);
+  let longestOutageMs = 0;
   const names = Object.keys(situations) as Situation[];
   const times = new Map<Situation, number>();
   const byChecker = new Map<string, CampaignWarning>();
@@ -52,6 +55,7 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
   });
   return {
     add(run: RunObservations & { readonly seed: number }): void {
+      longestOutageMs = Math.max(longestOutageMs, run.longestOutageMs ?? 0);
       checks.add(run.seed, run.checks);
       for (const part of ['calls', 'functions', 'tried'] as const)
         for (const id of siteIdsIn(run.sites?.[part])) sites[part].add(id);
@@ -70,6 +74,7 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
       const warnings = [...byChecker.keys()].sort().flatMap((checker) => byChecker.get(checker) ?? []);
       return {
         ...checks.all(),
+        ...(longestOutageMs > 0 && { longestOutageMs }),
         ...(sums.length === 0 ? {} : { situations: Object.fromEntries(sums) as Coverage }),
         ...(sites.calls.size + sites.functions.size === 0
           ? {}

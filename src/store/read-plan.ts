@@ -5,7 +5,7 @@
  */
 
 import { readFile, stat } from 'node:fs/promises';
-import { rowOf, troubleKinds, type FaultRecord, type Trouble } from '../../nemesis/troubles.ts';
+import { rowOf, troubleKinds, type FaultRecord, type Trouble } from '../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import type { ClusterKind } from '../cluster/cluster.ts';
 import type { Step } from '../cluster/steps.ts';
@@ -112,7 +112,7 @@ const names: Check = (found, place) => {
 const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew' | 'modules'>, Check>> = {
   format: oneOf(['clew-schedule']),
   version: (found) =>
-    [1, 2, 3, 4].includes(found as number) || '1, 2, 3 or 4, which is what this version of Clew reads',
+    [1, 2, 3, 4, 5].includes(found as number) || '1, 2, 3, 4 or 5, which is what this version of Clew reads',
   system: text,
   workload: text,
   mutant: nullable(text),
@@ -184,7 +184,14 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     lastCallMs: optional(moment),
     asked: optional(texts),
     trials: optional(trialsAt(nodes)),
-    reactive: optional(object({ untilMs: moment, isShuffled: optional(oneOf([true, false])) })),
+    reactive: optional(
+      object({
+        untilMs: moment,
+        isShuffled: optional(oneOf([true, false])),
+        sites: siteSearch,
+        outageMs: optional(moment),
+      }),
+    ),
     faultModules: optional(texts),
     schedule: objects('fault', schedule),
     lasting: objects('lasting fault', troubleOf(nodes, threads)),
@@ -192,13 +199,15 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
   return object(fields);
 }
 
+const siteSearch = optional(
+  object({ tried: list('a list of whole numbers', Number.isInteger), failovers: optional(oneOf([true, false])) }),
+);
+
 const trialsAt = (machines: readonly NodeId[]): Check =>
   object({
     count: whole(1, planLimits.trials),
     violations: whole(1, planLimits.trials),
-    sites: optional(
-      object({ tried: list('a list of whole numbers', Number.isInteger), failovers: optional(oneOf([true, false])) }),
-    ),
+    sites: siteSearch,
     moves: list(`a list out of ${trialMoves.join(', ')}`, (move) => trialMoves.some((known) => known === move)),
     faults: only(Object.fromEntries(machines.map((machine) => [machine, optional(texts)]))),
   });

@@ -11,6 +11,7 @@ import { mixesOfKeys, readsAndUpdates, type ReadsAndUpdates } from './mix.ts';
 import { linearizableKeys } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload } from './workload.ts';
+import { plainReads } from './reads.ts';
 
 const appends: ReadsAndUpdates = {
   name: 'append',
@@ -27,6 +28,7 @@ export const append: Workload = {
   mixes: mixesOfKeys,
   updates: ['append'],
   generator: (options) => readsAndUpdates(appends, options),
+  reads: plainReads,
   finalGenerator: finalReads,
   open: requestClient,
   promise: linearizableKeys,

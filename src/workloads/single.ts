@@ -15,6 +15,7 @@ import { passes } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import { setFullKind } from './set/checker.ts';
 import type { Client, Workload } from './workload.ts';
+import { noReads, plainReads } from './reads.ts';
 
 /** Removes the key from operations, for systems without keys. */
 export const unnamed = (client: Client): Client => ({
@@ -36,6 +37,7 @@ function single(name: string, description: string, update: (ordinal: number) => 
       const { activeKeys: _active, operationsPerKey: _operations, ...others } = mix ?? {};
       return readsAndUpdates({ name, keys, reads: 0.5, read: { f: 'read' }, update }, { ...options, mix: others });
     },
+    reads: plainReads,
     finalGenerator: finalReadsByAll,
     open: (cluster, node, process) => unnamed(requestClient(cluster, node, process)),
   } satisfies Partial<Workload>;
@@ -115,6 +117,7 @@ export const echo: Workload = {
     let sent = 0;
     return lift(() => ({ f: 'echo', key: 'echo', value: `Please echo ${seed % 1000}-${++sent}` }));
   },
+  reads: noReads,
   finalGenerator: () => lift(null),
   open: (cluster, node, process) => unnamed(requestClient(cluster, node, process)),
   promise: passes(echoes),

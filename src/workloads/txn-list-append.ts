@@ -16,6 +16,7 @@ import { isReader, unfolded } from './mix.ts';
 import { passes } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload, WorkloadOptions } from './workload.ts';
+import { transactionReads } from './reads.ts';
 
 const ownKeys = 10;
 const ownSkew = 2;
@@ -96,6 +97,7 @@ export const txnListAppend: Workload = {
       return [{ f: 'txn', value }, after];
     });
   },
+  reads: transactionReads,
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),
   open: requestClient,
   promise: passes(checker, { mayLackReads: true }),

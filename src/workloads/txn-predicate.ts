@@ -19,6 +19,7 @@ import { lift } from './generator/index.ts';
 import { passes } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload } from './workload.ts';
+import { transactionReads } from './reads.ts';
 
 const groupSize = 12;
 /** The values of a group. A predicate selects a half of them, or all. */
@@ -80,6 +81,7 @@ export const txnPredicate: Workload = {
   needs: ['txn'],
   updates: ['txn'],
   generator: ({ seed }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal) })),
+  reads: transactionReads,
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),
   open: requestClient,
   promise: passes(checker, { mayLackReads: true }),

@@ -13,6 +13,7 @@ import { lift } from './generator/index.ts';
 import { passes } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload } from './workload.ts';
+import { transactionReads } from './reads.ts';
 
 /** Each write of a value is another possible source of a read, so a pair of keys is replaced after so many transactions. */
 const groupSize = 8;
@@ -43,6 +44,7 @@ export const txnRepeatedValues: Workload = {
   needs: ['txn'],
   updates: ['txn'],
   generator: ({ seed }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal) })),
+  reads: transactionReads,
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),
   open: requestClient,
   promise: passes(checker, { mayLackReads: true }),

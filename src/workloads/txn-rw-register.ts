@@ -13,6 +13,7 @@ import { finalTransactions } from './final-reads.ts';
 import { linearizableAs } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload, WorkloadMix } from './workload.ts';
+import { transactionReads } from './reads.ts';
 
 const ownKeys = 3;
 const ownTransactions = 60;
@@ -43,6 +44,7 @@ export const txnRwRegister: Workload = {
   updates: ['txn'],
   mixes: ['reads', 'activeKeys', 'operationsPerKey', 'transactionLength'],
   generator: ({ seed, mix }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal, mix) })),
+  reads: transactionReads,
   finalGenerator: (options, keys) => finalTransactions(options, keys, 1),
   open: requestClient,
   promise: linearizableAs(model),

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { convergence } from '../../checkers/eventual/convergence.ts';
-import { damageableOf } from '../../nemesis/damage.ts';
+import { damageableOf } from '../../nemesis/faults/damage.ts';
 import type { FileDamage } from '../../src/cluster/faults.ts';
 import { damageFiles } from '../../src/cluster/storage/damage.ts';
 import type { Operation } from '../../src/history/operation.ts';

@@ -2,8 +2,8 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { damage } from '../../nemesis/damage.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { damage } from '../../nemesis/faults/damage.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { Cluster, ServerOptions } from '../../src/cluster/cluster.ts';
 import { diskFaultsOf } from '../../src/cluster/disks.ts';
 import { damageCapability } from '../../src/cluster/faults.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { FaultKind } from '../../nemesis/fault.ts';
 import { faultKindsOf } from '../../nemesis/index.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { Cluster, NodeEvent, ServerOptions } from '../../src/cluster/cluster.ts';
 import type { Platform, ServerMachines } from '../../src/cluster/machines/platform.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { mergeRules } from '../../nemesis/packet-rules.ts';
+import { mergeRules } from '../../nemesis/target/packet-rules.ts';
 import { noFeatures } from '../../src/cluster/namespaces.ts';
 import { checkRules, packetEffectNames, packetEffects } from '../../src/cluster/faults.ts';
 

@@ -1,7 +1,7 @@
 /** What the tests of roles, upgrades and restarts share. */
 
 import { faultKindsOf } from '../../nemesis/index.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import type { Json, NodeId } from '../../systems/protocol.ts';
 import type { ServerSystem } from '../../systems/server.ts';

@@ -12,6 +12,7 @@ import {
   canSimulateProjects,
   get,
   projectPairs,
+  shell,
   templateProject,
   writeProject,
   type Project,
@@ -47,6 +48,20 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
     expect(code, text).toBe(0);
     expect(text).toMatch(/eventually_a.*other seeds draw/);
     expect(text).toContain('singleton_driver_fill mentions ANTITHESIS_STOP_FAULTS');
+  });
+
+  it('has an outage among its first seeds that outlasts the timeout of a standby', async () => {
+    const watch = `misses=0; while [ $misses -lt 9 ]; do sleep 10; timeout 1 ${get} && misses=0 || misses=$((misses + 1)); done`;
+    const standby = { ...shell(`${watch}; exec httpd -f -h /etc`), labels: { 'clew.faults': 'false' } };
+    const scripts = {
+      singleton_driver_get: `${get}; true`,
+      finally_one_primary: '! wget -qO- http://standby/hostname',
+    };
+    const { run } = write(templateProject(scripts, { standby }));
+    const { code, text } = await run('fuzz compose.yml --seeds 1..10 --jobs 1 --fail-fast --no-shrink');
+    expect(text).toContain('finally_one_primary fails after healing');
+    expect(text).toContain('no node was out for longer than');
+    expect(code).toBe(1);
   });
 
   const leavesWork = `${get}; mkdir /once && exit; touch /open; sleep 4; rm -f /open`;

@@ -3,8 +3,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { power } from '../../nemesis/power.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { power } from '../../nemesis/faults/power.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { Cluster, NodeEvent } from '../../src/cluster/cluster.ts';
 import { powerSupport } from '../../src/cluster/disks.ts';
 import { restartProbe } from '../../src/core/roles.ts';

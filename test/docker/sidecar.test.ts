@@ -1,8 +1,8 @@
 /** The image of the sidecar that cuts links, and the choice of a cluster where the sidecar does not work. */
 
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import { kill } from '../../nemesis/kill.ts';
-import { partition } from '../../nemesis/partition.ts';
+import { kill } from '../../nemesis/faults/kill.ts';
+import { partition } from '../../nemesis/faults/partition.ts';
 import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { dockerCapabilities, setSidecarFailure } from '../../src/cluster/docker/features.ts';
 import { derivedImage, imageOf } from '../../src/cluster/docker/image.ts';

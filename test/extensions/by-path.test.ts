@@ -44,7 +44,7 @@ describe('a user-defined workload', () => {
     expect(results?.checkers['distinct']?.summary).toMatch(/^\d+ tickets were given out, none of them twice\.$/);
     expect(test.workload).toBe(workload);
 
-    const broken = await run({ mutant: 'answers-early', seed: 5 });
+    const broken = await run({ mutant: 'answers-early', seed: 4 });
     expect(broken.valid).toBe(false);
     expect(broken.runs[0]?.reason).toMatch(/^ticket \d+ was given out twice/);
   });

@@ -7,7 +7,7 @@ import { createColors } from 'picocolors';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderReport } from '../../reports/run/page.ts';
 import { renderTerminal } from '../../reports/text/terminal.ts';
-import { traitorsIn } from '../../nemesis/byzantine.ts';
+import { traitorsIn } from '../../nemesis/faults/byzantine.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink-listed.ts';
 import { drawFor, runSeed } from '../../src/search/fuzz/work.ts';
 import { subjectOf } from '../../src/runner/extensions.ts';

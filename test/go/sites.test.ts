@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { siteHoldsIn } from '../../nemesis/troubles.ts';
+import { siteHoldsIn } from '../../nemesis/target/troubles.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { run } from '../runner/races/runs.ts';
 import { planOfProfile } from '../search/fuzz/plans.ts';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { formatTrouble, type FaultRecord } from '../../nemesis/troubles.ts';
+import { formatTrouble, type FaultRecord } from '../../nemesis/target/troubles.ts';
 import { chooseFaults, subjectOf } from '../../src/runner/extensions.ts';
 import { resolveFuzz } from '../../src/search/fuzz/campaign-options.ts';
 import { stalledLines, stallingOnly } from '../../src/search/shrink/stalls.ts';

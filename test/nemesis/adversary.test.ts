@@ -1,9 +1,9 @@
 /** An adversary that schedules message delivery, against a protocol that tolerates it and one that does not. */
 
 import { describe, expect, it } from 'vitest';
-import { adversary } from '../../nemesis/adversary.ts';
+import { adversary } from '../../nemesis/faults/adversary.ts';
 import { survivedFaults } from '../../nemesis/index.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { realProcesses } from '../../src/cluster/faults.ts';
 import { simulate } from '../../src/search/fuzz/simulate.ts';

@@ -1,9 +1,9 @@
 /** The `client` fault. The interpreter's tests cover how a run continues after a client dies. */
 
 import { expect, it } from 'vitest';
-import { client } from '../../nemesis/client.ts';
+import { client } from '../../nemesis/faults/client.ts';
 import type { ClientDeath } from '../../nemesis/fault.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { random } from '../../src/core/random.ts';
 import { fakeCluster } from './fake-cluster.ts';
 

@@ -1,7 +1,7 @@
 /** Faults that run commands on a node. */
 
 import { expect, it } from 'vitest';
-import { commandFault, type CommandFaultDefinition } from '../../nemesis/command.ts';
+import { commandFault, type CommandFaultDefinition } from '../../nemesis/faults/command.ts';
 import type { NemesisTarget } from '../../nemesis/fault.ts';
 import { whyImpossible } from '../../nemesis/schedule.ts';
 import { realClock } from '../../src/cluster/clock.ts';

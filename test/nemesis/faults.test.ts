@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { random } from '../../src/core/random.ts';
 import type { Evidence, FaultPlan, NemesisTarget } from '../../nemesis/fault.ts';
 import { faultKinds } from '../../nemesis/index.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { incomingPeers } from '../../nemesis/topology.ts';
 import { fakeCluster, realCapabilities as able, type FakeCluster } from './fake-cluster.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NemesisTarget } from '../../nemesis/fault.ts';
-import { drawGroup, groupShapes, resolveGroup, someNodes, type GroupShape } from '../../nemesis/group.ts';
+import { drawGroup, groupShapes, resolveGroup, someNodes, type GroupShape } from '../../nemesis/selection/group.ts';
 import { random } from '../../src/core/random.ts';
 
 const nodesOf = (n: number) => Array.from({ length: n }, (_, i) => `n${i + 1}`);

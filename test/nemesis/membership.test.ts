@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Evidence, FaultKind } from '../../nemesis/fault.ts';
 import { faultKindsOf, survivedFaults } from '../../nemesis/index.ts';
-import { damageMaxOf, membersLeast } from '../../nemesis/membership.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { damageMaxOf, membersLeast } from '../../nemesis/faults/membership.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { random } from '../../src/core/random.ts';
 import { chooseFaults } from '../../src/runner/extensions.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { capabilitiesWithin, memoryBudget } from '../../nemesis/memory.ts';
+import { capabilitiesWithin, memoryBudget } from '../../nemesis/selection/memory.ts';
 import { simulatorCapabilities } from '../../src/sim/engine/fault-control.ts';
 
 it('the amnesia budget limits kills until nodes report that they have recovered', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { faultKindsOf } from '../../nemesis/index.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { random } from '../../src/core/random.ts';
 import { administered, protocolClient } from '../../src/workloads/protocol-client.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { missed } from '../../nemesis/alive.ts';
+import { missed } from '../../nemesis/effects/alive.ts';
 import type { FaultKind, NemesisTarget, ScheduledFault } from '../../nemesis/fault.ts';
 import { faultKinds } from '../../nemesis/index.ts';
 import { makeNemesis } from '../../nemesis/nemesis.ts';
 import { schedule } from '../../nemesis/schedule.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { Context, Generator } from '../../src/workloads/generator/generator.ts';
 import { fakeCluster, type FakeCluster } from './fake-cluster.ts';
 

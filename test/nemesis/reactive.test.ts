@@ -29,7 +29,7 @@ it('a run without faults covers nothing', async () => {
   expect(new Set(Object.values(covered ?? {}))).toEqual(new Set([0]));
 });
 
-it('episodes use only the faults of the run', async () => {
+it('scenarios use only the faults of the run', async () => {
   const { faults, situations: covered } = await run({ faults: ['pause'], timeLimitS: 15 });
   expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['pause']));
   expect(covered).toMatchObject({ recoveries: 0, fullRestarts: 0, electionCrashes: 0 });
@@ -49,7 +49,13 @@ it('a short run still has an effect of each kind of fault', async () => {
 it.each(['stale-read', 'ack-before-sync', 'prev-term-unchecked'])(
   'the history alone shows %s, and so does the list of what the nemesis did',
   async (mutant) => {
-    const { failures, listed, subject } = await run({ mutant, hints: false, without: 'invariants', failFast: true });
+    const { failures, listed, subject } = await run({
+      mutant,
+      seed: 2,
+      hints: false,
+      without: 'invariants',
+      failFast: true,
+    });
     expect(failures).not.toEqual([]);
     expect((await simulate(listed(), subject)).failures[0]?.check).toBe(failures[0]?.check);
   },

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { crashes } from '../../checkers/crashes.ts';
 import type { FaultKind } from '../../nemesis/fault.ts';
-import { leadersIn } from '../../nemesis/leaders.ts';
+import { leadersIn } from '../../nemesis/selection/leaders.ts';
 import type { Capabilities } from '../../src/cluster/faults.ts';
 import { random } from '../../src/core/random.ts';
 import { checkDefinition } from '../../src/runner/definition.ts';

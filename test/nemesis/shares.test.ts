@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shareOf, survivesTraitors, within } from '../../nemesis/shares.ts';
+import { shareOf, survivesTraitors, within } from '../../nemesis/selection/shares.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];
 const power = [4, 2, 1, 1];

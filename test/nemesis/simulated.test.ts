@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Evidence, FaultPlan, NemesisTarget } from '../../nemesis/fault.ts';
-import { answer } from '../../nemesis/answer.ts';
+import { answer } from '../../nemesis/faults/answer.ts';
 import { faultKinds as bundled, faultKindsOf } from '../../nemesis/index.ts';
 import { makeNemesis, type Ended } from '../../nemesis/nemesis.ts';
-import { outage } from '../../nemesis/outage.ts';
+import { outage } from '../../nemesis/faults/outage.ts';
 import { damagedBy, schedule } from '../../nemesis/schedule.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster, type SimulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { simulatorCapabilities } from '../../src/sim/engine/fault-control.ts';
 import type { SimulatorKnobs } from '../../src/sim/engine/knobs.ts';

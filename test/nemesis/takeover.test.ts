@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultKind } from '../../nemesis/fault.ts';
-import { clock } from '../../nemesis/clock.ts';
+import { clock } from '../../nemesis/faults/clock.ts';
 import { faultKindsOf, survivedFaults } from '../../nemesis/index.ts';
 import { schedule } from '../../nemesis/schedule.ts';
-import { slowRate } from '../../nemesis/takeover.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { slowRate } from '../../nemesis/faults/takeover.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { simulatorCapabilities } from '../../src/sim/engine/fault-control.ts';
 import { drawKnobs } from '../../src/sim/engine/draw-knobs.ts';

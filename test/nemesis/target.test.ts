@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { mergeRules } from '../../nemesis/packet-rules.ts';
+import { mergeRules } from '../../nemesis/target/packet-rules.ts';
 import type { NemesisTarget } from '../../nemesis/fault.ts';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster, type SimulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { system as chatter } from '../sim/engine/chatter.ts';
 import { fakeCluster, type FakeCluster } from './fake-cluster.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { nemesisTarget } from '../../nemesis/target.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 import type { NodeEvent } from '../../src/cluster/cluster.ts';
 import { netnsPlatform } from '../../src/cluster/netns/platform.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { describeEdges } from '../../nemesis/packet-rules.ts';
-import { formatTrouble } from '../../nemesis/troubles.ts';
+import { describeEdges } from '../../nemesis/target/packet-rules.ts';
+import { formatTrouble } from '../../nemesis/target/troubles.ts';
 import { diagramOf, type DiagramInput } from '../../reports/space-time/diagram.ts';
 import { wrap } from '../../reports/space-time/labels.ts';
 import { gap, layoutOf } from '../../reports/space-time/layout.ts';

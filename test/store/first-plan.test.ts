@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FaultRecord } from '../../nemesis/troubles.ts';
+import type { FaultRecord } from '../../nemesis/target/troubles.ts';
 import { isFirstPlan, planFields } from '../../src/store/first-plan.ts';
 import { planOfTest, type TestRecord } from '../../src/store/run.ts';
 import type { RunPlan } from '../../src/store/plan.ts';

@@ -1,5 +1,6 @@
 /**
  * A correct program gets a plain check mark and a broken one never does, for each way into Clew and for each claim.
+ * The table for compose projects is in test/compose/verdicts.test.ts.
  *
  * @module-tag long
  */

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { randomVariations } from '../../src/search/fuzz/fixes/variations.ts';
+import type { RunPlan } from '../../src/store/plan.ts';
 import { operation as formatOperation } from '../../reports/format/values.ts';
 import { answeringNode, describeWrong } from '../../reports/run/operations.ts';
 import type { Operation } from '../../src/history/operation.ts';
@@ -87,4 +89,9 @@ it('a run has one template, one first and one final command, and a singleton onl
       .map(({ name }) => name)
       .join('');
   expect(Array.from({ length: 9 }, (_, seed) => namesOf(seed)).join(' ')).toBe('024 125 034 135 6 025 124 035 134');
+
+  // The check of a fix has to run the commands that have failed.
+  const plan = { seed: 1, course: { kind: 'drawn' } } as RunPlan;
+  const varied = [...randomVariations(plan, 3, { commands, setupSignal: 'none', sharesVolume: false })];
+  expect(varied.map(({ seed }) => `${seed}: ${namesOf(seed)}`)).toEqual(['11: 125', '21: 125', '31: 125']);
 });

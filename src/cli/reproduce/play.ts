@@ -2,7 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { FaultRecord } from '../../../nemesis/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { programsOf, serverNodes, type Runs, type ServerSystem } from '../../../systems/server.ts';
 import { modulePath } from '../../core/package.ts';
 import { checkOf } from '../../runner/failures.ts';

@@ -1,6 +1,6 @@
 /** Plans that repeat one trial of a run after a fresh start. */
 
-import type { AnyTrouble, FaultRecord } from '../../../nemesis/troubles.ts';
+import type { AnyTrouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { ListedCourse, RunPlan } from '../../store/plan.ts';
 import { dataName } from '../../workloads/service/resets.ts';
 import { startMs, type Trial } from './calls.ts';

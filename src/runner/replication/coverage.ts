@@ -1,6 +1,6 @@
 /** Counts the situations that a cluster has been in. It observes the cluster, and ignores what the nemesis intended. */
 
-import type { ClusterView } from '../../../nemesis/reactive/view.ts';
+import type { ClusterView } from '../../../nemesis/scenarios/view.ts';
 import { majorityOf } from '../../../nemesis/topology.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';

@@ -1,18 +1,17 @@
 /** Follows the faults of a history that excuse an outage of a connected majority. */
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import { removals } from '../../../nemesis/reactive/episodes.ts';
+import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { fieldsOf, type Fields, type Json } from '../../core/json.ts';
 import { baseName, faultStep } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 
-const removingFaults: readonly string[] = removals.any;
 /** The shapes that hit the same nodes for as long as they last. */
 const steadyShapes: readonly Json[] = ['one', 'minority', 'halves', 'primaries', 'leader-minority', 'listed'];
 
 /** Whether the fault only takes nodes out, which the view of the cluster shows. */
 const onlyRemoves = (kind: string, shape: Json, done: Fields): boolean =>
-  (removingFaults.includes(kind) || 'clogged' in done) && steadyShapes.includes(shape) && !('perEventMs' in done);
+  (isRemoval(kind) || 'clogged' in done) && steadyShapes.includes(shape) && !('perEventMs' in done);
 
 /** `areAllMembers` is false if the cluster can't tell. */
 export function excusingFaults(kinds: readonly FaultKind[], areAllMembers: () => boolean) {

@@ -3,7 +3,7 @@
 import { OutageWatch } from '../../../checkers/outage.ts';
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import type { ClusterView } from '../../../nemesis/reactive/view.ts';
+import type { ClusterView } from '../../../nemesis/scenarios/view.ts';
 import { minorityOf } from '../../../nemesis/topology.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { NodeId, SystemFace } from '../../../systems/protocol.ts';

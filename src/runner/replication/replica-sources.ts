@@ -44,11 +44,9 @@ function positionsIn(probes: Fields, system: Definition, node: NodeId): readonly
   });
 }
 
-/** The positions in the statuses that servers have last reported. It sends nothing. */
-export const lastStatuses =
-  ({ notes, subject }: Run): ReplicaSource =>
-  (node) =>
-    Promise.resolve(positionsIn(notes.replication.probesOf(node), subject.system, node));
+/** The positions in the status that a server has last reported. It sends nothing. */
+export const lastPositions = ({ notes, subject }: Run, node: NodeId): readonly Replica[] =>
+  positionsIn(notes.replication.probesOf(node), subject.system, node);
 
 function positions({ cluster, subject: { system } }: Run): ReplicaSource {
   return async (node) => {

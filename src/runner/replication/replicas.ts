@@ -2,7 +2,7 @@
 
 import { divergences, replicaComparison, type Replica } from '../../../checkers/replicas.ts';
 import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
-import { rowOf, type FaultRecord } from '../../../nemesis/troubles.ts';
+import { rowOf, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { defaultRecoveryS, neededBy } from '../../../systems/server.ts';
 import { NoAnswer } from '../../cluster/cluster.ts';
@@ -10,8 +10,7 @@ import { isList } from '../../core/json.ts';
 import { andMore } from '../../history/format.ts';
 import { administered } from '../../workloads/protocol-client.ts';
 import { failedClaim, isChecked, isClaimed } from '../claims.ts';
-import { recoveryTimeoutMs } from './majority-progress.ts';
-import { lastStatuses, replicaSources, type ReplicaSource } from './replica-sources.ts';
+import { lastPositions, replicaSources, type ReplicaSource } from './replica-sources.ts';
 import { traitorsOf } from '../run-faults.ts';
 import type { Run } from '../run.ts';
 import { roleOf } from '../../../systems/roles.ts';
@@ -84,7 +83,7 @@ function aboutOmitted({ subject: { system } }: Run, nodes: readonly NodeId[]): P
  * lead to a snapshot that repairs a replica which is stuck.
  */
 async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: number) {
-  const statuses = [lastStatuses(run)];
+  const statuses: ReplicaSource[] = [(node) => Promise.resolve(lastPositions(run, node))];
   const result = await untilAgreed(run, nodes, statuses, timeoutMs, divergences);
   if (result.problems.length > 0 || run.subject.system.systemKind !== 'servers') return result;
   if ((await untilAgreed(run, nodes, statuses, 0)).problems.length === 0) return result;
@@ -94,14 +93,13 @@ async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: 
 }
 
 /**
- * Waits for the statuses of servers to agree in the middle of a run, where that is claimed. It sends nothing, so a replay
- * without it is the same run. False is no verdict, but a reason to stop: a later snapshot would repair the replica.
+ * Returns a test of whether the statuses of servers have come to agree, where that is claimed. It sends nothing, so a
+ * replay without it is the same run. A node that is down or has left has no status.
  */
-export async function reportsAgreement(run: Run): Promise<boolean> {
-  const { system } = run.subject;
-  if (!isClaimed(system, claim)) return true;
-  const { problems } = await untilAgreed(run, await replicaNodes(run), [lastStatuses(run)], recoveryTimeoutMs(system));
-  return problems.length === 0;
+export function statusAgreement(run: Run): () => boolean {
+  if (!isClaimed(run.subject.system, claim)) return () => true;
+  const compare = replicaComparison();
+  return () => compare(run.plan.nodes.flatMap((node) => lastPositions(run, node))).length === 0;
 }
 
 /** Null if the run has ended with all faults healed, and with no failure that would explain a lagging node. */

@@ -1,7 +1,7 @@
 /** The verdicts on a definition's claims. The types demand one for each claim, also where it could not be checked. */
 
 import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
-import { removals } from '../../../nemesis/reactive/episodes.ts';
+import { isRemoval, removalKinds } from '../../../nemesis/scenarios/stage.ts';
 import type { Claim } from '../../../systems/protocol.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { isClaimed } from '../claims.ts';
@@ -32,7 +32,6 @@ function majorityVerdict({ plan, notes, subject }: Run, liveness: Verdict | unde
     return { valid: true, summary: `${quorum.join(', ')} served while the other nodes stayed out.` };
   }
   const kinds = plannedFaults(plan).map(baseName);
-  if (!removals.any.some((kind) => kinds.includes(kind)))
-    return notApplicable(`it needs one of the faults ${removals.any.join(', ')}`);
+  if (!kinds.some(isRemoval)) return notApplicable(`it needs one of the faults ${removalKinds.join(', ')}`);
   return verdict ?? notChecked('no node stayed out while progress was checked');
 }

@@ -1,20 +1,20 @@
-/** Observes the replication of a cluster during a run: for the reactive nemesis, for the claims, and for coverage. */
+/** Observes the replication of a cluster during a run: for the fault scenarios, for the claims, and for coverage. */
 
 import type { NemesisTarget } from '../../../nemesis/fault.ts';
-import { ClusterView } from '../../../nemesis/reactive/view.ts';
+import { ClusterView } from '../../../nemesis/scenarios/view.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import type { Fields } from '../../core/json.ts';
 import { isLeading } from '../../core/roles.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Coverage } from '../../store/coverage.ts';
-import { isTimed, reactiveOf, trialsOf, type RunPlan } from '../../store/plan.ts';
+import { isTimed, reactiveOf, siteSearchOf, type RunPlan } from '../../store/plan.ts';
 import type { Subject } from '../extensions.ts';
 import { isAmong } from '../liveness.ts';
 import { CoverageWatch, snapshotProbe } from './coverage.ts';
 import { majorityProgress, toleratesMinority } from './majority-progress.ts';
 import { termsWatch } from './terms.ts';
-import { testsWorkload } from '../../core/tests-workload.ts';
+import type { Abilities } from '../abilities.ts';
 
 /** A node has reported that it leads. */
 export interface Election {
@@ -24,30 +24,32 @@ export interface Election {
 
 export function replicationWatch(
   plan: RunPlan,
-  { system, workload: { updates }, faults }: Subject,
+  { system, workload: { updates, reads }, faults }: Subject,
   cluster: Cluster,
   target: NemesisTarget,
+  can: Pick<Abilities, 'runPrograms' | 'readStatus' | 'observeService'>,
 ) {
   const { nodes } = plan;
   /** In a workload that only reads, reads have to show that the system serves. */
   let onlyReads = true;
   const isUpdate = (operation: Operation): boolean => {
     if (updates !== undefined) return isAmong(updates, operation);
-    onlyReads &&= operation.f === 'read';
-    return onlyReads || operation.f !== 'read';
+    const isRead = reads?.isRead(operation) ?? operation.f === 'read';
+    onlyReads &&= isRead;
+    return onlyReads || !isRead;
   };
   const view = new ClusterView(nodes, target, isUpdate);
   const terms = termsWatch(system, nodes);
   // A campaign of servers has few runs, so its summary would deny what happened in those that don't count.
-  const alwaysCounts = system.systemKind === 'servers' && system.status !== undefined && plan.course.kind === 'drawn';
+  const alwaysCounts = can.runPrograms && can.readStatus && plan.course.kind === 'drawn';
   const isCovered = nodes.length > 1 && (alwaysCounts || isTimed(plan.course) || reactiveOf(plan) !== undefined);
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
-  const coverage = isCovered && plan.workload !== testsWorkload ? new CoverageWatch(view, reportsSnapshots) : null;
+  const coverage = isCovered && can.observeService ? new CoverageWatch(view, reportsSnapshots) : null;
   // Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again.
   const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
-  const checksProgress = isTimed(plan.course) || isListedTest || trialsOf(plan)?.sites?.failovers === true;
+  const checksProgress = isTimed(plan.course) || isListedTest || siteSearchOf(plan)?.failovers === true;
   const progress =
-    checksProgress && toleratesMinority(system, nodes.length)
+    checksProgress && can.observeService && toleratesMinority(system, nodes.length)
       ? majorityProgress(system, view, {
           faults,
           hasLivenessPhase: plan.progress !== null,
@@ -55,10 +57,10 @@ export function replicationWatch(
           losesPackets: (a, b) => target.isPartitioned?.([a, b]) === true || target.isPartitioned?.([b, a]) === true,
         })
       : null;
-  const hasSiteTrials = trialsOf(plan)?.sites !== undefined;
+  const hasScenarios = (siteSearchOf(plan) ?? reactiveOf(plan)) !== undefined;
   const probes = new Map<NodeId, Fields>();
   const elections: Election[] = [];
-  const needsView = coverage !== null || progress !== null || hasSiteTrials || isTimed(plan.course);
+  const needsView = coverage !== null || progress !== null || hasScenarios || isTimed(plan.course);
   /** The exits of the cluster's shutdown are no faults. */
   let isOver = false;
   return {
@@ -67,7 +69,7 @@ export function replicationWatch(
     /** A server's last status. */
     probesOf: (node: NodeId): Fields => probes.get(node) ?? {},
     onNodeEvent(event: NodeEvent, atMs: number): void {
-      if (system.systemKind === 'servers' && event.kind === 'probe')
+      if (can.runPrograms && event.kind === 'probe')
         probes.set(event.node, { ...probes.get(event.node), [event.name]: event.detail ?? null });
       if (isOver) return;
       if (event.kind === 'probe' && event.name === 'role' && isLeading(event.detail) && nodes.includes(event.node))
@@ -78,7 +80,7 @@ export function replicationWatch(
     },
     onOperation(operation: Operation): void {
       if (!needsView) return;
-      const update = view.onOperation(operation);
+      const update = view.onOperation(can.observeService ? operation : { ...operation, node: '' });
       coverage?.onOperation(operation, update);
       progress?.onOperation(operation);
     },

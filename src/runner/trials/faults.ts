@@ -1,18 +1,17 @@
 /**
- * The faults of a run of trials. Each is recorded as in a listed run, and only those that the plan allows are injected.
+ * The primitive faults of trials and scenarios. Each is recorded as in a listed run, and only those that the plan allows are injected.
  */
 
 import type { Evidence } from '../../../nemesis/fault.ts';
 import { holdOf } from '../../../nemesis/hold.ts';
-import { begin } from '../../../nemesis/records.ts';
-import type { AnyTrouble, Trouble } from '../../../nemesis/troubles.ts';
+import { begin } from '../../../nemesis/target/records.ts';
+import type { AnyTrouble, Trouble } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { CallStep, HeldStep } from '../../cluster/faults.ts';
 import type { HeldSite, OpenSiteHold } from '../../cluster/sites.ts';
 import type { Trials } from '../../store/plan.ts';
-import { faultRecorder, faultValue } from '../course.ts';
+import { faultRecorder, faultValue } from '../fault-records.ts';
 import type { Run } from '../run.ts';
-import type { TrialClients } from './clients.ts';
 
 export type End = () => Promise<void>;
 export type TrialFaults = ReturnType<typeof trialFaults>;
@@ -33,10 +32,10 @@ const evidenceOf = (held: HeldStep | null): Evidence =>
     ? { effect: 'unknown', detail: 'the call did not reach that step' }
     : { effect: 'observed', detail: `held before ${held.before}` };
 
-export function trialFaults(run: Run, { faults }: Trials, { sleep }: TrialClients) {
-  const { target } = run.faults;
+export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: number) => Promise<unknown>, firstId = 0) {
+  const { target, effects } = run.faults;
   const record = faultRecorder(run);
-  let count = 0;
+  let count = firstId;
   let injected = 0;
   const of = (machine: NodeId): readonly string[] => (Object.hasOwn(faults, machine) ? faults[machine] : null) ?? [];
   const machinesOf = ({ node, peer }: CallStep): readonly NodeId[] => (peer === undefined ? [node] : [node, peer]);
@@ -66,6 +65,12 @@ export function trialFaults(run: Run, { faults }: Trials, { sleep }: TrialClient
       await sleep(afterFaultMs);
     };
   };
+  const notePowerCut = async (node: NodeId): Promise<void> => {
+    const why = (await target.whyDiskUnused?.(node)) ?? null;
+    if (why === null) effects.set('power', { status: 'passed' });
+    else if (!effects.has('power'))
+      effects.set('power', { status: 'not-checked', reason: `${node} ${why}, so it was only a kill` });
+  };
   return {
     allows: (machine: NodeId, kind: string): boolean => of(machine).includes(kind),
     /** A machine that no fault may hit is not made to wait either. */
@@ -74,23 +79,29 @@ export function trialFaults(run: Run, { faults }: Trials, { sleep }: TrialClient
       machinesOf(step).every((machine) => slowness[step.kind].some((kind) => of(machine).includes(kind))),
     /** A long hold is how trials inject the faults that allow it. */
     noteLongHold(step: CallStep): void {
-      for (const kind of slowness[step.kind]) run.faults.effects.set(kind, { status: 'passed' });
+      for (const kind of slowness[step.kind]) effects.set(kind, { status: 'passed' });
     },
-    inject(trouble: AnyTrouble): Promise<End> {
+    inject: (trouble: AnyTrouble): Promise<End> => {
       injected++;
-      return recorded(trouble, () => begin(trouble as Trouble, target));
+      return recorded(trouble, async () => {
+        if (trouble.kind === 'power') await notePowerCut(trouble.node);
+        return begin(trouble as Trouble, target);
+      });
     },
     /** How many faults other than holds there have been. */
     injected: (): number => injected,
     restarts: (): number => target.records().filter(({ kind }) => kind === 'kill' || kind === 'power').length,
     /** The history gets it from `recordHeldSites`, and the listed plan with the place that it has chosen. */
-    async holdAtSite(open: OpenSiteHold): Promise<{ readonly end: End; readonly held: () => HeldSite | null }> {
+    holdAtSite: async (open: OpenSiteHold): Promise<{ readonly end: End; readonly held: () => HeldSite | null }> => {
       const trouble = { kind: 'hold', ...open };
       const release = await begin(trouble as unknown as Trouble, target);
       await sleep(afterFaultMs);
       return {
         held: () => run.cluster.faults.sites?.heldBy(trouble) ?? null,
-        end: () => release().then(() => sleep(afterFaultMs)),
+        async end() {
+          await release();
+          await sleep(afterFaultMs);
+        },
       };
     },
     /** Holds the next call at this step. `held` says where it has stopped. */

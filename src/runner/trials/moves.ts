@@ -1,8 +1,8 @@
 /** What a trial does while its call is held. */
 
-import { drawRound } from '../../../nemesis/connection.ts';
-import { defaultOutageS } from '../../../nemesis/outage.ts';
-import type { AnyTrouble } from '../../../nemesis/troubles.ts';
+import { drawRound } from '../../../nemesis/faults/connection.ts';
+import { defaultOutageS } from '../../../nemesis/faults/outage.ts';
+import type { AnyTrouble } from '../../../nemesis/target/troubles.ts';
 import { edgesOf } from '../../../nemesis/topology.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { isServerSystem } from '../../../systems/server.ts';

@@ -4,7 +4,6 @@
  * the run's checkers on the whole history.
  */
 
-import { isServerSystem } from '../../../systems/server.ts';
 import { RunError } from '../../core/errors.ts';
 import { random } from '../../core/random.ts';
 import { thread } from '../../sim/os/isolation/thread.ts';
@@ -13,13 +12,12 @@ import { onThreads } from '../../workloads/generator/threads.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import { optionsOf } from '../course.ts';
 import type { InterpretOptions } from '../interpreter.ts';
-import { isReplicated } from '../reactive-faults.ts';
 import type { Run } from '../run.ts';
 import { trialClients } from './clients.ts';
 import { trialFaults } from './faults.ts';
 import { operationsSource } from './operations/source.ts';
 import { checkProgress, lastingError, recovers, type Caller } from './recovery.ts';
-import { searchSites } from './sites/search.ts';
+import { playUnderDirectedLoad } from '../scenarios/play.ts';
 import { isOk } from './source.ts';
 import { trialMaker, type TrialParts } from './trial.ts';
 import { isOfWorkload, workloadSource } from './workload-source.ts';
@@ -50,7 +48,7 @@ export async function runTrials(
   const clients = trialClients(run, options);
   const workloadOptions = optionsOf(run, mix);
   const { system, workload } = subject;
-  const promises = isServerSystem(system) && ownWorkload(system) === workload ? system.promises : undefined;
+  const promises = ownWorkload(system) === workload ? system.promises : undefined;
   // In some workloads each client reads each key, and trials at sites have many of both.
   const readers = trials.sites === undefined ? plan.concurrency : plan.nodes.length;
   const finalReads = (keys: readonly string[]): Promise<void> =>
@@ -60,13 +58,13 @@ export async function runTrials(
   try {
     await clients.setUp();
     const source =
-      promises === undefined
+      promises === undefined || trials.sites !== undefined
         ? workloadSource(run, clients, workloadOptions, prng)
         : operationsSource(run, promises, clients, finalReads, prng);
-    const parts = { run, trials, clients, source, prng, faults: trialFaults(run, trials, clients) };
+    const parts = { run, trials, clients, source, prng, faults: trialFaults(run, trials.faults, clients.sleep) };
     const end: EndOfTrials =
       trials.sites !== undefined && isOfWorkload(source)
-        ? { isViolated: await searchSites(parts, source) }
+        ? { isViolated: await playUnderDirectedLoad({ ...parts, source }) }
         : await makeTrials(parts);
     if (end.isViolated) return;
     await checkProgress(parts, end.failing);
@@ -98,12 +96,12 @@ interface EndOfTrials {
 
 async function makeTrials(parts: TrialParts): Promise<EndOfTrials> {
   const { run, trials, clients, faults, source, prng } = parts;
-  const { plan, subject, cluster, notes, ending } = run;
+  const { plan, cluster, notes, ending } = run;
   const makeTrial = trialMaker(parts);
   const busyEvents = await warmUp(parts);
   // Each replica repeats the work of an update, and native threads take an event for each short sleep on the way.
   const isNative = (cluster.native?.() ?? null) !== null;
-  const replicas = isNative && isReplicated(subject.system, plan.nodes.length) ? plan.nodes.length : 1;
+  const replicas = isNative && run.can.failOver ? plan.nodes.length : 1;
   const isOver = (): boolean =>
     ending.signal.aborted || source.isFull() || busyEvents() > replicas * eventsMax || faults.restarts() >= restartsMax;
   let violationsLeft = source.isIsolated ? trials.violations : 1;

@@ -1,8 +1,8 @@
 /** One trial: a few calls, then one call that is held at one of its steps while something else happens, then reads. */
 
-import { drawPhase } from '../../../nemesis/stall.ts';
+import { drawPhase } from '../../../nemesis/faults/stall.ts';
 import type { CallStep } from '../../cluster/faults.ts';
-import type { Random } from '../../core/random.ts';
+import { pickWeighted, type Random } from '../../core/random.ts';
 import type { Trials } from '../../store/plan.ts';
 import type { What } from '../../workloads/mix.ts';
 import { gapMs } from '../races/calls.ts';
@@ -84,14 +84,6 @@ function stepMemory({ faults, prng }: TrialParts) {
       return pickWeighted(possible, prng)?.number ?? 1;
     },
   };
-}
-
-export function pickWeighted<One extends { readonly weight: number }>(
-  possible: readonly One[],
-  prng: Random,
-): One | undefined {
-  let left = prng.next() * possible.reduce((sum, { weight }) => sum + weight, 0);
-  return possible.find(({ weight }) => (left -= weight) < 0);
 }
 
 /** Starts the calls that overlap in one trial, and lists them. */

@@ -1,6 +1,6 @@
 /**
- * Trials for any workload: the calls come from its generator, which keeps to one key at a time, and from its final
- * reads.
+ * Trials for any workload: the calls come from its generator, which keeps to one key at a time, and from the reads
+ * that it declares.
  */
 
 import { judge } from '../../../checkers/verdict.ts';
@@ -13,11 +13,14 @@ import type { WorkloadOptions } from '../../workloads/workload.ts';
 import type { Run } from '../run.ts';
 import type { Call, TrialClients } from './clients.ts';
 import { checkSchedule, type CallSource } from './source.ts';
+import { keysOf } from '../../workloads/reads.ts';
 
 /** A generator that gives this many pauses in a row has no call for the thread. */
 const pausesMax = 20;
 const skippedMax = 4;
-const skippedForChangeMax = 12;
+const skippedForChangeMax = 16;
+/** Each update with an unknown outcome about doubles the time to check a model of all the data. */
+const unknownUpdatesMax = 10;
 const odds = { setUp: 0.6, update: 0.6 } as const;
 
 /**
@@ -47,22 +50,14 @@ export interface WorkloadSource extends CallSource {
   /** A call that is certain to change something, as far as others can be left out. */
   drawChange(thread: number): What | null;
   /** Leaves out the remaining calls on this key, where calls can be left out. */
-  skipKey(key: string): void;
+  skipKey(key: string | null): void;
   /** Null if the workload has no plain read of a key. */
-  read(key: string): What | null;
+  read(key: string | null): What | null;
   /** `isViolated`, without its growing intervals. */
   isInvalid(): boolean;
 }
 
 export const isOfWorkload = (source: CallSource): source is WorkloadSource => 'drawChange' in source;
-
-/** Other final operations, such as draining a queue, change the data or tell the checker that the run is over. */
-const readsKey = (final: ReturnType<Generator['next']>): boolean =>
-  final.kind === 'operation' &&
-  final.operation.f === 'read' &&
-  final.operation.key === 'key' &&
-  final.operation.value === null &&
-  final.operation.node === undefined;
 
 export function workloadSource(
   run: Run,
@@ -74,17 +69,15 @@ export function workloadSource(
   const { workload } = run.subject;
   const all = workload.generator(options);
   const draw = drawer(run, clients, cluster.clients ? withMethods(workload, all, cluster.clients.methods) : all);
-  const firstFinal = (chosen: WorkloadOptions) => workload.finalGenerator(chosen, ['key']).next(clients.contextFor(0));
-  const final = firstFinal(options);
-  const isPlainRead = readsKey(final);
-  /** Where reads may be stale, the final ones wait first or name their nodes. They are plain reads all the same. */
-  const hasReads = readsKey(firstFinal({ ...options, isLess: false, isConvergence: false }));
+  const { reads, updates } = workload;
+  const read = (key: string | null): What | null => (key === null ? null : (reads?.of(key, prng.int(2 ** 30)) ?? null));
+  const isRead = (what: What | null): boolean => what !== null && reads?.isRead(what) === true;
   const isCheckDue = checkSchedule();
 
   /** Reads can be left out, since no generator depends on one. */
   const drawUpdate = (thread: number): What | null => {
     let what = draw(thread);
-    for (let skipped = 0; what?.f === 'read' && isPlainRead && skipped < skippedMax; skipped++) what = draw(thread);
+    for (let skipped = 0; isRead(what) && skipped < skippedMax; skipped++) what = draw(thread);
     return what;
   };
   const callAt = async (position: number, what?: What): Promise<readonly Call[]> => {
@@ -92,26 +85,33 @@ export function workloadSource(
     const drawn = what ?? draw(thread);
     return drawn === null ? [] : [await clients.call(thread, drawn)];
   };
-  // Without the final reads, other checkers may take what is still in a queue for lost.
+  // Where reads may be stale, only the final ones show what is lost.
   const isInvalid = (): boolean =>
-    (isPlainRead || final.kind === 'done') &&
+    reads !== undefined &&
+    reads.needsFinalReads !== true &&
+    options.isLess !== true &&
     demands.checkers.some((checker) => judge(checker, notes.log.history).valid === false);
   return {
     isInvalid,
-    read: (key) => (hasReads ? { f: 'read', key, value: null } : null),
+    read,
     skipKey(key) {
-      for (let left = hasReads ? (options.mix?.operationsPerKey ?? 0) : 0; left > 0 && draw(0)?.key === key;) left--;
+      const hasKey = (what: What | null): boolean => what !== null && keysOf(what).includes(key ?? '');
+      for (let left = reads === undefined ? 0 : (options.mix?.operationsPerKey ?? 0); left > 0 && hasKey(draw(0));)
+        left--;
     },
     drawChange(thread) {
       const isOther = (what: What | null): boolean =>
-        what !== null && !(workload.updates?.includes(what.f) ?? what.f !== 'read');
-      let what = drawUpdate(thread);
-      for (let skipped = 0; hasReads && isOther(what) && skipped < skippedForChangeMax; skipped++) what = draw(thread);
+        isRead(what) || (what !== null && updates?.includes(what.f) === false);
+      let what = draw(thread);
+      for (let skipped = 0; reads && isOther(what) && skipped < skippedForChangeMax; skipped++) what = draw(thread);
       return what;
     },
     isIsolated: false,
     mayBeHeld: () => true,
-    isFull: () => false,
+    isFull: () =>
+      !run.can.checkByKey &&
+      notes.log.history.filter((one) => one.type === 'info' && one.process !== 'nemesis' && !isRead(one)).length >=
+        unknownUpdatesMax,
     async begin(home) {
       // After an update, caches are cold.
       const thread = clients.threadAt(home) ?? 0;
@@ -121,17 +121,17 @@ export function workloadSource(
     },
     prepare: (thread) => Promise.resolve(draw(thread)),
     draw: (thread, rival) =>
-      rival?.invocation.f === 'read' || (rival && prng.next() < odds.update) ? drawUpdate(thread) : draw(thread),
+      rival && (isRead(rival.invocation) || prng.next() < odds.update) ? drawUpdate(thread) : draw(thread),
     // The values of most workloads have to be unique.
     repeat: () => null,
     learn: () => undefined,
     async observe(calls) {
       const made: Call[] = [];
-      const keys = new Set(calls.flatMap(({ invocation }) => invocation.key ?? []));
-      if (isPlainRead)
-        for (const key of keys)
-          made.push(...(await callAt(prng.int(plan.nodes.length), { f: 'read', key, value: null })));
-      else for (const position of plan.nodes.keys()) made.push(...(await callAt(position)));
+      const keyReads = [...new Set(calls.flatMap(({ invocation }) => keysOf(invocation)))].flatMap(
+        (key) => read(key) ?? [],
+      );
+      for (const what of keyReads) made.push(...(await callAt(prng.int(plan.nodes.length), what)));
+      if (keyReads.length === 0) for (const position of plan.nodes.keys()) made.push(...(await callAt(position)));
       return made;
     },
     // The next trial goes on with the same key, and the check of progress looks at each kind of update.

@@ -43,8 +43,11 @@ export function firstWarnings(
     // A failure ends its run before the later checks.
     if (failures.length > 0) return;
     for (const check of checks?.notChecked ?? []) {
-      // Most runs lack some of the default faults, and of a program's optional assertions.
-      const isRoutine = check.kind === 'fault' ? !namesFaults(asked) : check.kind === 'assertion' && !check.isRequired;
+      // Most runs lack some of the default faults, test commands and optional assertions.
+      const isRoutine =
+        check.kind === 'fault'
+          ? !namesFaults(asked)
+          : ['assertion', 'command'].includes(check.kind) && !check.isRequired;
       if (!isRoutine)
         warn(checkId(check), `the ${check.kind} "${check.name}" was not checked in this run: ${check.reason}`);
     }

@@ -21,7 +21,8 @@ import type { Omission } from '../../store/plan.ts';
 import { seedCount, type CampaignAsked, type Shard } from '../../store/campaign.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
-import { isServerCluster } from '../../runner/reactive-faults.ts';
+import { isServerCluster } from '../../runner/abilities.ts';
+import { buildPrograms } from './strategy.ts';
 
 /** The options as given. Everything but the system has a default. */
 export interface FuzzOptions {
@@ -73,7 +74,7 @@ const nodesMost = 7;
 /** Throws a UsageError for an invalid option, with a suggestion if a name is misspelt. */
 export async function resolveFuzz(options: FuzzOptions) {
   const { mutant = null, workload = null, nodes = null, faults, settings = {} } = options;
-  await loadSimulated(options.system, settings);
+  const loaded = await loadSimulated(options.system, settings);
   const { system, workload: defaultWorkload } = await loadSubject({
     system: options.system,
     mutant,
@@ -117,6 +118,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     lastSeed,
     ...shard,
   };
+  await buildPrograms(loaded, asked);
   const shrinkBudgetS = fuzzDefaults[isServerCluster(system, nodes) ? 'clusterShrinkBudgetS' : 'shrinkBudgetS'];
   return {
     asked,

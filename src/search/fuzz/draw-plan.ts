@@ -4,14 +4,14 @@
  * fault kinds are left out, so that runs differ in kind and not only in order.
  */
 
-import { traitorsIn } from '../../../nemesis/byzantine.ts';
+import { traitorsIn } from '../../../nemesis/faults/byzantine.ts';
 import type { FaultKind, ScheduledFault } from '../../../nemesis/fault.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import { baseName } from '../../history/nemesis-record.ts';
-import { damageMaxOf } from '../../../nemesis/membership.ts';
-import type { Trouble } from '../../../nemesis/troubles.ts';
+import { damageMaxOf } from '../../../nemesis/faults/membership.ts';
+import type { Trouble } from '../../../nemesis/target/troubles.ts';
 import { damagedBy, schedule, type Pace } from '../../../nemesis/schedule.ts';
-import { within } from '../../../nemesis/shares.ts';
+import { within } from '../../../nemesis/selection/shares.ts';
 import { deaf, edgesOf, minorityOf, mute } from '../../../nemesis/topology.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { defaultRecoveryS } from '../../../systems/server.ts';
@@ -91,11 +91,11 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
   };
 }
 
-function drawConcurrency({ options, system, nodes, workload, draw }: Setup, { clients }: Choices): number {
+function drawConcurrency({ options, can, nodes, workload, draw }: Setup, { clients }: Choices): number {
   // Clients of servers only talk to their own node, so every node needs one: any of them may be the leader.
-  const least = workload.workload.comparesNodes === true || system.systemKind === 'servers' ? nodes.length : 1;
+  const least = workload.workload.comparesNodes === true || can.runPrograms ? nodes.length : 1;
   if (options.concurrency !== undefined) return Math.max(least, concurrencyOf(options.concurrency, nodes.length));
-  const crowd = clients ?? (system.systemKind === 'servers' ? draw('crowd').pick(swarm.serviceClients) : 1);
+  const crowd = clients ?? (can.runPrograms ? draw('crowd').pick(swarm.serviceClients) : 1);
   return Math.max(least, crowd, draw('load').pick(swarm.clientsPerNode) * nodes.length - draw('odd').int(2));
 }
 

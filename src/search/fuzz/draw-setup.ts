@@ -14,6 +14,7 @@ import type { Omission, RunPlan } from '../../store/plan.ts';
 import { defaultWorkloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { swarm } from './swarm.ts';
+import { abilitiesOf, type Abilities } from '../../runner/abilities.ts';
 
 interface ChosenWorkload {
   /** As the user named it: a name or a path. */
@@ -46,6 +47,8 @@ export interface SwarmOptions {
   readonly hasSites?: boolean;
   /** They run Linux programs in every run. */
   readonly hasLinuxPrograms?: boolean;
+  /** All runs have the Linux build of its Go programs, which has no `stall`. */
+  readonly isNativeGo?: boolean;
   readonly without?: readonly Omission[];
   readonly consistency?: string;
 }
@@ -60,6 +63,7 @@ export interface Setup {
   /** The nodes, and then the servers that they need. */
   readonly machines: readonly NodeId[];
   readonly workload: ChosenWorkload;
+  readonly can: Abilities;
   /** The kinds of fault that the campaign allows. */
   readonly allowedKinds: readonly FaultKind[];
   /** Those that have a shape on these machines. */
@@ -83,7 +87,7 @@ export function drawSetup(options: SwarmOptions, seed: number): Setup {
   const shapesOf = (kind: FaultKind): readonly string[] => kind.shapes(machines, simulatedCapabilities(system));
   const allowedKinds = options.faults
     ? faultsUnder(system, options.faults.kinds)
-    : survivedFaults(system, workload.workload);
+    : survivedFaults(system, workload.workload).filter(({ name }) => name !== 'stall' || options.isNativeGo !== true);
   const kinds = bundledFirst(allowedKinds).filter((kind) => shapesOf(kind).length > 0);
   const hintedKinds = hints?.faults ?? [];
   return {
@@ -94,6 +98,13 @@ export function drawSetup(options: SwarmOptions, seed: number): Setup {
     nodes,
     machines,
     workload,
+    can: abilitiesOf({
+      system,
+      workload: workload.workload,
+      nodes: nodes.length,
+      cluster: 'sim',
+      isNative: options.hasSites === true,
+    }),
     allowedKinds,
     kinds,
     hintedKinds,

@@ -1,7 +1,6 @@
 /** Draws the plan of a run of trials on a server or service. */
 
 import { needSurvives } from '../../../nemesis/index.ts';
-import { runsGo } from '../../../systems/server.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { RunPlan, Trials } from '../../store/plan.ts';
 import { drawPlan } from './draw-plan.ts';
@@ -32,7 +31,6 @@ export function someOf({ draw }: Setup, moves: Moves): Moves {
 
 export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoices): RunPlan {
   const { options, system, nodes, machines } = setup;
-  if (system.systemKind === 'protocol') throw new TypeError('a protocol has no trials');
   const { clientsPerNode, operationsPerKey, statusMs } =
     choices.sites?.failovers === true ? swarm.failoverTrials : swarm.trials;
   const plan = drawPlan(setup, { kinds: [] });
@@ -49,28 +47,15 @@ export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoic
   };
   const { simulator, progress } = plan;
   const tornPerMille = choices.tornPerMille ?? simulator.disk?.tornPerMille;
-  const os = system.status === undefined ? simulator.os : { ...simulator.os, statusMs };
+  const os = setup.can.readStatus ? { ...simulator.os, statusMs } : simulator.os;
+  // On a single key, transactions could show no anomaly between keys.
+  const activeKeys = setup.workload.workload.mixes?.includes('transactionLength') === true ? 3 : 1;
   return {
     ...plan,
     concurrency: options.concurrency === undefined ? clientsPerNode * nodes.length : plan.concurrency,
     // Trials choose their own delays, and random ones would blur them.
     simulator: omitUndefined({ os, disk: tornPerMille === undefined ? undefined : { tornPerMille } }),
     progress: progress === null ? null : { ...progress, fromMs: 0 },
-    course: { kind: 'drawn', rate: 0, mix: { activeKeys: 1, operationsPerKey }, schedule: [], lasting: [], trials },
+    course: { kind: 'drawn', rate: 0, mix: { activeKeys, operationsPerKey }, schedule: [], lasting: [], trials },
   };
-}
-
-export function drawSiteTrials(setup: Setup, isOpening: boolean, kind: { readonly failovers?: true } = {}): RunPlan {
-  const plan = drawTrials(setup, isOpening, {
-    moves: [],
-    count: swarm.trials.siteCount,
-    sites: { ...kind, tried: [] },
-  });
-  const { simulator } = plan;
-  const os = {
-    ...simulator.os,
-    ...(runsGo(setup.system, setup.settings) && { nativeGo: true }),
-    ...(kind.failovers && { rareGoCollections: true }),
-  };
-  return { ...plan, version: 4, simulator: { ...simulator, os } };
 }

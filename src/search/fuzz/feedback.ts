@@ -6,7 +6,7 @@
 import { baseName } from '../../history/nemesis-record.ts';
 import { survivedFaults } from '../../../nemesis/index.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
-import { random, type Random } from '../../core/random.ts';
+import { pickWeighted, random } from '../../core/random.ts';
 import { systemUnder } from '../../runner/extensions.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import type { RunPlan } from '../../store/plan.ts';
@@ -49,7 +49,10 @@ export function feedback(options: SwarmOptions, draw: Draw, afterRuns: number = 
     next(seed) {
       const source = random(seed, 'feedback');
       if (observed < afterRuns || source.next() >= variation.odds.varied) return null;
-      const chosen = pickWeighted(kept, weightOf, source);
+      const chosen = pickWeighted(
+        kept.map((run) => ({ run, weight: weightOf(run) })),
+        source,
+      )?.run;
       return chosen === undefined ? null : varyPlan(chosen.plan, chosen, kindsToAdd(options, chosen.plan), source);
     },
     observe({ seed, failures, unknown, events, virtualMs, milestones = [], plan: proposed, isProposed }) {
@@ -69,11 +72,6 @@ export function feedback(options: SwarmOptions, draw: Draw, afterRuns: number = 
       if (kept.length > 2 * keptMax) kept = kept.sort((a, b) => weightOf(b) - weightOf(a)).slice(0, keptMax);
     },
   };
-}
-
-function pickWeighted<T>(all: readonly T[], weightOf: (one: T) => number, source: Random): T | undefined {
-  let left = source.next() * all.reduce((sum, one) => sum + weightOf(one), 0);
-  return all.find((one) => (left -= weightOf(one)) <= 0);
 }
 
 /** The bundled faults that the campaign may inject into the nodes of this plan. */

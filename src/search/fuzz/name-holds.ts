@@ -1,6 +1,6 @@
 /** Names the holds of a plan by what they stop, and where in the program. Only a traced run knows that. */
 
-import { formatTrouble, type AnyTrouble, type FaultRecord } from '../../../nemesis/troubles.ts';
+import { formatTrouble, type AnyTrouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { Subject } from '../../runner/extensions.ts';
 import type { ListedPlan } from '../shrink/edits.ts';
 import { simulate } from './simulate.ts';

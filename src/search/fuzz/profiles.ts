@@ -3,23 +3,20 @@
  * that apply, by their weights. A profile is for situations that the random mix would reach too seldom.
  */
 
-import { removals } from '../../../nemesis/reactive/episodes.ts';
-import { isModelFree } from '../../../systems/operations/promises.ts';
+import { removalKinds } from '../../../nemesis/scenarios/stage.ts';
 import { neededBy } from '../../../systems/server.ts';
-import { withReactiveFaults, type RunPlan } from '../../store/plan.ts';
+import type { RunPlan } from '../../store/plan.ts';
 import type { WorkloadMix } from '../../workloads/workload.ts';
 import { drawPlan, withShapes, type Choices } from './draw-plan.ts';
 import { drawSetup, kindsNamed, withFewestNodes, type Setup, type SwarmOptions } from './draw-setup.ts';
-import { connectionMoves, drawSiteTrials, drawTrials, faultMoves, raceMoves, someOf } from './draw-trials.ts';
-import { isReplicated } from '../../runner/reactive-faults.ts';
-import { testsWorkload } from '../../core/tests-workload.ts';
+import { connectionMoves, drawTrials, faultMoves, raceMoves, someOf } from './draw-trials.ts';
+import { drawFailovers, drawLongOutages, drawSiteSearch } from './draw-scenarios.ts';
 import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
-import { isClaimed } from '../../runner/claims.ts';
 
 interface Profile {
   /** Its share of the seeds after the opening, relative to the other profiles that apply. */
-  readonly weight: number;
+  readonly weight: number | ((setup: Setup) => number);
   readonly appliesTo: (setup: Setup) => boolean;
   readonly draw: (setup: Setup, isOpening: boolean) => RunPlan;
 }
@@ -29,36 +26,26 @@ export const faultsOfMoves = ['packet', 'partition', 'pause', 'kill', 'power', '
 /** Only two or three power cuts of a run come between a write and its sync, and half of the drawn disks never tear. */
 const tornPerMille = 800;
 
-const hasNoModel = ({ system }: Setup): boolean => system.systemKind === 'servers' && isModelFree(system.promises);
 const hasNeeds = ({ system }: Setup): boolean => neededBy(system).length > 0;
 const hasFault = (setup: Setup, ...names: readonly string[]): boolean => kindsNamed(setup, ...names).length > 0;
 
-const hasTestCommands = ({ workload }: Setup): boolean => workload.workload.name === testsWorkload;
-
-/** Without a model, only the few calls of a trial can be judged. */
-const allowsLoad = (setup: Setup): boolean =>
-  setup.options.trials !== 'only' && !hasNoModel(setup) && !hasTestCommands(setup);
+const allowsLongRuns = ({ options, can }: Setup): boolean => options.trials !== 'only' && can.judgeLongRuns;
+const allowsLoad = (setup: Setup): boolean => allowsLongRuns(setup) && setup.can.observeService;
 
 function allowsTrials(setup: Setup): boolean {
-  if (hasTestCommands(setup)) return false;
   const { trials, faults } = setup.options;
   const named = faults?.kinds ?? [];
   const hasMoves = named.length === 0 || named.some(({ name }) => faultsOfMoves.includes(name));
-  return setup.system.systemKind === 'servers' && (!allowsLoad(setup) || (trials !== 'none' && hasMoves));
+  return setup.can.holdCalls && (!allowsLoad(setup) || (trials !== 'none' && hasMoves));
 }
 
-const failoverFaults: readonly string[] = removals.any;
+const removesNodes = (setup: Setup): boolean => hasFault(setup, ...removalKinds);
+const allowsFailovers = (setup: Setup): boolean => allowsLongRuns(setup) && setup.can.failOver && removesNodes(setup);
+const allowsSiteSearch = (setup: Setup): boolean => setup.options.trials !== 'none' && removesNodes(setup);
 
-const allowsFailovers = (setup: Setup): boolean =>
-  allowsLoad(setup) && isReplicated(setup.system, setup.nodes.length) && hasFault(setup, ...failoverFaults);
-
-/** The calls of a service with a model have holds at their own steps. */
-const allowsSites = (setup: Setup): boolean =>
-  setup.options.hasSites === true &&
-  setup.system.promises === undefined &&
-  isReplicated(setup.system, setup.nodes.length) &&
-  allowsTrials(setup) &&
-  hasFault(setup, ...failoverFaults);
+/** Most runs of such a cluster are at sites. Other systems also need their runs for races between calls. */
+const isNativeCluster = ({ can, system }: Setup): boolean =>
+  can.stopAtSites && can.failOver && can.observeService && (can.readStatus || system.promises === undefined);
 
 export const profiles = {
   /** Timed faults are mostly over before a real system's timeouts. These wait for it. */
@@ -66,23 +53,33 @@ export const profiles = {
   /** The same under other faults. Protocols have such short timeouts that the mixed runs already do this for them. */
   disturbedFailovers: {
     weight: 30,
-    appliesTo: (setup) => allowsFailovers(setup) && setup.system.systemKind === 'servers',
+    appliesTo: (setup) => allowsFailovers(setup) && allowsLoad(setup) && setup.can.runPrograms,
     draw: (setup) => drawFailovers(setup, 0.5, true),
   },
   /** Faults at single lines of native programs. */
   sites: {
-    weight: 100,
-    appliesTo: allowsSites,
-    draw: (setup, isOpening) => drawSiteTrials(withFewestNodes(setup, 3), isOpening),
+    weight: (setup) => (isNativeCluster(setup) ? 100 : 15),
+    appliesTo: (setup) => allowsSiteSearch(setup) && setup.can.stopAtSites,
+    draw: (setup, isOpening) => drawSiteSearch(setup.can.failOver ? withFewestNodes(setup, 3) : setup, isOpening),
   },
-  /** The same while the leader changes. */
+  /** The same while the leader changes. A cluster without sites still gains from a directed load, if its leader is known. */
   failoversAtSites: {
-    weight: 250,
-    appliesTo: (setup) => allowsSites(setup) && setup.nodes.length >= 3,
-    draw: (setup, isOpening) => drawSiteTrials(withFewestNodes(setup, 3), isOpening, { failovers: true }),
+    weight: (setup) => (isNativeCluster(setup) ? 250 : 10),
+    appliesTo(setup) {
+      const { failOver, checkByKey, stopAtSites, directLoad, readStatus } = setup.can;
+      const isCluster = failOver && checkByKey && setup.nodes.length >= 3;
+      return isCluster && allowsSiteSearch(setup) && (stopAtSites || (directLoad && readStatus));
+    },
+    draw: (setup, isOpening) => drawSiteSearch(withFewestNodes(setup, 3), isOpening, { failovers: true }),
   },
-  /** The only profile for the tests of a compose project. */
-  testCommands: { weight: 1, appliesTo: hasTestCommands, draw: (setup) => drawTests(setup) },
+  /** Each of these runs takes minutes of virtual time. */
+  longOutages: {
+    weight: 3,
+    appliesTo: (setup) => allowsLongRuns(setup) && setup.can.outlastTimeouts && removesNodes(setup),
+    draw: (setup, isOpening) => drawLongOutages(withFewestNodes(setup, 3), isOpening),
+  },
+  /** Timed faults for the tests of a compose project. */
+  testCommands: { weight: 30, appliesTo: ({ can }) => !can.observeService, draw: (setup) => drawTests(setup) },
   mixed: { weight: 14, appliesTo: allowsLoad, draw: (setup) => drawPlan(setup) },
   unusualClients: { weight: 4, appliesTo: allowsLoad, draw: (setup) => drawPlan(setup, { mix: unusualMix(setup) }) },
   /** For bugs that show only in a store that has filled. At a protocol's rate, a server would take a CPU minute. */
@@ -92,7 +89,7 @@ export const profiles = {
     draw: (setup) =>
       drawPlan(setup, {
         lengthMs: 40_000,
-        rate: setup.system.systemKind === 'servers' ? 80 : 320,
+        rate: setup.can.runPrograms ? 80 : 320,
         mix: unusualMix(setup),
       }),
   },
@@ -138,7 +135,7 @@ export const profiles = {
     appliesTo(setup) {
       const { mixes = [] } = setup.workload.workload;
       const hasKeys = mixes.includes('activeKeys') && mixes.includes('operationsPerKey');
-      return allowsLoad(setup) && setup.system.systemKind === 'servers' && hasKeys && !setup.options.faults;
+      return allowsLoad(setup) && setup.can.runPrograms && hasKeys && !setup.options.faults;
     },
     draw: (setup) => drawPlan(setup, fullStore(setup)),
   },
@@ -152,7 +149,7 @@ export const profiles = {
     draw: (setup, isOpening) =>
       drawTrials(setup, isOpening, {
         moves: [...raceMoves, 'late'],
-        ...(isOpening && hasNoModel(setup) ? { count: 15 } : {}),
+        ...(isOpening && !setup.can.judgeLongRuns ? { count: 15 } : {}),
       }),
   },
   allMoves: {
@@ -196,31 +193,56 @@ export type ProfileName = keyof typeof profiles;
 
 /** The profiles of seeds 1, 2 and so on: those that find the most for their cost. One that does not apply is skipped. */
 function openingOf(setup: Setup): readonly ProfileName[] {
+  if (!setup.can.runPrograms)
+    return ['failovers', 'mixed', 'mixed', 'mixed', 'unusualClients', 'amnesia', 'singleFault'];
+  if (!setup.can.observeService)
+    return [
+      'testCommands',
+      'testCommands',
+      'testCommands',
+      'sites',
+      'failovers',
+      'failoversAtSites',
+      'sites',
+      'longOutages',
+    ];
   // A campaign on such a cluster may have time for only a few runs.
-  if (profiles.failoversAtSites.appliesTo(setup))
-    return ['failovers', 'sites', 'failoversAtSites', 'failoversAtSites', 'sites', 'failoversAtSites', 'races'];
-  return setup.system.systemKind === 'servers'
-    ? [
-        'failovers',
-        'sites',
-        'races',
-        'disturbedFailovers',
-        'allMoves',
-        'recovery',
-        'crashes',
-        'connections',
-        'downtime',
-        'fullStore',
-        'mixed',
-      ]
-    : ['failovers', 'mixed', 'mixed', 'mixed', 'unusualClients', 'amnesia', 'singleFault'];
+  if (isNativeCluster(setup) && profiles.sites.appliesTo(setup))
+    return [
+      'failovers',
+      'sites',
+      'failoversAtSites',
+      'failoversAtSites',
+      'sites',
+      'failoversAtSites',
+      'races',
+      'longOutages',
+    ];
+  return [
+    'failovers',
+    'races',
+    'disturbedFailovers',
+    'allMoves',
+    'recovery',
+    'crashes',
+    'connections',
+    'downtime',
+    'fullStore',
+    'failoversAtSites',
+    'sites',
+    'longOutages',
+    'mixed',
+  ];
 }
 
 export function profileOf(setup: Setup): { readonly name: ProfileName; readonly isOpening: boolean } {
   const names = (Object.keys(profiles) as ProfileName[]).filter((name) => profiles[name].appliesTo(setup));
   const opening = openingOf(setup).filter((name) => names.includes(name))[setup.seed - 1];
   if (opening !== undefined) return { name: opening, isOpening: true };
-  const slots = names.flatMap((name) => Array<ProfileName>(profiles[name].weight).fill(name));
+  const slots = names.flatMap((name) => {
+    const { weight }: Profile = profiles[name];
+    return Array<ProfileName>(typeof weight === 'number' ? weight : weight(setup)).fill(name);
+  });
   // Fibonacci hashing spreads a short range of seeds evenly, and also every n-th seed, which is what a shard gets.
   const fraction = (Math.imul(setup.seed, 0x9e3779b9) >>> 0) / 2 ** 32;
   const name = slots[Math.floor(fraction * slots.length)];
@@ -232,38 +254,20 @@ export function profileOf(setup: Setup): { readonly name: ProfileName; readonly 
 export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
   const setup = drawSetup(options, seed);
   const { name, isOpening } = profileOf(setup);
-  const plan = profiles[name].draw(setup, isOpening);
+  const drawn = profiles[name].draw(setup, isOpening);
+  const { simulator } = drawn;
+  const plan: RunPlan =
+    options.isNativeGo === true
+      ? {
+          ...drawn,
+          version: drawn.version === 5 ? 5 : 4,
+          simulator: { ...simulator, os: { ...simulator.os, nativeGo: true } },
+        }
+      : drawn;
   const { groupSize, ownEvery } = swarm.starts;
   const isNative = options.hasLinuxPrograms === true || plan.simulator.os?.nativeGo === true;
   if (!isNative || seed % ownEvery === 0) return plan;
-  return { ...plan, version: 4, startSeed: Math.ceil(seed / groupSize) };
-}
-
-/** Many failovers for one start of the cluster, with few operations. Each other kind of fault has these odds. */
-function drawFailovers(setup: Setup, odds: number, isShuffled: boolean): RunPlan {
-  const prng = setup.draw('failovers');
-  const isWanted = (name: string): boolean => failoverFaults.includes(name) || setup.hintedKinds.includes(name);
-  const kinds = setup.kinds.filter(
-    ({ name, isSolitary, takesMs }) =>
-      isSolitary !== true && takesMs === undefined && (isWanted(name) || prng.next() < odds),
-  );
-  const lengthMs = setup.system.systemKind === 'servers' ? 30_000 : 15_000;
-  // So that the first run of a campaign checks this claim.
-  const hasBareQuorum = !isShuffled && isClaimed(setup.system, 'majority-progress');
-  const plan = drawPlan(setup, {
-    kinds,
-    hasBareQuorum,
-    lengthMs,
-    intervalMs: 1500,
-    rate: 20,
-    clients: 2 * setup.nodes.length,
-  });
-  // Without a share of readers, each node gets one.
-  const { reads: _reads, readers: _readers, ...mix } = plan.course.mix;
-  return withReactiveFaults(
-    { ...plan, course: { ...plan.course, mix } },
-    { untilMs: plan.progress?.fromMs ?? lengthMs, isShuffled },
-  );
+  return { ...plan, version: plan.version === 5 ? 5 : 4, startSeed: Math.ceil(seed / groupSize) };
 }
 
 /** Clients with uncommon behaviour, and long transactions. */

@@ -3,7 +3,7 @@
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { loadSimulated } from '../../runner/extensions.ts';
-import { isServerCluster } from '../../runner/reactive-faults.ts';
+import { isServerCluster } from '../../runner/abilities.ts';
 import type { CampaignAsked, Smallest } from '../../store/campaign.ts';
 import { describeHolds } from './name-holds.ts';
 import type { Pool } from './pool.ts';

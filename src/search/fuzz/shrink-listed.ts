@@ -1,14 +1,13 @@
 /** Shrinks a plan by running its candidates in the simulator, in this thread. */
 
 import { threadCpuUsage } from 'node:process';
-import { survivesTraitors } from '../../../nemesis/shares.ts';
-import { isSiteHold, type FaultRecord } from '../../../nemesis/troubles.ts';
-import { isServerSystem } from '../../../systems/server.ts';
+import { survivesTraitors } from '../../../nemesis/selection/shares.ts';
+import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { Outcome } from '../../runner/execute-plan.ts';
 import type { Subject } from '../../runner/extensions.ts';
 import { checkOf, classOf, kindOfClass, leadingWith } from '../../runner/failures.ts';
 import { ReferenceInstance } from '../../runner/races/instance.ts';
-import { isReplicated } from '../../runner/reactive-faults.ts';
+import { abilitiesOfPlan } from '../../runner/abilities.ts';
 import { lateAttemptsOf } from '../../runner/replication/majority-progress.ts';
 import { traitorsOf } from '../../runner/run-faults.ts';
 import { thread } from '../../sim/os/isolation/thread.ts';
@@ -26,7 +25,6 @@ import {
 } from '../shrink/shrinker.ts';
 import { withNamedHolds } from './name-holds.ts';
 import { simulate } from './simulate.ts';
-import { testsWorkload } from '../../core/tests-workload.ts';
 
 export interface ShrinkListedOptions {
   /** CPU time, so that a busy machine gets as far as an idle one. */
@@ -95,7 +93,7 @@ export async function shrinkListed(
     },
     failure,
     // Only drawn settings may be removed; the user chose the others.
-    settings: Object.keys(isServerSystem(system) ? {} : system.variations),
+    settings: Object.keys(system.variations),
     budgetMs,
     now: () => (signal?.aborted === true ? Infinity : threadCpuMs()),
     onProgress: (progress, plan) => onProgress(progress, { plan: found(plan), runs: progress.runs, isMinimal: false }),
@@ -124,16 +122,13 @@ async function probeHolds(plan: RunPlan, subject: Subject): Promise<readonly Fau
   return outcome?.injected() ?? [];
 }
 
-function passesFor(
-  { system, workload }: Subject,
-  plan: RunPlan,
-  { trialStartsMs, sites }: FailingRun,
-): readonly Pass[] {
-  if (!isServerSystem(system)) return protocolPasses;
-  if (workload.name === testsWorkload) return testCommandPasses;
+function passesFor(subject: Subject, plan: RunPlan, { trialStartsMs, sites }: FailingRun): readonly Pass[] {
+  const can = abilitiesOfPlan(plan, subject);
+  if (!can.runPrograms) return protocolPasses;
+  if (!can.observeService) return testCommandPasses;
   if (hasSiteHolds(plan)) return clusterPasses;
   const hasCallTrials = trialStartsMs.length > 0 && !sites;
-  return isReplicated(system, plan.nodes.length) && !hasCallTrials ? clusterPasses : servicePasses;
+  return can.failOver && !hasCallTrials ? clusterPasses : servicePasses;
 }
 
 /** Keeps the final reads out of shrinking: even a correct system would fail if it had no time to finish its work. */

@@ -1,6 +1,6 @@
 /** Where the plan of a seed comes from: the first strategy that proposes one, or else the run profiles. */
 
-import type { ServerSystem } from '../../../systems/server.ts';
+import { runsGo } from '../../../systems/server.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { completePlan, type ProposedPlans } from '../../store/proposed-plan.ts';
@@ -8,6 +8,8 @@ import type { SeedResult } from '../../store/seed-results.ts';
 import { chooseFaults, loadSimulated, loadWorkload } from '../../runner/extensions.ts';
 import type { SwarmOptions } from './draw-setup.ts';
 import { planOfSeed } from './profiles.ts';
+import { baseName } from '../../history/nemesis-record.ts';
+import { isServerCluster } from '../../runner/abilities.ts';
 
 /**
  * Proposes plans from earlier results. It runs where the campaign does, and its plans travel with the seeds. `next` must
@@ -24,9 +26,18 @@ export interface LearningStrategy {
 /** The plan of the run that has this seed. */
 export type Draw = (seed: number) => RunPlan;
 
-async function programTraits(system: ServerSystem, module: string, settings: RunPlan['settings']) {
-  const { hasSites, hasLinuxPrograms } = await import('../../sim/programs/kinds.ts');
-  return { hasSites: hasSites(system, module, settings), hasLinuxPrograms: hasLinuxPrograms(system, module, settings) };
+/** Builds the programs, and says how they run. Most runs of a cluster in Go need its Linux build, so it gets no other unless `stall` is named. */
+export async function buildPrograms(
+  { system, module }: Awaited<ReturnType<typeof loadSimulated>>,
+  { settings, nodes, faults, trials, hasAllFaults }: CampaignAsked,
+) {
+  if (system.systemKind === 'protocol') return {};
+  const programs = await import('../../sim/programs/kinds.ts');
+  const hasSites = programs.hasSites(system, module, settings);
+  const needsWasm = trials === 'none' || (hasAllFaults !== true && faults?.map(baseName).includes('stall') === true);
+  const isNativeGo = hasSites && !needsWasm && runsGo(system, settings) && isServerCluster(system, nodes);
+  await programs.buildSimulated(system, module, settings, isNativeGo);
+  return { hasSites, isNativeGo, hasLinuxPrograms: programs.hasLinuxPrograms(system, module, settings) };
 }
 
 /** Loads the modules that the options of a campaign name. */
@@ -37,7 +48,7 @@ export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions
     ...asked,
     systemArgument: asked.system,
     system,
-    ...(system.systemKind === 'servers' && (await programTraits(system, module, asked.settings))),
+    ...(await buildPrograms({ system, module }, asked)),
     workload: workload === null ? null : { argument: workload, workload: await loadWorkload(workload, system) },
     faults: faults === null ? null : await chooseFaults(faults, system),
   };

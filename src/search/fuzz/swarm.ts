@@ -49,6 +49,13 @@ export const swarm = {
   },
   /** Trials with failovers have to know the leader, leave many calls in flight, and overwrite little of what may be lost. */
   failoverTrials: { statusMs: 500, clientsPerNode: 16, operationsPerKey: 10 },
+  /** Fault scenarios under a steady load. */
+  scenarios: {
+    lengthsMs: { programs: 30_000, protocols: 15_000 },
+    /** Per second. A long outage has the sparse rate. */
+    rates: { calls: { usual: 20, sparse: 1 }, commands: { usual: 3, sparse: 0.3 } },
+    outagesMs: [10_000, 20_000, 40_000, 70_000, 120_000],
+  },
   fewShapesMax: 3,
   /** Nodes, unless the system has sizes of its own. */
   sizes: [3, 3, 3, 4, 5, 5, 5, 6, 7],

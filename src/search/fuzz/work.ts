@@ -71,12 +71,13 @@ export async function runSeed(
   };
 }
 
-function observationsOf({ situations, sites, verdicts, checks }: Outcome): RunObservations {
+function observationsOf({ situations, sites, verdicts, checks, longestOutageMs }: Outcome): RunObservations {
   const warnings = Object.entries(verdicts).flatMap(([name, { warning }]) =>
     warning === undefined ? [] : [[name, warning] as const],
   );
   return {
     checks: runChecksOf(checks),
+    ...(longestOutageMs === null ? {} : { longestOutageMs }),
     ...(sites === null ? {} : { sites }),
     ...(situations === null ? {} : { situations }),
     ...(warnings.length === 0 ? {} : { warnings: Object.fromEntries(warnings) }),

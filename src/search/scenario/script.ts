@@ -4,7 +4,7 @@ import { administered } from '../../workloads/protocol-client.ts';
 import type { Json, NodeId } from '../../../systems/protocol.ts';
 import type { FaultKind, FaultPlan } from '../../../nemesis/fault.ts';
 import { bundledFault } from '../../../nemesis/index.ts';
-import { nemesisTarget } from '../../../nemesis/target.ts';
+import { nemesisTarget } from '../../../nemesis/target/target.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
 import { stepMs, type Step } from '../../cluster/steps.ts';
 import { unknownName, UsageError } from '../../core/errors.ts';

@@ -1,6 +1,6 @@
 /** Pure functions that make simpler plans from a listed one. */
 
-import type { FaultRecord } from '../../../nemesis/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Edge } from '../../cluster/faults.ts';
 import type { Json } from '../../history/operation.ts';

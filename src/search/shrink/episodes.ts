@@ -1,6 +1,6 @@
 /** Cuts episodes out of a cluster's plan. An episode is a group of faults that overlap or closely follow each other. */
 
-import { isSiteHold, type FaultRecord } from '../../../nemesis/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { Election } from '../../runner/replication/watch.ts';
 import { moved, recordsOf, until, withCourse, withPauses, type ListedPlan } from './edits.ts';
 import type { Evidence } from './focus.ts';

@@ -3,7 +3,7 @@
  * one. So after a change of the plan or the program, a probing run finds that time again.
  */
 
-import { siteHoldsIn, type AnyTrouble, type FaultRecord, type SiteRecord } from '../../../nemesis/troubles.ts';
+import { siteHoldsIn, type AnyTrouble, type FaultRecord, type SiteRecord } from '../../../nemesis/target/troubles.ts';
 import type { OperationRecord } from '../../store/plan.ts';
 import { moved, until, withCourse, type ListedPlan } from './edits.ts';
 import { setUpMs } from './episodes.ts';

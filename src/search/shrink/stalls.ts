@@ -1,6 +1,6 @@
 /** The source lines of `stall` faults, as items that the shrinker can remove. */
 
-import type { AnyTrouble, FaultRecord } from '../../../nemesis/troubles.ts';
+import type { AnyTrouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
 
 const linesOf = (fault: AnyTrouble): readonly string[] | undefined =>
   fault.kind === 'stall' ? fault.lines : undefined;

@@ -76,21 +76,21 @@ export async function launchOf(context: LaunchContext, program: Program): Promis
 }
 
 /** Builds programs before the first run. A run could not explain the delay, and its threads may not start processes. */
-export async function buildSimulated(system: ServerSystem, module: string, settings: Settings): Promise<void> {
+export async function buildSimulated(
+  system: ServerSystem,
+  module: string,
+  settings: Settings,
+  isNativeGo = false,
+): Promise<void> {
   const client = programOfClient(system.client);
   if (client !== undefined) await builtForm({ ...client, cwd: resolve(client.cwd ?? '') }, module, 'native');
   if (system.compose !== undefined)
     return (await import('./containers/load.ts')).loadContainers(system.compose, module);
   const programs = programsAt(system, ['n1', ...neededBy(system)], settings);
-  for (const program of [...programs, ...faultPrograms(system, ['n1', 'n2', 'n3'])])
-    await kindOf(program, module)?.build?.(program, module);
-}
-
-/** The same for runs with the knob `nativeGo`. */
-export async function buildNativeGo(system: ServerSystem, module: string, settings: Settings): Promise<void> {
-  const programs = programsAt(system, ['n1', ...neededBy(system)], settings);
-  for (const program of [...programs, ...faultPrograms(system, ['n1', 'n2', 'n3'])])
-    if (kindOf(program, module) === go) await builtForm(program, module, 'native');
+  for (const program of [...programs, ...faultPrograms(system, ['n1', 'n2', 'n3'])]) {
+    const kind = kindOf(program, module);
+    await (kind === go && isNativeGo ? builtForm(program, module, 'native') : kind?.build?.(program, module));
+  }
 }
 
 /** Whether the nodes have a program that can run as a Linux program on this machine. */

@@ -9,20 +9,21 @@ import { Refused } from '../../../systems/server.ts';
 import { resultOf } from '../service-client.ts';
 import { RunError } from '../../core/errors.ts';
 import { random } from '../../core/random.ts';
-import { eachThread, lift, type Template } from '../generator/index.ts';
+import { eachThread, lift } from '../generator/index.ts';
 import { typedClient, type Doing } from '../typed-client.ts';
 import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import type { Client, Workload } from '../workload.ts';
 import { bankKind } from './checker.ts';
 import { Transactions } from './client.ts';
+import { transactionReads } from '../reads.ts';
 
 const accounts = ['a1', 'a2', 'a3', 'a4', 'a5', 'a6', 'a7', 'a8'];
 const balance = 10;
 const amountMax = 5;
 const ownReads = 0.5;
 
-const readAll: Template = { f: 'txn', value: accounts.map((account) => ['r', account, null]) };
+const readAll = { f: 'txn', value: accounts.map((account) => ['r', account, null]) };
 const opening = { type: 'invoke', f: 'txn', value: accounts.map((account) => ['w', account, balance]) } as const;
 const openingsMax = 20;
 
@@ -74,6 +75,7 @@ const banking: Workload = {
       const [from = '', to = ''] = draw.shuffle(accounts);
       return { f: 'transfer', value: { from, to, amount: 1 + draw.int(amountMax) } };
     }),
+  reads: { ...transactionReads, of: () => readAll },
   finalGenerator: () => eachThread(readAll),
   open(cluster, node, process) {
     const client = requestClient(cluster, node, process);

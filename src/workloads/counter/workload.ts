@@ -7,6 +7,7 @@ import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { counterKind, pnCounterKind, settledCounter } from './checker.ts';
+import { plainReads } from '../reads.ts';
 
 /** Powers of two, so that the difference in a wrong sum shows which increment is missing, as long as few are. */
 const amounts = [1, 2, 4, 8, 16, 32];
@@ -27,6 +28,7 @@ export const counter: Workload = {
   mixes: mixesOfKeys,
   updates: ['increment'],
   generator: (options) => readsAndUpdates(increments, options),
+  reads: plainReads,
   finalGenerator: finalReadsByAll,
   open: requestClient,
   promise: passes(checkerOf('counter', counterKind)),

@@ -12,6 +12,7 @@ import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { totalQueueKind } from './checker.ts';
+import { noReads } from '../reads.ts';
 
 const enqueues: ReadsAndUpdates = {
   name: 'queue',
@@ -61,6 +62,7 @@ const queues = (name: string, description: string, checker: Checker, mayComeBack
   mixes: mixesOfKeys,
   updates: ['enqueue'],
   generator: (options) => readsAndUpdates(enqueues, options),
+  reads: { ...noReads, needsFinalReads: true },
   finalGenerator: emptied(mayComeBack),
   open: requestClient,
   promise: passes(checker),

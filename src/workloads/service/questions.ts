@@ -11,6 +11,7 @@ import type { WorkloadOptions } from '../workload.ts';
 import { parseResponse, userOf } from './calls.ts';
 import { drawArguments, operationDrawer } from './random-calls.ts';
 import { withAnswers } from './earlier-answers.ts';
+import type { WorkloadReads } from '../reads.ts';
 
 interface Question {
   readonly f: string;
@@ -36,6 +37,18 @@ export const observersOf = (promises: AnyPromises): readonly string[] => walked(
 
 /** The same without the operations that the walk never got to succeed, which may be updates of a state that lies deep. */
 export const certainObserversOf = (promises: AnyPromises): readonly string[] => walked(promises).certain;
+
+export const modelReads = (promises: AnyPromises): WorkloadReads => ({
+  isRead: ({ f }) => certainObserversOf(promises).includes(f),
+  of(name, seed) {
+    const observers = certainObserversOf(promises);
+    const f = observers[seed % observers.length] ?? '';
+    const operation = promises.operations[f];
+    if (operation === undefined) return null;
+    return { f, key: name, value: { n: 0, args: drawArguments(operation, seed, 0), user: userOf(0, 1) } };
+  },
+  needsFinalReads: promises.inTheEnd !== undefined || promises.holds === 'in the end',
+});
 
 function walked(promises: AnyPromises): Walked {
   const found = known.get(promises) ?? walk(promises);

@@ -12,7 +12,7 @@ import { callingClient } from './calling.ts';
 import { parseInvocation, userOf } from './calls.ts';
 import { modelChecker } from './checker.ts';
 import { callDrawer } from './random-calls.ts';
-import { lastQuestions } from './questions.ts';
+import { lastQuestions, modelReads } from './questions.ts';
 import { rateLimited } from './rate-limits.ts';
 import { withResets } from './resets.ts';
 import { statementsChecker } from './statements.ts';
@@ -60,6 +60,7 @@ export function serviceWorkload(promises: AnyPromises): Workload {
       };
       return unfolded<State>({ ordinal: 0, used: [], answered: new Set() }, next, { onEvent });
     },
+    ...(!isModelFree(promises) && { reads: modelReads(promises) }),
     finalGenerator: (options, keys) => lastQuestions(promises, options, keys),
     settledFor(check, kind) {
       const { inTheEnd = {}, holds } = promises;

@@ -10,6 +10,7 @@ import { linearizableAs } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { setFullKind } from './checker.ts';
+import { plainReads } from '../reads.ts';
 
 const adds: ReadsAndUpdates = {
   name: 'set',
@@ -27,6 +28,7 @@ export const set: Workload = {
   mixes: mixesOfKeys,
   updates: ['add'],
   generator: (options) => readsAndUpdates(adds, options),
+  reads: plainReads,
   finalGenerator: finalReadsByAll,
   open: requestClient,
   promise: linearizableAs(model),

@@ -66,7 +66,8 @@ function normalize(error: string): string {
 /** The message is part of the name, so that a campaign lists a rare message beside the frequent ones. */
 export function excusedChecks(excused: readonly { readonly name: string; readonly error: string }[]): readonly Check[] {
   const names = [...new Set(excused.map(({ name, error }) => `${name} ${normalize(error)}`))];
-  const reason = 'faults excuse this failure; if it is a bug, name it in the label clew.violation-pattern';
+  const reason =
+    'this failure came during faults, and was not judged; if it is a bug, name it in the label clew.violation-pattern';
   return [
     ...names.slice(0, messagesMax).map((name) => optional(name, reason)),
     ...(names.length > messagesMax

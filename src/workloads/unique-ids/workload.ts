@@ -6,6 +6,7 @@ import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { uniqueIdsKind } from './checker.ts';
+import { noReads } from '../reads.ts';
 
 const checker = checkerOf('unique-ids', uniqueIdsKind);
 
@@ -16,6 +17,7 @@ export const uniqueIds: Workload = {
   needs: ['generate'],
   generator: () => lift(() => ({ f: 'generate', key: 'ids' })),
   // There is nothing to read when the run is over.
+  reads: noReads,
   finalGenerator: () => lift(null),
   open: requestClient,
   promise: passes(checker),

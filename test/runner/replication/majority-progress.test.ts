@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { ClusterView } from '../../../nemesis/reactive/view.ts';
+import { ClusterView } from '../../../nemesis/scenarios/view.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { majorityProgress } from '../../../src/runner/replication/majority-progress.ts';
 import type { Definition } from '../../../systems/definition.ts';
-import { definedFaults } from '../../../nemesis/defined.ts';
-import { membership } from '../../../nemesis/membership.ts';
+import { definedFaults } from '../../../nemesis/faults/defined.ts';
+import { membership } from '../../../nemesis/faults/membership.ts';
 
 const system = { systemKind: 'servers', claims: ['majority-progress'], recoversWithinS: 20 } as unknown as Definition;
 

@@ -1,6 +1,6 @@
 /** Hand-written schedules for the service with several bugs. */
 
-import type { FaultRecord } from '../../../nemesis/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { classOf } from '../../../src/runner/failures.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';

@@ -8,7 +8,8 @@ import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { lateAttemptsOf } from '../../../src/runner/replication/majority-progress.ts';
-import { failoverOdds, failoverWeights } from '../../../src/runner/trials/sites/odds.ts';
+import { weights, type ScenarioName } from '../../../nemesis/scenarios/library.ts';
+import { failoverOdds } from '../../../nemesis/scenarios/odds.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
@@ -23,15 +24,15 @@ const linux = join(import.meta.dirname, '../../sim/linux');
 const count = 12;
 
 /** Until the end of the test, runs make only this trial. */
-function onlyTrial(name: keyof typeof failoverWeights.without): void {
+function onlyTrial(name: ScenarioName): void {
   const set = (object: object, fields: object) => {
     const before = { ...object };
     Object.assign(object, fields);
     onTestFinished(() => void Object.assign(object, before));
   };
   set(failoverOdds, { crashesFirst: 0 });
-  for (const weights of Object.values(failoverWeights))
-    set(weights, Object.fromEntries(Object.keys(weights).map((one) => [one, Number(one === name)])));
+  for (const column of Object.values(weights))
+    set(column, Object.fromEntries(Object.keys(column).map((one) => [one, Number(one === name)])));
 }
 
 /** Registers that the clients keep themselves, so that the expression `read` decides what a node returns. */
@@ -82,7 +83,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
     const plan = await planWith('correct', ['kill', 'pause', 'partition']);
     const progress: string[] = [];
     const outcome = await simulate(plan, await subjectOf(plan), { onActivity: ({ text }) => progress.push(text) });
-    expect(progress.slice(0, 2)).toEqual(['trial 1 at sites', 'trial 2 at sites']);
+    expect(progress.slice(0, 2)).toEqual(['scenario 1', 'scenario 2']);
     expect(outcome).toMatchObject({ failures: [], unknown: null });
     expect(faultsOf(outcome)).toContainEqual(expect.objectContaining({ kind: 'hold', node: 'n2', stops: 'thread' }));
     expect(faultsOf(outcome).filter(({ untilMs }) => untilMs === null)).toEqual([]);
@@ -127,7 +128,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
     ['all nodes lack them', 'null', true, ['updates']],
   ])('compare the keys after each trial if the status has no digest: %s', async (name, read, endsEarly, checks) => {
     const plan = await planWith(name.replaceAll(' ', '-'), ['pause'], '0', registers(read));
-    onlyTrial('relay');
+    onlyTrial('laggardLeads');
     let made = 0;
     const { failures } = await simulate(plan, await subjectOf(plan), { onActivity: () => made++ });
     expect(made === 1).toBe(endsEarly);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { random } from '../../../src/core/random.ts';
-import { Catalog } from '../../../src/runner/trials/sites/catalog.ts';
+import { Catalog } from '../../../nemesis/scenarios/catalog.ts';
 
 it('a site is rare if it comes in few bursts, however long those are', () => {
   const catalog = new Catalog([]);

@@ -42,9 +42,9 @@ it('these seeds give the pinned hashes on every machine', async () => {
   }
   expect(hashes).toMatchInlineSnapshot(`
     {
-      "causal-store 3": "bca6939b815a1415",
+      "causal-store 3": "915e0dff04873603",
       "raft 1": "65fa49d9b250458a",
-      "raft 2": "9e212c74112b6fbc",
+      "raft 2": "fa7dcb1a86a58b9b",
     }
   `);
 });

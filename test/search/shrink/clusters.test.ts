@@ -1,7 +1,7 @@
 /** Shrinking by episodes, on a stand-in for a cluster: the next node takes over from a leader that is paused. */
 
 import { expect, it } from 'vitest';
-import { isSiteHold, type FaultRecord } from '../../../nemesis/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { calledNodes, withCourse, type ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { episodeStarts, withoutPeriod } from '../../../src/search/shrink/episodes.ts';
 import { clusterPasses } from '../../../src/search/shrink/passes.ts';

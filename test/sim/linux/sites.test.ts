@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { siteHoldsIn } from '../../../nemesis/troubles.ts';
+import { siteHoldsIn } from '../../../nemesis/target/troubles.ts';
 import { describeSites } from '../../../reports/campaign/observations.ts';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { classOf } from '../../../src/runner/failures.ts';

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import type { Evidence } from '../../../nemesis/fault.ts';
-import { answer } from '../../../nemesis/answer.ts';
+import { answer } from '../../../nemesis/faults/answer.ts';
 import { faultKinds } from '../../../nemesis/index.ts';
-import { nemesisTarget } from '../../../nemesis/target.ts';
+import { nemesisTarget } from '../../../nemesis/target/target.ts';
 import { capabilities } from '../../../src/sim/programs/capabilities.ts';
 import { random } from '../../../src/core/random.ts';
 import { nodes, withStore } from './store/with-store.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { linearizable } from '../../../checkers/linearizability/linearizable.ts';
 import { register as model } from '../../../checkers/models/register.ts';
-import { nemesisTarget } from '../../../nemesis/target.ts';
+import { nemesisTarget } from '../../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../../src/sim/engine/cluster.ts';
 import { drawKnobs } from '../../../src/sim/engine/draw-knobs.ts';
 import { clients, stagger, timeLimit } from '../../../src/workloads/generator/index.ts';

@@ -1,6 +1,6 @@
 import { parse } from 'acorn';
 import { expect, it } from 'vitest';
-import type { FaultRecord } from '../../../nemesis/troubles.ts';
+import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { Claims } from '../../../src/workloads/libraries/claims.ts';
 import { forcible, libraryOf, playOf, shownFor } from '../../../src/cli/reproduce/play.ts';
 import { scriptOf } from '../../../src/cli/reproduce/script.ts';

@@ -1,7 +1,7 @@
 /** What judges the trials of a service's own operations, and what it therefore needs of them. */
 
 import { judge } from '../../../../checkers/verdict.ts';
-import type { AnyTrouble } from '../../../../nemesis/troubles.ts';
+import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
 import type { AnyPromises } from '../../../../systems/operations/promises.ts';
 import { comparableNeeds, type ServerSystem } from '../../../../systems/server.ts';
 import { canonical } from '../../../core/json.ts';

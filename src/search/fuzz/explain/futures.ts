@@ -1,6 +1,6 @@
 /** Decides which futures of a failing run to simulate: of the whole run, without each fault, and from each moment. */
 
-import { formatTrouble } from '../../../../nemesis/troubles.ts';
+import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Subject } from '../../../runner/extensions.ts';
 import { classOf } from '../../../runner/failures.ts';

@@ -1,7 +1,7 @@
 /** A run as a transcript: every event that changes something, in fixed columns, with clients and faults among them. */
 
 import type { ClusterState, Json, NodeId, NodeView } from '../../../../systems/protocol.ts';
-import { formatTrouble } from '../../../../nemesis/troubles.ts';
+import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
 import { truncateText } from '../../../../reports/format/truncate.ts';
 import { describeOrigin } from '../../../../reports/program/origins.ts';
 import { followSessions } from '../../../../reports/space-time/no-sessions.ts';

@@ -1,7 +1,7 @@
 /** Decides whether a stored failure is gone: its plan has to pass, and so do its variations. */
 
 import type { Valid } from '../../../../checkers/verdict.ts';
-import { isSiteHold } from '../../../../nemesis/troubles.ts';
+import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import { count } from '../../../../reports/format/values.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Subject } from '../../../runner/extensions.ts';
@@ -14,7 +14,7 @@ import { threadCpuMs, withOpenEnd } from '../shrink-listed.ts';
 import { simulate } from '../simulate.ts';
 import { isListed } from '../../shrink/edits.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
-import { holdsIn, randomVariation, varyHolds, type MovedHold } from './variations.ts';
+import { holdsIn, randomVariations, varyHolds, type MovedHold } from './variations.ts';
 import { neverChecked } from '../../../../checkers/checks.ts';
 
 export interface CheckFixOptions {
@@ -115,8 +115,9 @@ export async function checkFix(
     const moved = hasHolds
       ? await varyHolds(atSites?.plan ?? plan, executeOnce)
       : { plan: atSites?.plan ?? plan, holds: [] };
-    for (let number = 1; number <= variations && hasVariations(plan); number++) {
-      if ((await execute(randomVariation(moved.plan, number))) === null) break;
+    const varied = randomVariations(moved.plan, hasVariations(plan) ? variations : 0, subject.system.compose?.tests);
+    for (const variation of varied) {
+      if ((await execute(variation)) === null) break;
     }
     return { holds: moved.holds, sites: atSites?.sites ?? [] };
   };

@@ -3,7 +3,8 @@
  * pass although the bug is still there.
  */
 
-import type { AnyTrouble, FaultRecord, Troubles } from '../../../../nemesis/troubles.ts';
+import type { AnyTrouble, FaultRecord, Troubles } from '../../../../nemesis/target/troubles.ts';
+import { commandsOfRun, type TestSuite } from '../../../../systems/test-suite.ts';
 import { random } from '../../../core/random.ts';
 import { pairs } from '../../../history/pairs.ts';
 import type { Outcome } from '../../../runner/execute-plan.ts';
@@ -107,11 +108,22 @@ export async function varyHolds(
  * Variation `number`, from 1. Listed plans take turns: another seed; pauses of half to twice their length; both. With its
  * own seed, a cluster mostly elects the leader that the faults were aimed at.
  */
-export function randomVariation(plan: RunPlan, number: number): RunPlan {
+function randomVariation(plan: RunPlan, number: number): RunPlan {
   const seed = plan.seed + number;
   if (!isListed(plan) || plan.progress !== null || momentsOf(plan).length === 0 || number % 3 === 1)
     // The failure may come from a race in the start.
     return { ...plan, seed, ...(plan.startSeed !== undefined && { startSeed: plan.startSeed + number }) };
   const prng = random(seed, 'variation');
   return { ...withPauses(plan, (ms) => ms * 2 ** (2 * prng.next() - 1)), seed: number % 3 === 2 ? plan.seed : seed };
+}
+
+/** A seed also selects among the commands of test templates, and others could not show the failure. */
+export function* randomVariations(plan: RunPlan, count: number, suite?: TestSuite): Generator<RunPlan> {
+  const commandsOf = ({ seed }: RunPlan): string => JSON.stringify(suite ? commandsOfRun(suite, seed) : []);
+  for (let number = 1, left = count; left > 0; number++) {
+    const variation = randomVariation(plan, number);
+    if (commandsOf(variation) !== commandsOf(plan)) continue;
+    left--;
+    yield variation;
+  }
 }

@@ -1,0 +1,26 @@
+/** The faults of a definition's `faultCommands`. A schedule stores their names, and the cluster knows what they run. */
+
+import { commandsCapability } from '../../src/cluster/faults.ts';
+import { faultActionsOf, type FaultAction, type HasFaultCommands } from '../../systems/fault-commands.ts';
+import { actionFault } from './command.ts';
+import type { FaultKind } from '../fault.ts';
+import { holdOf } from '../hold.ts';
+
+function definedFault(name: string, action: FaultAction): FaultKind {
+  const { description = 'runs commands of the definition', shapes, request, stop, changesQuorum = false } = action;
+  return actionFault({
+    name,
+    description,
+    changesQuorum,
+    ...(shapes === undefined ? {} : { shapes }),
+    needs: request !== undefined && stop === undefined ? [] : [commandsCapability],
+    hasStop: stop !== undefined,
+    async begin(target, node) {
+      const { answer, release } = await holdOf(target)({ kind: 'command', node, name });
+      return { started: answer.started, stop: () => release().then(answer.stop) };
+    },
+  });
+}
+
+export const definedFaults = (system: HasFaultCommands): readonly FaultKind[] =>
+  Object.entries(faultActionsOf(system)).map(([name, action]) => definedFault(name, action));

@@ -1,0 +1,328 @@
+/**
+ * Disk faults: syncs are slow, stall or fail; a crash tears the record that is being written; a durable record is damaged, or
+ * overwritten by another. src/sim/engine/disk.ts defines what a disk may do and what it never does,
+ * and src/cluster/storage has the disks of real servers.
+ */
+
+import type { NodeId } from '../../systems/protocol.ts';
+import type { Capability, DiskDamage, DiskObservation } from '../../src/cluster/faults.ts';
+import type { Random } from '../../src/core/random.ts';
+import { count } from '../../src/history/format.ts';
+import { background } from '../background.ts';
+import { durationText, untilObserved, weigh, type Finding } from '../effects/measure.ts';
+import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, Release } from '../fault.ts';
+import { someNodes } from '../selection/group.ts';
+import { endAll, holdAll, holdTogether, releaseAll } from '../hold.ts';
+import { planNode, planNodes, planNumber, unknownShape } from '../fault-plan.ts';
+import { findReturn, killNode } from './victim.ts';
+
+/**
+ * `slow`: each sync takes longer. `stall`: none completes. `io-error`: the next one fails, and the process ends.
+ * `torn`: nodes lose their power while they write. `bit-flip` and `misdirected`: a durable record of one node is damaged,
+ * and the node restarts, so that it notices. `write-error` and `full`: programs can't write.
+ */
+const needed = {
+  slow: 'disk',
+  stall: 'disk',
+  'io-error': 'disk',
+  torn: 'records',
+  'bit-flip': 'records',
+  misdirected: 'records',
+  'write-error': 'files',
+  full: 'files',
+} as const satisfies Readonly<Record<string, Capability>>;
+type Shape = keyof typeof needed;
+const shapes = Object.keys(needed) as readonly Shape[];
+
+const syncsMs = [20, 50, 150, 400, 1000] as const;
+/** How long to wait for an effect. */
+const effectTimeoutMs = 3000;
+/** Without the fault, no sync waits this long. */
+const stalledMs = 100;
+
+export const disk: FaultKind = {
+  name: 'disk',
+  description:
+    'makes disks slow or full, stalls or fails syncs and writes, tears what is written in a crash, damages durable records',
+  changesQuorum: true,
+  colour: '#8a6d3b',
+  needs: ['disk'],
+  damaging: ['bit-flip', 'misdirected'],
+  notFirst: ['torn', 'bit-flip', 'misdirected'],
+  shapes: (_nodes, capabilities) =>
+    shapes.filter(
+      (shape) => capabilities[shape === 'full' && capabilities.real === true ? 'disk' : needed[shape]] === true,
+    ),
+  draw,
+  async apply(plan, target) {
+    switch (plan.shape as Shape) {
+      case 'slow':
+        return slow(plan, target);
+      case 'stall':
+        return stall(plan, target);
+      case 'io-error':
+      case 'write-error':
+      case 'full':
+        return fail(plan, plan.shape as FailingShape, target);
+      case 'torn':
+        return tear(plan, target);
+      case 'bit-flip':
+      case 'misdirected':
+        return damage(plan, target);
+      default:
+        throw unknownShape('disk', plan, shapes);
+    }
+  },
+};
+
+function draw(random: Random, nodes: readonly NodeId[], shape: string): FaultPlan {
+  const some = () => someNodes(random, nodes, 1 + random.int(nodes.length));
+  switch (shape as Shape) {
+    case 'slow':
+      return { shape, nodes: some(), syncMs: random.pick(syncsMs) };
+    case 'stall':
+    case 'io-error':
+    case 'write-error':
+    case 'full':
+      return { shape, nodes: some() };
+    case 'torn':
+      return { shape, nodes: some(), afterMs: 10 + random.int(190), downMs: random.int(200) };
+    case 'bit-flip':
+    case 'misdirected':
+      return { shape, node: random.pick(nodes), place: random.next() };
+    default:
+      throw unknownShape('disk', { shape }, shapes);
+  }
+}
+
+/** A node with a disk trouble, and its process and disk as observed just before. */
+interface Troubled {
+  readonly node: NodeId;
+  readonly incarnation: string | null;
+  readonly before: DiskObservation | null;
+  /** Null if the disk has data of the node. */
+  readonly whyUnused: () => Promise<string | null>;
+  readonly release: Release;
+}
+
+const noResponse: Finding = { effect: 'unknown', detail: 'was down or did not answer' };
+
+async function hold(target: NemesisTarget, node: NodeId, trouble: Parameters<NemesisTarget['addDiskTrouble']>[1]) {
+  const seen = target.state(node).status === 'running' ? await target.observe(node) : null;
+  // Looking at a real disk suspends its faults, so one that has data now is not looked at again.
+  const look = async () => (await target.whyDiskUnused?.(node)) ?? null;
+  const whyUnused = (await look()) === null ? () => Promise.resolve(null) : look;
+  const release = await target.addDiskTrouble(node, trouble);
+  return {
+    node,
+    incarnation: seen?.incarnation ?? null,
+    before: seen?.disk ?? null,
+    whyUnused,
+    release,
+  } satisfies Troubled;
+}
+
+/** Polls the node's disk until `judge` returns a finding. `isLast` is true for the final poll, at the timeout. */
+async function watchDisk(
+  target: NemesisTarget,
+  { node, incarnation, before }: Troubled,
+  judge: (now: DiskObservation, syncsSince: number, isLast: boolean) => Finding | null,
+): Promise<Finding> {
+  const deadline = target.clock.now() + effectTimeoutMs;
+  for (;;) {
+    if (target.state(node).status !== 'running' || before === null) return noResponse;
+    const seen = await target.observe(node);
+    if (seen?.disk === undefined || seen.incarnation !== incarnation) return noResponse;
+    const isLast = target.clock.now() >= deadline;
+    const finding = judge(seen.disk, seen.disk.syncs - before.syncs, isLast);
+    if (finding !== null) return finding;
+    if (isLast) return { effect: 'unknown', detail: 'attempted no sync' };
+    await target.clock.sleep(50);
+  }
+}
+
+async function slow(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault> {
+  const nodes = planNodes(plan, 'nodes', target.nodes);
+  const syncMs = planNumber(plan, 'syncMs');
+  const held = await holdAll(nodes, (node) => hold(target, node, { kind: 'slow', syncMs }));
+  return steady(nodes, { syncMs }, held, (troubled) =>
+    watchDisk(target, troubled, ({ lastSyncMs, waitingMs }, syncsSince, isLast) => {
+      const tookMs = Math.max(syncsSince > 0 ? (lastSyncMs ?? 0) : 0, waitingMs);
+      if (tookMs >= syncMs) return { effect: 'observed', detail: `took ${durationText(tookMs)} for a sync` };
+      if (!isLast || syncsSince < 3) return null;
+      return {
+        effect: 'absent',
+        detail: `took ${durationText(tookMs)} for a sync, expected ${durationText(syncMs)}`,
+      };
+    }),
+  );
+}
+
+async function stall(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault> {
+  const nodes = planNodes(plan, 'nodes', target.nodes);
+  const held = await holdAll(nodes, (node) => hold(target, node, { kind: 'stall' }));
+  return steady(nodes, {}, held, (troubled) =>
+    watchDisk(target, troubled, ({ waitingMs }, syncsSince) => {
+      // A real disk goes on while the fault is on its way to it.
+      if (syncsSince > 0 && target.capabilities.real !== true)
+        return { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
+      return waitingMs < stalledMs ? null : { effect: 'observed', detail: 'had syncs wait without end' };
+    }),
+  );
+}
+
+const noData = (why: string): Finding => ({ effect: 'unknown', detail: `${why}, so the fault reached no data` });
+
+/** Undefined if some disk has data. It takes no virtual time, so campaigns know it too, though they measure no effects. */
+async function evidenceOfNoData(held: readonly Troubled[]): Promise<Evidence | undefined> {
+  const findings = [];
+  for (const { node, whyUnused } of held) {
+    const why = await whyUnused();
+    if (why === null) return undefined;
+    findings.push({ subject: node, finding: noData(why) });
+  }
+  return { ...weigh(findings), reachedNoData: true };
+}
+
+function steady(
+  nodes: readonly NodeId[],
+  asked: { readonly syncMs?: number },
+  held: readonly Troubled[],
+  find: (troubled: Troubled) => Promise<Finding>,
+): ActiveFault {
+  const findOnData = async (troubled: Troubled): Promise<Finding> => {
+    const finding = await find(troubled);
+    const why = await troubled.whyUnused();
+    return why === null ? finding : noData(why);
+  };
+  return {
+    done: { nodes, ...asked },
+    async observe() {
+      const findings = await Promise.all(held.map(findOnData));
+      return weigh(findings.map((finding, i) => ({ subject: nodes[i] ?? '', finding })));
+    },
+    async undo() {
+      await releaseAll(held);
+      return evidenceOfNoData(held);
+    },
+  };
+}
+
+/** The operation that each shape fails, for messages. */
+const failing = { 'io-error': 'sync', 'write-error': 'write', full: 'write' } as const;
+type FailingShape = keyof typeof failing;
+
+const noRoom: Finding = { effect: 'observed', detail: 'had no room for a trial write' };
+
+async function fail(plan: FaultPlan, kind: FailingShape, target: NemesisTarget): Promise<ActiveFault> {
+  const nodes = planNodes(plan, 'nodes', target.nodes);
+  const what = failing[kind];
+  const held = await holdAll(nodes, (node) => hold(target, node, { kind }));
+  const find = async (troubled: Troubled): Promise<Finding> => {
+    const { node, incarnation, before } = troubled;
+    const finding = await watchDisk(target, troubled, ({ failed, isFull }, syncsSince, isLast) => {
+      if (kind === 'full' && isFull !== undefined)
+        return isFull ? noRoom : { effect: 'absent', detail: 'still had room' };
+      if (failed === undefined) {
+        return syncsSince === 0
+          ? null
+          : { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
+      }
+      // A program may keep running after the failure.
+      const since = failed - (before?.failed ?? 0);
+      const detail =
+        isFull === undefined ? count(since, `failed ${what}`) : `${count(since, 'write')} fail on the way to the disk`;
+      if (since > 0) return { effect: 'observed', detail: `had ${detail}` };
+      return isLast ? { effect: 'unknown', detail: `attempted no ${what}` } : null;
+    });
+    if (finding !== noResponse || incarnation === null || target.state(node).status !== 'running') return finding;
+    // No fault holds the node down, yet it does not respond: the I/O error ended its process.
+    return (await target.observe(node)) === null
+      ? { effect: 'observed', detail: `ended when a ${what} failed` }
+      : finding;
+  };
+  return {
+    ...steady(nodes, {}, held, find),
+    async undo() {
+      await releaseAll(held);
+      await Promise.all(nodes.map((node) => restartIfDown(target, node)));
+      return evidenceOfNoData(held);
+    },
+  };
+}
+
+/** Restarts a node that exited by itself, as soon as no other fault holds it down. */
+async function restartIfDown(target: NemesisTarget, node: NodeId): Promise<void> {
+  const { status } = target.state(node);
+  if (status === 'dead' || status === 'lost') return;
+  // A paused node can't be queried, and if it has exited, ending the pause would not bring it back.
+  const isThere = status === 'paused' ? target.isUp?.(node) !== false : (await target.observe(node)) !== null;
+  if (isThere) return;
+  const release = await target.holdDead(node);
+  await release();
+}
+
+/** Stalls syncs first, so that a record is being written when the power fails. */
+async function tear(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault> {
+  const nodes = planNodes(plan, 'nodes', target.nodes);
+  const afterMs = planNumber(plan, 'afterMs');
+  const downMs = planNumber(plan, 'downMs');
+  const held = await holdAll(nodes, (node) =>
+    holdTogether([
+      () => target.addDiskTrouble(node, { kind: 'stall' }),
+      () => target.addDiskTrouble(node, { kind: 'torn' }),
+    ]),
+  );
+  let findings: readonly Finding[] = [];
+  const work = background(target.clock, async (pause) => {
+    await pause(afterMs);
+    const victims = await holdAll(nodes, (node) => killNode(target, node));
+    await pause(downMs);
+    await releaseAll(held);
+    await releaseAll(victims);
+    const returns = await Promise.all(victims.map((victim) => findReturn(target, victim)));
+    findings = await Promise.all(nodes.map((node, i) => findTear(target, node, returns[i] ?? noResponse)));
+  });
+  return {
+    done: { nodes, afterMs, downMs },
+    async observe() {
+      await work.stop();
+      return weigh(findings.map((finding, i) => ({ subject: nodes[i] ?? '', finding })));
+    },
+    undo: () => endAll(work, held),
+  };
+}
+
+async function findTear(target: NemesisTarget, node: NodeId, back: Finding): Promise<Finding> {
+  if (back.effect !== 'observed') return back;
+  const bytes = (await target.observe(node))?.disk?.droppedBytes ?? 0;
+  if (bytes > 0) return { effect: 'observed', detail: `dropped ${bytes} bytes of an unfinished record` };
+  return { effect: 'unknown', detail: 'was writing nothing' };
+}
+
+/** Damages a record and restarts the node. The record stays damaged: there is nothing to undo. */
+async function damage(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault> {
+  const node = planNode(plan, 'node', target.nodes);
+  const what: DiskDamage = { kind: plan.shape as DiskDamage['kind'], place: planNumber(plan, 'place') };
+  const isDamaged = await target.damage(node, what);
+  const release = isDamaged ? await target.holdDead(node) : () => Promise.resolve();
+  const restart = background(target.clock, release);
+  return {
+    done: { nodes: isDamaged ? [node] : [], place: what.place },
+    async observe() {
+      await restart.stop();
+      if (!isDamaged) return { effect: 'unknown', detail: `${node} had too little on its disk to damage` };
+      const { status } = target.state(node);
+      if (status === 'lost') return { effect: 'observed', detail: `${node} refuses to start` };
+      if (status !== 'running') return { effect: 'unknown', detail: `${node} is held down by another fault` };
+      const seen = await untilObserved(target, node, 2000);
+      return seen === null
+        ? { effect: 'unknown', detail: `${node} did not answer` }
+        : { effect: 'absent', detail: `${node} runs although its disk is damaged` };
+    },
+    async undo() {
+      await restart.stop();
+      return undefined;
+    },
+  };
+}

@@ -1,0 +1,175 @@
+/** Scenarios that drive a system until a hold stops a node at a site, and then inject a fault. They learn the sites by watching. */
+
+import { pickWeighted } from '../../src/core/random.ts';
+import type { NodeId } from '../../systems/protocol.ts';
+import type { Release } from '../fault.ts';
+import type { SeenSite } from './catalog.ts';
+import { byLoad, durationsMs, faultWeights, odds } from './odds.ts';
+import type { SiteStage } from './stage.ts';
+import {
+  anyCall,
+  atFunction,
+  chance,
+  holdDuring,
+  remove,
+  runCommand,
+  waysToRemove,
+  type Drive,
+  type Target,
+} from './steps.ts';
+
+const survey = { settleMs: 300, idleMs: 600, rounds: 6 } as const;
+/** The load during an outage is this much thinner. */
+const sparse = 4;
+
+/** Sorts the functions by what leads to them: each breakpoint reports only its first call. */
+export async function surveyFunctions({ view: { nodes }, sites, load, wait }: SiteStage): Promise<void> {
+  await wait.sleep(survey.settleMs);
+  for (const node of nodes) sites.coverFunctions(node);
+  if (load.kind === 'directed') {
+    await wait.sleep(survey.idleMs);
+    sites.catalog.activity = 'read';
+    for (const node of nodes) await load.call('read', node);
+  }
+  sites.catalog.activity = 'update';
+  // Updates go to one node, so that the functions on all nodes are those of replication, and not of parsing requests.
+  for (let round = 0, position = 0; round < survey.rounds + position && position < nodes.length; round++) {
+    if (!(await load.call('update', nodes[position]))) position++;
+    await wait.sleep(durationsMs.gap);
+  }
+}
+
+function drawReplicated(stage: SiteStage): SeenSite | undefined {
+  const { view, sites, random } = stage;
+  const isReplicated = (site: SeenSite): boolean => site.activity === 'update' && site.nodes.size >= view.nodes.length;
+  const afterSync = sites.catalog.drawFunction(random, (site) => isReplicated(site) && site.isAfterSync);
+  return afterSync !== undefined && chance(stage, odds.afterSync)
+    ? afterSync
+    : sites.catalog.drawFunction(random, isReplicated);
+}
+
+/** Like the other scenarios here, it resolves to whether it has reached a site. */
+export async function faultAtFunction(stage: SiteStage): Promise<boolean> {
+  const { view, sites, load, wait, random } = stage;
+  const replicated = chance(stage, odds.replicatedFunction) ? drawReplicated(stage) : undefined;
+  const site =
+    replicated ?? sites.catalog.drawFunction(random, ({ activity }) => ['idle', 'read', 'update'].includes(activity));
+  if (site === undefined) return false;
+  // What this update leaves to be flushed is flushed in the middle of the next one.
+  await load.call('update');
+  await wait.sleep(random.pick(durationsMs.betweenUpdates));
+  return faultAt(stage, atFunction(site, replicated && random.pick(view.nodes)), (isHeld) => {
+    load.start(site.activity === 'read' ? 'read' : 'update');
+    return wait.until(
+      isHeld,
+      site.activity === 'idle' ? durationsMs.wait.idleFunction : byLoad[load.kind].reachesSiteMs,
+    );
+  });
+}
+
+/** Rare system calls are those of background work, such as a compaction. */
+export function faultAtCall(stage: SiteStage, which: 'commonCall' | 'rareCall'): Promise<boolean> {
+  const target = anyCall(stage, odds.take, (site) => which === 'commonCall' || stage.sites.catalog.isRare(site));
+  const ms = which === 'rareCall' ? durationsMs.wait.rareCall : 5 * byLoad[stage.load.kind].reachesSiteMs;
+  return faultAt(stage, target, (isDone) => stage.load.run('update', ms, { isDone }));
+}
+
+export async function faultInCommand(stage: SiteStage): Promise<boolean> {
+  const { view, faults, load, random } = stage;
+  const { catalog } = stage.sites;
+  const node = random.pick(view.nodes);
+  const name = random.pick(faults.commands('one'));
+  const activity = `command:${name}` as const;
+  const entry = catalog.drawFunction(random, (site) => site.activity === activity);
+  const target =
+    entry !== undefined && chance(stage, odds.rareFunction)
+      ? atFunction(entry)
+      : anyCall(stage, odds.take, (site) => catalog.isRare(site));
+  await load.call('update', node);
+  catalog.activity = activity;
+  return faultAt(stage, target, async (isDone) => {
+    await runCommand(stage, node, name);
+    await load.run('update', durationsMs.wait.command, { isDone });
+  });
+}
+
+type SiteFault = keyof typeof faultWeights.call;
+
+function allows(stage: SiteStage, fault: SiteFault): boolean {
+  if (fault === 'crash') return waysToRemove(stage, 'crash').length > 0;
+  return fault === 'stall' || stage.faults.allows(fault === 'partition' ? 'partition' : 'pause');
+}
+
+async function faultAt(stage: SiteStage, { site, matches }: Target, drive: Drive): Promise<boolean> {
+  const possible = Object.entries(faultWeights[site === null ? 'call' : 'function'])
+    .map(([fault, weight]) => ({ fault: fault as SiteFault, weight }))
+    .filter(({ fault }) => allows(stage, fault));
+  const fault = pickWeighted(possible, stage.random)?.fault ?? 'stall';
+  const stops = fault === 'stall' || fault === 'longStall' ? 'thread' : 'node';
+  const target: Target = { site, matches: (at, ...place) => stage.view.nodes.includes(at) && matches(at, ...place) };
+  const { node, release } = await holdDuring(stage, target, stops, drive);
+  if (node !== null) await siteFaults[fault](stage, node, release);
+  await release();
+  return node !== null;
+}
+
+const siteFaults: Readonly<Record<SiteFault, (stage: SiteStage, node: NodeId, release: Release) => Promise<void>>> = {
+  async crash(stage, node, release) {
+    const restart = await remove(stage, 'crash', [node]);
+    stage.sites.catalog.activity = 'recovery';
+    await release();
+    await recover(stage, node, restart, stage.random.pick(durationsMs.lag));
+  },
+  /** The node crashes only if another thread has synced meanwhile. Any other state of its disk needs no stall. */
+  async stall(stage, node, release) {
+    const { sites, faults, load, wait, random } = stage;
+    let syncs = 0;
+    const unlisten = sites.listen({ onSite: (at, { kind }) => void (syncs += Number(at === node && kind === 'sync')) });
+    const ms = faults.allows('pause') ? random.pick(durationsMs.stall) : durationsMs.briefStall;
+    await wait.sleep(ms / 2);
+    load.start('read', node);
+    await wait.sleep(ms / 2);
+    unlisten();
+    if (syncs > 0 && allows(stage, 'crash')) await siteFaults.crash(stage, node, release);
+  },
+  async longStall({ load, random, struck }, node) {
+    await load.run('any', random.pick(durationsMs.outage), { sparse });
+    struck.add(node);
+  },
+  async partition(stage, node, release) {
+    const heal = await stage.faults.takeOut('partition', [node]);
+    stage.struck.add(node);
+    stage.sites.catalog.activity = 'recovery';
+    await release();
+    await stage.load.run('any', stage.random.pick(durationsMs.outage), { sparse });
+    await recover(stage, node, heal, 0);
+  },
+};
+
+/** Ends a node's fault. Sometimes the node first misses updates for `lagMs`, and then meets another fault while it recovers. */
+async function recover(stage: SiteStage, node: NodeId, endFault: Release, lagMs: number): Promise<void> {
+  const { sites, load } = stage;
+  if (!chance(stage, odds.recovery[sites.catalog.hasFunctions ? 'withFunctions' : 'without'])) return endFault();
+  await load.run('update', lagMs);
+  await faultAt(stage, inRecovery(stage, node), async (isDone) => {
+    await endFault();
+    await stage.untilListens(node, isDone);
+    // Not earlier: a start enters thousands of functions that only initialise something.
+    sites.coverFunctions(node);
+    await load.run('any', durationsMs.wait.recovery, { isDone, sparse });
+  });
+}
+
+/** A site of a node that starts and catches up, or one that the others reach only now. */
+function inRecovery(stage: SiteStage, recovering: NodeId): Target {
+  const { catalog } = stage.sites;
+  const entry = catalog.drawFunction(stage.random, ({ activity }) => activity === 'recovery');
+  if (entry !== undefined && chance(stage, odds.rareFunction)) return atFunction(entry);
+  if (stage.view.nodes.length === 1 || !chance(stage, odds.catchingUp))
+    return anyCall(stage, odds.takeAtStart, (_site, node) => node === recovering);
+  let hasSent = false;
+  return anyCall(stage, odds.take, (site, node) => {
+    hasSent ||= node === recovering && site.kind === 'message';
+    return hasSent && catalog.isRare(site);
+  });
+}

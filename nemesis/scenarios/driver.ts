@@ -1,0 +1,164 @@
+/**
+ * Plays fault scenarios on a stage: those of the opening, then each kind of fault that has had no effect yet, and then
+ * random scenarios and the faults of the schedule by turns.
+ */
+
+import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
+import { pickWeighted } from '../../src/core/random.ts';
+import { baseName } from '../../src/history/nemesis-record.ts';
+import type { FaultPlan, Release, ScheduledFault } from '../fault.ts';
+import { majorityOf } from '../topology.ts';
+import { surveyFunctions } from './at-sites.ts';
+import { isPossible, scenarios, type Scenario, type ScenarioName, type Weights } from './library.ts';
+import { durationsMs } from './odds.ts';
+import { hasSites, isRemoval, type Stage } from './stage.ts';
+import { noRelease } from './steps.ts';
+
+export interface DriverOptions {
+  readonly nowMs: () => number;
+  /** All faults have ended by then. */
+  readonly untilMs: number;
+  readonly opening: readonly ScenarioName[];
+  /** Called once the sites are known. */
+  readonly weights: () => Weights;
+  /** The faults between scenarios. Those whose time passes in a scenario are skipped. */
+  readonly schedule: readonly ScheduledFault[];
+  readonly inject: (kind: string, plan: FaultPlan) => Promise<{ readonly done: Json; readonly release: Release }>;
+  /** The kinds of which a test has yet to see an effect. Null for the run of a campaign, which has to end on time. */
+  readonly untried: (() => readonly string[]) | null;
+  /** Whether the run can afford another scenario. */
+  readonly beforeScenario: () => boolean;
+  /** Checks the claims, and resolves to whether the run goes on. */
+  readonly afterScenario: (stage: Stage) => Promise<boolean>;
+}
+
+/** The time that is kept for each kind of fault that has yet to have its turn. */
+const reserveMs = 2000;
+/** A fault that begins later before the end would test nothing. */
+const shortestMs = 600;
+
+export class ScenarioDriver {
+  readonly #stage: Stage;
+  readonly #options: DriverOptions;
+  readonly #unused: ScheduledFault[];
+  #isOver = false;
+  /** How long scenarios have waited for sites in vain. */
+  #missedMs = 0;
+
+  constructor(stage: Stage, options: DriverOptions) {
+    this.#stage = stage;
+    this.#options = options;
+    this.#unused = [...options.schedule];
+  }
+
+  /** Resolves when all of its faults have ended. */
+  async run(): Promise<void> {
+    const stage = this.#stage;
+    const { view, load, wait, random } = stage;
+    const { untilMs, schedule, weights } = this.#options;
+    wait.deadlineMs = untilMs / 4;
+    // Some faults have to meet the first requests.
+    if (schedule[0]?.atMs === 0) await this.#scheduled(this.#unused.shift());
+    await load.untilServed(view.nodes);
+    if (hasSites(stage)) await surveyFunctions(stage);
+    await this.#open();
+    wait.deadlineMs = untilMs;
+    const rows = Object.entries(weights())
+      .map(([name, weight]): Scenario & { weight: number } => ({ ...scenarios[name as ScenarioName], weight }))
+      .filter((row) => row.weight > 0 && isPossible(stage, row));
+    while (this.#goesOn() && rows.length + this.#unused.length > 0) {
+      const row = pickWeighted(rows, random);
+      const releaseOther = await this.#nextScheduled(row !== undefined);
+      if (row !== undefined && !(await this.#play(row, false, releaseOther))) row.weight *= row.decay ?? 1;
+    }
+  }
+
+  async #open(): Promise<void> {
+    const { wait, isOpening } = this.#stage;
+    const { nowMs, untilMs, opening, untried } = this.#options;
+    wait.deadlineMs = untilMs - reserveMs * (untried?.() ?? []).filter((kind) => !isRemoval(kind)).length;
+    for (const name of opening) {
+      // A campaign leaves the second half of its run to scenarios that overlap other faults.
+      if (!this.#goesOn() || (untried === null && nowMs() >= untilMs / 2)) break;
+      if (isPossible(this.#stage, scenarios[name])) await this.#play(scenarios[name], isOpening);
+    }
+    // A verdict needs an effect of each kind, so these run even if time is up: alone, and again if none was measurable.
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const kinds = untried?.() ?? [];
+      for (const [i, kind] of kinds.entries()) {
+        wait.deadlineMs = nowMs() + Math.max(shortestMs, (untilMs - nowMs()) / (kinds.length - i));
+        await this.#scheduled(this.#take((fault) => fault.kind === kind));
+      }
+    }
+  }
+
+  #hasTime(): boolean {
+    const { wait } = this.#stage;
+    return !wait.isOver() && this.#options.nowMs() + shortestMs < wait.deadlineMs;
+  }
+
+  #goesOn(): boolean {
+    return !this.#isOver && this.#missedMs <= durationsMs.fruitless && this.#hasTime();
+  }
+
+  #take(matches: (fault: ScheduledFault) => boolean): ScheduledFault | undefined {
+    const index = this.#unused.findIndex(matches);
+    return index < 0 ? undefined : this.#unused.splice(index, 1)[0];
+  }
+
+  /** Lossy links, skewed clocks and administrators do most harm while the leader changes, so those may last. */
+  async #nextScheduled(mayLast: boolean): Promise<Release | undefined> {
+    const { wait } = this.#stage;
+    const fault = this.#take(({ atMs, forMs }) => atMs + forMs >= this.#options.nowMs()) ?? this.#unused.pop();
+    if (fault === undefined || !mayLast || isRemoval(baseName(fault.kind))) return this.#scheduled(fault);
+    const { release } = await this.#options.inject(fault.kind, fault.plan);
+    // A scenario tests nothing under a fault that stops the system by itself.
+    if (!(await wait.updates(2, 2 * wait.failoverMs()))) await release().then(() => wait.recovery());
+    return release;
+  }
+
+  /** A fault that takes the leader out lasts until its successor serves. Others last at least as long as that takes. */
+  async #scheduled(fault: ScheduledFault | undefined): Promise<undefined> {
+    if (fault === undefined) return;
+    const { view, load, wait } = this.#stage;
+    const leaders = view.leaders();
+    const { done, release } = await this.#options.inject(fault.kind, fault.plan);
+    const hit = listOf(fieldsOf(done)['nodes']);
+    const victims = view.unavailable();
+    const isFailover = victims.some((node) => hit.includes(node) && (!view.hasLeaders || leaders.includes(node)));
+    if (isFailover && victims.length < majorityOf(view.nodes.length)) await load.untilReplaced(victims);
+    else await wait.sleep(Math.max(fault.forMs, wait.failoverMs()));
+    await release();
+    await wait.recovery();
+  }
+
+  /** Resolves to false if the scenario has found no site. `releaseOther` ends a fault that overlaps it. */
+  async #play({ run }: Scenario, isOpening: boolean, releaseOther?: Release): Promise<boolean> {
+    const { nowMs, beforeScenario, afterScenario } = this.#options;
+    const { faults, toleratesMinority } = this.#stage;
+    const releases = [releaseOther ?? noRelease];
+    const untilEnd = async (inject: () => Promise<Release>): Promise<Release> => {
+      const release = this.#hasTime() ? await inject() : noRelease;
+      releases.unshift(release);
+      return release;
+    };
+    const stage: Stage = {
+      ...this.#stage,
+      isOpening,
+      struck: new Set(),
+      toleratesMinority: toleratesMinority && releaseOther === undefined,
+      faults: {
+        ...faults,
+        takeOut: (kind, nodes) => untilEnd(() => faults.takeOut(kind, nodes)),
+        inject: (trouble) => untilEnd(() => faults.inject(trouble)),
+      },
+    };
+    const startMs = nowMs();
+    this.#isOver = !beforeScenario();
+    const hasMissed = !this.#isOver && (await run(stage)) === false;
+    if (hasMissed) this.#missedMs += nowMs() - startMs;
+    for (const release of releases) await release();
+    this.#isOver ||= !(await afterScenario(stage));
+    return !hasMissed;
+  }
+}

@@ -1,0 +1,261 @@
+/** Scenarios that build situations in which replication tends to fail. They know leaders, majorities and updates, and no protocol. */
+
+import type { NodeId } from '../../systems/protocol.ts';
+import type { Release } from '../fault.ts';
+import { minorityOf } from '../topology.ts';
+import type { SeenSite } from './catalog.ts';
+import { byLoad, commandRetries, durationsMs, failoverOdds, odds, updateCounts } from './odds.ts';
+import { hasSites, type SiteStage, type Stage } from './stage.ts';
+import {
+  anyCall,
+  atFunction,
+  chance,
+  clog,
+  holdDuring,
+  leaderOf,
+  minorityAmong,
+  noRelease,
+  othersThan,
+  rejoin,
+  remove,
+  runCommand,
+  stopAt,
+  waysToRemove,
+} from './steps.ts';
+
+/** Concurrent calls, which also make these clients connect. */
+const race = ({ load }: Stage, node: NodeId) => load.burst('any', node, updateCounts.racing, durationsMs.call);
+
+/** Leaves updates in flight at a leader that has lost its majority. */
+const writeUncommitted = ({ load, random }: Stage, leader: NodeId) =>
+  load.burst('update', leader, random.pick(updateCounts.uncommitted), durationsMs.gap);
+
+const untilSteppedDown = ({ view, wait }: Stage, node: NodeId) =>
+  wait.until(() => view.follows(node), wait.electionMs());
+
+/** Stops a thread on the way of a request through the leader. Its own functions are those that no other node has entered. */
+function holdRequest(stage: SiteStage, leader: NodeId) {
+  const { sites, load, wait, random } = stage;
+  const isOwn = ({ activity, nodes }: SeenSite): boolean => ['read', 'update'].includes(activity) && nodes.size === 1;
+  const entry = chance(stage, failoverOdds.leaderFunction) ? sites.catalog.drawFunction(random, isOwn) : undefined;
+  const target = entry ? atFunction(entry, leader) : anyCall(stage, odds.take, (_site, node) => node === leader);
+  return holdDuring(stage, target, 'thread', async (isHeld) => {
+    for (const mix of random.shuffle(['update', 'read'] as const)) {
+      if (!isHeld()) load.start(mix, leader);
+      await wait.until(isHeld, byLoad[load.kind].reachesSiteMs);
+    }
+  });
+}
+
+/**
+ * The old leader keeps its clients while its successor accepts writes. With sites, one of its threads stops in the
+ * middle of a request, and goes on when what it has checked is stale.
+ */
+export async function deposedLeader(stage: Stage): Promise<boolean> {
+  const { load, wait, faults } = stage;
+  const leader = leaderOf(stage);
+  const held = hasSites(stage) && faults.allows('pause') ? await holdRequest(stage, leader) : null;
+  if (held?.node === null) return held.release().then(() => false);
+  const bringBack = await remove(stage, 'suspend', [leader]);
+  await load.untilReplaced([leader]);
+  load.start('read', leader);
+  await wait.sleep(wait.failoverMs() / 4);
+  await bringBack();
+  if (held !== null && chance(stage, failoverOdds.learnsFirst)) await untilSteppedDown(stage, leader);
+  await held?.release();
+  return true;
+}
+
+/**
+ * The leader is cut off with updates that no majority has. After several turns, each leader returns under a later one
+ * than its successor, which can't know where their logs part.
+ */
+export async function divergingLogs(stage: Stage): Promise<void> {
+  const { load, wait, random } = stage;
+  const { leaderTurns, missed, upkeepMs } = byLoad[load.kind];
+  let leader = leaderOf(stage);
+  let bringBack = noRelease;
+  await race(stage, leader);
+  for (let turn = 0; turn < leaderTurns; turn++) {
+    if (turn > 0) leader = leaderOf(stage);
+    const bringBackPrevious = bringBack;
+    bringBack = await remove(stage, 'isolate', [leader]);
+    await bringBackPrevious();
+    await writeUncommitted(stage, leader);
+    load.nextKey();
+    // A leader that is cut off at once has not even committed what it inherited.
+    const commits = turn === 0 || random.next() < 0.5;
+    if ((await load.untilReplaced([leader], true)) && commits)
+      await load.write(othersThan(stage, leader), random.pick(missed.diverged));
+  }
+  await wait.sleep(random.pick(upkeepMs));
+  load.nextKey();
+  await rejoin(stage, leader, bringBack, chance(stage, failoverOdds.crashInCatchUp.diverged));
+}
+
+/** Two majorities in a row share only a node that has lagged. It has to pass on what it has only just received. */
+export async function laggardLeads(stage: Stage): Promise<void> {
+  const { load, wait, random } = stage;
+  const { missed, stepsDown, isCurrent } = byLoad[load.kind];
+  const leader = leaderOf(stage);
+  const [laggard = leader, ...followers] = othersThan(stage, leader);
+  const behind = minorityAmong(stage, followers);
+  const ahead = minorityAmong(stage, [leader, ...followers.slice(behind.length)]);
+  await race(stage, leader);
+  const bringBackLaggard = await remove(stage, 'any', [laggard]);
+  const lags = !chance(stage, isCurrent);
+  if (lags) await load.write([leader], random.pick(missed.lagging));
+  // A leader may serve only until its queue for the laggard is full.
+  if (lags && stage.toleratesMinority) await load.untilRecovered([leader, ...followers]);
+  const bringBackBehind = await remove(stage, 'any', behind);
+  load.nextKey();
+  await writeUncommitted(stage, leader);
+  load.nextKey();
+  if (chance(stage, stepsDown)) await wait.sleep(wait.electionMs());
+  const crashes = hasSites(stage) && chance(stage, failoverOdds.crashInCatchUp[lags ? 'lagging' : 'current']);
+  const restart = await rejoin(stage, laggard, bringBackLaggard, crashes);
+  // Without those nodes, a majority needs the laggard: a success shows that it has caught up.
+  if (restart === null) await load.untilServed([laggard, leader]);
+  await remove(stage, 'any', ahead);
+  load.nextKey();
+  await restart?.();
+  await bringBackBehind();
+  await load.untilReplaced(ahead);
+}
+
+/**
+ * All nodes or a majority crash right after a write was acknowledged, so only their disks have it. If they return one
+ * after the other, the first recovers with no leader.
+ */
+export async function majorityCrash(stage: Stage): Promise<void> {
+  const { view, load, wait, random } = stage;
+  await load.call('update', leaderOf(stage));
+  if (!chance(stage, byLoad[load.kind].restartsInTurn)) {
+    await remove(stage, 'crash', view.nodes);
+    return;
+  }
+  const restarts: Release[] = [];
+  for (const node of othersThan(stage).slice(random.pick([0, minorityOf(view.nodes.length)])))
+    restarts.push(await remove(stage, 'crash', [node]));
+  for (const restart of restarts) {
+    await restart();
+    await wait.sleep(random.pick(failoverOdds.restartGaps) * wait.failoverMs());
+  }
+}
+
+/** Every remaining node is needed, first for the election and then for each write. */
+export async function bareMajority(stage: Stage): Promise<void> {
+  const leader = leaderOf(stage);
+  const minority = minorityAmong(stage, [leader, ...othersThan(stage, leader)]);
+  await remove(stage, 'any', minority);
+  await stage.load.untilReplaced(minority);
+  if (stage.toleratesMinority) await stage.load.untilRecovered(othersThan(stage, ...minority));
+}
+
+/** A node crashes as soon as it takes part in the election, when it may have voted and not stored that. */
+export async function crashInElection(stage: Stage): Promise<void> {
+  const { view, load, wait, random } = stage;
+  const leader = leaderOf(stage);
+  const voters = othersThan(stage, leader);
+  const before = voters.map((node) => view.statusOf(node));
+  const involved = () => voters.find((node, i) => view.statusOf(node) !== before[i]);
+  await remove(stage, 'crash', [leader]);
+  // An election may be over before any status shows it.
+  await wait.until(() => involved() !== undefined, wait.failoverMs() * (0.5 + random.next()));
+  const restart = await remove(stage, 'crash', [involved() ?? random.pick(voters)]);
+  await restart();
+  await load.untilServed(voters);
+}
+
+/** A node that has missed some writes crashes again while it reads its disk or catches up. */
+export async function crashInRecovery(stage: Stage): Promise<void> {
+  const [node = '', ...others] = othersThan(stage);
+  const restart = await remove(stage, 'crash', [node]);
+  if (await stage.load.untilServed(others)) await stage.load.write(others, updateCounts.whileDown);
+  await rejoin(stage, node, restart, true);
+}
+
+/**
+ * The leader stops in the middle of a request, which one follower has been slow to acknowledge. When it has been
+ * replaced, it gets a new request, and then the old acknowledgements and retries, from one node after the other.
+ */
+export async function lateMessages(stage: Stage): Promise<void> {
+  const { load, wait, random } = stage;
+  const leader = leaderOf(stage);
+  const others = othersThan(stage, leader);
+  const [slow = leader, ...prompt] = others;
+  const mix = chance(stage, failoverOdds.lateRead) ? 'read' : 'update';
+  const deliveries = [await clog(stage, [[slow, leader]])];
+  let messagesLeft = others.length + random.int(others.length);
+  const isLast = ({ kind }: { readonly kind: string }): boolean => kind === 'message' && messagesLeft-- === 0;
+  const resume = await stopAt(stage, leader, 'node', isLast, (isHeld) => {
+    load.start(mix, prompt[0]);
+    return wait.until(isHeld, durationsMs.call);
+  });
+  for (const node of prompt) deliveries.unshift(await clog(stage, [[node, leader]]));
+  const outgoing = others.map((node) => [leader, node] as const);
+  deliveries.push(await clog(stage, outgoing));
+  stage.struck.add(leader);
+  await load.untilReplaced([leader]);
+  await resume();
+  load.start(mix, leader);
+  for (const deliver of deliveries) {
+    await wait.sleep(durationsMs.slack);
+    await deliver();
+  }
+}
+
+/** Makes the node the most up-to-date one of the remaining majority. Most protocols then elect it. */
+async function promote(stage: Stage, node: NodeId): Promise<void> {
+  const { view, load, wait } = stage;
+  const leader = leaderOf(stage);
+  if (leader === node || !view.hasLeaders) return;
+  const behind = minorityAmong(stage, othersThan(stage, leader, node));
+  const bringBackBehind = await remove(stage, 'suspend', behind);
+  if (!(await load.untilServed([leader]))) return;
+  await remove(stage, 'suspend', minorityAmong(stage, [leader, ...othersThan(stage, leader, node, ...behind)]));
+  await bringBackBehind();
+  await wait.until(() => view.leaders().some((one) => one !== leader), wait.electionMs());
+}
+
+/**
+ * An administrator keeps retrying a command at a leader whose followers wait for their disks. The leader is replaced
+ * meanwhile, and later leads again, with whatever the command has left in its memory.
+ */
+export async function interruptedCommand(stage: Stage): Promise<void> {
+  const { faults, load, wait, random } = stage;
+  const leader = leaderOf(stage);
+  const name = random.pick(faults.commands('leader'));
+  const resumes: Release[] = [];
+  for (const node of othersThan(stage, leader))
+    resumes.push(await stopAt(stage, node, 'thread', ({ kind }) => kind === 'sync'));
+  await writeUncommitted(stage, leader);
+  await runCommand(stage, leader, name);
+  for (let retries = random.pick(commandRetries); retries > 0; retries--) {
+    await wait.sleep(durationsMs.call);
+    await runCommand(stage, leader, name);
+  }
+  const bringBack = await remove(stage, 'suspend', [leader]);
+  for (const resume of resumes) await resume();
+  // Another election would end the outage before the check of progress sees it.
+  if (!(await load.untilReplaced([leader]))) return;
+  await bringBack();
+  await untilSteppedDown(stage, leader);
+  await promote(stage, leader);
+}
+
+/** Without a status nothing shows when a failover begins, so each node in turn is out for longer than most timeouts. */
+export async function longOutages(stage: Stage): Promise<void> {
+  const { faults, wait, random, outageMs } = stage;
+  const ways = waysToRemove(stage, 'any').map(({ kind }) => kind);
+  for (const node of othersThan(stage)) {
+    // A partition leaves the node connected to services that faults may not hit.
+    const kind = (stage.isOpening ? ways.find((way) => way !== 'partition') : undefined) ?? random.pick(ways);
+    const bringBack = await faults.takeOut(kind, [node]);
+    await wait.sleep(outageMs);
+    await bringBack();
+    // TCP and the peers' retries have backed off for as long.
+    if (kind === 'partition' || kind === 'power') await wait.sleep(outageMs);
+    await wait.updates(1, outageMs);
+  }
+}

@@ -1,0 +1,139 @@
+/** The probabilities and durations of fault scenarios. A list is drawn from uniformly. */
+
+export const odds = {
+  /** A scenario takes an untried site when a program gets there. Below 1, so that scenarios get deep into a long procedure. */
+  take: 0.25,
+  /** Odds of taking are multiplied by this where a crash leaves an empty file. */
+  emptyFileFactor: 2.5,
+  /** `take` for a node that starts, which passes many more sites. */
+  takeAtStart: 0.1,
+  /** The same for a node that catches up after a failover: where it turns to another file, and elsewhere. */
+  takeBetweenFiles: 0.45,
+  takeWithinFile: 0.04,
+  /** A restart or healing has another scenario within its recovery. Without functions to try, restarts are left for more. */
+  recovery: { withFunctions: 0.25, without: 0.4 },
+  /** That scenario leaves out the node's start, and waits until it catches up. */
+  catchingUp: 0.5,
+  /** A scenario within a recovery or a command is at a function. */
+  rareFunction: 0.25,
+  /** A function is one that updates reach on every node, as those that store and apply them. */
+  replicatedFunction: 0.8,
+  /** And they reach it after a sync. Until then, a crash mostly loses only what was never acknowledged. */
+  afterSync: 0.75,
+  /** A node that has crashed restarts with its new version, where it has one. */
+  upgrade: 0.5,
+} as const;
+
+export const failoverOdds = {
+  /** A run begins with the crash of a majority. */
+  crashesFirst: 0.4,
+  /** A node that returns crashes while it catches up. One that lacks committed updates has most to lose. */
+  crashInCatchUp: { lagging: 0.8, diverged: 0.4, current: 0.2 },
+  /** The pauses between the restarts of a majority, as multiples of a failover's duration. */
+  restartGaps: [0, 0.3, 0.3, 2.5],
+  /** The leader's thread stops at a function, and not at a system call. */
+  leaderFunction: 0.85,
+  /** That thread goes on only when its node has learnt of the successor. */
+  learnsFirst: 0.75,
+  /** The requests around late messages are reads, which may bypass the log and its checks. */
+  lateRead: 0.75,
+} as const;
+
+/** How often an administrator repeats a command. */
+export const commandRetries = [0, 1, 1, 2] as const;
+
+/** How a node is taken out. After `isolate` it should go on taking requests, and after `suspend` it keeps its memory. */
+export type Removal = 'any' | 'crash' | 'isolate' | 'suspend';
+
+/** A directed load is for programs that are costly to simulate, so it avoids restarts and long series of updates. */
+export const byLoad = {
+  directed: {
+    /** The weights of the faults, with the hardest first. */
+    removals: {
+      any: { partition: 4, pause: 0.5, kill: 0.7, power: 0.3 },
+      crash: { power: 3, kill: 7 },
+      isolate: { partition: 10, pause: 0.5, kill: 0.35, power: 0.15 },
+      suspend: { partition: 2, pause: 1 },
+    },
+    /** A partition queues messages. If it drops them, TCP's backoff adds up over the scenarios, until a run mostly waits. */
+    clog: 0.75,
+    /** The updates that are committed while a node is away. Snapshot thresholds should be below the largest. */
+    missed: { diverged: [2, 6, 8, 10, 12, 60], lagging: [2, 6, 8, 10, 12, 60] },
+    /** The laggard misses no committed update, so all followers stop at the same one. */
+    isCurrent: 0.4,
+    /** A leader is without a majority for long enough to notice. */
+    stepsDown: 0.75,
+    restartsInTurn: 1,
+    /** How many leaders in a row get diverging logs. */
+    leaderTurns: 1,
+    /** A time without calls, for periodic work such as snapshots. */
+    upkeepMs: [0, 2500],
+    /** How long a request takes to get to a function. */
+    reachesSiteMs: 100,
+  },
+  steady: {
+    removals: {
+      any: { partition: 1, pause: 1, kill: 1, power: 1 },
+      crash: { power: 1, kill: 1 },
+      isolate: { partition: 1 },
+      suspend: { partition: 1, pause: 1 },
+    },
+    clog: 0,
+    missed: { diverged: [5], lagging: [60] },
+    isCurrent: 0,
+    stepsDown: 0.15,
+    restartsInTurn: 0.3,
+    leaderTurns: 3,
+    upkeepMs: [0],
+    reachesSiteMs: 700,
+  },
+} as const;
+
+export const updateCounts = {
+  /** Sent at once to a leader that has lost its majority. */
+  uncommitted: [4, 16],
+  racing: 4,
+  whileDown: 7,
+  /** After a failover. More might lead to a snapshot that repairs a replica. */
+  afterwards: 2,
+} as const;
+
+/** What happens at a site, by its kind. A short stall costs little, and ends in a crash if that is promising. */
+export const faultWeights = {
+  call: { crash: 8, stall: 2, longStall: 0.5, partition: 1 },
+  function: { crash: 0.3, stall: 12, longStall: 0.3, partition: 0.3 },
+} as const;
+
+export const durationsMs = {
+  /** The longest pause between two calls of the load. */
+  gap: 80,
+  /** How long a scenario waits for its site. */
+  wait: { idleFunction: 1000, rareCall: 5500, command: 500, recovery: 1500 },
+  /** From the stop of a node to its fault. In a shrunk plan, the node may get to the site this much later. */
+  slack: 50,
+  /** Long enough for a periodic flush, and too short for an election. */
+  stall: [150, 300],
+  /** Where the system does not claim to survive pauses. */
+  briefStall: 50,
+  /** A long stall or a partition: beyond common election timeouts. */
+  outage: [2500, 2500, 6000],
+  /** A long outage in a test, which has time for no more. */
+  outageInTests: 12_000,
+  /** No scenario with a failover begins after this time. */
+  failovers: 120_000,
+  /** How long a node misses updates before a scenario in its recovery. */
+  lag: [0, 300, 300, 2500],
+  /** From the response to one update until the next, in which the followers get it too. */
+  betweenUpdates: [5, 20],
+  /** A run ends when its scenarios have waited this long in vain. */
+  fruitless: 12_000,
+  /** A call that takes longer is left in flight. */
+  call: 500,
+  /** The mixed load after a fault. */
+  afterFault: 300,
+} as const;
+
+/** A run has one restart for this many sites that it has seen, within the bounds. Restarts are most of its cost. */
+export const restartBudget = { sitesEach: 8, least: 8, most: 30 } as const;
+/** Nor does a scenario begin after this many calls. */
+export const callsMax = 700;

@@ -1,0 +1,84 @@
+/** What a fault scenario works with. It is the same on every cluster and under every load. */
+
+import type { OpenSiteHold, HeldSite, SiteWatch } from '../../src/cluster/sites.ts';
+import type { Random } from '../../src/core/random.ts';
+import type { NodeId } from '../../systems/protocol.ts';
+import type { Release } from '../fault.ts';
+import type { AnyTrouble } from '../target/troubles.ts';
+import type { Catalog } from './catalog.ts';
+import type { ClusterView } from './view.ts';
+import type { Waits } from './waits.ts';
+
+/** The faults that take a node out of its cluster. */
+export const removalKinds = ['partition', 'kill', 'power', 'pause'] as const;
+export type RemovalKind = (typeof removalKinds)[number];
+export const isRemoval = (kind: string): boolean => removalKinds.some((name) => name === kind);
+
+/** Injects faults and records them. Each lasts until it is released, or its scenario ends. */
+export interface Injector {
+  /** The nodes, and the other machines from which they may be cut off. */
+  readonly machines: readonly NodeId[];
+  /** `kind` is a fault, or `clog` for queueing messages. */
+  readonly allows: (kind: string) => boolean;
+  /** The administrator's actions that may hit any one node, or the leader. */
+  readonly commands: (shape: 'one' | 'leader') => readonly string[];
+  readonly mayUpgrade: (node: NodeId) => boolean;
+  readonly takeOut: (kind: RemovalKind, nodes: readonly NodeId[]) => Promise<Release>;
+  readonly inject: (trouble: AnyTrouble) => Promise<Release>;
+}
+
+export interface Sites extends Pick<SiteWatch, 'listen' | 'coverFunctions'> {
+  readonly catalog: Catalog;
+  readonly hold: (hold: OpenSiteHold) => Promise<{ readonly end: Release; readonly held: () => HeldSite | null }>;
+}
+
+export type Mix = 'update' | 'read' | 'any';
+
+/**
+ * The calls of clients. A directed load makes only the calls that a scenario asks for, which decides which node has
+ * which updates. A steady load calls all nodes by itself, so there these methods only wait.
+ */
+export interface Load {
+  readonly kind: 'directed' | 'steady';
+  /** Starts a call, and leaves it in flight. */
+  start(mix: Mix, node?: NodeId): unknown;
+  /** Resolves to whether the call succeeded. */
+  call(mix: Mix, node?: NodeId): Promise<boolean>;
+  /** Starts calls at once, and waits up to `ms` for them. */
+  burst(mix: Mix, node: NodeId, count: number, ms: number): Promise<unknown>;
+  /** One update after the other. */
+  write(at: readonly NodeId[], count: number): Promise<unknown>;
+  /** Calls random nodes for this time. With `sparse`, the pauses are that many times as long. */
+  run(mix: Mix, ms: number, options?: { isDone?: () => boolean; sparse?: number }): Promise<unknown>;
+  /** Resolves to whether an update succeeded at one of these nodes in time. */
+  untilServed(at: readonly NodeId[]): Promise<boolean>;
+  /** If updates fail, waits until that outage ends or is too long. */
+  untilRecovered(at: readonly NodeId[]): Promise<unknown>;
+  /** `untilServed` for the successor of these nodes. With `isElectionEnough`, that need not have served yet. */
+  untilReplaced(victims: readonly NodeId[], isElectionEnough?: boolean): Promise<boolean>;
+  untilCaughtUp(node: NodeId, isDone: () => boolean): Promise<unknown>;
+  /** Later updates go to another key. They would hide the loss of an earlier one by overwriting it. */
+  nextKey(): void;
+}
+
+export interface Stage {
+  readonly view: ClusterView;
+  readonly wait: Waits;
+  readonly random: Random;
+  readonly load: Load;
+  readonly faults: Injector;
+  /** Null where programs can't be stopped at a place in their code. */
+  readonly sites: Sites | null;
+  readonly untilListens: (node: NodeId, isDone?: () => boolean) => Promise<unknown>;
+  /** The nodes that the scenario's faults have hit. */
+  readonly struck: Set<NodeId>;
+  /** Whether the system should serve without a minority of its nodes. */
+  readonly toleratesMinority: boolean;
+  /** A slow system has time for only the first scenarios, so those take the hardest fault and no optional step. */
+  readonly isOpening: boolean;
+  /** How long a long outage lasts. */
+  readonly outageMs: number;
+}
+
+export type SiteStage = Stage & { readonly sites: Sites };
+export const hasSites = (stage: Stage): stage is SiteStage => stage.sites !== null;

@@ -1,0 +1,163 @@
+/** The steps from which scenarios are built: choosing nodes, taking them out, and stopping them at sites. */
+
+import type { Edge } from '../../src/cluster/faults.ts';
+import type { OpenSiteHold, Site } from '../../src/cluster/sites.ts';
+import { pickWeighted } from '../../src/core/random.ts';
+import type { NodeId } from '../../systems/protocol.ts';
+import type { Release } from '../fault.ts';
+import { edgesOf, minorityOf } from '../topology.ts';
+import { byLoad, durationsMs, odds, type Removal } from './odds.ts';
+import { hasSites, type RemovalKind, type SiteStage, type Stage } from './stage.ts';
+
+export const noRelease: Release = () => Promise.resolve();
+
+/** Whether to take an optional step. */
+export const chance = ({ random, isOpening }: Stage, probability: number): boolean =>
+  !isOpening && random.next() < probability;
+
+/** A leader that can serve, or else any node that can. */
+export function leaderOf({ view, random }: Stage): NodeId {
+  const available = [view.leaders(), view.nodes].map((nodes) => nodes.filter((node) => view.isAvailable(node)));
+  return random.pick(available.find(({ length }) => length > 0) ?? view.nodes);
+}
+
+/** In random order. */
+export const othersThan = ({ view, random }: Stage, ...nodes: readonly NodeId[]): readonly NodeId[] =>
+  random.shuffle(view.nodes.filter((node) => !nodes.includes(node)));
+
+/** The first of these nodes, as many as leave a bare majority. */
+export const minorityAmong = ({ view }: Stage, nodes: readonly NodeId[]): readonly NodeId[] =>
+  nodes.slice(0, Math.max(1, minorityOf(view.nodes.length)));
+
+/** The faults of the run that remove a node in this way, the hardest first. */
+export const waysToRemove = ({ load, faults }: Stage, how: Removal) =>
+  Object.entries(byLoad[load.kind].removals[how]).flatMap(([kind, weight]) =>
+    faults.allows(kind) ? [{ kind: kind as RemovalKind, weight }] : [],
+  );
+
+/** Queues the messages on these edges. Unlike after a partition, TCP delivers them as soon as the fault ends. */
+export const clog = ({ faults }: Stage, clogged: readonly Edge[]): Promise<Release> =>
+  faults.inject({ kind: 'packet', clogged });
+
+/** Takes the nodes out. One that crashes may restart with its new version, and has to recover what the old one has left. */
+export async function remove(stage: Stage, how: Removal, nodes: readonly NodeId[]): Promise<Release> {
+  const { faults, load, random } = stage;
+  const ways = waysToRemove(stage, how);
+  const kind = (stage.isOpening && how !== 'any' ? ways[0] : pickWeighted(ways, random))?.kind;
+  if (kind === undefined) return noRelease;
+  for (const node of nodes) {
+    stage.struck.add(node);
+    if (['kill', 'power'].includes(kind) && faults.mayUpgrade(node) && chance(stage, odds.upgrade))
+      await (
+        await faults.inject({ kind: 'upgrade', node, to: 'new' })
+      )();
+  }
+  if (kind !== 'partition' || !faults.allows('clog') || !chance(stage, byLoad[load.kind].clog))
+    return faults.takeOut(kind, nodes);
+  return clog(
+    stage,
+    nodes.flatMap((node) => edgesOf(node, faults.machines)),
+  );
+}
+
+/** Does not wait for the action's end. */
+export async function runCommand({ faults }: Stage, node: NodeId, name: string): Promise<void> {
+  await (
+    await faults.inject({ kind: 'command', node, name })
+  )();
+}
+
+export type Target = Omit<OpenSiteHold, 'stops'>;
+
+/** Leads the cluster to a site. It has to end soon after the hold is reached. */
+export type Drive = (isHeld: () => boolean) => Promise<unknown>;
+
+/** `node` is null if the hold was not reached. It has to be released in either case. */
+export async function holdDuring(
+  { sites, wait }: SiteStage,
+  target: Target,
+  stops: OpenSiteHold['stops'],
+  drive: Drive,
+) {
+  const { held, end } = await sites.hold({ ...target, stops });
+  await drive(() => held() !== null);
+  const place = held();
+  if (place !== null) {
+    sites.catalog.noteTrial(place.site);
+    if (stops === 'node') await wait.sleep(durationsMs.slack);
+  } else if (target.site !== null) sites.catalog.noteMiss(target.site);
+  return { node: place?.node ?? null, release: end };
+}
+
+/** Stops the node, or one of its threads, at a system call. Without sites it pauses the whole node, once `drive` has ended. */
+export async function stopAt(
+  stage: Stage,
+  node: NodeId,
+  stops: OpenSiteHold['stops'],
+  isWanted: (site: Site) => boolean,
+  drive: Drive = noRelease,
+): Promise<Release> {
+  const target: Target = { site: null, matches: (reached, site) => reached === node && isWanted(site) };
+  if (hasSites(stage)) return (await holdDuring(stage, target, stops, drive)).release;
+  await drive(() => true);
+  await stage.wait.sleep(stage.random.int(3));
+  return stage.faults.takeOut('pause', [node]);
+}
+
+/** Later arrivals at one site get ever smaller odds. */
+const takes = ({ random }: Stage, probability: number, { isEmpty }: Site, skip: number): boolean =>
+  random.next() < (probability * (isEmpty === true ? odds.emptyFileFactor : 1)) / (1 + skip) ** 2;
+
+/** Any system call that `isWanted`, the untried ones first. */
+export const anyCall = (stage: SiteStage, take: number, isWanted: (site: Site, node: NodeId) => boolean): Target => ({
+  site: null,
+  matches: (node, site, skip) =>
+    isWanted(site, node) && takes(stage, take * stage.sites.catalog.novelty(site), site, skip),
+});
+
+/** The function on this node, or on the first that enters it. */
+export const atFunction = ({ name }: Site, node?: NodeId): Target => ({
+  site: name,
+  matches: (reached) => reached === (node ?? reached),
+});
+
+/** Each file is usually safe by itself, so most crashes come where a node that has rejoined turns from one file to the next. */
+function catchingUp(stage: SiteStage, recovering: NodeId): Target {
+  let hasSent = false;
+  let lastFile: string | undefined;
+  return {
+    site: null,
+    matches(node, site, skip) {
+      if (node !== recovering) return false;
+      hasSent ||= site.kind === 'message';
+      if (!hasSent || site.file === undefined) return false;
+      const take = site.file === (lastFile ?? site.file) ? odds.takeWithinFile : odds.takeBetweenFiles;
+      lastFile = site.file;
+      return takes(stage, take * Math.sqrt(stage.sites.catalog.novelty(site)), site, skip);
+    },
+  };
+}
+
+/** Brings the node back. If it `crashes` while it catches up, resolves to its restart. */
+export async function rejoin(
+  stage: Stage,
+  node: NodeId,
+  bringBack: Release,
+  crashes: boolean,
+): Promise<Release | null> {
+  const { load, wait, random } = stage;
+  if (!crashes || waysToRemove(stage, 'crash').length === 0) return bringBack().then(() => null);
+  if (!hasSites(stage)) {
+    await bringBack();
+    await wait.sleep((random.next() ** 2 * wait.failoverMs()) / 2);
+    return remove(stage, 'crash', [node]);
+  }
+  const held = await holdDuring(stage, catchingUp(stage, node), 'node', async (isHeld) => {
+    await bringBack();
+    await stage.untilListens(node, isHeld);
+    await load.untilCaughtUp(node, isHeld);
+  });
+  const restart = held.node === null ? null : await remove(stage, 'crash', [node]);
+  await held.release();
+  return restart;
+}

@@ -1,0 +1,139 @@
+/** The state of a cluster as a run sees it, from node events and the history. Reading it sends nothing to any node. */
+
+import { isLeading } from '../../src/core/roles.ts';
+import type { Operation } from '../../src/history/operation.ts';
+import type { NodeId } from '../../systems/protocol.ts';
+import type { NemesisTarget } from '../fault.ts';
+import { leadersIn } from '../selection/leaders.ts';
+import { majorityOf } from '../topology.ts';
+
+/** What the view reads of a cluster's events. */
+interface NodeEvent {
+  readonly node: NodeId;
+  readonly kind: string;
+  readonly name: string;
+  readonly detail?: unknown;
+}
+
+const statusProbes: ReadonlySet<string> = new Set(['role', 'term', 'leads']);
+
+/** Times are ms since the test started. */
+export class ClusterView {
+  /** The nodes that replicate the data. */
+  readonly nodes: readonly NodeId[];
+  readonly isUpdate: (invocation: Operation) => boolean;
+  /** Whether any node has ever reported that it leads. */
+  hasLeaders = false;
+  /** How many updates have succeeded. */
+  updates = 0;
+  /** When the most recent of them was invoked. */
+  lastUpdateMs = -Infinity;
+  /** When an update last ended, with any result. */
+  #lastAttemptMs = 0;
+  readonly #target: Pick<NemesisTarget, 'isCut' | 'state'>;
+  readonly #probes = new Map<NodeId, Record<string, unknown>>();
+  readonly #down = new Set<NodeId>();
+  readonly #pending = new Map<Operation['process'], Operation>();
+  readonly #lastUpdateMsAt = new Map<NodeId | undefined, number>();
+  #unavailable: readonly NodeId[] | null = null;
+
+  constructor(
+    nodes: readonly NodeId[],
+    target: Pick<NemesisTarget, 'isCut' | 'state'>,
+    isUpdate: (invocation: Operation) => boolean,
+  ) {
+    this.nodes = nodes;
+    this.#target = target;
+    this.isUpdate = isUpdate;
+  }
+
+  onNodeEvent({ node, kind, name, detail }: NodeEvent): void {
+    if (kind === 'exit' || kind === 'start') {
+      if (kind === 'exit') this.#down.add(node);
+      else this.#down.delete(node);
+      this.#unavailable = null;
+    } else if (kind === 'probe' && statusProbes.has(name)) {
+      this.#probes.set(node, { ...this.#probes.get(node), [name]: detail });
+      this.hasLeaders ||= name === 'role' && isLeading(detail) && this.nodes.includes(node);
+    }
+  }
+
+  /** Returns the invocation if the operation is the success of an update. */
+  onOperation(operation: Operation): Operation | null {
+    const { process, type, time, node } = operation;
+    if (process === 'nemesis') {
+      this.#unavailable = null;
+      return null;
+    }
+    if (type === 'invoke') {
+      if (this.isUpdate(operation)) this.#pending.set(process, operation);
+      return null;
+    }
+    const invocation = this.#pending.get(process);
+    if (invocation === undefined) return null;
+    this.#pending.delete(process);
+    this.#lastAttemptMs = time / 1e6;
+    if (type !== 'ok') return null;
+    this.updates++;
+    this.lastUpdateMs = Math.max(this.lastUpdateMs, invocation.time / 1e6);
+    this.#lastUpdateMsAt.set(node, invocation.time / 1e6);
+    return invocation;
+  }
+
+  /** Whether a node that is available has acknowledged an update that was invoked after `sinceMs`. */
+  isServing(sinceMs: number): boolean {
+    if (this.lastUpdateMs < sinceMs) return false;
+    return [...this.#lastUpdateMsAt].some(([node, atMs]) => atMs >= sinceMs && this.isAvailable(node ?? ''));
+  }
+
+  /** Whether no client has tried an update since then, as when a workload has run out of them. */
+  isIdle(sinceMs: number): boolean {
+    return this.#pending.size === 0 && this.#lastAttemptMs < sinceMs;
+  }
+
+  isUp(node: NodeId): boolean {
+    return !this.#down.has(node);
+  }
+
+  /** The nodes that are down or paused, or can't exchange messages with a majority. */
+  unavailable(): readonly NodeId[] {
+    if (this.#unavailable !== null) return this.#unavailable;
+    const running = this.nodes.filter((node) => this.isUp(node) && this.#target.state(node).status !== 'paused');
+    const hasMajority = (node: NodeId): boolean =>
+      running.filter((peer) => this.areConnected(node, peer)).length >= majorityOf(this.nodes.length);
+    // Of two nodes neither is a majority, and yet one takes over from the other.
+    const available = this.nodes.length < 3 ? running : running.filter(hasMajority);
+    return (this.#unavailable = this.nodes.filter((node) => !available.includes(node)));
+  }
+
+  isAvailable(node: NodeId): boolean {
+    return !this.unavailable().includes(node);
+  }
+
+  areConnected(a: NodeId, b: NodeId): boolean {
+    return !this.#target.isCut([a, b]) && !this.#target.isCut([b, a]);
+  }
+
+  /** Whether the node is paused, or no message gets through between it and these, in either direction. */
+  isIsolated(node: NodeId, others: readonly NodeId[]): boolean {
+    const target = this.#target;
+    if (target.state(node).status === 'paused') return true;
+    return others.every((other) => target.isCut([node, other]) && target.isCut([other, node]));
+  }
+
+  /** The nodes that are up and report that they lead, highest term first. */
+  leaders(): readonly NodeId[] {
+    const up = this.nodes.filter((node) => this.isUp(node));
+    return leadersIn(up.map((node) => ({ node, probes: this.#probes.get(node) })));
+  }
+
+  /** False also while the node has no status, as just after a pause. */
+  follows(node: NodeId): boolean {
+    return !isLeading(this.#probes.get(node)?.['role'] ?? 'leader');
+  }
+
+  /** The node's role, term and shards, as a text that changes whenever one of them does. */
+  statusOf(node: NodeId): string {
+    return JSON.stringify(this.#probes.get(node) ?? {});
+  }
+}

@@ -1,0 +1,122 @@
+/** Waits for a cluster to respond to a fault, with timeouts that are learned from its earlier responses. */
+
+import type { NodeId } from '../../systems/protocol.ts';
+import type { ClusterView } from './view.ts';
+
+const pollMs = 10;
+/** The assumed duration of a failover until one has been seen. */
+const initialFailoverMs = 1000;
+/** Clients that try no update for this long are not waited for. */
+const idleMs = 2000;
+/** A wait for recovery lasts this much longer than an outage may, so that the outage can be judged. */
+export const overrunMs = 500;
+
+export interface WaitOptions {
+  readonly view: ClusterView;
+  readonly nowMs: () => number;
+  /** Resolves to false if the run has ended. It may resolve early, once `isDone` holds. */
+  readonly pause: (ms: number, isDone?: () => boolean) => Promise<boolean>;
+  /** How long the system may take to serve again. */
+  readonly recoveryMs: number;
+  /** How much longer it may take now, because TCP has backed off. */
+  readonly backoffMs: () => number;
+}
+
+export class Waits {
+  /** All waits end at this time. */
+  deadlineMs = Infinity;
+  readonly #options: WaitOptions;
+  readonly #failoversMs: number[] = [];
+  /** How many failovers in a row have not come. */
+  #missedFailovers = 0;
+  #isStopped = false;
+
+  constructor(options: WaitOptions) {
+    this.#options = options;
+  }
+
+  isOver(): boolean {
+    return this.#isStopped || this.#options.nowMs() >= this.deadlineMs;
+  }
+
+  /** The median time that the system has needed to replace a leader. */
+  failoverMs(): number {
+    const recent = this.#failoversMs.slice(-15).sort((a, b) => a - b);
+    // Leaders that take turns succeed each other without any timeout.
+    return Math.max(300, recent[recent.length >> 1] ?? initialFailoverMs);
+  }
+
+  /** Long enough for any node to notice that it has lost its peers. */
+  electionMs(): number {
+    return 3 * this.failoverMs();
+  }
+
+  async sleep(ms: number, isDone?: () => boolean): Promise<void> {
+    if (this.isOver()) return;
+    const { pause, nowMs } = this.#options;
+    if (!(await pause(Math.ceil(Math.min(ms, this.deadlineMs - nowMs())), isDone))) this.#isStopped = true;
+  }
+
+  /** Returns whether the condition came true in time. */
+  async until(condition: () => boolean, timeoutMs = this.#timeoutMs()): Promise<boolean> {
+    const { nowMs } = this.#options;
+    const endMs = nowMs() + timeoutMs;
+    while (!condition()) {
+      if (this.isOver() || nowMs() >= endMs) return false;
+      await this.sleep(pollMs, condition);
+    }
+    return true;
+  }
+
+  /** Waits for `count` updates to succeed, one of them invoked from now on and acknowledged by an available node. */
+  updates(count = 1, timeoutMs = this.#timeoutMs()): Promise<boolean> {
+    const { view, nowMs } = this.#options;
+    const sinceMs = nowMs();
+    const wanted = view.updates + count;
+    const isDone = () => view.updates >= wanted && view.isServing(sinceMs);
+    return this.until(() => isDone() || view.isIdle(nowMs() - idleMs), timeoutMs);
+  }
+
+  /** Waits for an update to succeed, a little longer than the system may take to recover. */
+  recovery(): Promise<boolean> {
+    return this.updates(1, this.#options.recoveryMs + this.#options.backoffMs() + overrunMs);
+  }
+
+  /**
+   * Waits until another node has taken over from `victims`, and returns it. Where nodes report no roles, waits for the
+   * end of the outage that clients see, and returns null.
+   */
+  async failover(victims: readonly NodeId[]): Promise<NodeId | null> {
+    const { view, nowMs } = this.#options;
+    if (!view.hasLeaders) return this.#outage();
+    const sinceMs = nowMs();
+    // The leaders of other shards, and a deposed leader that has yet to notice, are no successors.
+    const before = new Map(view.leaders().map((node) => [node, view.statusOf(node)]));
+    const successor = () =>
+      view.leaders().find((node) => !victims.includes(node) && before.get(node) !== view.statusOf(node));
+    if (await this.until(() => successor() !== undefined)) {
+      this.#failoversMs.push(nowMs() - sinceMs);
+      this.#missedFailovers = 0;
+    } else this.#missedFailovers++;
+    return successor() ?? null;
+  }
+
+  async #outage(): Promise<null> {
+    const { nowMs } = this.#options;
+    const sinceMs = nowMs();
+    const hasEnded = await this.updates();
+    const tookMs = nowMs() - sinceMs;
+    if (hasEnded && tookMs > this.failoverMs() / 2) this.#failoversMs.push(tookMs);
+    // Without an outage the system's timeout may be yet to come, so faults of several lengths take turns.
+    else await this.sleep(this.failoverMs() * 2 ** (this.#missedFailovers++ % 3) - tookMs);
+    return null;
+  }
+
+  /** The first failover may take the whole time for recovery. After one that never came, the next gets less. */
+  #timeoutMs(): number {
+    const { recoveryMs } = this.#options;
+    const learnedMs = Math.max(2000, 4 * this.failoverMs());
+    const fullMs = this.#failoversMs.length > 0 ? Math.min(recoveryMs, learnedMs) : recoveryMs;
+    return Math.max(learnedMs / 2, fullMs / 3 ** this.#missedFailovers);
+  }
+}

@@ -1,0 +1,39 @@
+/** Chooses the leaders that a fault hits, from what the nodes report about themselves. */
+
+import { isLeading } from '../../src/core/roles.ts';
+import type { NodeId } from '../../systems/protocol.ts';
+import type { LeaderChoice } from '../fault.ts';
+
+export interface Claim {
+  readonly node: NodeId;
+  readonly probes: Readonly<Record<string, unknown>> | undefined;
+}
+
+function termOf({ probes }: Claim): number {
+  const term = probes?.['term'];
+  return typeof term === 'number' ? term : -1;
+}
+
+/** The shards that the node leads. A leader that names none leads the whole cluster, which counts as one shard. */
+function shardsOf({ probes }: Claim): readonly string[] {
+  const leads = probes?.['leads'];
+  if (Array.isArray(leads)) return leads.map((shard) => JSON.stringify(shard));
+  return isLeading(probes?.['role']) ? [''] : [];
+}
+
+/**
+ * The nodes that claim to lead, highest term first. With `preferred`, only those of one shard: the leaders of all shards
+ * may be all nodes, and no majority would be left to replace them. `claims` is in the order of the nodes.
+ */
+export function leadersIn(claims: readonly Claim[], { among, preferred }: LeaderChoice = {}): readonly NodeId[] {
+  const leaders = claims.filter((claim) => shardsOf(claim).length > 0 && (among?.includes(claim.node) ?? true));
+  const byTerm = (some: readonly Claim[]) => some.toSorted((a, b) => termOf(b) - termOf(a)).map(({ node }) => node);
+  if (preferred === undefined || leaders.length === 0) return byTerm(leaders);
+  const place = Math.max(
+    0,
+    claims.findIndex(({ node }) => node === preferred),
+  );
+  const chosen = leaders.find(({ node }) => node === preferred) ?? leaders[place % leaders.length];
+  const [shard = ''] = chosen === undefined ? [] : shardsOf(chosen);
+  return byTerm(leaders.filter((claim) => shardsOf(claim).includes(shard)));
+}

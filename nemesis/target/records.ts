@@ -1,0 +1,132 @@
+/**
+ * Records and replays the troubles (primitive faults) of a run. Every fault kind acts only through the target, even
+ * adaptive ones that chase leaders. So a run's faults can be recorded, replayed without the fault kinds, and removed
+ * one by one to shrink a failing run.
+ */
+
+import type { Clock } from '../../src/cluster/clock.ts';
+import type { HeldStep, Skew } from '../../src/cluster/faults.ts';
+import { omitUndefined } from '../../src/core/omit-undefined.ts';
+import type { AnyHold, Holding, NemesisTarget, Release, Skewing } from '../fault.ts';
+import { holdOf } from '../hold.ts';
+import { waysOf } from './target.ts';
+import { rowOf, type AnyTrouble, type FaultRecord, type Trouble, type Troubles } from './troubles.ts';
+
+/** Starts a trouble, unless it is a kill that would exceed the system's budget. Resolves once it is active. */
+export async function begin(trouble: Trouble, target: NemesisTarget): Promise<Release> {
+  const isDeadly = trouble.kind === 'kill' || trouble.kind === 'power';
+  if (isDeadly && target.mayKill([trouble.node]).length === 0) return () => Promise.resolve();
+  return (await holdOf(target)(trouble)).release;
+}
+
+export interface RecordingTarget extends NemesisTarget {
+  /** All troubles so far, in the order in which they started. */
+  records(): readonly FaultRecord[];
+}
+
+interface Open {
+  trouble: Trouble;
+  readonly atMs: number;
+  untilMs: number | null;
+  narrowed?: Holding['narrowed'];
+}
+
+/** A hold with the name of the step that it has stopped in this run, in place of any name from an earlier one. */
+function namedHold(trouble: Trouble, held: HeldStep | null): Trouble {
+  const { kind, step } = trouble as AnyTrouble as Troubles['hold'];
+  const named: AnyTrouble = { kind, step, ...omitUndefined({ before: held?.before, at: held?.at }) };
+  return named as AnyTrouble as Trouble;
+}
+
+/**
+ * Wraps `target` and records every trouble injected through it. Times count from `startMs()` on the target's clock.
+ * Unless `waits` is false, no two troubles start or end at the same instant, so their times determine their order.
+ */
+export function recordingTarget(
+  target: NemesisTarget,
+  startMs: () => number,
+  { waits = true }: { readonly waits?: boolean } = {},
+): RecordingTarget {
+  const records: Open[] = [];
+  let lastMs = Number.NEGATIVE_INFINITY;
+  const moment = async (): Promise<number> => {
+    while (waits && target.clock.now() <= lastMs) await target.clock.sleep(0.001);
+    lastMs = target.clock.now();
+    return lastMs - startMs();
+  };
+  const note = async (trouble: Trouble): Promise<Open> => {
+    const record: Open = { trouble, atMs: await moment(), untilMs: null };
+    records.push(record);
+    return record;
+  };
+  const close = async (record: Open): Promise<void> => {
+    record.untilMs ??= await moment();
+  };
+  const hold = async (trouble: Trouble): Promise<Holding> => {
+    let record = await note(trouble);
+    const held: Holding & Partial<Pick<Skewing, 'set'>> = await holdOf(target)(trouble);
+    record.narrowed = held.narrowed;
+    const { held: heldStep } = held;
+    // The run may end before the hold does.
+    if (heldStep !== undefined)
+      record.narrowed = () => (record.untilMs === null ? namedHold(trouble, heldStep()) : record.trouble);
+    const { ends } = rowOf(trouble);
+    if (ends === 'answered') await close(record);
+    if (ends !== undefined) return held;
+    const { set } = held;
+    const changing = async (skew: Skew): Promise<void> => {
+      await close(record);
+      record = await note({ ...trouble, skew } as Trouble);
+      return set?.(skew);
+    };
+    return {
+      ...held,
+      ...(set === undefined ? {} : { set: changing }),
+      async release() {
+        if (held.held !== undefined) record.trouble = namedHold(trouble, held.held());
+        await close(record);
+        return held.release();
+      },
+    };
+  };
+  return {
+    ...target,
+    ...waysOf(hold as AnyHold),
+    async losePower(node) {
+      const kill = records.findLast(
+        ({ trouble, untilMs }) => trouble.kind === 'kill' && trouble.node === node && untilMs === null,
+      );
+      if (kill !== undefined) kill.trouble = { kind: 'power', node };
+      return target.losePower(node);
+    },
+    records: () =>
+      records.map(({ trouble, narrowed, atMs, untilMs }) => ({
+        ...((narrowed?.() ?? trouble) as Trouble),
+        atMs,
+        untilMs,
+      })),
+  };
+}
+
+/** Replays records: schedules the start and end of each, relative to now. List order breaks ties. */
+export function perform(
+  records: readonly FaultRecord[],
+  target: NemesisTarget,
+  clock: Clock,
+  onEvent: (event: { readonly record: FaultRecord; readonly index: number; readonly begins: boolean }) => void,
+  onError: (error: unknown) => void,
+): void {
+  for (const [index, record] of records.entries()) {
+    let held: Promise<Release> | null = null;
+    clock.after(record.atMs, () => {
+      onEvent({ record, index, begins: true });
+      held = begin(record, target);
+      held.catch(onError);
+    });
+    if (record.untilMs === null) continue;
+    clock.after(record.untilMs, () => {
+      onEvent({ record, index, begins: false });
+      held?.then((release) => release()).catch(onError);
+    });
+  }
+}

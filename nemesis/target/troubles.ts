@@ -1,0 +1,356 @@
+/**
+ * The table of troubles. A trouble is a primitive fault: one effect, on one node or set of links, for one interval. The
+ * table defines how each is stored in a plan, how several of one kind merge, and how it is described. To add one, add
+ * an entry to `Troubles` and a row to `troubles`; the type checker points out the rest.
+ */
+
+import {
+  packetEffects,
+  type ConnectionTrouble,
+  type DiskDamage,
+  type DiskTrouble,
+  type Edge,
+  type FaultControl,
+  type HttpTrouble,
+  type PacketRule,
+  type Skew,
+  type Stall,
+  type Version,
+} from '../../src/cluster/faults.ts';
+import { describeSite, type HeldSite, type SiteHold } from '../../src/cluster/sites.ts';
+import {
+  number,
+  object,
+  objects,
+  oneOf,
+  optional,
+  text,
+  texts,
+  whole,
+  type Check,
+  type Checks,
+} from '../../src/core/checks.ts';
+import type { NodeId, Request } from '../../systems/protocol.ts';
+import { describeEdges, mergeRules, describeRule, union } from './packet-rules.ts';
+
+export { describeEdges };
+
+type At<Kind extends string, Fields = object> = { readonly kind: Kind; readonly node: NodeId } & Readonly<Fields>;
+
+/**
+ * Each key is the `kind` (the bundled fault that mainly causes this trouble), followed if necessary by the field that
+ * distinguishes it from others of that kind.
+ */
+export interface Troubles {
+  /** These edges are cut. */
+  readonly partition: { readonly kind: 'partition'; readonly edges: readonly Edge[] };
+  readonly 'packet.rules': { readonly kind: 'packet'; readonly rules: readonly PacketRule[] };
+  /** Messages on these edges are queued. */
+  readonly 'packet.clogged': { readonly kind: 'packet'; readonly clogged: readonly Edge[] };
+  /** The node is dead, and restarts with the same disk. */
+  readonly kill: At<'kill'>;
+  /** The same, and its disk has lost what was not synced. */
+  readonly power: At<'power'>;
+  /** The node is paused. */
+  readonly pause: At<'pause'>;
+  /** The node takes `perEventMs` longer for each event. */
+  readonly 'pause.perEventMs': At<'pause', { perEventMs: number }>;
+  readonly 'disk.trouble': At<'disk', { trouble: DiskTrouble }>;
+  readonly 'disk.damage': At<'disk', { damage: DiskDamage }>;
+  readonly 'clock.skew': At<'clock', { skew: Skew }>;
+  /** The node's monotonic clock and timers run `timerRate` times as fast. */
+  readonly 'clock.timerRate': At<'clock', { timerRate: number }>;
+  /** An external HTTP service misbehaves. */
+  readonly http: At<'http', { trouble: HttpTrouble }>;
+  /** The node executes requests, but this share of its responses is lost along with the connection. */
+  readonly answer: At<'answer', { share: number }>;
+  /** Connections to the node break or hang. */
+  readonly connection: At<'connection', ConnectionTrouble>;
+  /** The node's goroutines stall at some source lines. */
+  readonly stall: At<'stall', Stall>;
+  /**
+   * The next call of a client stops at this step, from 1: a message, a file operation or a timer that it has led to. `before`
+   * and `at` say what the step was when the run was recorded, and its source line; they have no effect.
+   */
+  readonly hold: { readonly kind: 'hold'; readonly step: number; readonly before?: string; readonly at?: string };
+  /** A Linux program stops at a site. `reachedMs` and `at` are from the recorded run, and have no effect. */
+  readonly 'hold.site': { readonly kind: 'hold' } & SiteHold & Partial<HeldSite>;
+  /** The client of this thread dies. */
+  readonly client: { readonly kind: 'client'; readonly thread: number };
+  /** Clients invoke no operations. */
+  readonly quiet: { readonly kind: 'quiet' };
+  /** The system's adversary schedules message delivery. */
+  readonly adversary: { readonly kind: 'adversary' };
+  /** The system gets this request to move data, and completes the move by itself. */
+  readonly move: { readonly kind: 'move'; readonly request: Request };
+  /** An administrator asks this node to change the members or the leader. */
+  readonly membership: At<'membership', { request: Request }>;
+  /** From its next start on, the node runs this version. */
+  readonly upgrade: At<'upgrade', { to: Version }>;
+  /** An administrator runs this entry of the definition's `faultCommands` on the node. */
+  readonly command: At<'command', { name: string }>;
+  /** The cluster started the node as this kind of Byzantine node. */
+  readonly byzantine: At<'byzantine', { traitor: string }>;
+}
+
+export type TroubleName = keyof Troubles;
+/** Every trouble that occurs in plans and runs. Later releases add members, so a `switch` over it needs a default. */
+export type AnyTrouble = Troubles[TroubleName];
+
+/** Added after 0.2.0. */
+type LaterName = 'command' | 'upgrade' | 'answer' | 'quiet' | 'stall' | 'hold' | 'hold.site' | 'connection';
+
+/**
+ * The public union, as of 0.2.0: a wider one would cause type errors in existing programs that read plans. At run time
+ * the later troubles occur too.
+ */
+export type Trouble = Troubles[Exclude<TroubleName, LaterName>];
+
+/** What `NemesisTarget.hold` takes, as of 0.3.0: targets that existing programs have typed accept no more. */
+export type ReleasedTrouble = Troubles[Exclude<
+  TroubleName,
+  'command' | 'upgrade' | 'stall' | 'hold' | 'hold.site' | 'connection'
+>];
+
+/** A trouble from `atMs` to `untilMs` after the test's start. Null: until the next full heal, or permanently. */
+export type FaultRecord = Trouble & { readonly atMs: number; readonly untilMs: number | null };
+
+/** Validators for the values that a plan can refer to. */
+interface Known {
+  readonly node: Check;
+  readonly edges: Check;
+  readonly thread: Check;
+  readonly moment: Check;
+}
+
+/** The cluster methods that set the merged state of a trouble, on one node or on the network. */
+type ClusterMethod =
+  | 'cut'
+  | 'shape'
+  | 'clog'
+  | 'slow'
+  | 'disk'
+  | 'timers'
+  | 'disturb'
+  | 'loseAnswers'
+  | 'breakConnections'
+  | 'stall'
+  | 'holdCalls'
+  | 'holdSites'
+  | 'adversary';
+type Imposed<Name extends ClusterMethod> =
+  Parameters<NonNullable<FaultControl[Name]>> extends [...unknown[], infer Value] ? Value : never;
+
+/** How several troubles of one kind merge, and which cluster method applies the result. */
+type Merging<Of> = {
+  readonly [Name in ClusterMethod]: {
+    readonly on: 'network' | 'node';
+    readonly door: Name;
+    readonly of: (all: readonly Of[]) => Imposed<Name>;
+    /** Healing calls the cluster only if such a trouble is active. Other kinds are always healed. */
+    readonly isRare?: true;
+  };
+}[ClusterMethod];
+
+export interface Row<Of> {
+  /** Validators for its fields in a plan. */
+  readonly fields: (known: Known) => Checks;
+  /** A short description for reports. */
+  readonly describe: (trouble: Of, nodes: readonly string[]) => string;
+  /** Absent if the trouble needs its own code in `target.ts`. */
+  readonly merged?: Merging<Of>;
+  /** `answered`: it ends with the response. `never`: it is never undone. Absent: it lasts until released. */
+  readonly ends?: 'answered' | 'never';
+}
+
+const sum = (all: readonly number[]): number => all.reduce((so, ms) => so + ms, 0);
+export const product = (all: readonly number[]): number => all.reduce((so, rate) => so * rate, 1);
+
+const signed = (n: number): string => (n < 0 ? `−${String(-n)}` : `+${String(n)}`);
+const offset = number(Number.MAX_SAFE_INTEGER, -Number.MAX_SAFE_INTEGER);
+const some = object({ kind: text });
+const request = object({ f: text });
+
+function atLines(lines: readonly string[] | undefined): string {
+  if (lines === undefined) return '';
+  return lines.length === 0 || lines.length > 3 ? ` at ${lines.length} lines` : ` at ${lines.join(', ')}`;
+}
+
+/** Validates a packet rule: every field other than `edges` must be a number. */
+const rule = (edges: Check): Check =>
+  object({ edges }, (found, place) => {
+    const { edges: _, ...amounts } = found as Readonly<Record<string, unknown>>;
+    return object(Object.fromEntries(Object.keys(amounts).map((name) => [name, number()])))(found, place);
+  });
+
+/** In the order in which everything is healed. */
+export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } = {
+  partition: {
+    fields: ({ edges }) => ({ edges }),
+    merged: { on: 'network', door: 'cut', of: (all) => union(all.flatMap(({ edges }) => edges)) },
+    describe: ({ edges }, nodes) => `cut ${describeEdges(edges, nodes)}`,
+  },
+  'packet.rules': {
+    fields: ({ edges }) => ({ rules: objects('rule', rule(edges)) }),
+    merged: { on: 'network', door: 'shape', of: (all) => mergeRules(all.flatMap(({ rules }) => rules)) },
+    describe: ({ rules }, nodes) => rules.map((one) => describeRule(one, nodes)).join('; '),
+  },
+  'packet.clogged': {
+    fields: ({ edges }) => ({ clogged: edges }),
+    merged: { on: 'network', door: 'clog', of: (all) => union(all.flatMap(({ clogged }) => clogged)) },
+    describe: ({ clogged }, nodes) => `held up: ${describeEdges(clogged, nodes)}`,
+  },
+  kill: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} killed` },
+  power: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} without power` },
+  pause: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} paused` },
+  'pause.perEventMs': {
+    fields: ({ node, moment }) => ({ node, perEventMs: moment }),
+    merged: { on: 'node', door: 'slow', of: (all) => sum(all.map(({ perEventMs }) => perEventMs)) },
+    describe: ({ node, perEventMs }) => `${node} slow: ${perEventMs} ms an event`,
+  },
+  'disk.trouble': {
+    fields: ({ node }) => ({ node, trouble: some }),
+    merged: { on: 'node', door: 'disk', of: (all) => all.map(({ trouble }) => trouble) },
+    describe: ({ node, trouble }) =>
+      `${node}’s disk: ${trouble.kind}${trouble.kind === 'slow' ? ` by ${trouble.syncMs} ms` : ''}`,
+  },
+  'disk.damage': {
+    fields: ({ node }) => ({ node, damage: some }),
+    describe: ({ node, damage }) => `${node}’s disk: ${damage.kind}`,
+    ends: 'never',
+  },
+  'clock.skew': {
+    fields: ({ node }) => ({ node, skew: object({ offsetMs: offset, rate: number() }) }),
+    describe({ node, skew: { offsetMs, rate } }) {
+      const runs = rate === 1 ? '' : `, runs ${rate} times as fast`;
+      return `${node}’s clock jumps ${signed(offsetMs)} ms${runs}`;
+    },
+  },
+  'clock.timerRate': {
+    fields: ({ node }) => ({ node, timerRate: number() }),
+    merged: { on: 'node', door: 'timers', of: (all) => product(all.map(({ timerRate }) => timerRate)) },
+    describe: ({ node, timerRate }) => `${node}’s timers run ${timerRate} times as fast`,
+  },
+  http: {
+    fields: ({ node, moment }) => {
+      const kind = oneOf(['slow', 'error', 'silent', 'lost'] satisfies readonly HttpTrouble['kind'][]);
+      return { node, trouble: object({ kind, ms: optional(moment), status: optional(whole(200, 599)) }) };
+    },
+    merged: { on: 'node', door: 'disturb', of: (all) => all.map(({ trouble }) => trouble) },
+    describe({ node, trouble }) {
+      const amount =
+        trouble.kind === 'slow' ? ` by ${trouble.ms} ms` : trouble.kind === 'error' ? ` ${trouble.status}` : '';
+      return `${node}’s answers: ${trouble.kind}${amount}`;
+    },
+  },
+  answer: {
+    fields: ({ node }) => ({ node, share: number(1) }),
+    merged: {
+      on: 'node',
+      door: 'loseAnswers',
+      of: (all) => all.reduce((so, { share }) => packetEffects.loss.merge(so, share), 0),
+      isRare: true,
+    },
+    describe: ({ node, share }) => `${Math.round(100 * share)} % of ${node}’s answers lost`,
+  },
+  connection: {
+    fields: ({ node }) => ({
+      node,
+      share: number(1),
+      times: whole(0),
+      hits: oneOf(['open', 'handshake', 'message']),
+      how: oneOf(['close', 'reset', 'late']),
+      at: optional(oneOf(['before', 'inside', 'after'])),
+    }),
+    merged: { on: 'node', door: 'breakConnections', of: (all) => all, isRare: true },
+    describe({ node, hits, how, at = 'before', times }) {
+      const effect = { close: 'are closed', reset: 'are reset', late: 'hang' }[how];
+      if (hits === 'open') return `open connections to ${node} ${effect}`;
+      const point = `${at} a ${hits === 'handshake' ? 'response of the handshake' : 'message'}`;
+      return `connections to ${node} ${effect} ${point}, ${times === 1 ? 'once' : `up to ${times} times`}`;
+    },
+  },
+  stall: {
+    fields: ({ node }) => {
+      const amounts = { ms: number(60_000), share: number(1), chance: number(1) };
+      return { node, ...amounts, seed: whole(0), idleMs: optional(number(60_000)), lines: optional(texts) };
+    },
+    merged: { on: 'node', door: 'stall', of: (all) => all, isRare: true },
+    describe: ({ node, ms, lines }) => `${node}’s goroutines stall for up to ${ms} ms${atLines(lines)}`,
+  },
+  hold: {
+    fields: () => ({ step: whole(1, 1_000_000), before: optional(text), at: optional(text) }),
+    merged: { on: 'network', door: 'holdCalls', of: (all) => all, isRare: true },
+    describe: ({ step, before, at }) =>
+      `a call is held ${before === undefined ? `at its step ${step}` : `before ${before}`}${at === undefined ? '' : `, ${at}`}`,
+  },
+  'hold.site': {
+    fields: ({ node, moment }) => ({
+      node,
+      site: text,
+      stops: oneOf(['thread', 'node']),
+      skip: optional(whole(0)),
+      reachedMs: optional(moment),
+      at: optional(text),
+    }),
+    merged: { on: 'network', door: 'holdSites', of: (all) => all, isRare: true },
+    describe: (hold) =>
+      `${hold.stops === 'thread' ? 'a thread of ' : ''}${hold.node} is held before ${describeSite(hold)}`,
+  },
+  client: { fields: ({ thread }) => ({ thread }), describe: ({ thread }) => `client ${thread} died`, ends: 'never' },
+  quiet: { fields: () => ({}), describe: () => 'clients call nothing' },
+  adversary: {
+    fields: () => ({}),
+    merged: { on: 'network', door: 'adversary', of: (all) => all.length > 0, isRare: true },
+    describe: () => 'an adversary delays messages',
+  },
+  move: {
+    fields: () => ({ request }),
+    describe: (trouble) => `asked for ${JSON.stringify(trouble.request)}`,
+    ends: 'answered',
+  },
+  membership: {
+    fields: ({ node }) => ({ node, request }),
+    describe: (trouble) => `${trouble.node} asked for ${JSON.stringify(trouble.request)}`,
+    ends: 'answered',
+  },
+  upgrade: {
+    fields: ({ node }) => ({ node, to: oneOf(['old', 'new'] satisfies readonly Version[]) }),
+    describe: ({ node, to }) => `${node} gets the ${to} version`,
+    ends: 'answered',
+  },
+  command: { fields: ({ node }) => ({ node, name: text }), describe: ({ node, name }) => `${name} at ${node}` },
+  byzantine: {
+    fields: ({ node }) => ({ node, traitor: text }),
+    describe: ({ node, traitor }) => `${node} is a traitor: ${traitor}`,
+    ends: 'never',
+  },
+};
+
+const names = Object.keys(troubles) as readonly TroubleName[];
+/** The values of `kind` that a plan may use. */
+export const troubleKinds = [...new Set(names.map((name) => name.split('.')[0] ?? name))];
+
+/**
+ * The table key of a trouble: the first of its kind whose distinguishing field it has, or else the first of its kind.
+ */
+export function troubleName(trouble: { readonly kind: string }): TroubleName {
+  const own = names.filter((name) => name.split('.')[0] === trouble.kind);
+  const [first] = own;
+  if (first === undefined) throw new RangeError(`no trouble is called ${trouble.kind}`);
+  return own.find((name) => (name.split('.')[1] ?? '') in trouble) ?? first;
+}
+
+export type SiteRecord = Troubles['hold.site'] & Pick<FaultRecord, 'atMs' | 'untilMs'>;
+
+export const isSiteHold = (trouble: AnyTrouble): boolean => trouble.kind === 'hold' && 'site' in trouble;
+
+/** In the order in which they begin. */
+export const siteHoldsIn = (faults: readonly FaultRecord[]): readonly SiteRecord[] =>
+  faults.filter(isSiteHold).sort((a, b) => a.atMs - b.atMs) as readonly AnyTrouble[] as readonly SiteRecord[];
+
+/** The table row for this trouble. */
+export const rowOf = (trouble: Trouble): Row<Trouble> => troubles[troubleName(trouble)] as unknown as Row<Trouble>;
+
+export const formatTrouble = (trouble: Trouble, nodes: readonly string[]): string =>
+  rowOf(trouble).describe(trouble, nodes);

@@ -1,0 +1,163 @@
+/** Sets up the stage for the fault scenarios of a run, and plays them under a steady or a directed load. */
+
+import { background } from '../../../nemesis/background.ts';
+import type { Release, ScheduledFault } from '../../../nemesis/fault.ts';
+import { Catalog } from '../../../nemesis/scenarios/catalog.ts';
+import { ScenarioDriver, type DriverOptions } from '../../../nemesis/scenarios/driver.ts';
+import { opening, weights } from '../../../nemesis/scenarios/library.ts';
+import { callsMax, durationsMs, failoverOdds, restartBudget } from '../../../nemesis/scenarios/odds.ts';
+import type { Stage } from '../../../nemesis/scenarios/stage.ts';
+import { steadyLoad } from '../../../nemesis/scenarios/steady-load.ts';
+import { Waits, type WaitOptions } from '../../../nemesis/scenarios/waits.ts';
+import { random } from '../../core/random.ts';
+import { thread } from '../../sim/os/isolation/thread.ts';
+import { isTimed, reactiveOf, siteSearchOf, trialsOf, type DrawnCourse } from '../../store/plan.ts';
+import { recoveryTimeoutMs, toleratesMinority } from '../replication/majority-progress.ts';
+import type { Run } from '../run.ts';
+import { trialFaults, type TrialFaults } from '../trials/faults.ts';
+import { inspect, settle, type Directed } from './after-scenario.ts';
+import { directedLoad } from './directed-load.ts';
+import { injectorOf, nemesisOperations } from './injector.ts';
+
+const startsWithinMs = 30_000;
+/** Where operations don't show whether the system serves, no wait for one lasts longer. */
+const blindWaitMs = 2000;
+/** The ids of primitive faults are beyond those of the nemesis. */
+const firstPrimitiveId = 100_000;
+
+/** Starts the scenarios beside the run's clients. Returns a function that says whether they are over. */
+export function playUnderSteadyLoad(run: Run, { schedule }: DrawnCourse): () => boolean {
+  const { cluster, ending } = run;
+  let isOver = false;
+  const work = background(cluster.clock, async (pause) => {
+    const primitives = trialFaults(run, {}, pause, firstPrimitiveId);
+    await play(run, { schedule, pause, primitives, afterScenario: (stage) => settle(run, stage) }).catch(ending.fail);
+    isOver = true;
+  });
+  ending.signal.addEventListener('abort', () => void work.stop(), { once: true });
+  return () => isOver;
+}
+
+/** Resolves to whether the run has a violation, which more calls could only hide. */
+export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>): Promise<boolean> {
+  const { run, trials, clients, source } = parts;
+  const { hasMajorityStalled } = run.notes.replication;
+  const load = directedLoad(parts, source);
+  const hasFailovers = trials.sites?.failovers === true;
+  let health = 'healthy';
+  await play(run, {
+    load,
+    schedule: [],
+    primitives: parts.faults,
+    pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.ending.signal.aborted),
+    async afterScenario(stage) {
+      if (hasMajorityStalled()) return false;
+      if (stage.struck.size > 0) health = await inspect({ ...parts, load }, stage, hasFailovers);
+      if (health !== 'healthy' || (stage.struck.size > 0 && source.isInvalid())) return false;
+      return (
+        load.started() <= callsMax && !source.isFull() && !(hasFailovers && run.time.nowMs() > durationsMs.failovers)
+      );
+    },
+  });
+  await clients.idle();
+  // A call that was still in flight may explain what looked like a violation.
+  return health === 'diverged' || hasMajorityStalled() || source.isInvalid();
+}
+
+type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
+  Pick<WaitOptions, 'pause'> &
+  Partial<Pick<Stage, 'load'>> & { readonly primitives: TrialFaults };
+
+async function play(run: Run, { schedule, pause, primitives, load, afterScenario }: PlayOptions): Promise<void> {
+  const { plan, subject, cluster, time, notes, can } = run;
+  const { view } = notes.replication;
+  const { untilMs = Infinity, isShuffled = false, outageMs } = reactiveOf(plan) ?? {};
+  const search = siteSearchOf(plan);
+  const nemesis = nemesisOperations(run);
+  const isInitial = ({ kind }: ScheduledFault): boolean =>
+    subject.faults.some(({ name, isInborn }) => name === kind && isInborn === true);
+  const later = schedule.filter((fault) => !isInitial(fault));
+  const recoveryMs = can.observeService ? recoveryTimeoutMs(subject.system) : blindWaitMs;
+  const wait = new Waits({
+    view,
+    pause,
+    recoveryMs,
+    nowMs: time.nowMs,
+    backoffMs: () => notes.replication.backoffMs(time.nowMs()),
+  });
+  const catalog = new Catalog(search?.tried ?? []);
+  const watch = search !== undefined && (cluster.native?.() ?? null) !== null ? cluster.faults.sites : undefined;
+  const stage: Stage = {
+    view,
+    wait,
+    random: random(plan.seed, 'scenarios'),
+    load: load ?? steadyLoad(wait),
+    faults: injectorOf(run, primitives, search === undefined ? nemesis : null),
+    sites:
+      watch === undefined
+        ? null
+        : {
+            catalog,
+            hold: primitives.holdAtSite,
+            listen: (listener) => watch.listen(listener),
+            coverFunctions: (node) => watch.coverFunctions(node),
+          },
+    // The bundled faults wait for a restart by themselves.
+    untilListens: (node, isDone) =>
+      wait.until(
+        () => search === undefined || isDone?.() === true || cluster.listens?.(node) !== false,
+        can.observeService ? startsWithinMs : blindWaitMs,
+      ),
+    struck: new Set(),
+    toleratesMinority: later.length === schedule.length && toleratesMinority(subject.system, view.nodes.length),
+    isOpening: !isShuffled && search === undefined,
+    outageMs: outageMs ?? (can.outlastTimeouts && isTimed(plan.course) ? durationsMs.outageInTests : 0),
+  };
+  const unlisten = watch?.listen({ onSite: (node, site) => catalog.add(node, site, time.nowMs()) });
+  const releases: Release[] = [];
+  for (const fault of schedule.filter(isInitial)) releases.push((await nemesis.inject(fault.kind, fault.plan)).release);
+  const kinds = [...new Set(later.map(({ kind }) => kind))];
+  await new ScenarioDriver(stage, {
+    ...selection(run, stage),
+    untilMs,
+    afterScenario,
+    nowMs: time.nowMs,
+    schedule: later,
+    inject: nemesis.inject,
+    untried: isTimed(plan.course) ? () => kinds.filter((kind) => !nemesis.effective.has(kind)) : null,
+    beforeScenario: () => search === undefined || beginTrial(run, catalog, primitives),
+  }).run();
+  for (const release of releases) await release();
+  unlisten?.();
+  if (search !== undefined) notes.trials.sites = catalog.coverage();
+}
+
+/** Which scenarios the plan asks for. */
+function selection(
+  { plan }: Run,
+  { random: prng, sites, isOpening }: Stage,
+): Pick<DriverOptions, 'opening' | 'weights'> {
+  const search = siteSearchOf(plan);
+  if (reactiveOf(plan)?.outageMs !== undefined) return { opening: ['longOutages'], weights: () => ({}) };
+  if (search === undefined)
+    return { opening: isOpening ? opening : prng.shuffle(opening), weights: () => weights.failovers };
+  if (search.failovers !== true) return { opening: [], weights: () => weights.sites };
+  return {
+    // What the set-up has just made may so far be only in the logs, and any election would settle it.
+    opening: prng.next() < failoverOdds.crashesFirst ? ['majorityCrash'] : [],
+    weights: () => (sites?.catalog.hasFunctions === true ? weights.failoversAtFunctions : weights.failoversAtCalls),
+  };
+}
+
+/** Counts a scenario of a search at sites, unless the run has used up its budget. */
+function beginTrial({ plan, notes, time, hooks }: Run, catalog: Catalog, { restarts }: TrialFaults): boolean {
+  const { sitesEach, least, most } = restartBudget;
+  const { startsMs } = notes.trials;
+  thread.onProgress();
+  if (notes.watched.crashes.length > 0 || startsMs.length >= (trialsOf(plan)?.count ?? Infinity)) return false;
+  if (restarts() >= Math.min(most, Math.max(least, catalog.size / sitesEach))) return false;
+  startsMs.push(time.nowMs());
+  hooks.onActivity?.({ text: `scenario ${startsMs.length}` });
+  catalog.activity = 'idle';
+  return true;
+}

@@ -1,0 +1,69 @@
+/** Draws the plans of runs that play fault scenarios (nemesis/scenarios). */
+
+import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
+import { runsGo } from '../../../systems/server.ts';
+import { isClaimed } from '../../runner/claims.ts';
+import { withReactiveFaults, type ReactiveFaults, type RunPlan } from '../../store/plan.ts';
+import { drawPlan, type Choices } from './draw-plan.ts';
+import type { Setup } from './draw-setup.ts';
+import { drawTests } from './draw-tests.ts';
+import { drawTrials } from './draw-trials.ts';
+import { swarm } from './swarm.ts';
+
+const { rates, lengthsMs, outagesMs } = swarm.scenarios;
+
+function drawSteady(setup: Setup, choices: Choices, pace: keyof typeof rates.calls) {
+  if (!setup.can.observeService) return drawTests(setup, { ...choices, rate: rates.commands[pace] });
+  const plan = drawPlan(setup, { ...choices, rate: rates.calls[pace], clients: 2 * setup.nodes.length });
+  // Without a share of readers, each node gets one.
+  const { reads: _reads, readers: _readers, ...mix } = plan.course.mix;
+  return { ...plan, course: { ...plan.course, mix } };
+}
+
+/** Many failovers for one start of the cluster, with few operations. Each other kind of fault has these odds. */
+export function drawFailovers(setup: Setup, odds: number, isShuffled: boolean): RunPlan {
+  const prng = setup.draw('failovers');
+  const isWanted = (name: string): boolean => isRemoval(name) || setup.hintedKinds.includes(name);
+  const kinds = setup.kinds.filter(
+    ({ name, isSolitary, takesMs }) =>
+      isSolitary !== true && takesMs === undefined && (isWanted(name) || prng.next() < odds),
+  );
+  const lengthMs = setup.can.runPrograms ? lengthsMs.programs : lengthsMs.protocols;
+  // So that the first run of a campaign checks this claim.
+  const hasBareQuorum = !isShuffled && isClaimed(setup.system, 'majority-progress');
+  const plan = drawSteady(setup, { kinds, hasBareQuorum, lengthMs, intervalMs: 1500 }, 'usual');
+  return withReactiveFaults(plan, { untilMs: plan.progress?.fromMs ?? lengthMs, isShuffled });
+}
+
+/** A run with no faults but those of its scenarios. Random delays would blur them, as they would trials. */
+function drawOnlyScenarios(setup: Setup, reactive: ReactiveFaults, pace: keyof typeof rates.calls): RunPlan {
+  const plan = drawSteady(setup, { kinds: [] }, pace);
+  const { os } = plan.simulator;
+  const course = { ...plan.course, asked: setup.kinds.map(({ name }) => name) };
+  const progress = plan.progress && { ...plan.progress, fromMs: 0 };
+  return withReactiveFaults({ ...plan, simulator: os === undefined ? {} : { os }, progress, course }, reactive);
+}
+
+/** The opening has the longest outage, since a timeout fires in every outage that is longer. */
+export function drawLongOutages(setup: Setup, isOpening: boolean): RunPlan {
+  const outageMs = isOpening ? Math.max(...outagesMs) : setup.draw('outage').pick(outagesMs);
+  // Each outage may be followed by as long a backoff, and as long a recovery.
+  const untilMs = 4 * outageMs * setup.nodes.length;
+  return drawOnlyScenarios(setup, { untilMs, outageMs, isShuffled: !isOpening }, 'sparse');
+}
+
+/** Under a directed load if the workload allows that. */
+export function drawSiteSearch(setup: Setup, isOpening: boolean, kind: { readonly failovers?: true } = {}): RunPlan {
+  const { can, system, settings } = setup;
+  const sites = { ...kind, tried: [] };
+  const plan = can.directLoad
+    ? drawTrials(setup, isOpening, { moves: [], count: swarm.trials.siteCount, sites })
+    : drawOnlyScenarios(setup, { untilMs: lengthsMs.programs, sites }, 'usual');
+  const os = {
+    ...plan.simulator.os,
+    ...(can.stopAtSites && runsGo(system, settings) && { nativeGo: true }),
+    ...(kind.failovers && { rareGoCollections: true }),
+  };
+  const version = can.directLoad && system.promises === undefined ? 4 : 5;
+  return { ...plan, version, simulator: { ...plan.simulator, os } };
+}

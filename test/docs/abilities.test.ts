@@ -1,0 +1,54 @@
+import { format, resolveConfig } from 'prettier';
+import { expect, it } from 'vitest';
+import { abilitiesOf, type Abilities, type TestTarget } from '../../src/runner/abilities.ts';
+import { loadAnySystem } from '../../src/runner/extensions.ts';
+import { workloadOf, workloads } from '../../src/workloads/index.ts';
+import type { Definition } from '../../systems/definition.ts';
+
+const columns: Partial<Record<keyof Abilities, string>> = {
+  failOver: '[failovers](replication.md#fault-scenarios)',
+  outlastTimeouts: '[long outages](replication.md#without-a-status)',
+  directLoad: '[directed load](sites.md#the-load)',
+  stopAtSites: '[sites](sites.md)',
+  holdCalls: '[held calls](faults.md#held-calls)',
+};
+
+async function row(title: string, name: string, target: Partial<TestTarget> = {}, fields = {}): Promise<string> {
+  const system = { ...(await loadAnySystem(name)).system, ...fields } as Definition;
+  const workload = workloadOf(system, system.workloads[0] ?? '') as TestTarget['workload'];
+  const on = (cluster: TestTarget['cluster']) =>
+    abilitiesOf({ system, workload, nodes: 3, isNative: true, cluster, ...target });
+  const cells = (Object.keys(columns) as (keyof Abilities)[]).map((one) =>
+    on('docker')[one] ? 'yes' : on('sim')[one] ? 'simulator' : 'no',
+  );
+  return `| ${title} | ${cells.join(' | ')} |`;
+}
+
+it('docs/what-works-where.md is up to date', async () => {
+  const model = './examples/services/seats.clew.ts';
+  const compose = { status: undefined, workloads: ['test-commands'], compose: {} };
+  const directed = workloads.filter(({ reads }) => reads !== undefined).map(({ name }) => `\`${name}\``);
+  const page = `# What works where
+
+<!-- Generated from src/runner/abilities.ts: npx vitest run test/docs/abilities -u -->
+
+"Yes" holds in the simulator and on every real cluster that has [the faults](faults.md). "Simulator" means campaigns (\`clew fuzz\`). Sites need Linux on x86-64.
+
+| system | ${Object.values(columns).join(' | ')} |
+|-|-|-|-|-|-|
+${await row('a protocol', 'raft', { isNative: false })}
+${await row('a cluster of Linux or Go programs', 'etcd')}
+${await row('the same without `status`', 'etcd', {}, { status: undefined })}
+${await row('a cluster with a model class', model, {}, { status: () => ({}) })}
+${await row('a cluster of Node.js programs', 'etcd', { isNative: false })}
+${await row('a single Linux or Go program', 'etcd', { nodes: 1 })}
+${await row('a compose project with its own tests', 'etcd', {}, compose)}
+${await row('a service with `needs` and no `status`', model, {}, { needs: {} })}
+${await row('a service without a model', './test/runner/races/wallet.clew.ts')}
+
+A directed load also needs a model class, or a workload that [declares its reads](extending.md#a-workload): ${directed.join(', ')}.
+Other workloads get the same scenarios and sites under a steady load.
+`;
+  const file = `${import.meta.dirname}/../../docs/what-works-where.md`;
+  await expect(await format(page, { ...(await resolveConfig(file)), filepath: file })).toMatchFileSnapshot(file);
+});
