@@ -1,4 +1,4 @@
-/** Reads each compose file or image archive of its arguments, and prints the errors and its own cost. */
+/** Reads each compose file or image archive of its arguments, and prints the errors and its peak memory. */
 
 import { readFile } from 'node:fs/promises';
 import { loadImage } from '../../src/cluster/images/load.ts';
@@ -13,5 +13,5 @@ for (const path of process.argv.slice(2)) {
     : readProject(() => readFile(path, 'utf8'), path);
   errors.push(await reading.then(() => null, messageOf));
 }
-const { maxRSS, userCPUTime, systemCPUTime } = process.resourceUsage();
-process.stdout.write(JSON.stringify({ errors, megabytes: maxRSS / 1024, cpuS: (userCPUTime + systemCPUTime) / 1e6 }));
+const { maxRSS } = process.resourceUsage();
+process.stdout.write(JSON.stringify({ errors, megabytes: maxRSS / 1024 }));

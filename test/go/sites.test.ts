@@ -1,14 +1,19 @@
 /** Trials at the sites of a stripped Go program. */
 
-import { readFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { siteHoldsIn } from '../../nemesis/target/troubles.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
+import { clew } from '../cli/clew.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
 import { run } from '../runner/races/runs.ts';
 import { planOfProfile } from '../search/fuzz/plans.ts';
 import { canSimulate } from '../sim/linux/compile.ts';
 import { inRepository, withGo } from './go.ts';
 
+const folder = temporaryFolder('go-sites');
 const system = inRepository('test/go/programs/checkpoint.clew.ts');
 const source = readFileSync(inRepository('test/go/programs/checkpoint/main.go'), 'utf8').split('\n');
 const lineOf = (code: string): string => `checkpoint/main.go:${source.findIndex((line) => line.includes(code)) + 1}`;
@@ -24,6 +29,26 @@ withGo('sites of a program that starts with "go run"', () => {
       expect.objectContaining({ site: 'entry of main.advance', at }),
     );
     expect((await run(outcome.listed())).failures).toEqual(outcome.failures);
+  });
+
+  it.runIf(canSimulate)('are tried on a single node, whose other runs use WebAssembly', async () => {
+    // New flags, so that neither build is in the cache.
+    const definition = join(folder, 'single.clew.mjs');
+    const command = ['go', 'run', `-ldflags=-buildid=${randomUUID()}`, './checkpoint'];
+    writeFileSync(
+      definition,
+      `import { system as cluster } from ${JSON.stringify(system)};
+      const program = ${JSON.stringify({ command, cwd: dirname(system) })};
+      export const system = { ...cluster, sizes: [1], run: (node) => ({ ...cluster.run(node), ...program }) };`,
+    );
+    const { stdout } = await clew([
+      'fuzz',
+      definition,
+      ...'--seeds 3..4 --jobs 1 --no-shrink --store'.split(' '),
+      folder,
+    ]);
+    expect(stdout).toMatch(/sites: tried [1-9]/);
+    expect(stdout).not.toContain('the run broke');
   });
 
   it.runIf(canSimulate)('have the program’s own line for a call that was inlined', async () => {

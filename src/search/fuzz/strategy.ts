@@ -9,7 +9,7 @@ import { chooseFaults, loadSimulated, loadWorkload } from '../../runner/extensio
 import type { SwarmOptions } from './draw-setup.ts';
 import { planOfSeed } from './profiles.ts';
 import { baseName } from '../../history/nemesis-record.ts';
-import { isServerCluster } from '../../runner/abilities.ts';
+import { abilitiesOf, isServerCluster } from '../../runner/abilities.ts';
 
 /**
  * Proposes plans from earlier results. It runs where the campaign does, and its plans travel with the seeds. `next` must
@@ -37,6 +37,10 @@ export async function buildPrograms(
   const needsWasm = trials === 'none' || (hasAllFaults !== true && faults?.map(baseName).includes('stall') === true);
   const isNativeGo = hasSites && !needsWasm && runsGo(system, settings) && isServerCluster(system, nodes);
   await programs.buildSimulated(system, module, settings, isNativeGo);
+  // A single node needs both builds, and a worker can't make one after its first run.
+  const target = { system, workload: { name: '' }, nodes: 1, cluster: 'sim', isNative: hasSites } as const;
+  if (trials !== 'none' && abilitiesOf(target).stopAtSites)
+    await programs.buildSimulated(system, module, settings, true);
   return { hasSites, isNativeGo, hasLinuxPrograms: programs.hasLinuxPrograms(system, module, settings) };
 }
 
