@@ -118,7 +118,8 @@ export function callsOf(decided: readonly Decision[], calls: readonly Call[]): C
     const here = now.open.filter(
       ({ invocation, completion }) => (completion?.node ?? invocation.node) === decision.leader,
     );
-    const [call, ...others] = now.open.length === 1 ? now.open : here;
+    // A read may be decided after its client has given up, so the only open one can be another client's.
+    const [call, ...others] = now.open.length === 1 && f !== 'read' ? now.open : here;
     if (found.has(decision.name)) continue;
     // A read that is retried is executed again, so its result may not be that of its earlier command.
     for (const open of f === 'read' ? here : []) found.delete(commandOf.get(open) ?? '');

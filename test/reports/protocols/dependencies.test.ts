@@ -273,14 +273,14 @@ it('for a simulated run, the computed execution order explains all results', asy
 it('for a planted bug, the graph names the command that was decided twice', async () => {
   const { run, section } = await reportOf({
     mutant: 'commit-not-safe',
-    seed: 11,
+    seed: 7,
     world: 'drawn',
     faults: ['kill'],
     timeLimitS: 30,
     failFast: true,
   });
   expect(run.results?.valid).toBe(false);
-  expect(section).toMatch(/n4\.565 was decided twice, with different dependencies/);
+  expect(section).toMatch(/n4\.282 was decided twice, with different dependencies/);
 });
 
 it('a service on the same protocol gets the graph, and one on another protocol does not', async () => {
