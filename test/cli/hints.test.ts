@@ -22,7 +22,9 @@ const failedCas = '0 :invoke :write 4\n0 :ok :write 4\n0 :invoke :cas [4 5]\n0 :
 test('a note names the option on which the verdict depends', async () => {
   expect(await notesOn(reads(7))).toEqual([expect.stringContaining("--init '7'")]);
   expect(await notesOn(failedCas)).toEqual([expect.stringContaining('--failed-cas evidence')]);
-  const ofPorcupine = failedCas.replaceAll(/^/gm, 'INFO  jepsen.util - ').replace(/INFO {2}jepsen\.util - $/, '');
+  const ofPorcupine = (failedCas + reads(4))
+    .replaceAll(/^/gm, 'INFO  jepsen.util - ')
+    .replace(/INFO {2}jepsen\.util - $/, '');
   expect(await notesOn(ofPorcupine)).toEqual([expect.stringContaining('--failed-cas nothing')]);
 });
 

@@ -25,9 +25,11 @@ export interface ExplicitOptions {
 export async function modelHints(
   columns: HistoryColumns,
   model: ModelChoice,
-  { valid, failures }: Pick<LinearizableVerdict, 'valid' | 'failures'>,
+  { failures, ...verdict }: Pick<LinearizableVerdict, 'valid' | 'failures' | 'isChecked'>,
   said: ExplicitOptions,
 ): Promise<readonly string[]> {
+  // A history without reads may still be invalid by its failed swaps.
+  const valid = verdict.isChecked === false || verdict.valid;
   if (valid === 'unknown' || columns.count > rowsMax) return [];
   const again = async (history: HistoryColumns, init?: Json): Promise<Valid> => {
     const choice = init === undefined ? model : { ...model, init };
