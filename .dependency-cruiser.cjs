@@ -346,7 +346,7 @@ module.exports = {
         '^src/store/transcript/',
         '^src/cluster/(cluster|clock|faults|node-log|sites|steps)\\.ts$',
         '^src/sim/engine/',
-        '^src/sim/programs/cluster\\.ts$',
+        '^src/sim/programs/(cluster|kinds)\\.ts$',
         '^src/runner/(demands|extensions|failures|recorder)\\.ts$',
         '^src/runner/races/',
         '^src/store/acceptance\\.ts$',

@@ -65,8 +65,9 @@ describe.each([
     const split = { valid: 0, invalid: 0 };
     forEachHistory(kind, count, 'verdict', (history, verdict) => {
       const expected = isLinearizable(kind.step, history);
-      expect(verdict.valid).toBe(expected);
-      split[expected ? 'valid' : 'invalid']++;
+      // A history in which nothing was observed has no verdict, and can't be invalid.
+      expect(verdict.isChecked === false || verdict.valid).toBe(expected);
+      if (verdict.isChecked !== false) split[expected ? 'valid' : 'invalid']++;
     });
     expect(split.valid).toBeGreaterThan(atLeast);
     expect(split.invalid).toBeGreaterThan(atLeast);

@@ -10,7 +10,6 @@ const check = (lines: History) => linearizable(register, { budgetMs: 100_000 }).
 
 describe('valid', () => {
   test.each<[why: string, lines: History]>([
-    ['nothing happened', history()],
     ['before any write the register is absent', history([0, 'invoke', 'read'], [0, 'ok', 'read', null])],
     [
       'a read concurrent with a write may come before it',
@@ -65,7 +64,12 @@ describe('valid', () => {
     ],
     [
       'a swap that was refused for another reason says nothing of the value',
-      history([0, 'invoke', 'cas', [null, 1]], [0, 'fail', 'cas', [null, 1], { error: 'no leader' }]),
+      history(
+        [0, 'invoke', 'cas', [null, 1]],
+        [0, 'fail', 'cas', [null, 1], { error: 'no leader' }],
+        [0, 'invoke', 'read'],
+        [0, 'ok', 'read', null],
+      ),
     ],
     [
       'a swap of unknown outcome may have happened',

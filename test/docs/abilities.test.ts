@@ -46,7 +46,7 @@ ${await row('a compose project with its own tests', 'etcd', {}, compose)}
 ${await row('a service with `needs` and no `status`', model, {}, { needs: {} })}
 ${await row('a service without a model', './test/runner/races/wallet.clew.ts')}
 
-A directed load also needs a model class, or a workload that [declares its reads](extending.md#a-workload): ${directed.join(', ')}.
+A directed load also needs a model class, or a workload that [declares its reads](extending.md#a-workload-and-its-checker): ${directed.join(', ')}.
 Other workloads get the same scenarios and sites under a steady load.
 `;
   const file = `${import.meta.dirname}/../../docs/what-works-where.md`;

@@ -34,7 +34,7 @@ withGo('sites of a program that starts with "go run"', () => {
   it.runIf(canSimulate)('are tried on a single node, whose other runs use WebAssembly', async () => {
     // New flags, so that neither build is in the cache.
     const definition = join(folder, 'single.clew.mjs');
-    const command = ['go', 'run', `-ldflags=-buildid=${randomUUID()}`, './checkpoint'];
+    const command = ['go', 'run', `-ldflags=-buildid=${randomUUID()}`, './checkpoint', '1', '127.0.0.1'];
     writeFileSync(
       definition,
       `import { system as cluster } from ${JSON.stringify(system)};

@@ -127,7 +127,10 @@ it('the bundled libraries load, have their licences, and call Docker as in a che
 });
 
 it('a history in CSV is read by a bundled library, too', async () => {
-  await writeFile(join(folder, 'h.csv'), 'process,type,f,value\n0,invoke,write,1\n0,ok,write,1\n');
+  await writeFile(
+    join(folder, 'h.csv'),
+    'process,type,f,value\n0,invoke,write,1\n0,ok,write,1\n0,invoke,read,\n0,ok,read,1\n',
+  );
   expect(await inProject('npx', 'clew', 'check', '../h.csv', '--model', 'register')).toContain('✓ VALID');
 });
 

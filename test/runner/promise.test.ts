@@ -69,7 +69,7 @@ describe('a guarantee', () => {
   it('for lists can be checked as one for registers', () => {
     const append = did(0, 'append', 1);
     const lost = [...append, ...did(1, 'read', null, [])];
-    expect(judged(append, 'sequential').valid).toBe(true);
+    expect(judged([...append, ...did(1, 'read', null, [1])], 'sequential').valid).toBe(true);
     expect(judged(lost, 'sequential').valid).toBe('unknown');
     expect(judged(lost, 'linearizable').valid).toBe(false);
   });

@@ -6,11 +6,11 @@ import type { DiskImage, Json, NodeId } from '../../../systems/protocol.ts';
 import { lacksHere, settingsHere } from '../../../systems/server.ts';
 import { definedIn } from '../../../systems/define.ts';
 import { simulatedServices } from '../../sim/programs/cluster.ts';
+import { buildSimulated } from '../../sim/programs/kinds.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { loadSimulated } from '../../runner/extensions.ts';
 import type { MakeCast } from './cast.ts';
 import type { ScenarioSettings, ServiceScenarioOptions } from './scenario-options.ts';
-import { buildFor } from '../../runner/select-cluster.ts';
 
 const noDisk: DiskImage = { values: new Map(), logs: new Map() };
 
@@ -83,7 +83,7 @@ export async function moduleOf({ system, module: given, settings }: ServiceScena
   const loaded = await loadSimulated(path, settings).catch((thrown: unknown) => {
     throw new UsageError(`can't play ${system.name}, because ${way}: ${messageOf(thrown)}`, { cause: thrown });
   });
-  await buildFor(loaded, 'sim', settings ?? {});
+  if (loaded.system.systemKind === 'servers') await buildSimulated(loaded.system, loaded.module, settings ?? {});
   if (loaded.system.name === system.name) return loaded.module;
   throw new UsageError(`${path} exports ${loaded.system.name}, not ${system.name}: ${way}`);
 }
