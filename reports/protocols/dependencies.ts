@@ -107,7 +107,10 @@ export function callsOf(decided: readonly Decision[], calls: readonly Call[]): C
   const begun = new Map<string, { count: number; open: Call[] }>();
   const found = new Map<string, Call>();
   const commandOf = new Map<Call, string>();
+  const highest = new Map<string, number>();
   for (const decision of decided) {
+    const isOvertaken = decision.number < (highest.get(decision.leader) ?? 0);
+    if (!isOvertaken) highest.set(decision.leader, decision.number);
     const { f = null, key = null, value: sent = null } = decision.command ?? {};
     const text = textOf(f, key, sent);
     const same = asked.get(text) ?? [];
@@ -123,7 +126,8 @@ export function callsOf(decided: readonly Decision[], calls: readonly Call[]): C
     if (found.has(decision.name)) continue;
     // A read that is retried is executed again, so its result may not be that of its earlier command.
     for (const open of f === 'read' ? here : []) found.delete(commandOf.get(open) ?? '');
-    if (call === undefined || others.length > 0) continue;
+    // One that later commands have overtaken may be older than all open operations.
+    if (call === undefined || others.length > 0 || (f === 'read' && isOvertaken)) continue;
     found.set(decision.name, call);
     commandOf.set(call, decision.name);
   }

@@ -20,7 +20,9 @@ export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>):
     // The user has not asked for the claims of a bundled system.
     const isNamed =
       claim === undefined ? demanded.includes(name) : isClaimed(subject.system, claim) && isModulePath(plan.system);
-    const isRequired = isNamed && verdict.isApplicable !== false;
+    // Only the final reads of servers wait for as long as this checker needs.
+    const isIncidental = name === 'updates' && !run.can.runPrograms;
+    const isRequired = isNamed && !isIncidental && verdict.isApplicable !== false;
     return [
       { kind: claim === undefined ? 'checker' : 'claim', name, isRequired, ...resultOf(verdict) },
       ...(verdict.checks ?? []),

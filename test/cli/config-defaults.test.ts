@@ -99,7 +99,10 @@ describe('clew.config.ts', () => {
     const ran = join(outside, 'ran');
     const program = `(await import('node:fs')).writeFileSync(${JSON.stringify(ran)}, ''), {}`;
     write(`(${program})`);
-    writeFileSync(join(project, 'history.jsonl'), '{"process":0,"type":"invoke","f":"read","value":null}\n');
+    writeFileSync(
+      join(project, 'history.jsonl'),
+      '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"ok","f":"read","value":null}\n',
+    );
     expect((await run(['check', 'history.jsonl', '--model', 'register'])).code).toBe(0);
     for (const words of [
       ['replay', '.'],
@@ -142,5 +145,13 @@ it('a failure that clew.config.ts accepts does not fail a campaign or stop --fai
   write(`{ accept: [{ failure: 'invariants: *', reason: 'issue 12' }] }`);
   const { code, stdout } = await run([...words, '--seeds', '1..3', '--nodes', '3']);
   expect(stdout).toMatch(/3 runs, nothing new failed; \d runs? had only accepted failures[^]*accepted +issue 12/);
-  expect(code).toBe(0);
+  // That failure ends each run before its first operation.
+  expect(stdout).toContain('checked in no run: checker linearizable');
+  expect(code).toBe(2);
+
+  write(`{ accept: [{ failure: 'linearizable*', reason: 'issue 13' }] }`);
+  const oneCopy = resolve(import.meta.dirname, '../../examples/one-copy.ts');
+  const later = await run([...words.with(1, oneCopy), '--mutant', 'answers-early', '--seeds', '1..10']);
+  expect(later.stdout).toMatch(/accepted +issue 13/);
+  expect(later.code).toBe(0);
 });

@@ -97,8 +97,8 @@ const campaign = (): CampaignRecord => ({
 });
 
 const history =
-  '{"index":0,"process":0,"type":"invoke","f":"write","key":"a","value":1,"time":1}\n' +
-  '{"index":1,"process":0,"type":"ok","f":"write","key":"a","value":1,"time":2}\n';
+  '{"index":0,"process":0,"type":"invoke","f":"read","key":"a","value":null,"time":1}\n' +
+  '{"index":1,"process":0,"type":"ok","f":"read","key":"a","value":null,"time":2}\n';
 
 /** A new directory with these files. */
 function sent(name: string, files: Readonly<Record<string, string>>): string {

@@ -218,8 +218,10 @@ function openingOf(setup: Setup): readonly ProfileName[] {
       'races',
       'longOutages',
     ];
+  // The first run of a cluster has faults, also if it can have no failovers.
+  const isCluster = setup.nodes.length > 1 && setup.system.promises === undefined;
   return [
-    'failovers',
+    isCluster && !setup.can.failOver ? 'mixed' : 'failovers',
     'races',
     'disturbedFailovers',
     'allMoves',
