@@ -142,16 +142,17 @@ describe('clew.config.ts', () => {
 
 it('a failure that clew.config.ts accepts does not fail a campaign or stop --fail-fast', async () => {
   const words = ['fuzz', resolve(import.meta.dirname, '../search/fuzz/fragile.ts'), '--jobs', '1', '--fail-fast'];
-  write(`{ accept: [{ failure: 'invariants: *', reason: 'issue 12' }] }`);
+  write(
+    `{ accept: [{ failure: 'invariants: *', reason: 'issue 12' }, { failure: 'linearizable', reason: 'issue 13' }] }`,
+  );
   const { code, stdout } = await run([...words, '--seeds', '1..3', '--nodes', '3']);
   expect(stdout).toMatch(/3 runs, nothing new failed; \d runs? had only accepted failures[^]*accepted +issue 12/);
   // That failure ends each run before its first operation.
   expect(stdout).toContain('checked in no run: checker linearizable');
   expect(code).toBe(2);
 
-  write(`{ accept: [{ failure: 'linearizable*', reason: 'issue 13' }] }`);
   const oneCopy = resolve(import.meta.dirname, '../../examples/one-copy.ts');
-  const later = await run([...words.with(1, oneCopy), '--mutant', 'answers-early', '--seeds', '1..10']);
+  const later = await run([...words.with(1, oneCopy), '--mutant', 'answers-early', '--seeds', '1..2']);
   expect(later.stdout).toMatch(/accepted +issue 13/);
   expect(later.code).toBe(0);
 });

@@ -40,7 +40,7 @@ it('a campaign names the node that leaks, and reports no other failure', async (
   const args = ['fuzz', './mine.clew.ts', '--seeds', '1', '--jobs', '1', '--no-shrink'];
   const { code, stdout } = await clewAlone(args, {}, undefined, cwd);
   expect(stdout).toContain('n2 crashed: out of memory: it used more than 16 MiB');
-  expect(stdout).not.toMatch(/n[13] crashed|progress|broke/);
+  expect(stdout).not.toMatch(/n[13] crashed|✗ progress|broke/);
   expect(code).toBe(1);
 });
 

@@ -28,7 +28,7 @@ let started = 0;
 /** Lines marked quick test each command in a process of its own. Most others can share one, which saves starting it. */
 const sharesProcess = ({ line, isQuick, needs, exitCodes }: CommandLine): boolean =>
   !isQuick &&
-  /^(check|explain|list|replay|report|test) /.test(line) &&
+  /^(check|explain|explore|fuzz|list|maelstrom|replay|report|test) /.test(line) &&
   !/ < |--queue|--help|--hosts/.test(line) &&
   !needs.includes('ip') &&
   !exitCodes.includes('stop');

@@ -112,8 +112,10 @@ describe('every shape of every fault, on a simulated Raft', () => {
   };
   const effect = '$name $shape on $n nodes has a measured effect and leaves nothing';
   it.each(everyShape)(effect, (shape) => hasEffect(shape, [1]));
-  it.each(everyShape.filter(({ n }) => n === 5))(`${effect}, whomever it hits`, { tags: ['long'] }, (shape) =>
-    hasEffect(shape, [2, 3]),
+  it.each(everyShape.filter(({ n }) => n === 5))(
+    `${effect}, whomever it hits`,
+    { tags: ['long', 'exhaustive'] },
+    (shape) => hasEffect(shape, [2, 3]),
   );
 
   it.each(everyShape.filter(({ n, shape }) => n === 5 && shape !== 'unseat' && shape !== 'last-words'))(

@@ -28,7 +28,9 @@ export function compareWithBruteForce({ name, plain, model }: Kind, count: numbe
 }
 
 function verdictOf(model: Model<unknown>, history: History): boolean | string {
-  const { valid, reason } = linearizable(model, { budgetMs: 100_000 }).check(history);
+  const { valid, reason, isChecked } = linearizable(model, { budgetMs: 100_000 }).check(history);
+  // A history in which nothing was observed has no verdict, and brute force must find it possible.
+  if (isChecked === false) return true;
   return valid === 'unknown' ? (reason ?? '') : valid;
 }
 

@@ -23,7 +23,7 @@ const run = async (name: string, options: Partial<TestOptions> = {}) => {
 };
 
 it.each(['sessions', 'orders'])('%s, fixed, matches its model', async (name) => {
-  expect(await run(name, { settings: { fixed: true } })).toMatchObject({ valid: true, reason: null });
+  expect(await run(name, { settings: { fixed: true }, timeLimitS: 3 })).toMatchObject({ valid: true, reason: null });
 });
 
 it.each([
