@@ -218,10 +218,10 @@ function openingOf(setup: Setup): readonly ProfileName[] {
       'races',
       'longOutages',
     ];
-  // The first run of a cluster has faults, also if it can have no failovers.
-  const isCluster = setup.nodes.length > 1 && setup.system.promises === undefined;
+  // The first run of a cluster has faults, also if a guaranteed share of successes rules out scenarios.
+  const needsTimedFaults = setup.nodes.length > 1 && 'availability' in setup.system;
   return [
-    isCluster && !setup.can.failOver ? 'mixed' : 'failovers',
+    needsTimedFaults && !setup.can.failOver ? 'mixed' : 'failovers',
     'races',
     'disturbedFailovers',
     'allMoves',
