@@ -100,14 +100,14 @@ describe('a simulated run', () => {
   });
 
   it('is identical when replayed from its directory, and differs for another seed', { tags: ['long'] }, async () => {
-    const { runs } = await run({ seed: 5, rate: 30, timeLimitS: 6 });
+    const { runs } = await run({ seed: 5, rate: 30 });
     const again = await replay(
       { run: runs[0]?.directory ?? '', storeDirectory },
       silentObserver,
       new AbortController().signal,
     );
     expect(again.runs[0]?.hash).toBe(runs[0]?.hash);
-    expect((await run({ seed: 6, rate: 30, timeLimitS: 6 })).runs[0]?.hash).not.toBe(runs[0]?.hash);
+    expect((await run({ seed: 6, rate: 30 })).runs[0]?.hash).not.toBe(runs[0]?.hash);
   });
 });
 
