@@ -49,7 +49,7 @@ function holdRequest(stage: SiteStage, leader: NodeId) {
 
 /**
  * The old leader keeps its clients while its successor accepts writes. With sites, one of its threads stops in the
- * middle of a request, and goes on when what it has checked is stale.
+ * middle of a request. The scenario resumes it after the failover, when its leadership check is stale.
  */
 export async function deposedLeader(stage: Stage): Promise<boolean> {
   const { load, wait, faults } = stage;
