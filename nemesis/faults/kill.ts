@@ -9,7 +9,7 @@ import { weigh, type Finding } from '../effects/measure.ts';
 import type { ActiveFault, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';
 import { drawGroup, groupShapes, resolveGroup, someNodes, type GroupShape } from '../selection/group.ts';
 import { holdAll, releaseAll } from '../hold.ts';
-import { planNodes, unknownShape } from '../fault-plan.ts';
+import { planNodes, planNumber, unknownShape } from '../fault-plan.ts';
 import { drawForgottenMessages, forgottenMessages } from './forgotten-messages.ts';
 import { drawLastWords, lastWords } from './last-words.ts';
 import { storm, unseat } from './repeated-kills.ts';
@@ -47,7 +47,8 @@ export const kill: FaultKind = {
     if (plan.shape === 'storm') return storm(plan, target);
     if (plan.shape === 'unseat') return unseat(plan, target);
     if (plan.shape === 'bounce') return bounce(plan, target);
-    return keepDead(target.mayKill(await resolveGroup(plan, target)), target);
+    const graceMs = 'graceMs' in plan ? planNumber(plan, 'graceMs') : undefined;
+    return keepDead(target.mayKill(await resolveGroup(plan, target)), target, graceMs);
   },
 };
 
@@ -59,11 +60,11 @@ async function findSilence(target: NemesisTarget, { node, before }: Victim): Pro
   return { effect: 'observed', detail: 'fell silent' };
 }
 
-async function keepDead(nodes: readonly NodeId[], target: NemesisTarget): Promise<ActiveFault> {
-  const victims = await holdAll(nodes, (node) => killNode(target, node));
+async function keepDead(nodes: readonly NodeId[], target: NemesisTarget, graceMs?: number): Promise<ActiveFault> {
+  const victims = await holdAll(nodes, (node) => killNode(target, node, graceMs));
   let silences: readonly Finding[] = [];
   return {
-    done: { nodes },
+    done: graceMs === undefined ? { nodes } : { nodes, graceMs },
     async observe() {
       silences = await Promise.all(victims.map((victim) => findSilence(target, victim)));
       return weigh(silences.map((finding, i) => ({ subject: nodes[i] ?? '', finding })));

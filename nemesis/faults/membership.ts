@@ -124,7 +124,11 @@ export function membership(system: Administered): FaultKind {
       let problem: Problem | null = null;
       const want = async (members: readonly NodeId[] | null, pause: Pause): Promise<string | null> => {
         if (requests === undefined) return null;
-        const next = await ask(target, requests.change(members), pause, (met) => (problem = met));
+        const request = {
+          ...requests.change(members),
+          ...(isOfServers && 'keepsRunning' in plan && { keepsRunning: true }),
+        };
+        const next = await ask(target, request, pause, (met) => (problem = met));
         return next === null ? null : inOrder(next);
       };
       /**

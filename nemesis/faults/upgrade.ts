@@ -1,6 +1,7 @@
 /**
- * The `upgrade` fault: a rolling upgrade. One node after the other is killed and starts on its old data with the new
- * version; the next follows when it is ready. If the definition allows it, they return to the old version in the end.
+ * The `upgrade` fault: a rolling upgrade. One node after the other is killed or shut down, and starts on its old data
+ * with the new version; the next follows when it is ready. If the definition allows it, they return to the old
+ * version in the end.
  * A strike may hit a node during its first start with the other version, while it converts its data.
  */
 
@@ -18,6 +19,7 @@ import { hitting } from '../selection/host.ts';
 import { durationText, weigh, type Finding } from '../effects/measure.ts';
 import { struckShare } from './strikes.ts';
 import { majorityOf } from '../topology.ts';
+import { shutdownGraceMs } from './victim.ts';
 
 const pollMs = 10;
 /** The assumed time until a node is ready, before the run has measured it. */
@@ -48,14 +50,15 @@ interface Rollout {
   readonly target: NemesisTarget;
   readonly versions: NodeVersions;
   readonly timeoutMs: number;
+  readonly isClean: boolean;
   /** Null if no strike comes. */
   readonly prng: Random | null;
 }
 
 /** Restarts the node. Resolves to a description of the strike that has hit its start; null if none has. */
-async function restart({ target, prng }: Rollout, node: NodeId, pause: Pause): Promise<string | null> {
+async function restart({ target, prng, isClean }: Rollout, node: NodeId, pause: Pause): Promise<string | null> {
   const strike = prng === null ? null : await target.strikes?.aim(node, prng);
-  const start = await target.holdDead(node);
+  const start = await target.holdDead(node, isClean ? shutdownGraceMs : undefined);
   await start();
   if (prng === null || !strike) return null;
   const delayMs = prng.next() * (target.strikes?.durationsMs.get('upgrade') ?? assumedStartMs);
@@ -184,6 +187,7 @@ export function upgrade(system: Upgradable): FaultKind {
       order: prng.shuffle(nodes),
       seed: prng.int(2 ** 31),
       isStruck: prng.next() < struckShare,
+      isClean: prng.next() < 0.5,
     }),
     apply(plan, target) {
       const size = sizes[plan.shape];
@@ -195,7 +199,12 @@ export function upgrade(system: Upgradable): FaultKind {
       const canRollBack = (node: NodeId): boolean => upgradeAt(node)?.canRollBack === true;
       return Promise.resolve(
         oneAtATime(versions, () =>
-          inject({ target, versions, timeoutMs, prng }, order, size(order.length), canRollBack),
+          inject(
+            { target, versions, timeoutMs, prng, isClean: plan['isClean'] === true },
+            order,
+            size(order.length),
+            canRollBack,
+          ),
         ),
       );
     },

@@ -14,10 +14,13 @@ export interface Victim {
   readonly release: Release;
 }
 
+/** How long a clean shutdown may take before the kill, as in `docker stop`. */
+export const shutdownGraceMs = 10_000;
+
 /** Kills the node and keeps it down until released. */
-export async function killNode(target: NemesisTarget, node: NodeId): Promise<Victim> {
+export async function killNode(target: NemesisTarget, node: NodeId, graceMs?: number): Promise<Victim> {
   const before = target.state(node).status === 'running' ? await target.observe(node) : null;
-  return { node, before: before?.incarnation ?? null, release: await target.holdDead(node) };
+  return { node, before: before?.incarnation ?? null, release: await target.holdDead(node, graceMs) };
 }
 
 /** Checks that a released node came back as a new process. */

@@ -11,7 +11,8 @@ import type { NodeState, Release, Skewing } from '../fault.ts';
 import { type Serial, serial } from './layer.ts';
 
 export interface MergedProcesses {
-  holdDead(node: NodeId): Promise<Release>;
+  /** With `graceMs`, a running node first gets that long for a clean shutdown. */
+  holdDead(node: NodeId, graceMs?: number): Promise<Release>;
   holdPaused(node: NodeId): Promise<Release>;
   addSkew(node: NodeId, skew: Skew): Promise<Skewing>;
   state(node: NodeId): NodeState;
@@ -32,9 +33,13 @@ interface Share {
   changes: number;
 }
 
+interface DeadHold {
+  readonly graceMs: number | undefined;
+}
+
 interface Held {
   readonly inTurn: Serial;
-  readonly dead: Set<object>;
+  readonly dead: Set<DeadHold>;
   readonly paused: Set<object>;
   readonly shares: Set<Share>;
   status: NodeState['status'];
@@ -73,6 +78,8 @@ function changes(control: FaultControl) {
       process.clockStale ||= process.shares.size > 0;
       return;
     }
+    const [hold] = process.dead;
+    if (hold?.graceMs !== undefined) await control.shutDown?.(node, hold.graceMs);
     if (wanted === 'dead') await control.kill(node);
     else if (wanted === 'paused') await control.pause(node);
     else await control.resume(node);
@@ -140,7 +147,7 @@ export function mergedProcesses(control: FaultControl): MergedProcesses {
   };
 
   return {
-    holdDead: async (node) => add(node, held(node).dead, {}, untouched),
+    holdDead: async (node, graceMs) => add(node, held(node).dead, { graceMs }, untouched),
     holdPaused: async (node) => add(node, held(node).paused, {}, untouched),
     async addSkew(node, skew) {
       const process = held(node);
@@ -184,7 +191,7 @@ export function mergedProcesses(control: FaultControl): MergedProcesses {
 function heldOf(nodes: readonly NodeId[], since: number): (node: NodeId) => Held {
   const all = new Map(
     nodes.map((node): [NodeId, Held] => {
-      const free = { dead: new Set<object>(), paused: new Set<object>(), shares: new Set<Share>() };
+      const free = { dead: new Set<DeadHold>(), paused: new Set<object>(), shares: new Set<Share>() };
       return [
         node,
         { inTurn: serial(), ...free, status: 'running', since, clockStale: false, clockSlackMs: 0, clockChanges: 0 },

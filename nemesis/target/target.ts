@@ -132,7 +132,7 @@ function ownWays(
 ): { readonly [Name in TroubleName]?: (trouble: Troubles[Name]) => Promise<Holding> } {
   const answered = <Answer>(answer: Answer): Answered<Answer> => ({ answer, release: () => Promise.resolve() });
   return {
-    kill: async ({ node }) => ({ release: await nodes.holdDead(node) }),
+    kill: async ({ node, graceMs }) => ({ release: await nodes.holdDead(node, graceMs) }),
     async power({ node }) {
       const release = await nodes.holdDead(node);
       await losePower(node);
@@ -177,7 +177,7 @@ export function waysOf(hold: AnyHold) {
     addCut: (edges) => released({ kind: 'partition', edges }),
     addShape: (rules) => hold({ kind: 'packet', rules }),
     addClog: (clogged) => released({ kind: 'packet', clogged }),
-    holdDead: (node) => released({ kind: 'kill', node }),
+    holdDead: (node, graceMs) => released({ kind: 'kill', node, ...omitUndefined({ graceMs }) }),
     holdPaused: (node) => released({ kind: 'pause', node }),
     holdSlow: (node, perEventMs) => released({ kind: 'pause', node, perEventMs }),
     addDiskTrouble: (node, trouble) => released({ kind: 'disk', node, trouble }),

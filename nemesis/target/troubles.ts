@@ -47,8 +47,8 @@ export interface Troubles {
   readonly 'packet.rules': { readonly kind: 'packet'; readonly rules: readonly PacketRule[] };
   /** Messages on these edges are queued. */
   readonly 'packet.clogged': { readonly kind: 'packet'; readonly clogged: readonly Edge[] };
-  /** The node is dead, and restarts with the same disk. */
-  readonly kill: At<'kill'>;
+  /** The node is dead, and restarts with the same disk. With `graceMs` it first gets that long for a clean shutdown. */
+  readonly kill: At<'kill', { graceMs?: number }>;
   /** The same, and its disk has lost what was not synced. */
   readonly power: At<'power'>;
   /** The node is paused. */
@@ -200,7 +200,7 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
     merged: { on: 'network', door: 'clog', of: (all) => union(all.flatMap(({ clogged }) => clogged)) },
     describe: ({ clogged }, nodes) => `held up: ${describeEdges(clogged, nodes)}`,
   },
-  kill: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} killed` },
+  kill: { fields: ({ node, moment }) => ({ node, graceMs: optional(moment) }), describe: ({ node, graceMs }) => `${node} ${graceMs === undefined ? 'killed' : 'shut down'}` },
   power: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} without power` },
   pause: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} paused` },
   'pause.perEventMs': {
@@ -259,13 +259,14 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
       share: number(1),
       times: whole(0),
       hits: oneOf(['open', 'handshake', 'message']),
-      how: oneOf(['close', 'reset', 'late']),
+      how: oneOf(['close', 'reset', 'late', 'drop']),
+      from: optional(node),
       at: optional(oneOf(['before', 'inside', 'after'])),
     }),
     merged: { on: 'node', door: 'breakConnections', of: (all) => all, isRare: true },
-    describe({ node, hits, how, at = 'before', times }) {
-      const effect = { close: 'are closed', reset: 'are reset', late: 'hang' }[how];
-      if (hits === 'open') return `open connections to ${node} ${effect}`;
+    describe({ node, from, hits, how, at = 'before', times }) {
+      const effect = { close: 'are closed', reset: 'are reset', late: 'hang', drop: 'are silently dropped' }[how];
+      if (hits === 'open') return `open connections ${from === undefined ? '' : `from ${from} `}to ${node} ${effect}`;
       const point = `${at} a ${hits === 'handshake' ? 'response of the handshake' : 'message'}`;
       return `connections to ${node} ${effect} ${point}, ${times === 1 ? 'once' : `up to ${times} times`}`;
     },
@@ -340,6 +341,12 @@ export function troubleName(trouble: { readonly kind: string }): TroubleName {
   if (first === undefined) throw new RangeError(`no trouble is called ${trouble.kind}`);
   return own.find((name) => (name.split('.')[1] ?? '') in trouble) ?? first;
 }
+
+/** Whether releases that read schedules up to version 4 would refuse or misread it. */
+export const needsVersion5 = (trouble: AnyTrouble): boolean =>
+  'graceMs' in trouble ||
+  (trouble.kind === 'connection' && (trouble.how === 'drop' || 'from' in trouble)) ||
+  (trouble.kind === 'membership' && 'keepsRunning' in trouble.request);
 
 export type SiteRecord = Troubles['hold.site'] & Pick<FaultRecord, 'atMs' | 'untilMs'>;
 

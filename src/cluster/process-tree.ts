@@ -3,11 +3,12 @@
  * root process is seen.
  */
 
+import type { ChildProcess } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 import { attempt } from '../core/errors.ts';
 
-export type ProcessSignal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
+export type ProcessSignal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT';
 
 /** The state of a process and its descendants. `stopped`: all of them are. */
 export type ProcessState = 'running' | 'stopped' | 'gone';
@@ -38,7 +39,19 @@ export function treeOf(root: number): readonly { readonly pid: number; readonly 
   return [...stats].flatMap(([pid, stat]) => (stat !== null && descends(pid) ? [{ pid, ...stat }] : []));
 }
 
-export function signalTree(root: number, signal: ProcessSignal): void {
+/** Sends SIGTERM to the process alone. As in a container, its descendants end with it: a later kill could not find them. */
+export function terminate(child: ChildProcess): void {
+  const tree = child.pid === undefined ? [] : treeOf(child.pid);
+  const startTimes = new Map(tree.map(({ pid }) => [pid, statOf(pid)?.startTime]));
+  child.once('exit', () => {
+    for (const [pid, startTime] of startTimes)
+      if (pid !== child.pid && startTime !== undefined && statOf(pid)?.startTime === startTime)
+        signalTree(pid, 'SIGKILL');
+  });
+  child.kill('SIGTERM');
+}
+
+export function signalTree(root: number, signal: Exclude<ProcessSignal, 'SIGTERM'>): void {
   /** False if the process has exited meanwhile. */
   const send = (pid: number, name: ProcessSignal): boolean => attempt<boolean>(() => process.kill(pid, name), false);
   const reached = new Set<number>();

@@ -110,6 +110,7 @@ export function control(container: Docker.Container, name: string, { line, exit 
       await engineDoes(`killing ${name}`, unlessStatus([409], container.kill({ signal: 'SIGKILL' })));
       await ended;
     },
+    terminate: (): Promise<unknown> => engineDoes(`stopping ${name}`, sendStopSignal(container)),
     /** Does nothing to a process that has ended meanwhile. */
     async pause(): Promise<void> {
       for (let attempt = 1; isRunning && !isPaused; attempt++) {
@@ -162,4 +163,9 @@ export function archiveOf(files: Readonly<Record<string, string>>): Promise<Buff
   for (const [name, text] of Object.entries(files)) archive.entry({ name, mode: 0o666 }, text);
   archive.finalize();
   return buffer(archive);
+}
+
+async function sendStopSignal(container: Docker.Container): Promise<void> {
+  const { StopSignal = '' } = (await container.inspect()).Config as { readonly StopSignal?: string };
+  await unlessStatus([409], container.kill({ signal: StopSignal === '' ? 'SIGTERM' : StopSignal }));
 }

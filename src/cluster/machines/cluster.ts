@@ -211,6 +211,18 @@ async function kill<Own extends Machines>(state: NodeState<Own>): Promise<void> 
   await state.machine.kill();
 }
 
+const exitPollMs = 20;
+
+/** No exit status counts as a crash here: many programs have no handler, or raise the signal again when they are done. */
+async function shutDown<Own extends Machines>(state: NodeState<Own>, clock: Clock, graceMs: number): Promise<void> {
+  const { machine } = state;
+  if (state.status !== 'up' || machine.terminate === undefined) return;
+  state.isKilled = true;
+  const deadline = clock.now() + graceMs;
+  await machine.terminate();
+  while (machine.runs() && clock.now() < deadline) await clock.sleep(exitPollMs);
+}
+
 function noState(node: NodeId, nodes: readonly NodeId[]): never {
   if (nodes.includes(node)) throw new RunError(`the cluster has not been started; ${node} is not running yet`);
   throw new UsageError(`no node "${node}" in this cluster (there are ${nodes.join(', ')})`);
@@ -245,6 +257,7 @@ function faultControl<Own extends Machines>(cluster: Breakable<Own>): FaultContr
     shape: async (rules) => (await network()).shape(rules),
     dropped: async () => (await network()).dropped(),
     kill: async (node) => kill(stateOf(node)),
+    shutDown: async (node, graceMs) => shutDown(stateOf(node), clock, graceMs),
     start: launch,
     async pause(node) {
       const state = stateOf(node);

@@ -81,6 +81,8 @@ export interface Machine {
   runs(): boolean;
   /** Resolves when all programs have exited, and their exits have been reported. */
   kill(): Promise<void>;
+  /** Sends SIGTERM to its programs, or the stop signal of a container. Absent on the machines of protocols. */
+  terminate?(): Promise<void>;
   pause(): Promise<void>;
   resume(): Promise<void>;
   /** Makes everything written so far survive a power cut. Must be called once before `losePower`. */

@@ -11,7 +11,7 @@ import { callsByLine } from '../calls-by-line.ts';
 import type { Skew } from '../faults.ts';
 import { hostNft, type Nft } from '../nft.ts';
 import { lineReader } from '../node-log.ts';
-import { signalTree, stateOfTree, treeOf, type ProcessSignal } from '../process-tree.ts';
+import { signalTree, stateOfTree, terminate, treeOf, type ProcessSignal } from '../process-tree.ts';
 import { processClock, type ProcessClock } from '../process-clock.ts';
 import { runCommand, serveCommand, type Command } from '../tools.ts';
 import { removeWorkspace } from '../workspace.ts';
@@ -80,8 +80,10 @@ export function ordersOn(processes: Map<string, Running>, control: () => AgentLi
      */
     async signal(name: string, signal: ProcessSignal): Promise<void> {
       const target = processes.get(name);
-      if (target?.child.pid !== undefined) signalTree(target.child.pid, signal);
-      if (signal === 'SIGKILL') await target?.gone;
+      if (target?.child.pid === undefined) return;
+      if (signal === 'SIGTERM') terminate(target.child);
+      else signalTree(target.child.pid, signal);
+      if (signal === 'SIGKILL') await target.gone;
     },
     stateOf: (name: string) => stateOfTree(processes.get(name)?.child.pid),
     /** Skews the wall clock of a process and its descendants. */

@@ -130,6 +130,7 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
       await signal([companion], 'SIGCONT');
       await signal([...own, ...steps], 'SIGKILL');
     },
+    terminate: () => signal(own, 'SIGTERM'),
     // Pause the companion too, so that peers receive nothing from the node.
     pause: () => signal([...own, companion], 'SIGSTOP'),
     resume: () => signal([...own, companion], 'SIGCONT'),

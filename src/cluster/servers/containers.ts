@@ -240,6 +240,7 @@ function serverMachine({
       await each(({ container }) => container.kill());
       await companion.resume();
     },
+    terminate: () => each(({ container }) => container.terminate()),
     // Pause the companion too, so that peers receive nothing from the node.
     async pause() {
       await Promise.all([each(({ container }) => container.pause()), companion.pause()]);

@@ -15,8 +15,8 @@ import { CallFailed, type Driver } from './calls.ts';
 import type { Parts } from './parts.ts';
 
 /**
- * `leaving`, `joining`: the change was requested, and its outcome is unknown. `starting`: the join was accepted, and
- * the node is not ready yet.
+ * `leaving`, `joining`: the change was requested, and its outcome is unknown. `starting`: the node has its new
+ * directory, and is not ready yet.
  */
 type Membership = 'member' | 'leaving' | 'out' | 'joining' | 'starting';
 
@@ -93,8 +93,10 @@ export class Members {
         this.#held.delete(node);
         await control.resume(node);
       },
-      ask: async (node, { value = null }) =>
-        value === null ? this.#present() : this.#change(control, value as readonly NodeId[], node),
+      ask: async (node, { value = null, ...request }) =>
+        value === null
+          ? this.#present()
+          : this.#change(control, value as readonly NodeId[], node, 'keepsRunning' in request),
       gather: (timeoutMs) => this.#gather(control, timeoutMs),
       hasLeft: (node) => this.#hasLeft(node),
       areAllMembers: () => this.#nodesIn('member').length === this.#options.nodes.length,
@@ -132,9 +134,14 @@ export class Members {
 
   /**
    * Makes one change towards the `wanted` members, and responds with the resulting members. `preferred` is the node to
-   * send the request to.
+   * send the request to. With `keepsRunning`, a node that leaves is stopped only when it joins again.
    */
-  async #change(control: FaultControl, wanted: readonly NodeId[], preferred: NodeId): Promise<Response> {
+  async #change(
+    control: FaultControl,
+    wanted: readonly NodeId[],
+    preferred: NodeId,
+    keepsRunning = false,
+  ): Promise<Response> {
     if (this.#isChanging) return { type: 'fail', error: 'another membership change is in progress' };
     this.#isChanging = true;
     try {
@@ -142,8 +149,10 @@ export class Members {
       const next = begun ?? this.#nodesIn('out').find((node) => wanted.includes(node));
       const node = next ?? this.#nodesIn('member').find((one) => !wanted.includes(one));
       if (node === undefined) return this.#present();
-      if (['member', 'leaving'].includes(this.#membershipOf(node))) await this.#leave(node, control, preferred);
-      else await this.#join(node, control, preferred);
+      if (['member', 'leaving'].includes(this.#membershipOf(node))) {
+        await this.#leave(node, preferred);
+        if (!keepsRunning) await control.kill(node);
+      } else await this.#join(node, control, preferred);
       return this.#present();
     } catch (thrown) {
       const isRefused = thrown instanceof CallFailed && thrown.isRefused;
@@ -153,21 +162,22 @@ export class Members {
     }
   }
 
-  async #leave(node: NodeId, control: FaultControl, preferred: NodeId): Promise<void> {
+  async #leave(node: NodeId, preferred: NodeId): Promise<void> {
     await this.#ask('leave', node, preferred);
     this.#joined.delete(node);
     this.#become(node, 'out');
-    await control.kill(node);
   }
 
   async #join(node: NodeId, control: FaultControl, preferred: NodeId): Promise<void> {
     if (this.#held.has(node)) throw new RunError(`another fault keeps ${node} down or paused`);
-    const { parts, site } = this.#options;
+    const { system, parts, site } = this.#options;
+    const startsFirst = system.startsBeforeJoin === true;
     const machine = site().machines.all.find(({ name }) => name === node) as ServerMachine;
     const { server, runs } = parts.of(machine);
     // Wipe the node only once: after it has run, it may have made promises to the others that it must not forget.
     if (this.#membershipOf(node) !== 'starting') {
-      this.#joined.set(node, await this.#ask('join', node, preferred));
+      await control.kill(node);
+      this.#joined.set(node, startsFirst ? true : await this.#ask('join', node, preferred));
       await machine.empty?.();
       await machine.write(runs.files?.(server) ?? {});
       await parts.executeAll(machine, runs.prepare?.(server));
@@ -175,6 +185,7 @@ export class Members {
       this.#become(node, 'starting');
     }
     await control.start(node);
+    if (startsFirst) await this.#ask('join', node, preferred);
     await this.#untilServing(node);
     await parts.executeAll(machine, runs.afterStart?.(server));
     this.#memberships.set(node, 'member');
@@ -188,7 +199,7 @@ export class Members {
     const at = order[this.#failures % order.length];
     if (at === undefined) throw new RunError('no other member is running');
     const before = this.#membershipOf(node);
-    this.#memberships.set(node, what === 'join' ? 'joining' : 'leaving');
+    if (before !== 'starting') this.#memberships.set(node, what === 'join' ? 'joining' : 'leaving');
     try {
       return await driver().call({ what, node, members: this.#nodesIn('member', 'leaving'), at }, answersWithinMs);
     } catch (thrown) {

@@ -9,6 +9,7 @@ import { quoted } from '../../core/printed.ts';
 import type { Driver, Inspected } from './calls.ts';
 import type { Parts } from './parts.ts';
 import { endedAtStart, isCommonMistake, needsPackage, notReady, refusalsIn } from './start-problem.ts';
+import { describeStartFault, injectStartFault } from './start-fault.ts';
 
 const askEveryMs = 50;
 /** After this long, the user is shown why a node is not ready yet. */
@@ -36,7 +37,9 @@ export async function startServers(options: StartOptions): Promise<ReadonlySet<s
   const { system, site, startsWithinMs } = options;
   const { clock } = site;
   for (const notice of site.machines.notices ?? []) site.waiting.say?.(notice);
-  await startNodes(options, clock.now() + startsWithinMs);
+  const { atMs = 0, forMs = 0 } = site.waiting.fault ?? {};
+  // TCP may back off for as long as the fault has lasted.
+  await startNodes(options, clock.now() + startsWithinMs + atMs + 2 * forMs);
   const driver = await options.driver;
   await driver.call({ what: 'setup' }, startsWithinMs).catch((thrown: unknown) => {
     checkPackages(system, thrown);
@@ -49,6 +52,8 @@ async function startNodes(options: StartOptions, deadline: number): Promise<void
   const { system, site, parts, serving } = options;
   const { all } = site.machines;
   const tryAgain = secondStarts(options, deadline);
+  const { fault } = site.waiting;
+  let faultEnd: Promise<void> | undefined;
 
   const rethrowerFor =
     ({ name }: ServerMachine) =>
@@ -69,6 +74,7 @@ async function startNodes(options: StartOptions, deadline: number): Promise<void
     const rethrow = rethrowerFor(machine);
     if (!isPrepared) await prepareNode(machine);
     await site.launch(name);
+    if (fault !== undefined) await (faultEnd ??= injectStartFault(site, fault));
     await untilReady(options, machine, deadline).catch((thrown: unknown) => tryAgain(machine, thrown));
     serving.add(name);
     await setUpNeeded(options, name);
@@ -110,7 +116,8 @@ async function startNodes(options: StartOptions, deadline: number): Promise<void
   };
   await Promise.all([options.driver, startAll()]).catch((thrown: unknown) => {
     if (!(thrown instanceof RunError) || thrown instanceof ServiceFailed) throw thrown;
-    throw new RunError([thrown.message, ...otherErrors(thrown.message)].join('; '));
+    const context = fault === undefined ? [] : [`in this run, ${describeStartFault(fault)}`];
+    throw new RunError([thrown.message, ...otherErrors(thrown.message), ...context].join('; '));
   });
 }
 

@@ -171,6 +171,7 @@ export async function sshMachine(options: SshMachineOptions): Promise<SshMachine
       await signal(['companion'], 'SIGCONT');
       await signal([...own, ...steps], 'SIGKILL');
     },
+    terminate: () => signal(own, 'SIGTERM'),
     pause: () => signal([...own, 'companion'], 'SIGSTOP'),
     resume: () => signal([...own, 'companion'], 'SIGCONT'),
     async skew(skew) {

@@ -72,7 +72,7 @@ function boot(world: World, host: Host, command: Command, first: Parent): Machin
       for (const parent of programs) parent.exit(host.container === undefined ? how : 'SIGKILL');
     },
   });
-  owner.self = new EventEmitter();
+  owner.self = new EventEmitter().setMaxListeners(0);
   owner.changes.isScript = false;
   owner.ref();
   if (host.container !== undefined) serveNames(owner, host.container);
@@ -168,6 +168,7 @@ export function startLinux(world: World, host: Host, command: LinuxCommand, pare
         if (process[id] === started?.process.pid) sendSignal(process, sentBy(process, signal));
     });
   programs.add(parent);
+  kernel.owner.self.on('SIGTERM', (_name, signal: number) => signalBy('pid')(signal));
   inTurn('start', () => (started = spawn(machine, command, parent)));
   return {
     write: (text) => inTurn('input', () => started?.input?.push(Buffer.from(text))),

@@ -105,6 +105,7 @@ export interface Owner {
    */
   after(delayUs: number, what: string, action: () => void, detail?: number, context?: AsyncResource): Task;
   perform(task: Task): void;
+  sendSignal(name: string): void;
   end(how: string): void;
 }
 

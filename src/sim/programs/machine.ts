@@ -100,6 +100,7 @@ export function serverMachine(
     assertions: assertionsAt(host),
     runs,
     kill: () => act('kill', name, host.kill),
+    terminate: () => act('terminate', name, () => host.processes.forEach((one) => one.sendSignal('SIGTERM'))),
     pause: () => act('pause', name, host.pause),
     resume: () => act('resume', name, host.resume),
     sync: async () => disk.syncAll(),

@@ -8,7 +8,8 @@ const handshakeResponses = 4;
 
 /** The server's end of an established connection. */
 export interface Breakable {
-  sever(isReset: boolean): void;
+  readonly remoteName: string;
+  sever(how: ConnectionTrouble['how']): void;
 }
 
 /** What happens to one write. */
@@ -48,7 +49,9 @@ export class ConnectionFaults {
       const active: Active = { left: trouble.times, atEnd: [] };
       this.#active.set(trouble, active);
       if (trouble.hits !== 'open') continue;
-      for (const one of [...this.established]) if (this.#strikes(trouble, active)) one.sever(trouble.how === 'reset');
+      for (const one of [...this.established])
+        if (one.remoteName === (trouble.from ?? one.remoteName) && this.#strikes(trouble, active))
+          one.sever(trouble.how);
     }
     return before;
   }

@@ -161,6 +161,9 @@ export class TcpSocket implements Connection {
   get other(): Owner | null {
     return this.peer?.owner ?? null;
   }
+  get remoteName(): string {
+    return this.#remote.name;
+  }
   get localAddress(): string {
     return isLoopback(this.remoteAddress) ? this.remoteAddress : this.owner.host.address;
   }
@@ -352,16 +355,18 @@ export class TcpSocket implements Connection {
       return;
     }
     if (!isWhole) this.#traceLost(messages);
-    this.sever(how === 'reset');
+    this.sever(how);
   }
   /**
    * Breaks the connection as a proxy between the ends would. This end is reset, and the peer gets an RST or a FIN after
    * the bytes sent so far. Both are retransmitted, so that the peer is not left waiting on a half-open connection.
+   * After `drop` it is left so, and gets an RST only in response to its next segment.
    */
-  sever(isReset: boolean): void {
+  sever(how: Break['how']): void {
     this.#faults?.established.delete(this);
     if (this.#isClosed || this.#error !== null) return;
-    if (isReset) this.#send('reset', (peer) => peer.fail(peer.#peerFin === null ? 'ECONNRESET' : 'EPIPE'));
+    if (how === 'drop') this.fail('ECONNRESET');
+    else if (how === 'reset') this.#send('reset', (peer) => peer.fail(peer.#peerFin === null ? 'ECONNRESET' : 'EPIPE'));
     else this.#sendFin([]);
     this.#error = 'ECONNRESET';
     this.#dropOverflow();

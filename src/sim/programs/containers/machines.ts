@@ -47,6 +47,7 @@ export async function containerMachines(
           plain.map((node) => hostOf(node.name)),
         ),
       write: () => Promise.resolve(),
+      terminate: () => engine.stopGracefully(name, 0).then(() => undefined),
       restartsAfter: (status, restarts) => restartsAfter(service, status, restarts),
       // Only a reset empties containers, and it does so with all of them. Jobs then run again.
       async empty() {
