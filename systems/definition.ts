@@ -17,6 +17,10 @@ const serverFields = [
   'replicaDigest',
   'recoversWithinS',
   'everyNodeRecovers',
+  'everyCallReturns',
+  'availability',
+  'invariant',
+  'settingNames',
 ] as const;
 type WithoutServerFields = Readonly<Partial<Record<(typeof serverFields)[number], never>>>;
 

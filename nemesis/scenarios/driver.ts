@@ -26,6 +26,8 @@ export interface DriverOptions {
   readonly inject: (kind: string, plan: FaultPlan) => Promise<{ readonly done: Json; readonly release: Release }>;
   /** The kinds of which a test has yet to see an effect. Null for the run of a campaign, which has to end on time. */
   readonly untried: (() => readonly string[]) | null;
+  readonly avoid: readonly string[];
+  readonly onPlay: (name: string) => void;
   /** Whether the run can afford another scenario. */
   readonly beforeScenario: () => boolean;
   /** Checks the claims, and resolves to whether the run goes on. */
@@ -64,12 +66,13 @@ export class ScenarioDriver {
     await this.#open();
     wait.deadlineMs = untilMs;
     const rows = Object.entries(weights())
-      .map(([name, weight]): Scenario & { weight: number } => ({ ...scenarios[name as ScenarioName], weight }))
-      .filter((row) => row.weight > 0 && isPossible(stage, row));
+      .map(([name, weight]) => ({ name: name as ScenarioName, weight }))
+      .filter(({ name, weight }) => weight > 0 && this.#mayPlay(name));
     while (this.#goesOn() && rows.length + this.#unused.length > 0) {
       const row = pickWeighted(rows, random);
       const releaseOther = await this.#nextScheduled(row !== undefined);
-      if (row !== undefined && !(await this.#play(row, false, releaseOther))) row.weight *= row.decay ?? 1;
+      if (row !== undefined && !(await this.#play(row.name, false, releaseOther)))
+        row.weight *= (scenarios[row.name] as Scenario).decay ?? 1;
     }
   }
 
@@ -80,7 +83,7 @@ export class ScenarioDriver {
     for (const name of opening) {
       // A campaign leaves the second half of its run to scenarios that overlap other faults.
       if (!this.#goesOn() || (untried === null && nowMs() >= untilMs / 2)) break;
-      if (isPossible(this.#stage, scenarios[name])) await this.#play(scenarios[name], isOpening);
+      if (this.#mayPlay(name)) await this.#play(name, isOpening);
     }
     // A verdict needs an effect of each kind, so these run even if time is up: alone, and again if none was measurable.
     for (let attempt = 0; attempt < 2; attempt++) {
@@ -90,6 +93,10 @@ export class ScenarioDriver {
         await this.#scheduled(this.#take((fault) => fault.kind === kind));
       }
     }
+  }
+
+  #mayPlay(name: ScenarioName): boolean {
+    return !this.#options.avoid.includes(name) && isPossible(this.#stage, scenarios[name]);
   }
 
   #hasTime(): boolean {
@@ -133,7 +140,7 @@ export class ScenarioDriver {
   }
 
   /** Resolves to false if the scenario has found no site. `releaseOther` ends a fault that overlaps it. */
-  async #play({ run }: Scenario, isOpening: boolean, releaseOther?: Release): Promise<boolean> {
+  async #play(name: ScenarioName, isOpening: boolean, releaseOther?: Release): Promise<boolean> {
     const { nowMs, beforeScenario, afterScenario } = this.#options;
     const { faults, toleratesMinority } = this.#stage;
     const releases = [releaseOther ?? noRelease];
@@ -155,7 +162,8 @@ export class ScenarioDriver {
     };
     const startMs = nowMs();
     this.#isOver = !beforeScenario();
-    const hasMissed = !this.#isOver && (await run(stage)) === false;
+    if (!this.#isOver) this.#options.onPlay(name);
+    const hasMissed = !this.#isOver && (await scenarios[name].run(stage)) === false;
     if (hasMissed) this.#missedMs += nowMs() - startMs;
     for (const release of releases) await release();
     this.#isOver ||= !(await afterScenario(stage));

@@ -7,8 +7,9 @@ import type { Definition } from '../../systems/definition.ts';
 import { isModelFree } from '../../systems/operations/promises.ts';
 import type { ClusterKind } from '../cluster/cluster.ts';
 import { testsWorkload } from '../core/tests-workload.ts';
-import type { RunPlan } from '../store/plan.ts';
+import { plannedFaults, type RunPlan } from '../store/plan.ts';
 import type { Workload } from '../workloads/workload.ts';
+import { isRemoval } from '../../nemesis/scenarios/stage.ts';
 
 export interface TestTarget {
   readonly system: Definition;
@@ -17,31 +18,51 @@ export interface TestTarget {
   readonly cluster: ClusterKind;
   /** The nodes have a program that the simulated Linux kernel can run on this machine. */
   readonly isNative: boolean;
+  /** The kinds of fault that are selected, and that the cluster can inject. Default: none. */
+  readonly faults?: readonly string[];
 }
 
 export type Abilities = ReturnType<typeof abilitiesOf>;
 
-export function abilitiesOf({ system, workload, nodes, cluster, isNative }: TestTarget) {
-  const servers = system.systemKind === 'servers' ? system : null;
-  const hasTests = workload.name === testsWorkload;
-  const hasStatus = servers === null || servers.status !== undefined;
-  const judgeLongRuns = !isModelFree(system.promises);
-  // The nodes of a service with `needs` keep their state elsewhere. A share of successes holds only with pauses between faults.
-  const playScenarios =
-    judgeLongRuns && (system.needs === undefined || hasStatus) && servers?.availability === undefined;
-  const failOver = playScenarios && nodes > 1;
-  const holdCalls = cluster === 'sim' && servers !== null && !hasTests;
+/** The abilities that hold under any workload, on any cluster. */
+export function abilitiesOfSystem(system: Definition) {
+  const runPrograms = system.systemKind === 'servers';
   return {
-    /** The nodes are programs: each has its own clients, they talk over TCP, and a run costs as much as a hundred of a protocol. */
-    runPrograms: servers !== null,
+    /** The nodes are programs: each has its own clients, and they talk over TCP. */
+    runPrograms,
+    /** A simulated run of a protocol costs a hundredth of one of programs. */
+    affordManyRuns: !runPrograms,
+    /** Invariants and feedback read the memory of the nodes. */
+    inspectState: !runPrograms,
     /** The nodes report their roles. */
-    readStatus: hasStatus,
-    /** The results of operations show which nodes serve. Those of test commands don't. */
-    observeService: !hasTests,
+    readStatus: !runPrograms || system.status !== undefined,
+    /** A compose project names its nodes. */
+    chooseSize: system.compose === undefined,
+    /** A restart loses what a kill loses. If the system does not claim to survive that, later results mean nothing. */
+    restartAfterCrash: runPrograms && system.survives.includes('kill') && system.budget?.amnesia === undefined,
     /** Without a model, only the few calls of a trial can be judged. */
-    judgeLongRuns,
+    judgeLongRuns: !isModelFree(system.promises),
     /** Otherwise one model has all the data, and a few unknown outcomes make it too slow to check. */
     checkByKey: system.promises === undefined || system.promises.each !== undefined,
+  };
+}
+
+export function abilitiesOf({ system, workload, nodes, cluster, isNative, faults = [] }: TestTarget) {
+  const ofSystem = abilitiesOfSystem(system);
+  const { runPrograms, readStatus: hasStatus, judgeLongRuns } = ofSystem;
+  const hasTests = workload.name === testsWorkload;
+  // The nodes of a service with `needs` keep their state elsewhere. A share of successes holds only with pauses between faults.
+  const playScenarios = judgeLongRuns && (system.needs === undefined || hasStatus) && system.availability === undefined;
+  const failOver = playScenarios && nodes > 1;
+  const holdCalls = cluster === 'sim' && runPrograms && !hasTests;
+  return {
+    ...ofSystem,
+    inject: (kind: string): boolean => faults.includes(kind),
+    /** Some fault takes a node out of its cluster. */
+    removeNodes: faults.some(isRemoval),
+    changeMembers: faults.includes('membership'),
+    /** The results of operations show which nodes serve. Those of test commands don't. */
+    observeService: !hasTests,
     /** Scenarios take nodes out until the others have taken over. */
     failOver,
     /** Where nothing shows a failover, faults last for minutes. A compose project may have a standby that is no node. */
@@ -56,10 +77,13 @@ export function abilitiesOf({ system, workload, nodes, cluster, isNative }: Test
 }
 
 /** The plan has already decided on sites, which is the only ability that depends on the machine. */
-export const abilitiesOfPlan = (
-  { nodes, cluster = 'sim' }: Pick<RunPlan, 'nodes' | 'cluster'>,
+export function abilitiesOfPlan(
+  plan: Pick<RunPlan, 'nodes' | 'cluster' | 'course'>,
   { system, workload }: Pick<TestTarget, 'system' | 'workload'>,
-): Omit<Abilities, 'stopAtSites'> => abilitiesOf({ system, workload, nodes: nodes.length, cluster, isNative: false });
+): Omit<Abilities, 'stopAtSites'> {
+  const { nodes, cluster = 'sim' } = plan;
+  return abilitiesOf({ system, workload, nodes: nodes.length, cluster, isNative: false, faults: plannedFaults(plan) });
+}
 
 /** Replicated programs, whose simulated runs take seconds each. `nodes` is null for the system's own sizes. */
 export function isServerCluster(system: Definition, nodes: number | null): boolean {
@@ -71,9 +95,5 @@ export function isServerCluster(system: Definition, nodes: number | null): boole
     cluster: 'sim',
     isNative: false,
   });
-  return (
-    can.runPrograms &&
-    can.failOver &&
-    (can.readStatus || (system.promises === undefined && system.compose === undefined))
-  );
+  return can.runPrograms && can.failOver && (can.readStatus || (system.promises === undefined && can.chooseSize));
 }

@@ -9,6 +9,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { History } from '../history/operation.ts';
 import { isTimed, type RunPlan } from '../store/plan.ts';
 import { resetName } from '../workloads/service/resets.ts';
+import { abilitiesOfSystem } from './abilities.ts';
 
 /** A node that crashes more often than this is in a crash loop, and the run ends. */
 const restartsMax = 4;
@@ -22,11 +23,12 @@ export function crashRestarter(
   cluster: Cluster,
   history: History = [],
 ): (node: NodeId) => boolean {
-  // A restart loses what a kill loses. If the system does not claim to survive that, later results mean nothing.
-  const survives =
-    system.systemKind === 'servers' && system.survives.includes('kill') && system.budget?.amnesia === undefined;
   // Schedules before version 3 were recorded without restarts.
-  const isRestarted = survives && plan.version >= 3 && plan.failFast === undefined && !isTimed(plan.course);
+  const isRestarted =
+    abilitiesOfSystem(system).restartAfterCrash &&
+    plan.version >= 3 &&
+    plan.failFast === undefined &&
+    !isTimed(plan.course);
   const restarts = new Map<string, number>();
   return (node) => {
     // Crashes in different trials are no crash loop if the service was reset between them.

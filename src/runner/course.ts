@@ -56,13 +56,13 @@ export function courseOf(run: Run): Generator {
 const heal = { f: 'heal', value: null };
 
 export function optionsOf(
-  { plan, subject: { system }, cluster, demands, notes }: Run,
+  { plan, subject: { system }, cluster, can, demands, notes }: Run,
   mix: DrawnCourse['mix'],
 ): WorkloadOptions {
   const { isConvergence, isLess, settling } = demands;
   const { seed, concurrency, nodes } = plan;
   const hostile = shareOf(Object.keys(traitorsOf(plan)), nodes, system.budget?.power?.(nodes.length));
-  const promised = { isConvergence, isLess: isLess && system.systemKind === 'servers', ...settling };
+  const promised = { isConvergence, isLess: isLess && can.runPrograms, ...settling };
   const tests = cluster.tests && {
     tests: cluster.tests.commands,
     isHealed: () => notes.log.history.some(beginsHealing),

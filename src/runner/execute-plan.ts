@@ -41,6 +41,7 @@ import { isAmong, type ProgressFailure } from './liveness.ts';
 import { healedWithinMs } from './recovery.ts';
 import { claimVerdicts } from './replication/verdicts.ts';
 import { checksOf } from './run-checks.ts';
+import { needsVersion5 } from '../../nemesis/target/troubles.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
@@ -131,7 +132,9 @@ async function runPhases(run: Run): Promise<void> {
   // Startup is instant in the simulator, so it needs no cancellation or progress messages.
   await cluster.start(
     traitorsOf(plan),
-    cluster.kind === 'sim' ? {} : omitUndefined({ signal: hooks.signal, say: run.say }),
+    cluster.kind === 'sim'
+      ? omitUndefined({ fault: plan.startFault })
+      : omitUndefined({ signal: hooks.signal, say: run.say }),
   );
   if (run.subject.workload.beforeFaults !== undefined)
     await run.subject.workload.beforeFaults(cluster, plan.seed, plan.startSeed ?? plan.seed);
@@ -230,8 +233,9 @@ function listedPlan({ plan, faults, notes }: Run): RunPlan {
   const operations = operationRecords(notes.log.history, plan);
   const { faults: all, healMs } = faults.listed();
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
-  // What version 5 adds concerns only drawn plans.
-  return { ...plan, version: plan.version === 5 ? 4 : plan.version, progress: notes.progress?.phase() ?? null, course };
+  const isVersion5 = plan.startFault !== undefined || all.some(needsVersion5);
+  const version = isVersion5 ? 5 : plan.version === 5 ? 4 : plan.version;
+  return { ...plan, version, progress: notes.progress?.phase() ?? null, course };
 }
 
 function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | null, invariants: TimedVerdicts) {
@@ -253,6 +257,8 @@ function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | nu
     longestOutageMs: run.can.outlastTimeouts ? longestRemovalMs(faults.listed().faults) : null,
     /** When each trial began, in ms; empty unless the run consists of trials. */
     trialStartsMs: notes.trials.startsMs,
+    /** The scenarios and extra steps that the run has begun. */
+    played: notes.played,
     elections: notes.replication.elections,
     /** Null unless those were trials at sites. */
     sites: notes.trials.sites,
@@ -287,7 +293,7 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   const hasCrashedLate = watched.crashes.some(({ atMs }) => atMs >= (progress?.phase()?.fromMs ?? Infinity));
   /** The liveness failure, if the plan checks liveness. Null if there was progress, or too little evidence. */
   const stuck = ending.signal.aborted || hasCrashedLate ? null : (progress?.failure(time.nowMs()) ?? null);
-  const isServer = system.systemKind === 'servers';
+  const isServer = run.can.runPrograms;
   const { isPlaced, atLeast, budgetMs, settling } = demands;
   const messages = cluster.messages?.();
   const invariants = serverInvariants(run);
@@ -366,8 +372,8 @@ function progressVerdict(
 }
 
 /** Checks the errors and timeouts of servers. Schedules before version 3 keep the verdicts that they were stored with. */
-function errorCheckers({ plan, subject: { system }, cluster, notes }: Run): readonly Checker[] {
-  if (system.systemKind === 'protocol' || plan.version < 3) return [];
+function errorCheckers({ plan, subject: { system }, can, cluster, notes }: Run): readonly Checker[] {
+  if (!can.runPrograms || plan.version < 3) return [];
   const operations = system.promises?.operations;
   const mayFail = Object.keys(operations ?? {}).filter((name) => operations?.[name]?.mayFail === true);
   // The history does not record the lasting faults of the liveness phase.
@@ -392,7 +398,7 @@ function errorCheckers({ plan, subject: { system }, cluster, notes }: Run): read
 
 /** Whether invariants were checked during the run. Those of a protocol on a real cluster are checked after it. */
 const hasInvariants = (system: Definition, cluster: ClusterKind): boolean =>
-  system.systemKind === 'servers' ? system.invariant !== undefined : cluster === 'sim' && system.invariants.length > 0;
+  system.invariant !== undefined || (cluster === 'sim' && system.invariants.length > 0);
 
 /** The verdict for the part of an interrupted run that did not happen. */
 const interrupted: Verdict = { valid: 'unknown', reason: 'the run was interrupted before its end' };

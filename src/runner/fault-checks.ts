@@ -4,17 +4,8 @@ import type { Check, CheckResult } from '../../checkers/checks.ts';
 import { faultActionsOf } from '../../systems/fault-commands.ts';
 import { fieldsOf, isList } from '../core/json.ts';
 import { baseName, idleFate, nemesisRecord, type RecordedFault } from '../history/nemesis-record.ts';
-import { isTimed, type RunPlan } from '../store/plan.ts';
+import { isTimed, plannedFaults } from '../store/plan.ts';
 import type { Run } from './run.ts';
-
-/** The kinds that the plan requests, or allows its trials. */
-export function plannedFaults({ course }: RunPlan): readonly string[] {
-  if (course.kind === 'steps') return [];
-  if (course.kind === 'listed') return course.faults.map(({ kind }) => kind);
-  return (
-    course.asked ?? [...course.schedule.map(({ kind }) => kind), ...Object.values(course.trials?.faults ?? {}).flat()]
-  );
-}
 
 /** These may do nothing although they were injected. They know that without a measurement. */
 const selfReporting = ['membership', 'power'];

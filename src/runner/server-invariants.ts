@@ -15,7 +15,7 @@ export function serverInvariants({ plan, subject: { system }, cluster, notes }: 
     isPartial: isTimed(plan.course) && tests !== undefined && tests.commands.length < tests.suite.commands.length,
   };
   const assertions = results === undefined ? [] : assertionChecks(results, options);
-  if (system.systemKind !== 'servers' || system.invariant === undefined) return { polled: null, assertions };
+  if (system.invariant === undefined) return { polled: null, assertions };
   const responding = [...notes.watched.asked];
   const lost = lostNodes(notes.log.history);
   const silent = plan.nodes.filter((node) => !responding.includes(node) && !lost.includes(node));

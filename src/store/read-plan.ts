@@ -118,6 +118,11 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   mutant: nullable(text),
   seed: number(),
   startSeed: optional(number()),
+  startFault: optional(
+    object({ kind: oneOf(['partition', 'pause']), node: text, atMs: number(60_000), forMs: number(60_000) }),
+  ),
+  opening: optional(texts),
+  avoid: optional(texts),
   nodes: names,
   needs: optional(names),
   cluster: optional(

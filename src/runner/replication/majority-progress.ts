@@ -13,6 +13,7 @@ import type { Operation } from '../../history/operation.ts';
 import { failedClaim, isChecked, isClaimed } from '../claims.ts';
 import { excusingFaults } from './excusing-faults.ts';
 import { tcpBackoff } from './tcp-backoff.ts';
+import { abilitiesOfSystem } from '../abilities.ts';
 
 type Recovering = SystemFace & { readonly recoversWithinS?: number };
 
@@ -61,7 +62,7 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
   } = options;
   const isDemanded = isClaimed(system, 'majority-progress');
   // The transport of protocols reconnects by itself, and a mere warning is not worth the longer waits.
-  const backoff = system.systemKind === 'servers' && isDemanded ? tcpBackoff(view.nodes, losesPackets) : null;
+  const backoff = abilitiesOfSystem(system).runPrograms && isDemanded ? tcpBackoff(view.nodes, losesPackets) : null;
   const judgesWholeCluster = isDemanded && options.hasLivenessPhase !== true;
   const excuses = excusingFaults(faults, areAllMembers);
   const limitMs = recoveryTimeoutMs(system);

@@ -55,8 +55,7 @@ export async function checkReplicas(run: Run): Promise<Verdict> {
     };
   if (system.replicaDigest !== undefined)
     return notChecked('"replicaDigest" returned a value for no two nodes of a role or shard');
-  const remedy =
-    system.systemKind === 'servers' ? 'add "replicaDigest" to the definition' : 'report the probe "applied"';
+  const remedy = run.can.runPrograms ? 'add "replicaDigest" to the definition' : 'report the probe "applied"';
   return notChecked(`the replicas could not be compared: ${remedy}`);
 }
 
@@ -85,7 +84,7 @@ function aboutOmitted({ subject: { system } }: Run, nodes: readonly NodeId[]): P
 async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: number) {
   const statuses: ReplicaSource[] = [(node) => Promise.resolve(lastPositions(run, node))];
   const result = await untilAgreed(run, nodes, statuses, timeoutMs, divergences);
-  if (result.problems.length > 0 || run.subject.system.systemKind !== 'servers') return result;
+  if (result.problems.length > 0 || !run.can.runPrograms) return result;
   if ((await untilAgreed(run, nodes, statuses, 0)).problems.length === 0) return result;
   const idleMs = run.time.nowMs() - (run.notes.log.history.at(-1)?.time ?? Infinity) / 1e6;
   // One key is read, because a follower may learn of a commit only with the next entry.
@@ -142,8 +141,8 @@ async function membersOf({ subject: { system }, cluster, faults }: Run, nodes: r
   return [];
 }
 
-function timeoutS({ subject: { system } }: Run): number {
-  if (system.systemKind === 'protocol') return system.settlesWithinS ?? defaultRecoveryS;
+function timeoutS({ subject: { system }, can }: Run): number {
+  if (!can.runPrograms) return system.settlesWithinS ?? defaultRecoveryS;
   const least = isClaimed(system, claim) ? claimedTimeoutS : defaultRecoveryS;
   return system.settlesWithinS ?? Math.max(least, system.recoversWithinS ?? 0);
 }

@@ -5,7 +5,7 @@ import { isRemoval, removalKinds } from '../../../nemesis/scenarios/stage.ts';
 import type { Claim } from '../../../systems/protocol.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { isClaimed } from '../claims.ts';
-import { plannedFaults } from '../fault-checks.ts';
+import { plannedFaults } from '../../store/plan.ts';
 import type { Run } from '../run.ts';
 
 /** `liveness` is the verdict of the run's liveness phase. A guarantee that is not claimed is listed only if it was checked. */

@@ -9,8 +9,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { definitionAt } from '../../../systems/roles.ts';
 import { fieldsOf, type Fields } from '../../core/json.ts';
 import { INTERRUPTED, type Operation } from '../../history/operation.ts';
-import { machinesOf } from '../../store/plan.ts';
-import { plannedFaults } from '../fault-checks.ts';
+import { machinesOf, plannedFaults } from '../../store/plan.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
 import type { Troubles } from '../../../nemesis/target/troubles.ts';
@@ -26,7 +25,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   const machines = machinesOf(plan).filter(
     (name) => needs[name] === undefined || needSurvives(needs[name], 'partition'),
   );
-  const kinds = new Set(plannedFaults(plan));
+  const kinds = new Set(plannedFaults(plan).filter((kind) => plan.avoid?.includes(kind) !== true));
   if (machines.length < 2) kinds.delete('partition');
   // A clog is a partition while it lasts, so the system has to survive both.
   if (kinds.has('packet') && kinds.has('partition') && faults.target.capabilities.clog === true) kinds.add('clog');

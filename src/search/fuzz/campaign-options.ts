@@ -21,7 +21,7 @@ import type { Omission } from '../../store/plan.ts';
 import { seedCount, type CampaignAsked, type Shard } from '../../store/campaign.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
-import { isServerCluster } from '../../runner/abilities.ts';
+import { isServerCluster, abilitiesOfSystem } from '../../runner/abilities.ts';
 import { buildPrograms } from './strategy.ts';
 
 /** The options as given. Everything but the system has a default. */
@@ -82,7 +82,8 @@ export async function resolveFuzz(options: FuzzOptions) {
     settings,
   });
   checkSettingNames(system, settings);
-  if (options.trials === 'only' && system.systemKind === 'protocol')
+  const can = abilitiesOfSystem(system);
+  if (options.trials === 'only' && !can.runPrograms)
     throw new UsageError(`--trials only: ${system.name} is a protocol, and trials are for servers and services`);
   if (options.trials === 'only' && defaultWorkload.name === testsWorkload)
     throw new UsageError('--trials only: trials need the operations of a definition, and not test commands');
@@ -110,7 +111,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     beyondBudget: options.beyondBudget ?? false,
     ...(options.hints === false ? { hints: false } : {}),
     // Milestones are states of protocols.
-    ...(options.feedback !== true || system.systemKind === 'servers' ? {} : { feedback: 1 }),
+    ...(options.feedback !== true || !can.inspectState ? {} : { feedback: 1 }),
     ...omitUndefined({ concurrency: options.concurrency, without: options.without && [options.without] }),
     ...omitUndefined({ trials: options.trials, consistency: options.consistency && modelNamed(options.consistency) }),
     settings: here,
@@ -133,8 +134,10 @@ export async function resolveFuzz(options: FuzzOptions) {
   };
 }
 
-function* ineffectiveOptions({ feedback, trials }: FuzzOptions, { name, systemKind, promises }: Definition) {
-  if (feedback === true && systemKind === 'servers') yield `--feedback has no effect: ${name} is not a protocol`;
+function* ineffectiveOptions({ feedback, trials }: FuzzOptions, system: Definition) {
+  const { name, promises } = system;
+  if (feedback === true && !abilitiesOfSystem(system).inspectState)
+    yield `--feedback has no effect: ${name} is not a protocol`;
   if (trials === 'none' && isModelFree(promises))
     yield `--trials none has no effect: ${name} has no model, so only trials can be judged`;
 }

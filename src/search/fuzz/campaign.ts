@@ -201,7 +201,7 @@ const expectedCoverage = (system: Definition): readonly string[] =>
 function declaredOperations(system: Definition, workload: string | null): readonly DeclaredOperation[] {
   const runsTests =
     workload === null ? system.workloads.every((name) => name === testsWorkload) : workload === testsWorkload;
-  const tests = system.systemKind === 'servers' ? system.compose?.tests : undefined;
+  const tests = system.compose?.tests;
   if (runsTests && tests !== undefined)
     // A `first` command runs before the history begins.
     return tests.commands

@@ -6,6 +6,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { Subject } from '../../runner/extensions.ts';
 import { simulate, type SimulateOptions } from './simulate.ts';
+import { abilitiesOfSystem } from '../../runner/abilities.ts';
 
 export interface Divergence {
   /** How many events were the same. */
@@ -24,10 +25,11 @@ export type Twice = Awaited<ReturnType<typeof runTwice>>;
 export async function runTwice(plan: RunPlan, subject: Subject) {
   /** One entry per call site. Protocols have none, since they can't reach the real machine. */
   const leaks: Leak[] = [];
-  const stop = subject.system.systemKind === 'servers' ? watchLeaks((leak) => leaks.push(leak)) : () => undefined;
+  const { runPrograms } = abilitiesOfSystem(subject.system);
+  const stop = runPrograms ? watchLeaks((leak) => leaks.push(leak)) : () => undefined;
   try {
     const first = await eventLogOf(plan, subject);
-    if (subject.system.systemKind === 'servers') {
+    if (runPrograms) {
       (await import('../../sim/programs/prepared.ts')).prepareAgain();
       (await import('../../sim/programs/migrated.ts')).migrateAgain();
     }
@@ -85,7 +87,7 @@ async function eventLogOf(plan: RunPlan, subject: Subject) {
     onEvent: (event, atMs) => lines.push(formatEvent(event, atMs)),
     onOperation: (operation) => lines.push(operationSentence(operation)),
   };
-  const { hash } = await simulate(plan, subject, subject.system.systemKind === 'servers' ? ofPrograms : ofNodes);
+  const { hash } = await simulate(plan, subject, abilitiesOfSystem(subject.system).runPrograms ? ofPrograms : ofNodes);
   return { lines, marks, hash };
 }
 

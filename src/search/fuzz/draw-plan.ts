@@ -6,7 +6,6 @@
 
 import { traitorsIn } from '../../../nemesis/faults/byzantine.ts';
 import type { FaultKind, ScheduledFault } from '../../../nemesis/fault.ts';
-import type { Definition } from '../../../systems/definition.ts';
 import { baseName } from '../../history/nemesis-record.ts';
 import { damageMaxOf } from '../../../nemesis/faults/membership.ts';
 import type { Trouble } from '../../../nemesis/target/troubles.ts';
@@ -79,7 +78,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
     ...(options.without === undefined ? {} : { without: options.without }),
     ...(options.consistency === undefined ? {} : { consistency: { atLeast: options.consistency } }),
     // Progress is not required if more nodes are permanently lost than the system tolerates.
-    progress: quorum === null ? null : { fromMs: faultsMs, settleMs: 1000 * settlesWithinS(system), quorum },
+    progress: quorum === null ? null : { fromMs: faultsMs, settleMs: 1000 * settlesWithinS(setup), quorum },
     course: {
       kind: 'drawn',
       rate: takesMs > 0 ? Math.min(...rates) : (choices.rate ?? draw('rate').pick(rates)),
@@ -113,8 +112,8 @@ function drawWorld({ system, seed, draw }: Setup, { network }: Choices, faultsMs
 }
 
 /** How long after the faults clients may have to wait. */
-const settlesWithinS = (system: Definition): number =>
-  (system.systemKind === 'servers' ? system.recoversWithinS : system.settlesWithinS) ?? defaultRecoveryS;
+const settlesWithinS = ({ system, can }: Setup): number =>
+  (can.runPrograms ? system.recoversWithinS : system.settlesWithinS) ?? defaultRecoveryS;
 
 export const withShapes = (kind: FaultKind, shapes: readonly string[]): FaultKind => ({
   ...kind,

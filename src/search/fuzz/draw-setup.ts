@@ -104,6 +104,7 @@ export function drawSetup(options: SwarmOptions, seed: number): Setup {
       nodes: nodes.length,
       cluster: 'sim',
       isNative: options.hasSites === true,
+      faults: kinds.map(({ name }) => name),
     }),
     allowedKinds,
     kinds,

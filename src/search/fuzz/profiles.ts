@@ -3,7 +3,6 @@
  * that apply, by their weights. A profile is for situations that the random mix would reach too seldom.
  */
 
-import { removalKinds } from '../../../nemesis/scenarios/stage.ts';
 import { neededBy } from '../../../systems/server.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import type { WorkloadMix } from '../../workloads/workload.ts';
@@ -27,7 +26,7 @@ export const faultsOfMoves = ['packet', 'partition', 'pause', 'kill', 'power', '
 const tornPerMille = 800;
 
 const hasNeeds = ({ system }: Setup): boolean => neededBy(system).length > 0;
-const hasFault = (setup: Setup, ...names: readonly string[]): boolean => kindsNamed(setup, ...names).length > 0;
+const hasFault = (setup: Setup, ...names: readonly string[]): boolean => names.some(setup.can.inject);
 
 const allowsLongRuns = ({ options, can }: Setup): boolean => options.trials !== 'only' && can.judgeLongRuns;
 const allowsLoad = (setup: Setup): boolean => allowsLongRuns(setup) && setup.can.observeService;
@@ -39,9 +38,8 @@ function allowsTrials(setup: Setup): boolean {
   return setup.can.holdCalls && (!allowsLoad(setup) || (trials !== 'none' && hasMoves));
 }
 
-const removesNodes = (setup: Setup): boolean => hasFault(setup, ...removalKinds);
-const allowsFailovers = (setup: Setup): boolean => allowsLongRuns(setup) && setup.can.failOver && removesNodes(setup);
-const allowsSiteSearch = (setup: Setup): boolean => setup.options.trials !== 'none' && removesNodes(setup);
+const allowsFailovers = (setup: Setup): boolean => allowsLongRuns(setup) && setup.can.failOver && setup.can.removeNodes;
+const allowsSiteSearch = (setup: Setup): boolean => setup.options.trials !== 'none' && setup.can.removeNodes;
 
 /** Most runs of such a cluster are at sites. Other systems also need their runs for races between calls. */
 const isNativeCluster = ({ can, system }: Setup): boolean =>
@@ -75,7 +73,7 @@ export const profiles = {
   /** Each of these runs takes minutes of virtual time. */
   longOutages: {
     weight: 3,
-    appliesTo: (setup) => allowsLongRuns(setup) && setup.can.outlastTimeouts && removesNodes(setup),
+    appliesTo: (setup) => allowsLongRuns(setup) && setup.can.outlastTimeouts && setup.can.removeNodes,
     draw: (setup, isOpening) => drawLongOutages(withFewestNodes(setup, 3), isOpening),
   },
   /** Timed faults for the tests of a compose project. */

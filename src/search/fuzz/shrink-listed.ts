@@ -7,7 +7,7 @@ import type { Outcome } from '../../runner/execute-plan.ts';
 import type { Subject } from '../../runner/extensions.ts';
 import { checkOf, classOf, kindOfClass, leadingWith } from '../../runner/failures.ts';
 import { ReferenceInstance } from '../../runner/races/instance.ts';
-import { abilitiesOfPlan } from '../../runner/abilities.ts';
+import { abilitiesOfPlan, abilitiesOfSystem } from '../../runner/abilities.ts';
 import { lateAttemptsOf } from '../../runner/replication/majority-progress.ts';
 import { traitorsOf } from '../../runner/run-faults.ts';
 import { thread } from '../../sim/os/isolation/thread.ts';
@@ -74,7 +74,7 @@ export async function shrinkListed(
     injectedBy: async (plan) => injected.get(digestOf(plan)) ?? probeHolds(plan, subject),
     async classesOf(candidate) {
       // A compose project always has all its services.
-      const hasOtherServices = system.compose !== undefined && candidate.nodes.join() !== listed.nodes.join();
+      const hasOtherServices = !abilitiesOfSystem(system).chooseSize && candidate.nodes.join() !== listed.nodes.join();
       if (hasOtherServices || !isFair(candidate)) return [];
       // A candidate whose run breaks does not count as failing.
       const outcome = await simulate(candidate, subject, { races, reference, ...replicas }).catch(() => null);

@@ -8,6 +8,7 @@ import type { RunPlan } from '../../../store/plan.ts';
 import { simulate } from '../simulate.ts';
 import type { PlacedFault } from './good-run.ts';
 import { likelihoods, type LikelihoodOptions, type Likelihoods } from './likelihood.ts';
+import { abilitiesOfSystem } from '../../../runner/abilities.ts';
 
 interface Sampling extends Pick<LikelihoodOptions, 'futures' | 'onProgress'> {
   readonly subject: Subject;
@@ -39,7 +40,7 @@ export async function sampleFutures(
     onProgress?.({ runs: whole.length, moments: 1 });
   }
   const isCertain = whole.length === enough && whole.every(Boolean);
-  const isFrugal = subject.system.systemKind === 'servers';
+  const isFrugal = !abilitiesOfSystem(subject.system).affordManyRuns;
   // Against a certain failure, a few futures that all pass are a clear difference.
   const stopsEarly = isCertain && isFrugal;
   // If no future of the unchanged plan fails, removing a fault can't make a difference.

@@ -16,6 +16,7 @@ import { isListed } from '../../shrink/edits.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
 import { holdsIn, randomVariations, varyHolds, type MovedHold } from './variations.ts';
 import { neverChecked } from '../../../../checkers/checks.ts';
+import { abilitiesOfSystem } from '../../../runner/abilities.ts';
 
 export interface CheckFixOptions {
   /** The number of variations of seed and timing. The default is 200 for a protocol, and 20 for programs. */
@@ -56,7 +57,7 @@ export async function checkFix(
   subject: Subject,
   failure: string,
   {
-    variations = subject.system.systemKind === 'protocol' ? 200 : 20,
+    variations = abilitiesOfSystem(subject.system).affordManyRuns ? 200 : 20,
     budgetS = 120,
     accept = [],
     signal,
