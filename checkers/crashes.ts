@@ -12,6 +12,8 @@ export interface Crash {
   readonly node: string;
   readonly atMs: number;
   readonly message: string;
+  /** The top frames of a simulated Linux program that has had a fatal signal. */
+  readonly subclass?: string;
 }
 
 interface CrashesVerdict extends Verdict {
@@ -42,7 +44,7 @@ export function crashes(
       if (first === undefined) return { valid: true, crashes: [], ...counted };
       return {
         valid: false,
-        reason: `${first.node} crashed: ${first.message}${andMore(crashes.length)}`,
+        reason: `${first.node} crashed: ${first.message}${first.subclass === undefined ? '' : `; its stack: ${first.subclass}`}${andMore(crashes.length)}`,
         crashes: [...crashes],
         ...counted,
       };
@@ -60,6 +62,8 @@ export interface BrokenInvariant {
   readonly node: string;
   readonly atMs: number;
   readonly message: string;
+  /** A forbidden line of a log, without what varies between runs. */
+  readonly subclass?: string;
 }
 
 interface InvariantsVerdict extends Verdict {

@@ -15,6 +15,10 @@ export interface Verdict {
   readonly reason?: string;
   /** What was found, in one sentence, for a verdict without a reason. See `judge`. */
   readonly summary?: string;
+  /** For an invalid verdict: what tells its cause from others, in words that don't vary between runs. Campaigns group by it. */
+  readonly subclass?: string;
+  /** For an invalid verdict without findings: when the violation showed, in ms after the test started. */
+  readonly atMs?: number;
   /** For an unknown verdict: what to do to get a definite one. */
   readonly advice?: string;
   /** Something suspicious that is no violation, in a sentence or two. It is shown next to the run's verdict. */

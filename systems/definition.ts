@@ -3,7 +3,7 @@
 import type { System } from './protocol.ts';
 import { isServerSystem, type ServerSystem } from './server.ts';
 
-/** Every definition has these. They are empty for servers. */
+/** Every definition has these. Servers have only `variations`. */
 type Lists = Required<Pick<System, 'mutants' | 'invariants' | 'figures' | 'variations'>>;
 
 /** Fields of servers that can be read of any definition. */
@@ -36,7 +36,8 @@ export type Definition =
 
 export function normalize<Kind extends System | ServerSystem>(system: Kind): Kind & Definition {
   const isServers = isServerSystem(system);
-  const { mutants = [], invariants = [], figures = [], variations = {} }: Partial<Lists> = isServers ? {} : system;
+  const { mutants = [], invariants = [], figures = [] }: Partial<Lists> = isServers ? {} : system;
+  const { variations = {} } = system;
   const copy = { ...system, systemKind: isServers ? 'servers' : 'protocol', mutants, invariants, figures, variations };
   if (!isServers) for (const field of serverFields) Reflect.deleteProperty(copy, field);
   // An instance of a class has its methods in the prototype.

@@ -15,6 +15,6 @@ export interface ServerNode {
   readonly directory: string;
   /** All nodes of all roles, this one included. */
   readonly nodes: readonly ServerNode[];
-  /** The values of `--set name=value`. */
+  /** The values of `--set name=value`, and this run's values of the definition's `variations`. */
   readonly settings: Readonly<Record<string, Json>>;
 }

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
+import { withoutSubclass } from '../../src/core/subclass.ts';
 
 /** The folders of cases: libraries of Node.js and of Go, and replicated systems, which run as Linux programs. */
 export const groups = ['node', 'go', 'replicated'] as const;
@@ -132,4 +133,6 @@ export function whySkipped({ unavailable, isSetAside }: Case, runsSetAside: bool
 }
 
 export const isTheBug = ({ signatures }: Pick<Case, 'signatures'>, { failure, reason }: Failure): boolean =>
-  signatures.some((one) => new RegExp(one.class).test(failure) && new RegExp(one.reason, 's').test(reason));
+  signatures.some(
+    (one) => new RegExp(one.class).test(withoutSubclass(failure)) && new RegExp(one.reason, 's').test(reason),
+  );

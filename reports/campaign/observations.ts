@@ -22,6 +22,13 @@ export function describeSites({ sites }: CampaignObservations): readonly string[
 export const describeLongestOutage = ({ longestOutageMs: ms }: CampaignObservations): readonly string[] =>
   ms === undefined ? [] : [`no node was out for longer than ${duration(ms * 1e6)}, so longer timeouts were not tested`];
 
+export function describeAvoided({ avoided = {} }: CampaignObservations): readonly string[] {
+  const names = Object.entries(avoided)
+    .sort(([, a], [, b]) => b - a)
+    .map(([name, runs]) => `${name} (${number(runs)})`);
+  return names.length === 0 ? [] : [`to get past known failures, some runs left out ${names.join(', ')}`];
+}
+
 /** In how many runs each claim was checked, and each fault took effect. */
 export function describeCheckTotals({ checks = [] }: CampaignObservations): readonly string[] {
   return Object.entries({ claim: 'runs that checked each claim', fault: 'runs with each fault' }).flatMap(
@@ -59,6 +66,11 @@ export function observationSections(record: CampaignObservations): readonly Sect
     ...describeLongestOutage(record).map((text) => ({
       id: 'outage',
       title: 'Longest outage',
+      body: html`<p>${sentence(text)}</p>`,
+    })),
+    ...describeAvoided(record).map((text) => ({
+      id: 'avoided',
+      title: 'Left out',
       body: html`<p>${sentence(text)}</p>`,
     })),
     ...describeSites(record).map((text) => ({ id: 'sites', title: 'Sites', body: html`<p>The runs ${text}.</p>` })),

@@ -32,6 +32,7 @@ import { symbols } from '../run/summary.ts';
 import { count, duration, number, sentence } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { observationSections } from './observations.ts';
+import { unreachedSection } from './unreached.ts';
 
 const seedsShown = 12;
 
@@ -49,6 +50,7 @@ export function campaignDocument(
     failures(record, reportAt),
     acceptedFailures(record),
     undecided(record, reportAt),
+    unreachedSection(record),
     ...observationSections(record),
     ...figureSections(record),
     exercisedSection(record),
@@ -152,7 +154,7 @@ function undecided(record: CampaignRecord, reportAt: (directory: string) => stri
 }
 
 function failureCard(
-  { failure, count: times, seeds, reason, smallest, problem, syncScope }: FailureClass,
+  { failure, count: times, seeds, reason, smallest, problem, syncScope, follows, firstRun }: FailureClass,
   record: CampaignRecord,
   reportAt: (directory: string) => string,
 ): Html {
@@ -173,6 +175,8 @@ function failureCard(
             ${smallest.stallsAt !== undefined && html`<p class="note">${sentence(stallText(smallest.stallsAt, smallest.isMinimal))}</p>`}
             ${problem !== undefined && html`<p class="note">${sentence(problem)}</p>`}`
     }
+    ${follows !== undefined && html`<p class="note">It only occurred after another failure, and may follow from it: ${follows}</p>`}
+    ${firstRun !== undefined && html`<p class="states"><a href="${reportAt(firstRun)}">The whole run of the first seed</a></p>`}
     ${(smallest ?? { syncScope }).syncScope !== undefined && html`<p class="note">${sentence(strictFileSystem)}</p>`}
     <p class="again">Seeds ${seeds.slice(0, seedsShown).join(', ')}${more}<code>${again}</code></p>
     <p class="again">To accept it as a known failure<code>${howToAccept(failure)}</code></p>

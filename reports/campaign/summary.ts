@@ -101,6 +101,7 @@ export function commandFor(seed: number, asked: CampaignAsked): string {
     `${clewCommand()} fuzz ${quote(system)}`,
     ...(mutant === null ? [] : [`--mutant ${mutant}`]),
     ...(asked.hints === false ? ['--no-hints'] : []),
+    ...(asked.functionCoverage === false ? ['--no-function-coverage'] : []),
     ...(asked.trials === undefined ? [] : [`--trials ${asked.trials}`]),
     ...(workload === null ? [] : [`--workload ${quote(workload)}`]),
     ...(nodes === null ? [] : [`--nodes ${nodes}`]),

@@ -104,6 +104,10 @@ export function fuzzCommand(): Command {
       parseOmission,
     )
     .option('--feedback', 'for a protocol: let half of the runs vary an earlier one that reached a new state')
+    .option(
+      '--no-function-coverage',
+      'do not measure which functions of Linux programs run; for a program that checksums its own code',
+    )
     .option('--fail-fast', 'stop searching at the first failure')
     .option('--no-regressions', 'do not first run the regression files that "keep" has written')
     .option('--no-shrink', 'do not shrink failures')
@@ -131,29 +135,31 @@ export function fuzzCommand(): Command {
     .option('--write <file>', 'with --mutant all: write the result into a Markdown file, such as docs/TRACK-RECORD.md')
     .option('--json', 'print the result as one JSON document; progress and errors go to stderr')
     .option('--store <dir>', 'directory for the files of campaigns (default: store)')
-    .action(async (argument: string | undefined, flags: FuzzFlags, command: Command) => {
-      // The configuration file sets defaults for all modes of the command; those that don't apply here are ignored.
-      const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
-      const system = argument ?? flags.system;
-      if (flags.mutant === 'all') {
-        const odd = notInMatrix.find(isGiven);
-        if (odd !== undefined) throw new UsageError(`${dashed(odd)} does not go with --mutant all`);
-        const { killMatrix } = await import('./matrix.ts');
-        const name = requiredSystem('fuzz', system);
-        // The result is published, so its command line omits local directories.
-        const set = optionArgs(command, ['cli', 'config'], [...notInMatrix, 'store']);
-        const line = ['fuzz', name, ...set, ...withoutConfig()];
-        await killMatrix(matrixFlags(name, flags), line);
-        return;
-      }
-      const only = matrixOnly.find(isGiven);
-      if (only !== undefined) throw new UsageError(`${dashed(only)} goes with --mutant all`);
-      if (flags.checkDeterminism === true && isGiven('queue')) {
-        throw new UsageError('--queue does not go with --check-determinism');
-      }
-      if (flags.checkDeterminism === true) await twice(optionsOf(requiredSystem('fuzz', system), flags));
-      else await campaign(flags.resume === undefined && flags.merge === undefined ? system : argument, flags);
-    });
+    .action(fuzz);
+}
+
+async function fuzz(argument: string | undefined, flags: FuzzFlags, command: Command): Promise<void> {
+  // The configuration file sets defaults for all modes of the command; those that don't apply here are ignored.
+  const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+  const system = argument ?? flags.system;
+  if (flags.mutant === 'all') {
+    const odd = notInMatrix.find(isGiven);
+    if (odd !== undefined) throw new UsageError(`${dashed(odd)} does not go with --mutant all`);
+    const { killMatrix } = await import('./matrix.ts');
+    const name = requiredSystem('fuzz', system);
+    // The result is published, so its command line omits local directories.
+    const set = optionArgs(command, ['cli', 'config'], [...notInMatrix, 'store']);
+    const line = ['fuzz', name, ...set, ...withoutConfig()];
+    await killMatrix(matrixFlags(name, flags), line);
+    return;
+  }
+  const only = matrixOnly.find(isGiven);
+  if (only !== undefined) throw new UsageError(`${dashed(only)} goes with --mutant all`);
+  if (flags.checkDeterminism === true && isGiven('queue')) {
+    throw new UsageError('--queue does not go with --check-determinism');
+  }
+  if (flags.checkDeterminism === true) await twice(optionsOf(requiredSystem('fuzz', system), flags));
+  else await campaign(flags.resume === undefined && flags.merge === undefined ? system : argument, flags);
 }
 
 const matrixOnly = ['campaigns', 'killBudget', 'control', 'write'] as const;

@@ -32,7 +32,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
   fuzz: {
     groups: {
       'Usual options': 'seeds budget fail-fast faults set jobs resume',
-      'What runs do': 'workload nodes concurrency trials feedback beyond-budget',
+      'What runs do': 'workload nodes concurrency trials feedback no-function-coverage beyond-budget',
       'Checks and shrinking': 'consistency without check-determinism no-regressions no-shrink shrink-budget',
       'Planted bugs': 'mutant no-hints campaigns kill-budget control write',
       'Other machines': 'shard merge queue',

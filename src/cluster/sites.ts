@@ -63,3 +63,20 @@ export function describeSite({ site, at }: Pick<HeldSite, 'site' | 'at'>): strin
   const frames = site.split(frameSeparator);
   return at === undefined ? frames.slice(0, shownFrames).join(frameSeparator) : `${frames[0]}, at ${at}`;
 }
+
+/** The functions of one executable that a run has entered. */
+export interface FunctionEntries {
+  readonly program: string;
+  /** Of the real file. */
+  readonly path: string;
+  /** Identifies its table of functions. */
+  readonly table: string;
+  /** 1 or 0 for each function of the table. */
+  readonly entered: Uint8Array;
+}
+
+/** A run fills `programs`, by their tables, for the Linux programs of these nodes. That does not change the run. */
+export interface FunctionCoverage {
+  readonly nodes: readonly NodeId[];
+  readonly programs: Map<string, FunctionEntries>;
+}

@@ -41,7 +41,7 @@ const causedBy = /^Caused by: /;
 const omittedFrames = /^\s+\.\.\. \d+ (?:more|common frames omitted)$/;
 
 /** The message in a JSON log line, as pino and winston write it. */
-function messageIn(line: string): string {
+export function messageIn(line: string): string {
   if (!line.startsWith('{')) return line;
   const found = attempt(() => JSON.parse(line) as Readonly<Record<string, unknown>> | null, null);
   const text = found?.['msg'] ?? found?.['message'];

@@ -12,8 +12,13 @@ export const isChecked = (system: Claimant, claim: Claim): boolean =>
   system.claims === undefined || isClaimed(system, claim);
 
 /** The verdict of a check that has found `problem`, a clause: a violation if the system makes the claim, else a warning. */
-export function failedClaim(system: Claimant, claim: Claim, problem: string): Verdict {
-  if (isClaimed(system, claim)) return { valid: false, reason: problem };
+export function failedClaim(
+  system: Claimant,
+  claim: Claim,
+  problem: string,
+  details: Pick<Verdict, 'subclass' | 'atMs'> = {},
+): Verdict {
+  if (isClaimed(system, claim)) return { valid: false, reason: problem, ...details };
   return {
     valid: true,
     summary: 'It did not hold, but the definition does not claim it.',

@@ -31,6 +31,10 @@ const object: Kind = { what: 'an object', is: isObject };
 const number: Kind = { what: 'a number', is: (value) => isNumeric(value) && Number(value) >= 0 };
 const flag: Kind = { what: 'true or false', is: (value) => typeof value === 'boolean' };
 const model: Kind = { what: 'the name of a model, or a function', is: (value) => isText(value) || action.is(value) };
+const valueLists: Kind = {
+  what: 'an object with a list of values for each setting',
+  is: (value) => isObject(value) && Object.values(value).every((values) => Array.isArray(values) && values.length > 0),
+};
 const claims: Kind = {
   what: `a list out of ${claimNames.join(', ')}`,
   is: listOf((value) => claimNames.some((name) => name === value)),
@@ -95,6 +99,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   invariant: [action, 'async (node) => undefined'],
   availability: [action, '() => 0.99'],
   settingNames: [texts, "['reads']"],
+  variations: [valueLists, '{ snapshotEvery: [1000, 10] }'],
   firstNode: [action, '() => 0'],
   isCarried: [flag, 'true'],
   promises: [object, '{ … }'],

@@ -336,7 +336,7 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
   const failures = Object.entries(ordered).flatMap(([name, verdict]) => {
     if (verdict.valid !== false) return [];
-    if (name === 'progress' && stuck !== null) return [{ check: name, kind: stuck.kind, reason: stuck.reason }];
+    if (name === 'progress' && stuck !== null) return [{ ...failureOf(name, verdict), kind: stuck.kind }];
     // The run of a protocol ends at its first violation, so the others of the same checker have the same cause.
     return isServer ? failuresOf(name, verdict) : [failureOf(name, verdict)];
   });
@@ -364,11 +364,11 @@ function progressVerdict(
     if (ending.signal.aborted || progress?.phase() === null) return notChecked('the run ended early');
     return progress?.hasServed() === true ? { valid: true } : notChecked('clients made too few calls after healing');
   }
-  const { kind, reason, operation } = stuck;
+  const { kind, reason, operation, subclass } = stuck;
   const { steps, others } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
   // The evidence for a stall is the last operation that got no result.
   const findings = operation === undefined ? {} : { findings: [{ kind, reason, operation, others, steps }] };
-  return { valid: false, reason, ...findings };
+  return { valid: false, reason, ...omitUndefined({ subclass }), ...findings };
 }
 
 /** Checks the errors and timeouts of servers. Schedules before version 3 keep the verdicts that they were stored with. */

@@ -13,13 +13,15 @@ import { isList } from '../core/json.ts';
 import { isLeading } from '../core/roles.ts';
 import type { Operation } from '../history/operation.ts';
 import type { ProgressPhase } from '../store/plan.ts';
-import { generalized } from './cause.ts';
+import { generalized } from '../core/cause.ts';
 import { OutageWatch, pendingMarginMs, type OutageRule } from '../../checkers/outage.ts';
 
 export type ProgressFailure =
   /** Clients kept sending operations, and none succeeded. */
   | {
       readonly kind: 'no-progress';
+      /** The state in which the cluster is stuck. Absent if no node has ever led. */
+      readonly subclass?: string;
       readonly reason: string;
       /** The history index of the last operation that did not succeed. */
       readonly operation?: number;
@@ -29,7 +31,12 @@ export type ProgressFailure =
       readonly others: readonly number[];
     }
   /** Roles never stop changing. */
-  | { readonly kind: 'no-stable-leader'; readonly reason: string; readonly operation?: never };
+  | {
+      readonly kind: 'no-stable-leader';
+      readonly reason: string;
+      readonly operation?: never;
+      readonly subclass?: never;
+    };
 
 /** The role, term and leader that a node last reported. */
 interface NodeStatus {
@@ -51,6 +58,10 @@ function describeStatus(node: NodeId, { role, term, leader, isSilent }: NodeStat
   return `${node} ${isServer ? 'is up' : 'says nothing'}${inTerm}`;
 }
 
+/** The subclass of an outage in which all nodes that should serve are up, by how many of them lead. */
+export const stateByLeaders = (leaders: number): string =>
+  ['no leader', 'a leader that does not serve'][leaders] ?? 'several leaders';
+
 /** This many successes count as progress. */
 const successesNeeded = 5;
 /** Roles that are unchanged for this long are stable: several times the longest election timeout. */
@@ -64,6 +75,7 @@ function trackStatuses(quorum: readonly NodeId[], isServers: boolean) {
   /** For every running node, because the quorum may be waiting for a node outside it. */
   const statuses = new Map<NodeId, NodeStatus>();
   const withRoles = new Set<NodeId>();
+  let hasLeaders = false;
   return {
     onNodeEvent({ kind, name, node, detail }: NodeEvent): void {
       if (kind === 'start') statuses.set(node, { isSilent: isServers && withRoles.has(node) });
@@ -72,11 +84,20 @@ function trackStatuses(quorum: readonly NodeId[], isServers: boolean) {
       if (status === undefined) return;
       if (name === 'role') {
         withRoles.add(node);
+        hasLeaders ||= isLeading(detail);
         status.isSilent = isServers && typeof detail !== 'string';
       }
       if (name === 'role' && typeof detail === 'string') status.role = detail;
       else if (name === 'term' && typeof detail === 'number') status.term = detail;
       else if (name === 'leader' && (typeof detail === 'string' || detail === null)) status.leader = detail;
+    },
+    /** The same in every run that is stuck in this way. */
+    state(): string | undefined {
+      if (!hasLeaders) return undefined;
+      const all = quorum.map((node) => statuses.get(node));
+      if (all.includes(undefined)) return 'a node is down';
+      if (all.some((status) => status?.isSilent === true)) return 'a node does not answer';
+      return stateByLeaders(all.filter((status) => isLeading(status?.role)).length);
     },
     /** One sentence per node about its current status. */
     describe(): readonly string[] {
@@ -315,7 +336,13 @@ export function progressWatch(phase: ProgressPhase, options: ProgressOptions = {
         const steps = [...ended, ...statuses.describe(), ...refused.each()];
         const others = lastOk === null || !noneSucceeded ? [] : [lastOk.invocation.index];
         const operation = stalled.late.attempts.at(-1)?.index;
-        return { kind: 'no-progress', reason, steps, others, ...omitUndefined({ operation }) };
+        return {
+          kind: 'no-progress',
+          reason,
+          steps,
+          others,
+          ...omitUndefined({ operation, subclass: statuses.state() }),
+        };
       }
       return nodes.failure(span) ?? unstableRoles(roleChanges, phase, span, statuses.describe());
     },

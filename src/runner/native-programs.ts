@@ -8,6 +8,7 @@ import type { ContainerDigests, Installation, NativeUsage } from '../cluster/clu
 import { UsageError } from '../core/errors.ts';
 import type { RunPlan } from '../store/plan.ts';
 import { isModulePath } from './modules.ts';
+import { canonical } from '../core/json.ts';
 
 const shownMax = 3;
 
@@ -107,11 +108,14 @@ export async function refuseChosenCommands(
 ): Promise<void> {
   const isSimulated = cluster === 'sim';
   const given = Object.entries(settings);
-  if (system.systemKind === 'protocol' || given.every(isHarmless) || (!isSimulated && isModulePath(reference))) return;
+  const variations = new Map(Object.entries(system.variations));
+  const isTrusted = ([name, value]: readonly [string, Json]): boolean =>
+    isHarmless([name, value]) || variations.get(name)?.map(canonical).includes(canonical(value)) === true;
+  if (system.systemKind === 'protocol' || given.every(isTrusted) || (!isSimulated && isModulePath(reference))) return;
   const { nativeStartsOf } = await import('../sim/programs/scripts.ts');
   const { isGo, isLinuxGo } = await import('../sim/programs/go.ts');
   const isUsual = (isAlso: typeof isGo): boolean => {
-    const usual = nativeStartsOf(system, module, Object.fromEntries(given.filter(isHarmless)), isSimulated, isAlso);
+    const usual = nativeStartsOf(system, module, Object.fromEntries(given.filter(isTrusted)), isSimulated, isAlso);
     return nativeStartsOf(system, module, settings, isSimulated, isAlso).every((start) => usual.includes(start));
   };
   if (isUsual(isGo)) return;

@@ -20,7 +20,7 @@ import type { ResolvedOptions } from './resolve-test.ts';
 import type { Selection } from './select-cluster.ts';
 import { commandOf, defaults } from './test-options.ts';
 import type { AboutPlan } from './test-record.ts';
-import { abilitiesOfPlan } from './abilities.ts';
+import { abilitiesOfPlan, abilitiesOfSystem } from './abilities.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -74,12 +74,25 @@ export function drawVariations(
     ...Object.fromEntries(
       Object.entries({ ...variations, ...needed }).map(([name, values]) => [
         name,
-        random(seed, 'setting', name).pick(values),
+        abilitiesOfSystem(system).runPrograms
+          ? serverVariation(seed, name, values)
+          : random(seed, 'setting', name).pick(values),
       ]),
     ),
     ...given,
   });
   return drawn(systemUnder(system, drawn(system)));
+}
+
+/** A campaign on servers may have time for no more seeds, so these have each value. */
+const firstSeeds = 10;
+/** Runs share the start of their programs only if they have the same settings. */
+const seedsPerDraw = 5;
+
+function serverVariation<Value>(seed: number, name: string, values: readonly Value[]): Value {
+  const index = Math.floor(((seed - 1) * values.length) / Math.max(firstSeeds, values.length));
+  if (index in values) return values[index] as Value;
+  return random(Math.ceil(seed / seedsPerDraw), 'setting', name).pick(values);
 }
 
 /** One run: its plan, its loaded system and workload, and metadata for its record. */

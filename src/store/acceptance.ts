@@ -2,10 +2,11 @@
 
 import { UsageError, unknownName } from '../core/errors.ts';
 import { fieldsOf, isObject, listOf, type Json } from '../core/json.ts';
+import { withoutSubclass } from '../core/subclass.ts';
 
 /** An entry of `accept` in `clew.config.ts`. */
 export interface Acceptance {
-  /** The class of the failure, as Clew prints it. `*` stands for any text. */
+  /** The class of the failure, as Clew prints it. `*` stands for any text. A class covers its subclasses. */
   readonly failure: string;
   /** Why it is accepted, such as the address of an issue. */
   readonly reason: string;
@@ -51,7 +52,9 @@ function fitsPattern(pattern: string, failure: string): boolean {
 
 /** A pattern for `(POST /graphql)` covers every operation at that path, such as `(POST /graphql AddItem)`. */
 const matches = (pattern: string, failure: string): boolean =>
-  fitsPattern(pattern, failure) || fitsPattern(pattern, failure.replace(/(\(POST \/\S*) [\w+]+\)$/, '$1)'));
+  [failure, withoutSubclass(failure), failure.replace(/(\(POST \/\S*) [\w+]+\)$/, '$1)')].some((name) =>
+    fitsPattern(pattern, name),
+  );
 
 /** The acceptances that apply to the system with this name. */
 export const acceptedFor = (all: readonly Acceptance[], name: string): readonly Acceptance[] =>

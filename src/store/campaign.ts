@@ -11,6 +11,7 @@ import type { Distribution } from './figures.ts';
 import { hasPlainFile, readIfThere } from './layout.ts';
 import type { ModuleRecords, Omission } from './plan.ts';
 import type { CampaignObservations } from './observations.ts';
+import type { ProgramCoverage } from './function-coverage.ts';
 
 const campaignFiles = {
   campaign: 'campaign.json',
@@ -52,6 +53,8 @@ export interface CampaignAsked {
    * 0.3.0: each seed draws its own plan.
    */
   readonly feedback?: 1;
+  /** Absent: runs note which functions of Linux programs they enter. */
+  readonly functionCoverage?: false;
   /** Checks that are turned off. Absent: all checks apply. */
   readonly without?: readonly Omission[];
   /** The consistency model that must hold. Absent: the one that the system promises. */
@@ -93,6 +96,14 @@ export interface Reached {
   /** Runs that reached it. */
   readonly runs: number;
   readonly times: number;
+}
+
+export interface Unreached {
+  readonly kind: 'situation' | 'fault';
+  /** As in `situations`, or in `--faults`. */
+  readonly name: string;
+  /** Why, or what to change, as a clause. */
+  readonly advice: string;
 }
 
 /** The smallest schedule that was found for a class of failure. */
@@ -142,6 +153,10 @@ export interface FailureClass {
   readonly reason: string;
   /** Present if the first seed has a power cut on the stricter file system. */
   readonly syncScope?: 'file';
+  /** Present if each of its runs had an earlier failure that is not accepted: the earliest class of its first run. */
+  readonly follows?: string;
+  /** The directory of the first seed's run, relative to the campaign's. Absent if that run was not stored. */
+  readonly firstRun?: string;
   readonly smallest: Smallest | null;
   /** Why shrinking failed, or what is wrong with its result. Absent if it succeeded or was not tried. */
   readonly problem?: string;
@@ -188,6 +203,10 @@ export interface CampaignRecord extends CampaignObservations {
   readonly failures: readonly FailureClass[];
   /** All probes that were reached or that the system declares, sorted by name. */
   readonly coverage: readonly Reached[];
+  /** The situations that no run reached, and the faults that never took effect. Absent if there are none. */
+  readonly unreached?: readonly Unreached[];
+  /** For each Linux program of the nodes, which of its functions ran. Absent if that was not measured. */
+  readonly functions?: readonly ProgramCoverage[];
   /** The calls of each operation, sorted by name. Absent if no run has counted them. */
   readonly exercised?: readonly Exercised[];
   /** Present for a service without a model. */

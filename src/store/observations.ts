@@ -20,6 +20,8 @@ export interface RunObservations {
   readonly situations?: Coverage;
   /** The longest time for which a fault took a node out. Present for servers without a status. */
   readonly longestOutageMs?: number;
+  /** What the run's plan left out, to get past a known failure. */
+  readonly avoided?: readonly string[];
   /** By checker. Absent if there are none. */
   readonly warnings?: Readonly<Record<string, string>>;
 }
@@ -38,6 +40,8 @@ export interface CampaignObservations extends Pick<RunObservations, 'longestOuta
   readonly sites?: Readonly<Record<'calls' | 'functions', { readonly seen: number; readonly tried: number }>>;
   /** The sums over the runs that had reactive faults; absent if none had. */
   readonly situations?: Coverage;
+  /** In how many runs each scenario, step or kind of fault was left out, to get past known failures. */
+  readonly avoided?: Readonly<Record<string, number>>;
   readonly warnings?: readonly CampaignWarning[];
 }
 
@@ -47,6 +51,7 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
   let longestOutageMs = 0;
   const names = Object.keys(situations) as Situation[];
   const times = new Map<Situation, number>();
+  const avoided = new Map<string, number>();
   const byChecker = new Map<string, CampaignWarning>();
   const sites = { calls: new Set<number>(), functions: new Set<number>(), tried: new Set<number>() };
   const countsOf = (seen: ReadonlySet<number>) => ({
@@ -57,6 +62,7 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
     add(run: RunObservations & { readonly seed: number }): void {
       longestOutageMs = Math.max(longestOutageMs, run.longestOutageMs ?? 0);
       checks.add(run.seed, run.checks);
+      for (const name of run.avoided ?? []) avoided.set(name, (avoided.get(name) ?? 0) + 1);
       for (const part of ['calls', 'functions', 'tried'] as const)
         for (const id of siteIdsIn(run.sites?.[part])) sites[part].add(id);
       for (const name of names) {
@@ -74,6 +80,7 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
       const warnings = [...byChecker.keys()].sort().flatMap((checker) => byChecker.get(checker) ?? []);
       return {
         ...checks.all(),
+        ...(avoided.size > 0 && { avoided: Object.fromEntries([...avoided].sort(([a], [b]) => (a < b ? -1 : 1))) }),
         ...(longestOutageMs > 0 && { longestOutageMs }),
         ...(sums.length === 0 ? {} : { situations: Object.fromEntries(sums) as Coverage }),
         ...(sites.calls.size + sites.functions.size === 0

@@ -8,28 +8,33 @@ import { UsageError } from '../core/errors.ts';
 import { isObject } from '../core/json.ts';
 import { extensionsOf, type RunPlan } from './plan.ts';
 import { planFrom } from './read-plan.ts';
+import { omitUndefined } from '../core/omit-undefined.ts';
 
 /** Replaces these parts of the plan that the campaign draws for `seed`. */
-export type ProposedPlan = Pick<RunPlan, 'seed' | 'simulator' | 'progress' | 'course'>;
+export type ProposedPlan = Pick<RunPlan, 'seed' | 'simulator' | 'progress' | 'course' | 'avoid'>;
 
 /** By the seed of the run, which may differ from the seed in its plan. */
 export type ProposedPlans = Readonly<Partial<Record<number, ProposedPlan>>>;
 
-export const proposedPart = ({ seed, simulator, progress, course }: ProposedPlan): ProposedPlan => ({
+export const proposedPart = ({ seed, simulator, progress, course, avoid }: ProposedPlan): ProposedPlan => ({
   seed,
   simulator,
   progress,
   course: withFaultModules(course, []),
+  ...omitUndefined({ avoid }),
 });
 
 /** Throws a UsageError, which begins with `where`, unless `proposed` is a valid part of a plan of this campaign. */
 export function completePlan(proposed: unknown, draw: (seed: number) => RunPlan, where: string): RunPlan {
-  const { seed, simulator, progress, course } = isObject(proposed) ? proposed : {};
+  const { seed, simulator, progress, course, avoid } = isObject(proposed) ? proposed : {};
   if (typeof seed !== 'number' || !Number.isSafeInteger(seed) || seed < 0) {
     throw new UsageError(`${where} is not a schedule: its "seed" must be a whole number`);
   }
   const drawn = draw(seed);
-  const plan = planFrom({ ...drawn, simulator, progress, course }, where);
+  const plan = planFrom(
+    { ...drawn, simulator, progress, course, ...(avoid !== undefined && { version: 5, avoid }) },
+    where,
+  );
   return { ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) };
 }
 

@@ -15,15 +15,25 @@ import { cannot, codeOf, storeError } from './layout.ts';
 import type { ProposedPlan } from './proposed-plan.ts';
 import { writeAtomically } from './write.ts';
 import type { RunObservations } from './observations.ts';
+import type { EnteredFunctions } from './function-coverage.ts';
 
 /** Something that a run reached: its hash, when it first did, and the index of the machine (-1 if there is none). */
 export type Milestone = readonly [id: number, atMs: number, machine: number];
 
+export interface SeedFailure {
+  readonly failure: string;
+  readonly reason: string;
+  /** When it showed. Present for a cluster of servers, where a failure may follow from an earlier one. */
+  readonly atMs?: number;
+  /** The last scenario, step and kinds of fault before it. Absent if the run had no scenarios. */
+  readonly after?: readonly string[];
+}
+
 /** The result of one seed's run. It has no wall-clock times, so it is the same on every machine. */
 export interface SeedResult extends RunObservations {
   readonly seed: number;
-  /** Most informative first. */
-  readonly failures: readonly { readonly failure: string; readonly reason: string }[];
+  /** Most informative first; for a cluster of servers, the earliest first. */
+  readonly failures: readonly SeedFailure[];
   /** Present if the run failed, and had a power cut on the stricter file system. */
   readonly syncScope?: 'file';
   /** Why there is no verdict; null if there is one. */
@@ -37,6 +47,8 @@ export interface SeedResult extends RunObservations {
   readonly operations: number;
   readonly virtualMs: number;
   readonly coverage: Readonly<Record<string, number>>;
+  /** Present if the nodes ran Linux programs with names of functions. */
+  readonly functions?: readonly EnteredFunctions[];
   /** By operation. Absent in results of earlier versions, and if the run broke. */
   readonly calls?: Readonly<Record<string, CallCounts>>;
   /** Present for a service without a model. */

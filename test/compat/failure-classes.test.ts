@@ -7,7 +7,7 @@
 
 import { expect, it } from 'vitest';
 import type { History } from '../../src/history/operation.ts';
-import { causeOfCrash } from '../../src/runner/cause.ts';
+import { causeOfCrash } from '../../src/core/cause.ts';
 import { classOf, failuresOf } from '../../src/runner/failures.ts';
 import { ranking } from '../../src/runner/races/findings.ts';
 import { dataChecker, workloads } from '../../src/workloads/index.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nothingPrinted, quoted, withLine } from '../../src/core/printed.ts';
-import { causeOfCrash, generalized } from '../../src/runner/cause.ts';
+import { causeOfCrash, generalized } from '../../src/core/cause.ts';
 import { nameNow } from '../../src/runner/failures.ts';
 
 /** What is said of a program that has printed this, and has ended by itself. */

@@ -33,7 +33,7 @@ async function verdictOf(definition: string, follower: string, claims = claimed)
 }
 
 describe('a server', () => {
-  it.each(['byReads', 'byDigest', 'byStatus'])('may have a slow follower: %s', async (definition) => {
+  it.each(['byReads', 'byDigest', 'byStatus', 'withMembers'])('may have a slow follower: %s', async (definition) => {
     const summary = 'n1, n2, n3 caught up and agreed after healing.';
     expect(await verdictOf(definition, 'slow')).toEqual({ valid: true, summary });
   });
@@ -42,6 +42,7 @@ describe('a server', () => {
     ['byReads', 'wrong', /disagree on the key \S+: \d+ at n1, n2; -1 at n3/],
     ['withLoggedReads', 'wrong', /disagree on the log up to 0: 0 at n1; 1 at n2/],
     ['withFailingReads', 'unreadable', /a replica can't be read: n3/],
+    ['withMembers', 'wrong', /disagree on the members: \["n1","n2","n3"\] at n1, n2; \["n1","n3"\] at n3/],
     ['byDigest', 'stuck', /disagree on the data: .* at n1, n2; .* at n3/],
     ['byStatus', 'stuck', /n3 has not caught up: it has applied the log up to 3, and n1/],
     ['repairedByReads', 'stuck', /n3 has not caught up: it has applied the log up to 0, and n/],
@@ -49,6 +50,13 @@ describe('a server', () => {
     const verdict = await verdictOf(definition, follower);
     expect(verdict?.valid).toBe(false);
     expect(verdict?.reason).toMatch(reason);
+    const subclasses: Record<string, string> = {
+      withMembers: 'different members',
+      withFailingReads: 'a node does not answer',
+      byStatus: 'a node lags',
+      repairedByReads: 'a node lags',
+    };
+    expect(verdict?.subclass).toBe(subclasses[definition] ?? 'different data');
   });
 
   it('may have a follower that learns of a commit only with the next entry', async () => {

@@ -6,7 +6,7 @@ import { answerOf, describeSeeds, describeUnchecked, describeUndecided } from '.
 import { entryStates, type Cause, type Entry, type EntryState } from '../../../reports/ui/entry.ts';
 import { attempt, messageOf } from '../../core/errors.ts';
 import { fieldsOf, isObject, type Fields, type Json } from '../../core/json.ts';
-import { generalized } from '../../runner/cause.ts';
+import { generalized } from '../../core/cause.ts';
 import { classOf, failureOf, nameNow } from '../../runner/failures.ts';
 import { campaignFile, seedCount, type CampaignAsked, type Suspect, type Undecided } from '../../store/campaign.ts';
 import { readIfThere, runFile } from '../../store/layout.ts';

@@ -98,8 +98,8 @@ export function machineCluster<Own extends Machines>(
     if (opening === null) throw new RunError('the cluster is not running');
     return (await opening).network;
   };
-  const emit: Site['emit'] = (node, kind, name, detail) =>
-    events.emit({ node, at: clock.now(), kind, ...hide(omitUndefined({ name, detail })) });
+  const emit: Site['emit'] = (node, kind, name, detail, subclass) =>
+    events.emit({ node, at: clock.now(), kind, ...hide(omitUndefined({ name, detail, subclass })) });
 
   const launch = launcher({ platform, software, stateOf }, () => isOver);
   const begin = async (traitors: Traitors, waiting: Waiting): Promise<void> => {

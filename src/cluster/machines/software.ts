@@ -81,7 +81,7 @@ export interface Site<Own extends Machines = Machines> {
   /** Kills the node's programs. That is neither a crash nor a fault. */
   kill(node: NodeId): Promise<void>;
   look(node: NodeId): NodeStatus;
-  emit(node: NodeId, kind: NodeEvent['kind'], name: string, detail?: Json): void;
+  emit(node: NodeId, kind: NodeEvent['kind'], name: string, detail?: Json, subclass?: string): void;
   /** Whether the cluster is being stopped. */
   isOver(): boolean;
 }

@@ -1,4 +1,4 @@
-/** Reports the lines of logs that the definition forbids, as violations: once for each node and pattern. */
+/** Reports the lines of logs that the definition forbids, as violations: once for each node, pattern and message. */
 
 import { StringDecoder } from 'node:string_decoder';
 
@@ -8,9 +8,12 @@ import type { ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
 import { lineReader } from '../node-log.ts';
 import { matching, type NodeFiles } from '../storage/node-files.ts';
+import { causeOfLogLine } from '../../core/cause.ts';
 
 /** The longest quotation. */
 const lineMax = 500;
+/** For each node and pattern. Lines may differ in data that looks like words. */
+const messagesMax = 10;
 
 /** `nodes` are the system's own, without the servers that it needs. */
 export function logPatterns(
@@ -18,14 +21,17 @@ export function logPatterns(
   nodes: readonly NodeId[],
   site: () => Site<ServerMachines>,
 ) {
-  const pending = new Map(nodes.map((node) => [node, new Set(forbiddenLogs)]));
+  const reported = new Map(
+    nodes.map((node) => [node, new Map(forbiddenLogs.map((pattern) => [pattern, new Set<string>()]))]),
+  );
   const check = (node: NodeId, line: string, file?: string): void => {
-    const patterns = pending.get(node);
-    for (const pattern of patterns ?? []) {
+    for (const [pattern, messages] of reported.get(node) ?? []) {
       // Unlike `test`, it has no state for a global pattern.
       const at = line.search(pattern);
-      if (at < 0) continue;
-      patterns?.delete(pattern);
+      if (at < 0 || messages.size >= messagesMax) continue;
+      const message = causeOfLogLine(line, pattern);
+      if (messages.has(message)) continue;
+      messages.add(message);
       const from = at < lineMax / 2 ? 0 : at - lineMax / 2;
       const where = file === undefined ? `${node} printed` : `${file} of ${node} has`;
       const quotation = line.slice(from, from + lineMax).trim();
@@ -35,6 +41,7 @@ export function logPatterns(
         'violation',
         `no log line matches ${String(pattern)}`,
         `violated, because ${where}: ${quotation}`,
+        message,
       );
     }
   };

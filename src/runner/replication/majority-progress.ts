@@ -14,6 +14,8 @@ import { failedClaim, isChecked, isClaimed } from '../claims.ts';
 import { excusingFaults } from './excusing-faults.ts';
 import { tcpBackoff } from './tcp-backoff.ts';
 import { abilitiesOfSystem } from '../abilities.ts';
+import { stateByLeaders } from '../liveness.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 
 type Recovering = SystemFace & { readonly recoversWithinS?: number };
 
@@ -136,10 +138,17 @@ function periodResults(system: Definition, view: ClusterView) {
     if (stall !== null && (stall.period !== period || stall.sinceMs !== sinceMs)) return;
     const lateAttempts = counted.evidence(nowMs, majority).length;
     if (lateAttempts === 0 || !majority.every((node) => view.isUp(node))) return;
+    const leaders = view.leaders().filter((node) => majority.includes(node));
+    // The state counts at the moment when the outage became too long: it may end with an election.
+    const { atMs = nowMs, subclass = view.hasLeaders ? stateByLeaders(leaders.length) : undefined } =
+      stall?.verdict ?? {};
     stall = {
       period,
       sinceMs,
-      verdict: { ...failedClaim(system, 'majority-progress', describe(period, nowMs)), lateAttempts },
+      verdict: {
+        ...failedClaim(system, 'majority-progress', describe(period, nowMs), omitUndefined({ atMs, subclass })),
+        lateAttempts,
+      },
     };
   };
   return {

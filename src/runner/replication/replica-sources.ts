@@ -48,6 +48,19 @@ function positionsIn(probes: Fields, system: Definition, node: NodeId): readonly
 export const lastPositions = ({ notes, subject }: Run, node: NodeId): readonly Replica[] =>
   positionsIn(notes.replication.probesOf(node), subject.system, node);
 
+/**
+ * The `members` in the status that a server has last reported, in any order. Nothing while a node leaves, is out or joins:
+ * a node that was removed may never learn of that.
+ */
+export function lastMembers({ notes, subject, cluster }: Run, node: NodeId): readonly Replica[] {
+  const { members = null } = notes.replication.probesOf(node);
+  if (!isList(members) || cluster.faults.areAllMembers?.() === false) return [];
+  const role = roleOf(subject.system, node);
+  return [{ node, group: role === undefined ? 'the members' : `the members of ${role}`, value: sorted(members) }];
+}
+
+const sorted = (values: readonly Json[]): Json => values.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
+
 function positions({ cluster, subject: { system } }: Run): ReplicaSource {
   return async (node) => {
     const observation = await cluster.faults.observe(node);
@@ -76,7 +89,7 @@ function reads({ cluster, plan, notes, ending, subject: { system } }: Run, keysM
   const normalized = (value: Json): Json => {
     if (!isList(value)) return value;
     if (value.length === 0) return null;
-    return used.has('add') ? value.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1)) : value;
+    return used.has('add') ? sorted(value) : value;
   };
   return async (node, agreed) => {
     if (!plan.nodes.includes(node)) return [];

@@ -1,6 +1,6 @@
 /** Checks the claim `replicas-agree` at the end of a run: waits until all nodes have caught up and have the same data. */
 
-import { divergences, replicaComparison, type Replica } from '../../../checkers/replicas.ts';
+import { divergences, replicaComparison, type Replica, type Disagreement } from '../../../checkers/replicas.ts';
 import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { rowOf, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
@@ -10,7 +10,7 @@ import { isList } from '../../core/json.ts';
 import { andMore } from '../../history/format.ts';
 import { administered } from '../../workloads/protocol-client.ts';
 import { failedClaim, isChecked, isClaimed } from '../claims.ts';
-import { lastPositions, replicaSources, type ReplicaSource } from './replica-sources.ts';
+import { lastPositions, replicaSources, type ReplicaSource, lastMembers } from './replica-sources.ts';
 import { traitorsOf } from '../run-faults.ts';
 import type { Run } from '../run.ts';
 import { roleOf } from '../../../systems/roles.ts';
@@ -25,7 +25,8 @@ export async function checkReplicas(run: Run): Promise<Verdict> {
   const { system } = run.subject;
   if (!isChecked(system, claim)) return notApplicable('it is not claimed');
   const sources = replicaSources(run);
-  if (sources.length === 0) return notApplicable("the workload's final reads compare the nodes instead");
+  const byWorkload = notApplicable("the workload's final reads compare the nodes instead");
+  if (sources.length === 0 && run.cluster.nodes.every((node) => lastMembers(run, node).length === 0)) return byWorkload;
   if (run.cluster.nodes.length - neededBy(system).length < 2) return notApplicable('it needs at least two nodes');
   const obstacle = whyUnhealthy(run);
   if (obstacle !== null) return notChecked(obstacle);
@@ -35,17 +36,14 @@ export async function checkReplicas(run: Run): Promise<Verdict> {
   // Trials poll seldom. Statuses from before the last updates would agree, although a node no longer follows.
   const statusMs = run.plan.simulator.os?.statusMs;
   if (statusMs !== undefined) await run.cluster.clock.sleep(statusMs);
+  const members = await untilAgreed(run, nodes, [(node) => Promise.resolve(lastMembers(run, node))], timeoutMs);
+  if (members.problems.length > 0) return disagreement(run, members.problems, 'different members');
+  if (sources.length === 0) return byWorkload;
   const atRest = await untilAgreedAtRest(run, nodes, timeoutMs);
-  const { problems, compared, omitted } =
+  const { problems, subclass, compared, omitted } =
     atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
   if (run.ending.signal.aborted) return notChecked('the run ended early');
-  const [first] = problems;
-  if (first !== undefined)
-    return failedClaim(
-      system,
-      claim,
-      `${timeoutS(run)} s after the last operation, ${first}${andMore(problems.length)}`,
-    );
+  if (problems.length > 0) return disagreement(run, problems, subclass);
   const agreeing = nodes.filter((node) => compared.has(node));
   if (agreeing.length > 0)
     return {
@@ -57,6 +55,18 @@ export async function checkReplicas(run: Run): Promise<Verdict> {
     return notChecked('"replicaDigest" returned a value for no two nodes of a role or shard');
   const remedy = run.can.runPrograms ? 'add "replicaDigest" to the definition' : 'report the probe "applied"';
   return notChecked(`the replicas could not be compared: ${remedy}`);
+}
+
+function disagreement(run: Run, problems: readonly string[], subclass: string): Verdict {
+  if (run.ending.signal.aborted) return notChecked('the run ended early');
+  const reason = `${timeoutS(run)} s after the last operation, ${problems[0] ?? ''}${andMore(problems.length)}`;
+  return failedClaim(run.subject.system, claim, reason, { subclass });
+}
+
+/** A replica that lags also has other data, so a lag goes first. */
+function subclassOf(replicas: readonly Replica[], disagreements: readonly Disagreement[]): string {
+  if (disagreements.length === 0) return 'a node does not answer';
+  return disagreements.length > divergences(replicas).length ? 'a node lags' : 'different data';
 }
 
 /** A node that shows no data while its peers do may be an arbiter, or a replica that has lost everything. */
@@ -98,7 +108,8 @@ async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: 
 export function statusAgreement(run: Run): () => boolean {
   if (!isClaimed(run.subject.system, claim)) return () => true;
   const compare = replicaComparison();
-  return () => compare(run.plan.nodes.flatMap((node) => lastPositions(run, node))).length === 0;
+  return () =>
+    compare(run.plan.nodes.flatMap((node) => [...lastPositions(run, node), ...lastMembers(run, node)])).length === 0;
 }
 
 /** Null if the run has ended with all faults healed, and with no failure that would explain a lagging node. */
@@ -175,7 +186,8 @@ async function untilAgreed(
       if (errors.length === 0 && !disagreements.some((one) => one.group === group)) agreed.add(group);
     }
     const problems = [...disagreements.map(({ problem }) => problem), ...errors];
-    if (problems.length === 0 || isLast) return { problems, compared, omitted: nodes.filter(isOmitted) };
+    if (problems.length === 0 || isLast)
+      return { problems, subclass: subclassOf(replicas, disagreements), compared, omitted: nodes.filter(isOmitted) };
     await clock.sleep(delayMs);
   }
 }

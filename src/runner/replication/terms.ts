@@ -25,14 +25,15 @@ const counters = {
 export function termsWatch(system: SystemFace, nodes: readonly NodeId[]) {
   const processes = new Map<NodeId, Process>();
   const leaders = new Map<number, NodeId>();
-  const problems = new Map<Claim, string>();
+  const problems = new Map<Claim, { readonly text: string; readonly atMs: number }>();
   const reported = new Set<Claim>();
   const lastLed = new Map<NodeId, number>();
   /** Each shard has its own terms. */
   let isSharded = false;
 
   const fail = (claim: Claim, problem: string, atMs: number): void => {
-    if (!problems.has(claim)) problems.set(claim, `${problem}, at ${duration(Math.max(0, atMs) * 1e6)}`);
+    if (!problems.has(claim))
+      problems.set(claim, { text: `${problem}, at ${duration(Math.max(0, atMs) * 1e6)}`, atMs });
   };
   const onLeader = (node: NodeId, { term }: Process, atMs: number): void => {
     if (term === undefined) return;
@@ -49,7 +50,7 @@ export function termsWatch(system: SystemFace, nodes: readonly NodeId[]) {
     const problem = problems.get(claim);
     const warns = isChecked(system, claim) && !isSharded && problem !== undefined;
     if (!isClaimed(system, claim) && !warns) return notApplicable('it is not claimed');
-    if (problem !== undefined) return failedClaim(system, claim, problem);
+    if (problem !== undefined) return failedClaim(system, claim, problem.text, { atMs: problem.atMs });
     return reported.has(claim) ? { valid: true, summary } : notChecked(`no node reported ${needs}`);
   };
 

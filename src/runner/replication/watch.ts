@@ -69,7 +69,9 @@ export function replicationWatch(
     /** A server's last status. */
     probesOf: (node: NodeId): Fields => probes.get(node) ?? {},
     onNodeEvent(event: NodeEvent, atMs: number): void {
-      if (can.runPrograms && event.kind === 'probe')
+      // As a text, `members` comes from Clew's own changes of membership, and not from the server.
+      const isStatus = event.kind === 'probe' && !(event.name === 'members' && typeof event.detail === 'string');
+      if (can.runPrograms && isStatus)
         probes.set(event.node, { ...probes.get(event.node), [event.name]: event.detail ?? null });
       if (isOver) return;
       if (event.kind === 'probe' && event.name === 'role' && isLeading(event.detail) && nodes.includes(event.node))

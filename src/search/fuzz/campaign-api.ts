@@ -51,8 +51,8 @@ export type CampaignProgress =
   | { readonly kind: 'failure'; readonly seed: number; readonly failure: string; readonly reason: string }
   /** The first trial with a failure of this class, before it is confirmed. */
   | { readonly kind: 'suspect'; readonly seed: number; readonly failure: string; readonly reason: string }
-  /** The run of an unconfirmed suspect is repeated for its report. */
-  | { readonly kind: 'storing'; readonly seed: number }
+  /** A run is repeated for its report. */
+  | { readonly kind: 'storing'; readonly seed: number; readonly what: 'suspect' | 'failure' }
   /** The first run without a verdict that has this advice. */
   | { readonly kind: 'undecided'; readonly seed: number; readonly reason: string; readonly advice: string }
   /** The first run with a checker's warning, or without one of its checks. */
@@ -69,4 +69,6 @@ export interface Shrunk {
   readonly smallest: Map<string, Smallest>;
   /** Why a class has no minimal schedule, or why that may not fail again. */
   readonly problems: Map<string, string>;
+  /** The folder of each class's first run, where that is stored. */
+  readonly firstRuns?: Map<string, string>;
 }

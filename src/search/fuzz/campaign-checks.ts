@@ -22,7 +22,7 @@ export async function expectedFaults(asked: CampaignAsked): Promise<readonly Ski
       kind: 'fault',
       name,
       isRequired,
-      reason: 'not drawn by these seeds',
+      reason: 'not drawn by these seeds; run more of them, or name fewer kinds in --faults',
     })),
     ...(isRequired ? [] : neverChecked(omittedFaults(system, target))),
   ];

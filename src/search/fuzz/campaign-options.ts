@@ -47,6 +47,8 @@ export interface FuzzOptions {
   readonly trials?: 'only' | 'none';
   /** True: for a protocol, some runs vary an earlier one. By default each seed draws its own plan. */
   readonly feedback?: boolean;
+  /** False: runs don't note which functions of Linux programs they enter, which takes breakpoints in their code. */
+  readonly functionCoverage?: boolean;
   readonly without?: Omission;
   /** The consistency model that must hold, in place of the one that the system promises. */
   readonly consistency?: string;
@@ -110,6 +112,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     ...(faults?.[0] === 'all' && { hasAllFaults: true }),
     beyondBudget: options.beyondBudget ?? false,
     ...(options.hints === false ? { hints: false } : {}),
+    ...(options.functionCoverage === false ? { functionCoverage: false } : {}),
     // Milestones are states of protocols.
     ...(options.feedback !== true || !can.inspectState ? {} : { feedback: 1 }),
     ...omitUndefined({ concurrency: options.concurrency, without: options.without && [options.without] }),

@@ -104,10 +104,11 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
   const began = performance.now();
   const results: SeedResult[] = [];
   const { seeds, sliceMs } = assignment;
+  const options = { hasFeedback: asked.feedback !== undefined, measuresFunctions: asked.functionCoverage !== false };
   for (const seed of seeds) {
     const isFirst = placeOf(asked, seed) === 0;
     const onActivity = (activity: Activity): void => post({ kind: 'activity', seed, ...activity });
-    const result = await runSeed(draw, seed, asked.feedback !== undefined, isFirst, onActivity).catch(
+    const result = await runSeed(draw, seed, { ...options, checksExactness: isFirst, onActivity }).catch(
       (thrown: unknown) => brokenRun(seed, thrown),
     );
     // A result that waits in a queue for a resumed campaign must bring its plan along.

@@ -36,6 +36,8 @@ import { tally } from './tally.ts';
 import { expectedFaults, firstWarnings } from './campaign-checks.ts';
 import { suspectList } from './suspects.ts';
 import { plansOf } from '../../store/proposed-plan.ts';
+import { storeFirstRuns } from './first-runs.ts';
+import type { FunctionEntries } from '../../cluster/sites.ts';
 
 export type Campaign = Awaited<ReturnType<typeof runCampaign>>;
 
@@ -66,12 +68,14 @@ export async function runCampaign(
   const total = seedCount(asked);
   let [busyMs, events, virtualMs] = [0, 0, 0];
   let isEnough = false;
-  let brokeInARow = 0;
+  const isHopeless = brokenRunWatch(sum, onProgress);
   const advise = adviser(onProgress);
   const warn = firstWarnings(asked, onProgress);
-  const shrunk: Shrunk = { smallest: new Map(), problems: new Map() };
+  const shrunk: Required<Shrunk> = { smallest: new Map(), problems: new Map(), firstRuns: new Map() };
 
-  const record = () => withProposedSeeds(suspects.addTo(sum.record(asked, shrunk, code)), proposals);
+  let functions: Pick<CampaignRecord, 'functions'> = {};
+  const record = () =>
+    withProposedSeeds(suspects.addTo({ ...sum.record(asked, shrunk, code), ...functions }), proposals);
   const writeRecord = (): Promise<void> => lost.attempt(() => writeJson(campaignFile(directory, 'campaign'), record()));
   const mayShrink = (): boolean => !signal.aborted && lost.first() === null;
   const mayGoOn = (): boolean =>
@@ -90,7 +94,8 @@ export async function runCampaign(
 
   await writeRecord();
   const workers = withActivities(withPlans(farm ?? threadsFor(options), proposals), sum.isAccepted, onProgress);
-  const shrink = minimalRuns({ ...options, lost, workers, runsOf: sum.failed, ...shrunk, onProgress, signal });
+  const storing = { ...options, lost, workers, ...shrunk, onProgress, signal };
+  const shrink = minimalRuns({ ...storing, runsOf: sum.failed });
   const hurry = new AbortController();
   const stopSoon = (): void => void setTimeout(() => hurry.abort(), graceMs).unref();
   signal.addEventListener('abort', stopSoon);
@@ -116,8 +121,10 @@ export async function runCampaign(
     if (hurry.signal.aborted) workers.abandon?.();
     await lost.attempt(() => sortSeedResults(directory, asked));
     await lost.attempt(() => writeProposed(directory, record(), draw, proposals));
+    functions = await namedFunctions(sum.functions());
     await writeRecord();
     for (const failure of sum.toShrink(options.failFast)) if (mayShrink()) await shrink(failure);
+    await storeFirstRuns(record().failures, state.planOf, storing);
     if (mayShrink()) await lost.attempt(() => storeSuspects(record(), state, options, onProgress, signal));
   } finally {
     clearInterval(ticking);
@@ -140,12 +147,7 @@ export async function runCampaign(
     virtualMs += result.virtualMs;
     sum.add(result);
     suspects.add(result);
-    brokeInARow = result.broke === true ? brokeInARow + 1 : 0;
-    if (sum.broke() === sum.runs()) isEnough ||= brokeInARow >= hopelessAtFirst;
-    else if (brokeInARow === hopeless) {
-      isEnough = true;
-      onProgress({ kind: 'hopeless', runs: hopeless });
-    }
+    if (isHopeless(result)) isEnough = true;
     advise(result);
     warn(result);
     isEnough ||= sum.runs() === 1 && needsOtherDefinition(result);
@@ -158,6 +160,23 @@ export async function runCampaign(
   }
 }
 
+/** Returns a function that takes each result after `sum` has, and says whether too many runs have broken. */
+function brokenRunWatch(sum: ReturnType<typeof tally>, onProgress: (progress: CampaignProgress) => void) {
+  let inARow = 0;
+  return ({ broke }: SeedResult): boolean => {
+    inARow = broke === true ? inARow + 1 : 0;
+    if (sum.broke() === sum.runs()) return inARow >= hopelessAtFirst;
+    if (inARow === hopeless) onProgress({ kind: 'hopeless', runs: hopeless });
+    return inARow >= hopeless;
+  };
+}
+
+async function namedFunctions(programs: readonly FunctionEntries[]): Promise<Pick<CampaignRecord, 'functions'>> {
+  return programs.length === 0
+    ? {}
+    : { functions: programs.map((await import('./function-packages.ts')).programCoverage) };
+}
+
 /** Reports each piece of advice with the first run that has it. */
 function adviser(onProgress: (progress: CampaignProgress) => void): (result: SeedResult) => void {
   const advised = new Set<string>();
@@ -168,10 +187,10 @@ function adviser(onProgress: (progress: CampaignProgress) => void): (result: See
   };
 }
 
-/** `--no-shrink` asks for no runs beyond those of the seeds. */
+/** With `--no-shrink`, only the runs of confirmed failures are repeated. */
 async function storeSuspects(
   record: CampaignRecord,
-  { suspects, draw, proposals }: Awaited<ReturnType<typeof earlierResults>>,
+  { suspects, planOf }: Awaited<ReturnType<typeof earlierResults>>,
   { directory, shrinkMs }: CampaignOptions,
   onProgress: (progress: CampaignProgress) => void,
   signal: AbortSignal,
@@ -179,8 +198,8 @@ async function storeSuspects(
   for (const suspect of record.suspects ?? []) {
     if (shrinkMs === null || signal.aborted) return;
     const { seed } = suspect;
-    onProgress({ kind: 'storing', seed });
-    await suspects.store(suspect, withProposed(draw, plansOf([seed], proposals.planOf).plans)(seed), directory, signal);
+    onProgress({ kind: 'storing', seed, what: 'suspect' });
+    await suspects.store(suspect, planOf(seed), directory, signal);
   }
 }
 
@@ -226,12 +245,12 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
   const suspects = suspectList(sum.isAccepted);
   const done = new Set<number>();
   const draw = await drawFor(asked);
-  const learning = budgetMs === 0 ? [] : (strategies ?? (await learningStrategies(asked, draw)));
+  const learning = budgetMs === 0 ? [] : (strategies ?? (await learningStrategies(asked, draw, sum.isAccepted)));
   const proposals = proposalsOf(asked, draw, learning);
   const add = (found: SeedResult, source: string): SeedResult => {
     const result = proposals.restored(found, source);
     done.add(result.seed);
-    const failures = result.failures.map(({ failure, reason }) => ({ failure: nameNow(failure), reason }));
+    const failures = result.failures.map((one) => ({ ...one, failure: nameNow(one.failure) }));
     sum.add({ ...result, failures });
     suspects.add(result);
     return result;
@@ -243,7 +262,8 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     if (!hasSeed(asked, result.seed) || done.has(result.seed) || !isKept(result)) continue;
     await addSeedResults(directory, [add(result, 'the queue')]);
   }
-  return { sum, suspects, done, draw, proposals };
+  const planOf = (seed: number) => withProposed(draw, plansOf([seed], proposals.planOf).plans)(seed);
+  return { sum, suspects, done, draw, proposals, planOf };
 }
 
 /** Adds up the timing of all sessions of a campaign. */

@@ -59,11 +59,12 @@ export function prefixCheck(plan: RunPlan, subject: Subject) {
   const first = watch();
   return {
     hooks: first.hooks,
-    async isRepeatable(): Promise<boolean> {
+    /** With the same `options` as the first run, later runs can still skip the start of their programs. */
+    async isRepeatable(options: SimulateOptions = {}): Promise<boolean> {
       (await import('../../sim/programs/prepared.ts')).prepareAgain();
       const end = new AbortController();
       const second = watch(() => end.abort());
-      await simulate(plan, subject, { ...second.hooks, signal: end.signal, races: 'skip' });
+      await simulate(plan, subject, { ...options, ...second.hooks, signal: end.signal, races: 'skip' });
       return second.hashes.join() === first.hashes.join();
     },
   };

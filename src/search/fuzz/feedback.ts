@@ -17,6 +17,8 @@ import { swarmOptionsOf, type Draw, type LearningStrategy } from './strategy.ts'
 import { variation } from './swarm.ts';
 import { siteStrategies } from './tried-sites.ts';
 import { varyPlan } from './vary-plan.ts';
+import { steering } from './steering.ts';
+import { isServerCluster } from '../../runner/abilities.ts';
 
 interface Kept {
   readonly plan: RunPlan;
@@ -34,9 +36,17 @@ const afterwardsMs = 2500;
 /** After this many runs, a moment is chosen half as often as at first. */
 const halvedAfter = 30;
 
-/** The learning strategies of a campaign. Feedback is for protocols, and sites are in servers. */
-export const learningStrategies = async (asked: CampaignAsked, draw: Draw): Promise<readonly LearningStrategy[]> =>
-  asked.feedback === undefined ? siteStrategies(asked, draw) : [feedback(await swarmOptionsOf(asked), draw)];
+/** The learning strategies of a campaign. Feedback is for protocols; sites and steering are for servers, whose runs are costly. */
+export async function learningStrategies(
+  asked: CampaignAsked,
+  draw: Draw,
+  isAccepted: (failure: string) => boolean = () => false,
+): Promise<readonly LearningStrategy[]> {
+  const options = await swarmOptionsOf(asked);
+  if (asked.feedback !== undefined) return [feedback(options, draw)];
+  const [sites] = await siteStrategies(asked, draw);
+  return sites !== undefined || isServerCluster(options.system, asked.nodes) ? [steering(draw, isAccepted, sites)] : [];
+}
 
 export function feedback(options: SwarmOptions, draw: Draw, afterRuns: number = variation.afterRuns): LearningStrategy {
   const reached = new Set<number>();

@@ -1,4 +1,4 @@
-/** Stores the minimal schedule of a failure as a run with a report. It works in any thread. */
+/** Stores the minimal or the first schedule of a failure as a run with a report. It works in any thread. */
 
 import { messageOf } from '../../core/errors.ts';
 import { subjectOf } from '../../runner/extensions.ts';
@@ -22,11 +22,12 @@ export async function keepSmallest(plan: RunPlan, directory: string): Promise<Ke
     valid,
     failures = [],
   } = await keepRun(plan, await subjectOf(plan), { directory }, silentObserver, { confirms: true });
+  const what = plan.course.kind === 'drawn' ? 'its first seed' : 'its minimal schedule';
   const problem =
     broke !== null
-      ? `its minimal schedule broke when it was run again: ${messageOf(broke)}`
+      ? `${what} broke when it was run again: ${messageOf(broke)}`
       : valid === false
         ? null
-        : 'its minimal schedule did not fail when it was run again: runs may differ (--check-determinism)';
+        : `${what} did not fail when it was run again: runs may differ (--check-determinism)`;
   return { problem, failures, ...(lost === undefined ? {} : { lost: { problem: lost.problem } }) };
 }

@@ -11,18 +11,22 @@ import { shrinkClass, smallestFrom } from './shrink-class.ts';
 import type { ShrinkProgress } from '../shrink/shrinker.ts';
 import type { FailedRun } from './tally.ts';
 import type { ShrunkSeed } from './work.ts';
+import type { RunPlan } from '../../store/plan.ts';
 
-interface MinimalRunsOptions extends CampaignOptions, Shrunk {
+export interface StoreOptions extends CampaignOptions {
   readonly lost: Losses;
   readonly workers: Pool;
-  readonly runsOf: (failure: string) => readonly FailedRun[];
   readonly onProgress: (progress: CampaignProgress) => void;
   readonly signal: AbortSignal;
 }
 
+interface MinimalRunsOptions extends StoreOptions, Shrunk {
+  readonly runsOf: (failure: string) => readonly FailedRun[];
+}
+
 /** Finds the smallest schedule of each class of failures that it is given, once, and keeps the run. Never rejects. */
 export function minimalRuns(options: MinimalRunsOptions): (failure: string) => Promise<void> {
-  const { asked, directory, shrinkMs, lost, workers, smallest, problems, onProgress, signal } = options;
+  const { asked, shrinkMs, workers, smallest, problems, onProgress, signal } = options;
   const shrinking = new Map<string, Promise<void>>();
   /** Folders, by class of failure. */
   const folders = new Map<string, string>();
@@ -60,7 +64,7 @@ export function minimalRuns(options: MinimalRunsOptions): (failure: string) => P
     const kept = smallestFrom(found.shrunk, name);
     smallest.set(failure, kept);
     onProgress({ kind: 'shrunk', failure, smallest: kept });
-    const { problem, failures } = await keep(found.shrunk, join(directory, name));
+    const { problem, failures } = await storeRun(found.shrunk, name, options);
     // A class that never occurs without this one, and survives its shrinking, is another symptom of the same bug.
     const seeds = new Set(failing.runs.map(({ seed }) => seed));
     for (const other of failures) {
@@ -69,18 +73,26 @@ export function minimalRuns(options: MinimalRunsOptions): (failure: string) => P
     }
     return problem;
   }
+}
 
-  /** A worker thread has the system loaded already, which takes this thread seconds for a service. */
-  async function keep({ seed, plan }: ShrunkSeed, folder: string): Promise<KeptSmallest> {
-    if (options.farm === undefined && !signal.aborted) {
-      const report = await workers.assign({ kind: 'keep', seed, plan, directory: folder }).catch(() => null);
-      if (report?.kind === 'kept') return { problem: null, failures: report.failures };
-    }
-    // After any trouble the run is stored from here, where errors keep their details.
-    const kept = await (await import('./keep-smallest.ts')).keepSmallest(plan, folder);
-    if (kept.lost !== undefined) lost.note(kept.lost.problem);
-    return kept;
+/** Runs a plan, and stores it in this folder of the campaign. */
+export async function storeRun(
+  { seed, plan }: { readonly seed: number; readonly plan: RunPlan },
+  folder: string,
+  { farm, workers, lost, signal, ...campaign }: StoreOptions,
+): Promise<KeptSmallest> {
+  const directory = join(campaign.directory, folder);
+  const isInterrupted = (): boolean => signal.aborted;
+  // A worker thread has the system loaded already, which takes this thread seconds for a service.
+  if (farm === undefined && !isInterrupted()) {
+    const report = await workers.assign({ kind: 'keep', seed, plan, directory }).catch(() => null);
+    if (report?.kind === 'kept') return { problem: null, failures: report.failures };
+    if (isInterrupted()) return { problem: 'it was interrupted', failures: [] };
   }
+  // After any trouble the run is stored from here, where errors keep their details.
+  const kept = await (await import('./keep-smallest.ts')).keepSmallest(plan, directory);
+  if (kept.lost !== undefined) lost.note(kept.lost.problem);
+  return kept;
 }
 
 const nameMax = 60;

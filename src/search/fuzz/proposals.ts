@@ -12,13 +12,16 @@ import type { Milestone, SeedResult } from '../../store/seed-results.ts';
 import { firstPlan, type Draw, type LearningStrategy } from './strategy.ts';
 
 /** How many runs may be in progress at a time. It grows, so that a long campaign keeps many machines busy. */
-const windowAt = (place: number): number => Math.max(32, Math.floor(place / 4));
-const seenBy = (place: number): number => Math.max(0, place + 1 - windowAt(place));
+const usualWindow = (place: number): number => Math.max(32, Math.floor(place / 4));
+/** A whole campaign on a cluster of servers may have fewer than 32 runs. */
+const urgentWindow = (place: number): number => Math.min(usualWindow(place), Math.max(8, Math.floor(place / 2)));
 
 export type Proposals = ReturnType<typeof proposals>;
 
 /** Without strategies, every seed is ready at once and keeps the plan that it draws. */
 export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly LearningStrategy[]) {
+  const windowAt = strategies.some(({ isUrgent }) => isUrgent === true) ? urgentWindow : usualWindow;
+  const seenBy = (place: number): number => Math.max(0, place + 1 - windowAt(place));
   /** Results that are not observed yet, by place. */
   const waiting = new Map<number, SeedResult>();
   /** The plans of runs in progress, and of those that failed or have no verdict. By seed. */
@@ -52,6 +55,7 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
       ...rest,
       ...omitUndefined({
         isProposed: proposed === undefined ? arrived.isProposed : (true as const),
+        avoided: proposed?.avoid,
         plan: isNotable || fresh.length > 0 ? proposed : undefined,
         milestones: fresh.length > 0 ? fresh : undefined,
       }),

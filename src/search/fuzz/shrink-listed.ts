@@ -5,7 +5,7 @@ import { survivesTraitors } from '../../../nemesis/selection/shares.ts';
 import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { Outcome } from '../../runner/execute-plan.ts';
 import type { Subject } from '../../runner/extensions.ts';
-import { checkOf, classOf, kindOfClass, leadingWith } from '../../runner/failures.ts';
+import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../runner/failures.ts';
 import { ReferenceInstance } from '../../runner/races/instance.ts';
 import { abilitiesOfPlan, abilitiesOfSystem } from '../../runner/abilities.ts';
 import { lateAttemptsOf } from '../../runner/replication/majority-progress.ts';
@@ -79,7 +79,7 @@ export async function shrinkListed(
       // A candidate whose run breaks does not count as failing.
       const outcome = await simulate(candidate, subject, { races, reference, ...replicas }).catch(() => null);
       if (hasSiteHolds(candidate)) injected.set(digestOf(candidate), outcome?.injected() ?? []);
-      const same = outcome?.failures.find((each) => classOf(each) === failure);
+      const same = outcome?.failures.find((each) => isOfClass(each, failure));
       if (outcome === null || same === undefined) return [];
       // Even a correct system may fail the one or two updates that shrinking would leave of an outage.
       if (lateAttempts(outcome) < lateAttempts(run)) return [];

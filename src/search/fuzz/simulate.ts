@@ -1,7 +1,7 @@
 /** Executes a plan in the simulator, in this process, without writing any files. */
 
 import type { ClusterState } from '../../../systems/protocol.ts';
-import type { SiteListener } from '../../cluster/sites.ts';
+import type { FunctionCoverage, SiteListener } from '../../cluster/sites.ts';
 import type { OnStep } from '../../sim/engine/timeline.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { executePlan } from '../../runner/execute-plan.ts';
@@ -18,6 +18,7 @@ export interface SimulateOptions extends RunHooks {
   /** Receives a live view of the nodes, before they start. */
   readonly onNodes?: (nodes: ClusterState) => void;
   readonly onSite?: SiteListener['onSite'];
+  readonly functions?: FunctionCoverage | undefined;
   /** Called in an event of its own, after a hold has stopped a program at a site. */
   readonly afterHold?: () => void;
   /** Called after each event and its immediate consequences. */
@@ -29,12 +30,13 @@ export interface SimulateOptions extends RunHooks {
 export async function simulate(
   plan: RunPlan,
   subject: Subject,
-  { trace = 'state', anew, onNodes, onStep, onHash, onSite, afterHold, ...hooks }: SimulateOptions = {},
+  { trace = 'state', anew, onNodes, onStep, onHash, onSite, afterHold, functions, ...hooks }: SimulateOptions = {},
 ) {
   const simulator = simulatorOf(plan, trace);
   const own = { runId: 'fuzz', directory: null, simulator, ...omitUndefined({ onStep }) };
   const cluster = await exactCluster(plan, subject, own);
   if (cluster.state !== undefined) onNodes?.(cluster.state);
+  if (functions !== undefined) cluster.measureFunctions?.(functions);
   onHash?.(() => cluster.hash());
   const onStart = (): void => {
     if (onSite !== undefined) cluster.faults.sites?.listen({ onSite });

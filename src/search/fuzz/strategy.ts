@@ -17,6 +17,8 @@ import { abilitiesOf, isServerCluster } from '../../runner/abilities.ts';
  * of `observe`.
  */
 export interface LearningStrategy {
+  /** It has to learn from the first few runs, so fewer are in progress at first. */
+  readonly isUrgent?: boolean;
   /** Null leaves the seed to the next strategy. */
   next(seed: number): RunPlan | null;
   /** Called for each run in the order of the seeds, whichever strategy proposed it. */

@@ -3,7 +3,7 @@
 import { stateProbes, type Figure } from '../../../systems/protocol.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packageVersion } from '../../core/package.ts';
-import { generalized } from '../../runner/cause.ts';
+import { generalized } from '../../core/cause.ts';
 import { rankOf } from '../../runner/races/findings.ts';
 import { describeSuspect, sumOfCompared, withoutAccepted, type Compared } from '../../store/compared.ts';
 import { acceptanceOf, unmatched, type Acceptance } from '../../store/acceptance.ts';
@@ -14,6 +14,8 @@ import type { SeedResult } from '../../store/seed-results.ts';
 import type { Shrunk } from './campaign-api.ts';
 import { sumOfObservations } from '../../store/observations.ts';
 import type { SkippedCheck } from '../../../checkers/checks.ts';
+import { unreachedIn } from './unreached.ts';
+import { sumOfFunctions } from '../../store/function-coverage.ts';
 
 /** The fields of a failed run that its class keeps, for shrinking and for the summary. */
 export type FailedRun = Pick<SeedResult, 'seed' | 'operations' | 'plan' | 'syncScope'>;
@@ -31,11 +33,17 @@ function unmatchedIn(accept: readonly Acceptance[], failures: readonly string[])
 
 /** Groups failed runs by class. A run belongs to the class of each of its failures. */
 function failureClasses(accept: readonly Acceptance[]) {
-  const classes = new Map<string, { readonly runs: FailedRun[]; first: number; reason: string }>();
+  const classes = new Map<
+    string,
+    { readonly runs: FailedRun[]; first: number; reason: string; earlier?: string | undefined }
+  >();
   /** For each class, in how many runs it is the first failure that is not accepted. */
   const leads = new Map<string, number>();
   const leadsOf = (failure: string): number => leads.get(failure) ?? 0;
   const isAccepted = (failure: string): boolean => acceptanceOf(accept, failure) !== undefined;
+  /** Undefined unless the class has only occurred after another one, and so may be its consequence. */
+  const follows = (failure: string): string | undefined =>
+    leads.has(failure) || isAccepted(failure) ? undefined : classes.get(failure)?.earlier;
   /** For each class of failure how many runs it has; the worst and then the most frequent first, and accepted ones last. */
   const counts = () =>
     [...classes]
@@ -43,6 +51,7 @@ function failureClasses(accept: readonly Acceptance[]) {
       .sort(
         (a, b) =>
           Number(isAccepted(a.failure)) - Number(isAccepted(b.failure)) ||
+          Number(follows(a.failure) !== undefined) - Number(follows(b.failure) !== undefined) ||
           rankOf(a.failure) - rankOf(b.failure) ||
           b.count - a.count ||
           leadsOf(b.failure) - leadsOf(a.failure) ||
@@ -61,6 +70,7 @@ function failureClasses(accept: readonly Acceptance[]) {
       reason,
       ...omitUndefined({
         syncScope: runs.find(({ seed }) => seed === seeds[0])?.syncScope,
+        follows: follows(failure),
         accepted: acceptanceOf(accept, failure)?.reason,
       }),
     };
@@ -74,17 +84,18 @@ function failureClasses(accept: readonly Acceptance[]) {
     toShrink: (onlyFirst: boolean): readonly string[] =>
       counts()
         .map(({ failure }) => failure)
-        .filter((failure) => (onlyFirst ? leads.has(failure) : !isAccepted(failure))),
+        .filter((failure) => (onlyFirst ? leads.has(failure) : !isAccepted(failure) && follows(failure) === undefined)),
     /** The runs that have a failure of this class. */
     failed: (failure: string): readonly FailedRun[] => classes.get(failure)?.runs ?? [],
     add(failures: SeedResult['failures'], run: FailedRun): void {
       const first = failures.find(({ failure }) => !isAccepted(failure));
       if (first !== undefined) leads.set(first.failure, leadsOf(first.failure) + 1);
+      const earlier = first?.atMs === undefined ? undefined : first.failure;
       for (const { failure, reason } of failures) {
         const known = classes.get(failure) ?? { runs: [], first: Infinity, reason: '' };
         classes.set(failure, known);
         known.runs.push(run);
-        if (run.seed < known.first) [known.first, known.reason] = [run.seed, reason];
+        if (run.seed < known.first) classes.set(failure, { runs: known.runs, first: run.seed, reason, earlier });
       }
     },
   };
@@ -109,6 +120,7 @@ export function tally(
   const reached = new Map(expected.map((probe) => [probe, { runs: 0, times: 0 }]));
 
   const observations = sumOfObservations(expectedChecks);
+  const functions = sumOfFunctions();
   const notJudged = (seed: number, reason: string): void => {
     sums.unknown++;
     const name = generalized(reason);
@@ -126,9 +138,11 @@ export function tally(
     isAccepted,
     toShrink,
     failed,
+    functions: functions.all,
     add(result: SeedResult): void {
       const { seed, failures, unknown, broke, events, operations, virtualMs, coverage, plan } = result;
       observations.add(result);
+      functions.add(result.functions);
       distributions.add(result.figures);
       exercised.add(result.calls);
       const comparison = result.compared && withoutAccepted(result.compared, isAccepted);
@@ -152,7 +166,7 @@ export function tally(
       else if (failures.length > 0) accepted++;
     },
     /** The record does not depend on the order in which results arrived. `code` identifies the running Clew. */
-    record: (asked: CampaignAsked, { smallest, problems }: Shrunk, code: string): CampaignRecord => ({
+    record: (asked: CampaignAsked, { smallest, problems, firstRuns }: Shrunk, code: string): CampaignRecord => ({
       version: 1,
       clew: packageVersion(),
       code,
@@ -168,7 +182,7 @@ export function tally(
       failures: counts().map((one) => ({
         ...classOf(one),
         smallest: smallest.get(one.failure) ?? null,
-        ...omitUndefined({ problem: problems.get(one.failure) }),
+        ...omitUndefined({ firstRun: firstRuns?.get(one.failure), problem: problems.get(one.failure) }),
       })),
       coverage: [...reached]
         .map(([probe, sum]): Reached => ({ probe, ...sum }))
@@ -176,6 +190,7 @@ export function tally(
       ...(exercised.all().length === 0 ? {} : { exercised: exercised.all() }),
       ...omitUndefined({ compared }),
       ...observations.all(),
+      ...unreachedIn(asked, observations.all()),
       ...(figures.length === 0 ? {} : { figures: distributions.all() }),
     }),
   };

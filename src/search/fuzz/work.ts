@@ -6,7 +6,7 @@ import { callCountsOf } from '../../store/exercised.ts';
 import { figuresIn } from '../../store/figures.ts';
 import type { Outcome } from '../../runner/execute-plan.ts';
 import { subjectOf } from '../../runner/extensions.ts';
-import { classOf, withoutRepeats } from '../../runner/failures.ts';
+import { isOfClass } from '../../runner/failures.ts';
 import type { RunHooks } from '../../runner/run-events.ts';
 import { shrinkListed } from './shrink-listed.ts';
 import { prefixCheck } from './determinism.ts';
@@ -16,32 +16,45 @@ import { simulate } from './simulate.ts';
 import type { Draw } from './strategy.ts';
 import type { RunObservations } from '../../store/observations.ts';
 import { runChecksOf } from '../../store/check-totals.ts';
+import { seedFailures } from './seed-failures.ts';
+import type { FunctionCoverage } from '../../cluster/sites.ts';
+import { encodeFunctions } from '../../store/function-coverage.ts';
+import { machinesOf } from '../../store/plan.ts';
 
 export { drawFor, type Draw } from './strategy.ts';
 
 /** This thread's last failing run, which it may be asked to shrink next. */
 let lastFailed: { readonly plan: string; readonly outcome: Outcome } | undefined;
 
-/** `checksExactness`: the beginning of a run with native programs is repeated, because they may not be deterministic. */
+interface SeedOptions extends Pick<RunHooks, 'onActivity'> {
+  readonly hasFeedback?: boolean;
+  /** The beginning of a run with native programs is repeated, because they may not be deterministic. */
+  readonly checksExactness?: boolean;
+  readonly measuresFunctions?: boolean;
+}
+
 export async function runSeed(
   draw: Draw,
   seed: number,
-  hasFeedback = false,
-  checksExactness = false,
-  onActivity?: RunHooks['onActivity'],
+  { hasFeedback = false, checksExactness = false, measuresFunctions = false, onActivity }: SeedOptions = {},
 ): Promise<SeedResult> {
   const plan = draw(seed);
   const subject = await subjectOf(plan);
   const reached = hasFeedback ? milestones(plan) : undefined;
   const prefix = checksExactness ? prefixCheck(plan, subject) : null;
+  const nodes = machinesOf(plan).filter((node) => subject.system.needs?.[node] === undefined);
+  const newCoverage = (): FunctionCoverage | undefined =>
+    measuresFunctions ? { nodes, programs: new Map() } : undefined;
+  const functions = newCoverage();
   const outcome = await simulate(plan, subject, {
+    functions,
     ...prefix?.hooks,
     talliesSuspects: true,
     ...omitUndefined({ onEvent: reached?.onEvent, onActivity }),
   });
   const { failures, unknown, hash, events, lastedMs, coverage, history, native } = outcome;
   if (prefix !== null && native !== null) onActivity?.({ text: 'checking that the run repeats' });
-  const differs = prefix !== null && native !== null && !(await prefix.isRepeatable());
+  const differs = prefix !== null && native !== null && !(await prefix.isRepeatable({ functions: newCoverage() }));
   const inexact = differs
     ? `two runs of seed ${seed} differ, so failures may not replay: ${native.whyInexact()}`
     : null;
@@ -54,8 +67,8 @@ export async function runSeed(
   return {
     seed,
     ...(mayNeedStrictDisk ? { syncScope: 'file' } : {}),
-    failures: withoutRepeats(failures).map((failure) => ({
-      failure: classOf(failure),
+    failures: seedFailures(plan, subject.system, outcome).map((failure) => ({
+      ...failure,
       reason: inexact === null ? failure.reason : `${failure.reason} (${inexact})`,
     })),
     unknown: failures.length === 0 ? (inexact ?? unknown) : unknown,
@@ -64,6 +77,7 @@ export async function runSeed(
     operations: history.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis').length,
     virtualMs: Math.round(lastedMs),
     coverage,
+    ...encodeFunctions(functions),
     calls: callCountsOf(history),
     ...observationsOf(outcome),
     ...figuresIn(outcome.figures, subject.system.figures, plan.settings),
@@ -105,7 +119,7 @@ export async function shrinkSeed(
 ): Promise<Shrinking> {
   const plan = draw(seed);
   const subject = await subjectOf(plan);
-  const failsWith = ({ failures }: Outcome): boolean => failures.some((each) => classOf(each) === failure);
+  const failsWith = ({ failures }: Outcome): boolean => failures.some((each) => isOfClass(each, failure));
   const remembered = lastFailed?.plan === JSON.stringify(plan) ? lastFailed.outcome : null;
   const run = remembered ?? (await simulate(plan, subject));
   // The failure may have been recorded by an earlier session, with other code.

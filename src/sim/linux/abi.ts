@@ -78,7 +78,7 @@ export const AT = {
 
 // prettier-ignore
 export const SIG = {
-  KILL: 9, SEGV: 11, PIPE: 13, ALRM: 14, CHLD: 17, CONT: 18, STOP: 19, TSTP: 20, TTIN: 21, TTOU: 22, URG: 23,
+  ABRT: 6, KILL: 9, SEGV: 11, PIPE: 13, ALRM: 14, CHLD: 17, CONT: 18, STOP: 19, TSTP: 20, TTIN: 21, TTOU: 22, URG: 23,
   VTALRM: 26, PROF: 27, WINCH: 28, IO: 29, SYS: 31, RTMIN: 32, RTMAX: 64,
 } as const;
 

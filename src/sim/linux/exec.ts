@@ -18,6 +18,7 @@ import { stackBytesOf } from './limits.ts';
 import { SIG_IGN } from './signals.ts';
 import { withRareCollections } from './sites/go-collector.ts';
 import { Stub } from './stub.ts';
+import { plantForCoverage } from './sites/breakpoints.ts';
 
 const interpretersMax = 4;
 const [argumentBytesMax, stringBytesMax] = [2 ** 21, 2 ** 17];
@@ -102,6 +103,7 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
   process.credentials = credentials;
   capabilitiesAfterExec(process, changesIds);
   process.program = { path: program.executable.path, argv, env };
+  plantForCoverage(thread);
   process.actions = process.actions.map((action) => (action?.handler === SIG_IGN ? action : undefined));
   for (const fd of files.numbers()) if (files.descriptor(fd).closesOnExec) files.close(fd);
   for (const action of process.onExec.splice(0)) action();

@@ -5,6 +5,7 @@ import { releaseFutexes } from './futex.ts';
 import type { Blocking, Kernel, LinuxProcess, Syscalls, Thread } from './kernel.ts';
 import { PidFile } from './pidfd.ts';
 import { childInfo, continuedStatus, handlerOf, SA, sendSignal, sentBy, SIG_IGN, siginfoOf } from './signals.ts';
+import { recordCrashStack } from './sites/crash-stack.ts';
 
 const W = { NOHANG: 1, STOPPED: 2, EXITED: 4, CONTINUED: 8, NOWAIT: 0x1000000, THREADS: 0xe0000000 } as const;
 
@@ -31,6 +32,7 @@ export function exitThread(thread: Thread): void {
 /** `status` is as for `wait4`. */
 export function exitProcess(kernel: Kernel, process: LinuxProcess, status: number): void {
   const { files } = process;
+  if (status !== 0) recordCrashStack(process);
   for (const thread of [...process.threads]) exitThread(thread);
   for (const fd of files.numbers()) files.close(fd);
   for (const action of process.onExec.splice(0)) action();

@@ -22,6 +22,7 @@ import { openStrace } from './strace.ts';
 import { lastStop, REG, stopReasons } from './stub.ts';
 import { syscallNumbered } from './syscalls.ts';
 import { traced } from './tracing.ts';
+import { noteFault } from './sites/crash-stack.ts';
 
 /** Go treats a monotonic time of 0 as an error. */
 const bootNs = 1e9;
@@ -315,8 +316,10 @@ export class Scheduler {
   }
   #fault(thread: Thread, signal: number): void {
     const address = lastStop.address();
-    if (raiseFault(thread, { signal, code: lastStop.code(), fields: longs(address) })) return;
+    const isHandled = raiseFault(thread, { signal, code: lastStop.code(), fields: longs(address) });
     const where = thread.memory.mappingAt(lastStop.long(REG.rip))?.name ?? '';
+    noteFault(thread);
+    if (isHandled) return;
     this.#owner.say(
       `${thread.name} got ${signalNamed(signal)} for the address 0x${address.toString(16)}${where && `, in ${where}`}`,
     );

@@ -5,6 +5,7 @@ import { exitProcess } from './exit.ts';
 import type { SignalAction, SignalInfo, Thread } from './kernel.ts';
 import * as signals from './signals.ts';
 import { REG, slots, Stub } from './stub.ts';
+import { forgetFault, noteAbort } from './sites/crash-stack.ts';
 
 const { SA, SIG_DFL, SIG_IGN, bitOf, blockable } = signals;
 
@@ -73,6 +74,7 @@ export function deliverSignals(thread: Thread): void {
     const { signal } = info;
     const action = process.actions[signal];
     signals.dequeue(thread, info);
+    if (signal === SIG.ABRT) noteAbort(thread);
     if (action === undefined || action.handler === SIG_DFL) {
       if (signals.isStopSignal(signal)) signals.changeJobState(process, signal);
       else exitProcess(kernel, process, signal);
@@ -112,6 +114,7 @@ export function raiseFault(thread: Thread, info: SignalInfo): boolean {
 
 export function sigreturn(thread: Thread): null {
   const { memory, slot } = thread;
+  forgetFault(thread);
   const context = memory.read(memory.register(slot, REG.rsp), ucontext.bytes);
   const xsaveAt = getLong(context, ucontext.fpstate);
   if (xsaveAt !== 0) memory.writeSlot(slot, slots.xsaveOffset, memory.read(xsaveAt, Stub.root().xsaveBytes));

@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Installation, NativeUsage } from '../../cluster/cluster.ts';
 import { attempt } from '../../core/errors.ts';
 import type { World } from '../os/world.ts';
@@ -20,18 +20,29 @@ const digestOf = (content: string | Buffer): string => createHash('sha256').upda
 const digests = new Map<string, string>();
 
 function digestOfFile(path: string): string {
-  const { size, mtimeMs } = statSync(path);
+  const stats = statSync(path);
+  if (stats.isDirectory()) return digestOf(readdirSync(path).toSorted().join('/'));
+  const { size, mtimeMs } = stats;
   const key = `${path} ${size} ${mtimeMs}`;
   const digest = digests.get(key) ?? digestOf(readFileSync(path));
   digests.set(key, digest);
   return digest;
 }
 
+/** A script or a supervisor ends within this time after its child has crashed. */
+const exitDelayMs = 1000;
+
 export class Usage implements NativeUsage {
-  /** The installed files that programs have read or mapped. */
+  /** The installed files that programs have read or mapped, and the folders that they have listed. */
   readonly files = new Set<string>();
   readonly unsupported = new Set<string>();
+  /** The latest of each node. */
+  readonly crashes = new Map<string, { readonly stack: string; readonly atMs: number }>();
 
+  crashStack(node: string, nowMs: number): string | undefined {
+    const crash = this.crashes.get(node);
+    return crash !== undefined && nowMs - crash.atMs <= exitDelayMs ? crash.stack : undefined;
+  }
   installation(): Installation {
     const features = processorField('flags')
       .split(' ')

@@ -1,6 +1,14 @@
 /** The holds that wait at a site of a program, where those of `holds.ts` wait for a step of a client's call. */
 
-import type { HeldSite, OpenSiteHold, Site, SiteHold, SiteListener, SiteWatch } from '../../cluster/sites.ts';
+import type {
+  FunctionCoverage,
+  HeldSite,
+  OpenSiteHold,
+  Site,
+  SiteHold,
+  SiteListener,
+  SiteWatch,
+} from '../../cluster/sites.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 
 type Hold = SiteHold | OpenSiteHold;
@@ -35,6 +43,7 @@ export class SiteHolds implements SiteWatch {
   #observers = 0;
   /** Grows whenever programs may need new breakpoints. */
   revision = 0;
+  functionCoverage: FunctionCoverage | null = null;
 
   constructor(options: SiteHoldsOptions) {
     this.#options = options;

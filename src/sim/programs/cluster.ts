@@ -5,6 +5,7 @@ import { serverCluster } from '../../cluster/servers/cluster.ts';
 import { withMigratedDatabases } from './migrated.ts';
 import { servicePlatform, type ServiceRun } from './platform.ts';
 import type { ServicePlatformOptions } from './simulation.ts';
+import type { FunctionCoverage } from '../../cluster/sites.ts';
 
 export type ServiceCluster = Cluster & ServiceRun;
 
@@ -20,6 +21,8 @@ export function simulatedServices(options: ServicePlatformOptions): ServiceClust
     isUp,
     listens,
     native,
+    measureFunctions: (coverage: FunctionCoverage) =>
+      void (platform.simulation.world.holds.sites.functionCoverage = coverage),
     endStart: () => platform.simulation.world.sharedStart?.end(),
   });
 }

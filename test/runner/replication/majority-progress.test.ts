@@ -6,7 +6,12 @@ import type { Definition } from '../../../systems/definition.ts';
 import { definedFaults } from '../../../nemesis/faults/defined.ts';
 import { membership } from '../../../nemesis/faults/membership.ts';
 
-const system = { systemKind: 'servers', claims: ['majority-progress'], recoversWithinS: 20 } as unknown as Definition;
+const system = {
+  systemKind: 'servers',
+  survives: [],
+  claims: ['majority-progress'],
+  recoversWithinS: 20,
+} as unknown as Definition;
 
 type Partition = readonly [node: string, fromS: number, untilS: number];
 

@@ -33,14 +33,14 @@ describe('feedback', () => {
     // Only runs with timed faults are varied.
     let seed = 1;
     while ('reactive' in draw(seed).course) seed++;
-    const whole = await runSeed(draw, seed, true);
+    const whole = await runSeed(draw, seed, { hasFeedback: true });
     const before = whole.milestones?.filter(([, atMs]) => atMs < 3000) ?? [];
     const moment = before.at(-1);
     expect(before.length).toBeGreaterThan(2);
     strategy.observe({ ...whole, milestones: before.slice(-1) });
     const hashes = new Set([whole.hash]);
     for (const plan of proposed(8).slice(0, 3)) {
-      const varied = await runSeed(() => plan, 1000, true);
+      const varied = await runSeed(() => plan, 1000, { hasFeedback: true });
       expect(varied).toMatchObject({ failures: [], unknown: null });
       const earlier = ({ milestones: all = [] }: SeedResult) => all.filter(([, atMs]) => atMs < (moment?.[1] ?? 0));
       expect(earlier(varied)).toEqual(earlier(whole));

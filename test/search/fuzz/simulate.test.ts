@@ -80,7 +80,7 @@ describe('progress', () => {
   it('fails if no client is served although a quorum is healthy', async () => {
     const plan = hopeless();
     const { failures } = await simulate(plan, subjectOf(plan));
-    expect(failures.map(classOf)).toEqual(['progress: no-progress']);
+    expect(failures.map(classOf)).toEqual(['progress: no-progress › a node is down']);
     expect(failures[0]?.reason).toMatch(/^none of \d+ operations succeeded from 10 s to 20 s after .* were healed: /);
     // Who waits for whom.
     expect(failures[0]?.reason).toMatch(
@@ -105,7 +105,9 @@ describe('progress', () => {
   it('also fails when the run is replayed from its list', async () => {
     const plan = hopeless();
     const { listed } = await simulate(plan, subjectOf(plan));
-    expect((await simulate(listed(), subjectOf(plan))).failures.map(classOf)).toEqual(['progress: no-progress']);
+    expect((await simulate(listed(), subjectOf(plan))).failures.map(classOf)).toEqual([
+      'progress: no-progress › a node is down',
+    ]);
   });
 
   it('holds with as many permanently faulty nodes as the system claims to survive', async () => {

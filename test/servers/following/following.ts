@@ -86,3 +86,14 @@ export const repairedByReads: ServerDefinition = {
     return Promise.resolve({ applied: lags ? 0 : 1 + entries });
   },
 };
+
+const startedMs = Date.now();
+/** n3 lists the members in another order. If it is `slow`, it misses n2 until after the last operation, and if `wrong`, forever. */
+export const withMembers: ServerDefinition = {
+  ...opaque,
+  status({ name, settings }) {
+    const isStale = settings['follower'] === 'wrong' || Date.now() - startedMs < 8000;
+    const members = name !== 'n3' ? ['n1', 'n2', 'n3'] : ['n3', 'n1', ...(isStale ? [] : ['n2'])];
+    return Promise.resolve({ applied: 1, members });
+  },
+};

@@ -2,7 +2,7 @@
 
 // @module-tag long
 
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -14,6 +14,9 @@ import type { RunPlan } from '../../../src/store/plan.ts';
 import { trialPlan } from '../../runner/races/runs.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
+import { sumOfFunctions } from '../../../src/store/function-coverage.ts';
+import { programCoverage } from '../../../src/search/fuzz/function-packages.ts';
+import { unreachedLines, unreachedSection } from '../../../reports/campaign/unreached.ts';
 
 const folder = temporaryFolder('linux-campaign');
 const system = join(folder, 'ids.clew.ts');
@@ -45,7 +48,10 @@ describe.runIf(canCompile)('a server in C', () => {
   });
 
   it('passes with a lock, and its two runs are the same', async () => {
-    expect(await runSeed(() => planOf('locked'), 1, false, true)).toMatchObject({ failures: [], unknown: null });
+    expect(await runSeed(() => planOf('locked'), 1, { checksExactness: true })).toMatchObject({
+      failures: [],
+      unknown: null,
+    });
   });
 
   it('shows its race without the lock, and again with a full trace', async () => {
@@ -82,7 +88,52 @@ describe.runIf(canCompile)('a server in C', () => {
   });
 
   it('has no verdict if it uses rdrand without asking the processor', async () => {
-    const { unknown } = await runSeed(() => planOf('rdrand'), 1, false, true);
+    const { unknown } = await runSeed(() => planOf('rdrand'), 1, { checksExactness: true });
     expect(unknown).toMatch(/^two runs of seed 1 differ.*rdrand/);
+  });
+});
+
+describe.runIf(canCompile)('a server in C that crashes', () => {
+  const crashing = join(folder, 'crashing.clew.ts');
+  const run = (mode: string, measuresFunctions = false) =>
+    runSeed(() => ({ ...planOf(mode), system: crashing, concurrency: 1, failFast: true }), 1, { measuresFunctions });
+  beforeAll(() => {
+    const program = JSON.stringify(compile(join(import.meta.dirname, 'programs/crashing.c'), folder));
+    const definition = pathToFileURL(join(import.meta.dirname, 'ids.ts')).href;
+    writeFileSync(crashing, `import { ids } from '${definition}';\nexport const system = ids(${program});\n`);
+  });
+
+  it.each([
+    ['plain', 'log_append'],
+    ['handled', 'log_append'],
+    ['library', 'log_length'],
+    ['abort', 'log_check'],
+    ['pointer', 'log_notify'],
+  ])('has its top frames in its class: %s', async (mode, top) => {
+    expect((await run(mode)).failures[0]?.failure).toMatch(new RegExp(`^crashes: .* › ${top} < handle < main$`));
+  });
+
+  it('names the functions that none of its runs entered, without changing a run', async () => {
+    const runs = [await run('plain', true), await run('abort', true)];
+    expect(runs[0]?.hash).toBe((await run('plain')).hash);
+    const sum = sumOfFunctions();
+    for (const { functions } of runs) sum.add(functions);
+    const functions = sum.all().map(programCoverage);
+    const log = functions[0]?.packages?.find(({ name }) => name === 'log*');
+    expect([log?.reached, log?.unreached.toSorted()]).toEqual([2, ['log_length', 'log_notify', 'log_repair']]);
+    expect(unreachedLines({ functions })[1]).toContain('never ran: recovery (log_repair): try the faults');
+    expect(unreachedSection({ functions })?.body.markup).toContain('log_length, log_notify, log_repair');
+    expect(sum.all().map((one) => programCoverage({ ...one, table: 'rebuilt' }).packages)).toEqual([null]);
+  });
+
+  it('has other files once a folder that it lists has changed', async () => {
+    const listed = join(folder, 'listed');
+    mkdirSync(listed);
+    const subject = await subjectOf({ ...planOf('plain'), system: crashing });
+    const plan = { ...planOf(listed), system: crashing, concurrency: 1, failFast: true };
+    const { native } = await simulate(plan, subject);
+    const before = native?.installation().files[listed];
+    writeFileSync(join(listed, 'unrelated'), '');
+    expect(native?.installation().files[listed]).not.toBe(before);
   });
 });

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { Cluster } from '../../../src/cluster/cluster.ts';
 import { wordsOf } from '../../../src/cluster/node-log.ts';
 import { simulatedServices } from '../../../src/sim/programs/cluster.ts';
-import { causeOfCrash } from '../../../src/runner/cause.ts';
+import { causeOfCrash } from '../../../src/core/cause.ts';
 import { system } from './start-up/start-up.clew.ts';
 
 const module = `${import.meta.dirname}/start-up/start-up.clew.ts`;

@@ -17,7 +17,7 @@ import { type ExplanationRecord, type Jump, shareOf } from '../../../store/expla
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Line } from '../../../store/transcript/transcript.ts';
 import { demandsOf } from '../../../runner/demands.ts';
-import { classOf } from '../../../runner/failures.ts';
+import { classOf, isOfClass } from '../../../runner/failures.ts';
 import type { Subject } from '../../../runner/extensions.ts';
 import type { NamedExtensions } from '../../../runner/modules.ts';
 import { planAt } from '../../../runner/replay.ts';
@@ -31,6 +31,7 @@ import type { Likelihoods } from './likelihood.ts';
 import { outlineOf } from './outline.ts';
 import { runTranscript } from './run-transcript.ts';
 import { abilitiesOfSystem } from '../../../runner/abilities.ts';
+import { withoutSubclass } from '../../../core/subclass.ts';
 
 /** Runs with more operations and faults than this are shrunk first. For services, each one adds many messages. */
 const readable = { protocols: 40, services: 12 };
@@ -63,7 +64,8 @@ export async function toExplain(
   const run = await simulate(plan, subject, omitUndefined({ signal }));
   signal?.throwIfAborted();
   const classes = run.failures.map(classOf);
-  const failure = classes.find((name) => name === plan.found?.failure) ?? classes[0];
+  const failure =
+    classes.find((name) => [name, withoutSubclass(name)].includes(plan.found?.failure ?? '')) ?? classes[0];
   if (failure === undefined) {
     const was =
       plan.found === undefined ? '' : ` It failed once with "${plan.found.failure}": was the code changed since?`;
@@ -114,7 +116,7 @@ export async function explainFailure(
   { futures, budgetMs, now, onProgress, signal }: ExplainFailureOptions,
 ): Promise<ExplanationRecord> {
   const recorded = await runTranscript(plan, subject);
-  const found = recorded.outcome.failures.find((each) => classOf(each) === failure);
+  const found = recorded.outcome.failures.find((each) => isOfClass(each, failure));
   if (found === undefined) throw new DoesNotFail(`the plan does not fail with "${failure}"`);
   const { history, verdicts } = recorded.outcome;
   const checker = checkerNamed(found.check, plan, subject);

@@ -3,7 +3,7 @@
 import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Subject } from '../../../runner/extensions.ts';
-import { classOf } from '../../../runner/failures.ts';
+import { isOfClass } from '../../../runner/failures.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { simulate } from '../simulate.ts';
 import type { PlacedFault } from './good-run.ts';
@@ -29,7 +29,7 @@ export async function sampleFutures(
   const fails = async (variant: RunPlan, atMs: number, salt: number): Promise<boolean> => {
     // A future that breaks counts as not failing; the others give enough evidence.
     const future = await simulate(variant, subject, { anew: { atMs, salt } }).catch(() => null);
-    return future?.failures.some((each) => classOf(each) === failure) ?? false;
+    return future?.failures.some((each) => isOfClass(each, failure)) ?? false;
   };
   const few = Math.ceil(futures / 4);
   const enough = Math.max(few, Math.min(Math.ceil(futures / 2), certainAfter));

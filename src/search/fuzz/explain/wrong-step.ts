@@ -11,7 +11,7 @@ import { operation as operationSentence, shorten } from '../../../../reports/for
 import { fieldsOf } from '../../../core/json.ts';
 import { isTestCommand } from '../../../core/tests-workload.ts';
 import { pairs } from '../../../history/pairs.ts';
-import { generalized } from '../../../runner/cause.ts';
+import { generalized } from '../../../core/cause.ts';
 import type { RunFailure } from '../../../runner/failures.ts';
 import type { WrongStep } from '../../../store/explanation.ts';
 import type { TraceRecord } from '../../../store/run.ts';

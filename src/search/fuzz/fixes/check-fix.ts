@@ -5,7 +5,7 @@ import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import { count } from '../../../../reports/format/values.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { Subject } from '../../../runner/extensions.ts';
-import { checkOf, classOf, nameNow } from '../../../runner/failures.ts';
+import { checkOf, classOf, nameNow, isOfClass } from '../../../runner/failures.ts';
 import { ReferenceInstance } from '../../../runner/races/instance.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -85,7 +85,7 @@ export async function checkFix(
       outcome = await simulate(variation, subject, options);
     }
     const failures = outcome.failures.filter(
-      (one) => classOf(one) === nameNow(failure) || acceptanceOf(accept, classOf(one)) === undefined,
+      (one) => isOfClass(one, nameNow(failure)) || acceptanceOf(accept, classOf(one)) === undefined,
     );
     const found = failures.find(isSame) ?? failures[0];
     const doubt = outcome.unknown ?? neverChecked(outcome.checks).find(({ name }) => name === checkOf(failure))?.reason;

@@ -1,8 +1,10 @@
 /**
  * Makes the entries of functions sites. A breakpoint replaces a function's first byte until a thread gets there. Unless
  * that thread is held, it goes on as if it had not stopped: a replay has fewer breakpoints, and must be the same run.
+ * The same breakpoints measure which functions a run enters.
  */
 
+import { basename } from 'node:path';
 import { has, PROT } from '../abi.ts';
 import type { AddressSpace } from '../address-space.ts';
 import type { Thread, Wait } from '../kernel.ts';
@@ -15,8 +17,21 @@ import { ownFrames, sourceLines, stoppedRegisters } from './stack.ts';
 
 const INT3 = 0xcc;
 
-/** The revision of the holds for which an address space has its breakpoints. */
-const revisions = new WeakMap<AddressSpace, number>();
+/** The breakpoints of an address space that are sites. Its others only measure coverage. */
+interface SiteBreakpoints {
+  /** Of the holds. */
+  revision: number;
+  isEverywhere: boolean;
+  readonly starts: Set<number>;
+}
+
+const siteBreakpoints = new WeakMap<AddressSpace, SiteBreakpoints>();
+
+/** Their functions say nothing about the program that they run. */
+const interpreters =
+  /^(?:python|pypy|ruby|perl|php(?:-fpm)?|node(?:js)?|deno|bun|lua(?:jit)?|java|dotnet|beam\.smp|bash|dash|zsh|busybox|[gm]?awk)[\d.]*$/;
+/** A stripped program that exports fewer is a tool in a script, or would show an arbitrary part of its code. */
+const exportsMin = 200;
 
 const executableOf = ({ memory, process }: Thread): LoadedCode | null =>
   codeIn(memory.mappings.find(({ name, protection }) => name === process.program.path && has(protection, PROT.EXEC)));
@@ -30,18 +45,47 @@ function plantEverywhere({ stub }: AddressSpace, { file, bias }: LoadedCode): vo
   stub.transfer('write', bias + file.text.address, code);
 }
 
+/** Call it for a program that is loaded and has not run. It gets breakpoints in the functions that this run has yet to enter. */
+export function plantForCoverage(thread: Thread): void {
+  const { host, owner } = thread.kernel;
+  const coverage = owner.world.holds.sites.functionCoverage;
+  const program = basename(thread.process.program.path);
+  const loaded =
+    coverage?.nodes.includes(host.name) === true && !interpreters.test(program) ? executableOf(thread) : null;
+  if (coverage === null || loaded === null) return;
+  const { file, bias } = loaded;
+  const known = coverage.programs.get(file.table());
+  // What starts beside a running server is a client or an administrator's tool.
+  if (known === undefined && host.ports.size > 0) return;
+  const functions = file.functions();
+  if (functions.length < (file.isStripped() ? exportsMin : 1)) return;
+  const entered = known?.entered ?? new Uint8Array(functions.length);
+  coverage.programs.set(file.table(), known ?? { program, path: file.path, table: file.table(), entered });
+  const [from, to] = [functions[0]?.start ?? 0, (functions.at(-1)?.start ?? 0) + 1];
+  const code = Buffer.from(file.code().subarray(from - file.text.address, to - file.text.address));
+  for (const [start, position] of file.positions()) if (entered[position] === 0) code[start - from] = INT3;
+  thread.memory.stub.transfer('write', bias + from, code);
+}
+
 function plant(thread: Thread): void {
   const { memory, kernel } = thread;
   const { sites } = kernel.owner.world.holds;
-  const revision = revisions.get(memory) ?? 0;
+  const planted = siteBreakpoints.get(memory) ?? { revision: 0, isEverywhere: false, starts: new Set<number>() };
+  const { revision } = planted;
   if (revision === sites.revision) return;
-  revisions.set(memory, sites.revision);
+  planted.revision = sites.revision;
+  siteBreakpoints.set(memory, planted);
   const code = executableOf(thread);
   if (code === null) return;
-  if (sites.isCoveredSince(kernel.owner, revision)) plantEverywhere(memory, code);
+  if (sites.isCoveredSince(kernel.owner, revision)) {
+    plantEverywhere(memory, code);
+    planted.isEverywhere = true;
+  }
   for (const name of sites.awaitedAt(kernel.host.name))
-    for (const { start } of code.file.entries().get(name) ?? [])
+    for (const { start } of code.file.entries().get(name) ?? []) {
       memory.stub.transfer('write', code.bias + start, Buffer.of(INT3));
+      planted.starts.add(start);
+    }
 }
 
 /** Removes the breakpoint that the thread has executed, and moves the thread back. Null if the trap is the program's own. */
@@ -55,6 +99,8 @@ function remove(thread: Thread, address: number): ProgramFunction | null {
   if (entered?.start !== address - bias || original === INT3) return null;
   memory.stub.transfer('write', address, Buffer.of(original));
   memory.setRegister(slot, REG.rip, address);
+  const measured = thread.kernel.owner.world.holds.sites.functionCoverage?.programs.get(file.table());
+  if (measured !== undefined) measured.entered[file.positions().get(entered.start) as number] = 1;
   return entered;
 }
 
@@ -64,14 +110,16 @@ export function runToStop(thread: Thread, options: RunOptions): Wait | null {
   const { sites } = kernel.owner.world.holds;
   if (sites.revision > 0) plant(thread);
   memory.stub.run(options);
-  while (sites.revision > 0 && lastStop.reason() === stopReasons.trap) {
+  while ((sites.revision > 0 || sites.functionCoverage !== null) && lastStop.reason() === stopReasons.trap) {
     const registers = stoppedRegisters();
     const nowNs = lastStop.nowNs();
     const entered = remove(thread, registers.rip - 1);
     if (entered === null) break;
     const site = { kind: 'function', name: entryName(entered) } as const;
     const lines = (): string | undefined => sourceLines(ownFrames(thread, registers));
-    const wait = threadHold(thread, (stop) => sites.reach(kernel.owner, site, lines, stop));
+    const planted = siteBreakpoints.get(memory);
+    const isSite = planted !== undefined && (planted.isEverywhere || planted.starts.has(entered.start));
+    const wait = isSite ? threadHold(thread, (stop) => sites.reach(kernel.owner, site, lines, stop)) : null;
     if (wait !== null) {
       kernel.nowNs = nowNs;
       return wait;

@@ -1,5 +1,6 @@
 /** What an executable or library says about its machine code. Each part is read at its first use, once for all runs. */
 
+import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { attempt } from '../../../core/errors.ts';
 import { has, PROT } from '../abi.ts';
@@ -19,7 +20,7 @@ const framePointer: FrameRule = { base: 'rbp', offset: 16, savedRbp: -16 };
 export const entryName = ({ name }: ProgramFunction): string => `entry of ${name}`;
 
 /** A program runs without these tables, so malformed ones count as absent. */
-function codeFile(sections: Sections, text: Section) {
+function codeFile(path: string, sections: Sections, text: Section) {
   const ofGo = lazy(() => attempt(() => goFunctions(sections), null));
   const code = lazy(text.read);
   const functions = lazy(() =>
@@ -30,7 +31,21 @@ function codeFile(sections: Sections, text: Section) {
   const ehFrame = sections.get('.eh_frame');
   const frames = lazy(() => ehFrame && attempt<CallFrames | undefined>(() => new CallFrames(ehFrame), undefined));
   return {
+    path,
     text,
+    /** Without its symbols, it names only the functions that it exports. */
+    isStripped: (): boolean => ofGo() === null && !sections.has('.symtab'),
+    /** Identifies `functions`. */
+    table: lazy(() =>
+      hash(
+        'sha256',
+        functions()
+          .map(({ name, start }) => `${name} ${start}`)
+          .join(),
+      ).slice(0, 16),
+    ),
+    /** The position in `functions` of the last one that starts at each address. */
+    positions: lazy(() => new Map(functions().map(({ start }, position) => [start, position]))),
     /** The contents of `text`. */
     code,
     functions,
@@ -52,13 +67,13 @@ export interface LoadedCode {
 const byPath = new Map<string, { readonly changedMs: number; readonly file: CodeFile | null }>();
 const byMappedFile = new WeakMap<MappedFile, CodeFile | null>();
 
-function open(path: string): CodeFile | null {
+export function openCodeFile(path: string): CodeFile | null {
   const changedMs = statSync(path).ctimeMs;
   const known = byPath.get(path);
   if (known?.changedMs === changedMs) return known.file;
   const sections = readSections(path);
   const text = sections.get('.text');
-  const file = text === undefined ? null : codeFile(sections, text);
+  const file = text === undefined ? null : codeFile(path, sections, text);
   byPath.set(path, { changedMs, file });
   return file;
 }
@@ -69,7 +84,7 @@ export function codeIn(mapping: Mapping | undefined): LoadedCode | null {
   const { file: mapped, start, offset } = mapping;
   let file = byMappedFile.get(mapped);
   if (file === undefined) {
-    file = attempt(() => open(mapped.realPath), null);
+    file = attempt(() => openCodeFile(mapped.realPath), null);
     byMappedFile.set(mapped, file);
   }
   return file && { file, bias: start - offset + file.text.offset - file.text.address };

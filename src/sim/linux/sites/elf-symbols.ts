@@ -5,6 +5,10 @@ import { stringAt, type CodeRange, type Sections } from './sections.ts';
 
 export interface ProgramFunction extends CodeRange {
   readonly name: string;
+  /** In Go: its name with the whole path of its package. */
+  readonly fullName?: string;
+  /** In Go: the source lines of its code, from its entry on, with those of the functions that are inlined in it. */
+  readonly lines?: () => readonly { readonly file: string; readonly line: number }[];
   /** The source line of an address in it, such as `wal/wal.go:801`. */
   readonly lineAt?: (address: number) => string;
 }

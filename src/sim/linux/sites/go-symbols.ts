@@ -68,15 +68,26 @@ export function goFunctions(sections: Sections): readonly ProgramFunction[] | nu
   const header = (field: keyof typeof HEADER): number => getLong(table, HEADER[field]);
   const word = (at: number): number => table.readUInt32LE(at);
 
+  const rangesOf = (record: number, entry: number, field: number) =>
+    valueRanges(new Cursor(table, header('values') + word(record + field)), entry);
+  const pathOf = (record: number, file: number): string =>
+    stringAt(table, header('files') + word(header('units') + 4 * (word(record + FUNC.unit) + file)));
+
+  const linesOf = (record: number, entry: number) => {
+    const files = rangesOf(record, entry, FUNC.files).map((range) => ({ ...range, path: pathOf(record, range.value) }));
+    return rangesOf(record, entry, FUNC.lines).map(({ start, value }) => ({
+      file: rangeAt(files, start)?.path ?? '',
+      line: value,
+    }));
+  };
   const lineAt = (record: number, entry: number, address: number): string => {
-    const ranges = (field: number) => valueRanges(new Cursor(table, header('values') + word(record + field)), entry);
+    const ranges = (field: number) => rangesOf(record, entry, field);
     const files = ranges(FUNC.files);
     const file = files[0]?.value ?? 0;
     // Code that was inlined from another file, such as `os.Rename`, counts as the function's own line before it.
     const own = files.findLast(({ start, value }) => start <= address && value === file);
     const line = rangeAt(ranges(FUNC.lines), Math.min(address, (own?.end ?? Infinity) - 1))?.value ?? 0;
-    const path = stringAt(table, header('files') + word(header('units') + 4 * (word(record + FUNC.unit) + file)));
-    return `${shortPath(path)}:${line}`;
+    return `${shortPath(pathOf(record, file))}:${line}`;
   };
 
   const functions: ProgramFunction[] = [];
@@ -87,7 +98,14 @@ export function goFunctions(sections: Sections): readonly ProgramFunction[] | nu
     if (!isOwn(name)) continue;
     const start = base + word(row);
     const end = base + word(row + 8);
-    functions.push({ name: shortName(name), start, end, lineAt: (address) => lineAt(record, start, address) });
+    functions.push({
+      name: shortName(name),
+      fullName: name,
+      start,
+      end,
+      lines: () => linesOf(record, start),
+      lineAt: (address) => lineAt(record, start, address),
+    });
   }
   return functions;
 }

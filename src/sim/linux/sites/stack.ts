@@ -7,7 +7,7 @@ import type { AddressSpace } from '../address-space.ts';
 import type { Thread } from '../kernel.ts';
 import { lastStop, REG } from '../stub.ts';
 import type { FrameRule } from './call-frames.ts';
-import { codeIn } from './code-file.ts';
+import { codeIn, type LoadedCode } from './code-file.ts';
 import type { ProgramFunction } from './elf-symbols.ts';
 import { rangeAt } from './sections.ts';
 
@@ -44,25 +44,41 @@ function wordReader(memory: AddressSpace): (address: number) => number {
   };
 }
 
-/** The innermost frames in the executable's own functions. Code from a just-in-time compiler ends the walk. */
-export function ownFrames({ memory, process }: Thread, stopped: Registers): readonly Frame[] {
+/**
+ * Calls `visit` for each frame, from the innermost, while it returns true. `address` is as in the tables of the file at `path`.
+ * Code from a just-in-time compiler ends the walk.
+ */
+export function walkStack(
+  { memory, process }: Thread,
+  stopped: Registers,
+  visit: (address: number, own: ProgramFunction | undefined, code: LoadedCode, path: string) => boolean,
+): void {
   const wordAt = wordReader(memory);
-  const frames: Frame[] = [];
   let registers = stopped;
-  for (let depth = 0; depth < depthMax && frames.length < framesMax; depth++) {
+  for (let depth = 0; depth < depthMax; depth++) {
     const mapping = memory.mappingAt(registers.rip);
     const code = codeIn(mapping);
     if (code === null) break;
     // `rip` is behind the call or breakpoint, and may belong to the next line or function.
     const address = registers.rip - 1 - code.bias;
     const own = mapping?.name === process.program.path ? rangeAt(code.file.functions(), address) : undefined;
-    if (own !== undefined) frames.push({ function: own, address });
+    if (!visit(address, own, code, mapping?.name ?? '')) break;
     const rule = own?.start === address ? atEntry : code.file.ruleAt(address);
     if (!rule?.base) break;
     const rsp = registers[rule.base] + rule.offset;
     const rbp = rule.savedRbp === null ? registers.rbp : wordAt(rsp + rule.savedRbp);
     registers = { rip: wordAt(rsp - 8), rsp, rbp };
   }
+}
+
+/** The innermost frames in the executable's own functions. */
+export function ownFrames(thread: Thread, stopped: Registers): readonly Frame[] {
+  const frames: Frame[] = [];
+  walkStack(
+    thread,
+    stopped,
+    (address, own) => own === undefined || frames.push({ function: own, address }) < framesMax,
+  );
   return frames;
 }
 

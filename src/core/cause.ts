@@ -3,7 +3,7 @@
  * what varies between runs.
  */
 
-import { jvmException, outOfMemory, placeAtEnd, whileStarting, whyEnded } from '../core/printed.ts';
+import { jvmException, outOfMemory, placeAtEnd, whileStarting, whyEnded, messageIn } from './printed.ts';
 
 /** V8's messages for invalid JSON. Which one appears depends on where the text was truncated. */
 const badJson = [
@@ -67,4 +67,24 @@ export function causeOfCrash(whole: string): string {
   const why = `${text.length > errorMax ? `${text.slice(0, errorMax)}…` : text}${at === undefined ? '' : ` at ${at}`}`;
   // Every uncaught error gives the same exit code, so the code matters only if there was no error.
   return `${isError ? generalized(how) : how}: ${why}`;
+}
+
+const dateNames = /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g;
+/** Process ids, times, and the letters between them, such as the role in the log of Redis. */
+const linePrefix = /^(?:\[[# :./TZ+-]*\]|[\s#:./,+-]|\b[A-Z]\b)+/;
+
+/** Like `generalized`, for a line of a log that matches `pattern`. A long line is cut around the match. */
+export function causeOfLogLine(line: string, pattern: RegExp): string {
+  const message = messageIn(line);
+  // Of a line in JSON, the other fields are data, unless the pattern is about them.
+  const match = message.search(pattern) < 0 ? (line.match(pattern)?.[0] ?? '') : '';
+  const plain = `${message} ${match}`
+    .replaceAll(uuid, '0')
+    .replaceAll(hexadecimal, (word) => (/\d/.test(word) ? '0' : word));
+  const text = generalized(plain.replaceAll(dateNames, '0').replace(/^\{/, ''))
+    .replace(linePrefix, '')
+    .replaceAll(/\s+/g, ' ')
+    .trim();
+  const from = text.length > errorMax ? Math.max(0, text.search(pattern) - errorMax / 2) : 0;
+  return text.slice(from, from + errorMax);
 }

@@ -1,0 +1,43 @@
+/** The failures of a run as a campaign records them: with their times, and with what preceded each. */
+
+import { scenarios } from '../../../nemesis/scenarios/library.ts';
+import type { Definition } from '../../../systems/definition.ts';
+import { faultStep } from '../../history/nemesis-record.ts';
+import { abilitiesOfSystem, isServerCluster } from '../../runner/abilities.ts';
+import type { Outcome } from '../../runner/execute-plan.ts';
+import { classOf, timeOfFailure, withoutRepeats } from '../../runner/failures.ts';
+import { plannedFaults, type RunPlan } from '../../store/plan.ts';
+import type { SeedFailure } from '../../store/seed-results.ts';
+
+/** The run of a protocol ends at its first violation, and the trials of a service are independent, so only clusters need times. */
+export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome): readonly SeedFailure[] {
+  const { failures, verdicts, history, lastedMs, played } = outcome;
+  const all = withoutRepeats(failures).map((one): SeedFailure => {
+    const plain = { failure: classOf(one), reason: one.reason };
+    const verdict = verdicts[one.check];
+    if (abilitiesOfSystem(system).affordManyRuns || verdict === undefined) return plain;
+    const atMs = Math.min(lastedMs, timeOfFailure(one, verdict, history));
+    // Scenarios may have gone on long after a cluster got stuck.
+    const lastSuccess =
+      one.check === 'progress' ? history.findLast(({ type, time }) => type === 'ok' && time <= atMs * 1e6) : undefined;
+    const stuckMs = played.find((next) => next.atMs * 1e6 > (lastSuccess?.time ?? Infinity))?.atMs;
+    return {
+      ...plain,
+      ...(isServerCluster(system, plan.nodes.length) && { atMs: Math.round(atMs) }),
+      ...(played.length > 0 && { after: lastActions(plan, outcome, stuckMs ?? atMs) }),
+    };
+  });
+  return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+}
+
+/** The last scenario that began by `untilMs`, with the steps and kinds of fault since then. */
+function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: number): readonly string[] {
+  const begun = played.filter(({ atMs }) => atMs <= untilMs);
+  const fromMs = begun.findLast(({ name }) => name in scenarios)?.atMs ?? 0;
+  const planned = new Set(plannedFaults(plan));
+  const kinds = history
+    .filter(({ process, time }) => process === 'nemesis' && time >= Math.floor(fromMs) * 1e6 && time <= untilMs * 1e6)
+    .flatMap(({ f }) => faultStep(f)?.kind ?? [])
+    .filter((kind) => planned.has(kind));
+  return [...new Set([...begun.filter(({ atMs }) => atMs >= fromMs).map(({ name }) => name), ...kinds])];
+}

@@ -1,0 +1,78 @@
+/**
+ * The strategy that steers runs away from known failures. A run of scenarios ends at its first violation, so a shallow bug
+ * hides the deeper ones. Once a class has repeated or is accepted, some runs leave out what tended to precede it.
+ */
+
+import { listOf } from '../../core/json.ts';
+import { pickWeighted, random, type Random } from '../../core/random.ts';
+import { reactiveOf, siteSearchOf } from '../../store/plan.ts';
+import type { Draw, LearningStrategy } from './strategy.ts';
+
+interface KnownClass {
+  runs: number;
+  /** What preceded it in each of its latest runs. */
+  samples: (readonly string[])[];
+  /** How often it occurred although a name was avoided. */
+  readonly despite: Map<string, number>;
+}
+
+/** The other runs avoid nothing: another bug may need the same faults. */
+const steeredShare = 0.75;
+/** A class that ends this share of the runs is avoided in all steered runs, and a rarer one in fewer. */
+const frequentShare = 0.2;
+const samplesMax = 20;
+const namesPerClass = 3;
+
+/** Adds `avoid` to the plans of `inner`, or to those that the seeds draw. */
+export function steering(
+  draw: Draw,
+  isAccepted: (failure: string) => boolean,
+  inner?: LearningStrategy,
+): LearningStrategy {
+  const classes = new Map<string, KnownClass>();
+  let observed = 0;
+  return {
+    isUrgent: true,
+    next(seed) {
+      const proposed = inner?.next(seed) ?? null;
+      const prng = random(seed, 'steering');
+      if (prng.next() >= steeredShare) return proposed;
+      const avoid = new Set<string>();
+      for (const [failure, known] of classes) {
+        const isKnown = known.runs > 1 || isAccepted(failure);
+        if (isKnown && prng.next() < known.runs / observed / frequentShare) addNames(avoid, known, prng);
+      }
+      if (avoid.size === 0) return proposed;
+      const plan = proposed ?? draw(seed);
+      if ((reactiveOf(plan) ?? siteSearchOf(plan)) === undefined) return proposed;
+      return { ...plan, version: 5, avoid: [...avoid].sort() };
+    },
+    observe(result) {
+      inner?.observe(result);
+      observed++;
+      const [first] = result.failures;
+      if (first === undefined) return;
+      const known: KnownClass = classes.get(first.failure) ?? { runs: 0, samples: [], despite: new Map() };
+      classes.set(first.failure, known);
+      known.runs++;
+      // Results may come from a file or a queue.
+      const names = listOf(first.after).filter((name) => typeof name === 'string');
+      if (names.length > 0) known.samples = [...known.samples, names].slice(-samplesMax);
+      for (const name of result.plan?.avoid ?? []) known.despite.set(name, (known.despite.get(name) ?? 0) + 1);
+    },
+  };
+}
+
+/** Adds names until each sample has one. It prefers those that many samples share, and that have not been avoided in vain. */
+function addNames(avoid: Set<string>, { samples, despite }: KnownClass, prng: Random): void {
+  for (let added = 0; added < namesPerClass; added++) {
+    const open = samples.filter((names) => !names.some((name) => avoid.has(name)));
+    const candidates = [...Map.groupBy(open.flat(), (name) => name)].map(([name, { length }]) => ({
+      name,
+      weight: (length / (1 + (despite.get(name) ?? 0))) ** 2,
+    }));
+    const chosen = pickWeighted(candidates, prng);
+    if (chosen === undefined) return;
+    avoid.add(chosen.name);
+  }
+}

@@ -1,0 +1,135 @@
+/** How a campaign groups its failures, gets past the frequent ones, and says what it has not reached. */
+
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { causeOfLogLine } from '../../../src/core/cause.ts';
+import { checkOf, classOf, isOfClass } from '../../../src/runner/failures.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
+import { splitName } from '../../../src/search/fuzz/function-packages.ts';
+import { steering } from '../../../src/search/fuzz/steering.ts';
+import { drawFor } from '../../../src/search/fuzz/strategy.ts';
+import { tally } from '../../../src/search/fuzz/tally.ts';
+import { unreachedIn } from '../../../src/search/fuzz/unreached.ts';
+import { acceptanceOf } from '../../../src/store/acceptance.ts';
+import type { CampaignRecord } from '../../../src/store/campaign.ts';
+import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
+import { brokenRun, type SeedFailure, type SeedResult } from '../../../src/store/seed-results.ts';
+import { sampleParts } from '../../../systems/server.ts';
+import { clew } from '../../cli/clew.ts';
+import { system as forgetful } from '../../servers/forgetful/forgetful.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+
+const store = temporaryFolder('triage');
+const system = resolve(import.meta.dirname, '../../servers/forgetful/forgetful.ts');
+const { asked } = await resolveFuzz({ system });
+const draw = await drawFor(asked);
+const seeds = (length: number): readonly number[] => Array.from({ length }, (_, i) => i + 1);
+const resultOf = (seed: number, ...failures: readonly Omit<SeedFailure, 'reason'>[]): SeedResult => ({
+  ...brokenRun(seed, ''),
+  failures: failures.map((one) => ({ ...one, reason: '' })),
+});
+
+describe('a subclass', () => {
+  it('is covered by the name of its class, and not by another subclass', () => {
+    const failure = { check: 'replicas-agree', kind: '', subclass: 'a node lags' };
+    const names = ['replicas-agree', classOf(failure), 'replicas-agree › different data'];
+    const accepts = (name: string) => acceptanceOf([{ failure: name, reason: '' }], classOf(failure)) !== undefined;
+    expect(names.map(accepts)).toEqual([true, true, false]);
+    expect(names.map((name) => isOfClass(failure, name))).toEqual([true, true, false]);
+    expect(checkOf(classOf(failure))).toBe('replicas-agree');
+  });
+
+  it.each([
+    ['17:S 03 Jan 2024 10:00:01.250 # panic at n2, offset 0x1f', 'panic at n, offset #'],
+    ['[9] 2024/01/03 10:00:01.25 [ERR] panic in member 8e9e05c52164694d', '[ERR] panic in member #'],
+    ['{"level":"panic","ts":"2024-01-03","msg":"no entry 7","id":"ab"}', 'no entry # panic'],
+  ])('of the line %s has only what does not vary', (line, expected) => {
+    expect(causeOfLogLine(line, /panic/)).toBe(expected);
+  });
+});
+
+it('a class that only ever follows another is not shrunk, unless that one is accepted', () => {
+  const run = resultOf(1, { failure: 'crashes', atMs: 1 }, { failure: 'append', atMs: 2 });
+  const [plain, accepting] = [tally([]), tally([], [], [{ failure: 'crashes', reason: '' }])];
+  for (const sum of [plain, accepting]) sum.add(run);
+  expect([plain.toShrink(false), accepting.toShrink(false)]).toEqual([['crashes'], ['append']]);
+  plain.add(resultOf(2, { failure: 'append', atMs: 2 }));
+  expect(plain.toShrink(false)).toEqual(['append', 'crashes']);
+});
+
+describe('steering', () => {
+  const plan = draw(1);
+  const plansAfter = (failed: number, passed: number, isAccepted = false) => {
+    const strategy = steering(
+      () => plan,
+      () => isAccepted,
+    );
+    for (const seed of seeds(failed))
+      strategy.observe(resultOf(seed, { failure: 'a', after: [`step${seed}`, 'kill'] }));
+    for (const seed of seeds(passed)) strategy.observe(resultOf(seed));
+    return seeds(100).flatMap((seed) => strategy.next(seed) ?? []);
+  };
+
+  it('begins when a class repeats or is accepted', () => {
+    expect(plansAfter(1, 0)).toEqual([]);
+    expect(plansAfter(1, 0, true).length).toBeGreaterThan(60);
+  });
+
+  it('avoids what the failures have in common, in most runs and not in all', () => {
+    const plans = plansAfter(5, 0);
+    expect(plans.filter(({ avoid }) => avoid?.join() === 'kill').length).toBeGreaterThan(50);
+    expect(plans.length).toBeLessThan(90);
+    for (const one of plans.slice(0, 1)) expect(completePlan(proposedPart(one), draw, 'it')).toEqual(one);
+  });
+
+  it('leaves most runs alone if the class is rare', () => {
+    expect(plansAfter(2, 200).length).toBeLessThan(10);
+  });
+});
+
+it("a server's variations have each value in ten seeds, and the first by default", async () => {
+  expect(new Set(seeds(10).map((seed) => draw(seed).settings['range']))).toEqual(new Set([1e6, 1e7, 1e8]));
+  expect(sampleParts(forgetful)[0]?.server.settings).toEqual({ range: 1e6 });
+  expect((await drawFor({ ...asked, settings: { range: 5 } }))(9).settings).toEqual({ range: 5 });
+});
+
+it('a situation that was never reached names the faults that it lacks', () => {
+  const checks = [{ kind: 'fault', name: 'kill', isRequired: false, passed: 1, failed: 0, notChecked: 0 } as const];
+  expect(
+    unreachedIn(asked, { checks, situations: { recoveries: 2, divergingLogs: 0, fullRestarts: 0 } }).unreached,
+  ).toEqual([
+    { kind: 'situation', name: 'divergingLogs', advice: 'add partition to "survives"' },
+    { kind: 'situation', name: 'fullRestarts', advice: 'run more seeds' },
+  ]);
+});
+
+it.each([
+  [{ name: '', fullName: 'example.com/raft/v3.(*log[a/b.T]).cut' }, 'example.com/raft/v3', 'log.cut'],
+  [{ name: '<store::wal::Log as core::ops::Drop>::drop' }, 'store::wal', 'Log::drop'],
+  [{ name: 'store::Log::cut' }, 'store', 'Log::cut'],
+  [{ name: 'rdbLoad.isra.0' }, 'rdb*', 'rdbLoad'],
+])('the function %j is in the package %s', (one, ...expected) => {
+  expect(splitName(one)).toEqual(expected);
+});
+
+it(
+  'a campaign leads with the earliest failure, stores its run, and gets past it',
+  { tags: ['long', 'exhaustive'] },
+  async () => {
+    const common = ['--json', '--store', store];
+    const { stdout } = await clew(['fuzz', system, '--seeds', '1..30', '--jobs', '1', '--no-shrink', ...common]);
+    const { failures, directory } = JSON.parse(stdout) as CampaignRecord & { directory: string };
+    const lost = 'invariants: no log line matches /panic/ › panic: the counter # is lost';
+    const [first, ...later] = failures;
+    expect(first?.failure).toBe(lost);
+    expect(later.map(({ follows }) => follows)).toEqual([lost, lost]);
+    const results = readFileSync(join(directory, 'results.jsonl'), 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as SeedResult);
+    expect(results.some((one) => one.avoided?.includes('kill') === true && one.failures.length === 0)).toBe(true);
+    const replay = await clew(['replay', join(directory, first?.firstRun ?? ''), '--system', system, ...common]);
+    expect(replay.stdout).toContain(results.find(({ seed }) => seed === first?.seeds[0])?.hash);
+  },
+);
