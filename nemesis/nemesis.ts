@@ -47,14 +47,14 @@ export interface Nemesis {
   /** The operations of the schedule at their times; ends by itself, and does not heal. */
   generator(): Generator;
   /** Adds a fault that is in no schedule, and returns the id with which operations start and stop it. */
-  add(kind: string, plan: FaultPlan): number;
+  add(kind: string, plan: FaultPlan, isMeasured?: boolean): number;
   /** Never rejects. One at a time. */
   invoke(operation: Pick<Invocation, 'f' | 'value'>): Promise<NemesisCompletion>;
   /** Ends every active fault, starts every node, heals the network and resets the clocks. Safe to call again. */
   heal(): Promise<Healed>;
 }
 
-type Fault = Pick<ScheduledFault, 'id' | 'kind' | 'plan'>;
+type Fault = Pick<ScheduledFault, 'id' | 'kind' | 'plan'> & { readonly isMeasured?: boolean };
 
 interface Active {
   readonly applied: ActiveFault;
@@ -86,12 +86,12 @@ export function makeNemesis(
   const failed = new Map<number, string>();
 
   const start = async (fault: Fault): Promise<NemesisCompletion> => {
-    const { id, kind, plan } = fault;
+    const { id, kind, plan, isMeasured = true } = fault;
     const identity = { id, kind, shape: plan.shape };
     try {
       const known = kindOf(kinds, kind);
       // A fault that nodes start with has affected them, whether or not they are up now.
-      const mayMiss = measures && known.isInborn !== true;
+      const mayMiss = measures && isMeasured && known.isInborn !== true;
       const down = mayMiss ? await downNodes(target) : new Set<NodeId>();
       const applied = await known.apply(plan, target);
       const miss = missed(applied.done, down, target.nodes);
@@ -105,7 +105,7 @@ export function makeNemesis(
     }
   };
 
-  const stop = async ({ id, kind, plan }: Fault): Promise<Ended> => {
+  const stop = async ({ id, kind, plan, isMeasured = true }: Fault): Promise<Ended> => {
     const identity = { id, kind, shape: plan.shape };
     const current = active.get(id);
     if (current === undefined) {
@@ -115,11 +115,14 @@ export function makeNemesis(
     }
     const { applied, miss } = current;
     const errors: string[] = [];
-    let evidence: Evidence = miss ?? { effect: 'unknown', detail: 'could not be measured' };
+    let evidence: Evidence = miss ?? {
+      effect: 'unknown',
+      detail: isMeasured ? 'could not be measured' : 'not measured, since it overlapped other faults',
+    };
     try {
       const first = await current.first;
       if (first?.effect === 'observed') evidence = first;
-      else if (measures && miss === null) evidence = await applied.observe();
+      else if (measures && isMeasured && miss === null) evidence = await applied.observe();
     } catch (thrown) {
       errors.push(`measuring it: ${messageOf(thrown)}`);
     }
@@ -155,10 +158,10 @@ export function makeNemesis(
           { atMs: atMs + forMs, template: { f: `stop-${kind}`, value: { id } } },
         ]),
       ),
-    add(kind, plan) {
+    add(kind, plan, isMeasured = true) {
       let id = byId.size;
       while (byId.has(id)) id++;
-      byId.set(id, { id, kind, plan });
+      byId.set(id, { id, kind, plan, isMeasured });
       return id;
     },
     async invoke({ f, value }) {

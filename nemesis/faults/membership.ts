@@ -82,14 +82,16 @@ async function ask(
 ): Promise<readonly NodeId[] | null> {
   const { nodes } = target;
   let [at = nodes[0] ?? ''] = await target.leaders();
-  for (;;) {
+  for (let refusals = 0; ;) {
     const response = (await target.ask?.(at, request)) ?? null;
     if (response?.type === 'ok') return response.value as readonly NodeId[];
     if (response?.type === 'fail' || response?.type === 'info') onProblem(response);
     // A node that refuses is the leader and may accept later, so it is asked again.
     if (response === null) at = nodes[(nodes.indexOf(at) + 1) % nodes.length] ?? at;
     else if (response.type === 'redirect') at = response.leader ?? nodes[(nodes.indexOf(at) + 1) % nodes.length] ?? at;
-    if (!(await pause(askAgainMs))) return null;
+    // Each request is a fault in the listed schedule, which shrinking has to try.
+    if (response?.type === 'fail' || response?.type === 'info') refusals++;
+    if (!(await pause(askAgainMs * Math.min(8, Math.max(1, refusals - 1))))) return null;
   }
 }
 
@@ -146,7 +148,10 @@ export function membership(system: Administered): FaultKind {
         }
       };
       const work = background(target.clock, async (pause) => {
-        present = await want(null, pause);
+        const listed = want(null, pause);
+        listed.catch(() => undefined);
+        // A leader that is cut off does not respond to that, and would never get the change.
+        present = plan['isUrgent'] === true ? inOrder(target.nodes) : await listed;
         for (const wanted of steps) {
           if (!(await reach(wanted, pause))) return;
           hasReached = true;

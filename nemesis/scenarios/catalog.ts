@@ -5,7 +5,7 @@ import type { Site } from '../../src/cluster/sites.ts';
 import { hashString, type Random } from '../../src/core/random.ts';
 
 /** What the run was doing when a function was first entered. A command has its name after the colon. */
-export type Activity = 'idle' | 'read' | 'update' | 'recovery' | `command:${string}`;
+export type Activity = 'idle' | 'read' | 'update' | 'failover' | 'recovery' | `command:${string}`;
 
 export interface SeenSite extends Site {
   readonly id: number;

@@ -9,10 +9,19 @@ import { baseName } from '../../src/history/nemesis-record.ts';
 import type { FaultPlan, Release, ScheduledFault } from '../fault.ts';
 import { majorityOf } from '../topology.ts';
 import { surveyFunctions } from './at-sites.ts';
-import { isPossible, scenarios, type Scenario, type ScenarioName, type Weights } from './library.ts';
-import { durationsMs } from './odds.ts';
+import { playComposed, type Choice } from './compose.ts';
+import { conditions } from './conditions.ts';
+import {
+  isPossible,
+  scenarios,
+  weights as allWeights,
+  type Scenario,
+  type ScenarioName,
+  type Weights,
+} from './library.ts';
+import { restoreMembers } from './maintenance.ts';
+import { composition, durationsMs } from './odds.ts';
 import { hasSites, isRemoval, type Stage } from './stage.ts';
-import { noRelease } from './steps.ts';
 
 export interface DriverOptions {
   readonly nowMs: () => number;
@@ -21,6 +30,8 @@ export interface DriverOptions {
   readonly opening: readonly ScenarioName[];
   /** Called once the sites are known. */
   readonly weights: () => Weights;
+  /** That a situation in a scenario after the opening leads to an extra step. Default: 0. */
+  readonly extraStepOdds?: number;
   /** The faults between scenarios. Those whose time passes in a scenario are skipped. */
   readonly schedule: readonly ScheduledFault[];
   readonly inject: (kind: string, plan: FaultPlan) => Promise<{ readonly done: Json; readonly release: Release }>;
@@ -28,6 +39,7 @@ export interface DriverOptions {
   readonly untried: (() => readonly string[]) | null;
   readonly avoid: readonly string[];
   readonly onPlay: (name: string) => void;
+  readonly afterOpening: () => void;
   /** Whether the run can afford another scenario. */
   readonly beforeScenario: () => boolean;
   /** Checks the claims, and resolves to whether the run goes on. */
@@ -39,10 +51,15 @@ const reserveMs = 2000;
 /** A fault that begins later before the end would test nothing. */
 const shortestMs = 600;
 
+/** Scenarios and extra steps inject these often enough. */
+const hasSteps = (kind: string): boolean => isRemoval(kind) || kind === 'packet' || kind === 'clock';
+
 export class ScenarioDriver {
   readonly #stage: Stage;
   readonly #options: DriverOptions;
   readonly #unused: ScheduledFault[];
+  #extraSteps: readonly Choice[] = [];
+  #conditions: readonly string[] = [];
   #isOver = false;
   /** How long scenarios have waited for sites in vain. */
   #missedMs = 0;
@@ -64,13 +81,19 @@ export class ScenarioDriver {
     await load.untilServed(view.nodes);
     if (hasSites(stage)) await surveyFunctions(stage);
     await this.#open();
+    this.#options.afterOpening();
     wait.deadlineMs = untilMs;
-    const rows = Object.entries(weights())
-      .map(([name, weight]) => ({ name: name as ScenarioName, weight }))
-      .filter(({ name, weight }) => weight > 0 && this.#mayPlay(name));
+    const rows = this.#choices(weights());
+    // Bugs hide behind each other, and a step may prevent what another needs. So each run of a campaign leaves some out.
+    const isEnabled = (): boolean => this.#options.untried !== null || random.next() < composition.enabled;
+    this.#extraSteps = this.#choices(allWeights.extra).filter(isEnabled);
+    this.#conditions = Object.keys(conditions).filter((name) => !this.#options.avoid.includes(name) && isEnabled());
     while (this.#goesOn() && rows.length + this.#unused.length > 0) {
       const row = pickWeighted(rows, random);
-      const releaseOther = await this.#nextScheduled(row !== undefined);
+      const releaseOther =
+        row === undefined || random.next() < composition.scheduled
+          ? await this.#nextScheduled(row !== undefined)
+          : undefined;
       if (row !== undefined && !(await this.#play(row.name, false, releaseOther)))
         row.weight *= (scenarios[row.name] as Scenario).decay ?? 1;
     }
@@ -90,13 +113,20 @@ export class ScenarioDriver {
       const kinds = untried?.() ?? [];
       for (const [i, kind] of kinds.entries()) {
         wait.deadlineMs = nowMs() + Math.max(shortestMs, (untilMs - nowMs()) / (kinds.length - i));
-        await this.#scheduled(this.#take((fault) => fault.kind === kind));
+        const fault = this.#take((one) => one.kind === kind);
+        await this.#scheduled(fault && attempt === 0 && hasSteps(kind) ? { ...fault, forMs: 0 } : fault);
       }
     }
   }
 
   #mayPlay(name: ScenarioName): boolean {
     return !this.#options.avoid.includes(name) && isPossible(this.#stage, scenarios[name]);
+  }
+
+  #choices(weights: Weights): readonly Choice[] {
+    return Object.entries(weights)
+      .map(([name, weight]) => ({ name: name as ScenarioName, weight }))
+      .filter(({ name, weight }) => weight > 0 && this.#mayPlay(name));
   }
 
   #hasTime(): boolean {
@@ -113,10 +143,12 @@ export class ScenarioDriver {
     return index < 0 ? undefined : this.#unused.splice(index, 1)[0];
   }
 
-  /** Lossy links, skewed clocks and administrators do most harm while the leader changes, so those may last. */
+  /** Bad disks, administrators and the user's own faults do most harm while the leader changes, so those may last. */
   async #nextScheduled(mayLast: boolean): Promise<Release | undefined> {
     const { wait } = this.#stage;
-    const fault = this.#take(({ atMs, forMs }) => atMs + forMs >= this.#options.nowMs()) ?? this.#unused.pop();
+    const isWanted = ({ kind }: ScheduledFault): boolean => !mayLast || !hasSteps(kind);
+    const fault =
+      this.#take((one) => isWanted(one) && one.atMs + one.forMs >= this.#options.nowMs()) ?? this.#take(isWanted);
     if (fault === undefined || !mayLast || isRemoval(baseName(fault.kind))) return this.#scheduled(fault);
     const { release } = await this.#options.inject(fault.kind, fault.plan);
     // A scenario tests nothing under a fault that stops the system by itself.
@@ -141,32 +173,18 @@ export class ScenarioDriver {
 
   /** Resolves to false if the scenario has found no site. `releaseOther` ends a fault that overlaps it. */
   async #play(name: ScenarioName, isOpening: boolean, releaseOther?: Release): Promise<boolean> {
-    const { nowMs, beforeScenario, afterScenario } = this.#options;
-    const { faults, toleratesMinority } = this.#stage;
-    const releases = [releaseOther ?? noRelease];
-    const untilEnd = async (inject: () => Promise<Release>): Promise<Release> => {
-      const release = this.#hasTime() ? await inject() : noRelease;
-      releases.unshift(release);
-      return release;
-    };
-    const stage: Stage = {
-      ...this.#stage,
-      isOpening,
-      struck: new Set(),
-      toleratesMinority: toleratesMinority && releaseOther === undefined,
-      faults: {
-        ...faults,
-        takeOut: (kind, nodes) => untilEnd(() => faults.takeOut(kind, nodes)),
-        inject: (trouble) => untilEnd(() => faults.inject(trouble)),
-      },
-    };
+    const { nowMs, beforeScenario, afterScenario, onPlay, extraStepOdds = 0 } = this.#options;
+    const extraSteps = this.#extraSteps;
+    const odds = extraSteps.length === 0 ? 0 : extraStepOdds;
+    const toleratesMinority = this.#stage.toleratesMinority && releaseOther === undefined && odds === 0;
+    const stage: Stage = { ...this.#stage, isOpening, toleratesMinority, struck: new Set() };
+    const options = { extraSteps, odds, onPlay, conditions: this.#conditions, hasTime: () => this.#hasTime() };
     const startMs = nowMs();
     this.#isOver = !beforeScenario();
-    if (!this.#isOver) this.#options.onPlay(name);
-    const hasMissed = !this.#isOver && (await scenarios[name].run(stage)) === false;
+    const hasMissed = !this.#isOver && (await playComposed(stage, name, options)) === false;
     if (hasMissed) this.#missedMs += nowMs() - startMs;
-    for (const release of releases) await release();
-    this.#isOver ||= !(await afterScenario(stage));
+    await releaseOther?.();
+    this.#isOver ||= !(await restoreMembers(stage)) || !(await afterScenario(stage));
     return !hasMissed;
   }
 }

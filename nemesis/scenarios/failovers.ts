@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../systems/protocol.ts';
 import type { Release } from '../fault.ts';
-import { minorityOf } from '../topology.ts';
+import { deaf, minorityOf } from '../topology.ts';
 import type { SeenSite } from './catalog.ts';
 import { byLoad, commandRetries, durationsMs, failoverOdds, odds, updateCounts } from './odds.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
@@ -12,12 +12,14 @@ import {
   chance,
   clog,
   holdDuring,
+  keepCalling,
   leaderOf,
   minorityAmong,
   noRelease,
   othersThan,
   rejoin,
   remove,
+  resetConnections,
   runCommand,
   stopAt,
   waysToRemove,
@@ -150,6 +152,30 @@ export async function bareMajority(stage: Stage): Promise<void> {
   await remove(stage, 'any', minority);
   await stage.load.untilReplaced(minority);
   if (stage.toleratesMinority) await stage.load.untilRecovered(othersThan(stage, ...minority));
+}
+
+/** The leader still sends its heartbeats, but hears no response. A one-way cut would stall TCP in both directions. */
+export async function deafLeader(stage: Stage): Promise<void> {
+  const { faults, load, wait } = stage;
+  const leader = leaderOf(stage);
+  await clog(stage, deaf(leader, faults.machines));
+  stage.struck.add(leader);
+  if (stage.toleratesMinority && stage.toleratesOneWayCuts) await load.untilRecovered(othersThan(stage, leader));
+  else await keepCalling(stage, wait.electionMs());
+}
+
+/** A follower stays up, and misses so much that it needs a snapshot. Without the resets, TCP would deliver the whole backlog. */
+export async function farBehind(stage: Stage): Promise<void> {
+  const { load, wait, random } = stage;
+  const leader = leaderOf(stage);
+  const [follower = leader] = othersThan(stage, leader);
+  const bringBack = await stage.faults.takeOut('partition', [follower]);
+  stage.struck.add(follower);
+  await resetConnections(stage, follower);
+  await load.write([leader], updateCounts.farBehind);
+  await wait.sleep(random.pick(byLoad[load.kind].upkeepMs));
+  load.nextKey();
+  await rejoin(stage, follower, bringBack, chance(stage, failoverOdds.crashInCatchUp.diverged));
 }
 
 /** A node crashes as soon as it takes part in the election, when it may have voted and not stored that. */

@@ -1,27 +1,45 @@
 /** All fault scenarios, with what each needs. A new one is a function, a row in `scenarios`, and its weights. */
 
+import type { NodeId } from '../../systems/protocol.ts';
 import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
+import * as extra from './extra-steps.ts';
 import * as failovers from './failovers.ts';
+import * as maintenance from './maintenance.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
 import { waysToRemove } from './steps.ts';
+
+const allowing =
+  (kind: string) =>
+  (stage: Stage): boolean =>
+    stage.faults.allows(kind);
 
 const capabilities = {
   remove: (stage) => waysToRemove(stage, 'any').length > 0,
   crash: (stage) => waysToRemove(stage, 'crash').length > 0,
   suspend: (stage) => waysToRemove(stage, 'suspend').length > 0,
   isolate: (stage) => waysToRemove(stage, 'isolate').length > 0,
-  pause: ({ faults }) => faults.allows('pause'),
-  clog: ({ faults }) => faults.allows('clog'),
+  pause: allowing('pause'),
+  partition: allowing('partition'),
+  clock: allowing('clock'),
+  connection: allowing('connection'),
+  membership: allowing('membership'),
+  clog: allowing('clog'),
+  shutdown: allowing('shutdown'),
+  slowSync: allowing('slowSync'),
+  slowNode: allowing('slowNode'),
   command: ({ faults }) => faults.commands('one').length > 0,
   leaderCommand: ({ faults }) => faults.commands('leader').length > 0,
+  anyCommand: ({ faults }) => faults.commands('one').length + faults.commands('leader').length > 0,
+  anyFault: ({ faults }) => faults.transient.length > 0,
+  directedLoad: ({ load }) => load.kind === 'directed',
   sites: hasSites,
   functions: ({ sites }) => sites?.catalog.hasFunctions === true,
   unknownTimeouts: ({ outageMs }) => outageMs > 0,
 } satisfies Record<string, (stage: Stage) => boolean>;
 
 export interface Scenario {
-  /** Resolves to false if it has found no site for its faults. */
-  readonly run: (stage: Stage) => Promise<unknown>;
+  /** Resolves to false if it has found no site for its faults. Only extra steps use `node`. */
+  readonly run: (stage: Stage, node: NodeId) => Promise<unknown>;
   readonly needs: readonly (keyof typeof capabilities)[];
   readonly minNodes: number;
   /** Its weight is multiplied by this whenever it finds no site. */
@@ -50,13 +68,36 @@ export const scenarios = {
   lateMessages: { run: failovers.lateMessages, needs: ['pause', 'clog'], minNodes: 3 },
   interruptedCommand: { run: failovers.interruptedCommand, needs: ['pause', 'leaderCommand'], minNodes: 3 },
   longOutages: { run: failovers.longOutages, needs: ['remove', 'unknownTimeouts'], minNodes: 1 },
+  deafLeader: { run: failovers.deafLeader, needs: ['partition', 'clog'], minNodes: 3 },
+  farBehind: { run: failovers.farBehind, needs: ['partition'], minNodes: 3 },
+  rollingRestart: { run: maintenance.rollingRestart, needs: ['shutdown'], minNodes: 1 },
+  crashAfterCommand: { run: maintenance.crashAfterCommand, needs: ['crash', 'command'], minNodes: 1 },
+  changeMembers: { run: maintenance.changeMembers, needs: ['membership'], minNodes: 3 },
   atFunction: atSites(faultAtFunction, 1, 'functions'),
   atCommonCall: atSites((stage) => faultAtCall(stage, 'commonCall'), 0.5),
   atRareCall: atSites((stage) => faultAtCall(stage, 'rareCall'), 0.5),
   inCommand: atSites(faultInCommand, 0.85, 'command'),
+  restart: { run: extra.restart, needs: ['crash'], minNodes: 1 },
+  cleanRestart: { run: extra.cleanRestart, needs: ['shutdown'], minNodes: 1 },
+  suspend: { run: extra.suspend, needs: ['suspend'], minNodes: 2 },
+  slowSync: { run: extra.slowSync, needs: ['slowSync'], minNodes: 1 },
+  slowNode: { run: extra.slowNode, needs: ['slowNode'], minNodes: 1 },
+  partialCut: { run: extra.partialCut, needs: ['partition'], minNodes: 3 },
+  flappingLinks: { run: extra.flappingLinks, needs: ['partition'], minNodes: 3 },
+  oneWayCut: { run: extra.oneWayCut, needs: ['partition'], minNodes: 2 },
+  delayMessages: { run: extra.delayMessages, needs: ['clog'], minNodes: 2 },
+  breakConnection: { run: extra.breakConnection, needs: ['connection'], minNodes: 2 },
+  clockJump: { run: extra.clockJump, needs: ['clock'], minNodes: 1 },
+  command: { run: extra.command, needs: ['anyCommand'], minNodes: 1 },
+  leaveAndJoin: { run: extra.leaveAndJoin, needs: ['membership'], minNodes: 3 },
+  callBurst: { run: extra.callBurst, needs: ['directedLoad'], minNodes: 1 },
+  holdThread: { run: extra.holdThread, needs: ['sites', 'pause'], minNodes: 1 },
+  anyFault: { run: extra.anyFault, needs: ['anyFault'], minNodes: 1 },
 } satisfies Record<string, Scenario>;
 
 export type ScenarioName = keyof typeof scenarios;
+
+export const isScenarioName = (name: string): name is ScenarioName => Object.hasOwn(scenarios, name);
 
 export const isPossible = (stage: Stage, { needs, minNodes }: Scenario): boolean =>
   stage.view.nodes.length >= minNodes && needs.every((need) => capabilities[need](stage));
@@ -70,12 +111,47 @@ export const opening: readonly ScenarioName[] = [
   'divergingLogs',
   'bareMajority',
   'laggardLeads',
+  'deafLeader',
   'crashInElection',
   'crashInRecovery',
+  'changeMembers',
+];
+
+/** One early run of a campaign plays what its other early runs may never draw. Restarts come last, since a run has only a few. */
+export const tour: readonly ScenarioName[] = [
+  'farBehind',
+  'slowSync',
+  'clockJump',
+  'changeMembers',
+  'slowNode',
+  'breakConnection',
+  'deafLeader',
+  'partialCut',
+  'oneWayCut',
+  'crashAfterCommand',
+  'rollingRestart',
+];
+
+/** The extra steps that leave work half done at a node that is about to be taken out. */
+export const beforeRemoval: readonly ScenarioName[] = [
+  'slowSync',
+  'partialCut',
+  'delayMessages',
+  'command',
+  'leaveAndJoin',
+  'callBurst',
+  'holdThread',
 ];
 
 /** These mostly restart nodes, which is what costs most in a run with sites. */
-const rare = { bareMajority: 0.3, crashInElection: 0.3, crashInRecovery: 0.3 };
+const rare = {
+  bareMajority: 0.3,
+  crashInElection: 0.3,
+  crashInRecovery: 0.3,
+  rollingRestart: 0.4,
+  crashAfterCommand: 0.7,
+};
+const common = { changeMembers: 2, farBehind: 1.2, deafLeader: 0.3, slowSync: 1, partialCut: 0.7 };
 
 /** By kind of run. A thread can be stale at far more places if functions are sites. */
 export const weights = {
@@ -84,9 +160,17 @@ export const weights = {
     lateMessages: 1,
     interruptedCommand: 1,
     longOutages: 1,
+    deafLeader: 0.5,
+    farBehind: 0.5,
+    rollingRestart: 1,
+    crashAfterCommand: 1,
+    flappingLinks: 2,
+    restart: 3,
+    anyFault: 6,
   },
   failoversAtFunctions: {
     ...rare,
+    ...common,
     deposedLeader: 8,
     divergingLogs: 4,
     laggardLeads: 2,
@@ -96,6 +180,7 @@ export const weights = {
   },
   failoversAtCalls: {
     ...rare,
+    ...common,
     deposedLeader: 1,
     divergingLogs: 4,
     laggardLeads: 6,
@@ -103,5 +188,27 @@ export const weights = {
     lateMessages: 0.5,
     interruptedCommand: 1,
   },
-  sites: { atFunction: 6, atCommonCall: 1, atRareCall: 2, inCommand: 4 },
+  sites: { atFunction: 6, atCommonCall: 1, atRareCall: 2, inCommand: 4, crashAfterCommand: 0.7, cleanRestart: 0.2 },
+  /** What may be added to a scenario. The last three are scenarios themselves, which then overlap it. */
+  extra: {
+    restart: 2,
+    cleanRestart: 0.7,
+    suspend: 2,
+    slowSync: 3,
+    slowNode: 0.7,
+    partialCut: 2,
+    oneWayCut: 1,
+    flappingLinks: 1.5,
+    delayMessages: 2,
+    breakConnection: 2,
+    clockJump: 0.5,
+    command: 3,
+    leaveAndJoin: 1.5,
+    callBurst: 3,
+    holdThread: 5,
+    anyFault: 8,
+    deposedLeader: 0.5,
+    divergingLogs: 0.5,
+    majorityCrash: 0.3,
+  },
 } satisfies Record<string, Weights>;

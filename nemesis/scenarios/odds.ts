@@ -39,6 +39,26 @@ export const failoverOdds = {
   lateRead: 0.75,
 } as const;
 
+/** How scenarios are combined with extra steps. */
+export const composition = {
+  /** That a situation in a scenario leads to an extra step. Each run draws one of these. */
+  odds: [0, 0.1, 0.2, 0.4],
+  oddsInTests: 0.5,
+  /** A run of a campaign has a kind of extra step. */
+  enabled: 0.5,
+  /** From an extra step to the removal of its node. */
+  leadMs: 100,
+  /** A scenario is played under a fault of the schedule. */
+  scheduled: 0.5,
+  concurrentMax: 2,
+  perScenarioMax: 5,
+  /** A step hits the node that the situation is about, or else the leader, or else any. */
+  atSubject: 0.5,
+  atLeader: 0.5,
+  /** How long an extra step lasts, as multiples of a failover's duration. */
+  lengths: [0.4, 1.5, 1.5, 3],
+} as const;
+
 /** How often an administrator repeats a command. */
 export const commandRetries = [0, 1, 1, 2] as const;
 
@@ -94,6 +114,8 @@ export const updateCounts = {
   uncommitted: [4, 16],
   racing: 4,
   whileDown: 7,
+  /** Twice the snapshot threshold that the manual recommends, since a log keeps some entries behind its snapshot. */
+  farBehind: 130,
   /** After a failover. More might lead to a snapshot that repairs a replica. */
   afterwards: 2,
 } as const;
@@ -127,6 +149,11 @@ export const durationsMs = {
   betweenUpdates: [5, 20],
   /** A run ends when its scenarios have waited this long in vain. */
   fruitless: 12_000,
+  /** From the start of a command to a crash. */
+  afterCommand: [5, 20, 100, 500],
+  /** Some clusters refuse to change their members until they have been healthy for a few seconds. */
+  memberChange: 8000,
+  rejoin: 60_000,
   /** A call that takes longer is left in flight. */
   call: 500,
   /** The mixed load after a fault. */

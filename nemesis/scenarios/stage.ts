@@ -3,7 +3,7 @@
 import type { OpenSiteHold, HeldSite, SiteWatch } from '../../src/cluster/sites.ts';
 import type { Random } from '../../src/core/random.ts';
 import type { NodeId } from '../../systems/protocol.ts';
-import type { Release } from '../fault.ts';
+import type { FaultKind, FaultPlan, Release } from '../fault.ts';
 import type { AnyTrouble } from '../target/troubles.ts';
 import type { Catalog } from './catalog.ts';
 import type { ClusterView } from './view.ts';
@@ -14,17 +14,29 @@ export const removalKinds = ['partition', 'kill', 'power', 'pause'] as const;
 export type RemovalKind = (typeof removalKinds)[number];
 export const isRemoval = (kind: string): boolean => removalKinds.some((name) => name === kind);
 
+export interface TransientFault {
+  readonly kind: FaultKind;
+  readonly shapes: readonly string[];
+  readonly draw: (random: Random, shape: string) => FaultPlan;
+}
+
 /** Injects faults and records them. Each lasts until it is released, or its scenario ends. */
 export interface Injector {
   /** The nodes, and the other machines from which they may be cut off. */
   readonly machines: readonly NodeId[];
-  /** `kind` is a fault, or `clog` for queueing messages. */
+  /** `kind` is a fault, or a variant that not every cluster has: `clog`, `shutdown`, `slowSync`, `slowNode`, `packet.delay` and so on. */
   readonly allows: (kind: string) => boolean;
   /** The administrator's actions that may hit any one node, or the leader. */
   readonly commands: (shape: 'one' | 'leader') => readonly string[];
   readonly mayUpgrade: (node: NodeId) => boolean;
-  readonly takeOut: (kind: RemovalKind, nodes: readonly NodeId[]) => Promise<Release>;
+  readonly takeOut: (kind: RemovalKind | 'shutdown', nodes: readonly NodeId[]) => Promise<Release>;
   readonly inject: (trouble: AnyTrouble) => Promise<Release>;
+  /** Starts a fault as a schedule would. */
+  readonly start: (kind: string, plan: FaultPlan) => Promise<Release>;
+  /** The run's kinds of fault that may begin at any time, with their shapes that leave no damage. */
+  readonly transient: readonly TransientFault[];
+  /** False while a server has yet to join again. */
+  readonly areAllMembers: () => boolean;
 }
 
 export interface Sites extends Pick<SiteWatch, 'listen' | 'coverFunctions'> {
@@ -74,6 +86,8 @@ export interface Stage {
   readonly struck: Set<NodeId>;
   /** Whether the system should serve without a minority of its nodes. */
   readonly toleratesMinority: boolean;
+  /** And also if one of them can only send, or only receive. */
+  readonly toleratesOneWayCuts: boolean;
   /** A slow system has time for only the first scenarios, so those take the hardest fault and no optional step. */
   readonly isOpening: boolean;
   /** How long a long outage lasts. */

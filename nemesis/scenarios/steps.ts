@@ -39,18 +39,42 @@ export const waysToRemove = ({ load, faults }: Stage, how: Removal) =>
 export const clog = ({ faults }: Stage, clogged: readonly Edge[]): Promise<Release> =>
   faults.inject({ kind: 'packet', clogged });
 
+/** If the node has a new version, its next start uses that. */
+export async function upgrade({ faults }: Stage, node: NodeId): Promise<void> {
+  if (!faults.mayUpgrade(node)) return;
+  const end = await faults.inject({ kind: 'upgrade', node, to: 'new' });
+  await end();
+}
+
+export async function shutDown({ faults, struck }: Stage, nodes: readonly NodeId[]): Promise<Release> {
+  for (const node of nodes) struck.add(node);
+  return faults.takeOut('shutdown', nodes);
+}
+
+/** Resets all connections between the node and its peers, with whatever they have yet to deliver. */
+export async function resetConnections(stage: Stage, node: NodeId): Promise<void> {
+  if (!stage.faults.allows('connection')) return;
+  const all = { kind: 'connection', hits: 'open', how: 'reset', share: 1, times: 1000 } as const;
+  for (const ends of [{ node }, ...othersThan(stage, node).map((peer) => ({ node: peer, from: node }))]) {
+    const end = await stage.faults.inject({ ...all, ...ends });
+    await end();
+  }
+}
+
+/** Lets the current faults last, with a few calls. */
+export const keepCalling = ({ load }: Stage, ms: number, isDone?: () => boolean): Promise<unknown> =>
+  load.run('any', ms, { sparse: 8, ...(isDone && { isDone }) });
+
 /** Takes the nodes out. One that crashes may restart with its new version, and has to recover what the old one has left. */
 export async function remove(stage: Stage, how: Removal, nodes: readonly NodeId[]): Promise<Release> {
   const { faults, load, random } = stage;
   const ways = waysToRemove(stage, how);
   const kind = (stage.isOpening && how !== 'any' ? ways[0] : pickWeighted(ways, random))?.kind;
   if (kind === undefined) return noRelease;
+  if (stage.sites?.catalog.activity === 'idle') stage.sites.catalog.activity = 'failover';
   for (const node of nodes) {
     stage.struck.add(node);
-    if (['kill', 'power'].includes(kind) && faults.mayUpgrade(node) && chance(stage, odds.upgrade))
-      await (
-        await faults.inject({ kind: 'upgrade', node, to: 'new' })
-      )();
+    if (['kill', 'power'].includes(kind) && chance(stage, odds.upgrade)) await upgrade(stage, node);
   }
   if (kind !== 'partition' || !faults.allows('clog') || !chance(stage, byLoad[load.kind].clog))
     return faults.takeOut(kind, nodes);

@@ -28,6 +28,8 @@ export class ClusterView {
   updates = 0;
   /** When the most recent of them was invoked. */
   lastUpdateMs = -Infinity;
+  /** The members as a node has last reported them, as a text. */
+  members = '';
   /** When an update last ended, with any result. */
   #lastAttemptMs = 0;
   readonly #target: Pick<NemesisTarget, 'isCut' | 'state'>;
@@ -52,7 +54,8 @@ export class ClusterView {
       if (kind === 'exit') this.#down.add(node);
       else this.#down.delete(node);
       this.#unavailable = null;
-    } else if (kind === 'probe' && statusProbes.has(name)) {
+    } else if (kind === 'probe' && name === 'members') this.members = JSON.stringify(detail);
+    else if (kind === 'probe' && statusProbes.has(name)) {
       this.#probes.set(node, { ...this.#probes.get(node), [name]: detail });
       this.hasLeaders ||= name === 'role' && isLeading(detail) && this.nodes.includes(node);
     }
@@ -114,11 +117,12 @@ export class ClusterView {
     return !this.#target.isCut([a, b]) && !this.#target.isCut([b, a]);
   }
 
-  /** Whether the node is paused, or no message gets through between it and these, in either direction. */
-  isIsolated(node: NodeId, others: readonly NodeId[]): boolean {
+  /** In how many directions no message gets through between the node and any of these. A paused node has both. */
+  directionsCut(node: NodeId, others: readonly NodeId[]): number {
     const target = this.#target;
-    if (target.state(node).status === 'paused') return true;
-    return others.every((other) => target.isCut([node, other]) && target.isCut([other, node]));
+    if (target.state(node).status === 'paused') return 2;
+    const isMute = others.every((other) => target.isCut([node, other]));
+    return Number(isMute) + Number(others.every((other) => target.isCut([other, node])));
   }
 
   /** The nodes that are up and report that they lead, highest term first. */

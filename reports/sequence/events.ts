@@ -211,7 +211,8 @@ function downEvent(
   ];
   const event = { kind: 'down', ns, untilNs, details } as const;
   if (fault !== undefined) {
-    const [one, many] = baseName(fault.kind) === 'power' ? ['loses power', 'lose power'] : ['is killed', 'are killed'];
+    const how = 'graceMs' in fieldsOf(fault.done) ? 'shut down' : 'killed';
+    const [one, many] = baseName(fault.kind) === 'power' ? ['loses power', 'lose power'] : [`is ${how}`, `are ${how}`];
     return { ...event, text: `${listed(nodes)} ${nodes.length === 1 ? one : many}${placeOfDeath(fault, faults)}.` };
   }
   const crash = outages[0]?.crash;

@@ -99,7 +99,7 @@ export const system = defineSystem({
   // A member serves nothing during it.
   excludedFaults: ['defragment'],
   settingNames: ['reads', 'etcd'],
-  sizes: [3],
+  sizes: [3, 5],
   install: 'apt-get install etcd-server',
   image: 'quay.io/coreos/etcd:v3.5.21',
   run(node, _isRestart, joined?: string) {

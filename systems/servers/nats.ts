@@ -1,5 +1,5 @@
 /**
- * NATS JetStream: a stream with three replicas on Raft, in which the last message of a subject is a register's value.
+ * NATS JetStream: a stream with up to five replicas on Raft, in which the last message of a subject is a register's value.
  * Needs the packages `@nats-io/transport-node` and `@nats-io/jetstream`.
  *
  * NATS promises less than a Raft store usually does, in two ways. Servers sync their files only every two minutes,
@@ -79,7 +79,7 @@ export const system = defineSystem({
   paper: 'JetStream, docs.nats.io/nats-concepts/jetstream (2024)',
   workloads: ['register'],
   settingNames: ['sync'],
-  sizes: [3],
+  sizes: [3, 5],
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'step-down'],
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms', 'one-leader-per-term'],
   image: 'nats:2.10-alpine',
@@ -102,15 +102,15 @@ export const system = defineSystem({
     const answer = await fetch(`http://${host}:8222/healthz`);
     if (!answer.ok) throw new Error(await answer.text());
   },
-  async setup([first]) {
+  async setup(nodes) {
     requirePeers('the system nats');
     const { jetstreamManager } = await import('@nats-io/jetstream');
-    const connection = await open(first as ServerNode);
+    const connection = await open(nodes[0] as ServerNode);
     // There may be no leader yet.
     for (let left = 40; ; left--) {
       try {
         const manager = await jetstreamManager(connection, { timeout: 2_000 });
-        await manager.streams.add({ name: stream, subjects: [subject('>')], num_replicas: 3 });
+        await manager.streams.add({ name: stream, subjects: [subject('>')], num_replicas: Math.min(nodes.length, 5) });
         break;
       } catch (thrown) {
         if (left === 0) throw thrown;

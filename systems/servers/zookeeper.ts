@@ -78,7 +78,7 @@ export const system = defineSystem({
   workloads: ['register'],
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms'],
   settingNames: [],
-  sizes: [3],
+  sizes: [3, 5],
   paths: ['/usr/share/zookeeper/bin', '/opt/*zookeeper*/bin'],
   install: 'apt-get install zookeeper',
   files: ({ directory, index, nodes }) => ({

@@ -1,7 +1,7 @@
 /** @module-tag long */
 
-import { expect, it, onTestFinished } from 'vitest';
-import { opening, scenarios, weights, type Scenario } from '../../nemesis/scenarios/library.ts';
+import { expect, it } from 'vitest';
+import { opening, scenarios, weights } from '../../nemesis/scenarios/library.ts';
 import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/campaign-options.ts';
 import { drawSetup } from '../../src/search/fuzz/draw-setup.ts';
 import { profiles, type ProfileName } from '../../src/search/fuzz/profiles.ts';
@@ -10,22 +10,15 @@ import { formatPlan, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { run } from '../runner/races/runs.ts';
 
-const ids = { system: './test/verdicts/ids.clew.mjs', faults: ['kill', 'pause', 'partition', 'packet', 'compact'] };
+const ids = {
+  system: './test/verdicts/ids.clew.mjs',
+  faults: ['kill', 'pause', 'partition', 'packet', 'compact', 'clock', 'connection'],
+};
 
 async function planOf(profile: ProfileName, options: FuzzOptions, course: object = {}): Promise<RunPlan> {
   const setup = drawSetup(await swarmOptionsOf((await resolveFuzz(options)).asked), 1);
   const plan = profiles[profile].draw(setup, true);
   return planFrom(JSON.parse(formatPlan({ ...plan, course: { ...plan.course, ...course } })), 'the plan');
-}
-
-/** Until the end of the test, every row of the library is this scenario. Returns how often it has been played. */
-function playOnly(scenario: Scenario): () => number {
-  const before = { ...scenarios };
-  let played = 0;
-  const counted: Scenario = { ...scenario, run: (stage) => scenario.run(stage).finally(() => played++) };
-  for (const name of Object.keys(scenarios)) Object.assign(scenarios, { [name]: counted });
-  onTestFinished(() => void Object.assign(scenarios, before));
-  return () => played;
 }
 
 it('some kind of run plays each scenario', () => {
@@ -36,22 +29,36 @@ it('some kind of run plays each scenario', () => {
 
 const sites = { tried: [], failovers: true };
 const allowed = Object.fromEntries(['n1', 'n2', 'n3'].map((node) => [node, ids.faults]));
-const loads = {
-  directed: { trials: { count: 1, violations: 1, moves: [], faults: allowed, sites } },
-  steady: { trials: undefined, rate: 10, asked: ids.faults, reactive: { untilMs: 2500, sites } },
-};
-const withoutSites = Object.keys(weights.failoversAtCalls) as (keyof typeof scenarios)[];
+/** A run has only a few restarts, so each group has a run of its own. */
+const groups = [
+  'deposedLeader majorityCrash divergingLogs bareMajority lateMessages slowSync slowNode clockJump command',
+  'laggardLeads crashInElection interruptedCommand deafLeader farBehind partialCut oneWayCut crashInRecovery',
+  'delayMessages breakConnection suspend flappingLinks restart cleanRestart crashAfterCommand rollingRestart',
+].map((names) => names.split(' '));
 
-it.each(withoutSites.flatMap((name) => [[name, 'directed'] as const, [name, 'steady'] as const]))(
-  '%s passes on a correct cluster without sites, under a %s load, and ends its faults',
-  async (name, load) => {
+it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(
+  '%s pass on a correct cluster without sites, under a %s load, and each injects and ends its faults',
+  async (names, load) => {
+    const course =
+      load === 'directed'
+        ? { trials: { count: names.length, violations: 1, moves: [], faults: allowed, sites } }
+        : { trials: undefined, rate: 5, asked: ids.faults, reactive: { untilMs: 80_000, sites } };
+    const avoid = Object.keys(scenarios).filter((name) => !names.includes(name));
     const drawn = await planOf('failoversAtSites', ids);
-    const played = playOnly(scenarios[name]);
-    const outcome = await run({ ...drawn, concurrency: 12, course: { ...drawn.course, ...loads[load] } } as RunPlan);
-    expect(outcome).toMatchObject({ failures: [], unknown: null });
-    expect(played()).toBeGreaterThan(0);
-    expect(outcome.injected()).not.toEqual([]);
-    expect(outcome.injected().filter(({ untilMs }) => untilMs === null)).toEqual([]);
+    const plan = { ...drawn, concurrency: 12, opening: names, avoid, course: { ...drawn.course, ...course } };
+    const { failures, unknown, played, injected } = await run(plan as RunPlan);
+    expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
+    expect(played.slice(0, names.length).map(({ name }) => name)).toEqual(names);
+    expect(played.filter(({ name }) => avoid.includes(name))).toEqual([]);
+    for (const [i, name] of names.entries()) {
+      const endMs = played[i + 1]?.atMs ?? Infinity;
+      const own = injected().filter(({ atMs }) => atMs >= (played[i]?.atMs ?? 0) && atMs < endMs);
+      expect(own, name).not.toEqual([]);
+      expect(
+        own.filter(({ untilMs }) => untilMs === null || untilMs > endMs),
+        name,
+      ).toEqual([]);
+    }
   },
 );
 

@@ -7,7 +7,16 @@ import { baseName, faultStep } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 
 /** The shapes that hit the same nodes for as long as they last. */
-const steadyShapes: readonly Json[] = ['one', 'minority', 'halves', 'primaries', 'leader-minority', 'listed'];
+const steadyShapes: readonly Json[] = [
+  'one',
+  'minority',
+  'halves',
+  'primaries',
+  'leader-minority',
+  'one-way-in',
+  'one-way-out',
+  'listed',
+];
 
 /** Whether the fault only takes nodes out, which the view of the cluster shows. */
 const onlyRemoves = (kind: string, shape: Json, done: Fields): boolean =>
@@ -28,6 +37,8 @@ export function excusingFaults(kinds: readonly FaultKind[], areAllMembers: () =>
       const { name: command } = fieldsOf(done);
       const kind = step.kind === 'command' && typeof command === 'string' ? command : baseName(step.kind);
       if (!onlyRemoves(kind, shape, fieldsOf(done))) active.add(id);
+      // A disk that was only slow has stopped no node.
+      if (fieldsOf(fieldsOf(done)['trouble'])['kind'] === 'slow') return;
       if (kinds.some(({ name, changesQuorum }) => changesQuorum === true && baseName(name) === kind)) lasting.add(kind);
     },
     isAnyActive: (): boolean => active.size > 0,

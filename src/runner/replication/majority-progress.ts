@@ -30,6 +30,9 @@ export function toleratesMinority(system: SystemFace, nodes: number): boolean {
   return budget.amnesia === undefined && budget.power === undefined && budget.progress(nodes) >= minorityOf(nodes);
 }
 
+/** A budget covers nodes that can only send or only receive. The claim does not. */
+export const toleratesOneWayCuts = (system: SystemFace): boolean => system.budget !== undefined;
+
 /** A time in which no fault began or ended, and a majority had to serve. */
 interface Period {
   readonly majority: readonly NodeId[];
@@ -76,10 +79,10 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
 
   const backoffMs = (nowMs: number): number => {
     backoff?.update(lastFaultMs);
-    return backoff?.remainingMs(connectedMajority(view), nowMs) ?? 0;
+    return backoff?.remainingMs(connectedMajority(system, view), nowMs) ?? 0;
   };
   const begin = (nowMs: number): Period | null => {
-    const majority = connectedMajority(view);
+    const majority = connectedMajority(system, view);
     if (majority.length === 0 || excuses.isAnyActive() || excuses.lastingKind() !== undefined) return null;
     if (majority.length === view.nodes.length && !judgesWholeCluster) return null;
     const seen = new OutageWatch({ fromMs: nowMs, limitMs });
@@ -114,18 +117,20 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
   };
 }
 
-/** Empty unless the other nodes are wholly out: a leader that can still send keeps its followers from electing another. */
-function connectedMajority(view: ClusterView): readonly NodeId[] {
+/** Empty unless the other nodes are out: a leader that can still send may keep its followers from electing another. */
+function connectedMajority(system: SystemFace, view: ClusterView): readonly NodeId[] {
   const majority = view.nodes.filter((node) => view.isAvailable(node));
   const fits = (node: NodeId): boolean =>
     majority.includes(node)
       ? majority.every((other) => view.areConnected(node, other))
-      : !view.isUp(node) || view.isIsolated(node, majority);
+      : !view.isUp(node) || view.directionsCut(node, majority) >= (toleratesOneWayCuts(system) ? 1 : 2);
   return view.nodes.every(fits) ? majority : [];
 }
 
 /** Sums up the periods of a run. */
 function periodResults(system: Definition, view: ClusterView) {
+  // The client of a protocol goes from node to node by itself.
+  const { runPrograms } = abilitiesOfSystem(system);
   let served = 0;
   let stall: { readonly period: Period; readonly sinceMs: number; readonly verdict: Stall } | null = null;
   /** By majority: null if it has served, or else a long outage whose fault ended too early for a verdict. */
@@ -136,7 +141,7 @@ function periodResults(system: Definition, view: ClusterView) {
     const { majority, counted, sinceMs } = period;
     // The verdict is about the first outage, in its whole length.
     if (stall !== null && (stall.period !== period || stall.sinceMs !== sinceMs)) return;
-    const lateAttempts = counted.evidence(nowMs, majority).length;
+    const lateAttempts = counted.evidence(nowMs, runPrograms ? majority : []).length;
     if (lateAttempts === 0 || !majority.every((node) => view.isUp(node))) return;
     const leaders = view.leaders().filter((node) => majority.includes(node));
     // The state counts at the moment when the outage became too long: it may end with an election.

@@ -4,15 +4,15 @@ import { background } from '../../../nemesis/background.ts';
 import type { Release, ScheduledFault } from '../../../nemesis/fault.ts';
 import { Catalog } from '../../../nemesis/scenarios/catalog.ts';
 import { ScenarioDriver, type DriverOptions } from '../../../nemesis/scenarios/driver.ts';
-import { opening, weights } from '../../../nemesis/scenarios/library.ts';
-import { callsMax, durationsMs, failoverOdds, restartBudget } from '../../../nemesis/scenarios/odds.ts';
+import { isScenarioName, opening, weights } from '../../../nemesis/scenarios/library.ts';
+import { callsMax, composition, durationsMs, failoverOdds, restartBudget } from '../../../nemesis/scenarios/odds.ts';
 import type { Stage } from '../../../nemesis/scenarios/stage.ts';
 import { steadyLoad } from '../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../nemesis/scenarios/waits.ts';
 import { random } from '../../core/random.ts';
 import { thread } from '../../sim/os/isolation/thread.ts';
 import { isTimed, reactiveOf, siteSearchOf, trialsOf, type DrawnCourse } from '../../store/plan.ts';
-import { recoveryTimeoutMs, toleratesMinority } from '../replication/majority-progress.ts';
+import { recoveryTimeoutMs, toleratesMinority, toleratesOneWayCuts } from '../replication/majority-progress.ts';
 import type { Run } from '../run.ts';
 import { trialFaults, type TrialFaults } from '../trials/faults.ts';
 import { inspect, settle, type Directed } from './after-scenario.ts';
@@ -92,7 +92,7 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
     wait,
     random: random(plan.seed, 'scenarios'),
     load: load ?? steadyLoad(wait),
-    faults: injectorOf(run, primitives, search === undefined ? nemesis : null),
+    faults: injectorOf(run, primitives, nemesis),
     sites:
       watch === undefined
         ? null
@@ -110,6 +110,7 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
       ),
     struck: new Set(),
     toleratesMinority: later.length === schedule.length && toleratesMinority(subject.system, view.nodes.length),
+    toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
     isOpening: !isShuffled && search === undefined,
     outageMs: outageMs ?? (can.outlastTimeouts && isTimed(plan.course) ? durationsMs.outageInTests : 0),
   };
@@ -126,6 +127,7 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
     avoid: plan.avoid ?? [],
     onPlay: (name) => notes.played.push({ name, atMs: time.nowMs() }),
     inject: nemesis.inject,
+    afterOpening: nemesis.onComposing,
     untried: isTimed(plan.course) ? () => kinds.filter((kind) => !nemesis.effective.has(kind)) : null,
     beforeScenario: () => search === undefined || beginTrial(run, catalog, primitives),
   }).run();
@@ -138,15 +140,19 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
 function selection(
   { plan }: Run,
   { random: prng, sites, isOpening }: Stage,
-): Pick<DriverOptions, 'opening' | 'weights'> {
+): Pick<DriverOptions, 'opening' | 'weights' | 'extraStepOdds'> {
   const search = siteSearchOf(plan);
   if (reactiveOf(plan)?.outageMs !== undefined) return { opening: ['longOutages'], weights: () => ({}) };
+  const named = plan.opening?.filter(isScenarioName);
+  // A test is a single run, so it can't leave the extra steps to another.
+  const extraStepOdds = isTimed(plan.course) ? composition.oddsInTests : prng.pick(composition.odds);
   if (search === undefined)
-    return { opening: isOpening ? opening : prng.shuffle(opening), weights: () => weights.failovers };
-  if (search.failovers !== true) return { opening: [], weights: () => weights.sites };
+    return { extraStepOdds, opening: named ?? (isOpening ? opening : []), weights: () => weights.failovers };
+  if (search.failovers !== true) return { opening: named ?? [], weights: () => weights.sites };
   return {
+    extraStepOdds,
     // What the set-up has just made may so far be only in the logs, and any election would settle it.
-    opening: prng.next() < failoverOdds.crashesFirst ? ['majorityCrash'] : [],
+    opening: named ?? (prng.next() < failoverOdds.crashesFirst ? ['majorityCrash'] : []),
     weights: () => (sites?.catalog.hasFunctions === true ? weights.failoversAtFunctions : weights.failoversAtCalls),
   };
 }

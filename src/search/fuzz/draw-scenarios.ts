@@ -1,5 +1,6 @@
 /** Draws the plans of runs that play fault scenarios (nemesis/scenarios). */
 
+import type { FaultKind } from '../../../nemesis/fault.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { runsGo } from '../../../systems/server.ts';
 import { isClaimed } from '../../runner/claims.ts';
@@ -11,6 +12,8 @@ import { drawTrials } from './draw-trials.ts';
 import { swarm } from './swarm.ts';
 
 const { rates, lengthsMs, outagesMs } = swarm.scenarios;
+
+const mayOverlap = ({ isSolitary, takesMs }: FaultKind): boolean => isSolitary !== true && takesMs === undefined;
 
 function drawSteady(setup: Setup, choices: Choices, pace: keyof typeof rates.calls) {
   if (!setup.can.observeService) return drawTests(setup, { ...choices, rate: rates.commands[pace] });
@@ -24,10 +27,7 @@ function drawSteady(setup: Setup, choices: Choices, pace: keyof typeof rates.cal
 export function drawFailovers(setup: Setup, odds: number, isShuffled: boolean): RunPlan {
   const prng = setup.draw('failovers');
   const isWanted = (name: string): boolean => isRemoval(name) || setup.hintedKinds.includes(name);
-  const kinds = setup.kinds.filter(
-    ({ name, isSolitary, takesMs }) =>
-      isSolitary !== true && takesMs === undefined && (isWanted(name) || prng.next() < odds),
-  );
+  const kinds = setup.kinds.filter((kind) => mayOverlap(kind) && (isWanted(kind.name) || prng.next() < odds));
   const lengthMs = setup.can.runPrograms ? lengthsMs.programs : lengthsMs.protocols;
   // So that the first run of a campaign checks this claim.
   const hasBareQuorum = !isShuffled && isClaimed(setup.system, 'majority-progress');
@@ -66,4 +66,22 @@ export function drawSiteSearch(setup: Setup, isOpening: boolean, kind: { readonl
   };
   const version = can.directLoad && system.promises === undefined ? 4 : 5;
   return { ...plan, version, simulator: { ...plan.simulator, os } };
+}
+
+/** Each kind of fault once, one after the other. */
+export function drawEveryFault(setup: Setup): RunPlan {
+  const kinds = setup.kinds.filter(mayOverlap);
+  const intervalMs = Math.max(...swarm.intervalsMs);
+  return drawPlan(setup, { kinds, intervalMs, lengthMs: (1 + kinds.length) * intervalMs, rate: rates.calls.usual });
+}
+
+/** Only for replicated servers with a status. Others may well exit if a peer is away as they start. */
+export function withStartFault(plan: RunPlan, { can, system, draw }: Setup, isOpening: boolean): RunPlan {
+  const { odds, afterMs, forMs } = swarm.starts.fault;
+  const prng = draw('start fault');
+  const kinds = (['partition', 'pause'] as const).filter(can.inject);
+  const applies = can.runPrograms && can.failOver && can.readStatus && can.chooseSize && system.needs === undefined;
+  if (!applies || kinds.length === 0 || (!isOpening && prng.next() >= odds)) return plan;
+  const times = { atMs: prng.pick(afterMs), forMs: prng.pick(forMs) };
+  return { ...plan, version: 5, startFault: { kind: prng.pick(kinds), node: prng.pick(plan.nodes), ...times } };
 }

@@ -9,9 +9,10 @@ import type { WorkloadMix } from '../../workloads/workload.ts';
 import { drawPlan, withShapes, type Choices } from './draw-plan.ts';
 import { drawSetup, kindsNamed, withFewestNodes, type Setup, type SwarmOptions } from './draw-setup.ts';
 import { connectionMoves, drawTrials, faultMoves, raceMoves, someOf } from './draw-trials.ts';
-import { drawFailovers, drawLongOutages, drawSiteSearch } from './draw-scenarios.ts';
+import { withStartFault, drawEveryFault, drawFailovers, drawLongOutages, drawSiteSearch } from './draw-scenarios.ts';
 import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
+import { tour } from '../../../nemesis/scenarios/library.ts';
 
 interface Profile {
   /** Its share of the seeds after the opening, relative to the other profiles that apply. */
@@ -45,9 +46,20 @@ const allowsSiteSearch = (setup: Setup): boolean => setup.options.trials !== 'no
 const isNativeCluster = ({ can, system }: Setup): boolean =>
   can.stopAtSites && can.failOver && can.observeService && (can.readStatus || system.promises === undefined);
 
+function allowsDirectedFailovers(setup: Setup): boolean {
+  const { failOver, checkByKey, stopAtSites, directLoad, readStatus } = setup.can;
+  const isCluster = failOver && checkByKey && setup.nodes.length >= 3;
+  return isCluster && allowsSiteSearch(setup) && (stopAtSites || (directLoad && readStatus));
+}
+
 export const profiles = {
   /** Timed faults are mostly over before a real system's timeouts. These wait for it. */
-  failovers: { weight: 2, appliesTo: allowsFailovers, draw: (setup, isOpening) => drawFailovers(setup, 0, !isOpening) },
+  failovers: {
+    weight: 2,
+    appliesTo: allowsFailovers,
+    draw: (setup, isOpening) =>
+      drawFailovers(isOpening && setup.can.runPrograms ? withFewestNodes(setup, 3) : setup, 0, !isOpening),
+  },
   /** The same under other faults. Protocols have such short timeouts that the mixed runs already do this for them. */
   disturbedFailovers: {
     weight: 30,
@@ -63,12 +75,32 @@ export const profiles = {
   /** The same while the leader changes. A cluster without sites still gains from a directed load, if its leader is known. */
   failoversAtSites: {
     weight: (setup) => (isNativeCluster(setup) ? 250 : 10),
-    appliesTo(setup) {
-      const { failOver, checkByKey, stopAtSites, directLoad, readStatus } = setup.can;
-      const isCluster = failOver && checkByKey && setup.nodes.length >= 3;
-      return isCluster && allowsSiteSearch(setup) && (stopAtSites || (directLoad && readStatus));
-    },
+    appliesTo: allowsDirectedFailovers,
     draw: (setup, isOpening) => drawSiteSearch(withFewestNodes(setup, 3), isOpening, { failovers: true }),
+  },
+  /** Some errors in quorums and in changes of the members can't show on three nodes. */
+  fiveNodes: {
+    weight: (setup) => (isNativeCluster(setup) ? 50 : 3),
+    appliesTo: (setup) =>
+      allowsDirectedFailovers(setup) &&
+      typeof setup.options.nodes !== 'number' &&
+      (setup.system.sizes ?? swarm.sizes).some((size) => size >= 5),
+    draw: (setup, isOpening) => drawSiteSearch(withFewestNodes(setup, 5), isOpening, { failovers: true }),
+  },
+  /** This and the next are only for the opening, so that a short campaign has tried all that the definition allows. */
+  everyStep: {
+    weight: 0,
+    appliesTo: allowsDirectedFailovers,
+    draw: (setup) => ({
+      ...drawSiteSearch(withFewestNodes(setup, 3), true, { failovers: true }),
+      version: 5,
+      opening: tour,
+    }),
+  },
+  everyFault: {
+    weight: 0,
+    appliesTo: (setup) => allowsLoad(setup) && setup.can.failOver && setup.kinds.length > 0,
+    draw: (setup) => drawEveryFault(withFewestNodes(setup, 3)),
   },
   /** Each of these runs takes minutes of virtual time. */
   longOutages: {
@@ -192,7 +224,7 @@ export type ProfileName = keyof typeof profiles;
 /** The profiles of seeds 1, 2 and so on: those that find the most for their cost. One that does not apply is skipped. */
 function openingOf(setup: Setup): readonly ProfileName[] {
   if (!setup.can.runPrograms)
-    return ['failovers', 'mixed', 'mixed', 'mixed', 'unusualClients', 'amnesia', 'singleFault'];
+    return ['failovers', 'mixed', 'mixed', 'mixed', 'unusualClients', 'amnesia', 'singleFault', 'everyFault'];
   if (!setup.can.observeService)
     return [
       'testCommands',
@@ -212,12 +244,14 @@ function openingOf(setup: Setup): readonly ProfileName[] {
       'failoversAtSites',
       'failoversAtSites',
       'sites',
-      'failoversAtSites',
-      'races',
+      'everyStep',
+      'fiveNodes',
+      'everyFault',
       'longOutages',
+      'races',
     ];
   // The first run of a cluster has faults, also if a guaranteed share of successes rules out scenarios.
-  const needsTimedFaults = setup.nodes.length > 1 && 'availability' in setup.system;
+  const needsTimedFaults = setup.nodes.length > 1 && setup.system.availability !== undefined;
   return [
     needsTimedFaults && !setup.can.failOver ? 'mixed' : 'failovers',
     'races',
@@ -228,9 +262,12 @@ function openingOf(setup: Setup): readonly ProfileName[] {
     'connections',
     'downtime',
     'fullStore',
-    'failoversAtSites',
+    'everyStep',
+    'everyFault',
     'sites',
     'longOutages',
+    'failoversAtSites',
+    'fiveNodes',
     'mixed',
   ];
 }
@@ -266,7 +303,8 @@ export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
       : drawn;
   const { groupSize, ownEvery } = swarm.starts;
   const isNative = options.hasLinuxPrograms === true || plan.simulator.os?.nativeGo === true;
-  if (!isNative || seed % ownEvery === 0) return plan;
+  if (seed % ownEvery === 0) return withStartFault(plan, setup, isOpening);
+  if (!isNative) return plan;
   return { ...plan, version: plan.version === 5 ? 5 : 4, startSeed: Math.ceil(seed / groupSize) };
 }
 

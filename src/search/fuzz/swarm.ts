@@ -46,6 +46,8 @@ export const swarm = {
     groupSize: 50,
     /** Every n-th seed has a start of its own, under its own knobs, to search for races in the start. */
     ownEvery: 5,
+    /** In those, a node may be cut off or paused while the cluster forms. */
+    fault: { odds: 0.7, afterMs: [10, 100, 400, 1200], forMs: [500, 1500, 3000] },
   },
   /** Trials with failovers have to know the leader, leave many calls in flight, and overwrite little of what may be lost. */
   failoverTrials: { statusMs: 500, clientsPerNode: 16, operationsPerKey: 10 },

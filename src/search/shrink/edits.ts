@@ -89,6 +89,7 @@ export function withNodes(plan: ListedPlan, nodes: readonly NodeId[]): ListedPla
   const here = (node: NodeId): boolean => all.includes(node);
   const left = (all: readonly Edge[]): readonly Edge[] => all.filter((edge) => edge.every(here));
   const faults = plan.course.faults.flatMap((record): readonly FaultRecord[] => {
+    if ('from' in record && !here(String(record.from))) return [];
     if ('node' in record) return here(record.node) ? [record] : [];
     if (record.kind === 'partition') return someOf({ ...record, edges: left(record.edges) }, 'edges');
     if ('clogged' in record) return someOf({ ...record, clogged: left(record.clogged) }, 'clogged');
@@ -160,6 +161,7 @@ export function simplerWorlds(
   const without = <T extends object>(all: T, names = Object.keys(all)): readonly T[] =>
     names.map((name) => Object.fromEntries(Object.entries(all).filter(([other]) => other !== name)) as T);
   return [
+    ...(plan.startFault === undefined ? [] : without(plan, ['startFault'])),
     ...(Object.keys(plan.simulator).length > 1 ? [{ ...plan, simulator: {} }] : []),
     ...(left.length > 1 ? [{ ...plan, settings: few }] : []),
     ...without(plan.simulator).map((simulator) => ({ ...plan, simulator })),

@@ -1,0 +1,135 @@
+/**
+ * Plays one scenario together with random extra steps. Those begin in a situation: just before or after one of its faults
+ * begins, after one ends, or when a node's role or term changes. They then run beside the scenario.
+ */
+
+import { pickWeighted } from '../../src/core/random.ts';
+import type { NodeId } from '../../systems/protocol.ts';
+import { allDone } from '../background.ts';
+import type { Release } from '../fault.ts';
+import { conditions } from './conditions.ts';
+import { beforeRemoval, scenarios, type Scenario, type ScenarioName } from './library.ts';
+import { composition } from './odds.ts';
+import type { Injector, Stage } from './stage.ts';
+import { leaderOf, noRelease } from './steps.ts';
+
+export interface Choice {
+  readonly name: ScenarioName;
+  weight: number;
+}
+
+export interface ComposeOptions {
+  readonly extraSteps: readonly Choice[];
+  /** That a situation leads to one of them. */
+  readonly odds: number;
+  /** The names of the conditions under which the scenario may be played. */
+  readonly conditions: readonly string[];
+  /** Whether another fault may begin. */
+  readonly hasTime: () => boolean;
+  readonly onPlay: (name: string) => void;
+}
+
+/** `subject` is the node that the situation is about. Returns whether an extra step has begun. */
+type OnSituation = (subject?: NodeId, situation?: 'beforeRemoval') => boolean;
+
+function drawNode(stage: Stage, subject?: NodeId): NodeId {
+  const { view, random } = stage;
+  if (subject !== undefined && random.next() < composition.atSubject) return subject;
+  return random.next() < composition.atLeader ? leaderOf(stage) : random.pick(view.nodes);
+}
+
+/** Plays a scenario or an extra step, and then ends the faults that it has left. */
+async function playAlone(
+  stage: Stage,
+  name: ScenarioName,
+  node: NodeId,
+  { hasTime, onPlay }: ComposeOptions,
+  onSituation?: OnSituation,
+): Promise<unknown> {
+  const releases: Release[] = [];
+  const tracked = async (inject: () => Promise<Release>, subject?: NodeId): Promise<Release> => {
+    if (!hasTime()) return noRelease;
+    const end = await inject();
+    let ended: Promise<void> | undefined;
+    const release = (): Promise<void> => (ended ??= end().then(() => void onSituation?.(subject)));
+    releases.unshift(release);
+    onSituation?.(subject);
+    return release;
+  };
+  const faults: Injector = {
+    ...stage.faults,
+    async takeOut(kind, nodes) {
+      // Some updates have to meet the extra step first.
+      if (onSituation?.(nodes[0], 'beforeRemoval') === true) await stage.load.run('update', composition.leadMs);
+      return tracked(() => stage.faults.takeOut(kind, nodes), nodes[0]);
+    },
+    inject: (trouble) => tracked(() => stage.faults.inject(trouble), 'node' in trouble ? trouble.node : undefined),
+    start: (kind, plan) => tracked(() => stage.faults.start(kind, plan)),
+  };
+  onPlay(name);
+  const scenario: Scenario = scenarios[name];
+  const result = await scenario.run({ ...stage, faults }, node);
+  for (const release of releases) await release();
+  return result;
+}
+
+/** An election changes the status of all nodes in turn. Its first change and its result are the situations. */
+async function watchElections({ view, wait }: Stage, isOver: () => boolean, onSituation: OnSituation): Promise<void> {
+  const statuses = () => view.nodes.map((node) => view.statusOf(node));
+  while (!isOver() && !wait.isOver()) {
+    const before = statuses();
+    const [leader] = view.leaders();
+    const changed = () => view.nodes.find((node, i) => view.statusOf(node) !== before[i]);
+    const successor = () =>
+      view
+        .leaders()
+        .slice(0, 1)
+        .find((node) => node !== leader);
+    for (const subject of [changed, successor]) {
+      await wait.until(() => isOver() || subject() !== undefined, Infinity);
+      if (!isOver()) onSituation(subject());
+    }
+    await wait.sleep(wait.failoverMs() / 4, isOver);
+  }
+}
+
+async function beginConditions(stage: Stage, options: ComposeOptions): Promise<readonly Release[]> {
+  const releases: Release[] = [];
+  for (const [name, { needs, odds, begin }] of Object.entries(conditions)) {
+    if (!options.conditions.includes(name) || !stage.faults.allows(needs) || stage.random.next() >= odds) continue;
+    options.onPlay(name);
+    releases.push(...(await begin(stage)));
+  }
+  return releases;
+}
+
+/** Resolves to the scenario's result, when all faults of the scenario and of its extra steps have ended. */
+export async function playComposed(stage: Stage, name: ScenarioName, options: ComposeOptions): Promise<unknown> {
+  const { extraSteps, odds, hasTime } = options;
+  const { random, struck } = stage;
+  const node = drawNode(stage);
+  if (odds === 0) return playAlone(stage, name, node, options);
+  const releases = await beginConditions(stage, options);
+  const started: Promise<unknown>[] = [];
+  let active = 0;
+  let isOver = false;
+  const onSituation: OnSituation = (subject, situation) => {
+    if (active >= composition.concurrentMax || started.length >= composition.perScenarioMax || !hasTime()) return false;
+    const fitting = extraSteps.filter((step) => situation === undefined || beforeRemoval.includes(step.name));
+    const step = random.next() < odds ? pickWeighted(fitting, random) : undefined;
+    if (step === undefined) return false;
+    const target = (situation && subject) ?? drawNode(stage, subject);
+    struck.add(target);
+    active++;
+    const played = playAlone(stage, step.name, target, options).finally(() => active--);
+    // Its error is thrown when the scenario has ended.
+    played.catch(() => undefined);
+    started.push(played);
+    return true;
+  };
+  const watch = watchElections(stage, () => isOver, onSituation);
+  const result = await playAlone(stage, name, node, options, onSituation).finally(() => (isOver = true));
+  await allDone([watch, ...started]);
+  for (const release of releases) await release();
+  return result;
+}

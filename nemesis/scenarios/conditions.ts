@@ -1,0 +1,40 @@
+/**
+ * Mild faults of the whole cluster that last throughout a scenario. On fast links and disks, a crash or a cut almost never
+ * meets a message or a write that is under way.
+ */
+
+import type { Release } from '../fault.ts';
+import type { Stage } from './stage.ts';
+
+export interface Condition {
+  /** For `Injector.allows`. */
+  readonly needs: string;
+  /** That a scenario has it. */
+  readonly odds: number;
+  readonly begin: (stage: Stage) => Promise<readonly Release[]>;
+}
+
+const packets = (effect: string, odds: number, ...amounts: readonly Readonly<Record<string, number>>[]): Condition => ({
+  needs: `packet.${effect}`,
+  odds,
+  begin: async ({ faults, random }) => [
+    await faults.start('packet', { shape: `${effect}-all`, ...random.pick(amounts) }),
+  ],
+});
+
+export const conditions: Readonly<Record<string, Condition>> = {
+  slowLinks: packets('delay', 0.5, { delayMs: 1, jitterMs: 10 }, { delayMs: 5, jitterMs: 40 }),
+  lossyLinks: packets('loss', 0.35, { loss: 0.03 }, { loss: 0.1 }, { loss: 0.2 }),
+  duplicates: packets('duplicate', 0.5, { duplicate: 0.2 }),
+  reordering: packets('reorder', 0.4, { reorder: 0.05 }, { reorder: 0.2 }),
+  slowDisks: {
+    needs: 'slowSync',
+    odds: 0.5,
+    begin: ({ faults, random, view }) =>
+      Promise.all(
+        view.nodes.map((node) =>
+          faults.inject({ kind: 'disk', node, trouble: { kind: 'slow', syncMs: random.pick([3, 15, 50]) } }),
+        ),
+      ),
+  },
+};

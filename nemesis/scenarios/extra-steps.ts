@@ -1,0 +1,173 @@
+/**
+ * Single faults at one node, which a run may add between any two steps of a scenario. Each ends after a time of its own,
+ * so a scenario that needs the node only has to wait.
+ */
+
+import type { NodeId } from '../../systems/protocol.ts';
+import { someEdges, split } from '../topology.ts';
+import { composition, durationsMs, odds } from './odds.ts';
+import { hasSites, type Stage } from './stage.ts';
+import {
+  anyCall,
+  atFunction,
+  keepCalling,
+  noRelease,
+  othersThan,
+  remove,
+  runCommand,
+  shutDown,
+  waysToRemove,
+} from './steps.ts';
+
+const clockJumpsMs = [1000, 10_000, 600_000] as const;
+const eventDelaysMs = [1, 5, 20] as const;
+/** A step waits at this many functions at once, since most are not entered in its time. */
+const awaitedFunctions = 4;
+const flaps = 6;
+
+const lengthMs = ({ random, wait }: Stage): number => Math.round(random.pick(composition.lengths) * wait.failoverMs());
+const linger = (stage: Stage) => keepCalling(stage, lengthMs(stage));
+
+export async function restart(stage: Stage, node: NodeId): Promise<void> {
+  // Otherwise a crash seldom meets a write that is not synced.
+  if (stage.faults.allows('slowSync') && stage.random.next() < 0.5) {
+    await stage.faults.inject({ kind: 'disk', node, trouble: { kind: 'slow', syncMs: 2 * composition.leadMs } });
+    await stage.load.run('update', composition.leadMs);
+  }
+  await remove(stage, 'crash', [node]);
+  if (stage.random.next() < 0.5) await linger(stage);
+}
+
+export const cleanRestart = (stage: Stage, node: NodeId): Promise<unknown> => shutDown(stage, [node]);
+
+export async function suspend(stage: Stage, node: NodeId): Promise<void> {
+  await remove(stage, 'suspend', [node]);
+  await linger(stage);
+}
+
+/** The longer syncs outlast an election. With the shorter ones, writes pile up behind the disk. */
+export async function slowSync(stage: Stage, node: NodeId): Promise<void> {
+  const { faults, load, random, view } = stage;
+  const ms = lengthMs(stage);
+  const trouble = { kind: 'slow', syncMs: Math.ceil(ms * random.pick([0.03, 0.2, 1, 1])) } as const;
+  for (const slow of random.pick([[node], [node], othersThan(stage, node), view.nodes]))
+    await faults.inject({ kind: 'disk', node: slow, trouble });
+  load.start('update');
+  await keepCalling(stage, ms);
+}
+
+export async function slowNode(stage: Stage, node: NodeId): Promise<void> {
+  await stage.faults.inject({ kind: 'pause', node, perEventMs: stage.random.pick(eventDelaysMs) });
+  await linger(stage);
+}
+
+/** The node keeps its links to some of its peers. */
+export async function partialCut(stage: Stage, node: NodeId): Promise<void> {
+  const peers = othersThan(stage, node);
+  const edges = split([[node], peers.slice(1 + stage.random.int(peers.length - 1))]);
+  await stage.faults.start('partition', { shape: 'random', edges });
+  await keepCalling(stage, stage.wait.failoverMs() + lengthMs(stage));
+}
+
+export async function oneWayCut(stage: Stage, node: NodeId): Promise<void> {
+  await stage.faults.start('partition', { shape: stage.random.pick(['one-way-in', 'one-way-out']), node });
+  await linger(stage);
+}
+
+/** Other links are cut every moment, so that each election and each update reaches other nodes. */
+export async function flappingLinks(stage: Stage): Promise<void> {
+  const { faults, view, wait, random } = stage;
+  let heal = noRelease;
+  for (let i = 0; i < flaps; i++) {
+    const nodes = random.shuffle(view.nodes);
+    const size = 1 + random.int(nodes.length - 1);
+    const edges =
+      random.next() < 0.5 ? someEdges(random, nodes, 0.4) : split([nodes.slice(0, size), nodes.slice(size)]);
+    const healPrevious = heal;
+    heal = await faults.start('partition', { shape: 'random', edges });
+    await healPrevious();
+    await keepCalling(stage, random.pick([0.1, 0.3, 1.2]) * wait.failoverMs());
+  }
+}
+
+/** The messages of one link, or all from or to the node, arrive late. Unlike a one-way cut, that stalls TCP in only one direction. */
+export async function delayMessages(stage: Stage, node: NodeId): Promise<void> {
+  const { faults, random } = stage;
+  const peers = othersThan(stage, node).slice(0, random.pick([1, Infinity]));
+  const isIncoming = random.next() < 0.5;
+  await faults.inject({ kind: 'packet', clogged: peers.map((peer) => (isIncoming ? [peer, node] : [node, peer])) });
+  await linger(stage);
+}
+
+/** One connection to the node is reset or silently dropped. The next one may break or hang as it opens. */
+export async function breakConnection(stage: Stage, node: NodeId): Promise<void> {
+  const { faults, random } = stage;
+  const one = { kind: 'connection', node, share: 0.5, times: 1 } as const;
+  if (random.next() < 0.5)
+    await faults.inject({ ...one, hits: 'handshake', how: random.pick(['reset', 'drop', 'late']) });
+  await faults.inject({ ...one, hits: random.pick(['open', 'message']), how: random.pick(['reset', 'drop']) });
+  await linger(stage);
+}
+
+export async function clockJump(stage: Stage, node: NodeId): Promise<void> {
+  const offsetMs = stage.random.pick([-1, 1]) * stage.random.pick(clockJumpsMs);
+  await stage.faults.start('clock', { shape: 'jump', nodes: [node], offsetMs });
+  await linger(stage);
+}
+
+export async function command(stage: Stage, node: NodeId): Promise<void> {
+  const { faults, view, random } = stage;
+  const [leader = node] = view.leaders();
+  const name = random.pick([...new Set([...faults.commands('one'), ...faults.commands('leader')])]);
+  await runCommand(stage, faults.commands('one').includes(name) ? node : leader, name);
+  await stage.wait.sleep(durationsMs.gap);
+}
+
+/** The node leaves, and joins again when the step ends. */
+export async function leaveAndJoin(stage: Stage, node: NodeId): Promise<void> {
+  await stage.faults.start('membership', {
+    shape: 'remove',
+    isUrgent: true,
+    steps: [othersThan(stage, node).toSorted()],
+  });
+  await linger(stage);
+}
+
+/** Reads and updates that meet the node in its present state. */
+export const callBurst = ({ load, random }: Stage, node: NodeId): Promise<unknown> =>
+  load.burst(random.pick(['read', 'update', 'any']), node, random.pick([2, 8]), durationsMs.call);
+
+/** A thread stops in code that an undisturbed cluster does not run, as that of elections and snapshots. Its node may then crash. */
+export async function holdThread(stage: Stage, node: NodeId): Promise<void> {
+  if (!hasSites(stage)) return;
+  const { sites, wait, random } = stage;
+  const { catalog } = sites;
+  const targets = [anyCall(stage, odds.take, (site, at) => at === node && catalog.isRare(site))];
+  for (let i = 0; i < awaitedFunctions; i++) {
+    const entry = catalog.drawFunction(random, ({ activity }) => !['idle', 'read', 'update'].includes(activity));
+    if (entry === undefined) break;
+    catalog.noteMiss(entry.name);
+    targets.push(atFunction(entry));
+  }
+  const holds = await Promise.all(targets.map((target) => sites.hold({ ...target, stops: 'thread' })));
+  const reached = () => holds.flatMap(({ held }) => held() ?? []);
+  await wait.until(() => reached().length > 0, wait.electionMs());
+  for (const { held, end } of holds) if (held() === null) await end();
+  for (const { site } of reached()) catalog.noteTrial(site);
+  const [first] = reached();
+  if (first !== undefined) {
+    await linger(stage);
+    if (waysToRemove(stage, 'crash').length > 0 && random.next() < 0.3) await remove(stage, 'crash', [first.node]);
+  }
+  for (const { end } of holds) await end();
+}
+
+/** Any of the run's faults in any shape, also one of the user's. Those that strike again and again come more often. */
+export async function anyFault(stage: Stage): Promise<void> {
+  const { faults, random } = stage;
+  const { kind, shapes, draw } = random.pick(faults.transient);
+  const repeating = shapes.filter((shape) => kind.repeating?.includes(shape) === true);
+  const shape = random.pick(repeating.length > 0 && random.next() < 0.5 ? repeating : shapes);
+  await faults.start(kind.name, draw(random, shape));
+  await keepCalling(stage, stage.wait.failoverMs() + lengthMs(stage));
+}

@@ -1,0 +1,73 @@
+/** Scenarios in which an administrator works on the cluster: restarts, commands, and changes of the members. */
+
+import { membersLeast } from '../faults/membership.ts';
+import { durationsMs, updateCounts } from './odds.ts';
+import type { Stage } from './stage.ts';
+import {
+  chance,
+  keepCalling,
+  leaderOf,
+  noRelease,
+  othersThan,
+  remove,
+  runCommand,
+  shutDown,
+  upgrade,
+} from './steps.ts';
+
+/** Clean shutdowns with calls in flight, of one node after the other or of all at once. Nodes return with their new version. */
+export async function rollingRestart(stage: Stage): Promise<void> {
+  const { view, load } = stage;
+  for (const nodes of chance(stage, 0.3) ? [view.nodes] : othersThan(stage).map((node) => [node])) {
+    for (const node of nodes) await upgrade(stage, node);
+    await load.burst('update', leaderOf(stage), updateCounts.racing, 1);
+    const start = await shutDown(stage, nodes);
+    load.nextKey();
+    await start();
+    for (const node of nodes) await stage.untilListens(node);
+    if (!(await load.untilServed(view.nodes))) return;
+  }
+}
+
+/** No update comes between a command and the crash, since that would store again what the command has dropped. */
+export async function crashAfterCommand(stage: Stage): Promise<void> {
+  const { view, faults, load, wait, random } = stage;
+  const node = random.pick(view.nodes);
+  await load.write([leaderOf(stage)], 1 + random.int(updateCounts.whileDown));
+  await runCommand(stage, node, random.pick(faults.commands('one')));
+  await wait.sleep(random.pick(durationsMs.afterCommand));
+  await remove(stage, 'crash', chance(stage, 0.3) ? view.nodes : [node]);
+}
+
+/**
+ * The leader or another node leaves, or is replaced. One node may be cut off meanwhile: a leader then logs a change that
+ * it can't commit, and a removed node returns in the belief that it is a member.
+ */
+export async function changeMembers(stage: Stage): Promise<void> {
+  const { view, faults, load, wait, random } = stage;
+  const leader = leaderOf(stage);
+  const order = random.next() < 0.5 ? [leader, ...othersThan(stage, leader)] : [...othersThan(stage, leader), leader];
+  const cutOff = stage.isOpening ? [leader] : random.pick([[leader], [leader], order.slice(0, 1), [], []]);
+  const kept = Math.max(2, random.pick([order.length - 1, membersLeast(order.length)]));
+  const steps = [order.slice(-kept), ...(load.kind === 'steady' ? [order.slice(0, kept)] : [])].map((one) =>
+    one.toSorted(),
+  );
+  const reconnect = cutOff.length > 0 ? await remove(stage, 'isolate', cutOff) : noRelease;
+  const before = view.members;
+  await faults.start('membership', { shape: 'majority', steps, keepsRunning: true, isUrgent: true });
+  for (const node of order.slice(0, -kept)) stage.struck.add(node);
+  if (cutOff.includes(leader)) await load.untilReplaced(cutOff);
+  await keepCalling(stage, durationsMs.memberChange, () => view.members !== before);
+  await reconnect();
+  await keepCalling(stage, wait.electionMs());
+}
+
+/** Later scenarios count on all nodes. Resolves to whether those that have left are back. */
+export async function restoreMembers(stage: Stage): Promise<boolean> {
+  const { view, faults, wait } = stage;
+  if (faults.areAllMembers() || !faults.allows('membership')) return true;
+  const end = await faults.start('membership', { shape: 'add', steps: [view.nodes] });
+  await wait.until(faults.areAllMembers, durationsMs.rejoin);
+  await end();
+  return faults.areAllMembers();
+}
