@@ -60,6 +60,8 @@ const drawn: ReadonlySet<string> = new Set([
   'around',
   'known',
   'misses',
+  'stream',
+  'position',
   'unmet',
 ]);
 const withoutDrawn = (finding: Fields): Fields =>

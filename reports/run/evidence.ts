@@ -60,6 +60,8 @@ const usable: { readonly [Name in Exclude<keyof Finding, Needed>]-?: (value: unk
   orders: only((value) => isListOf(value, isOrder)),
   around: only((value) => isListOf(value, isIndex)),
   known: only(isText),
+  stream: only(isText),
+  position: only((value) => isListOf(value, isIndex)),
   misses: only((value) => isListOf(value, isText)),
   repeats: only(isIndex),
   sideBySide: only(isSideBySide),

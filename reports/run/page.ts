@@ -584,8 +584,11 @@ async function render(subject: ReportSubject): Promise<string> {
   // Without recorded messages, the node logs are the only evidence, so they come early.
   const logged = logs(view);
   const isFirst = subject.recording === null && view.summary.answer === 'invalid';
+  // A stream's violation shows best beside its log.
+  const isOfStream = view.quoted?.stream !== undefined;
   const all = [
     lostWrites(view),
+    ...(isOfStream ? pictures(view) : []),
     wrong,
     sequence(view),
     isFirst ? logged : null,
@@ -601,7 +604,7 @@ async function render(subject: ReportSubject): Promise<string> {
     covered(view),
     consistency(view),
     checkers(view),
-    ...pictures(view),
+    ...(isOfStream ? [] : pictures(view)),
     await agreement(view),
     nodes(view),
     faultTimeline(view),
