@@ -28,6 +28,8 @@ export interface AvailabilityVerdict extends Verdict {
 
 export interface AvailabilityOptions {
   readonly hasShare?: boolean;
+  /** Operations that succeed while the system is down. */
+  readonly background?: readonly string[] | undefined;
   /** How long the system may take to accept updates again. Successful reads would hide that it does not. */
   readonly updates?: { readonly limitMs: number; readonly isUpdate: (invocation: Operation) => boolean } | undefined;
 }
@@ -40,11 +42,18 @@ const recoveryAdvice =
  * it, or if the run ends in an outage of its updates. It is also unknown if the system was already down for most of the
  * time under faults, unless the system declares a success rate (`hasShare`): then that rate decides how much is enough.
  */
-export function availability({ hasShare = false, updates }: AvailabilityOptions = {}): Checker<AvailabilityVerdict> {
+export function availability({
+  hasShare = false,
+  updates,
+  background,
+}: AvailabilityOptions = {}): Checker<AvailabilityVerdict> {
   return {
     name: 'availability',
     description: 'the longest time without a success, and whether successes came back after healing',
-    check(history) {
+    check(all) {
+      const history = background
+        ? all.filter(({ process, f }) => process === 'nemesis' || !background.includes(f))
+        : all;
       const verdict = recovery(history);
       if (hasShare || verdict.valid !== true) return verdict;
       const problem = untested(history) ?? finalOutage(history, updates);

@@ -1,7 +1,7 @@
 /** The account of a run: each claim, assertion, test command and requested fault has passed, failed, or was not checked. */
 
 /** `checker` is any verdict that is no claim of the definition. */
-export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault';
+export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault' | 'workload';
 
 export interface CheckSubject {
   readonly kind: CheckKind;
@@ -11,7 +11,7 @@ export interface CheckSubject {
   readonly isRequired: boolean;
 }
 
-/** A fault has passed if it took effect. A reason is a clause. */
+/** A fault has passed if it took effect, and a workload if it ran. A reason is a clause. */
 export type CheckResult =
   | { readonly status: 'passed' }
   | { readonly status: 'failed' | 'not-checked'; readonly reason: string };

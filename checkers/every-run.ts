@@ -35,6 +35,7 @@ export interface Observed {
     /** Absent if messages were not counted. */
     readonly traffic?: Traffic;
     readonly updates?: AvailabilityOptions['updates'];
+    readonly background?: AvailabilityOptions['background'];
   } | null;
   /** Null if the history is not to be checked against the consistency models. */
   readonly consistency:
@@ -63,7 +64,11 @@ export function everyRun(
       : [
           faults(measured.faults, measured),
           ...ofRequests(
-            availability({ hasShare: servers?.availability !== undefined, updates: measured.updates }),
+            availability({
+              hasShare: servers?.availability !== undefined,
+              updates: measured.updates,
+              background: measured.background,
+            }),
             exceptions(),
           ),
         ]),

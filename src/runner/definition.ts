@@ -2,6 +2,7 @@
 
 import { distance } from 'fastest-levenshtein';
 import { spectrumModelNamed, spectrumNames } from '../../checkers/spectrum/lattice.ts';
+import { feedFlags } from '../../systems/feed.ts';
 import { programsOf, sampleParts, type ServerSystem } from '../../systems/server.ts';
 import { postgres } from '../sim/servers/postgres.ts';
 import { redis } from '../sim/servers/redis.ts';
@@ -38,6 +39,12 @@ const valueLists: Kind = {
 const claims: Kind = {
   what: `a list out of ${claimNames.join(', ')}`,
   is: listOf((value) => claimNames.some((name) => name === value)),
+};
+const isFeedOption = ([name, value]: readonly [string, unknown]): boolean =>
+  name === 'crowdSize' ? isWhole(value) : feedFlags.some((one) => one === name) && flag.is(value);
+const feedOptions: Kind = {
+  what: `an object with some of the flags ${feedFlags.join(', ')}, and the number crowdSize`,
+  is: (value) => isObject(value) && Object.entries(value).every(isFeedOption),
 };
 
 const isNumeric = (value: unknown): boolean =>
@@ -92,6 +99,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   settlesWithinS: [number, '60'],
   memoryLimitMb: [{ what: 'a positive whole number', is: isWhole }, '1024'],
   outageS: [number, '90'],
+  feed: [feedOptions, '{ coalesces: true }'],
   client: [action, '({ host }) => ({ read: (key) => … })'],
   status: [action, "async (node) => ({ role: 'leader' })"],
   time: [action, 'async (node) => Date.now()'],

@@ -313,6 +313,7 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
       ? {
           faults: plan.course.asked ?? [],
           updates: { limitMs: healedWithinMs(system), isUpdate: (one) => isAmong(subject.workload.updates ?? [], one) },
+          background: subject.workload.background,
           endsEarly: healingOf(history) === undefined,
           ...(messages === undefined ? {} : { traffic: { messages, timeLimitS: plan.course.timeLimitS } }),
         }

@@ -17,7 +17,7 @@ import type { Definition } from '../../systems/definition.ts';
  */
 function recoveryWatch({ plan, subject, demands, notes }: Run): () => boolean {
   const { history } = notes.log;
-  const { updates = [] } = subject.workload;
+  const { updates = [], background = [] } = subject.workload;
   const isVisible = demands.checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
   const waiting = new Set(plan.nodes.slice(0, plan.concurrency));
   /** Invocations since healing. */
@@ -36,7 +36,7 @@ function recoveryWatch({ plan, subject, demands, notes }: Run): () => boolean {
       for (const node of lostNodes(history)) waiting.delete(node);
     } else if (type === 'invoke') {
       if (isHealed) invoked.set(process, operation);
-    } else if (type === 'ok') {
+    } else if (type === 'ok' && !background.includes(f)) {
       const invocation = invoked.get(process);
       if (invocation === undefined) return;
       waiting.delete(invocation.node ?? '');

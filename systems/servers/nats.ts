@@ -28,6 +28,7 @@ const attemptsMax = 5;
 const timeoutMs = 1_500;
 
 interface StreamDetail {
+  readonly name: string;
   readonly cluster?: { readonly leader?: string; readonly raft_group?: string; readonly replicas?: readonly object[] };
   readonly state: Readonly<Record<'messages' | 'bytes' | 'last_seq', number>>;
 }
@@ -57,9 +58,10 @@ async function roleAt(node: ServerNode, { leader, raft_group: group, replicas = 
 }
 
 async function stepDown(node: ServerNode): Promise<void> {
+  const name = (await streamAt(node))?.name ?? stream;
   const connection = await open(node);
   const response = await connection
-    .request(`$JS.API.STREAM.LEADER.STEPDOWN.${stream}`, '', { timeout: timeoutMs })
+    .request(`$JS.API.STREAM.LEADER.STEPDOWN.${name}`, '', { timeout: timeoutMs })
     .finally(() => connection.close());
   const { error } = response.json<{ error?: { description: string } }>();
   if (error !== undefined) throw new Error(error.description);

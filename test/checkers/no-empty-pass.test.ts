@@ -104,6 +104,10 @@ const cases: Readonly<Record<string, Case>> = {
     updates: [['put', 5, { revision: 1, isDone: true }]],
     reads: [['watch', null, { from: 1, next: 2, changes: [[1, 'g-set:1', 5]] }]],
   },
+  feed: {
+    updates: [['change', { changes: [['a', 5]] }, [[1, 'a', 5]]]],
+    reads: [['watch', null, [{ stream: 1, messages: [{ changes: [[1, 'a', 5]] }] }]]],
+  },
   'all-or-compensated': readAfter('saga', { saga: 's', steps: [['a', 1]] }, { a: { left: 1, taken: { 's/0': 1 } } }),
 };
 

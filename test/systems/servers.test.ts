@@ -13,6 +13,7 @@ it.each([
   ['examples/etcd.ts', 30],
   ['examples/redis-replicas/redis.ts', 30],
   ['examples/redis-stream.ts', 85],
+  ['systems/servers/redis-feed.ts', 59],
   ['systems/servers/redis-sentinel.ts', 75],
 ])('docs/servers.md links to %s, which has at most %i lines', async (path, linesMax) => {
   expect(await read('docs/servers.md')).toContain(`](../${path})`);

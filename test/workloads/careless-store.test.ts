@@ -59,6 +59,8 @@ it('the table has a row for each workload that server clients support', () => {
   ];
   // It calls no client: test/sim/containers.
   others.push('test-commands');
+  // Its guarantees are options of its own: test/workloads/feed.
+  others.push('feed');
   const known = workloads
     .filter(({ name, needs }) => needs !== undefined && ![...others, ...services].includes(name))
     .map(({ name }) => name);

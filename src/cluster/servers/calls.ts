@@ -18,6 +18,7 @@ import {
 import { messageOf, withoutStack } from '../../core/errors.ts';
 import type { HttpTrouble } from '../faults.ts';
 import { asksItself, isBug, isMistake, mistakeIn } from './answers.ts';
+import { FeedStreams } from './feed-streams.ts';
 import { answerOutside } from './outside.ts';
 
 /** The configuration of the client process. */
@@ -103,6 +104,8 @@ export function answering(
   const parts = partsOf(system, places, settings, (needed) => (typeof needed === 'function' ? { port: 80 } : needed));
   const nodes = parts[0]?.server.nodes ?? [];
   const clients = new Map<string, ServerClient>();
+  const feeds = system.workloads.includes('feed') ? new FeedStreams() : null;
+  const open = (node: ServerNode) => feeds?.open(() => system.client(node)) ?? system.client(node);
   const partOf = (name: string): ServerPart => {
     const part = parts.find(({ server }) => server.name === name);
     if (part === undefined) throw new Error(`no node ${name}`);
@@ -157,14 +160,15 @@ export function answering(
       case 'disturb':
         return outside.disturb(call.service, call.troubles);
       case 'open':
-        return (clients.set(call.client, await system.client(nodeOf(call.node))), null);
+        return (clients.set(call.client, await open(nodeOf(call.node))), null);
       case 'methods':
         return inspectClient(system, nodeOf(call.node));
       case 'invoke':
-        return invoke(clients.get(call.client), call);
+        return invoke(feeds?.receiver(clients.get(call.client), call.f) ?? clients.get(call.client), call);
       case 'close': {
         const client = clients.get(call.client);
         clients.delete(call.client);
+        feeds?.close(client);
         return (await client?.close?.(), null);
       }
     }

@@ -3,6 +3,7 @@
  * output. docs/workloads.md specifies the protocol.
  */
 
+import type { FeedWatch } from '../../../systems/feed.ts';
 import { Refused } from '../../../systems/refused.ts';
 import type { ServerClient, ServerNode } from '../../../systems/server.ts';
 import { attempt } from '../../core/errors.ts';
@@ -50,10 +51,23 @@ export function clientProgram(program: ClientProgram): (node: ServerNode) => Pro
           : call({ client, f, key: first, value: f === 'cas' ? rest : (rest[0] ?? null) });
     return {
       ...Object.fromEntries(methods.map((f) => [f, method(f)])),
+      ...(methods.includes('nextMessage') && { watch: watchOf(method('watch'), method('nextMessage')) }),
       close: () => call({ client, f: 'close', value: null }).catch(() => undefined),
     };
   };
   return Object.assign(open, { [programKey]: program });
+}
+
+type Method = (value: Json) => Promise<Json>;
+
+/** A program sends a stream's messages on request, so that a slow watcher holds it up as it would a generator. */
+function watchOf(start: Method, nextMessage: Method): (options: FeedWatch) => AsyncIterable<Json> {
+  let streams = 0;
+  return async function* ({ after, prefix, markers }) {
+    const stream = ++streams;
+    await start({ stream, after, prefix, markers });
+    for (let message = await nextMessage(stream); message !== null; message = await nextMessage(stream)) yield message;
+  };
 }
 
 const placeOf = ({ name, host, nodes, settings }: ServerNode): Json => ({
@@ -164,6 +178,6 @@ function expectedOf(f: string, { type, value }: Readonly<Record<string, Json>>):
   if (type !== 'ok') return type === 'fail' || type === 'info' ? null : 'a "type" of "ok", "fail" or "info"';
   if (f === 'cas' || f === 'transfer')
     return typeof value === 'boolean' ? null : `true or false as the "value" of ${f}`;
-  const hasResult = ['read', 'final', 'dequeue', 'generate', 'txn'].includes(f);
+  const hasResult = ['read', 'final', 'dequeue', 'generate', 'txn', 'nextMessage'].includes(f);
   return hasResult && value === undefined ? `the "value" of ${f}, which is null if there is none` : null;
 }

@@ -109,6 +109,12 @@ export function trialClients(run: Run, options: Omit<InterpretOptions, 'generato
     /** An idle client of the node at this position, or else any idle client. */
     threadAt: (position: number): number | undefined =>
       free().find((thread) => thread % nodes.length === position % nodes.length) ?? free()[0],
+    /** An idle client of that node that is not `taken`, and not the one that `threadAt` gives. */
+    spareAt: (position: number, taken: number): number | undefined =>
+      free()
+        .filter((thread) => thread % nodes.length === position)
+        .slice(1)
+        .findLast((thread) => thread !== taken),
     /** What a generator sees if it is to use only this thread. */
     contextFor: (thread: number): Context => ({ ...atTime(context, nowNs()), free: [thread] }),
     /** Makes one call, with no other in flight. */

@@ -17,6 +17,8 @@ import { keysOf } from '../../workloads/reads.ts';
 
 /** A generator that gives this many pauses in a row has no call for the thread. */
 const pausesMax = 20;
+/** The same for background calls. */
+const backgroundMax = 50;
 const skippedMax = 4;
 const skippedForChangeMax = 16;
 /** Each update with an unknown outcome about doubles the time to check a model of all the data. */
@@ -46,6 +48,19 @@ function drawer({ notes: { log } }: Run, clients: TrialClients, first: Generator
   };
 }
 
+/** Starts the workload's background calls as they are drawn, on clients that are to spare, and returns the next other call. */
+const startingBackground =
+  ({ plan, subject }: Run, clients: TrialClients, prng: Random, next: ReturnType<typeof drawer>) =>
+  (thread: number): What | null => {
+    for (let left = backgroundMax; left > 0; left--) {
+      const what = next(thread);
+      if (what === null || subject.workload.background?.includes(what.f) !== true) return what;
+      const spare = clients.spareAt(prng.int(plan.nodes.length), thread);
+      if (spare !== undefined) clients.start(spare, what);
+    }
+    return null;
+  };
+
 export interface WorkloadSource extends CallSource {
   /** A call that is certain to change something, as far as others can be left out. */
   drawChange(thread: number): What | null;
@@ -68,7 +83,8 @@ export function workloadSource(
   const { plan, cluster, demands, notes } = run;
   const { workload } = run.subject;
   const all = workload.generator(options);
-  const draw = drawer(run, clients, cluster.clients ? withMethods(workload, all, cluster.clients.methods) : all);
+  const next = drawer(run, clients, cluster.clients ? withMethods(workload, all, cluster.clients.methods) : all);
+  const draw = startingBackground(run, clients, prng, next);
   const { reads, updates } = workload;
   const read = (key: string | null): What | null => (key === null ? null : (reads?.of(key, prng.int(2 ** 30)) ?? null));
   const isRead = (what: What | null): boolean => what !== null && reads?.isRead(what) === true;

@@ -33,7 +33,7 @@ import { minimalRuns } from './minimal-runs.ts';
 import type { CampaignOptions, CampaignProgress, Shrunk } from './campaign-api.ts';
 import { drawFor, withProposed } from './strategy.ts';
 import { tally } from './tally.ts';
-import { expectedFaults, firstWarnings } from './campaign-checks.ts';
+import { expectedChecks, firstWarnings } from './campaign-checks.ts';
 import { suspectList } from './suspects.ts';
 import { plansOf } from '../../store/proposed-plan.ts';
 import { storeFirstRuns } from './first-runs.ts';
@@ -240,7 +240,7 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     system.figures,
     acceptedFor(accept, system.name),
     declaredOperations(system, asked.workload),
-    await expectedFaults(asked),
+    await expectedChecks(asked),
   );
   const suspects = suspectList(sum.isAccepted);
   const done = new Set<number>();

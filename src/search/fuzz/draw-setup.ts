@@ -83,7 +83,7 @@ export function drawSetup(options: SwarmOptions, seed: number): Setup {
   const hints = system.mutants.find(({ name }) => name === hinted);
   const nodes = nodeNames(system, options.nodes ?? draw('nodes').pick(system.sizes ?? swarm.sizes), settings);
   const machines = [...nodes, ...machinesWithoutClients(system, settings)];
-  const workload = options.workload ?? drawWorkload(system, hints?.workload, draw('workload'));
+  const workload = options.workload ?? drawWorkload(system, hints?.workload, seed, draw('workload'));
   const shapesOf = (kind: FaultKind): readonly string[] => kind.shapes(machines, simulatedCapabilities(system));
   const allowedKinds = options.faults
     ? faultsUnder(system, options.faults.kinds)
@@ -125,7 +125,7 @@ export const kindsNamed = ({ kinds }: Setup, ...names: readonly string[]): reado
   kinds.filter(({ name }) => names.includes(name));
 
 /** The workload that the mutant needs, or else one of the system's defaults and of those that its faults need. */
-function drawWorkload(system: Definition, needed: string | undefined, draw: Random): ChosenWorkload {
+function drawWorkload(system: Definition, needed: string | undefined, seed: number, draw: Random): ChosenWorkload {
   const named = (name: string): readonly Workload[] => defaultWorkloads({ workloads: [name] });
   const ofFaults = survivedFaults(system).flatMap(({ workloads = [] }) =>
     workloads.filter((name) => system.workloads.includes(name)),
@@ -134,7 +134,8 @@ function drawWorkload(system: Definition, needed: string | undefined, draw: Rand
   if (possible.length === 0) {
     throw new UsageError(`no workload of ${system.name} comes with Clew: pass a workload module with --workload`);
   }
-  const workload = draw.pick(possible);
+  // A campaign on servers may have time for only a few runs, so its first seeds take the workloads in turn.
+  const workload = (system.systemKind === 'servers' ? possible[seed - 1] : undefined) ?? draw.pick(possible);
   return { argument: workload.name, workload };
 }
 

@@ -15,6 +15,7 @@ import { milestones } from './milestones.ts';
 import { simulate } from './simulate.ts';
 import type { Draw } from './strategy.ts';
 import type { RunObservations } from '../../store/observations.ts';
+import { workloadChecks } from './campaign-checks.ts';
 import { runChecksOf } from '../../store/check-totals.ts';
 import { seedFailures } from './seed-failures.ts';
 import type { FunctionCoverage } from '../../cluster/sites.ts';
@@ -79,7 +80,7 @@ export async function runSeed(
     coverage,
     ...encodeFunctions(functions),
     calls: callCountsOf(history),
-    ...observationsOf(outcome),
+    ...observationsOf({ ...outcome, checks: [...outcome.checks, ...workloadChecks(subject)] }),
     ...figuresIn(outcome.figures, subject.system.figures, plan.settings),
     ...omitUndefined({ milestones: reached?.all(), compared: outcome.compared, advice }),
   };

@@ -6,7 +6,15 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
-import { defineSystem, Refused, type ServerNode } from '../../../src/public/system.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  defineSystem,
+  Refused,
+  type FeedChange,
+  type FeedClient,
+  type FeedUpdate,
+  type ServerNode,
+} from '../../../src/public/system.ts';
 import { workloads } from '../../../src/workloads/index.ts';
 
 type Call = (f: string, ...given: readonly unknown[]) => Promise<unknown>;
@@ -82,6 +90,8 @@ function methodsFor(workload: unknown, call: Call): Methods {
       return { read: () => call('read', 'all'), increment: (by: number) => call('increment', 'all', by) };
     case 'kafka':
       return logs(call);
+    case 'feed':
+      return { ...feed(call) };
     default:
       return {
         ...same('read', 'write', 'cas', 'append', 'increment', 'dequeue', 'generate', 'transfer', 'txn'),
@@ -109,6 +119,23 @@ function logs(call: Call): Methods {
         offsets.set(key, log.length);
       }
       return [['poll', polled]];
+    },
+  };
+}
+
+function feed(call: Call): FeedClient<number> {
+  const at = (changes: FeedUpdate['changes'], offset: number) =>
+    changes.map((change): FeedChange<number> => [offset, ...change]);
+  const log = async () => (((await call('read', 'log')) ?? []) as readonly FeedUpdate['changes'][]).flatMap(at);
+  return {
+    change: async ({ changes }) => at(changes, Number(await call('append', 'log', changes))),
+    read: async (key) => (await log()).findLast((change) => change[1] === key)?.[2] ?? null,
+    async *watch({ after, prefix, signal }) {
+      for (let last = after ?? -1; ; await sleep(500, null, { signal })) {
+        const changes = (await log()).filter(([offset, key]) => offset > last && key.startsWith(prefix));
+        last = changes.at(-1)?.[0] ?? last;
+        yield { changes };
+      }
     },
   };
 }

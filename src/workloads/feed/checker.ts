@@ -1,0 +1,47 @@
+/** The checker for change feeds, on the operations of the workload `feed`. */
+
+import { acknowledgedAt, indexOf, type DataKind, type Finding } from '../../../checkers/data/data-checker.ts';
+import { checkFeed } from '../../../checkers/feed/check.ts';
+import { defaultGuarantees, type Guarantees } from '../../../checkers/feed/feed.ts';
+import { objection, parseFeed, repeatedWrite } from '../../../checkers/feed/operations.ts';
+import { count } from '../../history/format.ts';
+import type { Pair } from '../../history/pairs.ts';
+import { feedPicture } from './picture.ts';
+
+/** One bug shows in hundreds of streams, and would push the others out of a verdict's list. */
+function firstOfEachKind(findings: readonly Finding[], operations: readonly Pair[]): readonly Finding[] {
+  const ends = new Map(operations.map((pair) => [indexOf(pair), acknowledgedAt(pair)]));
+  const endOf = ({ operation }: Finding): number => ends.get(operation) ?? operation;
+  return Array.from(Map.groupBy(findings, ({ kind, about = '' }) => `${kind} ${about}`).values(), (all) => ({
+    ...all.reduce((first, other) => (endOf(other) < endOf(first) ? other : first)),
+    ...(all.length > 1 && { repeats: all.length }),
+  }));
+}
+
+export const feedKind: DataKind<'changes' | 'streams' | 'delivered', Guarantees> = {
+  description: 'changes that a stream missed, repeated or reordered; wrong markers; positions that fall or conflict',
+  operations: ['change', 'read', 'watch', 'compact'],
+  options: defaultGuarantees,
+  isWhole: true,
+  objection,
+  examine(operations, guarantees) {
+    const feed = parseFeed(operations, guarantees);
+    const doubt = repeatedWrite(feed);
+    const { log, findings } = checkFeed(feed, guarantees);
+    const messages = feed.streams.flatMap((stream) => stream.messages);
+    return {
+      doubt,
+      findings: doubt === null ? firstOfEachKind(findings, operations) : [],
+      counts: {
+        changes: log.entries.length,
+        streams: feed.streams.length,
+        delivered: messages.reduce((sum, { changes }) => sum + changes.length, 0),
+      },
+    };
+  },
+  tested: 'delivered',
+  untested: 'no stream delivered a change',
+  summary: ({ changes, streams, delivered }) =>
+    `${count(changes, 'change')} in one log; ${count(streams, 'stream')} delivered ${count(delivered, 'change')} as guaranteed.`,
+  picture: feedPicture,
+};

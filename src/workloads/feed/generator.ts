@@ -1,0 +1,105 @@
+/** Draws the operations of the workload `feed`. Each run has only some of its features, since one may hide the bugs of another. */
+
+import type { FeedOptions } from '../../../systems/feed.ts';
+import { random, type Random } from '../../core/random.ts';
+import type { Generator } from '../generator/generator.ts';
+import { lift, phases } from '../generator/index.ts';
+import { unfolded, type What } from '../mix.ts';
+import type { WorkloadOptions } from '../workload.ts';
+import { movingWatchers, slowWatcher, type Poll } from './watchers.ts';
+
+const keys = ['a0', 'a1', 'a2', 'b0', 'b1', 'b2'];
+const shares = { read: 0.15, watch: 0.35 } as const;
+
+/** A run draws one value of each list. All but `bytes` are probabilities. */
+const swarm = {
+  /** An update only deletes. */
+  deletion: [0.2, 0.4],
+  compaction: [0, 0, 0.03, 0.1],
+  marker: [0, 0.5],
+  bytes: [0, 0, 2000],
+  crowd: [0, 0.08],
+  futureStart: [0, 0.2, 0.2],
+  /** A poll is the slow watcher's. */
+  slowPoll: [0.02, 0.004],
+  disconnect: [0, 0.03],
+} as const;
+type Features = Readonly<Record<keyof typeof swarm, number>>;
+
+/** More watches on one connection than servers commonly buffer responses for. */
+const defaultCrowdSize = 200;
+const silencesMs = [0, 300, 1500];
+/** Long enough for the last updates to be sent into it. */
+const finalSilenceMs = 1500;
+const defaultSettlingS = 60;
+
+const featuresOf = (seed: number): Features =>
+  Object.fromEntries(
+    Object.entries(swarm).map(([name, values]) => [name, random(seed, 'feed', name).pick(values)]),
+  ) as Features;
+
+const poll = (value: Poll): What => ({ f: 'watch', value: { ...value } });
+
+function drawPoll(prng: Random, watcher: string, features: Features, options: FeedOptions): What {
+  const { futureStarts = false, crowdSize = defaultCrowdSize } = options;
+  const has = (odds: number): boolean => prng.next() < odds;
+  const isMoving = movingWatchers.includes(watcher);
+  const past = prng.pick(['resume', 'resume', 0, 'oldest', 'beginning', -1 - prng.int(20)] as const);
+  return poll({
+    watcher,
+    from: futureStarts && has(features.futureStart) ? 1 + prng.int(40) : past,
+    ...(isMoving && has(0.5) && { moves: true }),
+    ...(isMoving && has(features.crowd) && { moves: true, copies: crowdSize }),
+    ...(has(features.marker) && { markers: true }),
+    ...(has(features.disconnect) && { silenceMs: prng.pick(silencesMs) }),
+  });
+}
+
+function drawChange(
+  prng: Random,
+  value: number,
+  { deletion, bytes }: Features,
+  { singleKey = false }: FeedOptions,
+): What {
+  const chosen = prng.shuffle(keys).slice(0, singleKey ? 1 : prng.pick([1, 1, 1, 2, 3]));
+  const deletionOdds = prng.next() < deletion ? 1 : 0.1;
+  const changes = chosen.map((key) => [key, prng.next() < deletionOdds ? null : value]);
+  return { f: 'change', key: chosen[0] ?? '', value: { changes, bytes } };
+}
+
+export function feedOperations({ seed, nodes }: WorkloadOptions, options: FeedOptions): Generator {
+  const features = featuresOf(seed);
+  const draw = (ordinal: number): What => {
+    const prng = random(seed, 'feed', ordinal);
+    const share = prng.next();
+    if (ordinal === 1) return poll({ watcher: slowWatcher, from: 'beginning' });
+    if (share < shares.read) return { f: 'read', key: prng.pick(keys), value: null };
+    if (share < shares.read + shares.watch) {
+      const watcher = prng.next() < features.slowPoll ? slowWatcher : prng.pick([...nodes, ...movingWatchers]);
+      return drawPoll(prng, watcher, features, options);
+    }
+    if (share >= 1 - features.compaction) return { f: 'compact', value: { keep: prng.pick([0, 0, 1, 3, 10]) } };
+    return drawChange(prng, ordinal, features, options);
+  };
+  return unfolded(1, (ordinal) => [draw(ordinal), ordinal + 1]);
+}
+
+/** Every stream has to deliver the last updates, also if they were lost with a connection and no later one shows the gap. */
+export function finalOperations(
+  { seed, nodes, settlesWithinS = defaultSettlingS }: WorkloadOptions,
+  used: readonly string[],
+): Generator {
+  const polls = (watchers: readonly string[], more: Partial<Poll>): Generator =>
+    lift(watchers.map((watcher) => poll({ watcher, from: 'resume', isFinal: true, ...more })));
+  const all = [slowWatcher, ...nodes, ...movingWatchers];
+  const drain = polls(all, { drainsWithinS: settlesWithinS });
+  return phases(
+    lift(used.map((key) => ({ f: 'read', key }))),
+    polls(all, {}),
+    polls(featuresOf(seed).disconnect > 0 ? movingWatchers : [], { silenceMs: finalSilenceMs }),
+    lift(['a0', 'b0'].map((key) => ({ f: 'change', key, value: { changes: [[key, 0]], bytes: 0, isFinal: true } }))),
+    drain,
+    // For the watchers that had to resume.
+    drain,
+  );
+}

@@ -1,0 +1,168 @@
+/**
+ * The watchers of a run. They belong to no client thread, whose client is closed after each timeout. One is named after
+ * each node and stays there, one is slow, and the others move.
+ */
+
+import { isMessage } from '../../../checkers/feed/operations.ts';
+import type { FeedMessage } from '../../../systems/feed.ts';
+import type { NodeId } from '../../../systems/protocol.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Delivery, FeedCalls } from '../../cluster/servers/feed-calls.ts';
+import { formatValue, type Fields } from '../../core/json.ts';
+import type { ProtocolClient } from '../protocol-client.ts';
+import { serverServiceClient } from '../server-client.ts';
+import type { Completion } from '../workload.ts';
+import { furthest, isBeyond, type Cursor, type KnownPositions } from './positions.ts';
+
+const prefixes: Readonly<Record<string, string>> = { moving: '', 'moving-a': 'a', 'moving-b0': 'b0' };
+export const movingWatchers = Object.keys(prefixes);
+export const slowWatcher = 'slow';
+
+/** The value of a `watch`: takes what has arrived, and starts a new stream if the old one has ended. */
+export interface Poll {
+  readonly watcher: string;
+  /** Where a new stream starts. A number is an offset from the newest position. */
+  readonly from: 'resume' | 'oldest' | 'beginning' | number;
+  /** Ends the stream. The new one is at the node of the client that polls. */
+  readonly moves?: true;
+  /** The new stream is a crowd of equal watches on one client, and lasts until the next poll. */
+  readonly copies?: number;
+  /** Requests a marker, and periodic ones for a new stream. */
+  readonly markers?: true;
+  /** The connection then falls silent for this long, and breaks. */
+  readonly silenceMs?: number;
+  /** Waits until the stream has caught up or ended. */
+  readonly drainsWithinS?: number;
+  readonly isFinal?: true;
+}
+
+const waitsMs = { usual: 5, backlog: 150, longest: 2000 } as const;
+/** A crowd starts at most this many positions back, or else it would fetch the whole log hundreds of times. */
+const crowdBacklogMax = 20;
+
+interface Subscription {
+  readonly header: { readonly stream: string; readonly node: NodeId; readonly after: Cursor; readonly prefix: string };
+  readonly client: ProtocolClient;
+  readonly isCrowd: boolean;
+}
+
+const call = <Name extends keyof FeedCalls>({ client }: Subscription, f: Name, value: Parameters<FeedCalls[Name]>[0]) =>
+  client.command({ f, value });
+
+export class Watcher {
+  readonly #name: string;
+  readonly #known: KnownPositions;
+  readonly #nextStream: () => number;
+  #subscription: Subscription | null = null;
+  #cursor: Cursor = null;
+  #isBusy = false;
+
+  constructor(name: string, known: KnownPositions, nextStream: () => number) {
+    this.#name = name;
+    this.#known = known;
+    this.#nextStream = nextStream;
+  }
+
+  /** The result lists what each stream has delivered. It is empty while another client polls this watcher. */
+  async poll(cluster: Cluster, home: NodeId, poll: Poll): Promise<Completion> {
+    if (this.#isBusy) return { type: 'ok', value: [] };
+    this.#isBusy = true;
+    const node = this.#subscription?.header.node ?? home;
+    try {
+      const batches = await this.#receive(cluster, poll);
+      if (poll.moves) this.close();
+      if (this.#subscription === null) batches.push(await this.#subscribe(cluster, home, poll));
+      else if (poll.silenceMs !== undefined) {
+        const { header } = this.#subscription;
+        const { type, value } = await call(this.#subscription, 'feed:disconnect', { ms: poll.silenceMs });
+        if (type === 'ok') batches.push({ ...header, messages: [], brokenConnections: value });
+        else this.close();
+      }
+      return { type: 'ok', value: batches, node };
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+
+  close(): void {
+    this.#subscription?.client.close();
+    this.#subscription = null;
+  }
+
+  async #subscribe(cluster: Cluster, home: NodeId, { from, copies = 1, markers }: Poll): Promise<Fields> {
+    const known = this.#known;
+    const named = { resume: this.#cursor, oldest: known.oldest, beginning: null };
+    const wanted = typeof from === 'number' ? known.fromNewest(from) : named[from];
+    const isCrowd = copies > 1;
+    const after =
+      isCrowd && !isBeyond(known.oldest, wanted) ? furthest(wanted, known.fromNewest(-crowdBacklogMax)) : wanted;
+    const node = cluster.nodes.includes(this.#name) ? this.#name : home;
+    const prefix = prefixes[this.#name] ?? '';
+    const header = { stream: String(this.#nextStream()), node, after, prefix };
+    this.#subscription = { header, client: serverServiceClient(cluster, node), isCrowd };
+    this.#cursor = after;
+    const options = { after, prefix, copies, markers: markers === true, isSlow: this.#name === slowWatcher };
+    const { error } = await call(this.#subscription, 'feed:subscribe', options);
+    if (error === undefined) return { ...header, messages: [] };
+    this.close();
+    return { ...header, messages: [], ended: error };
+  }
+
+  async #receive(cluster: Cluster, { markers, drainsWithinS }: Poll): Promise<Fields[]> {
+    const subscription = this.#subscription;
+    if (subscription === null) return [];
+    const { header, isCrowd } = subscription;
+    const { clock } = cluster;
+    const goal = this.#known.newestUnder(header.prefix);
+    const hasBacklog = isCrowd || this.#name === slowWatcher || drainsWithinS !== undefined;
+    const batches = await this.#take(cluster, subscription, hasBacklog ? waitsMs.backlog : waitsMs.usual, markers);
+    const lags = (): boolean => this.#subscription !== null && isBeyond(goal, this.#cursor);
+    if (drainsWithinS === undefined || !lags() || !(await serves(cluster, header.node))) return batches;
+    const endMs = clock.now() + 1000 * drainsWithinS;
+    for (let ms: number = waitsMs.backlog; lags() && clock.now() < endMs; ms = Math.min(2 * ms, waitsMs.longest))
+      batches.push(...(await this.#take(cluster, subscription, ms)));
+    if (!lags()) return batches;
+    this.close();
+    return [...batches, { ...header, messages: [], mustReach: goal }];
+  }
+
+  async #take(
+    { clients }: Cluster,
+    subscription: Subscription,
+    wantedMs: number,
+    requestsMarker = false,
+  ): Promise<Fields[]> {
+    const { header, isCrowd } = subscription;
+    const ms = Math.min(wantedMs, (clients?.answersWithinMs ?? Infinity) / 2);
+    const { value, error } = await call(subscription, 'feed:take', { ms, requestsMarker });
+    const deliveries =
+      error === undefined ? (value as unknown as readonly Delivery[]) : [{ messages: [], ended: error }];
+    const messages = deliveries.flatMap((delivery) => delivery.messages);
+    const malformed = messages.find((message) => !isMessage(message));
+    if (isCrowd || malformed !== undefined || deliveries.some(({ ended }) => ended !== undefined)) this.close();
+    if (malformed !== undefined) {
+      const expected = '{ changes: [[position, key, value], …] }, { upTo: position } or { compacted: position }';
+      clients?.mistakes?.report(`"watch" yielded ${formatValue(malformed)}, and has to yield ${expected}`);
+      return [];
+    }
+    for (const message of messages) this.#advance(message);
+    return deliveries
+      .filter((delivery) => delivery.messages.length > 0 || delivery.ended !== undefined)
+      .map((delivery, i) => ({ ...header, ...(i > 0 && { stream: `${header.stream}.${i}` }), ...delivery }));
+  }
+
+  #advance(message: FeedMessage): void {
+    const { changes, upTo, compacted } = { changes: [], upTo: null, compacted: null, ...message };
+    this.#known.add(changes);
+    this.#known.onCompacted(compacted);
+    this.#cursor = furthest(this.#cursor, compacted ?? upTo ?? changes.at(-1)?.[0] ?? null);
+  }
+}
+
+/** A node that has left the cluster, or refuses to start on damaged data, owes its watchers nothing. */
+async function serves(cluster: Cluster, node: NodeId): Promise<boolean> {
+  const client = serverServiceClient(cluster, node);
+  const { type } = await client.query({ f: 'read', key: 'a0', value: null });
+  client.close();
+  return type === 'ok';
+}

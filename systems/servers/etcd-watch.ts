@@ -1,0 +1,116 @@
+/**
+ * etcd's watches over gRPC. Its JSON gateway won't do, since it reads ahead of a slow consumer. As in etcd's own client,
+ * which exists only for Go, all watches of a client share one stream.
+ */
+
+import { connect } from 'node:http2';
+import type { Root } from 'protobufjs';
+import { requirePeers } from '../../src/core/peer-packages.ts';
+import type { FeedClient } from '../feed.ts';
+import type { ServerNode } from '../server.ts';
+
+/** The fields that are needed here, with etcd's numbers. The revisions of a run fit into 32 bits. */
+const schema = `syntax = "proto3";
+  message Create { string key = 1; string end = 2; int32 start = 3; bool notify = 4; int32 id = 7; }
+  message Progress {}
+  message Request { Create create = 1; Progress progress = 3; }
+  message Entry { string key = 1; int32 revision = 3; string value = 5; }
+  message Event { bool isDelete = 1; Entry entry = 2; }
+  message Header { int32 revision = 3; }
+  message Response { Header header = 1; int32 id = 2; bool created = 3; bool canceled = 4; int32 compacted = 5; repeated Event events = 11; }`;
+
+interface WatchResponse {
+  readonly header: { readonly revision: number };
+  readonly id: number;
+  readonly created: boolean;
+  readonly canceled: boolean;
+  readonly compacted: number;
+  readonly events: readonly {
+    readonly isDelete: boolean;
+    readonly entry: { readonly key: string; readonly revision: number; readonly value: string };
+  }[];
+}
+
+/** The id of a requested marker, which is for all watches whose creation has been confirmed. */
+const allWatches = -1;
+/** A gRPC message begins with a flag and its length. */
+const headerBytes = 5;
+
+/** It reads from the connection only when a watch asks for more. */
+function openStream({ host }: ServerNode, types: Root) {
+  const session = connect(`http://${host}:2379`).on('error', () => undefined);
+  // A machine that loses power closes no connection.
+  session.on('connect', (_session, socket) => socket.setKeepAlive(true, 1000));
+  const headers = {
+    ':method': 'POST',
+    ':path': '/etcdserverpb.Watch/Watch',
+    'content-type': 'application/grpc',
+    te: 'trailers',
+  };
+  const stream = session.request(headers).on('error', () => undefined);
+  const chunks = (stream as AsyncIterable<Buffer>)[Symbol.asyncIterator]();
+  const queues = new Map<number, WatchResponse[]>();
+  let buffered = Buffer.alloc(0);
+  let reading: Promise<void> | null = null;
+  async function read(): Promise<void> {
+    const chunk = await chunks.next();
+    if (chunk.done === true) throw new Error('the server has closed the stream');
+    buffered = Buffer.concat([buffered, chunk.value]);
+    while (buffered.length >= headerBytes && buffered.length >= headerBytes + buffered.readUInt32BE(1)) {
+      const end = headerBytes + buffered.readUInt32BE(1);
+      const response = types
+        .lookupType('Response')
+        .decode(buffered.subarray(headerBytes, end)) as unknown as WatchResponse;
+      buffered = buffered.subarray(end);
+      if (response.created) queues.set(response.id, response.canceled ? [response] : []);
+      else if (response.id === allWatches) for (const queue of queues.values()) queue.push(response);
+      else queues.get(response.id)?.push(response);
+    }
+    reading = null;
+  }
+  return {
+    send(request: object): void {
+      const body = types.lookupType('Request').encode(request).finish();
+      const frame = Buffer.concat([Buffer.alloc(headerBytes), body]);
+      frame.writeUInt32BE(body.length, 1);
+      if (stream.writable) stream.write(frame);
+    },
+    async next(id: number): Promise<WatchResponse> {
+      for (;;) {
+        const response = queues.get(id)?.shift();
+        if (response !== undefined) return response;
+        await (reading ??= read());
+      }
+    },
+    close: () => session.destroy(),
+  };
+}
+
+let parsed: Root | undefined;
+
+export async function watchClient(
+  node: ServerNode,
+): Promise<Pick<FeedClient<number>, 'watch' | 'requestMarker' | 'close'>> {
+  requirePeers('the system etcd-feed');
+  const types = (parsed ??= (await import('protobufjs')).default.parse(schema).root);
+  let stream: ReturnType<typeof openStream> | undefined;
+  let watches = 0;
+  return {
+    async *watch({ after, prefix, markers }) {
+      const id = ++watches;
+      stream ??= openStream(node, types);
+      stream.send({ create: { id, key: prefix || 'a', end: `${prefix}~`, start: (after ?? 0) + 1, notify: markers } });
+      for (;;) {
+        const { header, events, compacted, canceled } = await stream.next(id);
+        if (compacted > 0) yield { compacted: compacted - 1 };
+        if (canceled) return;
+        const changes = events.map(
+          ({ isDelete, entry }) => [entry.revision, entry.key, isDelete ? null : Number(entry.value)] as const,
+        );
+        yield changes.length > 0 ? { changes } : { upTo: header.revision };
+      }
+    },
+    requestMarker: () => stream?.send({ progress: {} }),
+    close: () => stream?.close(),
+  };
+}

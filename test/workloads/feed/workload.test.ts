@@ -1,0 +1,98 @@
+/** The workload against a small server, in the simulator. */
+
+import { expect, it } from 'vitest';
+import { fieldsOf, listOf } from '../../../src/core/json.ts';
+import { checkDefinition } from '../../../src/runner/definition.ts';
+import { executePlan } from '../../../src/runner/execute-plan.ts';
+import { subjectOf } from '../../../src/runner/extensions.ts';
+import { classOf } from '../../../src/runner/failures.ts';
+import { resolveOptions } from '../../../src/runner/resolve-test.ts';
+import { capabilitiesOn, clusterOf } from '../../../src/runner/select-cluster.ts';
+import { planTest } from '../../../src/runner/test-plan.ts';
+import { expectedChecks } from '../../../src/search/fuzz/campaign-checks.ts';
+import { drawSetup } from '../../../src/search/fuzz/draw-setup.ts';
+import { drawTrials } from '../../../src/search/fuzz/draw-trials.ts';
+import { swarmOptionsOf } from '../../../src/search/fuzz/strategy.ts';
+import { runSeed } from '../../../src/search/fuzz/work.ts';
+import type { CampaignAsked } from '../../../src/store/campaign.ts';
+import { checkedInNoRun, sumOfChecks } from '../../../src/store/check-totals.ts';
+import type { RunPlan } from '../../../src/store/plan.ts';
+import { system as definition } from './store.clew.ts';
+
+const system = `${import.meta.dirname}/store.clew.ts`;
+/** It has broken connections, and no crowds. */
+const seed = 6;
+
+async function execute(plan: RunPlan) {
+  const subject = await subjectOf(plan);
+  return executePlan(plan, subject, await clusterOf(plan, subject, { runId: 'feed', directory: null }));
+}
+
+async function run(settings: RunPlan['settings']) {
+  const options = await resolveOptions({
+    system,
+    cluster: 'sim',
+    settings,
+    faults: ['none'],
+    timeLimitS: 2,
+    rate: 25,
+    seed,
+  });
+  const capabilities = await capabilitiesOn({ ...options.plan, cluster: 'sim' }, options, options.faults);
+  return execute(planTest(options, { kind: 'sim', reason: 'as asked' }, capabilities, seed).plan);
+}
+
+it('a correct store passes although connections break, and its listed plan gives the same streams', async () => {
+  const outcome = await run({});
+  const batchesOf = ({ history }: typeof outcome) =>
+    history.flatMap(({ f, value }) => (f === 'watch' ? listOf(value).map(fieldsOf) : []));
+  expect(outcome).toMatchObject({ failures: [], unknown: null });
+  expect(batchesOf(outcome).map((batch) => batch['brokenConnections'])).toContain(1);
+  expect(batchesOf(await execute(outcome.listed()))).toEqual(batchesOf(outcome));
+});
+
+it.each([
+  [{ bug: 'no-tombstones' }, 'feed: missed (delete)'],
+  [{ bug: 'no-tombstones', program: true }, 'feed: missed (delete)'],
+  [{ bug: 'resumes-from-now' }, 'feed: stalled'],
+])('a run with %j fails as %s', async (settings, failure) => {
+  expect((await run(settings)).failures.map(classOf)).toContain(failure);
+});
+
+it.each([
+  ['type-error', '"watch" threw an error: events is not iterable'],
+  ['text-position', '"watch" yielded {"upTo":"1"}, and has to yield'],
+])('the mistake %s in a client is a usage error', async (bug, message) => {
+  await expect(run({ bug })).rejects.toThrow(message);
+});
+
+it('a misspelt guarantee is refused', () => {
+  expect(() => checkDefinition(system, { ...definition, feed: { coalesce: true } })).toThrow('singleKey, coalesces');
+});
+
+const asked: CampaignAsked = {
+  system,
+  mutant: null,
+  workload: null,
+  nodes: null,
+  faults: null,
+  beyondBudget: false,
+  settings: {},
+  firstSeed: 1,
+  lastSeed: 1,
+};
+
+it('a campaign begins with each workload in turn, polls streams beside its trials, and names the workloads that it left out', async () => {
+  const options = await swarmOptionsOf(asked);
+  expect([1, 2].map((one) => drawSetup(options, one).workload.argument)).toEqual(['feed', 'register']);
+  const setup = drawSetup(await swarmOptionsOf({ ...asked, workload: 'feed' }), seed);
+  const { checks, failures } = await runSeed(() => drawTrials(setup, true, { moves: ['together'], count: 3 }), seed);
+  expect(failures).toEqual([]);
+  expect(checks?.passed.checker).toContain('feed');
+  const sum = sumOfChecks(await expectedChecks(asked));
+  sum.add(seed, checks);
+  expect(checkedInNoRun(sum.all().checks).filter(({ kind }) => kind === 'workload')).toMatchObject([
+    { name: 'its-own', reason: 'not drawn by default; name it with --workload' },
+    { name: 'register', reason: 'not drawn by these seeds' },
+  ]);
+});
