@@ -1,28 +1,12 @@
 // Starts three servers with the stream `data`. All routes between them go through proxies, which can hold traffic.
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort, host, until } from '../servers.mjs';
-
-const folder = mkdtempSync(join(tmpdir(), 'nats-'));
-const children = [];
-process.on('exit', () => {
-  for (const child of children) child.kill('SIGKILL');
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-});
-
-function serverProgram() {
-  // Before 2.10 a pair of servers had only one connection.
-  if (/v2\.\d\d/.test(spawnSync('nats-server', ['-v']).stdout ?? '')) return 'nats-server';
-  const env = { ...process.env, GOBIN: folder };
-  execFileSync('go', ['install', 'github.com/nats-io/nats-server/v2@v2.14.10'], { env, stdio: 'ignore' });
-  return join(folder, 'nats-server');
-}
+import { folder, startServer } from './server.mjs';
 
 /** Each pair of servers has a connection for the system account, which carries Raft, and others for the clients' messages. */
 const routes = new Set();
@@ -81,7 +65,6 @@ async function clientOf({ port }) {
   };
 }
 
-const program = serverProgram();
 export const servers = [];
 for (const name of ['n1', 'n2', 'n3'])
   servers.push({ name, port: await freePort(), routePort: await freePort(), proxyPort: await freePort() });
@@ -96,7 +79,7 @@ for (const server of servers) {
   ];
   writeFileSync(join(folder, `${name}.conf`), lines.join('\n'));
   proxyOf(server);
-  children.push(spawn(program, ['-c', join(folder, `${name}.conf`)], { stdio: 'ignore' }));
+  startServer('-c', join(folder, `${name}.conf`));
 }
 for (const server of servers) server.request = await until(() => clientOf(server));
 
