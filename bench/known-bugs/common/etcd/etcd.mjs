@@ -42,3 +42,12 @@ export const etcd = {
     ],
   }),
 };
+
+/** Its `files`, with further settings. */
+export const filesWith = (settings) => (node) =>
+  Object.fromEntries(
+    Object.entries(etcd.files(node)).map(([name, json]) => [
+      name,
+      JSON.stringify({ ...JSON.parse(json), ...settings }),
+    ]),
+  );
