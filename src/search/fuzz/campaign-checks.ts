@@ -1,16 +1,14 @@
 /** The faults and workloads that a campaign has to account for, and its warnings about checks that did not run. */
 
-import { checkId, neverChecked, type Check, type SkippedCheck } from '../../../checkers/checks.ts';
-import type { Definition } from '../../../systems/definition.ts';
-import type { Subject } from '../../runner/extensions.ts';
+import { checkId, neverChecked, type SkippedCheck } from '../../../checkers/checks.ts';
 import { omittedFaults } from '../../runner/fault-selection.ts';
 import { simulatedCapabilities } from '../../sim/programs/capabilities.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import type { SeedResult } from '../../store/seed-results.ts';
-import { defaultWorkloads } from '../../workloads/index.ts';
 import type { CampaignProgress } from './campaign-api.ts';
 import { drawSetup } from './draw-setup.ts';
 import { swarmOptionsOf } from './strategy.ts';
+import { expectedWorkloads } from './workload-checks.ts';
 
 const namesFaults = ({ faults, hasAllFaults }: CampaignAsked): boolean => faults !== null && hasAllFaults !== true;
 
@@ -31,23 +29,6 @@ export async function expectedChecks(asked: CampaignAsked): Promise<readonly Ski
     ...(asked.workload === null ? expectedWorkloads(system) : []),
   ];
 }
-
-const hasSeveralWorkloads = ({ systemKind, workloads }: Definition): boolean =>
-  systemKind === 'servers' && workloads.length > 1;
-
-function expectedWorkloads(system: Definition): readonly SkippedCheck[] {
-  const drawn = defaultWorkloads(system).map(({ name }) => name);
-  return (hasSeveralWorkloads(system) ? system.workloads : []).map((name) => ({
-    kind: 'workload',
-    name,
-    isRequired: false,
-    reason: drawn.includes(name) ? 'not drawn by these seeds' : 'not drawn by default; name it with --workload',
-  }));
-}
-
-/** Says that a run had its workload, where it might have had another. */
-export const workloadChecks = ({ system, workload }: Subject): readonly Check[] =>
-  hasSeveralWorkloads(system) ? [{ kind: 'workload', name: workload.name, isRequired: false, status: 'passed' }] : [];
 
 /** Reports each warning, and each check that did not run, with the first run that has it. */
 export function firstWarnings(

@@ -15,7 +15,7 @@ import { milestones } from './milestones.ts';
 import { simulate } from './simulate.ts';
 import type { Draw } from './strategy.ts';
 import type { RunObservations } from '../../store/observations.ts';
-import { workloadChecks } from './campaign-checks.ts';
+import { workloadChecks } from './workload-checks.ts';
 import { runChecksOf } from '../../store/check-totals.ts';
 import { seedFailures } from './seed-failures.ts';
 import type { FunctionCoverage } from '../../cluster/sites.ts';
