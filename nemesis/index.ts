@@ -60,7 +60,7 @@ export type FaultBearer = Pick<System, 'traitors' | 'moves' | 'budget' | 'advers
   Administered &
   Needing &
   Upgradable &
-  Pick<ServerSystem, 'faultCommands' | 'damage' | 'excludedFaults'> & { readonly runsGo?: boolean };
+  Pick<ServerSystem, 'faultCommands' | 'damage' | 'badDisk' | 'excludedFaults'> & { readonly runsGo?: boolean };
 
 /**
  * All faults for a system: the common ones, client faults, and those that need support from the system, such as
@@ -83,7 +83,7 @@ export const faultKindsOf = (system: FaultBearer): readonly FaultKind[] =>
     ...(outsideOf(system).length === 0 ? [] : [http(outsideOf(system))]),
     ...(system.needs === undefined ? [] : [downtime(Object.keys(system.needs))]),
     ...('client' in system && !('isCarried' in system) ? [connection(Object.keys(system.needs ?? {}))] : []),
-    ...(system.damage === undefined ? [] : [damage]),
+    ...((system.damage ?? system.badDisk) === undefined ? [] : [damage]),
     ...(system.runsGo === true || runsGo(system) ? [stall(Object.keys(system.needs ?? {}))] : []),
     ...definedFaults(system),
   ].map((kind) => sparing(kind, system));

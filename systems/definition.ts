@@ -12,6 +12,7 @@ const serverFields = [
   'needs',
   'compose',
   'damage',
+  'badDisk',
   'excludedFaults',
   'faultCommands',
   'replicaDigest',

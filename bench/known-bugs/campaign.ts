@@ -128,6 +128,7 @@ export async function runCampaign(one: Case, options: CampaignOptions, signal: A
   await rm(store, { recursive: true, force: true });
   await mkdir(store, { recursive: true });
   const flags = ['--jobs', '1', '--no-shrink', '--seeds', `${firstSeed}..${firstSeed + seeds}`, '--store', store];
+  if (one.faults !== undefined) flags.push('--faults', one.faults.join());
   const log = { file: join(store, 'output.txt'), append: true };
   const imports = without === undefined ? [] : ['--import', join(checkout, 'bench/known-bugs/without.ts')];
   const child = execa(process.execPath, [...imports, clew(checkout), 'fuzz', definitionIn(project), ...flags], {

@@ -38,6 +38,8 @@ interface CaseFile {
   readonly common?: readonly string[];
   /** Native addons that install scripts would compile, as paths in node_modules. */
   readonly addons?: readonly string[];
+  /** For `--faults`, where the bug needs faults that no campaign has by default. */
+  readonly faults?: readonly string[];
   /** A failure is this bug if it matches one of these. */
   readonly signatures: readonly Signature[];
   /** A regular expression that the faults of its minimal run must match too, as JSON. */
@@ -85,6 +87,7 @@ const isCaseFile = ajv.compile<CaseFile>(
       dependencies: versions,
       common: texts,
       addons: texts,
+      faults: texts,
       minimalFaults: text,
       miss: text,
       registry: { enum: registries },

@@ -9,7 +9,7 @@
  */
 
 import { canonical, isList, listOf, formatValue } from '../../src/core/json.ts';
-import { lostNodes } from '../../src/history/nemesis-record.ts';
+import { possiblyLostNodes } from '../../src/history/nemesis-record.ts';
 import { pairs } from '../../src/history/pairs.ts';
 import type { History, Json } from '../../src/history/operation.ts';
 import { andMore, count, duration } from '../../src/history/format.ts';
@@ -108,7 +108,7 @@ function check(history: History, options: Required<ConvergenceOptions>): Converg
     same,
     settlesWithinS,
   );
-  const lost = lostNodes(history);
+  const lost = possiblyLostNodes(history);
   const expected = Math.max(nodesMin, observed.nodes.filter((node) => !lost.includes(node)).length);
   let agreed = 0;
   for (const [key, reads] of finals) {

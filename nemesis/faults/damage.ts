@@ -1,5 +1,5 @@
 /**
- * The `damage` fault: files of a real server are corrupted while it is down, and it restarts on them. The damage is never
+ * The `damage` fault: files of a server are corrupted while it is down, and it restarts on them. The damage is never
  * undone, so a schedule limits it to as many nodes as the system can lose.
  */
 
@@ -14,6 +14,7 @@ import { planNode, planNumber, unknownShape } from '../fault-plan.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';
 import { damageMaxOf } from './membership.ts';
 import { minorityOf } from '../topology.ts';
+import { holdOf } from '../hold.ts';
 
 const shapes = ['bit-flip', 'truncate', 'restore'] as const;
 
@@ -22,11 +23,14 @@ export const damage: FaultKind = {
   description: 'flips bits in the files of a server, truncates them or restores an old copy, and restarts it',
   changesQuorum: true,
   colour: '#6b4226',
-  needs: ['real', damageCapability, 'kill'],
+  needs: [damageCapability, 'kill'],
   damaging: shapes,
   // A server may write nothing between the copy and the restore.
   notFirst: ['restore'],
-  shapes: (_nodes, capabilities) => (capabilities.damage === true && capabilities.kill === true ? shapes : []),
+  shapes: (_nodes, capabilities) =>
+    capabilities.damage === true && capabilities.kill === true
+      ? shapes.filter((shape) => shape !== 'restore' || typeof capabilities.real !== 'string')
+      : [],
   draw: (random, nodes, shape) => ({
     shape,
     node: random.pick(nodes),
@@ -77,13 +81,8 @@ async function damageFiles(target: NemesisTarget, node: NodeId, what: FileDamage
 
 /** Kills the node, and damages its files. `restart` starts it again. */
 async function whileDown(target: NemesisTarget, node: NodeId, what: FileDamage) {
-  const restart = await target.holdDead(node);
-  try {
-    return { changes: await damageFiles(target, node, what), restart };
-  } catch (thrown) {
-    await restart();
-    throw thrown;
-  }
+  const { answer, release } = await holdOf(target)({ kind: 'damage', node, how: what });
+  return { changes: answer, restart: release };
 }
 
 async function damageNow(target: NemesisTarget, node: NodeId, what: FileDamage): Promise<ActiveFault> {

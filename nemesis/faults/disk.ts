@@ -160,7 +160,8 @@ async function slow(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault
 
 async function stall(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault> {
   const nodes = planNodes(plan, 'nodes', target.nodes);
-  const held = await holdAll(nodes, (node) => hold(target, node, { kind: 'stall' }));
+  const trouble = { kind: 'stall', ...(plan['mayExit'] === true && { mayExit: true }) } as const;
+  const held = await holdAll(nodes, (node) => hold(target, node, trouble));
   return steady(nodes, {}, held, (troubled) =>
     watchDisk(target, troubled, ({ waitingMs }, syncsSince) => {
       // A real disk goes on while the fault is on its way to it.

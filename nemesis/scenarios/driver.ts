@@ -79,7 +79,7 @@ export class ScenarioDriver {
     // Some faults have to meet the first requests.
     if (schedule[0]?.atMs === 0) await this.#scheduled(this.#unused.shift());
     await load.untilServed(view.nodes);
-    if (hasSites(stage)) await surveyFunctions(stage);
+    if (hasSites(stage) && stage.disk === undefined) await surveyFunctions(stage);
     await this.#open();
     this.#options.afterOpening();
     wait.deadlineMs = untilMs;

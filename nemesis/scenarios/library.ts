@@ -3,10 +3,17 @@
 import type { NodeId } from '../../systems/protocol.ts';
 import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
 import * as extra from './extra-steps.ts';
+import * as badDisk from './bad-disk.ts';
 import * as failovers from './failovers.ts';
 import * as maintenance from './maintenance.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
 import { waysToRemove } from './steps.ts';
+import type { DiskFaultClass } from '../../systems/bad-disk.ts';
+
+const survives =
+  (name: DiskFaultClass) =>
+  ({ disk }: Stage): boolean =>
+    disk?.classes.includes(name) === true;
 
 const allowing =
   (kind: string) =>
@@ -33,6 +40,10 @@ const capabilities = {
   anyFault: ({ faults }) => faults.transient.length > 0,
   directedLoad: ({ load }) => load.kind === 'directed',
   sites: hasSites,
+  errors: survives('errors'),
+  hangs: survives('hangs'),
+  corruption: survives('corruption'),
+  loss: survives('loss'),
   functions: ({ sites }) => sites?.catalog.hasFunctions === true,
   unknownTimeouts: ({ outageMs }) => outageMs > 0,
 } satisfies Record<string, (stage: Stage) => boolean>;
@@ -93,6 +104,11 @@ export const scenarios = {
   callBurst: { run: extra.callBurst, needs: ['directedLoad'], minNodes: 1 },
   holdThread: { run: extra.holdThread, needs: ['sites', 'pause'], minNodes: 1 },
   anyFault: { run: extra.anyFault, needs: ['anyFault'], minNodes: 1 },
+  syncFails: { run: badDisk.onBadDisk(badDisk.syncFails), needs: ['errors'], minNodes: 1, decay: 0.3 },
+  writeFails: { run: badDisk.onBadDisk(badDisk.writeFails), needs: ['errors'], minNodes: 1, decay: 0.5 },
+  diskHangs: { run: badDisk.onBadDisk(badDisk.diskHangs), needs: ['hangs'], minNodes: 1, decay: 0.5 },
+  fileIsCorrupted: { run: badDisk.onBadDisk(badDisk.fileIsCorrupted), needs: ['corruption'], minNodes: 1 },
+  dataIsLost: { run: badDisk.onBadDisk(badDisk.dataIsLost), needs: ['loss'], minNodes: 3 },
 } satisfies Record<string, Scenario>;
 
 export type ScenarioName = keyof typeof scenarios;
@@ -188,6 +204,7 @@ export const weights = {
     lateMessages: 0.5,
     interruptedCommand: 1,
   },
+  badDisk: { syncFails: 4, fileIsCorrupted: 5, writeFails: 1.5, diskHangs: 1, dataIsLost: 1.5 },
   sites: { atFunction: 6, atCommonCall: 1, atRareCall: 2, inCommand: 4, crashAfterCommand: 0.7, cleanRestart: 0.2 },
   /** What may be added to a scenario. The last three are scenarios themselves, which then overlap it. */
   extra: {

@@ -8,6 +8,7 @@ import type { AnyTrouble } from '../target/troubles.ts';
 import type { Catalog } from './catalog.ts';
 import type { ClusterView } from './view.ts';
 import type { Waits } from './waits.ts';
+import type { DiskFaultClass } from '../../systems/bad-disk.ts';
 
 /** The faults that take a node out of its cluster. */
 export const removalKinds = ['partition', 'kill', 'power', 'pause'] as const;
@@ -44,6 +45,17 @@ export interface Sites extends Pick<SiteWatch, 'listen' | 'coverFunctions'> {
   readonly hold: (hold: OpenSiteHold) => Promise<{ readonly end: Release; readonly held: () => HeldSite | null }>;
 }
 
+/** The one disk that a run may harm. */
+export interface HarmedDisk {
+  readonly classes: readonly DiskFaultClass[];
+  /** Null until the first scenario has chosen it. */
+  node: NodeId | null;
+  /** The kinds of damage and the disk faults that the cluster lacks. */
+  readonly unsupported: readonly string[];
+  /** A fault of the whole disk, for programs without sites. */
+  readonly fail: (node: NodeId, kind: 'io-error' | 'write-error' | 'full' | 'stall') => Promise<Release>;
+}
+
 export type Mix = 'update' | 'read' | 'any';
 
 /**
@@ -69,6 +81,8 @@ export interface Load {
   /** `untilServed` for the successor of these nodes. With `isElectionEnough`, that need not have served yet. */
   untilReplaced(victims: readonly NodeId[], isElectionEnough?: boolean): Promise<boolean>;
   untilCaughtUp(node: NodeId, isDone: () => boolean): Promise<unknown>;
+  /** Reads the keys of the latest successful updates, until a read fails. A steady load reads by itself. */
+  readLatest?(node: NodeId, keys: number): Promise<unknown>;
   /** Later updates go to another key. They would hide the loss of an earlier one by overwriting it. */
   nextKey(): void;
 }
@@ -81,6 +95,8 @@ export interface Stage {
   readonly faults: Injector;
   /** Null where programs can't be stopped at a place in their code. */
   readonly sites: Sites | null;
+  /** Present in runs with a bad disk, which play only the scenarios of `bad-disk.ts`. */
+  readonly disk?: HarmedDisk | undefined;
   readonly untilListens: (node: NodeId, isDone?: () => boolean) => Promise<unknown>;
   /** The nodes that the scenario's faults have hit. */
   readonly struck: Set<NodeId>;

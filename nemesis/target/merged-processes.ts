@@ -1,7 +1,7 @@
 /**
  * Merges overlapping faults on the nodes' processes and clocks. A process is dead while any fault holds it dead, else paused
  * while any holds it paused, else running. A dead node is not started only to be paused: it stays dead until the last hold
- * on it ends. A node that refuses to start is lost, and stays so. Changes to one node wait for each other in a queue.
+ * on it ends. A node that refuses to start is lost until it is repaired. Changes to one node wait for each other in a queue.
  */
 
 import type { NodeId } from '../../systems/protocol.ts';
@@ -15,6 +15,8 @@ export interface MergedProcesses {
   holdDead(node: NodeId, graceMs?: number): Promise<Release>;
   holdPaused(node: NodeId): Promise<Release>;
   addSkew(node: NodeId, skew: Skew): Promise<Skewing>;
+  /** Starts a node that has exited or is lost, once no fault holds it. */
+  startRepaired(node: NodeId): Promise<void>;
   state(node: NodeId): NodeState;
   skewMs(node: NodeId): number;
   skewSlackMs(node: NodeId): number;
@@ -164,6 +166,13 @@ export function mergedProcesses(control: FaultControl): MergedProcesses {
         shareMs: () => (process.shares.has(share) ? shareMs(share, clock.now()) : 0),
         changes: () => share.changes,
       };
+    },
+    startRepaired(node) {
+      const process = held(node);
+      return process.inTurn(() => {
+        process.status = 'dead';
+        return settle(node, process);
+      });
     },
     state(node) {
       const { status, since } = held(node);

@@ -14,6 +14,7 @@ import { mergedTroubles, type MergedTroubles } from './merged-troubles.ts';
 import { mergeRules } from './packet-rules.ts';
 import { edgeKey } from '../topology.ts';
 import { product, troubleName, type AnyTrouble, type TroubleName, type Troubles } from './troubles.ts';
+import { badDiskTroubles } from './bad-disk.ts';
 
 const noClients: ClientControl = { clients: 0, killClient: () => Promise.resolve(null) };
 
@@ -164,6 +165,7 @@ function ownWays(
       // The fault reports a `stop` that fails. A replay goes on, as the run did.
       return { ...answered(action), release: () => Promise.allSettled([action.stop()]).then(() => undefined) };
     },
+    ...badDiskTroubles(control, nodes),
     byzantine: () => Promise.resolve(answered(null)),
   };
 }

@@ -5,19 +5,21 @@
  */
 
 import {
+  fileDamageKinds,
   packetEffects,
   type ConnectionTrouble,
   type DiskDamage,
   type DiskTrouble,
   type Edge,
   type FaultControl,
+  type FileDamage,
   type HttpTrouble,
   type PacketRule,
   type Skew,
   type Stall,
   type Version,
 } from '../../src/cluster/faults.ts';
-import { describeSite, type HeldSite, type SiteHold } from '../../src/cluster/sites.ts';
+import { callFailures, describeFailedCall, describeSite, type HeldSite, type SiteHold } from '../../src/cluster/sites.ts';
 import {
   number,
   object,
@@ -57,6 +59,12 @@ export interface Troubles {
   readonly 'pause.perEventMs': At<'pause', { perEventMs: number }>;
   readonly 'disk.trouble': At<'disk', { trouble: DiskTrouble }>;
   readonly 'disk.damage': At<'disk', { damage: DiskDamage }>;
+  /** The node is dead, and restarts on damaged files. `changes` are from the recorded run, and have no effect. */
+  readonly damage: At<'damage', { how: FileDamage; changes?: readonly string[] }>;
+  /** The node is dead, and its machine reboots in good order: it syncs its disk, and loses its page cache. */
+  readonly reboot: At<'reboot'>;
+  /** An administrator repairs the node, if it is damaged and down. */
+  readonly repair: At<'repair'>;
   readonly 'clock.skew': At<'clock', { skew: Skew }>;
   /** The node's monotonic clock and timers run `timerRate` times as fast. */
   readonly 'clock.timerRate': At<'clock', { timerRate: number }>;
@@ -97,6 +105,8 @@ export type TroubleName = keyof Troubles;
 /** Every trouble that occurs in plans and runs. Later releases add members, so a `switch` over it needs a default. */
 export type AnyTrouble = Troubles[TroubleName];
 
+type BadDiskName = 'damage' | 'reboot' | 'repair';
+
 /** Added after 0.2.0. */
 type LaterName = 'command' | 'upgrade' | 'answer' | 'quiet' | 'stall' | 'hold' | 'hold.site' | 'connection';
 
@@ -104,11 +114,11 @@ type LaterName = 'command' | 'upgrade' | 'answer' | 'quiet' | 'stall' | 'hold' |
  * The public union, as of 0.2.0: a wider one would cause type errors in existing programs that read plans. At run time
  * the later troubles occur too.
  */
-export type Trouble = Troubles[Exclude<TroubleName, LaterName>];
+export type Trouble = Troubles[Exclude<TroubleName, LaterName | BadDiskName>];
 
 /** What `NemesisTarget.hold` takes, as of 0.3.0: targets that existing programs have typed accept no more. */
 export type ReleasedTrouble = Troubles[Exclude<
-  TroubleName,
+  Exclude<TroubleName, BadDiskName>,
   'command' | 'upgrade' | 'stall' | 'hold' | 'hold.site' | 'connection'
 >];
 
@@ -170,6 +180,14 @@ const signed = (n: number): string => (n < 0 ? `−${String(-n)}` : `+${String(n
 const offset = number(Number.MAX_SAFE_INTEGER, -Number.MAX_SAFE_INTEGER);
 const some = object({ kind: text });
 const request = object({ f: text });
+const fileDamage = object({
+  kind: oneOf(fileDamageKinds.filter((kind) => kind !== 'copy')),
+  files: oneOf(['one', 'all', 'any']),
+  like: optional(text),
+  sparesTail: optional(oneOf([true, false])),
+  bits: whole(0, 1024),
+  seed: whole(0),
+});
 
 function atLines(lines: readonly string[] | undefined): string {
   if (lines === undefined) return '';
@@ -219,6 +237,12 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
     describe: ({ node, damage }) => `${node}’s disk: ${damage.kind}`,
     ends: 'never',
   },
+  damage: {
+    fields: ({ node }) => ({ node, how: fileDamage, changes: optional(texts) }),
+    describe: ({ node, how, changes = [how.kind] }) => `${node}’s disk: ${changes.join(', ') || 'no file to damage'}`,
+  },
+  reboot: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} reboots` },
+  repair: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} is repaired`, ends: 'answered' },
   'clock.skew': {
     fields: ({ node }) => ({ node, skew: object({ offsetMs: offset, rate: number() }) }),
     describe({ node, skew: { offsetMs, rate } }) {
@@ -291,12 +315,14 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
       site: text,
       stops: oneOf(['thread', 'node']),
       skip: optional(whole(0)),
+      fails: optional(oneOf(callFailures)),
+      path: optional(text),
       reachedMs: optional(moment),
       at: optional(text),
     }),
     merged: { on: 'network', door: 'holdSites', of: (all) => all, isRare: true },
     describe: (hold) =>
-      `${hold.stops === 'thread' ? 'a thread of ' : ''}${hold.node} is held before ${describeSite(hold)}`,
+      hold.fails !== undefined ? `${hold.node}’s disk: ${describeFailedCall(hold.fails, hold)}` : `${hold.stops === 'thread' ? 'a thread of ' : ''}${hold.node} is held before ${describeSite(hold)}`,
   },
   client: { fields: ({ thread }) => ({ thread }), describe: ({ thread }) => `client ${thread} died`, ends: 'never' },
   quiet: { fields: () => ({}), describe: () => 'clients call nothing' },
@@ -345,12 +371,17 @@ export function troubleName(trouble: { readonly kind: string }): TroubleName {
 /** Whether releases that read schedules up to version 4 would refuse or misread it. */
 export const needsVersion5 = (trouble: AnyTrouble): boolean =>
   'graceMs' in trouble ||
+  trouble.kind === 'damage' ||
   (trouble.kind === 'connection' && (trouble.how === 'drop' || 'from' in trouble)) ||
   (trouble.kind === 'membership' && 'keepsRunning' in trouble.request);
 
 export type SiteRecord = Troubles['hold.site'] & Pick<FaultRecord, 'atMs' | 'untilMs'>;
 
 export const isSiteHold = (trouble: AnyTrouble): boolean => trouble.kind === 'hold' && 'site' in trouble;
+
+/** Whether it is a fault of a disk, or damage to its files. */
+export const harmsDisk = (trouble: AnyTrouble): trouble is AnyTrouble & { readonly node: NodeId } =>
+  trouble.kind === 'disk' || trouble.kind === 'damage' || 'fails' in trouble;
 
 /** In the order in which they begin. */
 export const siteHoldsIn = (faults: readonly FaultRecord[]): readonly SiteRecord[] =>

@@ -74,6 +74,7 @@ export function unreachedLines({ unreached = [], functions = [] }: Gaps): readon
   const programs = functions.toSorted((a, b) => sumOf(b.packages, 'reached') - sumOf(a.packages, 'reached'));
   return [
     ...byAdvice(unreached.filter(({ kind }) => kind === 'situation')).map((line) => `never reached: ${line}`),
+    ...byAdvice(unreached.filter(({ kind }) => kind === 'optional')).map((line) => `not tried: ${line}`),
     ...programs
       .slice(0, programsMax)
       .flatMap((one) => [

@@ -3,12 +3,13 @@
 import type { AvailabilityVerdict } from '../../checkers/availability.ts';
 import type { Stretch } from '../../checkers/service.ts';
 import type { Composed } from '../../checkers/verdict.ts';
-import { lostNodes } from '../../src/history/nemesis-record.ts';
+import { lostNodes, nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { History } from '../../src/history/operation.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import type { FaultInterval } from './fault-intervals.ts';
 import type { NodeStory } from '../protocols/timeline.ts';
 import { duration, moment } from '../format/values.ts';
+import { fieldsOf } from '../../src/core/json.ts';
 
 /**
  * Reports nodes that stayed down long after the fault that stopped them: `n1 was down for 53 s of 10 min, from 9 min 7
@@ -41,6 +42,15 @@ export function downForLong(
       ? ''
       : ` ${lost.join(', ')} ${lost.length === 1 ? 'refuses' : 'refuse'} to start, because the data on disk is permanently corrupted.`;
   return `${down.map(({ text }) => text).join('; ')}.${why}`;
+}
+
+/** Names the calls that a bad disk has failed, and the bytes that were damaged. */
+export function diskFaultsIn(history: History): readonly string[] {
+  return nemesisRecord(history).faults.flatMap(({ kind, shape, done, effect, detail, fromNs }) => {
+    const { node } = fieldsOf(done);
+    const isExact = shape === 'listed' && effect === 'observed' && (kind === 'disk' || kind === 'damage');
+    return isExact && typeof node === 'string' ? [`${node}’s disk at ${moment(fromNs)}: ${detail ?? ''}.`] : [];
+  });
 }
 
 function periodsDown(stretches: NodeStory['stretches']): readonly Stretch[] {

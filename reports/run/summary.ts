@@ -11,7 +11,7 @@ import { evidenceOf, findingsIn, isLinearizable } from './evidence.ts';
 import { fateOf, faultIntervals, type FaultInterval } from './fault-intervals.ts';
 import { leadOf, type Lead } from './lead.ts';
 import { callsByIndex, endOf, isLostUpdate, tally, type Call, type OutcomeCounts } from './operations.ts';
-import { downForLong, silentForLong, stoodIn } from './remarks.ts';
+import { diskFaultsIn, downForLong, silentForLong, stoodIn } from './remarks.ts';
 import { spectrumIn } from './spectrum.ts';
 import { standings } from '../protocols/members.ts';
 import { answeredBy, nodeStories, type NodeStory } from '../protocols/timeline.ts';
@@ -245,6 +245,7 @@ export function summarise(run: Summarised): Summary {
     silentForLong(run.results, endNs),
     downForLong(stories, faults, run.history, endNs),
     stoodIn(run.trace),
+    ...(run.results?.valid === false ? diskFaultsIn(run.history) : []),
   ];
   const cause = doubt ?? checkers.find((line) => line.answer === 'unknown' && line.says === reason);
   const otherChecks = (run.results?.checks ?? checkers.flatMap(({ verdict }) => verdict.checks ?? [])).filter(

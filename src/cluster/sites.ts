@@ -13,7 +13,13 @@ export interface Site {
   readonly file?: string;
   /** It writes to a file that is empty so far. */
   readonly isEmpty?: boolean;
+  /** Present if the call goes to a disk. */
+  readonly onDisk?: { readonly call: string; readonly path: string };
 }
+
+/** What a bad disk does to a call. `short` writes half of the bytes. Only `hang` makes the thread wait. */
+export const callFailures = ['EIO', 'ENOSPC', 'short', 'hang'] as const;
+export type CallFailure = (typeof callFailures)[number];
 
 /** Stops the first thread of `node` that gets to `site`, after letting `skip` arrivals pass. */
 export interface SiteHold {
@@ -22,10 +28,11 @@ export interface SiteHold {
   readonly skip?: number;
   /** With `node`, the other threads and programs of the machine stop too. */
   readonly stops: 'thread' | 'node';
+  readonly fails?: CallFailure;
 }
 
 /** A hold that chooses its place when a program gets there. A run records it as the `SiteHold` with the same effect. */
-export interface OpenSiteHold extends Pick<SiteHold, 'stops'> {
+export interface OpenSiteHold extends Pick<SiteHold, 'stops' | 'fails'> {
   /** Null for any system call. A function's entry has to be named, since it needs a breakpoint. */
   readonly site: string | null;
   readonly matches: (node: NodeId, site: Site, skip: number) => boolean;
@@ -36,6 +43,8 @@ export interface HeldSite extends SiteHold {
   readonly reachedMs: number;
   /** The source lines of the stack, if the program has them: `wal/wal.go:801 < raft/node.go:254`. */
   readonly at?: string;
+  /** The file of a call that `fails`. */
+  readonly path?: string;
 }
 
 /** Its functions run inside an event. */
@@ -80,3 +89,18 @@ export interface FunctionCoverage {
   readonly nodes: readonly NodeId[];
   readonly programs: Map<string, FunctionEntries>;
 }
+
+const outcomes: Readonly<Record<CallFailure, string>> = {
+  EIO: 'EIO',
+  ENOSPC: 'ENOSPC',
+  short: 'a short write',
+  hang: 'a hang',
+};
+
+/** `EIO on data/1.wal: fsync #.wal in wal.sync`. */
+export const describeFailedCall = (fails: CallFailure, held: Pick<HeldSite, 'site' | 'at' | 'path'>): string =>
+  `${outcomes[fails]}${held.path === undefined ? '' : ` on ${held.path}`}: ${describeSite(held)}`;
+
+/** Files and threads of one kind differ in their numbers, which may be hexadecimal. */
+export const withoutNumbers = (name: string): string =>
+  name.replaceAll(/(?<![a-z])[a-f]*\d[\da-f]*(?![a-z])|\d+/gi, '#');

@@ -138,6 +138,12 @@ export const beginsHealing = ({ process, type, f }: History[number]): boolean =>
 export const lostNodes = (history: History): readonly string[] =>
   listOf(fieldsOf(healingOf(history)?.value)['lost']).filter((node) => typeof node === 'string');
 
+/** Those, and the nodes that scenarios have damaged, which may have stopped without a healing. */
+export function possiblyLostNodes(history: History): readonly Json[] {
+  const damages = nemesisRecord(history).faults.filter(({ kind, shape }) => kind === 'damage' && shape === 'listed');
+  return [...lostNodes(history), ...damages.flatMap(({ done }) => listOf(fieldsOf(done)['nodes']))];
+}
+
 const asked = ({ index, value, time }: Operation, kind: string): Writable<RecordedFault> => ({
   kind,
   id: fieldsOf(value)['id'] ?? null,

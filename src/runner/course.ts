@@ -172,7 +172,7 @@ function listedCourse(run: Run, course: ListedCourse): Generator {
   const note: Parameters<typeof perform>[3] = ({ record, index, begins }) => {
     // `recordHeldSites` records those when they are reached.
     if (!isSiteHold(record))
-      recordFault(`${begins ? 'start' : 'stop'}-${record.kind}`, faultValue(record, index, begins));
+      recordFault(`${begins ? 'start' : 'stop'}-${record.kind}`, faultValue(run, record, index, begins));
   };
   perform(course.faults, target, clock, note, fail);
   for (const atMs of course.healMs) {

@@ -12,6 +12,7 @@ import { isObject } from '../core/json.ts';
 import { checkOperations } from './definition-operations.ts';
 import { checkRoles } from './definition-roles.ts';
 import { claimNames } from '../../systems/protocol.ts';
+import { checkBadDisk } from './definition-bad-disk.ts';
 
 interface Kind {
   readonly what: string;
@@ -75,6 +76,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   logFiles: [texts, "['logs/*.log']"],
   forbiddenLogs: [patterns, '[/panic/]'],
   damage: [object, "{ files: ['data/*.log'], mayRefuse: true }"],
+  badDisk: [object, "{ survives: ['errors', 'hangs', 'corruption', 'loss'] }"],
   needs: [object, '{ redis: redis() }'],
   paths: [texts, "['/usr/lib/postgresql/*/bin']"],
   install: [text, "'apt-get install redis-server'"],
@@ -170,6 +172,7 @@ export function checkDefinition(module: string, definition: Readonly<Record<stri
   if (place !== undefined)
     refuse(`"cwd" of "run" is ${toText(place)}, and has to be the path of a folder: write "cwd: import.meta.dirname"`);
   checkNeeds(system);
+  checkBadDisk(system, refuse);
   checkFaultCommands(system, refuse);
   checkExcludedFaults(system, refuse);
 }

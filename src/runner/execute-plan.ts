@@ -42,6 +42,7 @@ import { healedWithinMs } from './recovery.ts';
 import { claimVerdicts } from './replication/verdicts.ts';
 import { checksOf } from './run-checks.ts';
 import { needsVersion5 } from '../../nemesis/target/troubles.ts';
+import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
@@ -234,7 +235,7 @@ function listedPlan({ plan, faults, notes }: Run): RunPlan {
   const { faults: all, healMs } = faults.listed();
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
   const isVersion5 = plan.startFault !== undefined || all.some(needsVersion5);
-  const version = isVersion5 ? 5 : plan.version === 5 ? 4 : plan.version;
+  const version = isVersion5 ? 5 : plan.version === 5 && plan.badDisk === undefined ? 4 : plan.version;
   return { ...plan, version, progress: notes.progress?.phase() ?? null, course };
 }
 
@@ -292,7 +293,8 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   /** Such a crash explains a stall, which is then no failure of its own. */
   const hasCrashedLate = watched.crashes.some(({ atMs }) => atMs >= (progress?.phase()?.fromMs ?? Infinity));
   /** The liveness failure, if the plan checks liveness. Null if there was progress, or too little evidence. */
-  const stuck = ending.signal.aborted || hasCrashedLate ? null : (progress?.failure(time.nowMs()) ?? null);
+  const stuck =
+    ending.signal.aborted || hasCrashedLate || mayBeUnavailable(run) ? null : (progress?.failure(time.nowMs()) ?? null);
   const isServer = run.can.runPrograms;
   const { isPlaced, atLeast, budgetMs, settling } = demands;
   const messages = cluster.messages?.();
@@ -347,7 +349,10 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
     verdicts: ordered,
     checks: checksOf(run, verdicts),
     /** One for each class, the most informative first; empty if all checks passed. */
-    failures: failures.map((one) => ({ ...one, reason: withUnsupported(one.reason, cluster.native?.()) })),
+    failures: failures.map((one) => ({
+      ...one,
+      reason: withUnsupported(withLastHarm(run, one.reason), cluster.native?.()),
+    })),
     /** Why the verdict is unknown; null if it is known. */
     unknown: failures.length > 0 || undecided === undefined ? null : (undecided.reason ?? 'a checker could not decide'),
     /** By checker, ms of real time. */
@@ -355,15 +360,16 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   };
 }
 
-function progressVerdict(
-  { ending, notes: { progress } }: Run,
-  stuck: ProgressFailure | null,
-  hasCrashedLate: boolean,
-): Verdict {
+function progressVerdict(run: Run, stuck: ProgressFailure | null, hasCrashedLate: boolean): Verdict {
+  const { ending } = run;
+  const { progress } = run.notes;
   if (stuck === null) {
     if (hasCrashedLate) return notChecked('a node crashed after healing');
     if (ending.signal.aborted || progress?.phase() === null) return notChecked('the run ended early');
-    return progress?.hasServed() === true ? { valid: true } : notChecked('clients made too few calls after healing');
+    if (progress?.hasServed() === true) return { valid: true };
+    return notChecked(
+      mayBeUnavailable(run) ? 'a node with a bad disk has stopped' : 'clients made too few calls after healing',
+    );
   }
   const { kind, reason, operation, subclass } = stuck;
   const { steps, others } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };

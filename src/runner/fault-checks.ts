@@ -6,6 +6,7 @@ import { fieldsOf, isList } from '../core/json.ts';
 import { baseName, idleFate, nemesisRecord, type RecordedFault } from '../history/nemesis-record.ts';
 import { isTimed, plannedFaults } from '../store/plan.ts';
 import type { Run } from './run.ts';
+import { faultsOfClasses } from '../../systems/bad-disk.ts';
 
 /** These may do nothing although they were injected. They know that without a measurement. */
 const selfReporting = ['membership', 'power'];
@@ -33,7 +34,7 @@ export function faultChecks({ plan, subject: { system }, notes, faults }: Run): 
     // Trials and scenarios may use the faults of their plan, and don't have to.
     return isScheduled ? { status: 'not-checked', reason: 'it never began' } : null;
   };
-  return [...new Set(plannedFaults(plan))].flatMap((name): readonly Check[] => {
+  return [...new Set([...plannedFaults(plan), ...faultsOfClasses(plan.badDisk)])].flatMap((name): readonly Check[] => {
     const result = resultOf(name);
     return result === null ? [] : [{ kind: 'fault', name, isRequired: false, ...result }];
   });

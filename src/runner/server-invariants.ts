@@ -2,7 +2,7 @@
 
 import { assertionChecks } from '../../checkers/assertions.ts';
 import type { ServerInvariants } from '../../checkers/crashes.ts';
-import { lostNodes } from '../history/nemesis-record.ts';
+import { possiblyLostNodes } from '../history/nemesis-record.ts';
 import { isTimed } from '../store/plan.ts';
 import type { Run } from './run.ts';
 
@@ -17,7 +17,7 @@ export function serverInvariants({ plan, subject: { system }, cluster, notes }: 
   const assertions = results === undefined ? [] : assertionChecks(results, options);
   if (system.invariant === undefined) return { polled: null, assertions };
   const responding = [...notes.watched.asked];
-  const lost = lostNodes(notes.log.history);
+  const lost = possiblyLostNodes(notes.log.history);
   const silent = plan.nodes.filter((node) => !responding.includes(node) && !lost.includes(node));
   return { polled: { responding, silent }, assertions };
 }

@@ -21,6 +21,8 @@ import type { Selection } from './select-cluster.ts';
 import { commandOf, defaults } from './test-options.ts';
 import type { AboutPlan } from './test-record.ts';
 import { abilitiesOfPlan, abilitiesOfSystem } from './abilities.ts';
+import { diskClassesFor, faultsOfClasses } from '../../systems/bad-disk.ts';
+import { toleratesMinority } from './replication/majority-progress.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -52,7 +54,9 @@ function drawSchedule(
     nodes,
     capabilities,
     damageMax: damageMaxOf(system.budget, nodes.length, faults),
-    ...(system.damage !== undefined ? { damageable: damageableOf(system, nodes, faults) } : {}),
+    ...(system.systemKind === 'servers' && (system.damage ?? system.badDisk) !== undefined
+      ? { damageable: damageableOf(system, nodes, faults) }
+      : {}),
     surelyMeasured: true,
     damageFromMs: Math.max(timeLimitMs / 2, timeLimitMs - damagedMs),
   });
@@ -124,6 +128,13 @@ export function planTest(
   const target = { kind, machines: machinesOf(common), capabilities };
   const faults = faultsFor(asked, system, target);
   const options = { ...asked, system, faults };
+  // A test ends with a check of progress, so the system has to do without the harmed node.
+  const classes =
+    mayReact && toleratesMinority(system, common.nodes.length) ? diskClassesFor(system, faults, false) : [];
+  const others = faults.filter(({ name }) => !faultsOfClasses(classes).includes(name));
+  // These could hit the data of a second node.
+  const badDisk = others.some(({ changesQuorum }) => changesQuorum === true) ? [] : classes;
+  const scheduled = badDisk.length === 0 ? faults : others;
   const isReactive = mayReact && faults.some(({ isInborn }) => isInborn !== true);
   const timed = {
     ...common,
@@ -134,10 +145,14 @@ export function planTest(
     course: {
       ...common.course,
       asked: faults.map(({ name }) => name),
-      schedule: drawSchedule(options, capabilities, seed, intervalS),
+      schedule: drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS),
     },
   };
-  const plan = isReactive ? withReactiveFaults(timed, { untilMs: untilHealedMs(common.course.timeLimitS) }) : timed;
+  const drawn = isReactive ? withReactiveFaults(timed, { untilMs: untilHealedMs(common.course.timeLimitS) }) : timed;
+  const plan: RunPlan =
+    badDisk.length === 0
+      ? drawn
+      : { ...drawn, version: 5, badDisk, settings: { ...system.badDisk?.settings, ...drawn.settings } };
   const about: AboutPlan = {
     clusterReason: reason,
     omittedFaults: asked.faultSource === 'all' ? omittedFaults(system, target) : [],

@@ -99,7 +99,8 @@ export interface Reached {
 }
 
 export interface Unreached {
-  readonly kind: 'situation' | 'fault';
+  /** `optional` are faults that the campaign was not asked for. */
+  readonly kind: 'situation' | 'fault' | 'optional';
   /** As in `situations`, or in `--faults`. */
   readonly name: string;
   /** Why, or what to change, as a clause. */

@@ -118,6 +118,7 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   mutant: nullable(text),
   seed: number(),
   startSeed: optional(number()),
+  badDisk: optional(texts),
   startFault: optional(
     object({ kind: oneOf(['partition', 'pause']), node: text, atMs: number(60_000), forMs: number(60_000) }),
   ),

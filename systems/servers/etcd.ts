@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineSystem } from '../define.ts';
 import { Refused, type Administration, type ServerNode } from '../server.ts';
-import { choiceOf } from './settings.ts';
+import { choiceOf, largeValues, paddedJson } from './settings.ts';
 
 /** The simulator builds it. */
 const source = 'go.etcd.io/etcd/server/v3@v3.6.17';
@@ -98,7 +98,7 @@ export const system = defineSystem({
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms'],
   // A member serves nothing during it.
   excludedFaults: ['defragment'],
-  settingNames: ['reads', 'etcd'],
+  settingNames: ['bytes', 'reads', 'etcd'],
   sizes: [3, 5],
   install: 'apt-get install etcd-server',
   image: 'quay.io/coreos/etcd:v3.5.21',
@@ -149,13 +149,22 @@ export const system = defineSystem({
   },
   replicaDigest,
   damage: { files: ['data/member/wal/*.wal', 'data/member/snap/db'], mayRefuse: true },
+  // The manual demands that a member which has lost data is replaced, so `loss` is missing.
+  badDisk: {
+    survives: ['errors', 'hangs', 'corruption'],
+    withoutChecksums: ['data/member/snap/*db'],
+    repair: 'rejoin',
+    settings: largeValues,
+    onRequest: true,
+  },
   // Members consider a connection dead after 5 s. An election takes a second or two.
   recoversWithinS: 10,
   // Succeeds only once the member knows a leader.
   ready: (node) => ask(node, 'kv/range', { key: encode('') }),
   client: (node, serializable = node.settings['reads'] === 'serializable') => ({
     read: async (key) => (await entryAt(node, key, serializable)).value,
-    write: (key, value) => ask(node, 'kv/put', { key: encode(key), value: encode(value) }),
+    write: (key, value) =>
+      ask(node, 'kv/put', { key: encode(key), value: paddedJson(node.settings, value).toString('base64') }),
     // It compares revisions, as most users of etcd do. A member that has skipped or repeated an entry has other
     // revisions from then on, while its values are repaired by the next write.
     async cas(key, from, to) {

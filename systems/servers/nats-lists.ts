@@ -37,7 +37,7 @@ export const system = defineSystem({
     const { headers, nanos } = await import('@nats-io/transport-node');
     const manager = await jetstreamManager(connection, { timeout: timeoutMs, checkAPI: false });
     const client = jetstream(connection, { timeout: timeoutMs });
-    const padding = new Uint8Array(Number(node.settings['bytes'] ?? 0));
+    const padding = Buffer.alloc(Number(node.settings['bytes'] ?? 0), ' ');
     const consumerOf = (key: string) =>
       manager.consumers.add(stream, {
         filter_subject: subject(key),

@@ -17,6 +17,7 @@ import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
 import type { Json } from '../protocol.ts';
 import { Refused, type ServerNode } from '../server.ts';
+import { largeValues, paddedJson } from './settings.ts';
 
 /** The simulator builds it. */
 const source = 'github.com/nats-io/nats-server/v2@v2.14.10';
@@ -80,7 +81,7 @@ export const system = defineSystem({
   promise: 'linearizable; available while a majority of the servers are connected',
   paper: 'JetStream, docs.nats.io/nats-concepts/jetstream (2024)',
   workloads: ['register'],
-  settingNames: ['sync'],
+  settingNames: ['bytes', 'sync'],
   sizes: [3, 5],
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'step-down'],
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms', 'one-leader-per-term'],
@@ -88,6 +89,8 @@ export const system = defineSystem({
   // Streams wait for a cluster leader, and then for their own. Each election starts only after 4 to 9 s without a
   // leader.
   recoversWithinS: 20,
+  // The manual's "Disaster Recovery" promises that a stream recovers from a quorum of intact servers.
+  badDisk: { survives: ['errors', 'hangs', 'corruption', 'loss'], settings: largeValues, onRequest: true },
   install: 'apt-get install nats-server',
   files: ({ name, host, nodes, settings: { sync } }) => ({
     'nats.conf': [
@@ -144,7 +147,7 @@ export const system = defineSystem({
     }
     return {
       read: (key) => update(key, (value) => value),
-      write: (key, value) => publisher.publish(subject(key), JSON.stringify(value), { retries: 0 }),
+      write: (key, value) => publisher.publish(subject(key), paddedJson(node.settings, value), { retries: 0 }),
       cas: async (key, from, to) => (await update(key, (value) => (value === from ? to : value))) === from,
       close: () => connection.close(),
     };
@@ -154,7 +157,7 @@ export const system = defineSystem({
   },
   async replicaDigest(node) {
     const { state } = (await streamAt(node)) ?? {};
-    if (state === undefined) throw new Error('it does not have the stream');
+    if (state === undefined) return 'it does not have the stream';
     return { messages: state.messages, bytes: state.bytes, last: state.last_seq };
   },
   status,

@@ -110,6 +110,8 @@ export const system = defineSystem({
     ]);
     return { unprivileged: true, command: ['postgres', '-D', 'data', ...args] };
   },
+  // Data pages have no checksums by default, and recovery takes a damaged record for the end of the log.
+  badDisk: { survives: ['errors', 'hangs'], onRequest: true },
   // A standby reports every 10 s, which is when it notices a dead connection at the latest, and reconnects every 5 s.
   recoversWithinS: 15,
   ready: (node) => ask(node, 'select 1'),

@@ -15,3 +15,10 @@ export function choiceOf<const Value extends Json>(
   const known = values.map((value) => JSON.stringify(value)).join(', ');
   throw new UsageError(`the setting ${name} must be one of ${known}, not ${JSON.stringify(settings[name])}`);
 }
+
+/** The value as JSON, with spaces up to the length of the setting `bytes`. */
+export const paddedJson = (settings: Parameters<typeof choiceOf>[0], value: unknown): Buffer =>
+  Buffer.from(JSON.stringify(value).padEnd(Number(settings['bytes'] ?? 0)));
+
+/** A later write to the same page would repair what a failed sync has lost, so these values are larger than a page. */
+export const largeValues = { bytes: 5000 } as const;

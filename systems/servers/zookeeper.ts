@@ -12,6 +12,7 @@ import type { Client, Exception } from 'node-zookeeper-client';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
 import { Refused, type ServerNode } from '../server.ts';
+import { largeValues, paddedJson } from './settings.ts';
 
 const port = 2181;
 const connectMs = 2_000;
@@ -77,7 +78,7 @@ export const system = defineSystem({
   paper: 'ZooKeeper Programmer’s Guide 3.8, Consistency Guarantees (2022)',
   workloads: ['register'],
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms'],
-  settingNames: [],
+  settingNames: ['bytes'],
   sizes: [3, 5],
   paths: ['/usr/share/zookeeper/bin', '/opt/*zookeeper*/bin'],
   install: 'apt-get install zookeeper',
@@ -96,6 +97,14 @@ export const system = defineSystem({
     command: ['zkServer.sh', 'start-foreground', `${directory}/zoo.cfg`],
     env: { ZOO_LOG_DIR: directory, JVMFLAGS: ['-Xmx256m', '-XX:TieredStopAtLevel=1', ...loggerFlags()].join(' ') },
   }),
+  // The administrator's guide has a supervisor restart a server after any error, and a corrupt one emptied.
+  badDisk: {
+    survives: ['errors', 'hangs', 'corruption', 'loss'],
+    withoutChecksums: ['version-2/*Epoch'],
+    repair: 'wipe',
+    settings: largeValues,
+    onRequest: true,
+  },
   // A server that looks for a leader backs off, so its last pause may be as long as the fault was. Then it has to sync.
   recoversWithinS: 20,
   async ready(node) {
@@ -115,13 +124,13 @@ export const system = defineSystem({
       });
     const set = (key: string, value: unknown, version: number) =>
       answer(codes.badVersion, (done) => {
-        client.setData(`/${key}`, Buffer.from(JSON.stringify(value)), version, done);
+        client.setData(`/${key}`, paddedJson(node.settings, value), version, done);
       });
     return {
       read: async (key) => (await find(key))?.value ?? null,
       async write(key, value) {
         const made = await answer(codes.nodeExists, (done) => {
-          client.create(`/${key}`, Buffer.from(JSON.stringify(value)), done);
+          client.create(`/${key}`, paddedJson(node.settings, value), done);
         });
         if (made === null) await set(key, value, -1);
       },

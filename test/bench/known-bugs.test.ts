@@ -65,7 +65,8 @@ describe('the cases of known bugs', () => {
     const cases = selectCases(readCases(resolve(import.meta.dirname, '../../bench/known-bugs')), ['replicated']);
     const setAside = cases.filter(({ isSetAside }) => isSetAside);
     const open = cases.filter((one) => whySkipped(one, false) === null);
-    expect(3 * setAside.length).toBeGreaterThanOrEqual(cases.length);
+    // They measure default campaigns.
+    expect(3 * setAside.length).toBeGreaterThanOrEqual(cases.filter(({ faults }) => faults === undefined).length);
     for (const one of setAside) {
       expect(whySkipped(one, true)).toBe(one.unavailable ?? null);
       expect(open.map(({ bad }) => bad)).not.toContainEqual(one.bad);

@@ -21,6 +21,7 @@ import { simulatorCapabilities } from '../../src/sim/engine/fault-control.ts';
 import { system as etcd } from '../../systems/servers/etcd.ts';
 import { system as store } from '../servers/store.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { dataFilesIn } from '../../src/cluster/storage/data-file.ts';
 
 const home = temporaryFolder('damage');
 const original = Buffer.concat([Buffer.alloc(100, 'x'), Buffer.alloc(3_000_000)]);
@@ -33,12 +34,14 @@ function node() {
     writeFileSync(join(folder, name), original);
   symlinkSync(join(base, 'outside.log'), join(folder, 'wal/link.log'));
   symlinkSync(base, join(folder, 'up'));
-  const place = { folder, patterns: ['**/*.log'], copies: () => join(base, 'copies') };
   return {
     folder,
     read: (name: string) => readFileSync(join(folder, name)),
-    damage: (what: Partial<FileDamage>) =>
-      damageFiles(place, { kind: 'bit-flip', files: 'all', bits: 1, seed: 1, ...what }),
+    async damage(what: Partial<FileDamage>) {
+      const logs = (await dataFilesIn(folder)).filter(({ name }) => name.endsWith('.log'));
+      const damage = { kind: 'bit-flip', files: 'all', bits: 1, seed: 1, ...what } as const;
+      return (await damageFiles(logs, damage, () => join(base, 'copies'))).map(({ text }) => text);
+    },
   };
 }
 
@@ -98,7 +101,7 @@ it('a run damages a minority of each role', () => {
 });
 
 it('a definition must name files inside the directory', async () => {
-  await expect(chooseFaults(['damage'], store)).rejects.toThrow('add "damage: { files:');
+  await expect(chooseFaults(['damage'], store)).rejects.toThrow('add "badDisk: { survives:');
   for (const damage of [{}, { files: ['/etc/*'] }, { files: ['a'], mayRefuses: true }])
     expect(() => checkDefinition('x.ts', { ...etcd, damage })).toThrow('"damage" takes');
 });

@@ -125,3 +125,37 @@ export function newDisk(type = 'ext4') {
     },
   };
 }
+
+/**
+ * A real ext4 whose device fails all writes between `fail` and `heal`. Its journal is on another device, so that only the
+ * contents of files are hit, as by a bad sector. Needs root. Stop the programs that use it before `reboot`.
+ */
+export function newFailingDisk() {
+  const run = (program, ...words) => execFileSync(program, words, { encoding: 'utf8' }).trim();
+  // A loop device can't write to an image on ext4 that is immutable.
+  const { folder: images } = newDisk();
+  const [data, journal] = ['data', 'journal'].map((name) => {
+    run('truncate', '--size=400M', join(images, name));
+    return run('losetup', '--find', '--show', join(images, name));
+  });
+  const folder = newFolder();
+  process.prependListener('exit', () => {
+    run('losetup', '--detach', data, journal);
+    run('umount', '--lazy', folder);
+  });
+  run('mkfs.ext4', '-q', '-b', '4096', '-O', 'journal_dev', journal, '8192');
+  run('mkfs.ext4', '-q', '-b', '4096', '-E', 'lazy_itable_init=0', '-J', `device=${journal}`, data);
+  run('mount', data, folder);
+  return {
+    folder,
+    fail() {
+      run('sync', '--file-system', folder);
+      run('chattr', '+i', join(images, 'data'));
+    },
+    heal: () => run('chattr', '-i', join(images, 'data')),
+    reboot() {
+      run('umount', folder);
+      run('mount', data, folder);
+    },
+  };
+}

@@ -15,6 +15,7 @@ import type { Capabilities, FaultControl, NetworkFaults, Observation, Skew } fro
 import type { ClientsConfig, ControlSide, Driver } from '../servers/calls.ts';
 import type { FaultyDisk } from '../storage/faulty-disk.ts';
 import type { NodeFiles } from '../storage/node-files.ts';
+import type { DataFile } from '../storage/data-file.ts';
 
 export interface Platform<Own extends Machines = Machines> {
   readonly kind: ClusterKind;
@@ -129,8 +130,10 @@ export const pathsVariable = 'CLEW_PATHS';
 export interface ServerMachine extends Machine {
   /** Absent where assertions can't be read. */
   readonly assertions?: AssertionSource;
-  /** Where this process reaches the machine's data. Absent if it can't, and present with the capability `damage`. */
+  /** Where this process reaches the machine's data. Absent if it can't. */
   readonly folder?: string;
+  /** The data of a simulated machine. With the capability `damage`, a machine has this or `folder`. */
+  dataFiles?(): readonly DataFile[];
   /** Empties the directory, while no program runs. Present only with the capability `anew`. */
   empty?(): Promise<void>;
   /** Makes the next `run` use the programs that it gets, on the same data. Absent where it always does. */

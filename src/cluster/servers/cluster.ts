@@ -17,7 +17,7 @@ import { watchAssertions, type AssertionWatch } from './assertions.ts';
 import type { ControlSide, Driver } from './calls.ts';
 import { connectClient } from './client.ts';
 import { commandFaults } from './commands.ts';
-import { serverDamage } from './damage.ts';
+import { ServerDamage } from './damage.ts';
 import { serverDisks } from './disk-faults.ts';
 import { lifecycle } from './lifecycle.ts';
 import { logPatterns } from './log-patterns.ts';
@@ -187,7 +187,7 @@ function servers(
   const hadDiskError = disks.hasFailed;
   const life = lifecycle({ site: at, parts, members, supervisor, versions, serving, onMistake, hadDiskError });
   const hasFailed = (node: string): boolean => platform.hasFailed?.(node) === true || disks.hasFailed(node);
-  const damage = serverDamage({ damage: system.damage, runId, site: at, ready, hasFailed });
+  const damage = new ServerDamage({ system, parts, runId, site: at, ready, hasFailed });
   const commands = commandFaults({ system, platform, site: at, driver: called, parts });
   const { save: saveState, ...resets } = resetter();
   const tests = system.compose?.tests && testRunner({ suite: system.compose.tests, seed, site: at, startsWithinMs });
@@ -231,7 +231,7 @@ function servers(
       watched = watch(started, own, called(), system.invariant !== undefined, statusMs);
     },
     ...life,
-    faults: (control) => life.faults?.(damage.faults(disks.faults(control))) ?? control,
+    faults: (control) => damage.faults(disks.faults(control), life.faults),
     mayExit: (node) => disks.isFailing(node) || damage.mayExit(node),
     // Don't wait for the server: it may be unable to serve without its peers.
     answers: () => Promise.resolve(null),

@@ -1,81 +1,176 @@
-/** The fault `damage` on real servers: which nodes have damaged files, and whether they may refuse to start. */
+/** Servers with a bad disk: damages and repairs their files, and knows which nodes may stop because of their disks. */
 
 import { join } from 'node:path';
 
 import type { NodeId } from '../../../systems/protocol.ts';
-import type { DamagedFiles } from '../../../systems/server.ts';
-import { UsageError } from '../../core/errors.ts';
-import { RefusedToStart, type FaultControl } from '../faults.ts';
-import type { ServerMachines } from '../machines/platform.ts';
-import type { Site } from '../machines/software.ts';
+import type { ServerSystem } from '../../../systems/server.ts';
+import { messageOf, UsageError } from '../../core/errors.ts';
 import { quoted } from '../../core/printed.ts';
-import { damageFiles } from '../storage/damage.ts';
+import { RefusedToStart, type FaultControl, type FileDamage } from '../faults.ts';
+import type { ServerMachine, ServerMachines } from '../machines/platform.ts';
+import type { Site } from '../machines/software.ts';
+import { damageFiles, type FileChange } from '../storage/damage.ts';
+import { dataFilesIn, type DataFile } from '../storage/data-file.ts';
+import { matchesAny } from '../storage/node-files.ts';
 import { makeWorkspace, removeWorkspace } from '../workspace.ts';
+import { wipe } from './members.ts';
+import type { Parts } from './parts.ts';
 
 /** How long the start of a damaged node waits to see whether it becomes ready or exits. */
 const refusesWithinMs = 5_000;
-const pollMs = 50;
+const pollMs = 200;
+/** For each of the two membership changes of a repair. */
+const rejoinsWithinMs = 20_000;
 
 export interface DamageOptions {
-  readonly damage: DamagedFiles | undefined;
+  readonly system: ServerSystem;
+  readonly parts: Parts;
   readonly runId: string;
   readonly site: () => Site<ServerMachines>;
   /** Resolves if the node is ready, and rejects if not. */
   readonly ready: (node: NodeId) => Promise<unknown>;
-  /** Whether another fault explains an exit of the node. */
+  /** Whether the node's programs may have seen an error of their disk. */
   readonly hasFailed: (node: NodeId) => boolean;
 }
 
-export function serverDamage({ damage, runId, site, ready, hasFailed }: DamageOptions) {
-  const damaged = new Set<NodeId>();
+export class ServerDamage {
+  readonly #options: DamageOptions;
+  /** The damaged nodes, each with the file that was changed last. */
+  readonly #damaged = new Map<NodeId, string>();
+  /** The nodes whose disk has hung since their last start. */
+  readonly #hung = new Set<NodeId>();
   /** Holds the old copies of files. */
-  let home: string | null = null;
-  const mayExit = (node: NodeId): boolean => damage?.mayRefuse === true && damaged.has(node);
+  #home: string | null = null;
 
-  const untilReadyOrDown = async (node: NodeId): Promise<void> => {
-    const { clock, look, isOver } = site();
+  constructor(options: DamageOptions) {
+    this.#options = options;
+  }
+
+  /** Whether an exit of the node's programs is no crash. */
+  mayExit(node: NodeId): boolean {
+    const { damage, badDisk } = this.#options.system;
+    return this.#hung.has(node) || (this.#damaged.has(node) && (damage?.mayRefuse ?? badDisk !== undefined));
+  }
+
+  /** `wrap` adds the outer layers, whose membership changes a repair needs. */
+  faults(control: FaultControl, wrap = (inner: FaultControl) => inner): FaultControl {
+    const { system, site, hasFailed } = this.#options;
+    if ((system.damage ?? system.badDisk) === undefined) return wrap(control);
+    const { disk } = control;
+    const mayStop = (node: NodeId): boolean => this.mayExit(node) || hasFailed(node);
+    const outer: FaultControl = wrap({
+      ...control,
+      get capabilities() {
+        return control.capabilities;
+      },
+      start: async (node) => {
+        if (this.#isDown(node)) this.#hung.delete(node);
+        await control.start(node);
+        if (this.mayExit(node)) await this.#untilReadyOrDown(node);
+      },
+      ...(disk && {
+        disk: (node, troubles) => {
+          if (troubles.some((one) => one.kind === 'stall' && one.mayExit === true)) this.#hung.add(node);
+          return disk(node, troubles);
+        },
+      }),
+      damageFiles: async (node, what) => (site().isOver() ? [] : this.#damage(node, what)),
+      lastDamaged: (node) => this.#damaged.get(node),
+      reboot: async (node) => {
+        const machine = this.#machineOf(node);
+        // On a real disk, the first sync reports the earlier error.
+        await machine.sync().catch(() => machine.sync());
+        await machine.losePower();
+      },
+      repair: (node) => this.#repair(node, outer),
+      mayStop,
+      hasStopped: async (node) => mayStop(node) && (this.#isDown(node) || !(await this.#isReady(node))),
+    });
+    return outer;
+  }
+
+  close(): void {
+    if (this.#home !== null) removeWorkspace(this.#home);
+  }
+
+  #machineOf(node: NodeId): ServerMachine {
+    return this.#options.site().machines.all.find(({ name }) => name === node) as ServerMachine;
+  }
+
+  #isDown(node: NodeId): boolean {
+    return this.#options.site().look(node).status === 'down';
+  }
+
+  #isReady(node: NodeId): Promise<boolean> {
+    return this.#options.ready(node).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  async #untilReadyOrDown(node: NodeId): Promise<void> {
+    const { clock, look, isOver } = this.#options.site();
     const deadline = clock.now() + refusesWithinMs;
-    const isReady = (): Promise<boolean> =>
-      ready(node).then(
-        () => true,
-        () => false,
-      );
-    while (look(node).status !== 'down' && clock.now() < deadline && !isOver() && !(await isReady()))
+    while (!this.#isDown(node) && clock.now() < deadline && !isOver() && !(await this.#isReady(node)))
       await clock.sleep(pollMs);
-    if (look(node).status !== 'down' || hasFailed(node)) return;
+    if (!this.#isDown(node) || this.#options.hasFailed(node)) return;
     throw new RefusedToStart(`${node} refuses to start on its damaged files; ${quoted(look(node).printed)}`);
-  };
+  }
 
-  return {
-    /** Whether an exit of the node's programs is no crash. */
-    mayExit,
-    faults(control: FaultControl): FaultControl {
-      if (damage === undefined) return control;
-      return {
-        ...control,
-        get capabilities() {
-          return control.capabilities;
-        },
-        async start(node) {
-          await control.start(node);
-          if (mayExit(node)) await untilReadyOrDown(node);
-        },
-        async damageFiles(node, what) {
-          const machine = site().machines.all.find(({ name }) => name === node);
-          if (site().isOver()) return [];
-          if (machine?.folder === undefined) throw new UsageError(`Clew can't reach the files of ${node}`);
-          const copies = (): string => join((home ??= makeWorkspace(runId)), `${node}-${what.seed}`);
-          const place = { folder: machine.folder, patterns: damage.files, copies };
-          const work = () => damageFiles(place, what);
-          const changes = await (machine.faulty?.unhindered(work, true) ?? work());
-          if (changes.length > 0) damaged.add(node);
-          for (const change of changes) site().emit(node, 'log', `the fault damage ${change}`);
-          return changes;
-        },
-      };
-    },
-    close(): void {
-      if (home !== null) removeWorkspace(home);
-    },
-  };
+  async #damage(node: NodeId, what: FileDamage): Promise<readonly string[]> {
+    const { parts, runId, site } = this.#options;
+    const machine = this.#machineOf(node);
+    const copies = (): string => join((this.#home ??= makeWorkspace(runId)), `${node}-${what.seed}`);
+    const work = async (): Promise<readonly FileChange[]> => {
+      if (what.kind !== 'wipe') return damageFiles(await this.#filesFor(machine, what), what, copies);
+      await wipe(machine, parts);
+      return [{ name: '.', text: 'wiped the disk' }];
+    };
+    const changes = await (machine.faulty?.unhindered(work, true) ?? work());
+    for (const { name, text } of changes) {
+      this.#damaged.set(node, name);
+      site().emit(node, 'log', `the fault damage ${text}`);
+    }
+    return changes.map(({ text }) => text);
+  }
+
+  async #filesFor(machine: ServerMachine, { kind, files }: FileDamage): Promise<readonly DataFile[]> {
+    const { damage, badDisk, logFiles = [] } = this.#options.system;
+    const all = machine.folder === undefined ? machine.dataFiles?.() : await dataFilesIn(machine.folder);
+    if (all === undefined) throw new UsageError(`Clew can't reach the files of ${machine.name}`);
+    if (damage !== undefined && files !== 'any') return all.filter(({ name }) => matchesAny(name, damage.files));
+    const { server, runs } = this.#options.parts.of(machine);
+    const configuration = Object.keys(runs.files?.(server) ?? {});
+    const unchecked = kind === 'unreadable' || kind === 'delete' ? [] : (badDisk?.withoutChecksums ?? []);
+    return all.filter(({ name }) => !configuration.includes(name) && !matchesAny(name, [...logFiles, ...unchecked]));
+  }
+
+  async #repair(node: NodeId, control: FaultControl): Promise<boolean> {
+    const { system, parts, site } = this.#options;
+    const how = system.badDisk?.repair;
+    if (how === undefined || control.capabilities.anew !== true || !this.#damaged.has(node) || !this.#isDown(node))
+      return false;
+    try {
+      if (how === 'wipe') await wipe(this.#machineOf(node), parts);
+      else await this.#rejoin(node, control);
+    } catch (thrown) {
+      site().emit(node, 'log', `${node} could not be repaired: ${messageOf(thrown)}`);
+      return false;
+    }
+    this.#damaged.delete(node);
+    site().emit(node, 'log', `${node} was repaired, and has an empty disk`);
+    return true;
+  }
+
+  async #rejoin(node: NodeId, { ask, gather, nodes }: FaultControl): Promise<void> {
+    if (ask === undefined || gather === undefined) throw new UsageError('the definition lacks "join" and "leave"');
+    const { clock, isOver } = this.#options.site();
+    const deadline = clock.now() + rejoinsWithinMs;
+    const request = { f: 'members', value: nodes.filter((other) => other !== node) };
+    while ((await ask(node, request))?.type !== 'ok') {
+      if (clock.now() >= deadline || isOver()) throw new Error('the cluster did not let it leave');
+      await clock.sleep(pollMs);
+    }
+    await gather(rejoinsWithinMs);
+  }
 }

@@ -35,6 +35,15 @@ export interface MembersOptions {
   readonly answersWithinMs: number;
 }
 
+/** Gives a node that is down the disk of a new one. */
+export async function wipe(machine: ServerMachine, parts: Parts): Promise<void> {
+  const { server, runs } = parts.of(machine);
+  await machine.empty?.();
+  await machine.write(runs.files?.(server) ?? {});
+  await parts.executeAll(machine, runs.prepare?.(server));
+  await machine.sync();
+}
+
 export class Members {
   readonly #options: MembersOptions;
   readonly #memberships = new Map<NodeId, Membership>();
@@ -178,10 +187,7 @@ export class Members {
     if (this.#membershipOf(node) !== 'starting') {
       await control.kill(node);
       this.#joined.set(node, startsFirst ? true : await this.#ask('join', node, preferred));
-      await machine.empty?.();
-      await machine.write(runs.files?.(server) ?? {});
-      await parts.executeAll(machine, runs.prepare?.(server));
-      await machine.sync();
+      await wipe(machine, parts);
       this.#become(node, 'starting');
     }
     await control.start(node);

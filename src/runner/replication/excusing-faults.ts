@@ -2,7 +2,7 @@
 
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
-import { fieldsOf, type Fields, type Json } from '../../core/json.ts';
+import { fieldsOf, listOf, type Fields, type Json } from '../../core/json.ts';
 import { baseName, faultStep } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 
@@ -22,8 +22,9 @@ const steadyShapes: readonly Json[] = [
 const onlyRemoves = (kind: string, shape: Json, done: Fields): boolean =>
   (isRemoval(kind) || 'clogged' in done) && steadyShapes.includes(shape) && !('perEventMs' in done);
 
-/** `areAllMembers` is false if the cluster can't tell. */
-export function excusingFaults(kinds: readonly FaultKind[], areAllMembers: () => boolean) {
+/** `areAllMembers` is false if the cluster can't tell. With `hasBadDisk`, a disk fault only takes its node out of the majority. */
+export function excusingFaults(kinds: readonly FaultKind[], areAllMembers: () => boolean, hasBadDisk = false) {
+  const harmed = new Set<Json>();
   const active = new Set<Json | undefined>();
   const lasting = new Set<string>();
   return {
@@ -36,11 +37,16 @@ export function excusingFaults(kinds: readonly FaultKind[], areAllMembers: () =>
       // A listed plan has all of a definition's commands under one kind.
       const { name: command } = fieldsOf(done);
       const kind = step.kind === 'command' && typeof command === 'string' ? command : baseName(step.kind);
+      if (hasBadDisk && ['disk', 'damage', 'reboot'].includes(kind)) {
+        for (const node of listOf(fieldsOf(done)['nodes'])) harmed.add(node);
+        return;
+      }
       if (!onlyRemoves(kind, shape, fieldsOf(done))) active.add(id);
       // A disk that was only slow has stopped no node.
       if (fieldsOf(fieldsOf(done)['trouble'])['kind'] === 'slow') return;
       if (kinds.some(({ name, changesQuorum }) => changesQuorum === true && baseName(name) === kind)) lasting.add(kind);
     },
+    isHarmed: (node: string): boolean => harmed.has(node),
     isAnyActive: (): boolean => active.size > 0,
     /** A fault after which a majority of the nodes may be no quorum. */
     lastingKind: (): string | undefined => [...lasting].find((kind) => kind !== 'membership' || !areAllMembers()),

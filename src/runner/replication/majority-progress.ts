@@ -4,7 +4,7 @@ import { OutageWatch } from '../../../checkers/outage.ts';
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import type { ClusterView } from '../../../nemesis/scenarios/view.ts';
-import { minorityOf } from '../../../nemesis/topology.ts';
+import { majorityOf, minorityOf } from '../../../nemesis/topology.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { NodeId, SystemFace } from '../../../systems/protocol.ts';
 import { defaultRecoveryS } from '../../../systems/server.ts';
@@ -52,6 +52,7 @@ interface ProgressOptions {
   readonly losesPackets?: (a: NodeId, b: NodeId) => boolean;
   /** That phase judges an outage with all nodes up. */
   readonly hasLivenessPhase?: boolean;
+  readonly hasBadDisk?: boolean;
 }
 
 type Stall = Verdict & { readonly lateAttempts?: number };
@@ -69,7 +70,7 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
   // The transport of protocols reconnects by itself, and a mere warning is not worth the longer waits.
   const backoff = abilitiesOfSystem(system).runPrograms && isDemanded ? tcpBackoff(view.nodes, losesPackets) : null;
   const judgesWholeCluster = isDemanded && options.hasLivenessPhase !== true;
-  const excuses = excusingFaults(faults, areAllMembers);
+  const excuses = excusingFaults(faults, areAllMembers, options.hasBadDisk);
   const limitMs = recoveryTimeoutMs(system);
   const results = periodResults(system, view);
   /** A listed fault is recorded before it takes effect, so the links are read later, and dated back to this time. */
@@ -82,8 +83,9 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
     return backoff?.remainingMs(connectedMajority(system, view), nowMs) ?? 0;
   };
   const begin = (nowMs: number): Period | null => {
-    const majority = connectedMajority(system, view);
-    if (majority.length === 0 || excuses.isAnyActive() || excuses.lastingKind() !== undefined) return null;
+    const majority = connectedMajority(system, view).filter((node) => !excuses.isHarmed(node));
+    if (majority.length < majorityOf(view.nodes.length) || excuses.isAnyActive() || excuses.lastingKind() !== undefined)
+      return null;
     if (majority.length === view.nodes.length && !judgesWholeCluster) return null;
     const seen = new OutageWatch({ fromMs: nowMs, limitMs });
     const counted = new OutageWatch({ fromMs: nowMs + backoffMs(nowMs), limitMs });

@@ -14,14 +14,15 @@ import { lastPositions, replicaSources, type ReplicaSource, lastMembers } from '
 import { traitorsOf } from '../run-faults.ts';
 import type { Run } from '../run.ts';
 import { roleOf } from '../../../systems/roles.ts';
+import { exitedNodes, mayStop, stoppedNodes } from '../bad-disk.ts';
 
 const claim = 'replicas-agree';
-const pauseMs = { first: 50, max: 1_000 };
+const pauseMs = { first: 50, max: 1_000, maxWithLargeValues: 15_000 };
 /** As long as the final reads of servers that converge. */
 const claimedTimeoutS = 60;
 
 /** Call it after the last operation. */
-export async function checkReplicas(run: Run): Promise<Verdict> {
+export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promise<Verdict> {
   const { system } = run.subject;
   if (!isChecked(system, claim)) return notApplicable('it is not claimed');
   const sources = replicaSources(run);
@@ -30,20 +31,25 @@ export async function checkReplicas(run: Run): Promise<Verdict> {
   if (run.cluster.nodes.length - neededBy(system).length < 2) return notApplicable('it needs at least two nodes');
   const obstacle = whyUnhealthy(run);
   if (obstacle !== null) return notChecked(obstacle);
-  const nodes = await replicaNodes(run);
+  const nodes = (await replicaNodes(run)).filter((node) => !stopped.includes(node));
   if (nodes.length < 2) return notChecked('too few nodes are known to be healthy members');
+  // A node with a bad disk may differ from the others if it says that it is not ready.
+  const unlessStopped = async (verdict: Verdict): Promise<Verdict> => {
+    const unready = (await stoppedNodes(run)).filter((node) => nodes.includes(node));
+    return unready.length === 0 ? verdict : checkReplicas(run, [...stopped, ...unready]);
+  };
   const timeoutMs = 1000 * timeoutS(run);
   // Trials poll seldom. Statuses from before the last updates would agree, although a node no longer follows.
   const statusMs = run.plan.simulator.os?.statusMs;
   if (statusMs !== undefined) await run.cluster.clock.sleep(statusMs);
   const members = await untilAgreed(run, nodes, [(node) => Promise.resolve(lastMembers(run, node))], timeoutMs);
-  if (members.problems.length > 0) return disagreement(run, members.problems, 'different members');
+  if (members.problems.length > 0) return unlessStopped(disagreement(run, members.problems, 'different members'));
   if (sources.length === 0) return byWorkload;
   const atRest = await untilAgreedAtRest(run, nodes, timeoutMs);
   const { problems, subclass, compared, omitted } =
     atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
   if (run.ending.signal.aborted) return notChecked('the run ended early');
-  if (problems.length > 0) return disagreement(run, problems, subclass);
+  if (problems.length > 0) return unlessStopped(disagreement(run, problems, subclass));
   const agreeing = nodes.filter((node) => compared.has(node));
   if (agreeing.length > 0)
     return {
@@ -174,9 +180,10 @@ async function untilAgreed(
   const withData = new Set<NodeId>();
   const isOmitted = (node: NodeId): boolean =>
     !withData.has(node) && [...withData].some((other) => roleOf(system, other) === roleOf(system, node));
-  for (let delayMs = pauseMs.first; ; delayMs = Math.min(2 * delayMs, pauseMs.max)) {
+  const maxMs = run.plan.badDisk === undefined ? pauseMs.max : pauseMs.maxWithLargeValues;
+  for (let delayMs = pauseMs.first; ; delayMs = Math.min(2 * delayMs, maxMs)) {
     const isLast = clock.now() >= deadline || run.ending.signal.aborted;
-    const { replicas, errors } = await readRound(nodes, sources, agreed);
+    const { replicas, errors } = await readRound(run, nodes, sources, agreed);
     // A position in the log does not make up for a missing digest.
     for (const { node, applied } of replicas)
       if (applied === undefined || system.replicaDigest === undefined) withData.add(node);
@@ -192,14 +199,19 @@ async function untilAgreed(
   }
 }
 
-async function readRound(nodes: readonly NodeId[], sources: readonly ReplicaSource[], agreed: ReadonlySet<string>) {
+async function readRound(
+  run: Run,
+  nodes: readonly NodeId[],
+  sources: readonly ReplicaSource[],
+  agreed: ReadonlySet<string>,
+) {
   const errors: string[] = [];
   const readAt = async (node: NodeId): Promise<readonly Replica[]> => {
     try {
       return (await Promise.all(sources.map((read) => read(node, agreed)))).flat();
     } catch (thrown) {
       if (!(thrown instanceof NoAnswer)) throw thrown;
-      errors.push(`a replica can't be read: ${thrown.message}`);
+      if (!mayStop(run, node)) errors.push(`a replica can't be read: ${thrown.message}`);
       return [];
     }
   };

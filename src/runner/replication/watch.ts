@@ -47,11 +47,13 @@ export function replicationWatch(
   const coverage = isCovered && can.observeService ? new CoverageWatch(view, reportsSnapshots) : null;
   // Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again.
   const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
-  const checksProgress = isTimed(plan.course) || isListedTest || siteSearchOf(plan)?.failovers === true;
+  const hasBadDisk = plan.badDisk !== undefined;
+  const checksProgress = hasBadDisk || isTimed(plan.course) || isListedTest || siteSearchOf(plan)?.failovers === true;
   const progress =
     checksProgress && can.observeService && toleratesMinority(system, nodes.length)
       ? majorityProgress(system, view, {
           faults,
+          hasBadDisk,
           hasLivenessPhase: plan.progress !== null,
           areAllMembers: () => cluster.faults.areAllMembers?.() === true,
           losesPackets: (a, b) => target.isPartitioned?.([a, b]) === true || target.isPartitioned?.([b, a]) === true,

@@ -15,6 +15,7 @@ import { isOk } from '../trials/source.ts';
 import type { TrialParts } from '../trials/trial.ts';
 import type { WorkloadSource } from '../trials/workload-source.ts';
 import type { DirectedLoad } from './directed-load.ts';
+import { hasGivenUp } from './harmed-disk.ts';
 
 export interface Directed extends TrialParts {
   readonly source: WorkloadSource;
@@ -44,6 +45,7 @@ export async function inspect(
 ): Promise<'healthy' | 'suspect' | 'diverged'> {
   const { run, load } = directed;
   const { view, wait, struck } = stage;
+  if (hasGivenUp(stage)) return 'suspect';
   let serves = false;
   for (const node of struck) await stage.untilListens(node);
   for (const node of view.nodes.filter((one) => struck.has(one))) serves = await load.readBack(node);

@@ -109,6 +109,11 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
       let left = count;
       for (const node of at) while (left > 0 && (await load.call('update', node))) left--;
     },
+    async readLatest(node, count) {
+      const updates = run.notes.log.history.filter((one) => one.type === 'ok' && replication.view.isUpdate(one));
+      const reads = [...new Set(updates.flatMap(keysOf))].slice(-count).flatMap((key) => source.read(key) ?? []);
+      for (const read of reads) if (!(await finish(start(read, node), durationsMs.call))) return;
+    },
     untilRecovered: async (at) => (state.latestUpdate !== null && isOk(state.latestUpdate)) || untilServed(at),
     untilReplaced: (victims) => untilServed(prng.shuffle(plan.nodes.filter((node) => !victims.includes(node)))),
     /** A follower that refuses updates shows only in its status that it has caught up. */

@@ -18,6 +18,7 @@ import { trialFaults, type TrialFaults } from '../trials/faults.ts';
 import { inspect, settle, type Directed } from './after-scenario.ts';
 import { directedLoad } from './directed-load.ts';
 import { injectorOf, nemesisOperations } from './injector.ts';
+import { badDiskSelection, harmedDisk, hasGivenUp } from './harmed-disk.ts';
 
 const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */
@@ -60,6 +61,8 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>): Prom
     },
   });
   await clients.idle();
+  // A node with a bad disk may have stopped, which only the final checks can tell.
+  if (run.plan.badDisk !== undefined) health = 'suspect';
   // A call that was still in flight may explain what looked like a violation.
   return health === 'diverged' || hasMajorityStalled() || source.isInvalid();
 }
@@ -109,6 +112,7 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
         can.observeService ? startsWithinMs : blindWaitMs,
       ),
     struck: new Set(),
+    disk: harmedDisk(run, primitives, nemesis),
     toleratesMinority: later.length === schedule.length && toleratesMinority(subject.system, view.nodes.length),
     toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
     isOpening: !isShuffled && search === undefined,
@@ -119,7 +123,7 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
   for (const fault of schedule.filter(isInitial)) releases.push((await nemesis.inject(fault.kind, fault.plan)).release);
   const kinds = [...new Set(later.map(({ kind }) => kind))];
   await new ScenarioDriver(stage, {
-    ...selection(run, stage),
+    ...(stage.disk === undefined ? selection(run, stage) : badDiskSelection(stage)),
     untilMs,
     afterScenario,
     nowMs: time.nowMs,
@@ -129,7 +133,7 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
     inject: nemesis.inject,
     afterOpening: nemesis.onComposing,
     untried: isTimed(plan.course) ? () => kinds.filter((kind) => !nemesis.effective.has(kind)) : null,
-    beforeScenario: () => search === undefined || beginTrial(run, catalog, primitives),
+    beforeScenario: () => !hasGivenUp(stage) && (search === undefined || beginTrial(run, catalog, primitives)),
   }).run();
   for (const release of releases) await release();
   unlisten?.();

@@ -48,7 +48,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
     if (run.ending.signal.aborted) return () => Promise.resolve();
     const id = count++;
     const listed = { ...(trouble as Trouble), atMs: 0, untilMs: null };
-    record(`start-${trouble.kind}`, faultValue(listed, id, true));
+    record(`start-${trouble.kind}`, faultValue(run, listed, id, true));
     const release = await start();
     await sleep(afterFaultMs);
     let isOver = false;
@@ -58,7 +58,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
       record(
         `stop-${trouble.kind}`,
         evidence === undefined
-          ? faultValue(listed, id, false)
+          ? faultValue(run, listed, id, false)
           : { id, kind: trouble.kind, shape: 'listed', evidence: { ...evidence() } },
       );
       await release();

@@ -21,6 +21,7 @@ import { playUnderDirectedLoad } from '../scenarios/play.ts';
 import { isOk } from './source.ts';
 import { trialMaker, type TrialParts } from './trial.ts';
 import { isOfWorkload, workloadSource } from './workload-source.ts';
+import { exitedNodes } from '../bad-disk.ts';
 
 /** The time for leaders to be elected and pools to be filled. */
 const warmUpMs = 1000;
@@ -53,7 +54,10 @@ export async function runTrials(
   const readers = trials.sites === undefined ? plan.concurrency : plan.nodes.length;
   const finalReads = (keys: readonly string[]): Promise<void> =>
     clients.follow(
-      onThreads((one) => one !== 'nemesis' && one < readers, workload.finalGenerator(workloadOptions, keys)),
+      onThreads(
+        (one) => one !== 'nemesis' && one < readers,
+        workload.finalGenerator({ ...workloadOptions, lost: exitedNodes(run) }, keys),
+      ),
     );
   try {
     await clients.setUp();

@@ -3,18 +3,20 @@
 import { checkId, neverChecked, type SkippedCheck } from '../../../checkers/checks.ts';
 import { omittedFaults } from '../../runner/fault-selection.ts';
 import { simulatedCapabilities } from '../../sim/programs/capabilities.ts';
-import type { CampaignAsked } from '../../store/campaign.ts';
+import type { CampaignAsked, Unreached } from '../../store/campaign.ts';
 import type { SeedResult } from '../../store/seed-results.ts';
 import type { CampaignProgress } from './campaign-api.ts';
 import { drawSetup } from './draw-setup.ts';
 import { swarmOptionsOf } from './strategy.ts';
 import { expectedWorkloads } from './workload-checks.ts';
+import { expectedDiskFaults, untriedDiskFaults } from './draw-bad-disk.ts';
 
 const namesFaults = ({ faults, hasAllFaults }: CampaignAsked): boolean => faults !== null && hasAllFaults !== true;
 
 /** Each with the reason that holds if no run mentions it. */
 export async function expectedChecks(asked: CampaignAsked): Promise<readonly SkippedCheck[]> {
-  const { system, machines, kinds, allowedKinds } = drawSetup(await swarmOptionsOf(asked), asked.firstSeed);
+  const setup = drawSetup(await swarmOptionsOf(asked), asked.firstSeed);
+  const { system, machines, kinds, allowedKinds } = setup;
   const isRequired = namesFaults(asked);
   const requested = isRequired ? allowedKinds : kinds.filter(({ name }) => system.survives.includes(name));
   const target = { kind: 'sim', machines, capabilities: simulatedCapabilities(system) } as const;
@@ -25,10 +27,13 @@ export async function expectedChecks(asked: CampaignAsked): Promise<readonly Ski
       isRequired,
       reason: 'not drawn by these seeds; run more of them, or name fewer kinds in --faults',
     })),
-    ...(isRequired ? [] : neverChecked(omittedFaults(system, target))),
+    ...(isRequired ? [] : [...neverChecked(omittedFaults(system, target)), ...expectedDiskFaults(setup)]),
     ...(asked.workload === null ? expectedWorkloads(system) : []),
   ];
 }
+
+export const optionalFaults = async (asked: CampaignAsked): Promise<readonly Unreached[]> =>
+  untriedDiskFaults(drawSetup(await swarmOptionsOf(asked), asked.firstSeed));
 
 /** Reports each warning, and each check that did not run, with the first run that has it. */
 export function firstWarnings(

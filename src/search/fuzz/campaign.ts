@@ -33,7 +33,7 @@ import { minimalRuns } from './minimal-runs.ts';
 import type { CampaignOptions, CampaignProgress, Shrunk } from './campaign-api.ts';
 import { drawFor, withProposed } from './strategy.ts';
 import { tally } from './tally.ts';
-import { expectedChecks, firstWarnings } from './campaign-checks.ts';
+import { expectedChecks, firstWarnings, optionalFaults } from './campaign-checks.ts';
 import { suspectList } from './suspects.ts';
 import { plansOf } from '../../store/proposed-plan.ts';
 import { storeFirstRuns } from './first-runs.ts';
@@ -241,6 +241,7 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     acceptedFor(accept, system.name),
     declaredOperations(system, asked.workload),
     await expectedChecks(asked),
+    await optionalFaults(asked),
   );
   const suspects = suspectList(sum.isAccepted);
   const done = new Set<number>();

@@ -15,6 +15,7 @@ import { defaultWorkloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { swarm } from './swarm.ts';
 import { abilitiesOf, type Abilities } from '../../runner/abilities.ts';
+import { baseName } from '../../history/nemesis-record.ts';
 
 interface ChosenWorkload {
   /** As the user named it: a name or a path. */
@@ -33,6 +34,8 @@ export interface SwarmOptions {
   readonly concurrency?: number | string;
   /** Each run draws a subset of these. */
   readonly faults?: ChosenFaults | null;
+  /** They were given as `all`. */
+  readonly hasAllFaults?: boolean;
   readonly settings?: RunPlan['settings'];
   /** Allows more permanent damage than the system claims to survive. */
   readonly beyondBudget?: boolean;
@@ -88,7 +91,10 @@ export function drawSetup(options: SwarmOptions, seed: number): Setup {
   const allowedKinds = options.faults
     ? faultsUnder(system, options.faults.kinds)
     : survivedFaults(system, workload.workload).filter(({ name }) => name !== 'stall' || options.isNativeGo !== true);
-  const kinds = bundledFirst(allowedKinds).filter((kind) => shapesOf(kind).length > 0);
+  // Only the scenarios for a bad disk damage files.
+  const kinds = bundledFirst(allowedKinds).filter(
+    (kind) => baseName(kind.name) !== 'damage' && shapesOf(kind).length > 0,
+  );
   const hintedKinds = hints?.faults ?? [];
   return {
     options,

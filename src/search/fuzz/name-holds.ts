@@ -5,7 +5,8 @@ import type { Subject } from '../../runner/extensions.ts';
 import type { ListedPlan } from '../shrink/edits.ts';
 import { simulate } from './simulate.ts';
 
-const isHold = (fault: AnyTrouble): boolean => fault.kind === 'hold';
+/** Damage, too, finds its place only in a run. */
+const isHold = (fault: AnyTrouble): boolean => fault.kind === 'hold' || fault.kind === 'damage';
 
 /** The same plan, whose holds say what they stop. Names have no effect on a run. `injected` saves the traced run. */
 export async function withNamedHolds(

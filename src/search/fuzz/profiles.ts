@@ -13,6 +13,7 @@ import { withStartFault, drawEveryFault, drawFailovers, drawLongOutages, drawSit
 import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
 import { tour } from '../../../nemesis/scenarios/library.ts';
+import { badDiskClasses, drawBadDisk, namesBadDisk } from './draw-bad-disk.ts';
 
 interface Profile {
   /** Its share of the seeds after the opening, relative to the other profiles that apply. */
@@ -101,6 +102,12 @@ export const profiles = {
     weight: 0,
     appliesTo: (setup) => allowsLoad(setup) && setup.can.failOver && setup.kinds.length > 0,
     draw: (setup) => drawEveryFault(withFewestNodes(setup, 3)),
+  },
+  /** Errors, hangs and damage on the disk of one node. */
+  badDisk: {
+    weight: (setup) => (isNativeCluster(setup) ? 120 : 25) * (namesBadDisk(setup) ? 40 : 1),
+    appliesTo: (setup) => badDiskClasses(setup).length > 0,
+    draw: drawBadDisk,
   },
   /** Each of these runs takes minutes of virtual time. */
   longOutages: {
@@ -223,6 +230,7 @@ export type ProfileName = keyof typeof profiles;
 
 /** The profiles of seeds 1, 2 and so on: those that find the most for their cost. One that does not apply is skipped. */
 function openingOf(setup: Setup): readonly ProfileName[] {
+  if (namesBadDisk(setup)) return ['badDisk'];
   if (!setup.can.runPrograms)
     return ['failovers', 'mixed', 'mixed', 'mixed', 'unusualClients', 'amnesia', 'singleFault', 'everyFault'];
   if (!setup.can.observeService)
@@ -244,6 +252,7 @@ function openingOf(setup: Setup): readonly ProfileName[] {
       'failoversAtSites',
       'failoversAtSites',
       'sites',
+      'badDisk',
       'everyStep',
       'fiveNodes',
       'everyFault',
@@ -259,6 +268,7 @@ function openingOf(setup: Setup): readonly ProfileName[] {
     'allMoves',
     'recovery',
     'crashes',
+    'badDisk',
     'connections',
     'downtime',
     'fullStore',

@@ -25,6 +25,7 @@ import {
 } from '../shrink/shrinker.ts';
 import { withNamedHolds } from './name-holds.ts';
 import { simulate } from './simulate.ts';
+import { harmsOneNode } from '../../runner/bad-disk.ts';
 
 export interface ShrinkListedOptions {
   /** CPU time, so that a busy machine gets as far as an idle one. */
@@ -75,7 +76,7 @@ export async function shrinkListed(
     async classesOf(candidate) {
       // A compose project always has all its services.
       const hasOtherServices = !abilitiesOfSystem(system).chooseSize && candidate.nodes.join() !== listed.nodes.join();
-      if (hasOtherServices || !isFair(candidate)) return [];
+      if (hasOtherServices || !isFair(candidate) || !harmsOneNode(candidate, listed)) return [];
       // A candidate whose run breaks does not count as failing.
       const outcome = await simulate(candidate, subject, { races, reference, ...replicas }).catch(() => null);
       if (hasSiteHolds(candidate)) injected.set(digestOf(candidate), outcome?.injected() ?? []);

@@ -108,6 +108,7 @@ export function tally(
   accept: readonly Acceptance[] = [],
   declared: readonly DeclaredOperation[] = [],
   expectedChecks: readonly SkippedCheck[] = [],
+  optionalFaults: CampaignRecord['unreached'] = [],
 ) {
   const sums = { runs: 0, failed: 0, unknown: 0, broke: 0, events: 0, operations: 0, virtualMs: 0 };
   const { counts, classOf, isAccepted, toShrink, failed, add: addFailures } = failureClasses(accept);
@@ -190,7 +191,7 @@ export function tally(
       ...(exercised.all().length === 0 ? {} : { exercised: exercised.all() }),
       ...omitUndefined({ compared }),
       ...observations.all(),
-      ...unreachedIn(asked, observations.all()),
+      ...unreachedIn(asked, observations.all(), optionalFaults),
       ...(figures.length === 0 ? {} : { figures: distributions.all() }),
     }),
   };

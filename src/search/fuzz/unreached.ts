@@ -34,6 +34,7 @@ const conditions: Readonly<Partial<Record<Situation, Conditions>>> = {
 export function unreachedIn(
   asked: CampaignAsked,
   { situations = {}, checks = [] }: CampaignObservations,
+  optional: readonly Unreached[] = [],
 ): { readonly unreached?: readonly Unreached[] } {
   const allowed = checks.filter(({ kind }) => kind === 'fault').map(({ name }) => baseName(name));
   const place = asked.faults === null || asked.hasAllFaults === true ? '"survives"' : '--faults';
@@ -49,6 +50,7 @@ export function unreachedIn(
     ...checkedInNoRun(checks).flatMap(({ kind, name, reason }) =>
       kind === 'fault' ? [{ kind, name, advice: reason }] : [],
     ),
+    ...optional,
   ];
   return unreached.length === 0 ? {} : { unreached };
 }

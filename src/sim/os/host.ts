@@ -154,6 +154,7 @@ export function makeHost(options: HostOptions): SimulatedHost {
       storage.forget();
     },
     hasFailed: storage.hasFailed,
+    noteDiskFailure: storage.noteFailure,
     observation: () => observationOf({ clock, waiting, storage }),
   };
 }

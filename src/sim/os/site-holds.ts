@@ -2,6 +2,7 @@
 
 import type {
   FunctionCoverage,
+  CallFailure,
   HeldSite,
   OpenSiteHold,
   Site,
@@ -93,8 +94,13 @@ export class SiteHolds implements SiteWatch {
     }
   }
 
-  /** A thread gets to a site. If it is held, `stopThread` is called. */
-  reach(owner: Owner, site: Site, sourceLines: () => string | undefined, stopThread: () => Release): void {
+  /** A thread gets to a site. If it is held, `stopThread` is called. Returns how its call has to fail. */
+  reach(
+    owner: Owner,
+    site: Site,
+    sourceLines: () => string | undefined,
+    stopThread: () => Release,
+  ): CallFailure | undefined {
     const node = owner.host.name;
     const place = `${node} ${site.name}`;
     for (const { onSite } of this.#listeners) onSite?.(node, site);
@@ -103,18 +109,25 @@ export class SiteHolds implements SiteWatch {
       const skip = state.arrivals.get(place) ?? 0;
       state.arrivals.set(place, skip + 1);
       if (!(isOpen(hold) ? hold.matches(node, site, skip) : hold.node === node && skip >= (hold.skip ?? 0))) continue;
+      const { fails } = hold;
       const held: HeldSite = {
         node,
         site: site.name,
         stops: hold.stops,
         reachedMs: (this.#options.nowUs() - state.sinceUs) / 1000,
-        ...omitUndefined({ skip: skip === 0 ? undefined : skip, at: sourceLines() }),
+        ...omitUndefined({
+          skip: skip === 0 ? undefined : skip,
+          at: sourceLines(),
+          fails,
+          path: fails && site.onDisk?.path,
+        }),
       };
       this.#reached.set(hold, held);
       const ofNode = hold.stops === 'node' ? [this.#options.stopProcess(owner)] : [];
-      state.held = { site: held, releases: [...ofNode, stopThread()] };
+      state.held = { site: held, releases: (fails ?? 'hang') === 'hang' ? [...ofNode, stopThread()] : ofNode };
       for (const { onHeld } of this.#listeners) onHeld?.(held);
-      return;
+      return fails;
     }
+    return undefined;
   }
 }

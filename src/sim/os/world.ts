@@ -72,6 +72,8 @@ export interface Host extends Station {
   readonly name: string;
   readonly address: string;
   readonly disk: Disk;
+  /** A fault has hit a call at a site, so the machine's programs may exit. */
+  noteDiskFailure(): void;
   /** Set if the machine is a container. */
   container?: Container;
   /** Its TCP listeners. */

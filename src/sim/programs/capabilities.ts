@@ -31,14 +31,19 @@ export const capabilities: Capabilities = {
   power: true,
   anew: true,
   commands: true,
+  damage: true,
   real: 'only on real clusters',
 };
 
 const ofContainers: Capabilities = { ...capabilities, anew: "a compose project can't create one container anew" };
 
 /** The faults that the simulator supports for this system. */
-export const simulatedCapabilities = (system: SystemFace): Capabilities =>
-  isServerSystem(system) ? (system.compose === undefined ? capabilities : ofContainers) : simulatorCapabilities;
+export function simulatedCapabilities(system: SystemFace): Capabilities {
+  if (!isServerSystem(system)) return simulatorCapabilities;
+  const all = system.compose === undefined ? capabilities : ofContainers;
+  if (system.badDisk !== undefined) return all;
+  return { ...all, damage: `the simulator needs "badDisk: { survives: ['corruption'] }" in the definition` };
+}
 
 /**
  * Keeps only the knobs that can affect the system. For services, TCP hides duplication and reordering, messages are

@@ -10,6 +10,7 @@ export const system = defineSystem({
   workloads: ['set'],
   sizes: [1],
   port: 7000,
+  badDisk: { survives: ['errors', 'hangs'], onRequest: true },
   run({ settings }) {
     const { program = `${import.meta.dirname}/group-commit.mjs`, mode = 'safe' } = settings as Record<string, string>;
     return { command: [...(program.endsWith('.mjs') ? ['node'] : []), program, mode] };

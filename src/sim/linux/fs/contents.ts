@@ -189,6 +189,10 @@ export class Contents {
     yield { isReady: () => !Number.isNaN(sync.result), isUninterruptible: true };
     return sync.result;
   }
+  failSync(target: SyncTarget): void {
+    if (target.entry.kind === 'file') this.#collect(target.entry);
+    this.#kernel.host.disk.failSync(target);
+  }
   *sync(target: SyncTarget, scope: SyncScope): Blocking {
     const { entry } = target;
     const { disk } = this.#kernel.host;

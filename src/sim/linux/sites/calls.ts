@@ -1,9 +1,9 @@
 /** The system calls that are sites: those that change a file, or send something to another node. */
 
 import { basename } from 'node:path';
-import { frameSeparator, type Site } from '../../../cluster/sites.ts';
+import { frameSeparator, withoutNumbers, type CallFailure, type Site } from '../../../cluster/sites.ts';
 import { attempt } from '../../../core/errors.ts';
-import { has, O } from '../abi.ts';
+import { E, has, O } from '../abi.ts';
 import { DiskFile } from '../fs/disk-file.ts';
 import type { Blocking, Syscall, Thread, Wait } from '../kernel.ts';
 import { TcpSocket } from '../net/tcp.ts';
@@ -14,14 +14,13 @@ import { ownFrames, sourceLines, stoppedRegisters } from './stack.ts';
 /** Returns the site of a call without its stack; null if the call is none. */
 type Namer = (thread: Thread, call: string, args: readonly number[]) => Site | null;
 
-/** Files and threads of one kind differ in their numbers, which may be hexadecimal. */
-const withoutNumbers = (name: string): string => name.replaceAll(/(?<![a-z])[a-f]*\d[\da-f]*(?![a-z])|\d+/gi, '#');
-
 /** What `mkstemp` appends. Six small letters are more likely a word. */
 const randomSuffix = /(?<=[._-]|tmp)(?![a-z]{6})[A-Za-z\d]{6}$/;
 
 /** Every JVM publishes its counters in such a file, and none reads them back. */
 const isJvmCounters = (path: string): boolean => path.includes('/hsperfdata_');
+
+const notOnDisk = /^\/(?:dev|proc|sys|run)\/|^\/?memfd:|^$/;
 
 /** The write to an empty file has a name of its own. It is rare, and would pass for one of the common writes after it. */
 function fileSite(call: string, path: string, isEmpty = false): Site | null {
@@ -32,6 +31,7 @@ function fileSite(call: string, path: string, isEmpty = false): Site | null {
     name: `${isEmpty ? 'first ' : ''}${call} ${file}`,
     file,
     isEmpty,
+    ...(!notOnDisk.test(path) && { onDisk: { call, path } }),
   };
 }
 
@@ -74,8 +74,13 @@ const namers = new Map(
   Object.entries(namersByCalls).flatMap(([calls, namer]) => calls.split(' ').map((call) => [call, namer] as const)),
 );
 
-/** Returns what the thread has to wait for, if it is held. */
-function reach(thread: Thread, name: () => Site | null): Wait | null {
+interface Arrival {
+  /** What the thread has to wait for, if it is held. */
+  readonly wait: Wait | null;
+  readonly failure: CallFailure | undefined;
+}
+
+function reach(thread: Thread, name: () => Site | null): Arrival | null {
   // Reading the program's memory may replace the last stop.
   const registers = stoppedRegisters();
   const bare = name();
@@ -84,7 +89,11 @@ function reach(thread: Thread, name: () => Site | null): Wait | null {
   const stack = frames.map((frame) => frame.function.name).join(frameSeparator);
   const site = { ...bare, name: `${bare.name} in ${stack || `thread ${withoutNumbers(thread.name)}`}` };
   const { owner } = thread.kernel;
-  return threadHold(thread, (stop) => owner.world.holds.sites.reach(owner, site, () => sourceLines(frames), stop));
+  let failure: CallFailure | undefined;
+  const wait = threadHold(thread, (stop) => {
+    failure = owner.world.holds.sites.reach(owner, site, () => sourceLines(frames), stop);
+  });
+  return { wait, failure };
 }
 
 function* after(wait: Wait, call: () => ReturnType<Syscall>): Blocking {
@@ -93,14 +102,24 @@ function* after(wait: Wait, call: () => ReturnType<Syscall>): Blocking {
   return typeof outcome === 'number' ? outcome : yield* outcome;
 }
 
-/** Lets a hold stop a thread before the call has any effect. */
+/** Lets a hold stop a thread before the call has any effect, or make the call fail. */
 export function withSite(call: string, handler: Syscall): Syscall {
   const namer = namers.get(call);
   if (namer === undefined) return handler;
   return (thread, ...args) => {
-    const wait = thread.kernel.owner.world.holds.sites.isWatched
-      ? reach(thread, () => namer(thread, call, args))
-      : null;
-    return wait === null ? handler(thread, ...args) : after(wait, () => handler(thread, ...args));
+    const { owner, host } = thread.kernel;
+    const arrival = owner.world.holds.sites.isWatched ? reach(thread, () => namer(thread, call, args)) : null;
+    if (arrival === null) return handler(thread, ...args);
+    const { wait, failure } = arrival;
+    if (failure !== undefined) host.noteDiskFailure();
+    if (wait !== null) return after(wait, () => handler(thread, ...args));
+    if (failure === 'EIO' || failure === 'ENOSPC') {
+      const file = call === 'fsync' || call === 'fdatasync' ? thread.files.find(args[0]) : undefined;
+      if (file instanceof DiskFile) file.contents.failSync(file);
+      return E[failure];
+    }
+    // The third argument of each call that writes is its number of bytes or buffers.
+    if (failure === 'short') args[2] = Math.ceil(args[2] / 2);
+    return handler(thread, ...args);
   };
 }

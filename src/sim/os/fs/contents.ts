@@ -1,6 +1,7 @@
 /** The content of files on a simulated machine: what programs read, and the copy that survives a power cut. */
 
 import type { File } from './entries.ts';
+import { fileError } from '../system-error.ts';
 
 export const pageBytes = 4096;
 
@@ -33,6 +34,22 @@ export function resize(file: File, size: number): void {
   if (file.data === file.durable) file.data = Buffer.from(file.data);
   file.data = withZeros(file.data, size, file.size);
   file.size = size;
+  if (file.unreadable !== undefined) file.unreadable = file.unreadable.filter((block) => block < size);
+}
+
+const overlaps = (block: number, from: number, to: number): boolean => block < to && from < block + pageBytes;
+
+/** How many bytes a read gets before an unreadable block. Throws EIO if it begins in one. */
+export function readableLength({ unreadable, size }: File, at: number, length: number): number {
+  if (unreadable === undefined || length === 0 || at >= size) return length;
+  const end = Math.min(at + length, ...unreadable.filter((block) => overlaps(block, at, at + length)));
+  if (end <= at) throw fileError('EIO', 'read');
+  return end - at;
+}
+
+/** A disk replaces a bad block when it is written. */
+export function remapBlocks(file: File, from: number, to: number): void {
+  if (file.unreadable !== undefined) file.unreadable = file.unreadable.filter((block) => !overlaps(block, from, to));
 }
 
 const zeros = Buffer.alloc(2 ** 16);

@@ -11,11 +11,12 @@
  * - A sync stores what was written before it began. `msync` and writes with `O_SYNC` or `O_DSYNC` store only their own pages.
  * - Every 5 s, what has been unsynced for 30 s is written back.
  * - After a failed sync the pages count as clean: programs still read them, a second sync succeeds, and a power cut loses them.
- *   Each open file of the inode gets the error once.
+ *   The file keeps its new size, so appended bytes become zeros. Each open file of the inode gets the error once.
  * - /run and /dev/shm are in memory, and a power cut empties them.
  * - A full disk has no new blocks. A write stores what fits into the file's last block, and returns a short count.
  *
- * It never damages durable data, tears a page that is overwritten, drops pages from its cache, or loses modes and times.
+ * It never tears a page that is overwritten, drops pages from its cache while the machine runs, or loses modes and times. Only the fault
+ * `damage` changes durable data (`data-files.ts`).
  *
  * Programs also find the real files of their own package, such as templates. A file that they write there exists only on this disk, and hides the
  * real one.
@@ -24,7 +25,7 @@
 import { attempt } from '../../../core/errors.ts';
 import type { OsOptions } from '../../engine/knobs.ts';
 import { fileError, type SystemError } from '../system-error.ts';
-import { pageBytes, resize } from './contents.ts';
+import { pageBytes, remapBlocks, resize } from './contents.ts';
 import { PageCache, type PowerCut, type SyncScope } from './durability.ts';
 import {
   devices,
@@ -85,6 +86,8 @@ export interface Disk extends View, Pick<PageCache, 'syncAll' | 'interrupt' | 's
   read(file: File, at: number, most: number): Buffer;
   /** Returns how many bytes were written, which on a full disk may be fewer. */
   write(file: File, chunk: Uint8Array, at: number): number;
+  /** Changes bytes within the file from outside the machine, so no fault applies. */
+  overwrite(file: File, chunk: Uint8Array, at: number): void;
   truncate(file: File, size: number): void;
   /** Calls `listener` for each change, until the returned function is called. */
   watch(listener: (change: Change) => void): () => void;
@@ -98,6 +101,8 @@ export interface Disk extends View, Pick<PageCache, 'syncAll' | 'interrupt' | 's
   startSync(target: SyncTarget, scope: SyncScope): () => void;
   /** The same for all files. */
   startSyncAll(): () => void;
+  /** A sync that fails at once. The caller reports the error. */
+  failSync(target: SyncTarget): void;
   /**
    * From now on, power cuts do not interrupt blocking syncs. For stand-in servers that, unlike the real ones, can't
    * recover from that.
@@ -157,7 +162,7 @@ function pageCaches(own: PageCache, mounts: Mounts | undefined) {
 
 type PageCaches = ReturnType<typeof pageCaches>;
 
-type Writing = Pick<Disk, 'write' | 'truncate'>;
+type Writing = Pick<Disk, 'write' | 'overwrite' | 'truncate'>;
 
 function writing(options: DiskOptions, caches: PageCaches, touched: Disk['touched']): Writing {
   const { nowMs, isFull, onWrite } = options;
@@ -178,10 +183,16 @@ function writing(options: DiskOptions, caches: PageCaches, touched: Disk['touche
       cache?.writeBack();
       resize(file, Math.max(file.size, to));
       file.data.set(chunk, at);
+      remapBlocks(file, at, to);
       cache?.written(file, from, to);
       changed(file);
       touched(file);
       return chunk.length;
+    },
+    overwrite(file, chunk, at) {
+      resize(file, file.size);
+      file.data.set(chunk, at);
+      caches.of(file)?.written(file, at, at + chunk.length);
     },
     truncate(file, size) {
       const before = file.size;
@@ -204,7 +215,7 @@ function reportErrors(target: SyncTarget): void {
   throw fileError('EIO', 'fsync');
 }
 
-type Syncing = Pick<Disk, 'sync' | 'needsSync' | 'startSync' | 'protectSyncs'>;
+type Syncing = Pick<Disk, 'sync' | 'needsSync' | 'startSync' | 'failSync' | 'protectSyncs'>;
 
 function syncing({ onSync, blockForSync }: DiskOptions, caches: PageCaches): Syncing {
   const durability = caches.own;
@@ -240,6 +251,10 @@ function syncing({ onSync, blockForSync }: DiskOptions, caches: PageCaches): Syn
         durability.finish(sync);
         reportErrors(target);
       };
+    },
+    failSync(target) {
+      if (needsSync(target.entry, {})) durability.abort(durability.start(target.entry, {}));
+      target.reportedErrors = target.entry.writeErrors;
     },
     protectSyncs: () => void (isProtected = true),
   };

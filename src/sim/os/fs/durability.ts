@@ -138,8 +138,8 @@ export class PageCache {
   readonly #nowUs: () => number;
   readonly #scope: OsOptions['syncScope'];
   readonly #dirty = new Map<File, Dirty>();
-  /** Files with pages that count as clean, though their sync has failed. */
-  readonly #failed = new Set<File>();
+  /** Files with pages that count as clean, though their sync has failed. Each has the size that it had then. */
+  readonly #failed = new Map<File, { readonly ordinal: number; size: number }>();
   #journal: Transaction[] = [];
   #blocking: Sync[] = [];
   /** The syncs during which programs go on. One whose process was killed stays here until a later one ends. */
@@ -181,6 +181,8 @@ export class PageCache {
       return;
     }
     this.#journal.push({ ordinal: this.#ordinal++, atUs: this.#nowUs(), names: [], truncation: { file, size } });
+    const failed = this.#failed.get(file);
+    if (failed !== undefined) failed.size = Math.min(failed.size, size);
     if (this.#dirty.has(file)) this.written(file, 0, 0).allocated = size;
   }
 
@@ -224,7 +226,8 @@ export class PageCache {
   abort(sync: Sync): void {
     this.#running = this.#running.filter((other) => other !== sync);
     if (sync.flush === null) return;
-    this.#failed.add(sync.flush.file);
+    const { file, size } = sync.flush;
+    this.#failed.set(file, { ordinal: sync.ordinal, size: Math.min(size, file.size) });
     sync.entry.writeErrors++;
   }
   #begin(entry: Entry, { isDataOnly = false, range }: SyncScope, doneUs: number): Sync {
@@ -307,16 +310,18 @@ export class PageCache {
     const journal = this.#journal.filter(happened);
     const kept = Math.floor(share * (journal.length + 1));
     const changed = new Set([
-      ...[...this.#dirty.keys(), ...this.#failed],
+      ...[...this.#dirty.keys(), ...this.#failed.keys()],
       ...this.#journal.flatMap(({ truncation }) => truncation?.file ?? []),
       ...[...this.#running, ...this.#blocking].flatMap(({ flush }) => flush?.file ?? []),
     ]);
     this.#commit(new Set(journal.slice(0, kept)));
     const lost = this.#journal.flatMap(({ names }) => names);
     undo(lost);
+    // Data that follows a lost truncation lies in blocks that the file does not have.
+    const untruncated = new Set(journal.slice(kept).map(({ truncation }) => truncation?.file));
+    for (const [file, failed] of this.#failed)
+      if (happened(failed) && !untruncated.has(file)) store({ file, size: failed.size, bytes: 0, pages: new Map() });
     if (isTorn) {
-      // Data that follows a lost truncation lies in blocks that the file does not have.
-      const untruncated = new Set(journal.slice(kept).map(({ truncation }) => truncation?.file));
       const flushes = merged([
         ...this.#running.filter(happened).flatMap((sync) => afterTruncations(sync, journal)),
         ...[...this.#dirty].flatMap(([file, dirty]) => (happened(dirty) ? flushOf(file, dirty) : [])),

@@ -55,6 +55,8 @@ export interface File extends Common {
   /** What survives a power cut. */
   durable: Buffer;
   durableSize: number;
+  /** The offsets of the blocks whose reads fail. */
+  unreadable?: readonly number[];
   /** Its size when a rename made it replace another file, unless it was truncated since. */
   replacingSize?: number;
   /** For a file of the real machine: its path there. */

@@ -5,6 +5,7 @@ import { E, fail, has, O } from '../posix.ts';
 import type { Disk } from './disk.ts';
 import type { SyncScope } from './durability.ts';
 import type { Entry, File } from './entries.ts';
+import { readableLength } from './contents.ts';
 
 const SEEK = { SET: 0, CUR: 1, END: 2, DATA: 3, HOLE: 4 } as const;
 
@@ -30,7 +31,7 @@ export class RegularFile<Contents extends FileContents = FileContents> extends O
     return this.entry.kind === 'file' ? this.entry.size : 0;
   }
   readAt(offset: number, length: number): Buffer {
-    return this.contents.read(this.file, offset, length);
+    return this.contents.read(this.file, offset, readableLength(this.file, offset, length));
   }
   /** With `O_APPEND` Linux ignores the offset of `pwrite`. */
   startOfWrite(offset: number | null): number {

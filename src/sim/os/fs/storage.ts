@@ -38,6 +38,9 @@ export function makeStorage<Task>({ drawCachedUs, ...options }: StorageOptions<T
       if (kinds.has('full')) failed++;
       return kinds.has('full');
     },
+    noteFailure(): void {
+      failed++;
+    },
     /** Replaces the active disk faults. */
     trouble(troubles: readonly DiskTrouble[]): void {
       kinds = new Set(troubles.map(({ kind }) => kind));

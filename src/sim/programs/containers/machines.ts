@@ -12,6 +12,7 @@ import type { Simulation } from '../simulation.ts';
 import { Engine } from './engine.ts';
 import { whyDiskUnused } from './file-systems.ts';
 import type { ProjectSpec } from './spec.ts';
+import { containerDataFiles } from '../../os/fs/data-files.ts';
 
 type ContainerMachines = Pick<ServerMachines, 'all' | 'containers' | 'digests' | 'failedServices'> & {
   readonly remove: () => void;
@@ -46,6 +47,7 @@ export async function containerMachines(
           hostOf(name),
           plain.map((node) => hostOf(node.name)),
         ),
+      dataFiles: () => containerDataFiles(hostOf(name).disk),
       write: () => Promise.resolve(),
       terminate: () => engine.stopGracefully(name, 0).then(() => undefined),
       restartsAfter: (status, restarts) => restartsAfter(service, status, restarts),
