@@ -5,9 +5,12 @@ import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { withoutSubclass } from '../../src/core/subclass.ts';
 
-/** The folders of cases: libraries of Node.js and of Go, and replicated systems, which run as Linux programs. */
-export const groups = ['node', 'go', 'replicated'] as const;
-const registries = ['npm', 'go', 'maven', 'conda-forge'] as const;
+/**
+ * The folders of cases: libraries of Node.js and of Go, and replicated systems, which run as Linux programs. A case in
+ * `unseen` is a release of a replicated system with several bugs, whose failures are traced in their logs.
+ */
+export const groups = ['node', 'go', 'replicated', 'unseen'] as const;
+const registries = ['npm', 'go', 'maven', 'conda-forge', 'crates.io'] as const;
 export type Registry = (typeof registries)[number];
 
 /** Exact versions, by the name of a package in the case's registry. Maven's names are `group:artifact`. */
@@ -36,12 +39,14 @@ interface CaseFile {
   readonly dependencies?: Versions;
   /** Folders of `common/` whose files belong to the project too. */
   readonly common?: readonly string[];
+  /** Further files of the project: for each path in it, a path in this repository. */
+  readonly files?: Readonly<Record<string, string>>;
   /** Native addons that install scripts would compile, as paths in node_modules. */
   readonly addons?: readonly string[];
   /** For `--faults`, where the bug needs faults that no campaign has by default. */
   readonly faults?: readonly string[];
-  /** A failure is this bug if it matches one of these. */
-  readonly signatures: readonly Signature[];
+  /** A failure is this bug if it matches one of these. Only cases in `unseen` have none. */
+  readonly signatures?: readonly Signature[];
   /** A regular expression that the faults of its minimal run must match too, as JSON. */
   readonly minimalFaults?: string;
   /** Why campaigns miss the bug. Without it, a miss fails the benchmark. */
@@ -56,6 +61,7 @@ export interface Case extends CaseFile {
   readonly name: string;
   readonly group: (typeof groups)[number];
   readonly registry: Registry;
+  readonly signatures: readonly Signature[];
   readonly directory: string;
 }
 
@@ -82,8 +88,10 @@ const signatures = { type: 'array', minItems: 1, items: object({ class: text, re
 const ajv = new Ajv();
 const isCaseFile = ajv.compile<CaseFile>(
   object(
-    { project: text, source: text, symptom: text, bad: versions, fixed: { ...versions, nullable: true }, signatures },
+    { project: text, source: text, symptom: text, bad: versions, fixed: { ...versions, nullable: true } },
     {
+      signatures,
+      files: { type: 'object', additionalProperties: text },
       dependencies: versions,
       common: texts,
       addons: texts,
@@ -109,7 +117,8 @@ export function readCases(root: string): readonly Case[] {
       const path = join(directory, 'case.json');
       const content: unknown = JSON.parse(readFileSync(path, 'utf8'));
       if (!isCaseFile(content)) throw new Error(ajv.errorsText(isCaseFile.errors, { dataVar: path }));
-      return { registry: group === 'node' ? 'npm' : 'go', ...content, name, group, directory };
+      if (content.signatures === undefined && group !== 'unseen') throw new Error(`${path} must have signatures`);
+      return { registry: group === 'node' ? 'npm' : 'go', signatures: [], ...content, name, group, directory };
     });
   });
 }
@@ -120,14 +129,20 @@ export const foldersOf = ({ directory, common = [] }: Case): readonly string[] =
   directory,
 ];
 
-/** The cases with one of these names or groups; all if there is none. Throws for a name that selects nothing. */
+/** The `files` of a case, with absolute sources. */
+export const filesOf = ({ directory, files = {} }: Case): readonly { source: string; target: string }[] =>
+  Object.entries(files).map(([target, source]) => ({ source: join(directory, '../../../..', source), target }));
+
+/** The cases with one of these names or groups; all but `unseen` if there is none. Throws for a name that selects nothing. */
 export function selectCases(cases: readonly Case[], names: readonly string[]): readonly Case[] {
   const selects = (name: string, one: Case): boolean => name === one.name || name === one.group;
   const unknown = names.find((name) => !cases.some((one) => selects(name, one)));
   if (unknown !== undefined) {
     throw new Error(`no case is called ${unknown}; choose from ${cases.map(({ name }) => name).join(', ')}`);
   }
-  return names.length === 0 ? cases : cases.filter((one) => names.some((name) => selects(name, one)));
+  return cases.filter((one) =>
+    names.length === 0 ? one.group !== 'unseen' : names.some((name) => selects(name, one)),
+  );
 }
 
 /** Why no campaign may run on the case; null if one may. Naming a case is not enough to run one that is set aside. */

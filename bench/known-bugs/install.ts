@@ -4,7 +4,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, globSync } from 'node:fs';
 import { cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { foldersOf, type Case } from './cases.ts';
+import { execa } from 'execa';
+import { filesOf, foldersOf, type Case } from './cases.ts';
 import { installers, registryDate, type Side } from './registries.ts';
 
 /** Returns the project's folder. Packages are installed only if the versions have changed since the last time. */
@@ -15,7 +16,10 @@ export async function install(one: Case, side: Side, cache: string, checkout: st
   if (one.previous !== undefined) hash.update(JSON.stringify(one.previous));
   // Installing compiles the sources, or reads their imports.
   const folders = foldersOf(one);
-  const sources = folders.flatMap((folder) => globSync(join(folder, '**/{go.mod,go.sum,*.go,*.java}')).sort());
+  const sources = folders.flatMap((folder) =>
+    globSync(join(folder, '**/{go.mod,go.sum,*.go,*.java,Cargo.*,*.rs,build.mjs}')).sort(),
+  );
+  sources.push(...filesOf(one).map(({ source }) => source));
   for (const path of sources) hash.update(await readFile(path));
   const stamp = join(cache, one.name, `${side}.installed`);
   const wanted = hash.digest('hex');
@@ -26,10 +30,12 @@ export async function install(one: Case, side: Side, cache: string, checkout: st
   const filter = (path: string): boolean => !omitted.includes(basename(path));
   // With new timestamps, Clew would build a Go program again.
   for (const folder of folders) await cp(folder, project, { recursive: true, preserveTimestamps: true, filter });
+  for (const { source, target } of filesOf(one)) await cp(source, join(project, target), { preserveTimestamps: true });
   if (!isInstalled) {
     const manifest = { private: true, type: 'module', dependencies: one.registry === 'npm' ? versions : {} };
     await writeFile(join(project, 'package.json'), JSON.stringify(manifest, null, 2));
     await installers[one.registry]({ one, side, cwd: project, versions });
+    if (existsSync(join(project, 'build.mjs'))) await execa(process.execPath, ['build.mjs'], { cwd: project });
     await writeFile(stamp, wanted);
   }
   // The simulator never reads an addon, but a package fails on import if the file is missing.

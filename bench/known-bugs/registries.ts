@@ -32,7 +32,7 @@ async function npm({ cwd }: Installation): Promise<void> {
 async function go({ one, cwd, versions }: Installation): Promise<void> {
   await execa('go', ['get', ...specifiers(versions, '@')], { cwd });
   await execa('go', ['mod', 'tidy'], { cwd });
-  if (one.group !== 'replicated') return;
+  if (one.group === 'go') return;
   // Static and stripped, as servers are released.
   await execa('go', ['build', '-trimpath', '-ldflags=-s -w', '-o', 'env/bin/', '.'], {
     cwd,
@@ -65,9 +65,19 @@ async function condaForge({ one, cwd, versions }: Installation): Promise<void> {
   if (one.previous !== undefined) await create('previous', one.previous);
 }
 
+/** The case's Cargo.lock decides the versions, and `pkgid` fails if those of case.json are not among them. */
+async function cratesIo({ cwd, versions }: Installation): Promise<void> {
+  for (const crate of specifiers(versions, '@')) await execa('cargo', ['pkgid', '--locked', crate], { cwd });
+  // Beside the project, the compiled dependencies outlast a change of its sources.
+  await execa('cargo', ['install', '--locked', '--path', '.', '--root', 'env', '--target-dir', `${cwd}.target`], {
+    cwd,
+  });
+}
+
 export const installers: Readonly<Record<Registry, (installation: Installation) => Promise<void>>> = {
   npm,
   go,
   maven,
   'conda-forge': condaForge,
+  'crates.io': cratesIo,
 };

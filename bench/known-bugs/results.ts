@@ -32,14 +32,15 @@ export function verdictOf({ bad, fixed, hasNoFix }: Result): Verdict {
   return fixed.bug === null ? 'found' : 'also in the fixed version';
 }
 
-/** Whether the result fails the benchmark: every case must run, and only one with a `miss`, or set aside, may go unfound. */
-export function isRegression({ miss, isSetAside }: Case, result: Result): boolean {
+/** Whether the result fails the benchmark: every case must run, and only one with a `miss`, set aside or unseen, may go unfound. */
+export function isRegression({ miss, isSetAside, group }: Case, result: Result): boolean {
   const verdict = verdictOf(result);
-  return verdict === 'does not run' || (verdict !== 'found' && miss === undefined && !isSetAside);
+  return verdict === 'does not run' || (verdict !== 'found' && miss === undefined && !isSetAside && group !== 'unseen');
 }
 
 const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
-const cost = ({ cpuSeconds, runs }: Outcome | Shrunk): string => `${Math.round(cpuSeconds)} s, ${count(runs, 'run')}`;
+export const cost = ({ cpuSeconds, runs }: Outcome | Shrunk): string =>
+  `${Math.round(cpuSeconds)} s, ${count(runs, 'run')}`;
 const escaped = (text: string): string => text.replaceAll(/\s+/g, ' ').replaceAll(/[|<]/g, '\\$&');
 const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 const distinct = (values: readonly (string | number)[]): string => [...new Set(values)].join(', ');
@@ -139,6 +140,7 @@ export function profileTable(cases: readonly Case[], results: ReadonlyMap<string
 /** The heading of the case's table. */
 export function sectionOf({ group, isSetAside, faults }: Case): string {
   if (faults !== undefined) return 'With faults on request';
+  if (group === 'unseen') return 'Unseen';
   if (group !== 'replicated') return 'Libraries';
   return isSetAside ? 'Replicated systems, set aside' : 'Replicated systems';
 }

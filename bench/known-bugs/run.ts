@@ -13,6 +13,7 @@ import { install } from './install.ts';
 import { searchByFaults, type Campaigns } from './minimal-faults.ts';
 import type { Side } from './registries.ts';
 import { isRegression, profileTable, resultLine, resultTable, sectionOf, withTable, type Result } from './results.ts';
+import { failureList, keepRuns } from './unseen.ts';
 
 interface Flags {
   readonly budget?: number;
@@ -24,6 +25,7 @@ interface Flags {
   readonly fixed: boolean;
   readonly shrink?: true;
   readonly without?: string;
+  readonly keep?: readonly number[];
   readonly again?: true;
   readonly installOnly?: true;
   readonly directed?: true;
@@ -39,10 +41,15 @@ function seconds(text: string): number {
   return Number(text);
 }
 
+function seedList(text: string): number[] {
+  if (!/^\d+(,\d+)*$/.test(text)) throw new InvalidArgumentError('Give seeds, separated by commas.');
+  return text.split(',').map(Number);
+}
+
 const path = (text: string): string => resolve(text);
 const userCache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
 const command = new Command('npm run bench -- known-bugs')
-  .argument('[cases...]', 'names of cases, node, go or replicated (default: all)')
+  .argument('[cases...]', 'names of cases, node, go, replicated or unseen (default: all but unseen)')
   .option('--budget <s>', 'CPU time for the bad version (default: 120, or 300 for a replicated system)', seconds)
   .option('--fixed-budget <s>', 'CPU time for the fixed version (default: 30, or 120 for a replicated system)', seconds)
   .option('--cache <dir>', 'where the versions are installed', path, join(userCache, 'clew-known-bugs'))
@@ -57,6 +64,11 @@ const command = new Command('npm run bench -- known-bugs')
       'profiles',
       'write',
     ]),
+  )
+  .option(
+    '--keep <seeds>',
+    'for an unseen case: store these runs, such as 3,8 (default: the first of each class of failure)',
+    seedList,
   )
   .option('--again', 'also measure cases that have a result')
   .option('--set-aside', 'also measure the cases that are set aside')
@@ -75,6 +87,8 @@ if (process.platform !== 'linux') command.error('This benchmark reads CPU times 
 
 const cases = readCases(import.meta.dirname);
 const selected = selectCases(cases, command.args);
+const unseen = selected.filter(({ group }) => group === 'unseen');
+const scored = selected.filter(({ group }) => group !== 'unseen');
 const { stdout: commit } = await execa('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: flags.clew });
 const variant = [commit, flags.without && `without-${flags.without}`, flags.firstSeed > 1 && `from-${flags.firstSeed}`];
 const directory = flags.results ?? join(flags.cache, 'results', variant.filter(Boolean).join('-'));
@@ -84,7 +98,7 @@ const interrupt = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => interrupt.abort());
 
 function budgetsOf({ group }: Case): Readonly<Record<Side, number>> {
-  const defaults = group === 'replicated' ? { bad: 300, fixed: 120 } : { bad: 120, fixed: 30 };
+  const defaults = group === 'node' || group === 'go' ? { bad: 120, fixed: 30 } : { bad: 300, fixed: 120 };
   return { bad: flags.budget ?? defaults.bad, fixed: flags.fixedBudget ?? defaults.fixed };
 }
 
@@ -126,7 +140,7 @@ async function measure(one: Case): Promise<Result> {
 async function record(result: Result): Promise<void> {
   if (interrupt.signal.aborted) return;
   await appendFile(resultsFile, `${JSON.stringify(result)}\n`);
-  console.error(resultLine(result));
+  if (!unseen.some(({ name }) => name === result.name)) console.error(resultLine(result));
 }
 
 async function shrink(one: Case): Promise<void> {
@@ -135,6 +149,18 @@ async function shrink(one: Case): Promise<void> {
   const project = await install(one, 'bad', flags.cache, flags.clew);
   const options = { checkout: flags.clew, project, store: join(directory, one.name, 'bad') };
   await record({ ...result, shrunk: await shrinkFailure(options, result.bad.bug, interrupt.signal) });
+}
+
+async function keepFailures(one: Case): Promise<void> {
+  const seeds =
+    flags.keep ??
+    readResults()
+      .get(one.name)
+      ?.bad?.others.map(({ seed }) => seed) ??
+    [];
+  if (seeds.length === 0 || interrupt.signal.aborted) return;
+  const project = await install(one, 'bad', flags.cache, flags.clew);
+  await keepRuns({ checkout: flags.clew, project, store: join(directory, one.name, 'bad') }, seeds, interrupt.signal);
 }
 
 function isMeasured(one: Case): boolean {
@@ -186,18 +212,21 @@ for (const one of flags.tableOnly ? [] : selected) {
   } else {
     if (flags.again || !isMeasured(one)) await record(await measure(one));
     if (flags.shrink) await shrink(one);
+    if (unseen.includes(one)) await keepFailures(one);
   }
   if (interrupt.signal.aborted) command.error('Interrupted. The same command continues.', { exitCode: 130 });
 }
 if (!isCheck) {
-  for (const [section, members] of Map.groupBy(selected, sectionOf)) {
+  for (const { name } of unseen)
+    console.log(`## ${name}\n\n${failureList(readResults().get(name), join(directory, name, 'bad'))}\n`);
+  for (const [section, members] of Map.groupBy(scored, sectionOf)) {
     console.log(`## ${section}\n\n${resultTable(members, readResults())}\n`);
     if (flags.write === undefined) continue;
     const all = cases.filter((one) => sectionOf(one) === section);
     const page = await readFile(flags.write, 'utf8');
     await writeFile(flags.write, withTable(page, section, resultTable(all, readResults())));
   }
-  if (flags.profiles) console.log(profileTable(selected, readResults()));
+  if (flags.profiles) console.log(profileTable(scored, readResults()));
   for (const one of selected) {
     const result = readResults().get(one.name);
     if (result === undefined || !isRegression(one, result) || (!flags.fixed && result.bad?.bug)) continue;

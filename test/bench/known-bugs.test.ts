@@ -1,9 +1,9 @@
-import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingsOf, jsonLines, runCampaign, type Outcome } from '../../bench/known-bugs/campaign.ts';
-import { foldersOf, readCases, selectCases, whySkipped, type Case } from '../../bench/known-bugs/cases.ts';
+import { filesOf, foldersOf, readCases, selectCases, whySkipped, type Case } from '../../bench/known-bugs/cases.ts';
 import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
 import { parseStat } from '../../bench/known-bugs/process-tree.ts';
 import {
@@ -14,6 +14,7 @@ import {
   withTable,
   type Result,
 } from '../../bench/known-bugs/results.ts';
+import { failureList } from '../../bench/known-bugs/unseen.ts';
 
 const caseFile = {
   project: 'queue',
@@ -55,6 +56,7 @@ describe('the cases of known bugs', () => {
     for (const one of cases) {
       const definitions = foldersOf(one).flatMap((cwd) => globSync('system.clew.*', { cwd }));
       expect([...new Set(definitions)], one.name).toHaveLength(1);
+      expect(filesOf(one).filter(({ source }) => !existsSync(source))).toEqual([]);
       expect(one.fixed, one.name).not.toEqual(one.bad);
       const patterns = one.signatures.flatMap((signature) => [signature.class, signature.reason]);
       expect(() => patterns.map((pattern) => new RegExp(pattern)), one.name).not.toThrow();
@@ -84,6 +86,31 @@ describe('the cases of known bugs', () => {
     expect(selectCases(cases, ['go', 'a']).map(({ name }) => name)).toEqual(['a', 'c']);
     expect(selectCases(cases, [])).toEqual(cases);
     expect(() => selectCases(cases, ['d'])).toThrow('no case is called d');
+  });
+});
+
+describe('an unseen case', () => {
+  const unsigned = JSON.stringify({ ...caseFile, signatures: undefined });
+
+  it('is the only kind without signatures, runs only when named, and may go unfound', () => {
+    expect(() => readCases(folderWith({ 'node/a/case.json': unsigned }))).toThrow('must have signatures');
+    const cases = readCases(folderWith({ 'unseen/a/case.json': unsigned }));
+    expect([[], ['a'], ['unseen']].map((names) => selectCases(cases, names).length)).toEqual([0, 1, 1]);
+    expect(cases.map((one) => isRegression(one, result('a', { bad: passed })))).toEqual([false]);
+  });
+
+  it('lists the failures within its budget, with their stored runs', () => {
+    const lines = [[theBug], [], [otherCrash], [theBug]].map(
+      (failures, i) => `${JSON.stringify({ seed: i + 1, failures })}\n`,
+    );
+    const store = folderWith({ 'a/campaign-1/results.jsonl': lines.join(''), 'seed-1/results.json': '' });
+    expect(failureList(result('a', { bad: { ...passed, runs: 3 } }), store).split('\n')).toEqual([
+      'At abc: 120 s, 3 runs, 2 failed, 0 without a verdict.',
+      `- Seed 1: ${join(store, 'seed-1')}`,
+      '  - crashes: Error: n1 crashed: read ECONNRESET',
+      '- Seed 3: --keep 3 stores it',
+      '  - crashes: Error: n1 crashed: disk full',
+    ]);
   });
 });
 

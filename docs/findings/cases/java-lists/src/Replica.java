@@ -13,8 +13,10 @@ abstract class Replica {
   /** Executes a command through the log. */
   abstract String commit(String command) throws Exception;
 
-  /** The library's linearizable read, which any node may serve. */
-  abstract String query(String command) throws Exception;
+  /** The library's linearizable read, which any node may serve. Without one, reads go through the log. */
+  String query(String command) throws Exception {
+    return commit(command);
+  }
 
   abstract void transferLeadership() throws Exception;
 
@@ -35,7 +37,7 @@ abstract class Replica {
     server.start();
   }
 
-  private record Response(int code, String body) {}
+  record Response(int code, String body) {}
 
   private void handle(HttpExchange exchange) throws IOException {
     var response = respond(exchange.getRequestURI().getPath().substring(1));
@@ -46,7 +48,7 @@ abstract class Replica {
     }
   }
 
-  private Response respond(String path) {
+  Response respond(String path) {
     try {
       if (path.equals("status")) return new Response(200, status());
       if (path.startsWith("query/")) return new Response(200, query(path.replaceFirst("query", "read")));

@@ -20,6 +20,7 @@ import org.apache.ratis.util.MD5FileUtil;
 class ListMachine extends BaseStateMachine {
   private final Lists lists = new Lists();
   private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
+  private RaftStorage storage;
 
   @Override
   public SimpleStateMachineStorage getStateMachineStorage() {
@@ -29,6 +30,7 @@ class ListMachine extends BaseStateMachine {
   @Override
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
     super.initialize(server, group, storage);
+    this.storage = storage;
     snapshots.init(storage);
     reinitialize();
   }
@@ -41,8 +43,12 @@ class ListMachine extends BaseStateMachine {
   @Override
   public synchronized void reinitialize() throws IOException {
     getLifeCycle().transition(State.STARTING);
-    var snapshot = snapshots.loadLatestSnapshot();
+    // `snapshots` caches its latest one, and older releases of Ratis can't make it read the folder again.
+    var onDisk = new SimpleStateMachineStorage();
+    onDisk.init(storage);
+    var snapshot = onDisk.getLatestSnapshot();
     if (snapshot != null) {
+      snapshots.updateLatestSnapshot(snapshot);
       var bytes = Files.readAllBytes(snapshot.getFile().getPath());
       synchronized (lists) {
         lists.load(bytes);
