@@ -18,7 +18,7 @@ const IOV_MAX = 1024;
 /** A stream takes less than this at a time, so a longer write is copied in pieces. */
 const pieceBytes = 2 ** 18;
 const largeFileBytes = 2 ** 15;
-const RWF = { DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 0x10, ALL: 0x1f } as const;
+export const RWF = { DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 0x10, ALL: 0x1f } as const;
 
 export function readVectors({ memory }: Thread, address: number, count: number): Vectors {
   if (count < 0 || count > IOV_MAX) fail('EINVAL');
@@ -158,7 +158,7 @@ function readInstalled({ memory }: Thread, file: DiskFile, vectors: Vectors, off
 }
 
 /** `offset` is null for the file's own. A device ignores it. */
-function read(
+export function read(
   thread: Thread,
   fd: number,
   vectors: Vectors,
@@ -187,13 +187,24 @@ function read(
 }
 
 /** Ends a write to a file: with `O_DSYNC` or `O_SYNC`, it waits for the disk. */
-export function* written(thread: Thread, open: DiskFile, count: number, flags: number, offset: number): Blocking {
+export function written(thread: Thread, open: DiskFile, count: number, flags: number, offset: number): Blocking {
   traceFile(thread, 'writes', open, offset, count);
+  return syncWritten(open, count, flags, offset);
+}
+
+/** Like `written`, for a write that is in the trace already. */
+export function* syncWritten(open: DiskFile, count: number, flags: number, offset: number): Blocking {
   const scope = open.scopeOfWrite(offset, count, has(flags, RWF.SYNC) ? O.SYNC : has(flags, RWF.DSYNC) ? O.DSYNC : 0);
   return scope === null ? count : (yield* open.contents.sync(open, scope)) || count;
 }
 
-function* write(thread: Thread, fd: number, vectors: Vectors, offset: number | null = null, flags = 0): Blocking {
+export function* write(
+  thread: Thread,
+  fd: number,
+  vectors: Vectors,
+  offset: number | null = null,
+  flags = 0,
+): Blocking {
   if (offset !== null && !(thread.files.getOpened(fd) instanceof Device)) seekable(thread.files.get(fd), offset);
   const file = writable(thread, fd);
   if (has(flags, ~RWF.ALL)) return E.EOPNOTSUPP;

@@ -80,7 +80,7 @@ export class PipeEnd extends OpenFile {
 const EFD_SEMAPHORE = 1;
 const countMax = 2n ** 64n - 2n;
 
-class EventFile extends OpenFile {
+export class EventFile extends OpenFile {
   override readonly notifiesAlways = true;
   #count: bigint;
   readonly #isSemaphore: boolean;

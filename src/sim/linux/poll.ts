@@ -11,7 +11,7 @@ const epollEventBytes = 12;
 const EPOLL = { CTL_ADD: 1, CTL_DEL: 2, CTL_MOD: 3, EXCLUSIVE: 1 << 28, ONESHOT: 1 << 30, ET: 1 << 31 } as const;
 
 /** Errors and hang-ups are reported even if nobody asks for them. */
-function eventsOf(file: OpenFile, wanted: number): number {
+export function eventsOf(file: OpenFile, wanted: number): number {
   const events = file.poll();
   const aliases = (has(events, POLL.IN) ? POLLRDNORM : 0) | (has(events, POLL.OUT) ? POLLWRNORM : 0);
   return (events | aliases) & (wanted | POLL.ERR | POLL.HUP);

@@ -22,8 +22,8 @@ acct settimeofday mount umount2 swapon swapoff reboot sethostname setdomainname 
 delete_module get_kernel_syms query_module quotactl nfsservctl getpmsg putpmsg afs_syscall tuxcall security gettid
 readahead:i setxattr:lllli lsetxattr:lllli fsetxattr:illli getxattr:llll lgetxattr:llll fgetxattr:illl listxattr:lll
 llistxattr:lll flistxattr:ill removexattr:ll lremovexattr:ll fremovexattr:il tkill:ii time:l futex:liilli
-sched_setaffinity:iil sched_getaffinity:iil set_thread_area io_setup io_destroy io_getevents io_submit io_cancel
-get_thread_area lookup_dcookie epoll_create:i epoll_ctl_old epoll_wait_old remap_file_pages getdents64:ili
+sched_setaffinity:iil sched_getaffinity:iil set_thread_area io_setup:il io_destroy:l io_getevents:lllll io_submit:lll
+io_cancel:ll get_thread_area lookup_dcookie epoll_create:i epoll_ctl_old epoll_wait_old remap_file_pages getdents64:ili
 set_tid_address:l restart_syscall semtimedop:ilil fadvise64:i timer_create:ill timer_settime:iill timer_gettime:il
 timer_getoverrun:i timer_delete:i clock_settime clock_gettime:il clock_getres:il clock_nanosleep:iill exit_group:i
 epoll_wait:ilii epoll_ctl:iiil tgkill:iii utimes:ll vserver mbind set_mempolicy get_mempolicy mq_open mq_unlink
@@ -37,8 +37,8 @@ epoll_create1:i dup3:iii pipe2:li inotify_init1:i preadv:ilil pwritev:ilil rt_tg
 recvmmsg:ilii fanotify_init fanotify_mark prlimit64:iill name_to_handle_at open_by_handle_at clock_adjtime syncfs:i
 sendmmsg:ilii setns getcpu:ll process_vm_readv process_vm_writev kcmp finit_module sched_setattr sched_getattr
 renameat2:ilili seccomp getrandom:lli memfd_create:li kexec_file_load bpf execveat:illli userfaultfd membarrier:i
-mlock2:ll copy_file_range:ililli preadv2:ililli pwritev2:ililli pkey_mprotect pkey_alloc pkey_free statx:iliil io_pgetevents
-rseq`;
+mlock2:ll copy_file_range:ililli preadv2:ililli pwritev2:ililli pkey_mprotect pkey_alloc pkey_free statx:iliil
+io_pgetevents:llllll rseq`;
 const from424 = `
 pidfd_send_signal:iili io_uring_setup io_uring_enter io_uring_register open_tree move_mount fsopen fsconfig fsmount
 fspick pidfd_open:ii clone3 close_range:iii openat2 pidfd_getfd faccessat2:ilii process_madvise epoll_pwait2:ilill

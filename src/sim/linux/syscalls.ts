@@ -1,6 +1,7 @@
 /** The table of system calls. */
 
 import { E } from './abi.ts';
+import { aioCalls } from './aio/calls.ts';
 import { capabilityCalls } from './capabilities.ts';
 import { clockCalls } from './clocks.ts';
 import { descriptorCalls } from './descriptor-calls.ts';
@@ -37,7 +38,6 @@ const probed = [
   'rseq',
   'clone3',
   'io_uring_setup',
-  'io_setup',
   'fchmodat2',
   'openat2',
   'get_mempolicy',
@@ -60,6 +60,7 @@ export const implemented: Syscalls = {
   ...timerCalls,
   ...descriptorCalls,
   ...ioCalls,
+  ...aioCalls,
   ...pipeCalls,
   ...pollCalls,
   ...pathCalls,

@@ -3,6 +3,7 @@
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
+import type { DiskTrouble } from '../../../src/cluster/faults.ts';
 import { startLinux } from '../../../src/sim/linux/start.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
@@ -81,6 +82,47 @@ describe.runIf(canCompile)('system calls', () => {
       world.time.control(1e6, () => (net.link(0, 1).cut = true));
     };
     expect(await lineOf('user_timeout', { onStart })).toMatch(/^ETIMEDOUT after 7 s, ETIMEDOUT after 2[01] s$/);
+  });
+
+  describe('of kernel AIO', () => {
+    it('keep a write through a power cut only if a sync has covered it', async () => {
+      const afterPowerCut = ['/bin/sh', '-c', 'cd aio_durability; echo $(find * -size +0) / $(find * -empty)'];
+      const { lines } = await simulated([runs.program, 'aio_durability'], { afterPowerCut });
+      expect(lines.at(-1)).toBe('o_dsync rwf_dsync synced / in_flight synced_early unsynced');
+    });
+
+    it('report a slow or failing disk in the event, and do not block the caller', async () => {
+      const withDisk = (trouble: DiskTrouble) =>
+        lineOf('aio_slow_disk', {
+          onStart: ({ world, hostOf }) => void world.time.control(1, () => hostOf('n1').trouble([trouble])),
+        });
+      expect(await withDisk({ kind: 'slow', syncMs: 500 })).toMatch(/^0 5\d\d 4096$/);
+      expect(await withDisk({ kind: 'io-error' })).toMatch(/ -5$/);
+      expect(await withDisk({ kind: 'full' })).toMatch(/ -28$/);
+    });
+
+    it.each([
+      ['EIO', /^0 0 -5$/],
+      ['short', / 2048$/],
+      ['hang', /^0 \d{4} 4096$/],
+    ] as const)('report the failure %s of a site in the event', async (fails, line) => {
+      const onStart: SimulatedOptions['onStart'] = ({ world: { holds, time } }) => {
+        holds.sites.set([
+          { site: null, stops: 'thread', fails, matches: (_node, { onDisk }) => onDisk?.call === 'aio_write' },
+        ]);
+        time.control(2e6, () => holds.sites.set([]));
+      };
+      expect(await lineOf('aio_slow_disk', { onStart })).toMatch(line);
+    });
+
+    it('can be held between two requests of a batch, and a kill keeps the write in flight', async () => {
+      const site = 'aio_fsync synced_early in aio_durability < main';
+      const onStart: SimulatedOptions['onStart'] = ({ world }) =>
+        world.holds.sites.set([{ node: 'n1', site, stops: 'node' }]);
+      const { host } = await simulated([runs.program, 'aio_durability'], { onStart });
+      expect(host.disk.find('/work-here/aio_durability/synced_early', '')).toMatchObject({ size: 4096 });
+      expect(host.disk.exists('/work-here/aio_durability/in_flight')).toBe(false);
+    });
   });
 
   it('show writes in a shared mapping of a real file', async () => {

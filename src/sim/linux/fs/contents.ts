@@ -174,12 +174,12 @@ export class Contents {
   }
 
   /** Only the calling thread waits for the disk. `action` makes the changes durable. */
-  *waitForDisk(call: 'fsync' | 'fdatasync', action: () => void): Blocking {
+  *waitForDisk(call: 'fsync' | 'fdatasync' | 'read' | 'write', action?: () => void): Blocking {
     const { owner, host, wake } = this.#kernel;
     const sync = { result: NaN };
     owner.after(host.disk.takesUs(call), `fs.${call}`, () => {
       try {
-        action();
+        action?.();
         sync.result = 0;
       } catch (thrown) {
         sync.result = resultOf(thrown);

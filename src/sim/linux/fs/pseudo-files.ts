@@ -8,6 +8,7 @@ import { inodeFields, memoryInode } from '../../os/fs/inodes.ts';
 import { linkedFiles, pathOfDirectory } from '../../os/fs/lookup.ts';
 import { fail, hardware, PROT, S, struct } from '../abi.ts';
 import type { Mapping } from '../address-space.ts';
+import { AioContexts, aioRequestsMax } from '../aio/context.ts';
 import type { Kernel, LinuxProcess, Thread } from '../kernel.ts';
 import { limitsTable } from '../limits.ts';
 import { tcpTable } from '../net/proc-net.ts';
@@ -192,7 +193,13 @@ const procTree = ({ kernel, process, tid }: Thread): Tree => ({
         boot_id: () => uuidOf(createHash('md5').update(`${kernel.host.name} ${kernel.host.cuts}`).digest()),
       },
     },
-    fs: { 'file-max': '1048576\n', nr_open: '1048576\n', 'pipe-max-size': '1048576\n' },
+    fs: {
+      'aio-max-nr': `${aioRequestsMax}\n`,
+      'aio-nr': () => `${kernel.subsystem(AioContexts).reserved}\n`,
+      'file-max': '1048576\n',
+      nr_open: '1048576\n',
+      'pipe-max-size': '1048576\n',
+    },
     vm: { overcommit_memory: '1\n', max_map_count: '262144\n' },
     net: { core: { somaxconn: '4096\n' }, ipv4: { ip_local_port_range: '32768\t60999\n' } },
   }),

@@ -5,12 +5,11 @@
  */
 
 import { basename } from 'node:path';
-import { has, PROT } from '../abi.ts';
 import type { AddressSpace } from '../address-space.ts';
 import type { Thread, Wait } from '../kernel.ts';
 import { lastStop, REG, stopReasons, type RunOptions } from '../stub.ts';
 import { threadHold } from '../tracing.ts';
-import { codeIn, entryName, type LoadedCode } from './code-file.ts';
+import { entryName, executableOf, runsInterpreter, type LoadedCode } from './code-file.ts';
 import type { ProgramFunction } from './elf-symbols.ts';
 import { rangeAt } from './sections.ts';
 import { ownFrames, sourceLines, stoppedRegisters } from './stack.ts';
@@ -27,14 +26,8 @@ interface SiteBreakpoints {
 
 const siteBreakpoints = new WeakMap<AddressSpace, SiteBreakpoints>();
 
-/** Their functions say nothing about the program that they run. */
-const interpreters =
-  /^(?:python|pypy|ruby|perl|php(?:-fpm)?|node(?:js)?|deno|bun|lua(?:jit)?|java|dotnet|beam\.smp|bash|dash|zsh|busybox|[gm]?awk)[\d.]*$/;
 /** A stripped program that exports fewer is a tool in a script, or would show an arbitrary part of its code. */
 const exportsMin = 200;
-
-const executableOf = ({ memory, process }: Thread): LoadedCode | null =>
-  codeIn(memory.mappings.find(({ name, protection }) => name === process.program.path && has(protection, PROT.EXEC)));
 
 function plantEverywhere({ stub }: AddressSpace, { file, bias }: LoadedCode): void {
   if (file.functions().length === 0) return;
@@ -50,8 +43,7 @@ export function plantForCoverage(thread: Thread): void {
   const { host, owner } = thread.kernel;
   const coverage = owner.world.holds.sites.functionCoverage;
   const program = basename(thread.process.program.path);
-  const loaded =
-    coverage?.nodes.includes(host.name) === true && !interpreters.test(program) ? executableOf(thread) : null;
+  const loaded = coverage?.nodes.includes(host.name) === true && !runsInterpreter(thread) ? executableOf(thread) : null;
   if (coverage === null || loaded === null) return;
   const { file, bias } = loaded;
   const known = coverage.programs.get(file.table());
@@ -77,7 +69,7 @@ function plant(thread: Thread): void {
   siteBreakpoints.set(memory, planted);
   const code = executableOf(thread);
   if (code === null) return;
-  if (sites.isCoveredSince(kernel.owner, revision)) {
+  if (sites.isCoveredSince(kernel.owner, revision) && !runsInterpreter(thread)) {
     plantEverywhere(memory, code);
     planted.isEverywhere = true;
   }

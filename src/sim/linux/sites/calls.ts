@@ -9,7 +9,8 @@ import type { Blocking, Syscall, Thread, Wait } from '../kernel.ts';
 import { TcpSocket } from '../net/tcp.ts';
 import { UdpSocket } from '../net/udp.ts';
 import { threadHold } from '../tracing.ts';
-import { ownFrames, sourceLines, stoppedRegisters } from './stack.ts';
+import { runsInterpreter } from './code-file.ts';
+import { ownFrames, sourceLines, stoppedRegisters, type Registers } from './stack.ts';
 
 /** Returns the site of a call without its stack; null if the call is none. */
 type Namer = (thread: Thread, call: string, args: readonly number[]) => Site | null;
@@ -74,27 +75,34 @@ const namers = new Map(
   Object.entries(namersByCalls).flatMap(([calls, namer]) => calls.split(' ').map((call) => [call, namer] as const)),
 );
 
-interface Arrival {
+export interface Arrival {
   /** What the thread has to wait for, if it is held. */
   readonly wait: Wait | null;
   readonly failure: CallFailure | undefined;
 }
 
-function reach(thread: Thread, name: () => Site | null): Arrival | null {
-  // Reading the program's memory may replace the last stop.
-  const registers = stoppedRegisters();
-  const bare = name();
+function reach(thread: Thread, registers: Registers, bare: Site | null): Arrival | null {
   if (bare === null) return null;
+  const { owner, host } = thread.kernel;
   const frames = ownFrames(thread, registers);
-  const stack = frames.map((frame) => frame.function.name).join(frameSeparator);
-  const site = { ...bare, name: `${bare.name} in ${stack || `thread ${withoutNumbers(thread.name)}`}` };
-  const { owner } = thread.kernel;
+  const byStack = `${bare.name} in ${frames.map((frame) => frame.function.name).join(frameSeparator)}`;
+  // Schedules of 0.5.0 may name the stack of an interpreter.
+  const usesStack =
+    frames.length > 0 && (!runsInterpreter(thread) || owner.world.holds.sites.awaitedAt(host.name).includes(byStack));
+  const site = { ...bare, name: usesStack ? byStack : `${bare.name} in thread ${withoutNumbers(thread.name)}` };
   let failure: CallFailure | undefined;
   const wait = threadHold(thread, (stop) => {
     failure = owner.world.holds.sites.reach(owner, site, () => sourceLines(frames), stop);
+    if (failure !== undefined) host.noteDiskFailure();
   });
   return { wait, failure };
 }
+
+/** The site of one request of a call that takes several. `registers` are from the start of that call. */
+export const reachOnDescriptor = (thread: Thread, registers: Registers, request: string, fd: number): Arrival | null =>
+  thread.kernel.owner.world.holds.sites.isWatched
+    ? reach(thread, registers, onDescriptor(thread, request, [fd]))
+    : null;
 
 function* after(wait: Wait, call: () => ReturnType<Syscall>): Blocking {
   yield wait;
@@ -107,11 +115,13 @@ export function withSite(call: string, handler: Syscall): Syscall {
   const namer = namers.get(call);
   if (namer === undefined) return handler;
   return (thread, ...args) => {
-    const { owner, host } = thread.kernel;
-    const arrival = owner.world.holds.sites.isWatched ? reach(thread, () => namer(thread, call, args)) : null;
+    const { owner } = thread.kernel;
+    // The registers come first, since reading the program's memory may replace the last stop.
+    const arrival = owner.world.holds.sites.isWatched
+      ? reach(thread, stoppedRegisters(), namer(thread, call, args))
+      : null;
     if (arrival === null) return handler(thread, ...args);
     const { wait, failure } = arrival;
-    if (failure !== undefined) host.noteDiskFailure();
     if (wait !== null) return after(wait, () => handler(thread, ...args));
     if (failure === 'EIO' || failure === 'ENOSPC') {
       const file = call === 'fsync' || call === 'fdatasync' ? thread.files.find(args[0]) : undefined;

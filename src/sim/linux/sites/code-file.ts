@@ -5,9 +5,11 @@ import { statSync } from 'node:fs';
 import { attempt } from '../../../core/errors.ts';
 import { has, PROT } from '../abi.ts';
 import type { MappedFile, Mapping } from '../address-space.ts';
+import type { Thread } from '../kernel.ts';
 import { CallFrames, type FrameRule } from './call-frames.ts';
 import { elfFunctions, type ProgramFunction } from './elf-symbols.ts';
 import { goFunctions } from './go-symbols.ts';
+import { hasInterpreterMain, hasInterpreterName } from './interpreters.ts';
 import { readSections, type Section, type Sections } from './sections.ts';
 
 function lazy<Value>(make: () => Value): () => Value {
@@ -49,6 +51,7 @@ function codeFile(path: string, sections: Sections, text: Section) {
     /** The contents of `text`. */
     code,
     functions,
+    hasInterpreterMain: lazy(() => attempt(() => hasInterpreterMain(sections), false)),
     /** By the name of their site. Static and generic functions may share one. */
     entries: lazy(() => Map.groupBy(functions(), entryName)),
     ruleAt: (address: number): FrameRule | null =>
@@ -89,3 +92,9 @@ export function codeIn(mapping: Mapping | undefined): LoadedCode | null {
   }
   return file && { file, bias: start - offset + file.text.offset - file.text.address };
 }
+
+export const executableOf = ({ memory, process }: Thread): LoadedCode | null =>
+  codeIn(memory.mappings.find(({ name, protection }) => name === process.program.path && has(protection, PROT.EXEC)));
+
+export const runsInterpreter = (thread: Thread): boolean =>
+  hasInterpreterName(thread.process.program.path) || executableOf(thread)?.file.hasInterpreterMain() === true;

@@ -5,4 +5,5 @@
 #include "identity.c"
 #include "sockets.c"
 #include "socket-options.c"
+#include "aio.c"
 #include "simulated.c"
