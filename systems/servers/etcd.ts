@@ -57,6 +57,49 @@ const memberOf = (members: readonly Member[], node: ServerNode): Member | undefi
 const initial = (nodes: readonly ServerNode[]): string =>
   nodes.map((peer) => `${peer.name}=${url(peer, 2380)}`).join(',');
 
+/** `joined` is the result of `join`. */
+function optionsOf(node: ServerNode, joined?: string): Readonly<Record<string, string | number>> {
+  const { snapshotCount = 100, batchLimit = null } = node.settings;
+  return {
+    name: node.name,
+    'data-dir': 'data',
+    'snapshot-count': Number(snapshotCount),
+    'listen-client-urls': url(node, 2379),
+    'advertise-client-urls': url(node, 2379),
+    'listen-peer-urls': url(node, 2380),
+    'initial-advertise-peer-urls': url(node, 2380),
+    'initial-cluster': joined ?? initial(node.nodes),
+    ...(joined !== undefined && { 'initial-cluster-state': 'existing' }),
+    ...(batchLimit !== null && { 'backend-batch-limit': Number(batchLimit) }),
+  };
+}
+
+const catchUpEntriesOf = ({ settings: { catchUpEntries = null } }: ServerNode): number | null =>
+  catchUpEntries === null ? null : Number(catchUpEntries);
+
+const configurationName = (joined?: string): string =>
+  joined === undefined ? 'etcd.json' : `join-${joined.replaceAll(/=[^,]*/g, '')}.json`;
+
+/**
+ * Older versions have no flag for `catchUpEntries`, and read it only from a file. With a file etcd ignores its flags, so
+ * there is one for each cluster that the node may join.
+ */
+function configurationFiles(node: ServerNode): Readonly<Record<string, string>> {
+  const entries = catchUpEntriesOf(node);
+  if (entries === null) return {};
+  const names = ['SnapshotCatchUpEntries', 'experimental-snapshot-catchup-entries', 'snapshot-catchup-entries'];
+  const more = { 'enable-grpc-gateway': true, ...Object.fromEntries(names.map((name) => [name, entries])) };
+  let clusters: (readonly ServerNode[])[] = [[]];
+  for (const peer of node.nodes)
+    clusters = [...(peer.name === node.name ? [] : clusters), ...clusters.map((some) => [...some, peer])];
+  return Object.fromEntries(
+    [undefined, ...clusters.map(initial)].map((joined) => [
+      configurationName(joined),
+      JSON.stringify({ ...optionsOf(node, joined), ...more }),
+    ]),
+  );
+}
+
 /** Changes the members. If etcd rejects the change to protect its quorum, the change definitely did not happen. */
 async function change(node: ServerNode, how: 'add' | 'remove', body: object): Promise<readonly Member[]> {
   const { members } = await ask<Listed>(node, `cluster/member/${how}`, body).catch((thrown: unknown) => {
@@ -67,6 +110,18 @@ async function change(node: ServerNode, how: 'add' | 'remove', body: object): Pr
 
 type Status = Record<'leader' | 'raftTerm', string> & { header: Record<'member_id' | 'revision', string> };
 const statusOf = (node: ServerNode): Promise<Status> => ask(node, 'maintenance/status', {});
+
+/** A list with each status would double the cost of polling. */
+const listEveryMs = 2000;
+const lastLists = new WeakMap<ServerNode, { readonly atMs: number; readonly peers: readonly string[] }>();
+
+async function recentMembers(node: ServerNode): Promise<readonly string[]> {
+  const last = lastLists.get(node);
+  if (last !== undefined && performance.now() - last.atMs < listEveryMs) return last.peers;
+  const peers = (await ask<Listed>(node, 'cluster/member/list', {})).members.flatMap(({ peerURLs }) => peerURLs);
+  lastLists.set(node, { atMs: performance.now(), peers });
+  return peers;
+}
 
 async function transferLeadership(node: ServerNode): Promise<void> {
   const { members } = await ask<Listed>(node, 'cluster/member/list', {});
@@ -102,25 +157,21 @@ export const system = defineSystem({
   sizes: [3, 5],
   install: 'apt-get install etcd-server',
   image: 'quay.io/coreos/etcd:v3.5.21',
+  // Unless `catchUpEntries` is set, an installed etcd keeps 5,000 entries for followers, and sends no snapshot in a run.
+  variations: { snapshotCount: [100, 10], catchUpEntries: [null, 5], batchLimit: [null, 3] },
+  files: configurationFiles,
   run(node, _isRestart, joined?: string) {
     // Only clients use these two, but an error there would look like an outage.
     choiceOf(node.settings, 'reads', ['linearizable', 'serializable']);
     choiceOf(node.settings, 'fencing', [false, true]);
-    const given = [
-      ...['--name', node.name, '--data-dir', 'data', '--snapshot-count', '100'],
-      ...['--listen-client-urls', url(node, 2379), '--advertise-client-urls', url(node, 2379)],
-      ...['--listen-peer-urls', url(node, 2380), '--initial-advertise-peer-urls', url(node, 2380)],
-      ...(joined === undefined
-        ? ['--initial-cluster', initial(node.nodes)]
-        : ['--initial-cluster', joined, '--initial-cluster-state', 'existing']),
-    ];
-    // Older versions always keep 5,000 entries for followers that lag.
+    const given = Object.entries(optionsOf(node, joined)).flatMap(([name, value]) => [`--${name}`, String(value)]);
+    const entries = catchUpEntriesOf(node);
     const simulated = {
-      command: ['go', 'run', source, ...given, '--snapshot-catchup-entries', '20'],
+      command: ['go', 'run', source, ...given, '--snapshot-catchup-entries', String(entries ?? 20)],
       env: { ETCD_UNSUPPORTED_ARCH: 'wasm' },
     };
     return {
-      command: ['etcd', ...given],
+      command: ['etcd', ...(entries === null ? given : ['--config-file', configurationName(joined)])],
       ...(choiceOf(node.settings, 'etcd', ['built', 'installed']) === 'installed' ? {} : { simulated }),
     };
   },
@@ -176,11 +227,13 @@ export const system = defineSystem({
     },
   }),
   async status(node) {
+    const members = await recentMembers(node);
     const { header, leader, raftTerm } = await statusOf(node);
     return {
       role: leader === header.member_id ? 'leader' : 'follower',
       term: Number(raftTerm),
       applied: Number(header.revision),
+      members,
     };
   },
 });

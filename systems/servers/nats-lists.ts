@@ -23,6 +23,8 @@ export const system = defineSystem({
   ...nats,
   settingNames: ['sync', 'bytes'],
   name: 'nats-lists',
+  // A list needs all of its messages.
+  variations: {},
   description: 'lists in a replicated stream of NATS JetStream',
   // Any replica may serve a consumer.
   consistency: 'eventual',

@@ -17,7 +17,7 @@ import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
 import type { Json } from '../protocol.ts';
 import { Refused, type ServerNode } from '../server.ts';
-import { largeValues, paddedJson } from './settings.ts';
+import { choiceOf, largeValues, paddedJson } from './settings.ts';
 
 /** The simulator builds it. */
 const source = 'github.com/nats-io/nats-server/v2@v2.14.10';
@@ -75,6 +75,19 @@ export async function open({ host }: ServerNode): Promise<NatsConnection> {
   return connect({ servers: `${host}:4222`, timeout: 500, reconnect: false, ignoreClusterUpdates: true });
 }
 
+/**
+ * With `keeps=last` each write deletes the subject's previous message, as in a key-value bucket. A small limit on the
+ * stream gives it small blocks, which then fill up and are removed within a run. A full stream refuses writes.
+ */
+function limitsOf({ settings }: ServerNode) {
+  if (choiceOf(settings, 'keeps', ['all', 'last']) === 'all') return {};
+  return {
+    max_msgs_per_subject: 1,
+    discard: 'new',
+    ...(settings['bytes'] === undefined && { max_bytes: 120_000 }),
+  } as const;
+}
+
 export const system = defineSystem({
   name: 'nats',
   description: 'registers in a replicated stream of NATS JetStream',
@@ -85,6 +98,7 @@ export const system = defineSystem({
   sizes: [3, 5],
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'step-down'],
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms', 'one-leader-per-term'],
+  variations: { keeps: ['all', 'last'] },
   image: 'nats:2.10-alpine',
   // Streams wait for a cluster leader, and then for their own. Each election starts only after 4 to 9 s without a
   // leader.
@@ -111,11 +125,12 @@ export const system = defineSystem({
     requirePeers('the system nats');
     const { jetstreamManager } = await import('@nats-io/jetstream');
     const connection = await open(nodes[0] as ServerNode);
+    const limits = limitsOf(nodes[0] as ServerNode);
     // There may be no leader yet.
     for (let left = 40; ; left--) {
       try {
         const manager = await jetstreamManager(connection, { timeout: 2_000 });
-        await manager.streams.add({ name: stream, subjects: [subject('>')], num_replicas: Math.min(nodes.length, 5) });
+        await manager.streams.add({ name: stream, subjects: [subject('>')], num_replicas: Math.min(nodes.length, 5), ...limits });
         break;
       } catch (thrown) {
         if (left === 0) throw thrown;

@@ -12,10 +12,20 @@ import type { Client, Exception } from 'node-zookeeper-client';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
 import { Refused, type ServerNode } from '../server.ts';
-import { largeValues, paddedJson } from './settings.ts';
+import { choiceOf, largeValues, paddedJson } from './settings.ts';
 
 const port = 2181;
 const connectMs = 2_000;
+
+/** From where a follower catches up. The leader has up to 500 transactions in memory, which few followers miss in a run. */
+const catchUps = {
+  /** And beyond that from a snapshot. */
+  memory: 'snapshotSizeFactor=-1',
+  snapshot: 'forceSnapshotSync=true',
+  /** Beyond the memory, from the log on disk. Its limit is a multiple of the snapshot's size, which is tiny here. */
+  log: 'snapshotSizeFactor=1000000',
+};
+const catchUpNames = Object.keys(catchUps) as (keyof typeof catchUps)[];
 
 /** Debian's package has no logger on its fixed class path, so a server would exit without saying why. */
 function loggerFlags(): readonly string[] {
@@ -82,14 +92,15 @@ export const system = defineSystem({
   sizes: [3, 5],
   paths: ['/usr/share/zookeeper/bin', '/opt/*zookeeper*/bin'],
   install: 'apt-get install zookeeper',
-  files: ({ directory, index, nodes }) => ({
+  variations: { catchUp: catchUpNames, snapCount: [200, 50, 10], maxBatchSize: [1000, 1, 4] },
+  files: ({ directory, index, nodes, settings }) => ({
     myid: String(index + 1),
     'zoo.cfg': [
       ...[`dataDir=${directory}`, `clientPort=${port}`, 'admin.enableServer=false'],
       ...['tickTime=500', 'initLimit=20', 'syncLimit=4'],
-      // Frequent snapshots, and a follower that is 500 transactions behind gets one.
-      'snapCount=200',
-      'snapshotSizeFactor=-1',
+      `snapCount=${Number(settings['snapCount'] ?? 200)}`,
+      `maxBatchSize=${Number(settings['maxBatchSize'] ?? 1000)}`,
+      catchUps[choiceOf(settings, 'catchUp', catchUpNames)],
       ...nodes.map((node) => `server.${node.index + 1}=${node.host}:2888:3888`),
     ].join('\n'),
   }),

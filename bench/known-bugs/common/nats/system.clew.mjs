@@ -11,6 +11,7 @@ async function request(connection, verb, body) {
 /** Clew's own definition of NATS, with the installed program. The stream keeps one value for each key, as a bucket does. */
 export const system = defineSystem({
   ...nats,
+  variations: {},
   run: () => ({ command: [`${import.meta.dirname}/env/bin/nats-server`, '-c', 'nats.conf'] }),
   async setup(nodes) {
     await nats.setup(nodes);

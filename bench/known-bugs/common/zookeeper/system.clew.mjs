@@ -6,6 +6,7 @@ const java = ['java', '-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC',
 /** Clew's own definition of ZooKeeper, with the installed jars, frequent snapshots and log files of 64 KiB. */
 export const system = defineSystem({
   ...zookeeper,
+  variations: {},
   files(node) {
     const files = zookeeper.files(node);
     return { ...files, 'zoo.cfg': `${files['zoo.cfg']}\nsnapCount=50\npreAllocSize=64\n` };

@@ -6,6 +6,7 @@ const java = ['java', '-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC',
 /** The bundled definition with more snapshots, and the jars that any of the scripts has installed. */
 export const system = defineSystem({
   ...bundled,
+  variations: {},
   files(node) {
     const files = bundled.files(node);
     return { ...files, 'zoo.cfg': `${files['zoo.cfg']}\nsnapCount=50\npreAllocSize=64\n` };
