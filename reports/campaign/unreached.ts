@@ -25,7 +25,7 @@ const topics = [
   {
     label: 'membership',
     names: /(?:add|remove|promote)_?(?:member|peer|voter|learner)|conf_?change|reconfig/i,
-    advice: 'the fault membership needs "join" and "leave"',
+    advice: 'make such changes in "join", "leave" or "faultCommands"',
   },
 ] as const;
 

@@ -4,7 +4,7 @@ import { defineSystem } from '../define.ts';
 import type { FeedClient } from '../feed.ts';
 import { programsOf, Refused, type Program } from '../server.ts';
 import { watchClient } from './etcd-watch.ts';
-import { ask, system as etcd } from './etcd.ts';
+import { ask, system as etcd, configurationFiles } from './etcd.ts';
 
 interface Response {
   readonly header: { readonly revision: string };
@@ -17,6 +17,9 @@ interface Response {
  * these settings, and ignores an unknown variable where it would refuse a flag.
  */
 const env = { ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL: '1s', ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: '2' };
+
+/** The same for a configuration file, with which etcd ignores its variables. */
+const limits = { 'experimental-watch-progress-notify-interval': 1e9, 'experimental-compaction-batch-limit': 2 };
 
 const withSmallLimits = (program: Program): Program => ({
   ...program,
@@ -33,6 +36,7 @@ export const system = defineSystem({
   workloads: ['feed'],
   feed: { futureStarts: true },
   settingNames: etcd.settingNames?.filter((name) => name !== 'reads') ?? [],
+  files: (node) => configurationFiles(node, limits),
   run: (...given) => programsOf(etcd, ...given).map(withSmallLimits),
   client: async (node): Promise<FeedClient<number>> => ({
     ...(await watchClient(node)),

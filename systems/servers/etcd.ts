@@ -84,11 +84,11 @@ const configurationName = (joined?: string): string =>
  * Older versions have no flag for `catchUpEntries`, and read it only from a file. With a file etcd ignores its flags, so
  * there is one for each cluster that the node may join.
  */
-function configurationFiles(node: ServerNode): Readonly<Record<string, string>> {
+export function configurationFiles(node: ServerNode, options: object = {}): Readonly<Record<string, string>> {
   const entries = catchUpEntriesOf(node);
   if (entries === null) return {};
   const names = ['SnapshotCatchUpEntries', 'experimental-snapshot-catchup-entries', 'snapshot-catchup-entries'];
-  const more = { 'enable-grpc-gateway': true, ...Object.fromEntries(names.map((name) => [name, entries])) };
+  const more = { ...options, 'enable-grpc-gateway': true, ...Object.fromEntries(names.map((name) => [name, entries])) };
   let clusters: (readonly ServerNode[])[] = [[]];
   for (const peer of node.nodes)
     clusters = [...(peer.name === node.name ? [] : clusters), ...clusters.map((some) => [...some, peer])];
@@ -159,7 +159,7 @@ export const system = defineSystem({
   image: 'quay.io/coreos/etcd:v3.5.21',
   // Unless `catchUpEntries` is set, an installed etcd keeps 5,000 entries for followers, and sends no snapshot in a run.
   variations: { snapshotCount: [100, 10], catchUpEntries: [null, 5], batchLimit: [null, 3] },
-  files: configurationFiles,
+  files: (node) => configurationFiles(node),
   run(node, _isRestart, joined?: string) {
     // Only clients use these two, but an error there would look like an outage.
     choiceOf(node.settings, 'reads', ['linearizable', 'serializable']);

@@ -38,6 +38,7 @@ export const system = defineSystem({
   description: 'the watches of a key-value bucket of NATS',
   promise: 'a watch gets changes once and in order, and the last one of each key',
   workloads: ['feed'],
+  variations: {},
   // The bucket keeps one value of each key, and any replica serves reads. Each watch takes a round of consensus.
   feed: { singleKey: true, coalesces: true, staleReads: true, crowdSize: 5 },
   // The library replaces a consumer after it has missed two heartbeats, which may be 30 s apart.

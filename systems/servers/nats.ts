@@ -130,7 +130,12 @@ export const system = defineSystem({
     for (let left = 40; ; left--) {
       try {
         const manager = await jetstreamManager(connection, { timeout: 2_000 });
-        await manager.streams.add({ name: stream, subjects: [subject('>')], num_replicas: Math.min(nodes.length, 5), ...limits });
+        await manager.streams.add({
+          name: stream,
+          subjects: [subject('>')],
+          num_replicas: Math.min(nodes.length, 5),
+          ...limits,
+        });
         break;
       } catch (thrown) {
         if (left === 0) throw thrown;

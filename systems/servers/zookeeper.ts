@@ -17,13 +17,13 @@ import { choiceOf, largeValues, paddedJson } from './settings.ts';
 const port = 2181;
 const connectMs = 2_000;
 
-/** From where a follower catches up. The leader has up to 500 transactions in memory, which few followers miss in a run. */
+/** From where a follower catches up. The leader has up to 500 transactions in memory, and fewer after a restart. */
 const catchUps = {
   /** And beyond that from a snapshot. */
   memory: 'snapshotSizeFactor=-1',
-  snapshot: 'forceSnapshotSync=true',
   /** Beyond the memory, from the log on disk. Its limit is a multiple of the snapshot's size, which is tiny here. */
   log: 'snapshotSizeFactor=1000000',
+  snapshot: 'forceSnapshotSync=true',
 };
 const catchUpNames = Object.keys(catchUps) as (keyof typeof catchUps)[];
 
@@ -92,7 +92,7 @@ export const system = defineSystem({
   sizes: [3, 5],
   paths: ['/usr/share/zookeeper/bin', '/opt/*zookeeper*/bin'],
   install: 'apt-get install zookeeper',
-  variations: { catchUp: catchUpNames, snapCount: [200, 50, 10], maxBatchSize: [1000, 1, 4] },
+  variations: { catchUp: catchUpNames, snapCount: [200, 10, 50], maxBatchSize: [1000, 1, 4] },
   files: ({ directory, index, nodes, settings }) => ({
     myid: String(index + 1),
     'zoo.cfg': [

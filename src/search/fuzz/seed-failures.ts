@@ -1,6 +1,6 @@
 /** The failures of a run as a campaign records them: with their times, and with what preceded each. */
 
-import { scenarios } from '../../../nemesis/scenarios/library.ts';
+import { isScenarioName, weights } from '../../../nemesis/scenarios/library.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import { faultStep } from '../../history/nemesis-record.ts';
 import { abilitiesOfSystem, isServerCluster } from '../../runner/abilities.ts';
@@ -8,6 +8,9 @@ import type { Outcome } from '../../runner/execute-plan.ts';
 import { classOf, timeOfFailure, withoutRepeats } from '../../runner/failures.ts';
 import { plannedFaults, type RunPlan } from '../../store/plan.ts';
 import type { SeedFailure } from '../../store/seed-results.ts';
+
+/** Many steps in a row may be played without a scenario. */
+const actionsMax = 6;
 
 /** The run of a protocol ends at its first violation, and the trials of a service are independent, so only clusters need times. */
 export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome): readonly SeedFailure[] {
@@ -30,10 +33,13 @@ export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome
   return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
 }
 
-/** The last scenario that began by `untilMs`, with the steps and kinds of fault since then. */
+/** The last scenario that began by `untilMs`, with its conditions, and the extra steps and kinds of fault since then. */
 function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: number): readonly string[] {
   const begun = played.filter(({ atMs }) => atMs <= untilMs);
-  const fromMs = begun.findLast(({ name }) => name in scenarios)?.atMs ?? 0;
+  const scenario = begun.findLastIndex(({ name }) => isScenarioName(name) && !(name in weights.extra));
+  // Its conditions begin just before it.
+  const first = begun.findLastIndex(({ name }, index) => index < scenario && isScenarioName(name)) + 1;
+  const fromMs = begun[Math.max(first, begun.length - actionsMax)]?.atMs ?? 0;
   const planned = new Set(plannedFaults(plan));
   const kinds = history
     .filter(({ process, time }) => process === 'nemesis' && time >= Math.floor(fromMs) * 1e6 && time <= untilMs * 1e6)

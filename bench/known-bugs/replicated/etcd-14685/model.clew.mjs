@@ -3,14 +3,13 @@ import { defineSystem } from 'clew/system';
 import { etcd } from './etcd.mjs';
 import { ask, encode } from './node_modules/clew/systems/servers/etcd.ts';
 
-const { name, sizes, variations, files, run, ready, status, faultCommands, recoversWithinS } = etcd;
+const { name, sizes, files, run, ready, status, faultCommands, recoversWithinS } = etcd;
 const call = async ({ node, key }, path, fields) => ask(node, `kv/${path}`, { key: encode(key), ...fields });
 
 /** The same servers, judged only by a model of a key and its version. */
 export const system = defineSystem({
   name,
   sizes,
-  variations,
   files,
   run,
   ready,
