@@ -6,7 +6,7 @@ import type { Generator } from '../generator/generator.ts';
 import { lift, phases } from '../generator/index.ts';
 import { unfolded, type What } from '../mix.ts';
 import type { WorkloadOptions } from '../workload.ts';
-import { movingWatchers, slowWatcher, type Poll } from './watchers.ts';
+import { futureWatcher, movingWatchers, slowWatcher, type Poll } from './watchers.ts';
 
 const keys = ['a0', 'a1', 'a2', 'b0', 'b1', 'b2'];
 const shares = { read: 0.15, watch: 0.35 } as const;
@@ -28,6 +28,8 @@ type Features = Readonly<Record<keyof typeof swarm, number>>;
 
 /** More watches on one connection than servers commonly buffer responses for. */
 const defaultCrowdSize = 200;
+/** A far start is still in the future when its node has caught up by a snapshot. */
+const futureOffsets = { near: 40, far: 1000 } as const;
 const silencesMs = [0, 300, 1500];
 /** Long enough for the last updates to be sent into it. */
 const finalSilenceMs = 1500;
@@ -47,7 +49,7 @@ function drawPoll(prng: Random, watcher: string, features: Features, options: Fe
   const past = prng.pick(['resume', 'resume', 0, 'oldest', 'beginning', -1 - prng.int(20)] as const);
   return poll({
     watcher,
-    from: futureStarts && has(features.futureStart) ? 1 + prng.int(40) : past,
+    from: futureStarts && has(features.futureStart) ? 1 + prng.int(futureOffsets.near) : past,
     ...(isMoving && has(0.5) && { moves: true }),
     ...(isMoving && has(features.crowd) && { moves: true, copies: crowdSize }),
     ...(has(features.marker) && { markers: true }),
@@ -75,6 +77,8 @@ export function feedOperations({ seed, nodes }: WorkloadOptions, options: FeedOp
     if (ordinal === 1) return poll({ watcher: slowWatcher, from: 'beginning' });
     if (share < shares.read) return { f: 'read', key: prng.pick(keys), value: null };
     if (share < shares.read + shares.watch) {
+      if (options.futureStarts === true && prng.next() < features.futureStart)
+        return poll({ watcher: futureWatcher(prng.pick(nodes)), from: futureOffsets.far });
       const watcher = prng.next() < features.slowPoll ? slowWatcher : prng.pick([...nodes, ...movingWatchers]);
       return drawPoll(prng, watcher, features, options);
     }
@@ -86,12 +90,13 @@ export function feedOperations({ seed, nodes }: WorkloadOptions, options: FeedOp
 
 /** Every stream has to deliver the last updates, also if they were lost with a connection and no later one shows the gap. */
 export function finalOperations(
+  { futureStarts = false }: FeedOptions,
   { seed, nodes, settlesWithinS = defaultSettlingS }: WorkloadOptions,
   used: readonly string[],
 ): Generator {
   const polls = (watchers: readonly string[], more: Partial<Poll>): Generator =>
     lift(watchers.map((watcher) => poll({ watcher, from: 'resume', isFinal: true, ...more })));
-  const all = [slowWatcher, ...nodes, ...movingWatchers];
+  const all = [slowWatcher, ...nodes, ...(futureStarts ? nodes.map(futureWatcher) : []), ...movingWatchers];
   const drain = polls(all, { drainsWithinS: settlesWithinS });
   return phases(
     lift(used.map((key) => ({ f: 'read', key }))),

@@ -1,6 +1,6 @@
 /**
- * The watchers of a run. They belong to no client thread, whose client is closed after each timeout. One is named after
- * each node and stays there, one is slow, and the others move.
+ * The watchers of a run. They belong to no client thread, whose client is closed after each timeout. Those that are
+ * named after a node stay there, one is slow, and the others move.
  */
 
 import { isMessage } from '../../../checkers/feed/operations.ts';
@@ -17,6 +17,7 @@ import { furthest, isBeyond, type Cursor, type KnownPositions } from './position
 const prefixes: Readonly<Record<string, string>> = { moving: '', 'moving-a': 'a', 'moving-b0': 'b0' };
 export const movingWatchers = Object.keys(prefixes);
 export const slowWatcher = 'slow';
+export const futureWatcher = (node: NodeId): string => `future-${node}`;
 
 /** The value of a `watch`: takes what has arrived, and starts a new stream if the old one has ended. */
 export interface Poll {
@@ -55,6 +56,8 @@ export class Watcher {
   readonly #nextStream: () => number;
   #subscription: Subscription | null = null;
   #cursor: Cursor = null;
+  /** The watcher then goes on at the boundary, as a real one would. */
+  #wasCompacted = false;
   #isBusy = false;
 
   constructor(name: string, known: KnownPositions, nextStream: () => number) {
@@ -71,8 +74,10 @@ export class Watcher {
     try {
       const batches = await this.#receive(cluster, poll);
       if (poll.moves) this.close();
-      if (this.#subscription === null) batches.push(await this.#subscribe(cluster, home, poll));
-      else if (poll.silenceMs !== undefined) {
+      // Before the first update, no position is known from which to count.
+      const hasStart = typeof poll.from !== 'number' || poll.from <= 0 || this.#known.fromNewest(0) !== null;
+      if (this.#subscription === null && hasStart) batches.push(await this.#subscribe(cluster, home, poll));
+      else if (this.#subscription !== null && poll.silenceMs !== undefined) {
         const { header } = this.#subscription;
         const { type, value } = await call(this.#subscription, 'feed:disconnect', { ms: poll.silenceMs });
         if (type === 'ok') batches.push({ ...header, messages: [], brokenConnections: value });
@@ -92,11 +97,13 @@ export class Watcher {
   async #subscribe(cluster: Cluster, home: NodeId, { from, copies = 1, markers }: Poll): Promise<Fields> {
     const known = this.#known;
     const named = { resume: this.#cursor, oldest: known.oldest, beginning: null };
-    const wanted = typeof from === 'number' ? known.fromNewest(from) : named[from];
     const isCrowd = copies > 1;
+    const start = this.#wasCompacted && !isCrowd ? 'resume' : from;
+    const wanted = typeof start === 'number' ? known.fromNewest(start) : named[start];
+    this.#wasCompacted = false;
     const after =
       isCrowd && !isBeyond(known.oldest, wanted) ? furthest(wanted, known.fromNewest(-crowdBacklogMax)) : wanted;
-    const node = cluster.nodes.includes(this.#name) ? this.#name : home;
+    const node = cluster.nodes.find((one) => [one, futureWatcher(one)].includes(this.#name)) ?? home;
     const prefix = prefixes[this.#name] ?? '';
     const header = { stream: String(this.#nextStream()), node, after, prefix };
     this.#subscription = { header, client: serverServiceClient(cluster, node), isCrowd };
@@ -155,6 +162,7 @@ export class Watcher {
     const { changes, upTo, compacted } = { changes: [], upTo: null, compacted: null, ...message };
     this.#known.add(changes);
     this.#known.onCompacted(compacted);
+    this.#wasCompacted = compacted !== null;
     this.#cursor = furthest(this.#cursor, compacted ?? upTo ?? changes.at(-1)?.[0] ?? null);
   }
 }

@@ -82,7 +82,7 @@ export function feedWorkload(options: FeedOptions = {}): Workload {
     background: ['watch', 'compact'],
     reads: plainReads,
     generator: (run) => feedOperations(run, options),
-    finalGenerator: finalOperations,
+    finalGenerator: (run, keys) => finalOperations(options, run, keys),
     settledFor: (check, kind) =>
       check === 'feed' && kind === 'stalled' ? ({ value }) => fieldsOf(value)['isFinal'] === true : null,
     open,
