@@ -8,8 +8,9 @@ import { withoutSubclass } from '../../src/core/subclass.ts';
 /**
  * The folders of cases: libraries of Node.js and of Go, and replicated systems, which run as Linux programs. A case in
  * `unseen` is a release of a replicated system with several bugs, whose failures are traced in their logs.
+ * `etcd` has the bugs of etcd's own track record that `replicated` lacks.
  */
-export const groups = ['node', 'go', 'replicated', 'unseen'] as const;
+export const groups = ['node', 'go', 'replicated', 'etcd', 'unseen'] as const;
 const registries = ['npm', 'go', 'maven', 'conda-forge', 'crates.io'] as const;
 export type Registry = (typeof registries)[number];
 

@@ -140,6 +140,7 @@ export function profileTable(cases: readonly Case[], results: ReadonlyMap<string
 /** The heading of the case's table. */
 export function sectionOf({ group, isSetAside, faults }: Case): string {
   if (faults !== undefined) return 'With faults on request';
+  if (group === 'etcd') return "The rest of etcd's list";
   if (group === 'unseen') return 'Unseen';
   if (group !== 'replicated') return 'Libraries';
   return isSetAside ? 'Replicated systems, set aside' : 'Replicated systems';

@@ -49,7 +49,7 @@ function seedList(text: string): number[] {
 const path = (text: string): string => resolve(text);
 const userCache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
 const command = new Command('npm run bench -- known-bugs')
-  .argument('[cases...]', 'names of cases, node, go, replicated or unseen (default: all but unseen)')
+  .argument('[cases...]', 'names of cases, node, go, replicated, etcd or unseen (default: all but unseen)')
   .option('--budget <s>', 'CPU time for the bad version (default: 120, or 300 for a replicated system)', seconds)
   .option('--fixed-budget <s>', 'CPU time for the fixed version (default: 30, or 120 for a replicated system)', seconds)
   .option('--cache <dir>', 'where the versions are installed', path, join(userCache, 'clew-known-bugs'))
