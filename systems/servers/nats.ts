@@ -12,6 +12,7 @@
  * From NATS 2.10 on, `--set sync=always` syncs each write.
  */
 
+import { createHash } from 'node:crypto';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
@@ -84,8 +85,26 @@ function limitsOf({ settings }: ServerNode) {
   return {
     max_msgs_per_subject: 1,
     discard: 'new',
-    ...(settings['bytes'] === undefined && { max_bytes: 120_000 }),
+    ...(settings['bytes'] === undefined && Number(settings['ballastBytes'] ?? 0) === 0 && { max_bytes: 120_000 }),
   } as const;
+}
+
+let ballast: Buffer | undefined;
+
+/**
+ * A running server takes a snapshot only after two minutes or 8 MB of compressed log, and no option changes that. So with
+ * `ballastBytes`, a write has random bytes behind its value, and a replica that misses a hundred needs a snapshot.
+ */
+function payloadOf({ settings }: ServerNode, value: unknown): Buffer {
+  const length = Number(settings['ballastBytes'] ?? 0);
+  if (length === 0) return paddedJson(settings, value);
+  if (ballast?.length !== length) ballast = createHash('shake128', { outputLength: length }).digest();
+  return Buffer.concat([paddedJson(settings, value), Buffer.of(0), ballast]);
+}
+
+function valueIn(payload: Uint8Array): Json {
+  const end = payload.indexOf(0);
+  return JSON.parse(Buffer.from(end < 0 ? payload : payload.subarray(0, end)).toString()) as Json;
 }
 
 export const system = defineSystem({
@@ -98,7 +117,7 @@ export const system = defineSystem({
   sizes: [3, 5],
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'step-down'],
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms', 'one-leader-per-term'],
-  variations: { keeps: ['all', 'last'] },
+  variations: { keeps: ['all', 'last'], ballastBytes: [0, 100_000] },
   image: 'nats:2.10-alpine',
   // Streams wait for a cluster leader, and then for their own. Each election starts only after 4 to 9 s without a
   // leader.
@@ -154,7 +173,7 @@ export const system = defineSystem({
     async function update(key: string, next: (value: Json) => Json): Promise<Json> {
       for (let attempt = 0; attempt < attemptsMax; attempt++) {
         const found = await manager.streams.getMessage(stream, { last_by_subj: subject(key) });
-        const value = found === null ? null : found.json<Json>();
+        const value = found === null ? null : valueIn(found.data);
         try {
           const expect = { lastSubjectSequence: found?.seq ?? 0 };
           await publisher.publish(subject(key), JSON.stringify(next(value)), { retries: 0, expect });
@@ -167,7 +186,7 @@ export const system = defineSystem({
     }
     return {
       read: (key) => update(key, (value) => value),
-      write: (key, value) => publisher.publish(subject(key), paddedJson(node.settings, value), { retries: 0 }),
+      write: (key, value) => publisher.publish(subject(key), payloadOf(node, value), { retries: 0 }),
       cas: async (key, from, to) => (await update(key, (value) => (value === from ? to : value))) === from,
       close: () => connection.close(),
     };
