@@ -38,6 +38,7 @@ import { suspectList } from './suspects.ts';
 import { plansOf } from '../../store/proposed-plan.ts';
 import { storeFirstRuns } from './first-runs.ts';
 import type { FunctionEntries } from '../../cluster/sites.ts';
+import { programCoverage } from './function-packages.ts';
 
 export type Campaign = Awaited<ReturnType<typeof runCampaign>>;
 
@@ -172,9 +173,7 @@ function brokenRunWatch(sum: ReturnType<typeof tally>, onProgress: (progress: Ca
 }
 
 async function namedFunctions(programs: readonly FunctionEntries[]): Promise<Pick<CampaignRecord, 'functions'>> {
-  return programs.length === 0
-    ? {}
-    : { functions: programs.map((await import('./function-packages.ts')).programCoverage) };
+  return programs.length === 0 ? {} : { functions: await Promise.all(programs.map(programCoverage)) };
 }
 
 /** Reports each piece of advice with the first run that has it. */

@@ -3,7 +3,6 @@
 import { statSync } from 'node:fs';
 import type { FunctionEntries } from '../../cluster/sites.ts';
 import { attempt } from '../../core/errors.ts';
-import { openCodeFile } from '../../sim/linux/sites/code-file.ts';
 import type { ProgramFunction } from '../../sim/linux/sites/elf-symbols.ts';
 import type { PackageCoverage, ProgramCoverage } from '../../store/function-coverage.ts';
 
@@ -68,7 +67,8 @@ function packagesOf(functions: readonly ProgramFunction[], entered: Uint8Array):
   return packages.filter(({ total }) => total > 0).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-export function programCoverage({ program, path, table, entered }: FunctionEntries): ProgramCoverage {
+export async function programCoverage({ program, path, table, entered }: FunctionEntries): Promise<ProgramCoverage> {
+  const { openCodeFile } = await import('../../sim/linux/sites/code-file.ts');
   // The path may come from another machine.
   const file = attempt(() => (statSync(path).isFile() ? openCodeFile(path) : null), null);
   return { program, packages: file?.table() === table ? packagesOf(file.functions(), entered) : null };

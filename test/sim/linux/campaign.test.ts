@@ -118,12 +118,13 @@ describe.runIf(canCompile)('a server in C that crashes', () => {
     expect(runs[0]?.hash).toBe((await run('plain')).hash);
     const sum = sumOfFunctions();
     for (const { functions } of runs) sum.add(functions);
-    const functions = sum.all().map(programCoverage);
+    const functions = await Promise.all(sum.all().map(programCoverage));
     const log = functions[0]?.packages?.find(({ name }) => name === 'log*');
     expect([log?.reached, log?.unreached.toSorted()]).toEqual([2, ['log_length', 'log_notify', 'log_repair']]);
     expect(unreachedLines({ functions })[1]).toContain('never ran: recovery (log_repair): try the faults');
     expect(unreachedSection({ functions })?.body.markup).toContain('log_length, log_notify, log_repair');
-    expect(sum.all().map((one) => programCoverage({ ...one, table: 'rebuilt' }).packages)).toEqual([null]);
+    const rebuilt = sum.all().map((one) => programCoverage({ ...one, table: 'rebuilt' }));
+    expect(await Promise.all(rebuilt)).toEqual([{ program: 'crashing', packages: null }]);
   });
 
   it('has other files once a folder that it lists has changed', async () => {
