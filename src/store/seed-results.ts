@@ -25,7 +25,7 @@ export interface SeedFailure {
   readonly reason: string;
   /** When it showed. Present for a cluster of servers, where a failure may follow from an earlier one. */
   readonly atMs?: number;
-  /** The last scenario, steps and kinds of fault before it. Absent if the run had no scenarios. */
+  /** The last scenario, steps and kinds of fault before it. Present for a cluster of servers, and after scenarios. */
   readonly after?: readonly string[];
 }
 

@@ -9,7 +9,7 @@ import { classOf, timeOfFailure, withoutRepeats } from '../../runner/failures.ts
 import { plannedFaults, type RunPlan } from '../../store/plan.ts';
 import type { SeedFailure } from '../../store/seed-results.ts';
 
-/** Many steps in a row may be played without a scenario. */
+/** A run may have many steps or faults without any scenario. */
 const actionsMax = 6;
 
 /** The run of a protocol ends at its first violation, and the trials of a service are independent, so only clusters need times. */
@@ -24,10 +24,11 @@ export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome
     const lastSuccess =
       one.check === 'progress' ? history.findLast(({ type, time }) => type === 'ok' && time <= atMs * 1e6) : undefined;
     const stuckMs = played.find((next) => next.atMs * 1e6 > (lastSuccess?.time ?? Infinity))?.atMs;
+    const isCluster = isServerCluster(system, plan.nodes.length);
     return {
       ...plain,
-      ...(isServerCluster(system, plan.nodes.length) && { atMs: Math.round(atMs) }),
-      ...(played.length > 0 && { after: lastActions(plan, outcome, stuckMs ?? atMs) }),
+      ...(isCluster && { atMs: Math.round(atMs) }),
+      ...((isCluster || played.length > 0) && { after: lastActions(plan, outcome, stuckMs ?? atMs) }),
     };
   });
   return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
@@ -45,5 +46,7 @@ function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: numbe
     .filter(({ process, time }) => process === 'nemesis' && time >= Math.floor(fromMs) * 1e6 && time <= untilMs * 1e6)
     .flatMap(({ f }) => faultStep(f)?.kind ?? [])
     .filter((kind) => planned.has(kind));
-  return [...new Set([...begun.filter(({ atMs }) => atMs >= fromMs).map(({ name }) => name), ...kinds])];
+  return [
+    ...new Set([...begun.filter(({ atMs }) => atMs >= fromMs).map(({ name }) => name), ...kinds.slice(-actionsMax)]),
+  ];
 }

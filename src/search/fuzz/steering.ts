@@ -5,7 +5,7 @@
 
 import { listOf } from '../../core/json.ts';
 import { pickWeighted, random, type Random } from '../../core/random.ts';
-import { reactiveOf, siteSearchOf } from '../../store/plan.ts';
+import { reactiveOf, siteSearchOf, plannedFaults, type RunPlan } from '../../store/plan.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 
 interface KnownClass {
@@ -43,9 +43,7 @@ export function steering(
         if (isKnown && prng.next() < known.runs / observed / frequentShare) addNames(avoid, known, prng);
       }
       if (avoid.size === 0) return proposed;
-      const plan = proposed ?? draw(seed);
-      if ((reactiveOf(plan) ?? siteSearchOf(plan)) === undefined) return proposed;
-      return { ...plan, version: 5, avoid: [...avoid].sort() };
+      return avoiding(proposed ?? draw(seed), [...avoid].sort()) ?? proposed;
     },
     observe(result) {
       inner?.observe(result);
@@ -61,6 +59,22 @@ export function steering(
       for (const name of result.plan?.avoid ?? []) known.despite.set(name, (known.despite.get(name) ?? 0) + 1);
     },
   };
+}
+
+/** Scenarios read `avoid` themselves. Timed faults and trials lose those kinds here; null if that removes none, or all. */
+function avoiding(plan: RunPlan, names: readonly string[]): RunPlan | null {
+  if ((reactiveOf(plan) ?? siteSearchOf(plan)) !== undefined) return { ...plan, version: 5, avoid: names };
+  const { course } = plan;
+  const planned = new Set(plannedFaults(plan));
+  const avoid = names.filter((name) => planned.has(name));
+  if (course.kind !== 'drawn' || avoid.length === 0 || avoid.length === planned.size) return null;
+  const isKept = (kind: string): boolean => !avoid.includes(kind);
+  const schedule = course.schedule.filter(({ kind }) => isKept(kind));
+  const byMachine = Object.entries(course.trials?.faults ?? {}).map(
+    ([node, kinds]) => [node, kinds.filter(isKept)] as const,
+  );
+  const trials = course.trials && { trials: { ...course.trials, faults: Object.fromEntries(byMachine) } };
+  return { ...plan, version: 5, avoid, course: { ...course, schedule, ...trials } };
 }
 
 /** Adds names until each sample has one. It prefers those that many samples share, and that have not been avoided in vain. */

@@ -19,6 +19,7 @@ import { sampleParts } from '../../../systems/server.ts';
 import { clew } from '../../cli/clew.ts';
 import { system as forgetful } from '../../servers/forgetful/forgetful.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { plannedFaults, reactiveOf, siteSearchOf, trialsOf } from '../../../src/store/plan.ts';
 
 const store = temporaryFolder('triage');
 const system = resolve(import.meta.dirname, '../../servers/forgetful/forgetful.ts');
@@ -81,6 +82,16 @@ describe('steering', () => {
     expect(plans.filter(({ avoid }) => avoid?.join() === 'kill').length).toBeGreaterThan(50);
     expect(plans.length).toBeLessThan(90);
     for (const one of plans.slice(0, 1)) expect(completePlan(proposedPart(one), draw, 'it')).toEqual(one);
+  });
+
+  it('removes the kind from timed faults and from trials', () => {
+    const strategy = steering(draw, () => true);
+    strategy.observe(resultOf(1, { failure: 'a', after: ['kill'] }));
+    const plans = seeds(60)
+      .flatMap((seed) => strategy.next(seed) ?? [])
+      .filter((one) => (reactiveOf(one) ?? siteSearchOf(one)) === undefined);
+    expect(new Set(plans.map((one) => trialsOf(one) === undefined)).size).toBe(2);
+    expect(plans.flatMap(plannedFaults)).not.toContain('kill');
   });
 
   it('leaves most runs alone if the class is rare', () => {

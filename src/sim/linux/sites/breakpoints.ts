@@ -42,7 +42,8 @@ function plantEverywhere({ stub }: AddressSpace, { file, bias }: LoadedCode): vo
 export function plantForCoverage(thread: Thread): void {
   const { host, owner } = thread.kernel;
   const coverage = owner.world.holds.sites.functionCoverage;
-  const program = basename(thread.process.program.path);
+  // The name of the link, where one executable has several.
+  const program = basename(String(thread.process.program.argv[0]));
   const loaded = coverage?.nodes.includes(host.name) === true && !runsInterpreter(thread) ? executableOf(thread) : null;
   if (coverage === null || loaded === null) return;
   const { file, bias } = loaded;
