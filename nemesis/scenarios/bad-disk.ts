@@ -38,14 +38,11 @@ const odds = {
   restartsAtOnce: 0.5,
   /** It is shut down cleanly before it is damaged, which leaves more kinds of file. */
   shutsDown: 0.5,
-  /** The node catches up with a new leader before it is damaged, so that it has files which it has received. */
-  catchesUp: 0.4,
+  /** Before it is damaged, the node gets a snapshot that is followed by a log, and can't recover without both. */
+  getsSnapshot: 0.65,
 } as const;
 
 const updates = { before: [6, 12, 30], untilSite: 40, few: 4, missed: 60 } as const;
-
-/** A node has many kinds of file, and a restart costs less than the election and the checks that follow. */
-const damageRounds = [1, 3, 5] as const;
 
 export type DiskStage = Stage & { readonly disk: HarmedDisk; readonly node: NodeId };
 
@@ -97,10 +94,8 @@ async function untilBack(stage: DiskStage): Promise<void> {
 
 const kill = ({ faults, node }: DiskStage): Promise<Release> => faults.inject({ kind: 'kill', node });
 
-const killOrShutDown = (stage: DiskStage): Promise<Release> =>
-  chance(stage, odds.shutsDown)
-    ? stage.faults.inject({ kind: 'kill', node: stage.node, graceMs: shutdownGraceMs })
-    : kill(stage);
+const shutDown = ({ faults, node }: DiskStage): Promise<Release> => faults.inject({ kind: 'kill', node, graceMs: shutdownGraceMs });
+const killOrShutDown = (stage: DiskStage): Promise<Release> => (chance(stage, odds.shutsDown) ? shutDown : kill)(stage);
 
 /** `stop` takes the node down, and resolves to its start. */
 async function restart(stage: DiskStage, stop = kill): Promise<void> {
@@ -251,18 +246,30 @@ export async function diskHangs(stage: DiskStage): Promise<boolean> {
   return true;
 }
 
-/** A leader that has restarted remembers little of its log, so it tends to send a snapshot. */
-async function catchUpWithNewLeader(stage: DiskStage): Promise<void> {
+async function restartOthers(stage: DiskStage): Promise<void> {
   const others = othersThan(stage, stage.node);
+  const start = await remove(stage, 'crash', others);
+  await start();
+  for (const node of others) await stage.untilListens(node);
+  await stage.load.untilServed(stage.view.nodes);
+}
+
+/** A leader that has restarted remembers little of its log, so it tends to send a snapshot. */
+async function receiveSnapshot(stage: DiskStage): Promise<void> {
   await restart(stage, async () => {
-    const start = await killOrShutDown(stage);
-    if (await untilReplicated(stage)) await stage.load.write(others, updates.missed);
-    await (
-      await remove(stage, 'crash', others)
-    )();
-    await untilReplicated(stage);
+    const start = await kill(stage);
+    if (await untilReplicated(stage)) await stage.load.write(othersThan(stage, stage.node), updates.missed);
+    await restartOthers(stage);
     return start;
   });
+  await writeKeys(stage, allNodes(stage));
+}
+
+/** Many servers take one as they shut down. An election then adds to each log, also to one that clients don't write to. */
+async function takeSnapshot(stage: DiskStage): Promise<void> {
+  await restart(stage, shutDown);
+  await restartOthers(stage);
+  await stage.wait.sleep(stage.wait.electionMs());
   await writeKeys(stage, allNodes(stage));
 }
 
@@ -276,30 +283,30 @@ async function damage(stage: DiskStage, kinds: readonly FileDamage['kind'][], sp
 }
 
 /** Damage that a node need not notice, so a majority must have all updates without it. */
-async function damageSpareCopy(stage: DiskStage, kinds: readonly FileDamage['kind'][]): Promise<void> {
+async function damageSpareCopy(stage: DiskStage, kinds: readonly FileDamage['kind'][], stop = killOrShutDown): Promise<void> {
   await restart(stage, async () => {
-    const start = await killOrShutDown(stage);
+    const start = await stop(stage);
     if (await untilReplicated(stage)) await damage(stage, kinds, false);
     return start;
   });
+  await makeLeader(stage);
 }
 
 export async function fileIsCorrupted(stage: DiskStage): Promise<void> {
+  const { random, toleratesMinority } = stage;
   const kinds = ['bit-flip', 'bit-flip', 'bit-flip', 'zero', 'unreadable'] as const;
+  const isPrepared = toleratesMinority && chance(stage, odds.getsSnapshot);
+  if (isPrepared) await random.pick([receiveSnapshot, takeSnapshot])(stage);
+  // A clean shutdown would replace that snapshot.
+  const stop = isPrepared ? kill : killOrShutDown;
   const detectably = async (): Promise<Release> => {
-    const start = await killOrShutDown(stage);
+    const start = await stop(stage);
     await damage(stage, kinds, true);
     return start;
   };
-  if (!stage.toleratesMinority) return restart(stage, detectably);
-  if (chance(stage, odds.catchesUp)) await catchUpWithNewLeader(stage);
+  if (!toleratesMinority) return restart(stage, detectably);
   if (canLag(stage) && chance(stage, odds.lag.afterDamage)) return electAgainstLaggards(stage, detectably);
-  for (let left = stage.random.pick(damageRounds); left > 0 && stage.view.isUp(stage.node); left--)
-    await damageSpareCopy(stage, kinds);
-  return makeLeader(stage);
+  return damageSpareCopy(stage, kinds, stop);
 }
 
-export async function dataIsLost(stage: DiskStage): Promise<void> {
-  await damageSpareCopy(stage, ['truncate', 'delete', 'wipe']);
-  await makeLeader(stage);
-}
+export const dataIsLost = (stage: DiskStage): Promise<void> => damageSpareCopy(stage, ['truncate', 'delete', 'wipe']);

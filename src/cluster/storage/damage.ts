@@ -1,7 +1,7 @@
 /** Chooses files of a node, corrupts them, and describes each change. */
 
 import { mkdir, open, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 import { pickWeighted, random, type Random } from '../../core/random.ts';
 import { count, number } from '../../history/format.ts';
@@ -21,6 +21,8 @@ const blockBytes = 4096;
 const tailBytes = 4 * blockBytes;
 /** Recovery mostly reads only the newest log and snapshot. */
 const newestOdds = 0.85;
+/** Crashes exercise the code for a broken log. That for a broken snapshot hardly ever runs. */
+const snapshots = { names: /snap|checkpoint|dump/i, factor: 3 } as const;
 const zeros = Buffer.alloc(chunkBytes);
 
 /** `copies` returns a folder for the shapes `copy` and `restore`. */
@@ -56,7 +58,7 @@ function drawFile(files: readonly DataFile[], damage: FileDamage): readonly Data
   const isNewest = prng.next() < newestOdds;
   const candidates = files
     .filter(({ name }) => like === undefined || withoutNumbers(name) === withoutNumbers(like))
-    .map((file) => ({ file, weight: Math.log2(1 + targetBytes(file, damage)) }))
+    .map((file) => ({ file, weight: Math.log2(1 + targetBytes(file, damage)) * (snapshots.names.test(basename(file.name)) ? snapshots.factor : 1) }))
     .filter(({ weight }) => weight > 0)
     .sort((a, b) => b.file.changedMs - a.file.changedMs);
   const share = isNewest ? 0 : prng.next();
