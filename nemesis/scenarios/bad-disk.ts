@@ -38,8 +38,6 @@ const odds = {
   restartsAtOnce: 0.5,
   /** It is shut down cleanly before it is damaged, which leaves more kinds of file. */
   shutsDown: 0.5,
-  /** Before it is damaged, the node gets a snapshot that is followed by a log, and can't recover without both. */
-  getsSnapshot: 0.65,
 } as const;
 
 const updates = { before: [6, 12, 30], untilSite: 40, few: 4, missed: 60 } as const;
@@ -273,40 +271,50 @@ async function takeSnapshot(stage: DiskStage): Promise<void> {
   await writeKeys(stage, allNodes(stage));
 }
 
+interface DamageChoice extends Pick<FileDamage, 'prefersSnapshot'> {
+  readonly kinds: readonly FileDamage['kind'][];
+  readonly stop: typeof kill;
+}
+
 /** Call it while the node is down. */
-async function damage(stage: DiskStage, kinds: readonly FileDamage['kind'][], sparesTail: boolean): Promise<void> {
+async function damage(stage: DiskStage, { kinds, prefersSnapshot = false }: DamageChoice, sparesTail: boolean): Promise<void> {
   const { disk, node, faults, random } = stage;
   const kind = random.pick(kinds.filter((one) => !disk.unsupported.includes(one)));
-  const how: FileDamage = { kind, files: 'any', bits: 1, seed: random.int(2 ** 31), sparesTail };
+  const how: FileDamage = { kind, files: 'any', bits: 1, seed: random.int(2 ** 31), sparesTail, prefersSnapshot };
   const release = await faults.inject({ kind: 'damage', node, how });
   await release();
 }
 
 /** Damage that a node need not notice, so a majority must have all updates without it. */
-async function damageSpareCopy(stage: DiskStage, kinds: readonly FileDamage['kind'][], stop = killOrShutDown): Promise<void> {
+async function damageSpareCopy(stage: DiskStage, choice: DamageChoice): Promise<void> {
   await restart(stage, async () => {
-    const start = await stop(stage);
-    if (await untilReplicated(stage)) await damage(stage, kinds, false);
+    const start = await choice.stop(stage);
+    if (await untilReplicated(stage)) await damage(stage, choice, false);
     return start;
   });
   await makeLeader(stage);
 }
 
-export async function fileIsCorrupted(stage: DiskStage): Promise<void> {
-  const { random, toleratesMinority } = stage;
-  const kinds = ['bit-flip', 'bit-flip', 'bit-flip', 'zero', 'unreadable'] as const;
-  const isPrepared = toleratesMinority && chance(stage, odds.getsSnapshot);
-  if (isPrepared) await random.pick([receiveSnapshot, takeSnapshot])(stage);
-  // A clean shutdown would replace that snapshot.
-  const stop = isPrepared ? kill : killOrShutDown;
+function corrupt(stage: DiskStage, how: Omit<DamageChoice, 'kinds'>): Promise<void> {
+  const choice: DamageChoice = { ...how, kinds: ['bit-flip', 'bit-flip', 'bit-flip', 'zero', 'unreadable'] };
   const detectably = async (): Promise<Release> => {
-    const start = await stop(stage);
-    await damage(stage, kinds, true);
+    const start = await choice.stop(stage);
+    await damage(stage, choice, true);
     return start;
   };
-  if (!toleratesMinority) return restart(stage, detectably);
+  if (!stage.toleratesMinority) return restart(stage, detectably);
   if (canLag(stage) && chance(stage, odds.lag.afterDamage)) return electAgainstLaggards(stage, detectably);
-  return damageSpareCopy(stage, kinds, stop);
+  return damageSpareCopy(stage, choice);
 }
 
-export const dataIsLost = (stage: DiskStage): Promise<void> => damageSpareCopy(stage, ['truncate', 'delete', 'wipe']);
+export const fileIsCorrupted = (stage: DiskStage): Promise<void> => corrupt(stage, { stop: killOrShutDown });
+
+/** The node needs both its snapshot and the log after it. Crashes exercise only the code for a broken log. */
+export async function snapshotIsCorrupted(stage: DiskStage): Promise<void> {
+  await stage.random.pick([receiveSnapshot, takeSnapshot])(stage);
+  // A clean shutdown would replace that snapshot.
+  await corrupt(stage, { stop: kill, prefersSnapshot: true });
+}
+
+export const dataIsLost = (stage: DiskStage): Promise<void> =>
+  damageSpareCopy(stage, { kinds: ['truncate', 'delete', 'wipe'], stop: killOrShutDown });

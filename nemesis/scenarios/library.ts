@@ -108,6 +108,7 @@ export const scenarios = {
   writeFails: { run: badDisk.onBadDisk(badDisk.writeFails), needs: ['errors'], minNodes: 1, decay: 0.5 },
   diskHangs: { run: badDisk.onBadDisk(badDisk.diskHangs), needs: ['hangs'], minNodes: 1, decay: 0.5 },
   fileIsCorrupted: { run: badDisk.onBadDisk(badDisk.fileIsCorrupted), needs: ['corruption'], minNodes: 1 },
+  snapshotIsCorrupted: { run: badDisk.onBadDisk(badDisk.snapshotIsCorrupted), needs: ['corruption'], minNodes: 3 },
   dataIsLost: { run: badDisk.onBadDisk(badDisk.dataIsLost), needs: ['loss'], minNodes: 3 },
 } satisfies Record<string, Scenario>;
 
@@ -204,7 +205,7 @@ export const weights = {
     lateMessages: 0.5,
     interruptedCommand: 1,
   },
-  badDisk: { syncFails: 4, fileIsCorrupted: 5, writeFails: 1.5, diskHangs: 1, dataIsLost: 1.5 },
+  badDisk: { syncFails: 3, fileIsCorrupted: 3, snapshotIsCorrupted: 4, writeFails: 1, diskHangs: 1, dataIsLost: 1 },
   sites: { atFunction: 6, atCommonCall: 1, atRareCall: 2, inCommand: 4, crashAfterCommand: 0.7, cleanRestart: 0.2 },
   /** What may be added to a scenario. The last three are scenarios themselves, which then overlap it. */
   extra: {

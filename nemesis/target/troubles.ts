@@ -184,6 +184,7 @@ const fileDamage = object({
   kind: oneOf(fileDamageKinds.filter((kind) => kind !== 'copy')),
   files: oneOf(['one', 'all', 'any']),
   like: optional(text),
+  prefersSnapshot: optional(oneOf([true, false])),
   sparesTail: optional(oneOf([true, false])),
   bits: whole(0, 1024),
   seed: whole(0),

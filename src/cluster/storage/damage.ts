@@ -21,8 +21,7 @@ const blockBytes = 4096;
 const tailBytes = 4 * blockBytes;
 /** Recovery mostly reads only the newest log and snapshot. */
 const newestOdds = 0.85;
-/** Crashes exercise the code for a broken log. That for a broken snapshot hardly ever runs. */
-const snapshots = { names: /snap|checkpoint|dump/i, factor: 3 } as const;
+const snapshotNames = /snap|checkpoint|dump/i;
 const zeros = Buffer.alloc(chunkBytes);
 
 /** `copies` returns a folder for the shapes `copy` and `restore`. */
@@ -53,16 +52,18 @@ export async function damageFiles(
  * recently are likelier, since the others are mostly fixed metadata. Empty if no file has data.
  */
 function drawFile(files: readonly DataFile[], damage: FileDamage): readonly DataFile[] {
-  const { like, seed } = damage;
+  const { like, seed, prefersSnapshot = false } = damage;
   const prng = random(seed, 'damaged file');
   const isNewest = prng.next() < newestOdds;
   const candidates = files
     .filter(({ name }) => like === undefined || withoutNumbers(name) === withoutNumbers(like))
-    .map((file) => ({ file, weight: Math.log2(1 + targetBytes(file, damage)) * (snapshots.names.test(basename(file.name)) ? snapshots.factor : 1) }))
+    .map((file) => ({ file, weight: Math.log2(1 + targetBytes(file, damage)) }))
     .filter(({ weight }) => weight > 0)
     .sort((a, b) => b.file.changedMs - a.file.changedMs);
+  const snapshots = candidates.filter(({ file }) => snapshotNames.test(basename(file.name)));
+  const preferred = prefersSnapshot && snapshots.length > 0 ? snapshots : candidates;
   const share = isNewest ? 0 : prng.next();
-  const kinds = [...Map.groupBy(candidates, ({ file }) => withoutNumbers(file.name)).values()];
+  const kinds = [...Map.groupBy(preferred, ({ file }) => withoutNumbers(file.name)).values()];
   const chosen = pickWeighted(
     kinds
       .flatMap((kind) => kind[Math.floor(share * kind.length)] ?? [])

@@ -41,7 +41,8 @@ function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: numbe
   // Its conditions begin just before it.
   const first = begun.findLastIndex(({ name }, index) => index < scenario && isScenarioName(name)) + 1;
   const fromMs = begun[Math.max(first, begun.length - actionsMax)]?.atMs ?? 0;
-  const planned = new Set(plannedFaults(plan));
+  // With a bad disk, the scenario says what was done, and all scenarios use the same faults.
+  const planned = new Set(plan.badDisk === undefined ? plannedFaults(plan) : []);
   const kinds = history
     .filter(({ process, time }) => process === 'nemesis' && time >= Math.floor(fromMs) * 1e6 && time <= untilMs * 1e6)
     .flatMap(({ f }) => faultStep(f)?.kind ?? [])
