@@ -34,6 +34,7 @@ import { traceRecords } from './trace-record.ts';
 import { writeFullTrace } from './reexecution.ts';
 import type { Check } from '../../checkers/checks.ts';
 import { missingChecksVerdict } from './run-checks.ts';
+import { faultsOfClasses } from '../../systems/bad-disk.ts';
 
 /** Either a new directory in the store, which `latest` then points to, or the given directory, which is replaced. */
 export type RunPlace = { readonly store: string } | { readonly directory: string };
@@ -290,9 +291,9 @@ async function recordMessages(plan: RunPlan, subject: Subject, cluster: Cluster,
 }
 
 /** The fault kinds of the plan. */
-function scheduledFaults({ course }: RunPlan, { faults }: Pick<Subject, 'faults'>): readonly FaultKind[] {
+function scheduledFaults({ course, badDisk }: RunPlan, { faults }: Pick<Subject, 'faults'>): readonly FaultKind[] {
   const all = course.kind === 'drawn' ? course.schedule : course.kind === 'listed' ? course.faults : [];
-  const scheduled = new Set(all.map(({ kind }) => kind));
+  const scheduled = new Set([...all.map(({ kind }) => kind), ...faultsOfClasses(badDisk)]);
   return faults.filter(({ name }) => scheduled.has(name));
 }
 

@@ -1,6 +1,7 @@
 /** The simulated disk raises no false alarm on real storage engines. Needs Go, libsqlite3-dev, liblmdb-dev and libleveldb-dev. */
 
 import { execFileSync } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { firstFailure, source } from '../../sim/durability/campaign.ts';
@@ -24,3 +25,9 @@ it.runIf(canCompile).each(['sqlite3', 'lmdb', 'leveldb', 'bbolt'])(
     expect(await firstFailure(program, 'safe', 100)).toBeNull();
   },
 );
+
+it.runIf(canCompile)('SQLite survives a failed sync with a rollback journal, and not in WAL mode', { timeout: 600_000 }, async () => {
+  expect((await firstFailure(build('sqlite3'), 'safe', 40, ['disk']))?.reason).toContain('fdatasync db-wal');
+  const program = compile(source('sqlite3.c'), mkdtempSync(join(folder, 'journal-')), '-lsqlite3', '-DJOURNAL="delete"');
+  expect(await firstFailure(program, 'safe', 40, ['disk'])).toBeNull();
+});
