@@ -92,7 +92,8 @@ async function untilBack(stage: DiskStage): Promise<void> {
 
 const kill = ({ faults, node }: DiskStage): Promise<Release> => faults.inject({ kind: 'kill', node });
 
-const shutDown = ({ faults, node }: DiskStage): Promise<Release> => faults.inject({ kind: 'kill', node, graceMs: shutdownGraceMs });
+const shutDown = ({ faults, node }: DiskStage): Promise<Release> =>
+  faults.inject({ kind: 'kill', node, graceMs: shutdownGraceMs });
 const killOrShutDown = (stage: DiskStage): Promise<Release> => (chance(stage, odds.shutsDown) ? shutDown : kill)(stage);
 
 /** `stop` takes the node down, and resolves to its start. */
@@ -277,7 +278,11 @@ interface DamageChoice extends Pick<FileDamage, 'prefersSnapshot'> {
 }
 
 /** Call it while the node is down. */
-async function damage(stage: DiskStage, { kinds, prefersSnapshot = false }: DamageChoice, sparesTail: boolean): Promise<void> {
+async function damage(
+  stage: DiskStage,
+  { kinds, prefersSnapshot = false }: DamageChoice,
+  sparesTail: boolean,
+): Promise<void> {
   const { disk, node, faults, random } = stage;
   const kind = random.pick(kinds.filter((one) => !disk.unsupported.includes(one)));
   const how: FileDamage = { kind, files: 'any', bits: 1, seed: random.int(2 ** 31), sparesTail, prefersSnapshot };

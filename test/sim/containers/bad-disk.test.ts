@@ -21,7 +21,11 @@ const definition = `import { system as sets } from ${JSON.stringify(source('sets
     badDisk: { survives: ['errors', 'corruption'] } };`;
 
 const project = (name: string) =>
-  writeProject(join(home, name), { compose: { services: { db }, volumes: { data: {} } }, files: { 'db.mjs': definition } }, { CLEW_IMAGES: archive });
+  writeProject(
+    join(home, name),
+    { compose: { services: { db }, volumes: { data: {} } }, files: { 'db.mjs': definition } },
+    { CLEW_IMAGES: archive },
+  );
 
 describe.runIf(canSimulateProjects)('a container with a bad disk', () => {
   beforeAll(async () => {
@@ -37,7 +41,9 @@ describe.runIf(canSimulateProjects)('a container with a bad disk', () => {
 
   it('fails on a damaged file, whose bytes the report names', { timeout: 300_000 }, async () => {
     const { folder, read, run } = project('damage');
-    const { code, text } = await run('fuzz ./db.mjs --faults damage --seeds 1..40 --jobs 1 --fail-fast --shrink-budget 3');
+    const { code, text } = await run(
+      'fuzz ./db.mjs --faults damage --seeds 1..40 --jobs 1 --fail-fast --shrink-budget 3',
+    );
     const place = /db’s disk at [^:]+: (?:flipped 1 bit|made a block) of log .*\(bytes? \d+/;
     expect(code, text).toBe(1);
     expect(globSync('store/**/report.html', { cwd: folder }).some((path) => place.test(read(path)))).toBe(true);

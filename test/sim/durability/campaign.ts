@@ -4,7 +4,12 @@ import { seedsOf } from '../../go/go.ts';
 export const source = (name: string): string => join(import.meta.dirname, name);
 
 /** Runs the first seeds of a campaign on a server of this folder. Returns the first failure, or null. */
-export async function firstFailure(program: string, mode: 'safe' | 'unsafe', seeds: number, faults?: readonly string[]) {
+export async function firstFailure(
+  program: string,
+  mode: 'safe' | 'unsafe',
+  seeds: number,
+  faults?: readonly string[],
+) {
   const run = await seedsOf({ system: source('sets.clew.ts'), settings: { program, mode }, ...(faults && { faults }) });
   for (let seed = 1; seed <= seeds; seed++) {
     const [failure] = (await run(seed)).failures;

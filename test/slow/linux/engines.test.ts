@@ -26,8 +26,17 @@ it.runIf(canCompile).each(['sqlite3', 'lmdb', 'leveldb', 'bbolt'])(
   },
 );
 
-it.runIf(canCompile)('SQLite survives a failed sync with a rollback journal, and not in WAL mode', { timeout: 600_000 }, async () => {
-  expect((await firstFailure(build('sqlite3'), 'safe', 40, ['disk']))?.reason).toContain('fdatasync db-wal');
-  const program = compile(source('sqlite3.c'), mkdtempSync(join(folder, 'journal-')), '-lsqlite3', '-DJOURNAL="delete"');
-  expect(await firstFailure(program, 'safe', 40, ['disk'])).toBeNull();
-});
+it.runIf(canCompile)(
+  'SQLite survives a failed sync with a rollback journal, and not in WAL mode',
+  { timeout: 600_000 },
+  async () => {
+    expect((await firstFailure(build('sqlite3'), 'safe', 40, ['disk']))?.reason).toContain('fdatasync db-wal');
+    const program = compile(
+      source('sqlite3.c'),
+      mkdtempSync(join(folder, 'journal-')),
+      '-lsqlite3',
+      '-DJOURNAL="delete"',
+    );
+    expect(await firstFailure(program, 'safe', 40, ['disk'])).toBeNull();
+  },
+);
