@@ -45,8 +45,8 @@ export interface Finding {
    */
   readonly misses?: readonly string[];
   /** In a change feed: the stream, and the position of the change or marker that is wrong or missing. */
-  readonly stream?: string;
-  readonly position?: readonly number[];
+  readonly feedStream?: string;
+  readonly feedPosition?: readonly number[];
   /** What the literature calls it, in a sentence. */
   readonly known?: string;
   /** How often this violation occurs in the history, if more than once. This finding is the earliest. */

@@ -154,7 +154,7 @@ class StreamCheck {
   ): void {
     if (this.findings.has(kind)) return;
     const finding = findingOf(kind, `${this.stream.description} and ${clause}`, ...proof);
-    this.findings.set(kind, { ...finding, ...details, stream: this.stream.name, position });
+    this.findings.set(kind, { ...finding, ...details, feedStream: this.stream.name, feedPosition: position });
   }
 }
 
@@ -212,7 +212,7 @@ function* lostUpdates(log: Log, checks: readonly StreamCheck[], isExcused: Excus
         if (isExcused({ position: floor, key, value, by }, last)) continue;
         const write = `${processOf(by)} had set ${key} to ${formatValue(value)} before ${describePosition(log.feed, position)}`;
         const reason = `${check.stream.description} and was not notified that ${write}`;
-        yield { ...findingOf('lost', reason, last, by), stream: check.stream.name, position };
+        yield { ...findingOf('lost', reason, last, by), feedStream: check.stream.name, feedPosition: position };
       }
   }
 }

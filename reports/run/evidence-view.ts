@@ -60,8 +60,8 @@ const drawn: ReadonlySet<string> = new Set([
   'around',
   'known',
   'misses',
-  'stream',
-  'position',
+  'feedStream',
+  'feedPosition',
   'unmet',
 ]);
 const withoutDrawn = (finding: Fields): Fields =>

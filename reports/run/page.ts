@@ -585,7 +585,7 @@ async function render(subject: ReportSubject): Promise<string> {
   const logged = logs(view);
   const isFirst = subject.recording === null && view.summary.answer === 'invalid';
   // A stream's violation shows best beside its log.
-  const isOfStream = view.quoted?.stream !== undefined;
+  const isOfStream = view.quoted?.feedStream !== undefined;
   const all = [
     lostWrites(view),
     ...(isOfStream ? pictures(view) : []),

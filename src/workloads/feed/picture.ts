@@ -58,7 +58,7 @@ function changeMarks(
   const received = stream.messages.flatMap(({ by, changes }) => changes.map((change) => ({ ...change, by })));
   const byId = Map.groupBy(received, changeId);
   const end = received.reduce((last, { position }) => later(last, position), stream.after);
-  const { kind = '', position: wrongAt = unbounded } = wrong ?? {};
+  const { kind = '', feedPosition: wrongAt = unbounded } = wrong ?? {};
   return columns.flatMap((column): readonly Mark[] => {
     const { position, key, from, to } = column;
     const cell = { name: describeChange(feed, column), row: 'first', from, to };
@@ -101,9 +101,9 @@ function noticeMarks({ messages }: Stream, columns: readonly Column[], wrong: Fi
     ];
   };
   const markers = messages.flatMap(({ by, upTo }) => (upTo ? marks(upTo, 'marker', 'marker', indexOf(by)) : []));
-  if (wrong?.position === undefined || !wrongNotices.includes(wrong.kind)) return markers;
+  if (wrong?.feedPosition === undefined || !wrongNotices.includes(wrong.kind)) return markers;
   const label = wrong.kind === 'lost' ? 'after loss' : wrong.kind === 'needless-compaction' ? 'compacted' : 'marker';
-  return [...markers, ...marks(wrong.position, label, 'violation', wrong.operation)];
+  return [...markers, ...marks(wrong.feedPosition, label, 'violation', wrong.operation)];
 }
 
 export function feedPicture(
@@ -116,7 +116,7 @@ export function feedPicture(
   );
   const { entries } = new Log(feed, defaultGuarantees);
   const response = feed.responses.find(({ by }) => indexOf(by) === wrong?.operation);
-  const centre = wrong?.position ?? response?.upTo ?? response?.changes[0]?.position ?? unbounded;
+  const centre = wrong?.feedPosition ?? response?.upTo ?? response?.changes[0]?.position ?? unbounded;
   const start = Math.max(0, Math.min(firstAfter(entries, centre) - columnsMax / 2, entries.length - columnsMax));
   const columns = entries
     .slice(start, start + columnsMax)
@@ -137,9 +137,9 @@ export function feedPicture(
     }),
   });
   const streamLanes = feed.streams
-    .toSorted((a, b) => Number(b.name === wrong?.stream) - Number(a.name === wrong?.stream))
+    .toSorted((a, b) => Number(b.name === wrong?.feedStream) - Number(a.name === wrong?.feedStream))
     .map((stream) => {
-      const own = stream.name === wrong?.stream ? wrong : undefined;
+      const own = stream.name === wrong?.feedStream ? wrong : undefined;
       return {
         name: stream.name,
         marks: [...changeMarks(feed, stream, columns, own), ...noticeMarks(stream, columns, own)],

@@ -144,8 +144,8 @@ const releasedKinds: Readonly<Record<string, string>> = {
 
 function withReleasedKind({
   about: _about,
-  stream: _stream,
-  position: _position,
+  feedStream: _stream,
+  feedPosition: _position,
   ...finding
 }: Finding): readonly Finding[] {
   // A poll may return more keys than its own, and at a node that lags an earlier `next`.
