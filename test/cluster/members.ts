@@ -24,7 +24,7 @@ export function membersOfServers(name: string, platform: (options: ServerOptions
     rules: string,
     work: (cluster: Cluster, events: readonly NodeEvent[]) => Promise<Value>,
   ): Promise<Value> {
-    const deployment = { system, module, mutant: null, settings: { rules } };
+    const deployment = { system: { ...system, startsBeforeJoin: rules === 'in-person' }, module, mutant: null, settings: { rules } };
     const options = { deployment, runId: `club-${rules}-${process.pid}`, nodes, seed: 1, directory: null };
     const cluster = serverCluster(options, platform(options));
     const events: NodeEvent[] = [];
@@ -81,6 +81,16 @@ export function membersOfServers(name: string, platform: (options: ServerOptions
         expect(words.map(({ detail }) => detail)).toEqual(['n1 n2', 'n1 n2 n3', 'n2 n3', 'n1 n2 n3']);
         // It says goodbye by itself.
         expect(events.filter(({ kind }) => kind === 'crash')).toEqual([]);
+      }));
+
+    it('may keep running after they have left, and start before their join', () =>
+      withClub('in-person', async (cluster) => {
+        const { ask, gather } = cluster.faults;
+        const request = { ...change(['n1', 'n2']), keepsRunning: true };
+        expect(await ask?.('n1', request)).toEqual({ type: 'ok', value: ['n1', 'n2'] });
+        expect(await about(cluster, 'n3')).toEqual(founder);
+        await gather?.(10_000);
+        expect(await about(cluster, 'n3')).toEqual({ ...founder, came: 'true' });
       }));
 
     it('stay if the cluster refuses to remove them, which the evidence shows', () =>

@@ -1,6 +1,6 @@
 /** The conformance tests for clusters of servers: the same machine faults as for protocols. */
 
-import { afterAll, beforeAll, describe } from 'vitest';
+import { afterAll, beforeAll, describe, expect } from 'vitest';
 
 import type { Cluster, NodeEvent, ServerOptions } from '../../src/cluster/cluster.ts';
 import type { Platform, ServerMachines } from '../../src/cluster/machines/platform.ts';
@@ -8,6 +8,7 @@ import { serverCluster } from '../../src/cluster/servers/cluster.ts';
 import type { NodeId, Request } from '../../systems/protocol.ts';
 import type { ServerSystem } from '../../systems/server.ts';
 import { lookAt, machineConformance } from './machine-conformance.ts';
+import { nemesisTarget } from '../../nemesis/target/target.ts';
 
 const answersWithinMs = 1_000;
 
@@ -51,6 +52,16 @@ export function serverConformance(
         const response = await ask(node, { f: 'read', key: 'kept' });
         return response?.type === 'ok' ? (response.value ?? null) : null;
       },
+    });
+    looking.check('shuts a node down without a crash, and starts it again', async () => {
+      const { incarnation } = await looking.observation('n2');
+      const from = events.length;
+      const start = await nemesisTarget(cluster.faults).holdDead('n2', 5000);
+      const ends = events.slice(from).filter(({ kind }) => kind === 'exit' || kind === 'crash');
+      expect(ends).toMatchObject([{ node: 'n2', kind: 'exit', name: expect.stringMatching(/code 0$/) }]);
+      await start();
+      await ask('n2', { f: 'read', key: 'kept' });
+      expect((await looking.observation('n2')).incarnation).not.toBe(incarnation);
     });
   });
 }

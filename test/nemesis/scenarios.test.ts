@@ -4,11 +4,13 @@ import { expect, it } from 'vitest';
 import { opening, scenarios, weights } from '../../nemesis/scenarios/library.ts';
 import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/campaign-options.ts';
 import { drawSetup } from '../../src/search/fuzz/draw-setup.ts';
-import { profiles, type ProfileName } from '../../src/search/fuzz/profiles.ts';
+import { planOfSeed, profiles, type ProfileName } from '../../src/search/fuzz/profiles.ts';
 import { swarmOptionsOf } from '../../src/search/fuzz/strategy.ts';
-import { formatPlan, type RunPlan } from '../../src/store/plan.ts';
+import { formatPlan, siteSearchOf, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { run } from '../runner/races/runs.ts';
+import { loadAnySystem, subjectOf } from '../../src/runner/extensions.ts';
+import { simulate } from '../../src/search/fuzz/simulate.ts';
 
 const ids = {
   system: './test/verdicts/ids.clew.mjs',
@@ -69,4 +71,27 @@ it('a long outage takes each node out in turn, and is listed in a schedule of ve
   expect(outages.map((fault) => 'node' in fault && fault.node).sort()).toEqual(plan.nodes);
   expect(outcome.lastedMs).toBeLessThan(60_000);
   expect([plan.version, outcome.listed().version]).toEqual([5, 4]);
+});
+
+it('a run whose start has a fault says so in the log of the node, and lists it in a schedule of version 5', async () => {
+  const course = { trials: { count: 1, violations: 1, moves: [], faults: {}, sites } };
+  const startFault = { kind: 'pause', node: 'n2', atMs: 100, forMs: 3000 } as const;
+  const plan = { ...(await planOf('failoversAtSites', ids, course)), startFault };
+  const lines: string[] = [];
+  const outcome = await simulate(plan, await subjectOf(plan), { onEvent: ({ name }) => void lines.push(name) });
+  expect(outcome.failures).toEqual([]);
+  expect(outcome.startMs).toBeGreaterThan(3100);
+  expect(lines).toContain('n2 is paused for 3000 ms while the cluster forms');
+  expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({ version: 5, startFault });
+});
+
+it('the first ten seeds of a cluster have five nodes, a fault in the start, the rare steps and each fault', async () => {
+  const { system } = await loadAnySystem('etcd');
+  const options = { system, systemArgument: 'etcd', mutant: null, hasSites: true, isNativeGo: true };
+  const plans = Array.from({ length: 10 }, (_, i) => planOfSeed(options, i + 1));
+  const scheduled = plans.flatMap(({ course }) => (course.kind === 'drawn' && !course.reactive ? course.schedule : []));
+  expect(plans.some((plan) => plan.nodes.length === 5 && siteSearchOf(plan)?.failovers === true)).toBe(true);
+  expect(plans.some(({ startFault }) => startFault !== undefined)).toBe(true);
+  expect(plans.flatMap((plan) => plan.opening ?? [])).toEqual(expect.arrayContaining(['changeMembers', 'farBehind']));
+  expect(scheduled.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['clock', 'packet', 'connection', 'transfer']));
 });

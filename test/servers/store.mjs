@@ -35,3 +35,4 @@ function serve() {
     });
   }).listen(8080);
 }
+process.on('SIGTERM', () => process.exit(0));

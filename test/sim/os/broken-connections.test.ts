@@ -69,6 +69,18 @@ it('a fault in a message also hits an old connection, and its requests', async (
   expect(during.slice(0, 2)).toEqual(['ECONNRESET', whole]);
 });
 
+it('a client learns of a dropped connection only if it sends something', async () => {
+  const open = { hits: 'open', how: 'drop', ...once } as const;
+  expect((await seen(open)).during.slice(0, 2)).toEqual(['ECONNRESET', whole]);
+  expect(await seen({ hits: 'handshake', how: 'drop', ...once }, open)).toEqual({ during: ['ECONNRESET'], after: [] });
+});
+
+it('a fault on the connections from one machine spares the others', async () => {
+  const open = { hits: 'open', how: 'reset', ...once } as const;
+  expect((await seen({ ...open, from: 'n2' })).during).toContain('ECONNRESET');
+  expect((await seen({ ...open, from: 'n3' })).during).not.toContain('ECONNRESET');
+});
+
 const careless = pathOf('../servers/careless.clew.ts');
 
 it('broken connections are recorded, and replay with the same history', async () => {
