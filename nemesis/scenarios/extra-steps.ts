@@ -102,10 +102,10 @@ export async function delayMessages(stage: Stage, node: NodeId): Promise<void> {
 /** One connection to the node is reset or silently dropped. The next one may break or hang as it opens. */
 export async function breakConnection(stage: Stage, node: NodeId): Promise<void> {
   const { faults, random } = stage;
-  const one = { kind: 'connection', node, share: 0.5, times: 1 } as const;
+  const one = { kind: 'connection', node, share: 0.5, times: 1, isSilent: random.next() < 0.5 } as const;
   if (random.next() < 0.5)
-    await faults.inject({ ...one, hits: 'handshake', how: random.pick(['reset', 'drop', 'late']) });
-  await faults.inject({ ...one, hits: random.pick(['open', 'message']), how: random.pick(['reset', 'drop']) });
+    await faults.inject({ ...one, hits: 'handshake', how: random.pick(['reset', 'reset', 'late']) });
+  await faults.inject({ ...one, hits: random.pick(['open', 'message']), how: 'reset' });
   await linger(stage);
 }
 

@@ -23,7 +23,12 @@ export function badDiskTroubles(control: FaultControl, nodes: MergedProcesses) {
       const held = await whileDown(node, () => (control.damageFiles ?? unsupported(control, 'damage'))(node, how));
       // A smaller plan leaves other files, and has to hit one of the same kind.
       const like = held.answer.length > 0 && how.files === 'any' ? control.lastDamaged?.(node) : undefined;
-      const narrowed = (): AnyTrouble => ({ kind, node, how: { ...how, ...omitUndefined({ like }) }, changes: held.answer });
+      const narrowed = (): AnyTrouble => ({
+        kind,
+        node,
+        how: { ...how, ...omitUndefined({ like }) },
+        changes: held.answer,
+      });
       return { ...held, narrowed } as Holding;
     },
     reboot: ({ node }: Troubles['reboot']): Promise<Holding> =>

@@ -19,7 +19,13 @@ import {
   type Stall,
   type Version,
 } from '../../src/cluster/faults.ts';
-import { callFailures, describeFailedCall, describeSite, type HeldSite, type SiteHold } from '../../src/cluster/sites.ts';
+import {
+  callFailures,
+  describeFailedCall,
+  describeSite,
+  type HeldSite,
+  type SiteHold,
+} from '../../src/cluster/sites.ts';
 import {
   number,
   object,
@@ -219,7 +225,10 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
     merged: { on: 'network', door: 'clog', of: (all) => union(all.flatMap(({ clogged }) => clogged)) },
     describe: ({ clogged }, nodes) => `held up: ${describeEdges(clogged, nodes)}`,
   },
-  kill: { fields: ({ node, moment }) => ({ node, graceMs: optional(moment) }), describe: ({ node, graceMs }) => `${node} ${graceMs === undefined ? 'killed' : 'shut down'}` },
+  kill: {
+    fields: ({ node, moment }) => ({ node, graceMs: optional(moment) }),
+    describe: ({ node, graceMs }) => `${node} ${graceMs === undefined ? 'killed' : 'shut down'}`,
+  },
   power: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} without power` },
   pause: { fields: ({ node }) => ({ node }), describe: ({ node }) => `${node} paused` },
   'pause.perEventMs': {
@@ -284,13 +293,18 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
       share: number(1),
       times: whole(0),
       hits: oneOf(['open', 'handshake', 'message']),
-      how: oneOf(['close', 'reset', 'late', 'drop']),
+      how: oneOf(['close', 'reset', 'late']),
+      isSilent: optional(oneOf([true, false])),
       from: optional(node),
       at: optional(oneOf(['before', 'inside', 'after'])),
     }),
     merged: { on: 'node', door: 'breakConnections', of: (all) => all, isRare: true },
-    describe({ node, from, hits, how, at = 'before', times }) {
-      const effect = { close: 'are closed', reset: 'are reset', late: 'hang', drop: 'are silently dropped' }[how];
+    describe({ node, from, hits, how, isSilent, at = 'before', times }) {
+      const effect = {
+        close: 'are closed',
+        reset: isSilent === true ? 'are silently dropped' : 'are reset',
+        late: 'hang',
+      }[how];
       if (hits === 'open') return `open connections ${from === undefined ? '' : `from ${from} `}to ${node} ${effect}`;
       const point = `${at} a ${hits === 'handshake' ? 'response of the handshake' : 'message'}`;
       return `connections to ${node} ${effect} ${point}, ${times === 1 ? 'once' : `up to ${times} times`}`;
@@ -323,7 +337,9 @@ export const troubles: { readonly [Name in TroubleName]: Row<Troubles[Name]> } =
     }),
     merged: { on: 'network', door: 'holdSites', of: (all) => all, isRare: true },
     describe: (hold) =>
-      hold.fails !== undefined ? `${hold.node}’s disk: ${describeFailedCall(hold.fails, hold)}` : `${hold.stops === 'thread' ? 'a thread of ' : ''}${hold.node} is held before ${describeSite(hold)}`,
+      hold.fails !== undefined
+        ? `${hold.node}’s disk: ${describeFailedCall(hold.fails, hold)}`
+        : `${hold.stops === 'thread' ? 'a thread of ' : ''}${hold.node} is held before ${describeSite(hold)}`,
   },
   client: { fields: ({ thread }) => ({ thread }), describe: ({ thread }) => `client ${thread} died`, ends: 'never' },
   quiet: { fields: () => ({}), describe: () => 'clients call nothing' },
@@ -372,8 +388,9 @@ export function troubleName(trouble: { readonly kind: string }): TroubleName {
 /** Whether releases that read schedules up to version 4 would refuse or misread it. */
 export const needsVersion5 = (trouble: AnyTrouble): boolean =>
   'graceMs' in trouble ||
-  trouble.kind === 'damage' ||
-  (trouble.kind === 'connection' && (trouble.how === 'drop' || 'from' in trouble)) ||
+  'fails' in trouble ||
+  ['damage', 'reboot', 'repair'].includes(trouble.kind) ||
+  (trouble.kind === 'connection' && (trouble.isSilent === true || 'from' in trouble)) ||
   (trouble.kind === 'membership' && 'keepsRunning' in trouble.request);
 
 export type SiteRecord = Troubles['hold.site'] & Pick<FaultRecord, 'atMs' | 'untilMs'>;

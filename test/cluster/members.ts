@@ -24,7 +24,12 @@ export function membersOfServers(name: string, platform: (options: ServerOptions
     rules: string,
     work: (cluster: Cluster, events: readonly NodeEvent[]) => Promise<Value>,
   ): Promise<Value> {
-    const deployment = { system: { ...system, startsBeforeJoin: rules === 'in-person' }, module, mutant: null, settings: { rules } };
+    const deployment = {
+      system: { ...system, startsBeforeJoin: rules === 'in-person' },
+      module,
+      mutant: null,
+      settings: { rules },
+    };
     const options = { deployment, runId: `club-${rules}-${process.pid}`, nodes, seed: 1, directory: null };
     const cluster = serverCluster(options, platform(options));
     const events: NodeEvent[] = [];

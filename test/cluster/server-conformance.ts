@@ -58,7 +58,7 @@ export function serverConformance(
       const from = events.length;
       const start = await nemesisTarget(cluster.faults).holdDead('n2', 5000);
       const ends = events.slice(from).filter(({ kind }) => kind === 'exit' || kind === 'crash');
-      expect(ends).toMatchObject([{ node: 'n2', kind: 'exit', name: expect.stringMatching(/code 0$/) }]);
+      expect(ends).toMatchObject([{ node: 'n2', kind: 'exit', name: expect.stringMatching(/code 0$/) as string }]);
       await start();
       await ask('n2', { f: 'read', key: 'kept' });
       expect((await looking.observation('n2')).incarnation).not.toBe(incarnation);

@@ -93,5 +93,7 @@ it('the first ten seeds of a cluster have five nodes, a fault in the start, the 
   expect(plans.some((plan) => plan.nodes.length === 5 && siteSearchOf(plan)?.failovers === true)).toBe(true);
   expect(plans.some(({ startFault }) => startFault !== undefined)).toBe(true);
   expect(plans.flatMap((plan) => plan.opening ?? [])).toEqual(expect.arrayContaining(['changeMembers', 'farBehind']));
-  expect(scheduled.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['clock', 'packet', 'connection', 'transfer']));
+  expect(scheduled.map(({ kind }) => kind)).toEqual(
+    expect.arrayContaining(['clock', 'packet', 'connection', 'transfer']),
+  );
 });

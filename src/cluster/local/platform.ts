@@ -72,7 +72,7 @@ class Programs {
   }
 }
 
-function signalAll(children: Iterable<ChildProcess>, signal: ProcessSignal): void {
+function signalAll(children: Iterable<ChildProcess>, signal: Exclude<ProcessSignal, 'SIGTERM'>): void {
   for (const { pid } of children) if (pid !== undefined) signalTree(pid, signal);
 }
 

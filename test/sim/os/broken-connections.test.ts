@@ -70,9 +70,12 @@ it('a fault in a message also hits an old connection, and its requests', async (
 });
 
 it('a client learns of a dropped connection only if it sends something', async () => {
-  const open = { hits: 'open', how: 'drop', ...once } as const;
+  const open = { hits: 'open', how: 'reset', isSilent: true, ...once } as const;
   expect((await seen(open)).during.slice(0, 2)).toEqual(['ECONNRESET', whole]);
-  expect(await seen({ hits: 'handshake', how: 'drop', ...once }, open)).toEqual({ during: ['ECONNRESET'], after: [] });
+  expect(await seen({ hits: 'handshake', how: 'reset', isSilent: true, ...once }, open)).toEqual({
+    during: ['ECONNRESET'],
+    after: [],
+  });
 });
 
 it('a fault on the connections from one machine spares the others', async () => {

@@ -7,7 +7,7 @@ import { system } from './shutdown.clew.ts';
 
 const isLinux = process.platform === 'linux' && process.arch === 'x64';
 
-it.each([
+it.each<readonly [string, string, number]>([
   ['node', 'code 7', 300],
   ['deaf', 'SIGKILL', 2000],
   ...(isLinux ? [['shell', 'code 7', 300] as const] : []),

@@ -9,17 +9,20 @@ const handshakeResponses = 4;
 /** The server's end of an established connection. */
 export interface Breakable {
   readonly remoteName: string;
-  sever(how: ConnectionTrouble['how']): void;
+  sever(how: Break['how']): void;
 }
 
 /** What happens to one write. */
 export interface Break {
   /** This many of its bytes get through first. */
   readonly bytes: number;
-  readonly how: ConnectionTrouble['how'];
+  readonly how: ConnectionTrouble['how'] | 'drop';
   /** For `late`: registers what to do when the fault ends. */
   onEnd(action: () => void): void;
 }
+
+const howOf = ({ how, isSilent }: ConnectionTrouble): Break['how'] =>
+  how === 'reset' && isSilent === true ? 'drop' : how;
 
 interface Active {
   left: number;
@@ -51,7 +54,7 @@ export class ConnectionFaults {
       if (trouble.hits !== 'open') continue;
       for (const one of [...this.established])
         if (one.remoteName === (trouble.from ?? one.remoteName) && this.#strikes(trouble, active))
-          one.sever(trouble.how);
+          one.sever(howOf(trouble));
     }
     return before;
   }
@@ -61,10 +64,10 @@ export class ConnectionFaults {
     if (this.#active.size === 0 || length === 0) return null;
     const isHandshake = response !== null && response <= handshakeResponses;
     for (const [trouble, active] of this.#active) {
-      const { hits, how, at = 'before' } = trouble;
+      const { hits, at = 'before' } = trouble;
       if (!(hits === 'message' || (hits === 'handshake' && isHandshake)) || !this.#strikes(trouble, active)) continue;
       const bytes = at === 'before' ? 0 : at === 'after' ? length : 1 + Math.floor(this.#draw() * (length - 1));
-      return { bytes, how, onEnd: (action) => active.atEnd.push(action) };
+      return { bytes, how: howOf(trouble), onEnd: (action) => active.atEnd.push(action) };
     }
     return null;
   }
