@@ -254,10 +254,11 @@ export class Broadcast implements Protocol<BroadcastMessage> {
       });
     } else {
       this.#flow.answered(from);
-      for (const one of message.messages) if (!this.isDelivered(one)) this.waiting.set(one.name, one);
+      const fresh = message.messages.filter((one) => !this.isDelivered(one) && !this.waiting.has(one.name));
+      for (const one of fresh) this.waiting.set(one.name, one);
       this.deliverWaiting();
-      // There may be more.
-      if (message.messages.length === this.#settings.messagesMost) this.#ask(from);
+      // There may be more. A duplicated response must not lead to a request of its own, or the requests multiply.
+      if (fresh.length > 0 && message.messages.length === this.#settings.messagesMost) this.#ask(from);
     }
   }
 
