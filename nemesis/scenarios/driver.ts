@@ -1,6 +1,6 @@
 /**
  * Plays fault scenarios on a stage: those of the opening, then each kind of fault that has had no effect yet, and then
- * random scenarios and the faults of the schedule by turns.
+ * random scenarios with extra steps, some of them under a fault of the schedule.
  */
 
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
