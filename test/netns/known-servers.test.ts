@@ -37,7 +37,10 @@ describe.skipIf(missingProgram(etcd) !== null).concurrent('etcd', () => {
     // One that has joined again has the others' data, and an empty directory before.
     const joined = trace.filter(({ name }) => name.includes('starting member') && name.includes('in cluster'));
     expect(joined.length).toBeGreaterThan(0);
-    expect(trace.findLast(({ name }) => name === 'members')?.detail).toBe('n1 n2 n3');
+    // Clew reports its own changes as a text, and the status has a list.
+    const members = trace.filter(({ name }) => name === 'members').map(({ detail }) => detail);
+    expect(members.findLast((one) => typeof one === 'string')).toBe('n1 n2 n3');
+    expect(members.findLast(Array.isArray)).toHaveLength(3);
   });
 
   it('is tested by the thirty lines of docs/servers.md', async () => {
