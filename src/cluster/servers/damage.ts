@@ -49,7 +49,9 @@ export class ServerDamage {
   /** Whether an exit of the node's programs is no crash. */
   mayExit(node: NodeId): boolean {
     const { damage, badDisk } = this.#options.system;
-    return this.#hung.has(node) || (this.#damaged.has(node) && (damage?.mayRefuse ?? badDisk !== undefined));
+    // A released definition may have inherited `badDisk` from a bundled one, and its own `damage` must keep its meaning.
+    const byDefault = badDisk !== undefined && (damage === undefined || badDisk.onRequest !== true);
+    return this.#hung.has(node) || (this.#damaged.has(node) && (damage?.mayRefuse ?? byDefault));
   }
 
   /** `wrap` adds the outer layers, whose membership changes a repair needs. */
