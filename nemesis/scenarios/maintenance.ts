@@ -65,7 +65,7 @@ export async function changeMembers(stage: Stage): Promise<void> {
 /** Later scenarios count on all nodes. Resolves to whether those that have left are back. */
 export async function restoreMembers(stage: Stage): Promise<boolean> {
   const { view, faults, wait } = stage;
-  if (faults.areAllMembers() || !faults.allows('membership')) return true;
+  if (faults.areAllMembers()) return true;
   const end = await faults.start('membership', { shape: 'add', steps: [view.nodes] });
   await wait.until(faults.areAllMembers, durationsMs.rejoin);
   await end();

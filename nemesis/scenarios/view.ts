@@ -28,7 +28,7 @@ export class ClusterView {
   updates = 0;
   /** When the most recent of them was invoked. */
   lastUpdateMs = -Infinity;
-  /** The members as a node has last reported them, as a text. */
+  /** The members after the latest change. The lists in the statuses of servers lag, and don't count. */
   members = '';
   /** When an update last ended, with any result. */
   #lastAttemptMs = 0;
@@ -54,7 +54,7 @@ export class ClusterView {
       if (kind === 'exit') this.#down.add(node);
       else this.#down.delete(node);
       this.#unavailable = null;
-    } else if (kind === 'probe' && name === 'members') this.members = JSON.stringify(detail);
+    } else if (kind === 'probe' && name === 'members' && typeof detail === 'string') this.members = detail;
     else if (kind === 'probe' && statusProbes.has(name)) {
       this.#probes.set(node, { ...this.#probes.get(node), [name]: detail });
       this.hasLeaders ||= name === 'role' && isLeading(detail) && this.nodes.includes(node);

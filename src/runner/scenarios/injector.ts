@@ -39,9 +39,11 @@ function allowedKinds({ plan, can, faults }: Run, hasLinks: boolean): ReadonlySe
 }
 
 function transientKinds({ plan, subject, faults }: Run, allowed: ReadonlySet<string>): Injector['transient'] {
-  return subject.faults.flatMap((kind): Injector['transient'] => {
-    const { name, isInborn = false, isSolitary = false, takesMs, damaging = [] } = kind;
-    if (!allowed.has(name) || isInborn || isSolitary || takesMs !== undefined) return [];
+  // In the order of the plan, since a replay loads the kinds in another.
+  const kinds = [...allowed].flatMap((wanted) => subject.faults.find(({ name }) => name === wanted) ?? []);
+  return kinds.flatMap((kind): Injector['transient'] => {
+    const { isInborn = false, isSolitary = false, takesMs, damaging = [] } = kind;
+    if (isInborn || isSolitary || takesMs !== undefined) return [];
     const shapes = kind.shapes(machinesOf(plan), faults.target.capabilities).filter((one) => !damaging.includes(one));
     return shapes.length === 0
       ? []
@@ -81,7 +83,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     inject: injectAll,
     start,
     transient: isPrimitive ? [] : transientKinds(run, kinds),
-    areAllMembers: () => run.cluster.faults.areAllMembers?.() !== false,
+    areAllMembers: () => !run.can.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
     allows: (kind) => kinds.has(kind),
     // An action with `stop` needs its node alive.
     commands: (shape) =>
