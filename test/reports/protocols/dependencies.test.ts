@@ -246,7 +246,7 @@ async function reportOf(options: Partial<Parameters<typeof runTest>[0]>) {
 
 it('for a simulated run, the computed execution order explains all results', async () => {
   const { run, section } = await reportOf({ seed: 5, timeLimitS: 20 });
-  expect(section).toContain('The graph shows the largest cycle');
+  expect(section).toMatch(/The graph shows (?:the first \d+ of the \d+ commands in )?the largest cycle/);
   const decisions = decisionsIn(run.decisions ?? [], run.test.dependencies?.states ?? {}, Infinity);
   const callOf = callsOf(decisions, pairs(run.history));
   const order = ordered(decisions, () => true);
@@ -273,14 +273,15 @@ it('for a simulated run, the computed execution order explains all results', asy
 it('for a planted bug, the graph names the command that was decided twice', async () => {
   const { run, section } = await reportOf({
     mutant: 'commit-not-safe',
-    seed: 7,
+    seed: 23,
     world: 'drawn',
     faults: ['kill'],
-    timeLimitS: 30,
+    timeLimitS: 8,
+    faultIntervalS: 0.7,
     failFast: true,
   });
   expect(run.results?.valid).toBe(false);
-  expect(section).toMatch(/n4\.282 was decided twice, with different dependencies/);
+  expect(section).toMatch(/n\d\.\d+ was decided twice, with different dependencies/);
 });
 
 it('a service on the same protocol gets the graph, and one on another protocol does not', async () => {

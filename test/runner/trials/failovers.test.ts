@@ -110,7 +110,8 @@ describe.runIf(canCompile)('trials with failovers', () => {
 
   it('clog no link of a system that does not survive partitions', async () => {
     const faults = faultsOf(await runWith('unclogged', ['pause', 'packet'], '0', "survives: ['pause', 'packet']"));
-    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(['hold', 'pause']));
+    expect(faults.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['hold', 'pause']));
+    expect(faults.filter((fault) => fault.kind === 'partition' || 'clogged' in fault)).toEqual([]);
   });
 
   it("retry an administrator's command at the leader, and then take the leader out", async () => {

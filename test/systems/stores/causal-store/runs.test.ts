@@ -4,6 +4,8 @@ import { keepsItsPromises } from './promises.ts';
 import { faultsOf, runs } from './runs.ts';
 
 const timeLimitS = 20;
+/** With timed faults, the runs of these seeds don't change with the scenarios. */
+const faultIntervalS = 4;
 
 it('is causally convergent under all faults, and its nodes agree after healing', { tags: ['long'] }, () =>
   keepsItsPromises(1, timeLimitS),
@@ -17,7 +19,7 @@ describe('a run of the mutant', () => {
     { mutant: 'lww-wall-clock', patterns: ['WriteCORead'], never: ['WriteCOInitRead', 'Diverged'] },
     { mutant: 'no-convergence', patterns: ['CyclicCF', 'Diverged'], never: ['WriteCORead', 'WriteCOInitRead'] },
   ])('$mutant shows $patterns', { tags: ['long'] }, async ({ mutant, patterns, never }) => {
-    const all = await runs({ seed: 1, runs: 2, timeLimitS, mutant });
+    const all = await runs({ seed: 1, runs: 2, timeLimitS, faultIntervalS, mutant });
     const shown = new Set(all.flatMap((seen) => [...faultsOf(seen)]));
     expect([...shown]).toEqual(expect.arrayContaining(patterns));
     expect(never.filter((pattern) => shown.has(pattern))).toEqual([]);
@@ -34,7 +36,7 @@ describe('a run of the mutant', () => {
   );
 
   it('fifo-only is still a pipelined RAM, though not a causal memory', { tags: ['long'] }, async () => {
-    const all = await runs({ seed: 1, runs: 2, timeLimitS, mutant: 'fifo-only' });
+    const all = await runs({ seed: 1, runs: 2, timeLimitS, faultIntervalS, mutant: 'fifo-only' });
     expect(all.flatMap(({ history }) => [...sessionPatterns(history, true)])).toEqual([]);
     expect(all.flatMap(({ history }) => [...sessionPatterns(history, false).keys()])).toContain('CyclicHB');
   });
