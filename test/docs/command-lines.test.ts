@@ -58,6 +58,7 @@ const standIns: (readonly [RegExp, string])[] = [
   [/(?<=--workload )\.\/mine\.ts/, inCheckout('examples/take-tickets.ts')],
   [/\.\/(mine|system|my-system)\.ts|<system>|(?<=^fuzz )…/, protocol],
   [/\.\/(seats|notes|shop|test\/library|examples\/services\/NAME)\.clew\.\w+/, './examples/services/seats.clew.ts'],
+  [/\.\/(etcd|my-server)\.ts/, './examples/etcd.ts'],
   [/\.\/broadcast(\.js)?/, './examples/maelstrom/broadcast.ts'],
   [/\.\/test\//g, inCheckout('test/')],
   [/\S+\/failures\/[\w…-]+|<run>/, 'store/latest'],

@@ -1,0 +1,56 @@
+/** The commands of docs/first-cluster.md, on the definition as the page prints it. They need `etcd`, and the cluster `netns`. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, expect, it } from 'vitest';
+import { exitCodes } from '../../src/core/errors.ts';
+import { packageRoot } from '../../src/core/package.ts';
+import { main } from '../cli/clew.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+const page = readFileSync(join(packageRoot, 'docs/first-cluster.md'), 'utf8');
+const commands = page.match(/(?<=^npx clew )\w.*/gm) ?? [];
+const [doctor = '', correct = '', broken = '', simulated = ''] = commands;
+const project = temporaryFolder('first-cluster');
+
+const clew = (line: string) => execa(process.execPath, [main, ...line.split(' ')], { cwd: project, reject: false });
+
+beforeAll(() => {
+  writeFileSync(join(project, 'package.json'), '{ "type": "commonjs" }');
+  writeFileSync(join(project, 'etcd.ts'), /```ts\n([^]*?)```/.exec(page)?.[1] ?? '');
+});
+
+it('the page has only the commands that these tests run', () => {
+  expect(commands.map((line) => line.split(' ')[0])).toEqual(['doctor', 'test', 'test', 'fuzz']);
+});
+
+it('doctor finds the cluster netns', async () => {
+  expect((await clew(doctor)).stdout).toMatch(/✓ netns/);
+});
+
+it('etcd is valid, with every claim checked', async () => {
+  const { exitCode, stdout } = await clew(correct);
+  expect(exitCode, stdout).toBe(exitCodes.valid);
+  expect(stdout).toContain('✓ VALID  ./etcd.ts, register, netns');
+  expect(stdout).toMatch(/^covered: change of leader/m);
+  for (const claim of ['replicas-agree', 'majority-progress', 'monotonic-terms'])
+    expect(stdout).toContain(`✓ ${claim}`);
+});
+
+it('local reads are not linearizable', async () => {
+  const { exitCode, stdout } = await clew(broken);
+  expect(exitCode, stdout).toBe(exitCodes.invalid);
+  expect(stdout).toMatch(/^reason: not linearizable: process \d+ read /m);
+});
+
+it('the simulator finds the stale read, and the printed command repeats it', async () => {
+  const campaign = await clew(simulated);
+  expect(campaign.exitCode, campaign.stdout).toBe(exitCodes.invalid);
+  const [, reason = 'no reason'] = /^ +reason +(not linearizable: .*)/m.exec(campaign.stdout) ?? [];
+  const [, again = ''] = /^ +again .* (replay .*)/m.exec(campaign.stdout) ?? [];
+  expect(again, campaign.stdout).not.toBe('');
+  const replay = await clew(again);
+  expect(replay.exitCode, replay.stdout).toBe(exitCodes.invalid);
+  expect(replay.stdout).toContain(reason);
+});
