@@ -2,6 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 
+export { getLong } from '../os/code-tables.ts';
 export { E, fail, has, noBytes, O, POLL, resultOf, S, type ErrorName } from '../os/posix.ts';
 
 /** A signal has interrupted the call. It starts again if the handler has `SA_RESTART`. Programs never see this number. */
@@ -10,9 +11,6 @@ export const ERESTARTSYS = -512;
 export const pageBytes = 4096;
 export const pageDown = (address: number): number => Math.floor(address / pageBytes) * pageBytes;
 export const pageUp = (address: number): number => Math.ceil(address / pageBytes) * pageBytes;
-
-/** A signed 64-bit integer, which is exact up to 2^53. */
-export const getLong = (bytes: Buffer, at = 0): number => bytes.readInt32LE(at + 4) * 2 ** 32 + bytes.readUInt32LE(at);
 
 /** Without the checks of `writeInt32LE`, which cost more than the stores. */
 function setInt(bytes: Buffer, at: number, value: number): void {
@@ -78,7 +76,7 @@ export const AT = {
 
 // prettier-ignore
 export const SIG = {
-  ABRT: 6, KILL: 9, SEGV: 11, PIPE: 13, ALRM: 14, CHLD: 17, CONT: 18, STOP: 19, TSTP: 20, TTIN: 21, TTOU: 22, URG: 23,
+  QUIT: 3, ABRT: 6, KILL: 9, SEGV: 11, PIPE: 13, ALRM: 14, CHLD: 17, CONT: 18, STOP: 19, TSTP: 20, TTIN: 21, TTOU: 22, URG: 23,
   VTALRM: 26, PROF: 27, WINCH: 28, IO: 29, SYS: 31, RTMIN: 32, RTMAX: 64,
 } as const;
 

@@ -22,6 +22,7 @@ import { Thread, type Kernel } from './kernel.ts';
 import { Scheduler } from './scheduler.ts';
 import { setLimits } from './limits.ts';
 import { sendSignal, sentBy } from './signals.ts';
+import { threadDumps } from './thread-dumps.ts';
 import { random } from '../../core/random.ts';
 import { serveNames } from './net/name-server.ts';
 
@@ -77,6 +78,7 @@ function boot(world: World, host: Host, command: Command, first: Parent): Machin
   owner.ref();
   if (host.container !== undefined) serveNames(owner, host.container);
   const scheduler = new Scheduler(owner);
+  owner.stacks = (mayRun) => threadDumps(scheduler.kernel, mayRun);
   owner.open.add(() => {
     machines.delete(host);
     unguarded(() => shutDown(scheduler.kernel));

@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Installation, NativeUsage } from '../../cluster/cluster.ts';
 import { attempt } from '../../core/errors.ts';
+import type { StackFrame } from '../../core/stacks.ts';
 import type { World } from '../os/world.ts';
 import { processorField } from './support.ts';
 
@@ -32,16 +33,29 @@ function digestOfFile(path: string): string {
 /** A script or a supervisor ends within this time after its child has crashed. */
 const exitDelayMs = 1000;
 
+interface NativeCrash {
+  /** The names of its top frames. */
+  readonly stack: string;
+  readonly frames: readonly StackFrame[];
+  readonly atMs: number;
+}
+
 export class Usage implements NativeUsage {
   /** The installed files that programs have read or mapped, and the folders that they have listed. */
   readonly files = new Set<string>();
   readonly unsupported = new Set<string>();
   /** The latest of each node. */
-  readonly crashes = new Map<string, { readonly stack: string; readonly atMs: number }>();
+  readonly crashes = new Map<string, NativeCrash>();
 
-  crashStack(node: string, nowMs: number): string | undefined {
+  #recentCrash(node: string, nowMs: number): NativeCrash | undefined {
     const crash = this.crashes.get(node);
-    return crash !== undefined && nowMs - crash.atMs <= exitDelayMs ? crash.stack : undefined;
+    return crash !== undefined && nowMs - crash.atMs <= exitDelayMs ? crash : undefined;
+  }
+  crashStack(node: string, nowMs: number): string | undefined {
+    return this.#recentCrash(node, nowMs)?.stack;
+  }
+  crashFrames(node: string, nowMs: number): readonly StackFrame[] | undefined {
+    return this.#recentCrash(node, nowMs)?.frames;
   }
   installation(): Installation {
     const features = processorField('flags')

@@ -125,7 +125,7 @@ export const checkCreationFlags = (flags: number): number =>
   has(flags, ~(O.CLOEXEC | O.NONBLOCK)) ? fail('EINVAL') : flags;
 
 interface Descriptor {
-  readonly file: OpenFile;
+  file: OpenFile;
   closesOnExec: boolean;
 }
 

@@ -4,6 +4,7 @@
  * whose turn it is.
  */
 
+import type { ProcessStacks } from '../../core/stacks.ts';
 import { AsyncLocalStorage, AsyncResource, executionAsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
@@ -141,6 +142,8 @@ export class Process implements Owner {
   readonly open = new Set<() => void>();
   /** What `process.setUncaughtExceptionCaptureCallback` was given. */
   capture: ((thrown: unknown) => void) | null = null;
+  /** Gives the stacks of what it runs, as `threadDumps` does. Null where the runtime has none. */
+  stacks: ((mayRun: boolean) => Promise<readonly ProcessStacks[]>) | null = null;
   /** The client on whose behalf it is acting, if it hosts many. Clients share no connections. */
   user = (): string => '';
   /** The program's `process`; set before the program starts. */
@@ -491,7 +494,7 @@ export class Process implements Owner {
     this.changes = new OwnChanges();
     this.parent = { line: () => undefined, exit: () => undefined };
     this.user = () => '';
-    this.capture = this.input = this.#uncaught = null;
+    this.capture = this.stacks = this.input = this.#uncaught = null;
     this.outlets.length = 0;
   }
 

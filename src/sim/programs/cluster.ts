@@ -1,5 +1,9 @@
 /** A cluster of services on simulated machines. Its runs are deterministic. */
 
+import { basename } from 'node:path';
+import { withMergedThreads, withoutStacks, type NodeStacks } from '../../core/stacks.ts';
+import type { Process } from '../os/process.ts';
+import type { Host } from '../os/world.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { serverCluster } from '../../cluster/servers/cluster.ts';
 import { withMigratedDatabases } from './migrated.ts';
@@ -8,6 +12,17 @@ import type { ServicePlatformOptions } from './simulation.ts';
 import type { FunctionCoverage } from '../../cluster/sites.ts';
 
 export type ServiceCluster = Cluster & ServiceRun;
+
+async function stacksAt({ name, processes }: Host, mayRun: boolean): Promise<NodeStacks> {
+  const dumps = ([...processes] as Process[]).map(async ({ stacks, command, isNodejs }) => {
+    if (stacks !== null) return stacks(mayRun);
+    const problem = isNodejs
+      ? 'a Node.js program has no stack while it waits'
+      : "Clew can't read this program's stacks";
+    return [withoutStacks(basename(command.argv[0] ?? ''), problem)];
+  });
+  return { node: name, processes: (await Promise.all(dumps)).flat().map(withMergedThreads) };
+}
 
 /** Nothing happens until `drive` runs. */
 export function simulatedServices(options: ServicePlatformOptions): ServiceCluster {
@@ -21,6 +36,7 @@ export function simulatedServices(options: ServicePlatformOptions): ServiceClust
     isUp,
     listens,
     native,
+    stacks: (mayRun: boolean) => Promise.all(platform.simulation.machines.map((host) => stacksAt(host, mayRun))),
     measureFunctions: (coverage: FunctionCoverage) =>
       void (platform.simulation.world.holds.sites.functionCoverage = coverage),
     endStart: () => platform.simulation.world.sharedStart?.end(),

@@ -3,6 +3,9 @@
  * goroutine, file locks, `mmap` and signals.
  */
 
+import { basename } from 'node:path';
+import { withoutStacks, type ProcessStacks } from '../../core/stacks.ts';
+import { goStacks } from '../os/go/goroutines.ts';
 import { later } from '../os/fs/disk-time.ts';
 import type { SyncScope } from '../os/fs/durability.ts';
 import { beginFlock, conflictWith, lock } from '../os/fs/locks.ts';
@@ -120,6 +123,19 @@ function fileCalls(kernel: Kernel): Calls {
       if (unmaps !== 0 && mapping.users > 0) fail('EBUSY');
     },
   };
+}
+
+/** The linker puts the variables first, and no program has more than this of them and of its tables. */
+const staticBytesMax = 2 ** 28;
+
+export function goroutinesIn({ memory, argv }: Kernel): readonly ProcessStacks[] {
+  const program = basename(argv[0] ?? 'go');
+  const read = (address: number, length: number): Buffer =>
+    memory.bytes(address, address > 0 && length > 0 && address + length <= memory.size ? length : 0);
+  const data = [{ start: 8, end: Math.min(memory.size, staticBytesMax) }];
+  return [
+    goStacks(program, { read, data, isWebAssembly: true }, []) ?? withoutStacks(program, "Clew can't find Go's tables"),
+  ];
 }
 
 export function goCalls(kernel: Kernel): Calls {

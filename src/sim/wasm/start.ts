@@ -16,7 +16,7 @@ import type { Host, World } from '../os/world.ts';
 import { basicCalls, Exit } from './basics.ts';
 import { errno, errnoOfResult } from './errno.ts';
 import { descriptorCalls, pathCalls } from './files.ts';
-import { goCalls } from './go.ts';
+import { goCalls, goroutinesIn } from './go.ts';
 import type { Call, Calls, Kernel } from './kernel.ts';
 import { Mappings } from './mappings.ts';
 import { Memory, type Growing } from './memory.ts';
@@ -184,6 +184,7 @@ export function runWasi(process: Process, start: WasiStart): (text: string) => v
   const { exports } = new wasm.Instance(program.module, importsFor(kernel, program, sources));
   if (isGo(program.imports)) exports.memory.grow(goHeapPages);
   memory.of = exports.memory;
+  if (isGo(program.imports)) process.stacks = () => Promise.resolve(goroutinesIn(kernel));
   wasm
     .promising(exports._start)()
     .then(() => end(new Exit(0)), end)

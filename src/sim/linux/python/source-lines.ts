@@ -8,8 +8,8 @@ import { pathOfDirectory } from '../../os/fs/lookup.ts';
 import type { Thread } from '../kernel.ts';
 import { pythonStack, type PythonFrame } from './stack.ts';
 
-const packageFolder = /^.*\/(?:site|dist)-packages\//;
-const standardLibrary = /\/lib(?:64)?\/python3\.\d+\//;
+export const packageFolder = /^.*\/(?:site|dist)-packages\//;
+export const standardLibrary = /\/lib(?:64)?\/python3\.\d+\//;
 /** Drivers and mappers, whose lines are the same for every request. */
 const plumbing =
   /-packages\/(?:psycopg\w*|asyncpg|pg8000|pymysql|MySQLdb|redis|pymongo|sqlalchemy|sqlmodel|peewee|django\/(?:db|utils)|urllib3|requests|httpx|httpcore)\b/;

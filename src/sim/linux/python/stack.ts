@@ -10,6 +10,7 @@ import { readSections, stringAt } from '../sites/sections.ts';
 
 export interface PythonFrame {
   readonly path: string;
+  readonly name: () => string;
   readonly line: () => number;
 }
 
@@ -53,6 +54,7 @@ const AT = {
   nextThread: 8,
   instruction: 56,
   path: 112,
+  qualifiedName: 128,
   lineTable: 136,
   type: 8,
   length: 16,
@@ -153,6 +155,7 @@ export function pythonStack(thread: Thread): readonly PythonFrame[] {
       const bytes = memory.read(table + AT.data, memory.readLong(table + AT.length));
       return memory.readInt(code + layout.firstLine) + lineOffset(bytes, instruction);
     };
-    return [{ path: textAt(memory, memory.readLong(code + AT.path), layout), line }];
+    const text = (offset: number): string => textAt(memory, memory.readLong(code + offset), layout);
+    return [{ path: text(AT.path), name: () => text(AT.qualifiedName), line }];
   });
 }

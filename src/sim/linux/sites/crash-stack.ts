@@ -7,9 +7,9 @@ import { basename } from 'node:path';
 import { frameSeparator } from '../../../cluster/sites.ts';
 import { attempt } from '../../../core/errors.ts';
 import type { LinuxProcess, Thread } from '../kernel.ts';
-import { REG } from '../stub.ts';
+import { nativeFrames } from '../stacks/native.ts';
 import { rangeAt } from './sections.ts';
-import { stoppedRegisters, walkStack, type Registers } from './stack.ts';
+import { runtimeLibrary, savedRegisters, stoppedRegisters, walkStack, type Registers } from './stack.ts';
 
 interface Fault {
   readonly thread: Thread;
@@ -20,8 +20,6 @@ interface Fault {
 const framesMax = 3;
 /** A program that lives on for longer has left its handler by a jump. */
 const handlerNsMax = 1e9;
-/** Their frames say how a program died, and not where. */
-const runtimeLibrary = /^(?:ld|libc|libpthread|libgcc_s|libstdc\+\+|libc\+\+(?:abi)?)[.-]/;
 
 const faults = new WeakMap<LinuxProcess, Fault>();
 
@@ -46,8 +44,7 @@ export function noteFault(thread: Thread): void {
 }
 
 export function noteAbort(thread: Thread): void {
-  const read = (name: keyof Registers): number => thread.memory.register(thread.slot, REG[name]);
-  note(thread, { rip: read('rip'), rsp: read('rsp'), rbp: read('rbp') });
+  note(thread, savedRegisters(thread));
 }
 
 /** The thread has returned from a handler. */
@@ -70,5 +67,6 @@ export function recordCrashStack(process: LinuxProcess): void {
   });
   const stack = (names.length > 0 ? names : offsets.slice(0, framesMax)).join(frameSeparator);
   const { usage, host, owner } = fault.thread.kernel;
-  if (stack !== '') usage.crashes.set(host.name, { stack, atMs: owner.world.time.nowUs() / 1000 });
+  const frames = nativeFrames(fault.thread, fault.registers);
+  if (stack !== '') usage.crashes.set(host.name, { stack, frames, atMs: owner.world.time.nowUs() / 1000 });
 }

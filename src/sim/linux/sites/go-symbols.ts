@@ -1,56 +1,15 @@
 /**
  * The functions and source lines of a program from Go 1.18 or newer. Its runtime needs this table, so a stripped program
- * has it too. The layout is that of `pcHeader` and `_func` in Go's package `runtime`.
+ * has it too.
  */
 
+import { FUNC, HEADER, isOwn, magics, shortName, shortPath, valueRanges } from '../../os/go/encoding.ts';
 import { getLong } from '../abi.ts';
 import { functionSymbols, type ProgramFunction } from './elf-symbols.ts';
-import { Cursor, rangeAt, stringAt, type CodeRange, type Sections } from './sections.ts';
+import { Cursor, rangeAt, stringAt, type Sections } from './sections.ts';
 
-const magics = [0xfffffff0, 0xfffffff1];
-const HEADER = { count: 8, text: 24, names: 32, units: 40, files: 48, values: 56, functions: 64 } as const;
-const FUNC = { name: 4, files: 20, lines: 24, unit: 32 } as const;
 /** The offset of `text` in `moduledata`. */
 const moduleText = 176;
-
-const standardFolders = new Set(
-  `archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt go hash
-  html image index internal io iter log maps math mime net os path plugin reflect regexp runtime slices sort strconv
-  strings sync syscall testing text time type unicode unique vendor weak`.split(/\s+/),
-);
-
-function isOwn(name: string): boolean {
-  if (/^[\w-]+(?:\.[\w-]+)+\//.test(name)) return !/^(?:golang\.org\/x\/|type\.)/.test(name);
-  const [folder] = /^[\w-]+(?=[./])/.exec(name) ?? [];
-  return folder !== undefined && !standardFolders.has(folder);
-}
-
-/** Without type arguments, and with only the last folder of the package that is no version. */
-const shortName = (name: string): string =>
-  name
-    .replace(/\[.*\]/, '')
-    .replace(/\/v\d+\./, '.')
-    .replace(/.*\//, '');
-
-const shortPath = (path: string): string =>
-  path
-    .replace(/(?:\/v\d+)?@[^/]*/, '')
-    .split('/')
-    .slice(-2)
-    .join('/');
-
-/** Decodes a table that gives each address of a function a value: pairs of a change, and a length of code. */
-function valueRanges(cursor: Cursor, entry: number): readonly (CodeRange & { readonly value: number })[] {
-  const ranges = [];
-  for (let value = -1, start = entry; ;) {
-    const zigzag = cursor.unsigned();
-    if (zigzag === 0 && start > entry) return ranges;
-    value += zigzag % 2 === 0 ? zigzag / 2 : -(zigzag + 1) / 2;
-    const end = start + cursor.unsigned();
-    ranges.push({ start, end, value });
-    start = end;
-  }
-}
 
 /** Where Go's code begins; 0 if unknown. With cgo that is not the start of `.text`, and from Go 1.26 on the header lacks it. */
 function textStart(table: Buffer, sections: Sections): number {

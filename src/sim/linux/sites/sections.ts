@@ -1,7 +1,9 @@
 /** Reads the sections of an installed ELF file. The loader needs only its segments. */
 
 import { closeSync, openSync, readSync } from 'node:fs';
-import { getLong } from '../abi.ts';
+import { getLong, stringAt } from '../../os/code-tables.ts';
+
+export { Cursor, rangeAt, stringAt, type CodeRange } from '../../os/code-tables.ts';
 
 export interface Section {
   /** Before the loader has moved the file. */
@@ -14,8 +16,6 @@ export type Sections = ReadonlyMap<string, Section>;
 
 const headerBytes = 64;
 const rowBytes = 64;
-
-export const stringAt = (bytes: Buffer, at: number): string => bytes.toString('utf8', at, bytes.indexOf(0, at));
 
 function readPart(path: string, offset: number, length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
@@ -40,49 +40,4 @@ export function readSections(path: string): Sections {
   return new Map(
     Array.from({ length: count }, (_, i) => [stringAt(names, table.readUInt32LE(rowBytes * i)), sectionAt(i)]),
   );
-}
-
-/** Reads the numbers of DWARF's and Go's tables, one after the other. */
-export class Cursor {
-  readonly #bytes: Buffer;
-  at: number;
-
-  constructor(bytes: Buffer, at: number) {
-    this.#bytes = bytes;
-    this.at = at;
-  }
-  fixed(length: number): number {
-    this.at += length;
-    return this.#bytes.readUIntLE(this.at - length, length);
-  }
-  /** LEB128. */
-  unsigned(): number {
-    for (let value = 0, scale = 1; ; scale *= 128) {
-      const byte = this.fixed(1);
-      value += (byte & 127) * scale;
-      if (byte < 128) return value;
-    }
-  }
-  /** Skips a length, and that many bytes. */
-  skipBlock(): void {
-    const length = this.unsigned();
-    this.at += length;
-  }
-}
-
-export interface CodeRange {
-  readonly start: number;
-  readonly end: number;
-}
-
-/** `ranges` is sorted by `start`. */
-export function rangeAt<Range extends CodeRange>(ranges: readonly Range[], address: number): Range | undefined {
-  let low = 0;
-  for (let high = ranges.length; high - low > 1;) {
-    const middle = (low + high) >> 1;
-    if ((ranges[middle] as Range).start <= address) low = middle;
-    else high = middle;
-  }
-  const range = ranges[low];
-  return range !== undefined && range.start <= address && address < range.end ? range : undefined;
 }

@@ -18,6 +18,9 @@ export interface Frame {
   readonly address: number;
 }
 
+/** Their frames say how a program waits or dies, and not where. */
+export const runtimeLibrary = /^(?:ld|libc|libpthread|libgcc_s|libstdc\+\+|libc\+\+(?:abi)?)[.-]/;
+
 /** More would tell apart sites that differ only in how a request has come in. */
 const framesMax = 6;
 const depthMax = 48;
@@ -29,6 +32,12 @@ export const stoppedRegisters = (): Registers => ({
   rsp: lastStop.long(REG.rsp),
   rbp: lastStop.long(REG.rbp),
 });
+
+/** For a thread that is not running. */
+export function savedRegisters({ memory, slot }: Thread): Registers {
+  const read = (name: keyof Registers): number => memory.register(slot, REG[name]);
+  return { rip: read('rip'), rsp: read('rsp'), rbp: read('rbp') };
+}
 
 /** Each read is a real system call, so it takes many words at once. A bad address reads as 0. */
 function wordReader(memory: AddressSpace): (address: number) => number {

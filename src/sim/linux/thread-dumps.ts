@@ -1,0 +1,61 @@
+/** The stacks of all processes of a machine, at the present moment of a simulation. */
+
+import { basename } from 'node:path';
+import { attempt } from '../../core/errors.ts';
+import { withoutStacks, type ProcessStacks } from '../../core/stacks.ts';
+import { goStacks } from '../os/go/goroutines.ts';
+import type { GoMemory } from '../os/go/tables.ts';
+import { unguarded } from '../os/isolation/fence.ts';
+import { has, noBytes, PROT } from './abi.ts';
+import type { Kernel, Thread } from './kernel.ts';
+import { executableOf, runsInterpreter } from './sites/code-file.ts';
+import { savedRegisters } from './sites/stack.ts';
+import { isJvm, jvmStacks } from './stacks/jvm.ts';
+import { nativeThread, pythonThread } from './stacks/native.ts';
+
+function goMemory({ memory, process }: Thread): GoMemory {
+  return {
+    read: (address, length) => attempt(() => memory.read(address, length), noBytes),
+    data: memory.mappings.filter(
+      ({ name, protection }) => name === process.program.path && has(protection, PROT.WRITE),
+    ),
+    isWebAssembly: false,
+  };
+}
+
+/** For the process of the thread `first`. */
+function readStacks(first: Thread, program: string): ProcessStacks {
+  const { threads } = first.process;
+  const ofGo = goStacks(program, goMemory(first), threads.map(savedRegisters));
+  if (ofGo !== null) return ofGo;
+  const ofPython = attempt(() => threads.map(pythonThread), []).filter(({ frames }) => frames.length > 0);
+  if (ofPython.length > 0) return { program, unit: 'thread', threads: ofPython };
+  if (runsInterpreter(first)) return withoutStacks(program, "Clew can't read the stacks of this interpreter");
+  const isStripped = executableOf(first)?.file.isStripped() ?? true;
+  const problem = 'it is stripped, so only the functions that it exports have names';
+  return { program, unit: 'thread', threads: threads.map(nativeThread), ...(isStripped && { problem }) };
+}
+
+/**
+ * Go, Python and compiled programs are read from memory before the call returns, which changes nothing in the run.
+ * A JVM has to print its threads. That takes virtual time, so the simulation must be driven, and it changes the run
+ * from then on. Without `mayRun`, a JVM therefore only gets a `problem`.
+ */
+export function threadDumps(kernel: Kernel, mayRun: boolean): Promise<readonly ProcessStacks[]> {
+  const all = [...kernel.processes.values()];
+  const dumps = all.map(async (process): Promise<readonly ProcessStacks[]> => {
+    const [first] = process.threads;
+    if (first === undefined) return [];
+    const program = basename(process.program.path);
+    if (isJvm(first))
+      return [
+        mayRun
+          ? await jvmStacks(first, program)
+          : { ...withoutStacks(program, 'a JVM has to run to print its threads'), needsRun: true },
+      ];
+    const stacks = unguarded(() => readStacks(first, program));
+    const isStartScript = stacks.threads.length === 0 && all.some(({ parent }) => parent === process);
+    return isStartScript ? [] : [stacks];
+  });
+  return Promise.all(dumps).then((lists) => lists.flat());
+}
