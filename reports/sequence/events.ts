@@ -10,7 +10,7 @@ import { duration, listed, moment, shorten } from '../format/values.ts';
 import type { NodeStory, RolePeriod } from '../protocols/timeline.ts';
 import { faultLabel, faultName, type FaultInterval } from '../run/fault-intervals.ts';
 import { shortCrash } from '../run/short-reason.ts';
-import type { LogQuery } from './logs.ts';
+import { announcesLeader, type LogQuery } from './logs.ts';
 
 export interface ClusterEvent {
   readonly kind: 'leader' | 'fault' | 'down' | 'up' | 'operation' | 'violation';
@@ -18,6 +18,10 @@ export interface ClusterEvent {
   /** The end of the state that it begins: a leadership, a fault or a downtime. */
   readonly untilNs?: number;
   readonly text: string;
+  /** The nodes that a fault hits, or that go down. */
+  readonly nodes?: readonly string[];
+  /** Another node, or one that only the logs name, takes the lead. */
+  readonly failover?: { readonly from: string | undefined };
   readonly details?: readonly string[];
   readonly logs?: LogQuery;
   /** The node and the period whose messages are counted. `label` names the period. */
@@ -47,7 +51,7 @@ function leaderships({ node, stretches }: NodeStory) {
 }
 
 export function leaderEvents(stories: readonly NodeStory[], termName: string): readonly ClusterEvent[] {
-  const all = stories.flatMap(leaderships);
+  const all = stories.flatMap(leaderships).sort((a, b) => a.fromNs - b.fromNs);
   return all.flatMap(({ node, role, term, fromNs, toNs, next }): readonly ClusterEvent[] => {
     const logs = (topic: LogQuery['topic'], ns: number): LogQuery => ({
       topic,
@@ -60,7 +64,9 @@ export function leaderEvents(stories: readonly NodeStory[], termName: string): r
       .filter((one) => one.node !== node && one.fromNs < fromNs && one.toNs > fromNs)
       .map((one) => one.node);
     const overlap = rivals.length === 0 ? '' : ` The last reported role of ${listed(rivals)} is ${role}, too.`;
-    const period = { kind: 'leader', ns: fromNs, untilNs: next?.fromNs ?? Infinity } as const;
+    const from = all.findLast((one) => one.fromNs < fromNs)?.node;
+    const failover = from !== undefined && from !== node && { failover: { from } };
+    const period = { kind: 'leader', ns: fromNs, untilNs: next?.fromNs ?? Infinity, ...failover } as const;
     const own = stories.find((story) => story.node === node)?.stretches ?? [];
     const isFirstRole = own.every((one) => one.fromNs >= fromNs || (one.role === null && one.up)) && fromNs < pollLagNs;
     const start = isFirstRole
@@ -74,6 +80,30 @@ export function leaderEvents(stories: readonly NodeStory[], termName: string): r
     if (next?.up !== true || isLeading(next.role)) return [start];
     const text = `${node} steps down, and is ${next.role}.`;
     return [start, { kind: 'leader', ns: next.fromNs, text, logs: { ...logs('demotion', toNs), toNs: next.fromNs } }];
+  });
+}
+
+/** The nodes log one failover within this time. */
+const failoverNs = 2e9;
+
+/** For servers that report no roles. */
+export function loggedFailovers(trace: readonly TraceRecord[]): readonly ClusterEvent[] {
+  const groups: TraceRecord[][] = [];
+  for (const record of trace.filter(announcesLeader).sort((a, b) => a.time - b.time)) {
+    const group = groups.at(-1);
+    if (group?.[0] !== undefined && record.time - group[0].time <= failoverNs) group.push(record);
+    else groups.push([record]);
+  }
+  return groups.map((group) => {
+    const [fromNs, toNs] = [group[0]?.time ?? 0, group.at(-1)?.time ?? 0];
+    const nodes = [...new Set(group.map(({ node }) => node))];
+    return {
+      kind: 'leader',
+      ns: fromNs,
+      text: `${listed(nodes)} ${nodes.length === 1 ? 'logs' : 'log'} a new leader.`,
+      failover: { from: undefined },
+      logs: { topic: 'failover', nodes, fromNs, toNs },
+    };
   });
 }
 
@@ -103,7 +133,7 @@ export function faultEvents(faults: readonly FaultInterval[], nodes: readonly st
   return faults.flatMap((fault): readonly ClusterEvent[] => {
     if (isKill(fault) || idleFate(fault) !== undefined) return [];
     const { cut, fromNs, toNs, ended } = fault;
-    const period = { kind: 'fault', ns: fromNs, untilNs: ended ? toNs : Infinity } as const;
+    const period = { kind: 'fault', ns: fromNs, untilNs: ended ? toNs : Infinity, nodes: fault.nodes } as const;
     const site = heldSite(fault);
     if (site !== null) {
       const text = `${site.isThread ? 'A thread of ' : ''}${listed(fault.nodes)} stalls for ${duration(toNs - fromNs)} before ${site.place}.`;
@@ -209,7 +239,7 @@ function downEvent(
     ),
     ...perNode(outages, ({ losses }) => (losses.length === 0 ? '' : `the disk ${firstItems(losses, '; it ')}`)),
   ];
-  const event = { kind: 'down', ns, untilNs, details } as const;
+  const event = { kind: 'down', ns, untilNs, details, nodes } as const;
   if (fault !== undefined) {
     const how = 'graceMs' in fieldsOf(fault.done) ? 'shut down' : 'killed';
     const [one, many] = baseName(fault.kind) === 'power' ? ['loses power', 'lose power'] : [`is ${how}`, `are ${how}`];

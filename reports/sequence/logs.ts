@@ -12,6 +12,12 @@ const leader = '(?:leader|primary|master)';
 const dataLoss =
   /\b(?:corrupt|torn\b|truncat(?:ed|ing)|roll(?:ed|ing) back|rollback (?:common|complete|summary)|(?:to|starting) rollback|full (?:re)?sync|diverge|found conflict|unfinished)/i;
 
+/** Stricter than the words of an election, since nothing else says that there was one. */
+const newLeader = new RegExp(
+  `(?<!\\b(?:not|no|cannot|for|a) )\\b(?:(?:became|transition to|promoted(?: self)? to|elected(?: as)?|i am the new) ${leader}\\b|entering leader state|master mode enabled|switch-master|election (?:succeeded|won)|received promote request)`,
+  'i',
+);
+
 /** For each kind of event, the most specific pattern first. */
 const patterns = {
   election: [
@@ -21,6 +27,7 @@ const patterns = {
     ),
     /\belect|\bvot(?:e|ing)|failover/i,
   ],
+  failover: [newLeader],
   demotion: [
     /step(?:ped|ping|s)? ?down|relinquish|demot|(?:became|becoming) (?:a )?(?:follower|replica)/i,
     /majority|quorum|replicaof/i,
@@ -66,6 +73,10 @@ function parse(line: string): { readonly message: string; readonly text: string 
   }
   return { message: line, text: line };
 }
+
+/** Whether a node logs, after the start of the test, that it or another has taken the lead. */
+export const announcesLeader = (record: TraceRecord): boolean =>
+  record.kind === 'log' && record.time >= 0 && newLeader.test(logLine(record));
 
 /** The best matches in order of time. Of equally good lines, those nearest to `atNs` win. */
 export function logLines(trace: readonly TraceRecord[], query: LogQuery, atNs: number): readonly LogLine[] {

@@ -8,7 +8,7 @@ import { count, number, shorten } from '../format/values.ts';
 import { answeringNode, describeWrong, isLostUpdate, type Call } from '../run/operations.ts';
 import type { ReportSubject } from '../run/subject.ts';
 import type { Summary } from '../run/summary.ts';
-import { faultEvents, leaderEvents, outageEvents, type ClusterEvent } from './events.ts';
+import { faultEvents, leaderEvents, loggedFailovers, outageEvents, type ClusterEvent } from './events.ts';
 import { logLines, type LogLine, type LogQuery } from './logs.ts';
 
 export interface SequenceRow extends Pick<ClusterEvent, 'kind' | 'ns' | 'text'> {
@@ -19,6 +19,7 @@ export interface SequenceRow extends Pick<ClusterEvent, 'kind' | 'ns' | 'text'> 
 }
 
 const rowsMax = 12;
+const failoversMax = 3;
 const operationMax = 70;
 const reasonMax = 200;
 
@@ -63,8 +64,25 @@ function evidenceOf(finding: Finding | null, { byIndex, reason, endNs }: Summary
   };
 }
 
+/** The fault that was most likely behind a failover: one in force at the old leader, any in force, or else the last. */
+function faultBefore({ ns, failover }: ClusterEvent, events: readonly ClusterEvent[]): ClusterEvent | undefined {
+  const earlier = events.filter((event) => event.nodes !== undefined && event.ns <= ns);
+  const active = earlier.filter(({ untilNs = -Infinity }) => untilNs >= ns);
+  const hitsLeader = ({ nodes = [] }: ClusterEvent): boolean => nodes.includes(failover?.from ?? '');
+  return active.findLast(hitsLeader) ?? active.at(-1) ?? earlier.at(-1);
+}
+
+/** Each with its fault. Of many, those around `fromNs` and the last one. */
+function failovers(events: readonly ClusterEvent[], fromNs: number): readonly ClusterEvent[] {
+  const all = events.filter(({ failover }) => failover !== undefined);
+  const nearest = [all.find(({ ns }) => ns > fromNs), all.findLast(({ ns }) => ns <= fromNs), ...all.toReversed()];
+  return [...new Set(nearest.filter((event) => event !== undefined))]
+    .slice(0, failoversMax)
+    .flatMap((event) => [event, faultBefore(event, events) ?? event]);
+}
+
 /**
- * What was in force at an anchor comes first, then the events just after the first anchor and just before the end: a
+ * Failovers and what was in force at an anchor come first, then the events just after the first anchor and just before the end: a
  * write is usually lost soon after its acknowledgement, however late a read shows that.
  */
 function select(events: readonly ClusterEvent[], anchors: readonly ClusterEvent[], untilNs: number) {
@@ -75,6 +93,7 @@ function select(events: readonly ClusterEvent[], anchors: readonly ClusterEvent[
   const before = events.filter(({ ns }) => ns <= fromNs).reverse();
   const ranked = new Set([
     ...anchors,
+    ...failovers(events, fromNs),
     ...activeAt(fromNs).slice(0, 3),
     ...activeAt(untilNs).slice(0, 3),
     ...between.slice(0, 6),
@@ -120,10 +139,11 @@ export function sequenceOf(
   const recorded = recording?.records ?? [];
   const recordedNs = recorded.at(-1)?.time ?? -Infinity;
   const records = [...recorded, ...trace.filter(({ time }) => time > recordedNs)];
+  const leaders = leaderEvents(summary.stories, term);
   const events = [
     ...faultEvents(summary.faults, nodes),
     ...outageEvents(records, summary.faults),
-    ...leaderEvents(summary.stories, term),
+    ...(leaders.length > 0 ? leaders : loggedFailovers(trace)),
   ]
     .filter(({ ns }) => ns <= untilNs)
     .sort((a, b) => a.ns - b.ns);

@@ -9,10 +9,11 @@ import { roleKey } from '../protocols/timeline.ts';
 import { legend } from '../run/tables.ts';
 import { count, moment, value } from '../format/values.ts';
 import { diagramOf, last, type Diagram, type DiagramInput, type Violated } from './diagram.ts';
-import { compare, isUndecoded } from './messages.ts';
+import { compare } from './messages.ts';
 import { draw, seconds } from './svg.ts';
 import { lostAt } from './lost.ts';
 import type { Note } from './nodes.ts';
+import { peerTraffic } from './peer-traffic.ts';
 import { storyOf } from './story.ts';
 import { faultSpans } from './fault-spans.ts';
 import type { Finding } from '../../checkers/finding.ts';
@@ -61,31 +62,18 @@ function describeLeftOut({ leftOut: { repeats, before, after, clients }, from, a
 export function spaceTime(run: SpaceTime): Html | null {
   const diagram = diagramOf(inputOf(run));
   if (diagram === null) return null;
-  const undecoded = run.chosen === null ? [] : undecodedDuring(run);
-  const chosen = run.chosen && new Set([...run.chosen, ...undecoded]);
+  const byTime = run.chosen === null ? [] : peerTraffic(run).filter((seq) => !run.chosen?.has(seq));
+  const chosen = run.chosen && new Set([...run.chosen, ...byTime]);
   const cone = diagram.violated === null ? null : diagramOf({ ...inputOf(run), ledTo: run.shownBy, chosen });
   const whole = wholeView(diagram, run);
   if (cone === null) return whole;
   // After a node's violation, a few messages may not explain enough, so the full diagram starts expanded.
   const isOpen = run.chosen === null && cone.arrows.length < informativeMin;
-  return html`${coneView(cone, run, undecoded.length > 0)}
+  return html`${coneView(cone, run, byTime.length > 0)}
     <details ${isOpen && 'open'}>
       <summary>All messages of that time</summary>
       ${whole}
     </details>`;
-}
-
-/** The trace indices of the first undecoded message on each link during the last two operations of the violation. */
-function undecodedDuring({ records, shownBy }: SpaceTime): readonly number[] {
-  return shownBy.slice(-2).flatMap(({ invocation, completion }) => {
-    const firstByLink = new Map<string, number>();
-    for (const [seq, { kind, node, name, detail, time }] of records.entries()) {
-      if (kind !== 'send' || time < invocation.time || time > (completion?.time ?? Infinity)) continue;
-      const link = JSON.stringify([node, name]);
-      if (isUndecoded(detail) && !firstByLink.has(link)) firstByLink.set(link, seq);
-    }
-    return [...firstByLink.values()];
-  });
 }
 
 const informativeMin = 6;
@@ -114,13 +102,13 @@ const inputOf = ({ test, records, calls, faults, failed, violated, shownBy, take
 });
 
 /** Only the messages that led to the violation. */
-function coneView(diagram: Diagram, run: SpaceTime, hasUndecoded: boolean): Html {
+function coneView(diagram: Diagram, run: SpaceTime, hasPeerTraffic: boolean): Html {
   const { arrows, leftOut } = diagram;
   const these = arrows.length === 1 ? 'This message' : `These ${count(arrows.length, 'message')}`;
   return html`<p class="note">
       ${these} led to the violation${leftOut.earlier && ', and others before them'}. Time runs downward, not to scale;
       an arrow that ends in ✗ was lost. ${leftOut.faults && 'Faults and restarts are not drawn here.'}
-      ${hasUndecoded && 'Traffic between nodes that Clew can’t decode has its size in bytes. Only the first message on each link during an operation is drawn, and it may belong to other work.'}
+      ${hasPeerTraffic && 'Other traffic between nodes is chosen by time, and may belong to other work: the first message on each link during an operation, and the last deliveries before its response or before a crash. What Clew can’t decode has its size in bytes.'}
     </p>
     ${figure(diagram, run, null, storyOf(diagram))}`;
 }

@@ -161,3 +161,38 @@ it('the headline has no long lists, but keeps the elements that it is about', ()
   );
   expect(shortReason(summary)).toBe('a read got [0,1,…,40,…,79], but 40 was never appended');
 });
+
+const laterFaults = Array.from({ length: 20 }, (_, i) =>
+  fault('pause', 20 + 3 * i, 21 + 3 * i, { nodes: ['n2'] }),
+).flat();
+const earlierFaults = Array.from({ length: 4 }, (_, i) => fault('pause', 4 + i, 4.5 + i, { nodes: ['n2'] })).flat();
+
+it('a failover and its fault are kept among many other events', () => {
+  const trace = [role(0, 'n1', 'leader'), at(10, 'n1', 'exit'), role(12, 'n2', 'leader'), role(13, 'n2', 'follower')];
+  const kill = fault('kill', 10, 15, { nodes: ['n1'] });
+  const others = [
+    ...earlierFaults,
+    ...fault('clock', 8, 8.5, {}),
+    ...fault('clock', 9, 9.5, {}),
+    ...fault('clock', 11, 14, {}),
+  ];
+  expect(runOf(trace, [...others, ...kill, ...laterFaults]).lines).toEqual(
+    expect.arrayContaining(['n1 is killed.', 'n2 becomes leader.']),
+  );
+});
+
+it('servers without roles have the failover that they log', () => {
+  const trace = [
+    at(-1, 'n1', 'log', 'became leader at term 1'),
+    at(10, 'n1', 'exit'),
+    at(11, 'n2', 'log', 'not elected leader: too few votes'),
+    at(14, 'n2', 'log', 'MASTER MODE enabled'),
+    at(15, 'n1', 'log', '+switch-master main n1 n2'),
+  ];
+  const faults = [...earlierFaults, ...fault('clock', 8, 8.5, {}), ...fault('clock', 9, 9.5, {}), ...laterFaults];
+  const { rows } = runOf(trace, [...faults, ...fault('kill', 10, 15, { nodes: ['n1'] })]);
+  expect(rows?.filter(({ kind }) => kind === 'leader' || kind === 'down')).toMatchObject([
+    { text: 'n1 is killed.' },
+    { ns: 14e9, text: 'n2 and n1 log a new leader.', logs: [{ text: 'MASTER MODE enabled' }, { node: 'n1' }] },
+  ]);
+});

@@ -6,8 +6,10 @@ import { wrap } from '../../reports/space-time/labels.ts';
 import { gap, layoutOf } from '../../reports/space-time/layout.ts';
 import { messagesOf, uneventful, vainRequests } from '../../reports/space-time/messages.ts';
 import { notesOf, nodePeriods } from '../../reports/space-time/nodes.ts';
+import { peerTraffic } from '../../reports/space-time/peer-traffic.ts';
 import { violationOf } from '../../reports/space-time/section.ts';
 import type { Call } from '../../reports/run/operations.ts';
+import { fieldsOf } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { pairs } from '../../src/history/pairs.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
@@ -693,5 +695,43 @@ describe('the messages about the subject of a violated invariant', () => {
     const diagram = diagramOf(told(records, { violated, ledTo: [], faults: [fault] }));
     if (diagram === null) throw new Error('no diagram');
     expect(layoutOf(diagram).words.get(fault)?.lines).toEqual(['cut a | b']);
+  });
+});
+
+describe('undecoded traffic between nodes', () => {
+  const message = (at: number, from: string, to: string, words: string): readonly TraceRecord[] => {
+    const body = { undecodedBytes: 9, words };
+    return [send(at, from, to, body), deliver(at + 1, from, to, body)];
+  };
+  const traffic = [
+    ...message(0, 'n3', 'n1', 'earlier'),
+    ...message(12, 'n2', 'n1', 'handshake'),
+    ...message(14, 'n3', 'n1', 'hello'),
+    ...message(16, 'n3', 'n1', 'vote'),
+    ...['ping 1', 'ping 2', 'ping 3', 'commit'].flatMap((words, i) => message(20 + 2 * i, 'n2', 'n1', words)),
+  ];
+  const drawn = (records: readonly TraceRecord[], shownBy: readonly Call[], seq: number) =>
+    peerTraffic({ records, calls: shownBy, shownBy, violated: { at: { seq, ns: 30e6 }, text: '' } })
+      .toSorted((a, b) => a - b)
+      .map((at) => fieldsOf(records[at]?.detail)['words']);
+
+  it('is drawn with the first message on each link, and the last deliveries before the response', () => {
+    const invocation = {
+      index: 0,
+      process: 0,
+      type: 'invoke',
+      f: 'read',
+      value: null,
+      node: 'n1',
+      time: 10e6,
+    } as const;
+    const call = { invocation, completion: { ...invocation, index: 1, type: 'ok', time: 40e6 } } as Call;
+    const records = [...traffic, record(30, 'n1', 'reply', 'process 0'), ...message(31, 'n2', 'n1', 'too late')];
+    expect(drawn(records, [call], -1)).toEqual(['handshake', 'hello', 'vote', 'ping 2', 'ping 3', 'commit']);
+  });
+
+  it('is drawn with the last deliveries before a crash', () => {
+    const records = [...traffic, record(30, 'n1', 'crash', 'code 2')];
+    expect(drawn(records, [], traffic.length)).toEqual(['vote', 'ping 2', 'ping 3', 'commit']);
   });
 });
