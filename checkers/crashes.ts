@@ -5,6 +5,7 @@
 
 import type { Check } from './checks.ts';
 import { notApplicable, type Checker, type Verdict } from './verdict.ts';
+import type { StackFrame } from '../src/core/stacks.ts';
 import { andMore, count } from '../src/history/format.ts';
 
 /** An exception in a node's protocol. `atMs` is the time since the test started. */
@@ -14,6 +15,8 @@ export interface Crash {
   readonly message: string;
   /** The top frames of a simulated Linux program that has had a fatal signal. */
   readonly subclass?: string;
+  /** All its frames. */
+  readonly frames?: readonly StackFrame[];
 }
 
 interface CrashesVerdict extends Verdict {

@@ -17,6 +17,8 @@ export interface Disagreement {
   readonly group: string;
   /** A clause. */
   readonly problem: string;
+  /** The nodes that have not caught up, if that is the problem. */
+  readonly lagging?: readonly string[];
 }
 
 const valueLengthMax = 80;
@@ -31,8 +33,8 @@ export function replicaComparison(): (replicas: readonly Replica[]) => readonly 
     [...Map.groupBy(replicas, ({ group }) => group)].flatMap(([group, members]) => {
       const target = targets.get(group) ?? members.reduce((a, b) => ((b.applied ?? 0) > (a.applied ?? 0) ? b : a));
       targets.set(group, target);
-      const problem = differenceIn(group, members) ?? lagIn(group, members, target);
-      return problem === null ? [] : [{ group, problem }];
+      const problem = differenceIn(group, members);
+      return problem === null ? lagIn(group, members, target) : [{ group, problem }];
     });
 }
 
@@ -43,10 +45,16 @@ export const divergences = (replicas: readonly Replica[]): readonly Disagreement
     return problem === null ? [] : [{ group, problem }];
   });
 
-function lagIn(group: string, members: readonly Replica[], { node, applied: target = 0 }: Replica): string | null {
-  const behind = members.find(({ applied = 0 }) => applied < target);
-  if (behind === undefined) return null;
-  return `${behind.node} has not caught up: it has applied ${group} up to ${behind.applied ?? 0}, and ${node} up to ${target}`;
+function lagIn(
+  group: string,
+  members: readonly Replica[],
+  { node, applied: target = 0 }: Replica,
+): readonly Disagreement[] {
+  const behind = members.filter(({ applied = 0 }) => applied < target);
+  const [first] = behind;
+  if (first === undefined) return [];
+  const problem = `${first.node} has not caught up: it has applied ${group} up to ${first.applied ?? 0}, and ${node} up to ${target}`;
+  return [{ group, problem, lagging: behind.map((replica) => replica.node) }];
 }
 
 function differenceIn(group: string, members: readonly Replica[]): string | null {

@@ -19,6 +19,8 @@ export interface Verdict {
   readonly subclass?: string;
   /** For an invalid verdict without findings: when the violation showed, in ms after the test started. */
   readonly atMs?: number;
+  /** For an invalid verdict: the nodes that have stopped serving or catching up, while others go on. */
+  readonly stuckNodes?: readonly string[];
   /** For an unknown verdict: what to do to get a definite one. */
   readonly advice?: string;
   /** Something suspicious that is no violation, in a sentence or two. It is shown next to the run's verdict. */

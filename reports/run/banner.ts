@@ -43,6 +43,7 @@ export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlyS
   ];
   const unsure = counts.info + counts.open;
   const issue = issueText(subject, summary);
+  const debug = subject.debugCommand(summary);
   const found = summary.checkers.flatMap(({ verdict, answer: one }) =>
     one === 'invalid' ? findingsIn(verdict).slice(0, 1) : [],
   );
@@ -70,6 +71,7 @@ export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlyS
         subject.explainCommand !== null &&
         html`<p class="again"><span>Find what caused it</span><code>${subject.explainCommand}</code></p>`
       }
+      ${debug !== null && html`<p class="again"><span>Look inside the node</span><code>${debug}</code></p>`}
       ${
         issue !== null &&
         html`<details class="issue">

@@ -57,6 +57,8 @@ import { runFiles, type TraceRecord } from '../../src/store/run.ts';
 import { coverageTable } from './coverage.ts';
 import { sequenceOf } from '../sequence/sequence.ts';
 import { sequenceView } from '../sequence/view.ts';
+import { crashStack } from '../stacks/crash.ts';
+import { stacksView } from '../stacks/view.ts';
 import { shortReason } from './short-reason.ts';
 import { checksSection } from './checks.ts';
 
@@ -237,6 +239,16 @@ function lostWrites({ subject, summary: { lead, endNs }, faults }: View): Sectio
 function sequence({ subject, summary, quoted }: View): Section | null {
   const found = sequenceOf(subject, summary, quoted);
   return found === null ? null : { id: 'sequence', title: 'What happened in the cluster', body: sequenceView(found) };
+}
+
+function stacks({ subject }: View): Section | null {
+  if (subject.stacks === undefined) return null;
+  return { id: 'stacks', title: 'Where the nodes were stuck', body: stacksView(subject.stacks) };
+}
+
+function crashed({ subject }: View): Section | null {
+  const stack = crashStack(subject.results, subject.trace);
+  return stack && { id: 'crash', title: `Where ${stack.node} crashed`, body: stack.body };
 }
 
 function transactions({ overlapping }: View): Section | null {
@@ -590,6 +602,8 @@ async function render(subject: ReportSubject): Promise<string> {
     lostWrites(view),
     ...(isOfStream ? pictures(view) : []),
     wrong,
+    crashed(view),
+    stacks(view),
     sequence(view),
     isFirst ? logged : null,
     transactions(view),

@@ -17,6 +17,8 @@ import {
   type TraceRecord,
   type World,
 } from '../../src/store/run.ts';
+import { debugCommand } from './debug-command.ts';
+import type { Summary } from './summary.ts';
 import { failingHistory } from './evidence.ts';
 import { isMeasured } from './charts.ts';
 import { faultIntervals, describeTraitors } from './fault-intervals.ts';
@@ -32,6 +34,7 @@ export interface ReportSubject {
   readonly results: Composed | null;
   /** As `results.json` has it, which may be damaged. */
   readonly kept?: ResultsRecord['kept'];
+  readonly stacks?: RunData['stacks'];
   /** Null for an imported history. */
   readonly workload: string | null;
   /** Timelines drawn by a user's workload or checker. Not validated yet. */
@@ -78,6 +81,8 @@ export interface ReportSubject {
   readonly command: string;
   /** The `clew explain` command line; null if the run can't be explained, or already was. */
   readonly explainCommand: string | null;
+  /** The `clew debug` command line; null unless a simulated run of programs has a node and a moment to look at. */
+  readonly debugCommand: (summary: Summary) => string | null;
   /** A command line that checks the same history against that model, to be followed by further options. */
   readonly checkCommand: (model: string) => string;
   /** A command line that searches for a run that triggers the planted bug; null without a mutant. */
@@ -106,6 +111,7 @@ export function subjectOfRun(run: RunData & { readonly place?: string }): Report
     results,
     workload: test.workload,
     kept: results?.kept,
+    stacks: run.stacks,
     pictures: results?.pictures ?? [],
     agreement: Array.isArray(results?.agreement) ? results.agreement.filter(isMeasured) : [],
     trace,
@@ -143,6 +149,7 @@ export function subjectOfRun(run: RunData & { readonly place?: string }): Report
     ],
     command: test.command,
     explainCommand: explainCommand(run, place),
+    debugCommand: (summary) => debugCommand(run, summary, place),
     checkCommand: (model) => `${clewCommand()} check ${place}/history.jsonl --model ${model}`,
     searchCommand:
       test.mutant === null ? null : `${clewCommand()} fuzz ${quote(test.system)} --mutant ${quote(test.mutant)}`,
@@ -289,6 +296,7 @@ export function subjectOfHistory(checked: CheckedHistory): ReportSubject {
     ],
     command,
     explainCommand: null,
+    debugCommand: () => null,
     checkCommand: () => command,
     searchCommand: null,
     cut: null,

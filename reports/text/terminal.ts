@@ -7,11 +7,13 @@ import { quote } from '../../src/core/shell.ts';
 import { howToAccept } from '../../src/store/acceptance.ts';
 import { runFile } from '../../src/store/layout.ts';
 import type { RunData } from '../../src/store/read.ts';
+import { debugCommand } from '../run/debug-command.ts';
 import { describeTraitors } from '../run/fault-intervals.ts';
 import { leadSentences } from '../run/lead.ts';
 import { explainCommand, subjectOfRun, describeWorld } from '../run/subject.ts';
 import { summarise, symbols, type VerdictStatus } from '../run/summary.ts';
 import { count, duration, number, shorten, visibleLine } from '../format/values.ts';
+import { stackLines } from '../stacks/text.ts';
 import { leadLines } from './lead.ts';
 import { coverageLine } from '../run/coverage.ts';
 import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
@@ -63,6 +65,7 @@ export function renderTerminal(
     unfinished: yellow,
     placed: bold,
   };
+  const summary = summarise(subjectOfRun(run));
   const {
     answer,
     lead,
@@ -77,9 +80,10 @@ export function renderTerminal(
     calls,
     faults,
     endNs,
-  } = summarise(subjectOfRun(run));
+  } = summary;
   const traitors = describeTraitors(faults);
   const why = interrupted ? null : explainCommand(run, quote(dirname(historyFile)));
+  const debug = interrupted ? null : debugCommand(run, summary, quote(dirname(historyFile)));
   const checkers = interrupted ? all.filter((one) => one.answer === 'invalid') : all;
   const names = checkers.map(({ name }) => visibleLine(shorten(name, nameMax)));
   const nameWidth = Math.max(0, ...names.map((name) => name.length));
@@ -109,6 +113,7 @@ export function renderTerminal(
       (line) => `  ${yellow('– not checked:')} ${visibleLine(line)}`,
     ),
     ...(checkers.length > 0 ? [''] : []),
+    ...(run.stacks === undefined ? [] : [...stackLines(run.stacks), '']),
     ...explained.flatMap(([headline = '', ...more]) => [
       bold(`violation: ${visibleLine(headline)}`),
       ...more.map(visibleLine),
@@ -123,6 +128,7 @@ export function renderTerminal(
     ...acceptable.map((failure) => `  ${dim('known?')}  ${visibleLine(howToAccept(failure))}`),
     `  ${dim('again')}   ${visibleLine(run.test.command)}`,
     ...(why === null ? [] : [`  ${dim('why')}     ${visibleLine(why)}`]),
+    ...(debug === null ? [] : [`  ${dim('debug')}   ${visibleLine(debug)}`]),
   ];
   return lines.join('\n');
 }

@@ -16,7 +16,7 @@ export function failedClaim(
   system: Claimant,
   claim: Claim,
   problem: string,
-  details: Pick<Verdict, 'subclass' | 'atMs'> = {},
+  details: Pick<Verdict, 'subclass' | 'atMs' | 'stuckNodes'> = {},
 ): Verdict {
   if (isClaimed(system, claim)) return { valid: false, reason: problem, ...details };
   return {

@@ -50,7 +50,7 @@ const tickMs = 100;
 /** How often the history is checked during the run. */
 const lookMs = 500;
 /** Failure kinds that are based on unsuccessful operations, not on a wrong result. */
-const isStall = (kind: string): boolean =>
+export const isStall = (kind: string): boolean =>
   ['no-progress', 'stuck'].includes(kind) || kind.startsWith(noResponse) || kind.startsWith(neverReturns);
 
 /**
@@ -372,10 +372,10 @@ function progressVerdict(run: Run, stuck: ProgressFailure | null, hasCrashedLate
     );
   }
   const { kind, reason, operation, subclass } = stuck;
-  const { steps, others } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
+  const { steps, others, stuckNodes } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
   // The evidence for a stall is the last operation that got no result.
   const findings = operation === undefined ? {} : { findings: [{ kind, reason, operation, others, steps }] };
-  return { valid: false, reason, ...omitUndefined({ subclass }), ...findings };
+  return { valid: false, reason, ...omitUndefined({ subclass, stuckNodes }), ...findings };
 }
 
 /** Checks the errors and timeouts of servers. Schedules before version 3 keep the verdicts that they were stored with. */

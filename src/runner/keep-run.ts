@@ -17,6 +17,7 @@ import { extensionsOf, formatPlan, isTimed, reactiveOf, type RunPlan } from '../
 import type { RunData } from '../store/read.ts';
 import { inStoreOrElsewhere, losses, openRecording } from '../store/recording.ts';
 import type { ResultsRecord } from '../store/run.ts';
+import type { StacksRecord } from '../store/stacks.ts';
 import { openTrace } from '../store/trace.ts';
 import { writeAtomically, writeJson, writePlan } from '../store/write.ts';
 import { describeKept, outlasting, type EvidenceOptions } from './evidence.ts';
@@ -29,6 +30,7 @@ import { moduleRecords } from './modules.ts';
 import { withContainers, withInstallation } from './native-programs.ts';
 import type { RunHooks, RunObserver } from './run-events.ts';
 import { clusterOf, disksFor } from './select-cluster.ts';
+import { stackRecorder } from './stuck-nodes.ts';
 import { recordOf, type AboutPlan } from './test-record.ts';
 import { traceRecords } from './trace-record.ts';
 import { writeFullTrace } from './reexecution.ts';
@@ -96,7 +98,8 @@ export async function keepRun(
   const disks = disksFor(scheduledFaults(plan, subject));
   const own = { runId, directory, ...disks, capturesPackets: evidence.capture === true };
   const cluster = await clusterOf(plan, subject, { ...own, trace: isAlone ? 'full' : 'state' });
-  const { during, finish } = outlasting(cluster, evidence, signal);
+  const stuck = stackRecorder(cluster);
+  const { during, finish } = outlasting(stuck.during, evidence, signal);
   let isRecording = true;
   const recording = openRecording(directory, lost);
   const recordsOf = traceRecords(subject.system, () => (isAlone ? (cluster.state ?? null) : null));
@@ -107,6 +110,7 @@ export async function keepRun(
     checkBudgetMs,
     ...omitUndefined({ signal, confirms: options.confirms }),
     onOperation: recording.operation,
+    onStall: stuck.onStall,
     onEvent(event, atMs) {
       if (!isRecording) return;
       for (const record of recordsOf(event, atMs)) recording.event(record);
@@ -125,6 +129,7 @@ export async function keepRun(
     isRecording = false;
     recording.close();
   }
+  const stacks = await stuck.finish(outcome);
   const isInvalid = outcome?.failures.some((one) => acceptanceOf(accept, classOf(one)) === undefined) === true;
   const hasFailed = isInvalid || (outcome === null && !(broke instanceof UsageError));
   const mayStay = hasFailed || (outcome !== null && place.number === place.total);
@@ -154,7 +159,7 @@ export async function keepRun(
   const known = withContainers(installed, cluster.containerDigests?.(), complain);
   if (known !== plan) await lost.attempt(() => writePlan(directory, known));
   await lost.attempt(() => writeJson(runFile(directory, 'results'), results));
-  await lost.attempt(() => writeFailingHistory(directory, results));
+  await lost.attempt(() => writeEvidence(directory, results, stacks));
   if (!isAlone && cluster.kind === 'sim' && results.valid === false) {
     const options = { ...own, trace: 'full' } as const;
     await lost.attempt(async () => recordMessages(plan, subject, await clusterOf(plan, subject, options), directory));
@@ -208,8 +213,9 @@ async function writeListed(directory: string, plan: RunPlan, outcome: Outcome): 
   await writeAtomically(runFile(directory, 'listed'), formatPlan({ ...plan, ...outcome.listed() }));
 }
 
-/** The failing history can be checked on its own. */
-async function writeFailingHistory(directory: string, results: ResultsRecord): Promise<void> {
+/** The stacks of stuck nodes, and a failing history that can be checked on its own. */
+async function writeEvidence(directory: string, results: ResultsRecord, stacks: StacksRecord | null): Promise<void> {
+  if (stacks !== null) await writeJson(runFile(directory, 'stacks'), stacks);
   const failing = failingHistory(results)?.map(formatOperation).join('');
   if (failing !== undefined) await writeAtomically(runFile(directory, 'failing'), failing);
 }

@@ -29,6 +29,8 @@ export type ProgressFailure =
       readonly steps: readonly string[];
       /** The last operation that succeeded, if any did. */
       readonly others: readonly number[];
+      /** Present if the other nodes serve. */
+      readonly stuckNodes?: readonly NodeId[];
     }
   /** Roles never stop changing. */
   | {
@@ -228,7 +230,7 @@ function nodesWatch(nodes: readonly NodeId[], phase: ProgressPhase) {
       if (node === undefined || stuck === undefined) return null;
       const reason = `at ${node}, ${describeAttempts(stuck.late, 'operation')} ${span}${stuck.refused.describe()}`;
       const operation = omitUndefined({ operation: stuck.late.attempts.at(-1)?.index });
-      return { kind: 'no-progress', reason, steps: stuck.refused.each(), others: [], ...operation };
+      return { kind: 'no-progress', reason, steps: stuck.refused.each(), others: [], stuckNodes: [node], ...operation };
     },
   };
 }

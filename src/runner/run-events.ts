@@ -76,6 +76,8 @@ export interface RunHooks {
   readonly onOperation?: (operation: Operation) => void;
   /** Called when all nodes are ready, before clients and faults begin. */
   readonly onStart?: () => void;
+  /** Called before each step of the nemesis once a check of progress has failed. That step may end the stall. */
+  readonly onStall?: (atMs: number) => void;
   readonly observer?: RunObserver;
   /** Which run of how many this is, for the observer. */
   readonly place?: { readonly number: number; readonly total: number };

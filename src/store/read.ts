@@ -10,6 +10,7 @@ import { followLatest } from './latest.ts';
 import { cannot, hasPlainFile, nodeLogFile, readIfThere, runFile, storeError } from './layout.ts';
 import type { ExplanationRecord } from './explanation.ts';
 import type { ResultsRecord, runFiles, TestRecord, TraceRecord } from './run.ts';
+import { stacksFrom, type StacksRecord } from './stacks.ts';
 import {
   isDecision,
   isHeld,
@@ -45,6 +46,8 @@ export interface RunData {
   readonly results: ResultsRecord | null;
   /** The result of `clew explain`, if it was run. */
   readonly explanation: ExplanationRecord | null;
+  /** Absent unless the run got stuck. */
+  readonly stacks?: StacksRecord;
   readonly logs: readonly NodeLog[];
   /** What is missing or cut off in the directory, one sentence each. */
   readonly notes: readonly string[];
@@ -208,6 +211,7 @@ export async function readRun(path: string, options: ReadOptions = {}): Promise<
     return keeper.keep(record);
   });
   if (trace.unreadable > 0) notes.push(`trace.jsonl: ${String(trace.unreadable)} unreadable lines left out.`);
+  const stacks = await readRecord<{ readonly version: 1 }>(directory, 'stacks', []);
 
   return {
     directory,
@@ -220,6 +224,7 @@ export async function readRun(path: string, options: ReadOptions = {}): Promise<
     ...keeper.messages(),
     results,
     explanation: await readRecord<ExplanationRecord>(directory, 'explanation', ['likelihoods', 'transcript']),
+    ...(stacks !== null && { stacks: stacksFrom(stacks) }),
     logs: await readLogs(directory, test.nodes),
     notes,
   };

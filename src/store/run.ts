@@ -25,6 +25,7 @@ export const runFiles = {
   listed: 'listed.json',
   failing: 'failing.jsonl',
   explanation: 'explanation.json',
+  stacks: 'stacks.json',
   report: 'report.html',
   timeline: 'timeline.html',
   junit: 'junit.xml',

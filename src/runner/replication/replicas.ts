@@ -43,13 +43,14 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
   const statusMs = run.plan.simulator.os?.statusMs;
   if (statusMs !== undefined) await run.cluster.clock.sleep(statusMs);
   const members = await untilAgreed(run, nodes, [(node) => Promise.resolve(lastMembers(run, node))], timeoutMs);
-  if (members.problems.length > 0) return unlessStopped(disagreement(run, members.problems, 'different members'));
+  if (members.problems.length > 0)
+    return unlessStopped(disagreement(run, { ...members, subclass: 'different members' }));
   if (sources.length === 0) return byWorkload;
   const atRest = await untilAgreedAtRest(run, nodes, timeoutMs);
-  const { problems, subclass, compared, omitted } =
-    atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
+  const result = atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
+  const { problems, compared, omitted } = result;
   if (run.ending.signal.aborted) return notChecked('the run ended early');
-  if (problems.length > 0) return unlessStopped(disagreement(run, problems, subclass));
+  if (problems.length > 0) return unlessStopped(disagreement(run, result));
   const agreeing = nodes.filter((node) => compared.has(node));
   if (agreeing.length > 0)
     return {
@@ -63,10 +64,10 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
   return notChecked(`the replicas could not be compared: ${remedy}`);
 }
 
-function disagreement(run: Run, problems: readonly string[], subclass: string): Verdict {
+function disagreement(run: Run, { problems, subclass, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>): Verdict {
   if (run.ending.signal.aborted) return notChecked('the run ended early');
   const reason = `${timeoutS(run)} s after the last operation, ${problems[0] ?? ''}${andMore(problems.length)}`;
-  return failedClaim(run.subject.system, claim, reason, { subclass });
+  return failedClaim(run.subject.system, claim, reason, { subclass, ...(stuckNodes.length > 0 && { stuckNodes }) });
 }
 
 /** A replica that lags also has other data, so a lag goes first. */
@@ -183,7 +184,7 @@ async function untilAgreed(
   const maxMs = run.plan.badDisk === undefined ? pauseMs.max : pauseMs.maxWithLargeValues;
   for (let delayMs = pauseMs.first; ; delayMs = Math.min(2 * delayMs, maxMs)) {
     const isLast = clock.now() >= deadline || run.ending.signal.aborted;
-    const { replicas, errors } = await readRound(run, nodes, sources, agreed);
+    const { replicas, errors, silent } = await readRound(run, nodes, sources, agreed);
     // A position in the log does not make up for a missing digest.
     for (const { node, applied } of replicas)
       if (applied === undefined || system.replicaDigest === undefined) withData.add(node);
@@ -193,8 +194,11 @@ async function untilAgreed(
       if (errors.length === 0 && !disagreements.some((one) => one.group === group)) agreed.add(group);
     }
     const problems = [...disagreements.map(({ problem }) => problem), ...errors];
-    if (problems.length === 0 || isLast)
-      return { problems, subclass: subclassOf(replicas, disagreements), compared, omitted: nodes.filter(isOmitted) };
+    if (problems.length === 0 || isLast) {
+      const stuckNodes = [...new Set([...disagreements.flatMap(({ lagging = [] }) => lagging), ...silent])];
+      const subclass = subclassOf(replicas, disagreements);
+      return { problems, subclass, stuckNodes, compared, omitted: nodes.filter(isOmitted) };
+    }
     await clock.sleep(delayMs);
   }
 }
@@ -206,14 +210,17 @@ async function readRound(
   agreed: ReadonlySet<string>,
 ) {
   const errors: string[] = [];
+  const silent: NodeId[] = [];
   const readAt = async (node: NodeId): Promise<readonly Replica[]> => {
     try {
       return (await Promise.all(sources.map((read) => read(node, agreed)))).flat();
     } catch (thrown) {
       if (!(thrown instanceof NoAnswer)) throw thrown;
-      if (!mayStop(run, node)) errors.push(`a replica can't be read: ${thrown.message}`);
+      if (mayStop(run, node)) return [];
+      errors.push(`a replica can't be read: ${thrown.message}`);
+      silent.push(node);
       return [];
     }
   };
-  return { replicas: (await Promise.all(nodes.map(readAt))).flat(), errors };
+  return { replicas: (await Promise.all(nodes.map(readAt))).flat(), errors, silent };
 }

@@ -1,0 +1,35 @@
+/** The `clew debug` command that stops a simulated run of programs just before its violation. */
+
+import { clewCommand, quote } from '../../src/core/shell.ts';
+import type { RunData } from '../../src/store/read.ts';
+import { wentWrong } from '../../src/store/trace.ts';
+import { foldRecord } from '../stacks/text.ts';
+import { quotedFinding } from './evidence.ts';
+import { answeringNode } from './operations.ts';
+import type { Summary } from './summary.ts';
+
+type Run = Pick<RunData, 'test' | 'trace' | 'stacks'>;
+
+function targetOf({ test, trace, stacks }: Run, { checkers, byIndex, endNs, answer }: Summary) {
+  const finding = quotedFinding(checkers.map(({ verdict }) => verdict));
+  const wrong = byIndex.get(finding?.operation ?? -1);
+  const called = wrong && (answeringNode(wrong) ?? wrong.invocation.node);
+  if (wrong !== undefined && (stacks === undefined || finding?.kind !== 'no-progress'))
+    return { node: called, ns: wrong.invocation.time };
+  const record = trace.find(wentWrong);
+  // Events of the same moment may already have ended the process.
+  if (record !== undefined && answer === 'invalid') return { node: record.node, ns: record.time - 1e6 };
+  if (stacks === undefined) return null;
+  const [suspect] = foldRecord(stacks).groups[0]?.counts.keys() ?? [];
+  const ns = Math.min(endNs, 1e6 * (stacks.stalledAtMs ?? stacks.atMs));
+  return { node: stacks.stuck[0] ?? suspect ?? called ?? test.nodes[0], ns: ns - 1e6 };
+}
+
+/** `place` is the run's directory, quoted for a command line. Null for other runs, and without a node and a moment. */
+export function debugCommand(run: Run, summary: Summary, place: string): string | null {
+  const { cluster, promise, nodes } = run.test;
+  if (cluster !== 'sim' || promise === undefined || summary.answer === 'valid') return null;
+  const { node = '', ns = -1 } = targetOf(run, summary) ?? {};
+  if (!nodes.includes(node) || !(ns >= 0)) return null;
+  return `${clewCommand()} debug ${place} --node ${quote(node)} --at ${Math.floor(ns / 1e6) / 1000}s`;
+}

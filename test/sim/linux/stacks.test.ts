@@ -1,0 +1,77 @@
+/** The stacks of stuck and crashed programs in C and Python. */
+
+// @module-tag long
+
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { ProcessStacks } from '../../../src/core/stacks.ts';
+import type { Process } from '../../../src/sim/os/process.ts';
+import { temporaryFolder } from '../../temporary-folder.ts';
+import { canCompile, compile } from './compile.ts';
+import { simulated } from './simulated.ts';
+import { stuckRun } from './stuck-run.ts';
+
+const folder = temporaryFolder('stacks');
+const built = (name: string, ...flags: readonly string[]): string =>
+  compile(join(import.meta.dirname, `programs/${name}.c`), folder, ...flags);
+
+/** Runs the command for three seconds, and reads its stacks after each of the first two. */
+async function looked(command: readonly string[], looks = [1e6, 2e6]) {
+  const dumps: Promise<readonly ProcessStacks[]>[] = [];
+  const { hash } = await simulated(command, {
+    limitS: 3,
+    onStart({ world, machines }) {
+      for (const us of [1e6, 2e6])
+        world.time.control(us, () => {
+          const [kernel] = (machines[0]?.processes ?? []) as Iterable<Process>;
+          if (looks.includes(us) && kernel?.stacks) dumps.push(kernel.stacks(false));
+        });
+    },
+  });
+  return { hash, stacks: (await dumps.at(-1)) ?? [] };
+}
+
+describe.runIf(canCompile)('a simulated Linux program', () => {
+  it('that deadlocks on every node shows the blocked threads, and keeps its hash and verdict', async () => {
+    const { stdout, run, file, unobserved } = await stuckRun(folder, [built('deadlock')]);
+    expect(stdout).toMatch(/n1, n2: 2 threads, waits for a lock\n +append \(deadlock\+0x\w+\) < main /);
+    expect(stdout).toMatch(/n1, n2: 2 threads, waits for a lock\n +compact /);
+    expect(stdout).toMatch(/debug +.* debug \S+ --node n1 --at [\d.]+s/);
+    expect(file('report.html')).toMatch(/pthread_mutex_lock .*\n.*append \(deadlock/);
+    expect(stdout + file('report.html')).not.toContain('idle (');
+    expect(file('stacks.txt')).toContain('idle (');
+    const { hash, verdicts } = await unobserved();
+    expect(run.results).toMatchObject({ hash, checkers: verdicts });
+  });
+
+  it('that crashes has its whole stack in the report', async () => {
+    const { run, file } = await stuckRun(folder, [built('crashing'), 'library']);
+    expect(run.stacks).toBeUndefined();
+    expect(file('report.html')).toMatch(/Where n\d crashed[^]*log_length \(crashing\+0x.*\n.*handle .*\n.*main /);
+  });
+
+  it('says so if it is stripped, or an interpreter that Clew can’t read', async () => {
+    const [stripped] = (await looked([built('deadlock', '-s'), '1'])).stacks;
+    expect(stripped).toMatchObject({ problem: expect.stringContaining('stripped') as string, threads: { length: 2 } });
+    const { stacks } = await looked(['/bin/sh', '-c', 'bash -c "while :; do read -t 9 <> <(:); done"; exit']);
+    expect(stacks).toMatchObject([
+      { program: 'bash', threads: [], problem: expect.stringContaining('interpreter') as string },
+    ]);
+  });
+
+  it('in Python shows the line that waits for a lock, and runs on unchanged', async () => {
+    const source = `import _thread, time
+def append(lock):
+    with lock:
+        lock.acquire()
+_thread.start_new_thread(append, (_thread.allocate_lock(),))
+while True: time.sleep(0.3)`;
+    const command = ['/usr/bin/python3', '-S', '-c', source];
+    const { hash, stacks } = await looked(command);
+    expect(stacks[0]?.threads).toEqual([
+      { state: expect.stringMatching(/^in /) as string, frames: [{ function: '<module>', at: '<string>:6' }] },
+      { state: 'waits for a lock', isBlocked: true, frames: [{ function: 'append', at: '<string>:4' }] },
+    ]);
+    expect(hash).toBe((await looked(command, [])).hash);
+  });
+});

@@ -1,0 +1,31 @@
+/** Runs `clew test` on a program of `stuck-cluster.ts`. */
+
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { subjectOf } from '../../../src/runner/extensions.ts';
+import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
+import { readRun } from '../../../src/store/read.ts';
+import { clew } from '../../cli/clew.ts';
+
+export async function stuckRun(parent: string, command: readonly string[], cwd?: string) {
+  const folder = mkdtempSync(join(parent, 'run-'));
+  const [system, store] = [join(folder, 'stuck.clew.mjs'), join(parent, 'store')];
+  const cluster = pathToFileURL(join(import.meta.dirname, 'stuck-cluster.ts')).href;
+  writeFileSync(
+    system,
+    `import { stuckCluster } from '${cluster}';
+    export const system = stuckCluster(${JSON.stringify(command)}, ${JSON.stringify(cwd)});`,
+  );
+  const options = '--cluster sim --faults none --time-limit 1s --rate 20 --seed 1 --store'.split(' ');
+  const { stdout, code } = await clew(['test', system, ...options, store]);
+  const run = await readRun(join(store, 'latest'));
+  const file = (name: string): string => readFileSync(join(run.directory, name), 'utf8');
+  /** The same plan as a campaign runs it, without stacks. */
+  const unobserved = async () => {
+    const plan = planFrom(JSON.parse(file('schedule.json')), 'the schedule');
+    return simulate(plan, await subjectOf(plan));
+  };
+  return { stdout, code, run, file, unobserved };
+}
