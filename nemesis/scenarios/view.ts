@@ -30,12 +30,13 @@ export class ClusterView {
   lastUpdateMs = -Infinity;
   /** The members after the latest change. The lists in the statuses of servers lag, and don't count. */
   members = '';
-  /** When an update last ended, with any result. */
+  /** When an update last ended with any result, or another call with none. */
   #lastAttemptMs = 0;
   readonly #target: Pick<NemesisTarget, 'isCut' | 'state'>;
   readonly #probes = new Map<NodeId, Record<string, unknown>>();
   readonly #down = new Set<NodeId>();
-  readonly #pending = new Map<Operation['process'], Operation>();
+  /** The calls in flight, with null for those that are no update. */
+  readonly #pending = new Map<Operation['process'], Operation | null>();
   readonly #lastUpdateMsAt = new Map<NodeId | undefined, number>();
   #unavailable: readonly NodeId[] | null = null;
 
@@ -69,14 +70,13 @@ export class ClusterView {
       return null;
     }
     if (type === 'invoke') {
-      if (this.isUpdate(operation)) this.#pending.set(process, operation);
+      this.#pending.set(process, this.isUpdate(operation) ? operation : null);
       return null;
     }
-    const invocation = this.#pending.get(process);
-    if (invocation === undefined) return null;
+    const invocation = this.#pending.get(process) ?? null;
     this.#pending.delete(process);
-    this.#lastAttemptMs = time / 1e6;
-    if (type !== 'ok') return null;
+    if (invocation !== null || type === 'info') this.#lastAttemptMs = time / 1e6;
+    if (invocation === null || type !== 'ok') return null;
     this.updates++;
     this.lastUpdateMs = Math.max(this.lastUpdateMs, invocation.time / 1e6);
     this.#lastUpdateMsAt.set(node, invocation.time / 1e6);
@@ -89,7 +89,7 @@ export class ClusterView {
     return [...this.#lastUpdateMsAt].some(([node, atMs]) => atMs >= sinceMs && this.isAvailable(node ?? ''));
   }
 
-  /** Whether no client has tried an update since then, as when a workload has run out of them. */
+  /** Whether no client has tried an update since then, as when a workload has run out of them. A client that waits for a read is not idle. */
   isIdle(sinceMs: number): boolean {
     return this.#pending.size === 0 && this.#lastAttemptMs < sinceMs;
   }
