@@ -13,8 +13,8 @@ import { firstPlan, type Draw, type LearningStrategy } from './strategy.ts';
 
 /** How many runs may be in progress at a time. It grows, so that a long campaign keeps many machines busy. */
 const usualWindow = (place: number): number => Math.max(32, Math.floor(place / 4));
-/** A whole campaign on a cluster of servers may have fewer than 32 runs. */
-const urgentWindow = (place: number): number => Math.min(usualWindow(place), Math.max(8, Math.floor(place / 2)));
+/** Five CPU minutes on a cluster of JVMs are fewer than ten runs. */
+const urgentWindow = (place: number): number => Math.min(usualWindow(place), Math.max(4, Math.floor(place / 2)));
 
 export type Proposals = ReturnType<typeof proposals>;
 

@@ -34,7 +34,7 @@ export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome
   return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
 }
 
-/** The last scenario that began by `untilMs`, with its conditions, and the extra steps and kinds of fault since then. */
+/** The last scenario that began by `untilMs`, with its conditions, and the extra steps and kinds of fault since then. The latest fault is last. */
 function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: number): readonly string[] {
   const begun = played.filter(({ atMs }) => atMs <= untilMs);
   const scenario = begun.findLastIndex(({ name }) => isScenarioName(name) && !(name in weights.extra));
@@ -47,7 +47,6 @@ function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: numbe
     .filter(({ process, time }) => process === 'nemesis' && time >= Math.floor(fromMs) * 1e6 && time <= untilMs * 1e6)
     .flatMap(({ f }) => faultStep(f)?.kind ?? [])
     .filter((kind) => planned.has(kind));
-  return [
-    ...new Set([...begun.filter(({ atMs }) => atMs >= fromMs).map(({ name }) => name), ...kinds.slice(-actionsMax)]),
-  ];
+  const names = [...begun.filter(({ atMs }) => atMs >= fromMs).map(({ name }) => name), ...kinds.slice(-actionsMax)];
+  return names.filter((name, i) => names.lastIndexOf(name) === i);
 }

@@ -1,6 +1,6 @@
 /**
  * The strategy that steers runs away from known failures. A run of scenarios ends at its first violation, so a shallow bug
- * hides the deeper ones. Once a class has repeated or is accepted, some runs leave out what tended to precede it.
+ * hides the deeper ones. Once a class is frequent, has repeated or is accepted, some runs leave out what tended to precede it.
  */
 
 import { listOf } from '../../core/json.ts';
@@ -22,6 +22,8 @@ const steeredShare = 0.75;
 const frequentShare = 0.2;
 const samplesMax = 20;
 const namesPerClass = 3;
+/** A sample counts this much more for its last name, which is the fault just before the failure. */
+const lastNameFactor = 3;
 
 /** Adds `avoid` to the plans of `inner`, or to those that the seeds draw. */
 export function steering(
@@ -39,8 +41,9 @@ export function steering(
       if (prng.next() >= steeredShare) return proposed;
       const avoid = new Set<string>();
       for (const [failure, known] of classes) {
-        const isKnown = known.runs > 1 || isAccepted(failure);
-        if (isKnown && prng.next() < known.runs / observed / frequentShare) addNames(avoid, known, prng);
+        const odds = known.runs / observed / frequentShare;
+        const isKnown = odds >= 1 || known.runs > 1 || isAccepted(failure);
+        if (isKnown && prng.next() < odds) addNames(avoid, known, prng);
       }
       if (avoid.size === 0) return proposed;
       return avoiding(proposed ?? draw(seed), [...avoid].sort()) ?? proposed;
@@ -81,7 +84,8 @@ function avoiding(plan: RunPlan, names: readonly string[]): RunPlan | null {
 function addNames(avoid: Set<string>, { samples, despite }: KnownClass, prng: Random): void {
   for (let added = 0; added < namesPerClass; added++) {
     const open = samples.filter((names) => !names.some((name) => avoid.has(name)));
-    const candidates = [...Map.groupBy(open.flat(), (name) => name)].map(([name, { length }]) => ({
+    const votes = open.flatMap((names) => [...names, ...Array<string>(lastNameFactor - 1).fill(names.at(-1) ?? '')]);
+    const candidates = [...Map.groupBy(votes, (name) => name)].map(([name, { length }]) => ({
       name,
       weight: (length / (1 + (despite.get(name) ?? 0))) ** 2,
     }));

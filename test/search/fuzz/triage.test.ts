@@ -72,9 +72,16 @@ describe('steering', () => {
     return seeds(100).flatMap((seed) => strategy.next(seed) ?? []);
   };
 
-  it('begins when a class repeats or is accepted', () => {
-    expect(plansAfter(1, 0)).toEqual([]);
-    expect(plansAfter(1, 0, true).length).toBeGreaterThan(60);
+  it('begins when a class is frequent, repeats or is accepted', () => {
+    expect(plansAfter(1, 5)).toEqual([]);
+    expect(plansAfter(1, 0).length).toBeGreaterThan(60);
+    expect(plansAfter(2, 9).length).toBeGreaterThan(50);
+    expect(plansAfter(1, 5, true).length).toBeGreaterThan(50);
+  });
+
+  it('suspects the last fault before a single failure most', () => {
+    const avoided = plansAfter(1, 0).map(({ avoid }) => avoid?.join());
+    expect(avoided.filter((name) => name === 'kill').length).toBeGreaterThan(0.75 * avoided.length);
   });
 
   it('avoids what the failures have in common, in most runs and not in all', () => {
