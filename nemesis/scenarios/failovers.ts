@@ -19,7 +19,6 @@ import {
   othersThan,
   rejoin,
   remove,
-  resetConnections,
   runCommand,
   stopAt,
   waysToRemove,
@@ -162,20 +161,6 @@ export async function deafLeader(stage: Stage): Promise<void> {
   stage.struck.add(leader);
   if (stage.toleratesMinority && stage.toleratesOneWayCuts) await load.untilRecovered(othersThan(stage, leader));
   else await keepCalling(stage, wait.electionMs());
-}
-
-/** A follower stays up, and misses so much that it needs a snapshot. Without the resets, TCP would deliver the whole backlog. */
-export async function farBehind(stage: Stage): Promise<void> {
-  const { load, wait, random } = stage;
-  const leader = leaderOf(stage);
-  const [follower = leader] = othersThan(stage, leader);
-  const bringBack = await stage.faults.takeOut('partition', [follower]);
-  stage.struck.add(follower);
-  await resetConnections(stage, follower);
-  await load.write([leader], updateCounts.farBehind);
-  await wait.sleep(random.pick(byLoad[load.kind].upkeepMs));
-  load.nextKey();
-  await rejoin(stage, follower, bringBack, chance(stage, failoverOdds.crashInCatchUp.diverged));
 }
 
 /** A node crashes as soon as it takes part in the election, when it may have voted and not stored that. */

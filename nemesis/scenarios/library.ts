@@ -4,6 +4,7 @@ import type { NodeId } from '../../systems/protocol.ts';
 import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
 import * as extra from './extra-steps.ts';
 import * as badDisk from './bad-disk.ts';
+import * as catchUp from './catch-up.ts';
 import * as failovers from './failovers.ts';
 import * as maintenance from './maintenance.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
@@ -80,7 +81,8 @@ export const scenarios = {
   interruptedCommand: { run: failovers.interruptedCommand, needs: ['pause', 'leaderCommand'], minNodes: 3 },
   longOutages: { run: failovers.longOutages, needs: ['remove', 'unknownTimeouts'], minNodes: 1 },
   deafLeader: { run: failovers.deafLeader, needs: ['partition', 'clog'], minNodes: 3 },
-  farBehind: { run: failovers.farBehind, needs: ['partition'], minNodes: 3 },
+  farBehind: { run: catchUp.farBehind, needs: ['partition'], minNodes: 3 },
+  interruptedCatchUp: { run: catchUp.interruptedCatchUp, needs: ['partition'], minNodes: 3 },
   rollingRestart: { run: maintenance.rollingRestart, needs: ['shutdown'], minNodes: 1 },
   crashAfterCommand: { run: maintenance.crashAfterCommand, needs: ['crash', 'command'], minNodes: 1 },
   changeMembers: { run: maintenance.changeMembers, needs: ['membership'], minNodes: 3 },
@@ -136,7 +138,7 @@ export const opening: readonly ScenarioName[] = [
 
 /** One early run of a campaign plays what its other early runs may never draw. Restarts come last, since a run has only a few. */
 export const tour: readonly ScenarioName[] = [
-  'farBehind',
+  'interruptedCatchUp',
   'slowSync',
   'clockJump',
   'changeMembers',
@@ -168,7 +170,14 @@ const rare = {
   rollingRestart: 0.4,
   crashAfterCommand: 0.7,
 };
-const common = { changeMembers: 2, farBehind: 1.2, deafLeader: 0.3, slowSync: 1, partialCut: 0.7 };
+const common = {
+  changeMembers: 2,
+  farBehind: 0.5,
+  interruptedCatchUp: 3,
+  deafLeader: 0.3,
+  slowSync: 1,
+  partialCut: 0.7,
+};
 
 /** By kind of run. A thread can be stale at far more places if functions are sites. */
 export const weights = {
@@ -179,6 +188,7 @@ export const weights = {
     longOutages: 1,
     deafLeader: 0.5,
     farBehind: 0.5,
+    interruptedCatchUp: 1,
     rollingRestart: 1,
     crashAfterCommand: 1,
     flappingLinks: 2,

@@ -39,6 +39,17 @@ export const failoverOdds = {
   lateRead: 0.75,
 } as const;
 
+export const catchUpOdds = {
+  /** How often one catch-up is interrupted. A follower that has not finished still lags, so further turns need no updates. */
+  turns: 3,
+  /** The follower stops at a file, and not at a message. */
+  atFile: 0.5,
+  /** The messages that it sends before it stops. */
+  messages: [1, 2, 3, 4, 5, 6, 8, 10, 13, 17],
+  /** A fault has to outlast the timeout of a transfer, or the leader does not retry. These are multiples of a failover's duration. */
+  lengths: [0.3, 1.5, 4],
+} as const;
+
 /** How scenarios are combined with extra steps. */
 export const composition = {
   /** That a situation in a scenario leads to an extra step. Each run draws one of these. */
@@ -130,7 +141,7 @@ export const durationsMs = {
   /** The longest pause between two calls of the load. */
   gap: 80,
   /** How long a scenario waits for its site. */
-  wait: { idleFunction: 1000, rareCall: 5500, command: 500, recovery: 1500 },
+  wait: { idleFunction: 1000, rareCall: 5500, command: 500, recovery: 1500, catchUp: 5000 },
   /** From the stop of a node to its fault. In a shrunk plan, the node may get to the site this much later. */
   slack: 50,
   /** Long enough for a periodic flush, and too short for an election. */

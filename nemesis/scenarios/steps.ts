@@ -146,7 +146,7 @@ export const atFunction = ({ name }: Site, node?: NodeId): Target => ({
 });
 
 /** Each file is usually safe by itself, so most crashes come where a node that has rejoined turns from one file to the next. */
-function catchingUp(stage: SiteStage, recovering: NodeId): Target {
+export function catchingUp(stage: SiteStage, recovering: NodeId): Target {
   let hasSent = false;
   let lastFile: string | undefined;
   return {

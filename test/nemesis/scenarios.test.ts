@@ -36,6 +36,7 @@ const groups = [
   'deposedLeader majorityCrash divergingLogs bareMajority lateMessages slowSync slowNode clockJump command',
   'laggardLeads crashInElection interruptedCommand deafLeader farBehind partialCut oneWayCut crashInRecovery',
   'delayMessages breakConnection suspend flappingLinks restart cleanRestart crashAfterCommand rollingRestart',
+  'interruptedCatchUp',
 ].map((names) => names.split(' '));
 
 it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(
@@ -92,7 +93,9 @@ it('the first ten seeds of a cluster have five nodes, a fault in the start, the 
   const scheduled = plans.flatMap(({ course }) => (course.kind === 'drawn' && !course.reactive ? course.schedule : []));
   expect(plans.some((plan) => plan.nodes.length === 5 && siteSearchOf(plan)?.failovers === true)).toBe(true);
   expect(plans.some(({ startFault }) => startFault !== undefined)).toBe(true);
-  expect(plans.flatMap((plan) => plan.opening ?? [])).toEqual(expect.arrayContaining(['changeMembers', 'farBehind']));
+  expect(plans.flatMap((plan) => plan.opening ?? [])).toEqual(
+    expect.arrayContaining(['changeMembers', 'interruptedCatchUp']),
+  );
   expect(scheduled.map(({ kind }) => kind)).toEqual(
     expect.arrayContaining(['clock', 'packet', 'connection', 'transfer']),
   );

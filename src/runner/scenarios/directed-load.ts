@@ -116,12 +116,14 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
     },
     untilRecovered: async (at) => (state.latestUpdate !== null && isOk(state.latestUpdate)) || untilServed(at),
     untilReplaced: (victims) => untilServed(prng.shuffle(plan.nodes.filter((node) => !victims.includes(node)))),
-    /** A follower that refuses updates shows only in its status that it has caught up. */
-    untilCaughtUp(node, isDone) {
+    /** A success is not enough, since the client or the node may have passed the update on. Some followers refuse all. */
+    async untilCaughtUp(node, isDone) {
       const wanted = Math.max(...plan.nodes.map(appliedAt));
       const earliestMs = time.nowMs() + durationsMs.wait.recovery;
-      const follows = (): boolean => refuses(node) && replication.view.follows(node) && appliedAt(node) >= wanted;
-      return untilServed([node], () => isDone() || (time.nowMs() >= earliestMs && follows()));
+      const hasApplied = (): boolean => time.nowMs() >= earliestMs && appliedAt(node) >= wanted;
+      const follows = (): boolean => refuses(node) && replication.view.follows(node) && hasApplied();
+      if (await untilServed([node], () => isDone() || follows()))
+        await load.run('update', durationsMs.wait.catchUp, { sparse: 8, isDone: () => isDone() || hasApplied() });
     },
   };
   return {
