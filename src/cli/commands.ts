@@ -59,6 +59,10 @@ const commands: Readonly<Record<string, Entry>> = {
     about: 'repeat an earlier run: exactly in the simulator, with the same seed and faults elsewhere',
     load: async () => (await import('./replay.ts')).replayCommand(),
   },
+  pack: {
+    about: 'write one file with a simulated run and all that it read, to replay it on another machine',
+    load: async () => (await import('./pack.ts')).packCommand(),
+  },
   keep: {
     about: 'turn a failure into a regression file, which fuzz runs first',
     load: async () => (await import('./keep.ts')).keepCommand(),

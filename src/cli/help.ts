@@ -82,12 +82,16 @@ export const layouts: Readonly<Record<string, Layout>> = {
   },
   replay: {
     groups: {
-      'Usual options': 'runs fail-fast',
-      'After a fix': 'variations no-variations budget',
+      'Usual options': 'runs fail-fast trust',
+      'After a fix': 'variations no-variations budget current-files',
       ...changedModules,
       'Other machines': 'hosts ssh-config',
     },
     examples: ['store/latest', 'store/latest --system ./mine.ts'],
+  },
+  pack: {
+    groups: { 'Usual options': 'output list include', ...changedModules },
+    examples: ['store/latest --output failure.clewpack', 'failure.clewpack --list'],
   },
   keep: {
     examples: ['store/latest', 'store/latest --system ./mine.ts'],

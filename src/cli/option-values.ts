@@ -20,6 +20,13 @@ export function withExtensions(command: Command): Command {
     .option('--faults <modules>', 'like --system, for fault modules (comma-separated)', parseFaults);
 }
 
+/** The options of `openRun`, for a command that takes a pack. */
+export function withOpenOptions(command: Command): Command {
+  return withExtensions(command)
+    .option('--trust', 'allow the code in a pack to run, with all your rights')
+    .option('--current-files', "show programs the files that were added to the project's folders after the run");
+}
+
 /** `12`, `0.5`, `1e3`; everything else is an error that names the option. */
 export function parseNumber(text: string): number {
   const value = Number(text);

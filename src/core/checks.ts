@@ -16,15 +16,17 @@ export interface Place {
   readonly name: string;
   /** The prefix for the names of its fields. */
   readonly before: string;
+  /** The kind of file; by default a schedule. */
+  readonly what?: string;
 }
 
-export const fieldOf = ({ path, before }: Place, name: string): Place => {
-  return { path, name: `${before}"${name}"`, before: `${before}${name}: ` };
+export const fieldOf = ({ before, ...place }: Place, name: string): Place => {
+  return { ...place, name: `${before}"${name}"`, before: `${before}${name}: ` };
 };
 
-export function wrong({ path, name }: Place, expected: string, found: unknown): UsageError {
+export function wrong({ path, name, what = 'schedule' }: Place, expected: string, found: unknown): UsageError {
   const shown = found === undefined ? 'nothing' : JSON.stringify(found).slice(0, 60);
-  return new UsageError(`${path} is not a schedule: ${name} should be ${expected}, found ${shown}`);
+  return new UsageError(`${path} is not a ${what}: ${name} should be ${expected}, found ${shown}`);
 }
 
 export type Fields = Readonly<Record<string, unknown>>;

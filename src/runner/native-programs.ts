@@ -12,7 +12,7 @@ import { canonical } from '../core/json.ts';
 
 const shownMax = 3;
 
-function listed(names: readonly string[]): string {
+export function listed(names: readonly string[]): string {
   const more = names.length - shownMax;
   return `${names.slice(0, shownMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
@@ -38,18 +38,36 @@ export function noteUnsupported(verdicts: Record<string, Verdict>, usage: Native
   verdicts['system-calls'] = { valid: true, reason: note };
 }
 
-/** Says why a replay may differ from the recorded run; null if both had the same files and processor. */
-export function installationChange(recorded: Installation, now: Installation): string | null {
-  const changed = [
-    ...Object.keys(now.files).filter((path) => recorded.files[path] !== now.files[path]),
-    ...Object.keys(recorded.files).filter((path) => !(path in now.files) && !existsSync(path)),
-  ];
+/** Names what differs between the two processors; null if nothing does. */
+function processorChange(recorded: Installation, now: Installation): string | null {
   const [before, after] = [recorded.features.split(' '), now.features.split(' ')];
-  const features = [...before, ...after].filter((name) => before.includes(name) !== after.includes(name));
+  const lacking = before.filter((name) => !after.includes(name));
+  const added = after.filter((name) => !before.includes(name));
+  const features = [
+    ...(lacking.length === 0 ? [] : [`this one lacks ${lacking.join(', ')}`]),
+    ...(added.length === 0 ? [] : [`this one adds ${added.join(', ')}`]),
+  ];
+  if (features.length === 0 && recorded.processor === now.processor) return null;
+  return `another processor (${recorded.processor}; ${features.join('; ') || 'this one has the same features'})`;
+}
+
+/** Says why a replay may differ from the recorded run; null if both had the same files and processor. */
+export function installationChange(
+  recorded: Installation,
+  now: Installation,
+  isInstalled: (path: string) => boolean = existsSync,
+): string | null {
+  const [digestsBefore, digestsNow] = [recorded, now].map(({ files }) => new Set(Object.values(files)));
+  const unlike = Object.keys(now.files).filter((path) => recorded.files[path] !== now.files[path]);
+  // Runs of earlier releases have the project's real path.
+  const moved = unlike.filter((path) => !(path in recorded.files) && digestsBefore?.has(now.files[path] ?? ''));
+  const isGone = (path: string): boolean =>
+    !(path in now.files) && digestsNow?.has(recorded.files[path] ?? '') !== true && !isInstalled(path);
+  const other = [...unlike.filter((path) => !moved.includes(path)), ...Object.keys(recorded.files).filter(isGone)];
   const differences = [
-    ...(changed.length === 0 ? [] : [`other files (${listed(changed)})`]),
-    ...(recorded.processor === now.processor ? [] : [`another processor (${recorded.processor})`]),
-    ...(features.length === 0 ? [] : [`other processor features (${listed(features)})`]),
+    ...(other.length === 0 ? [] : [`other files (${listed(other)})`]),
+    ...(moved.length === 0 ? [] : [`the same files at other paths (now ${listed(moved)})`]),
+    ...[processorChange(recorded, now) ?? []].flat(),
   ];
   return differences.length === 0
     ? null
@@ -64,7 +82,10 @@ export function withInstallation(
 ): RunPlan {
   if (usage === null || usage === undefined) return plan;
   const installation = usage.installation();
-  const change = plan.installation === undefined ? null : installationChange(plan.installation, installation);
+  const change =
+    plan.installation === undefined
+      ? null
+      : installationChange(plan.installation, installation, usage.isInstalled?.bind(usage));
   for (const text of [unsupportedIn(usage), change]) if (text !== null) warn(text);
   return { ...plan, installation };
 }

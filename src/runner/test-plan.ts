@@ -17,7 +17,7 @@ import { recoveryMs } from './course.ts';
 import { judgedBy, systemUnder, type Subject } from './extensions.ts';
 import { faultsFor, omittedFaults } from './fault-selection.ts';
 import type { ResolvedOptions } from './resolve-test.ts';
-import type { Selection } from './select-cluster.ts';
+import { portableFor, type Selection } from './select-cluster.ts';
 import { commandOf, defaults } from './test-options.ts';
 import type { AboutPlan } from './test-record.ts';
 import { abilitiesOfPlan, abilitiesOfSystem } from './abilities.ts';
@@ -138,7 +138,7 @@ export function planTest(
   const isReactive = mayReact && faults.some(({ isInborn }) => isInborn !== true);
   const timed = {
     ...common,
-    ...(kind === 'sim' ? {} : { cluster: kind }),
+    ...(kind === 'sim' ? portableFor(system) : { cluster: kind }),
     seed,
     settings: isReactive && 'testSettings' in system ? { ...system.testSettings, ...settings } : settings,
     simulator: kind === 'sim' ? measurable(simulatedWorld(system, knobsOf(world, seed))) : {},

@@ -47,7 +47,11 @@ export interface LaterPlan extends RunPlan {
  * The fields of `test.json` that hold the plan. Versions 3 to 5 have the shape of version 1, so released programs can read
  * them as that. The real version, which only a replay needs, is stored beside the plan, with the type that 0.4.0 gave it.
  */
-export function planFields(plan: RunPlan): { plan?: FirstPlan; laterPlan?: LaterPlan; planVersion?: 3 } {
+export function planFields({ pack: _pack, ...plan }: RunPlan): {
+  plan?: FirstPlan;
+  laterPlan?: LaterPlan;
+  planVersion?: 3;
+} {
   const readable: LaterPlan = { ...plan, version: plan.version === 2 ? 2 : 1 };
   return {
     ...(isFirstPlan(readable) ? { plan: readable } : { laterPlan: readable }),

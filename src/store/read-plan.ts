@@ -105,6 +105,13 @@ const names: Check = (found, place) => {
   return listed === true ? list(expected, (name) => nodeName.test(String(name)))(found, place) : listed;
 };
 
+const isFileName = (name: unknown): boolean => isText(name) && /^(?!\.\.?\/?$)[^/\0]+\/?$/.test(name);
+
+const listings = object({}, (found, place) => {
+  const all = Object.values(found as Fields).map((one) => list('lists of file names', isFileName)(one, place));
+  return all.find((result) => result !== true) ?? true;
+});
+
 /**
  * Checks for the fields that don't depend on nodes and clients. The loader checks `modules`, and `clew` may be
  * anything.
@@ -139,7 +146,9 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   simulator: object({}),
   failFast: optional(oneOf([true, false])),
   consistency: optional(object({ atLeast: nullable(text) })),
-  installation: optional(object({ processor: text, features: text, files: object({}) })),
+  portable: optional(oneOf([true])),
+  pack: (found) => found === undefined || 'absent',
+  installation: optional(object({ processor: text, features: text, files: object({}), listings: optional(listings) })),
   containers: optional(object({})),
   found: optional(object({ failure: text, reason: text })),
   without: optional(list('["invariants"]', (omitted) => omitted === 'invariants')),

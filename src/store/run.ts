@@ -29,6 +29,7 @@ export const runFiles = {
   report: 'report.html',
   timeline: 'timeline.html',
   junit: 'junit.xml',
+  pack: 'run.clewpack',
 } as const;
 
 /** The network, disks, processes and clocks of a simulated run. */

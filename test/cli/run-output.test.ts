@@ -9,7 +9,6 @@ import { printError } from '../../src/cli/error-line.ts';
 import { interruptible } from '../../src/cli/interrupt.ts';
 import { inspect, runProgram, type RunProgram } from '../../src/cli/machine.ts';
 import { describeRuns } from '../../src/cli/run-output.ts';
-import { sameness } from '../../src/cli/replay.ts';
 import { coloursOf } from '../../src/cli/colours.ts';
 import { RunError, UsageError } from '../../src/core/errors.ts';
 import type { RunSummary } from '../../src/runner/keep-run.ts';
@@ -58,15 +57,6 @@ describe('many runs', () => {
     const runs = [run(1, true), run(2, false), run(3, 'unknown'), run(4, false), run(5, 'unknown', new Error('gone'))];
     expect(describeRuns(runs)).toBe('5 runs: 1 valid, 2 invalid (seeds 2, 4), 1 unknown (seed 3), 1 broke (seed 5)');
     expect(describeRuns(runs.slice(0, 1))).toBe('1 run: 1 valid');
-  });
-
-  it('equal the original run if all hashes do', () => {
-    expect(sameness('a', ['a', 'a'])).toEqual({ same: true, sentence: 'the same run, event by event: hash a' });
-    expect(sameness('a', ['a', 'b'])?.same).toBe(false);
-    expect(sameness('a', ['a', 'b'])?.sentence).toContain('not the same run: hash b, before it was a');
-    expect(sameness(null, ['a'])).toBeNull();
-    expect(sameness('a', [null])).toBeNull();
-    expect(sameness('a', [])).toBeNull();
   });
 });
 

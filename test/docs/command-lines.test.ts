@@ -62,7 +62,7 @@ const standIns: (readonly [RegExp, string])[] = [
   [/\.\/broadcast(\.js)?/, './examples/maelstrom/broadcast.ts'],
   [/\.\/test\//g, inCheckout('test/')],
   [/\S+\/failures\/[\w…-]+|<run>/, 'store/latest'],
-  [/(?<=^(replay|explain|keep) )store\/latest(?!\S* --system)/, 'bundled/latest'],
+  [/(?<=^(replay|explain|keep|pack) )store\/latest(?!\S* --system)/, 'bundled/latest'],
   [/store\/latest/, 'own/latest'],
   [/<queue>|"\$QUEUE"/, 'redis://127.0.0.1'],
   [/\*\.edn\.gz/, 'keys.edn'],
@@ -99,6 +99,7 @@ beforeAll(async () => {
   const failing = '--cluster sim --seed 1 --runs 20 --time-limit 15 --rate 20 --fail-fast'.split(' ');
   await prepare('test', protocol, '--mutant', 'answers-early', '--store', 'own', ...failing);
   await prepare('test', 'lamport-mutex', '--mutant', 'asks-nobody', '--store', 'bundled', ...failing);
+  await clew(['pack', 'own/latest', '--system', protocol, '--output', 'failure.clewpack'], env, undefined, project);
   const campaign = (system: string, shard: string): Promise<string> =>
     prepare('fuzz', system, ...`--seeds 1..2 --shard ${shard} --faults none --nodes 3 --jobs 1`.split(' '));
   standIns.push(
@@ -123,7 +124,7 @@ it.for([...lines])('clew %s', async (line, { skip }) => {
   if (reason !== undefined) skip(`a command of the manual was only parsed: ${reason}`);
 
   // These have no run, and are quick.
-  const runsToEnd = ['check', 'report', 'list', 'doctor', 'init', 'ui'].includes(name);
+  const runsToEnd = ['check', 'report', 'list', 'doctor', 'init', 'ui'].includes(name) || args.includes('--list');
   const { code, stderr } = await (runsToEnd
     ? clew(words, env, undefined, project)
     : clewInterrupted(words, env, project));

@@ -28,8 +28,11 @@ import {
 } from './tool.ts';
 import { buildWithUnixFiles } from './unix-files.ts';
 
-/** WebAssembly for the simulator, or machine code. */
-export type Target = 'wasm' | 'native';
+/** WebAssembly or a Linux program for the simulator, or machine code for real clusters. */
+export type Target = 'wasm' | 'linux' | 'native';
+
+/** Embedded paths and commits would shift the program's data, so the same seed would give a different run in another checkout. */
+const reproducible = ['-trimpath', '-buildvcs=false'];
 
 const oldestMinor = 23;
 const oldestMinorWithStalls = 24;
@@ -109,14 +112,14 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
   ]);
   const home = join(cache, 'programs', hash('sha256', key).slice(0, 16));
   const name = programName(source);
-  const output = join(home, target === 'native' ? name : `${name}.wasm`);
+  const output = join(home, target === 'wasm' ? `${name}.wasm` : name);
   const known = recordOf(output);
   if (known?.noWebAssembly !== undefined && isCurrent(known.stamps)) throw new NoWebAssembly(name, known.noWebAssembly);
   if (known !== null && existsSync(output) && isCurrent(known.stamps)) return output;
 
   const title = isPublished(source) ? source.targets.join(' ') : name;
   printNotice(
-    `building ${title} ${target === 'native' ? 'as native code' : 'for the simulator'}; the first build may take minutes`,
+    `building ${title} ${target === 'wasm' ? 'for the simulator' : 'as native code'}; the first build may take minutes`,
   );
   // Build in a draft folder: another process may be building or running the same program.
   return inDraft(home, async (draft, signal) => {
@@ -127,8 +130,15 @@ export async function buildProgram(source: GoSource, target: Target): Promise<st
       : [baseTool, source.targets];
     const { flags, note } = withAssertions(source.flags, await sdkVersionOf(tool));
     if (note !== null) printNotice(`note: the assertions of ${name} are off: ${note}`);
-    const job = { tool, flags, targets, output: made, name, cache };
-    const { stamps, ...record } = await (target === 'native' ? forMachine(job) : forSimulator(job));
+    const job = {
+      tool,
+      flags: target === 'linux' ? [...flags, ...reproducible] : flags,
+      targets,
+      output: made,
+      name,
+      cache,
+    };
+    const { stamps, ...record } = await (target === 'wasm' ? forSimulator(job) : forMachine(job));
     if (record.noWebAssembly === undefined) renameSync(made, output);
     const lasting = Object.fromEntries(Object.entries(stamps).filter(([file]) => !isBelow(file, draft)));
     writeFileSync(recordFile(output), JSON.stringify({ stamps: lasting, ...record }));
@@ -213,9 +223,8 @@ async function forSimulator({ tool: baseTool, flags, targets, output, name, cach
   ];
   const wasmFlags = [
     ...flags.filter((flag) => !/^-(?:tags=|race$|[am]san$)/.test(flag)),
-    // Embedded paths and commits would shift the program's data, so the same seed would give a different run in another
-    // checkout.
-    ...['-trimpath', '-buildvcs=false', `-tags=${tags.join()}`],
+    ...reproducible,
+    `-tags=${tags.join()}`,
   ];
   const args = [...wasmFlags, ...targets];
   const own = [...overlayFiles(), ...['./overlay', './unix-files'].map((file) => modulePath(import.meta.url, file))];

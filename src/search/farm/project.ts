@@ -35,18 +35,13 @@ const asFound: Plugin = {
   },
 };
 
-/**
- * Returns the packed project as text. `scripts` are paths, `folders` the working directories, and `named` other files
- * that programs read.
- */
-export async function packProject(
-  module: string,
-  scripts: readonly string[],
+/** The files that these modules import, with whole packages, and those in the working directories `folders`. */
+export async function projectFiles(
+  entryPoints: readonly string[],
   folders: readonly string[] = [],
-  named: readonly string[] = [],
-): Promise<string> {
+): Promise<readonly string[]> {
   const { metafile } = await build({
-    entryPoints: [resolve(module), ...scripts],
+    entryPoints: [...entryPoints],
     absWorkingDir: sep,
     bundle: true,
     external: ['clew', 'clew/*'],
@@ -67,13 +62,25 @@ export async function packProject(
   const own = code.filter((path) => !installed.test(path));
   // A library of the same repository reads files beside its code, too.
   const read = folders.length === 0 ? [] : await readableIn([...folders, ...own.map(packageOf)]);
-  const paths = [
+  return [
     ...read,
-    ...named,
     ...own,
     ...new Set(own.flatMap(describingPackage)),
     ...(await Promise.all([...packages].map(filesIn))).flat(),
   ];
+}
+
+/**
+ * Returns the packed project as text. `scripts` are paths, `folders` the working directories, and `named` other files
+ * that programs read.
+ */
+export async function packProject(
+  module: string,
+  scripts: readonly string[],
+  folders: readonly string[] = [],
+  named: readonly string[] = [],
+): Promise<string> {
+  const paths = [...(await projectFiles([resolve(module), ...scripts], folders)), ...named];
   const common = foldersOf(resolve(module)).find((folder) => paths.every((path) => isBelow(folder, path))) ?? sep;
   const files = [...new Set(paths)].sort().map(async (path) => {
     return [relative(common, path).replaceAll(sep, '/'), (await readFile(path)).toString('base64')] as const;

@@ -18,7 +18,7 @@ import { simulatedCapabilities, simulatedWorld } from '../../sim/programs/capabi
 import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { drawKnobs } from '../../sim/engine/draw-knobs.ts';
 import { packageVersion } from '../../core/package.ts';
-import { planVersionFor } from '../../runner/select-cluster.ts';
+import { planVersionFor, portableFor } from '../../runner/select-cluster.ts';
 import { concurrencyOf } from '../../runner/test-options.ts';
 import type { Random } from '../../core/random.ts';
 import type { DrawnCourse, RunPlan } from '../../store/plan.ts';
@@ -74,6 +74,7 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
     concurrency: drawConcurrency(setup, choices),
     seed: setup.seed,
     settings: setup.settings,
+    ...portableFor(system),
     simulator: drawWorld(setup, choices, faultsMs),
     ...(options.without === undefined ? {} : { without: options.without }),
     ...(options.consistency === undefined ? {} : { consistency: { atLeast: options.consistency } }),

@@ -29,7 +29,7 @@ function openExecutable(thread: Thread, path: string): Executable {
   const entry = location.entry ?? fail('ENOENT');
   if (entry.kind !== 'file' || typeOf(entry) !== S.IFREG) return fail('EACCES');
   checkAccess(thread, entry, ACCESS.EXECUTE);
-  if (entry.realPath !== undefined && entry.lower === undefined) showInstallation(kernel.host.disk, entry.realPath);
+  if (entry.shownPath !== undefined) showInstallation(kernel.host.disk, entry.shownPath);
   const contents = kernel.subsystem(Contents);
   return {
     inode: entry,

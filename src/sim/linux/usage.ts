@@ -3,32 +3,16 @@
  * exactly only with the same files and the same kind of processor. This file loads nothing of the kernel.
  */
 
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Installation, NativeUsage } from '../../cluster/cluster.ts';
-import { attempt } from '../../core/errors.ts';
 import type { StackFrame } from '../../core/stacks.ts';
+import { digestOf, digestOfFile } from '../../cluster/real-files/digests.ts';
+import type { RealFiles } from '../../cluster/real-files/view.ts';
 import type { World } from '../os/world.ts';
 import { processorField } from './support.ts';
 
 /** The features by which libraries and compilers choose their code. */
 const relevantFeature =
   /^(?:s?sse|avx|amx|bmi|fma|aes|vaes|sha_|pclmul|vpclmul|gfni|f16c|adx|abm|popcnt|movbe|erms|fsrm|xsave|rdrand|rdseed|cpuid_fault)/;
-
-const digestOf = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex').slice(0, 16);
-
-/** By path, size and time: the runs of a thread use the same files. */
-const digests = new Map<string, string>();
-
-function digestOfFile(path: string): string {
-  const stats = statSync(path);
-  if (stats.isDirectory()) return digestOf(readdirSync(path).toSorted().join('/'));
-  const { size, mtimeMs } = stats;
-  const key = `${path} ${size} ${mtimeMs}`;
-  const digest = digests.get(key) ?? digestOf(readFileSync(path));
-  digests.set(key, digest);
-  return digest;
-}
 
 /** A script or a supervisor ends within this time after its child has crashed. */
 const exitDelayMs = 1000;
@@ -41,12 +25,33 @@ interface NativeCrash {
 }
 
 export class Usage implements NativeUsage {
-  /** The installed files that programs have read or mapped, and the folders that they have listed. */
-  readonly files = new Set<string>();
+  readonly #realFiles: RealFiles;
+  /** The installed files that programs have read or mapped: the real file, and the path at which they saw it. */
+  readonly files = new Map<string, string>();
+  /** The real folders that they have listed, by the paths that they saw. */
+  readonly folders = new Set<string>();
   readonly unsupported = new Set<string>();
   /** The latest of each node. */
   readonly crashes = new Map<string, NativeCrash>();
 
+  constructor(realFiles: RealFiles) {
+    this.#realFiles = realFiles;
+  }
+  noteRead(path: string): void {
+    if (this.files.has(path)) return;
+    this.files.set(path, this.#realFiles.shownPathOf(path));
+    this.#realFiles.used.read.add(path);
+  }
+  /** Adds what a command has used whose result this run takes over. */
+  add({ files, folders, unsupported }: Usage): void {
+    for (const [path, shown] of files) this.files.set(path, shown);
+    for (const folder of folders) this.folders.add(folder);
+    for (const call of unsupported) this.unsupported.add(call);
+  }
+  /** The real paths of its files and folders. */
+  realPaths(): readonly string[] {
+    return [...this.files.keys(), ...Array.from(this.folders, (folder) => this.#realFiles.realPath(folder))];
+  }
   #recentCrash(node: string, nowMs: number): NativeCrash | undefined {
     const crash = this.crashes.get(node);
     return crash !== undefined && nowMs - crash.atMs <= exitDelayMs ? crash : undefined;
@@ -61,14 +66,24 @@ export class Usage implements NativeUsage {
     const features = processorField('flags')
       .split(' ')
       .filter((name) => relevantFeature.test(name));
-    const files = [...this.files]
-      .toSorted()
-      .map((path) => [path, attempt(() => digestOfFile(path), 'missing')] as const);
+    const realFiles = this.#realFiles;
+    const listed = Array.from(this.folders, (folder) => [folder, realFiles.listing(folder)] as const);
+    const own = listed
+      .filter(([folder]) => realFiles.isOwnFolder(folder))
+      .map(([folder, names]) => [realFiles.recordedPath(folder), names] as const);
+    const files = [
+      ...Array.from(this.files, ([path, shown]) => [realFiles.recordedPath(shown), digestOfFile(path)] as const),
+      ...listed.map(([folder, names]) => [realFiles.recordedPath(folder), digestOf(names.join('/'))] as const),
+    ].toSorted(([a], [b]) => (a < b ? -1 : 1));
     return {
       processor: processorField('model name'),
       features: features.toSorted().join(' '),
       files: Object.fromEntries(files),
+      ...(own.length > 0 && { listings: Object.fromEntries(own) }),
     };
+  }
+  isInstalled(path: string): boolean {
+    return this.#realFiles.has(path);
   }
   whyInexact(): string {
     return processorField('flags').split(' ').includes('cpuid_fault')
@@ -83,7 +98,7 @@ const usages = new WeakMap<World, Usage>();
 export const usageIn = (world: World): Usage | null => usages.get(world) ?? null;
 
 export function recordUsage(world: World): Usage {
-  const usage = usages.get(world) ?? new Usage();
+  const usage = usages.get(world) ?? new Usage(world.realFiles);
   usages.set(world, usage);
   return usage;
 }

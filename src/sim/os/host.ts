@@ -19,6 +19,7 @@ import { makeStorage } from './fs/storage.ts';
 import type { SharedStart } from './shared-start.ts';
 import { epochMs, type Host, type Owner, type Task } from './world.ts';
 import type { ImageDirectory } from '../../cluster/images/tree.ts';
+import type { LowerLayer } from '../../cluster/real-files/view.ts';
 
 export interface SimulatedHost extends Host, Peer {
   /** Called when a task is due. Returns whether its process can run it now; otherwise the task is queued. */
@@ -57,6 +58,7 @@ export interface HostOptions {
   readonly sharedStart?: SharedStart | undefined;
   /** Real folders whose files its programs can read. */
   readonly shown: readonly string[];
+  readonly realFiles: LowerLayer;
   /** The files of a container, which then sees no real ones. */
   readonly image?: ImageDirectory | undefined;
 }
@@ -176,7 +178,7 @@ function drawUs(causes: Causes, common: readonly number[], perMille = 0, rare = 
 
 /** The host's file system, and the device under it. */
 function hostDisk(
-  { name, position, time, causes, knobs, shown, image }: HostOptions,
+  { name, position, time, causes, knobs, shown, realFiles, image }: HostOptions,
   turn: ReturnType<typeof turns>,
   wallMs: () => number,
 ) {
@@ -192,6 +194,7 @@ function hostDisk(
     nowMs: wallMs,
     nowUs: time.nowUs,
     shown,
+    realFiles,
     image,
     firstInode: image && (position + 1) * 2 ** 24,
     takesUs: storage.takesUs,

@@ -4,6 +4,7 @@
  * event's process.
  */
 
+import type { RealFiles } from '../../cluster/real-files/view.ts';
 import type { AsyncResource } from 'node:async_hooks';
 import type { Prng } from '../../core/prng.ts';
 import type { ProgramTask } from '../engine/events.ts';
@@ -31,6 +32,7 @@ export interface World {
   readonly rng: Prng;
   readonly hash: RollingHash;
   readonly os: OsOptions;
+  readonly realFiles: RealFiles;
   readonly sharedStart?: SharedStart | undefined;
   /** Where runs share their bcrypt hashes: draws the salt of a new one. */
   readonly nextSalt?: (() => Buffer) | undefined;

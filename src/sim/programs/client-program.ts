@@ -6,6 +6,7 @@ import type { ProgramStarter } from '../../cluster/servers/client-program.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { LinuxProgram } from '../linux/start.ts';
 import { contextFor, type Process } from '../os/process.ts';
+import { goExecutable } from './go.ts';
 import { compiled, launchLinux } from './launch.ts';
 
 const SIGKILL = 9;
@@ -20,9 +21,11 @@ export const simulatedStarter =
       void process.after(0, 'client program', () => action(text), 0, context);
     let running: LinuxProgram | undefined;
     const start = async (): Promise<void> => {
-      const directory = resolve(program.cwd ?? '');
-      const built = await compiled(world, builtForm({ ...program, cwd: directory }, module, 'native'));
-      const { begin } = await launchLinux({ world, host, paths: [] }, built);
+      const [cwd = ''] = world.realFiles.find(`folder ${program.cwd ?? ''}`, () => [resolve(program.cwd ?? '')]);
+      const placed = { ...program, cwd };
+      const build = () => builtForm(placed, module, 'linux');
+      const built = await compiled(world, goExecutable(world.realFiles, placed, { module, purpose: 'linux' }, build));
+      const { begin, folder: directory = cwd } = await launchLinux({ world, host, paths: [] }, built);
       host.disk.show(directory);
       if (!host.disk.exists('/tmp')) host.disk.mkdir('/tmp', undefined, '/tmp');
       const parent = {

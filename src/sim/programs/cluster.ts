@@ -4,12 +4,22 @@ import { basename } from 'node:path';
 import { withMergedThreads, withoutStacks, type NodeStacks } from '../../core/stacks.ts';
 import type { Process } from '../os/process.ts';
 import type { Host } from '../os/world.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
+import type { Cluster, Installation } from '../../cluster/cluster.ts';
+import type { UnpackedFiles } from '../../cluster/real-files/packed.ts';
+import { RealFiles } from '../../cluster/real-files/view.ts';
 import { serverCluster } from '../../cluster/servers/cluster.ts';
 import { withMigratedDatabases } from './migrated.ts';
 import { servicePlatform, type ServiceRun } from './platform.ts';
+import { runsScripts } from './scripts.ts';
 import type { ServicePlatformOptions } from './simulation.ts';
 import type { FunctionCoverage } from '../../cluster/sites.ts';
+
+/** The fields of a plan that decide which real files its programs see. */
+interface FileChoices {
+  readonly portable?: boolean;
+  readonly installation?: Installation;
+  readonly pack?: UnpackedFiles;
+}
 
 export type ServiceCluster = Cluster & ServiceRun;
 
@@ -22,6 +32,17 @@ async function stacksAt({ name, processes }: Host, mayRun: boolean): Promise<Nod
     return [withoutStacks(basename(command.argv[0] ?? ''), problem)];
   });
   return { node: name, processes: (await Promise.all(dumps)).flat().map(withMergedThreads) };
+}
+
+/** What the programs of a plan see of the real machine. */
+export function realFilesFor(
+  { portable, installation, pack }: FileChoices,
+  { system, module, settings }: Omit<ServicePlatformOptions['deployment'], 'mutant'>,
+  isRecording = false,
+): RealFiles {
+  if (portable !== true) return new RealFiles({ module, isRecording });
+  const movesProject = system.compose === undefined && !runsScripts(system, module, settings);
+  return new RealFiles({ module, isRecording, portable: { movesProject, listings: installation?.listings, pack } });
 }
 
 /** Nothing happens until `drive` runs. */

@@ -83,13 +83,13 @@ export async function buildSimulated(
   isNativeGo = false,
 ): Promise<void> {
   const client = programOfClient(system.client);
-  if (client !== undefined) await builtForm({ ...client, cwd: resolve(client.cwd ?? '') }, module, 'native');
+  if (client !== undefined) await builtForm({ ...client, cwd: resolve(client.cwd ?? '') }, module, 'linux');
   if (system.compose !== undefined)
     return (await import('./containers/load.ts')).loadContainers(system.compose, module);
   const programs = programsAt(system, ['n1', ...neededBy(system)], settings);
   for (const program of [...programs, ...faultPrograms(system, ['n1', 'n2', 'n3'])]) {
     const kind = kindOf(program, module);
-    await (kind === go && isNativeGo ? builtForm(program, module, 'native') : kind?.build?.(program, module));
+    await (kind === go && isNativeGo ? builtForm(program, module, 'linux') : kind?.build?.(program, module));
   }
 }
 

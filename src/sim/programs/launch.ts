@@ -11,8 +11,9 @@ import { whyNoLinux } from '../linux/support.ts';
 import { sidecarModuleName, type Sidecar } from '../lockstep/sidecar.ts';
 import { compileFile } from '../nodejs/compile.ts';
 import { treeOf } from '../../cluster/nodejs/packages.ts';
+import { unguarded } from '../os/isolation/fence.ts';
 import { caller, type Parent } from '../os/process.ts';
-import { linuxForm } from './go.ts';
+import { goExecutable, linuxForm } from './go.ts';
 import { wasmOf } from './scripts.ts';
 import { startProgram } from '../nodejs/start.ts';
 import { simulatedTool } from './tools.ts';
@@ -46,11 +47,16 @@ export const compiled = <Value>({ whenDone }: World, promise: Promise<Value>): P
 
 export async function launchGo(context: LaunchContext, requested: Program): Promise<Launch> {
   const { world, module } = context;
-  const build = async () =>
-    world.os.nativeGo === true
-      ? builtForm(requested, module, 'native')
-      : ((await linuxForm(requested, module)) ?? wasiProgram(context, requested));
-  const built = await compiled(world, build());
+  const purpose = world.os.nativeGo === true ? 'linux' : 'any';
+  const build = async (): Promise<Program> =>
+    purpose === 'linux'
+      ? builtForm(requested, module, 'linux')
+      : ((await linuxForm(requested, module)) ?? builtForm(requested, module, 'wasm'));
+  const prepare = async () => {
+    const program = await goExecutable(world.realFiles, requested, { module, purpose }, build);
+    return wasmOf(program, module) === null ? program : wasiProgram(context, program);
+  };
+  const built = await compiled(world, prepare());
   return 'command' in built ? launchLinux(context, built) : wasiLaunch(context, requested, built);
 }
 
@@ -62,10 +68,17 @@ function wasiLaunch(
   requested: Program,
   { name, argv, start, wasi }: Awaited<ReturnType<typeof wasiProgram>>,
 ): Launch {
-  const env = { ...defaultEnvironment, HOME: '/root', USER: 'root', ...requested.env };
+  const { command, env: own, cwd } = shownProgram(world, { ...requested, command: argv });
+  const env = { ...defaultEnvironment, HOME: '/root', USER: 'root', ...own };
   const begin: Launch['begin'] = (directory, parent) =>
-    wasi.startWasi(world, host, { argv, env, directory }, start, parent);
-  return { name, folder: requested.cwd, begin };
+    wasi.startWasi(world, host, { argv: command, env, directory }, start, parent);
+  return { name, folder: cwd, begin };
+}
+
+/** The program with the paths at which it sees the project. */
+function shownProgram({ realFiles }: World, { command, env = {}, cwd }: Program) {
+  const shown = (text: string): string => realFiles.shown(text);
+  return { command: command.map(shown), env: realFiles.shownValues(env), cwd: cwd && shown(cwd) };
 }
 
 const nobody = 65_534;
@@ -74,14 +87,19 @@ export async function launchLinux(
   { world, host, paths }: Pick<LaunchContext, 'world' | 'host' | 'paths'>,
   requested: Program,
 ) {
-  const { command, env: own = {}, unprivileged = false, cwd } = requested;
-  const path = nativePath(requested, paths);
-  if (path === null) throw new UsageError(`the program "${command[0]}" is not on this machine`);
+  const { realFiles } = world;
+  const { unprivileged = false } = requested;
+  const { command, env: own, cwd } = shownProgram(world, requested);
+  const find = (key: readonly unknown[], search: () => readonly string[]): readonly string[] =>
+    realFiles.find(JSON.stringify([...key, paths]), search).map((found) => realFiles.shown(found));
+  const [path] = find(['program', command[0], own['PATH']], () => nativePath(requested, paths));
+  if (path === undefined) throw new UsageError(`the program "${command[0]}" is not on this machine`);
   const why = whyNoLinux();
   if (why !== null) throw new UsageError(`"${command[0]}" can't be simulated: ${why}`);
   const { startLinux } = await compiled(world, import('../linux/start.ts'));
   // Not the real PATH: it differs between shells, and its length alone would change the run.
-  const folders = [...(isAbsolute(path) ? [dirname(path)] : []), ...foldersMatching(paths), ...systemFolders];
+  const named = find(['folders'], () => foldersMatching(paths));
+  const folders = [...(isAbsolute(path) ? [dirname(path)] : []), ...named, ...systemFolders];
   const env = { PATH: [...new Set(folders)].join(':'), HOME: '/root', LANG: 'C.UTF-8', ...own };
   const start = { path, argv: command, env, uid: unprivileged ? nobody : 0 };
   const begin = (directory: string, parent: Parent, streams: Pick<LinuxCommand, 'hasInput' | 'output'> = {}) =>
@@ -89,9 +107,9 @@ export async function launchLinux(
   return { name: basename(path), folder: cwd, begin };
 }
 
-/** The executable of a native program; null if it is not installed. A relative path begins at its working directory. */
-export const nativePath = ({ command: [name = ''], env }: Program, paths: readonly string[]): string | null =>
-  name.includes('/') ? name : findTool(name, env?.['PATH'] ?? searchPath({ paths }));
+/** The executable of a native program; none if it is not installed. A relative path begins at its working directory. */
+const nativePath = ({ command: [name = ''], env }: Program, paths: readonly string[]): readonly string[] =>
+  name.includes('/') ? [name] : [findTool(name, env?.['PATH'] ?? searchPath({ paths })) ?? []].flat();
 
 export async function launchScript(context: LaunchContext, requested: Program): Promise<Launch> {
   const { world, host, module, sidecar } = context;
@@ -116,14 +134,15 @@ export async function launchScript(context: LaunchContext, requested: Program): 
   };
 }
 
-async function wasiProgram({ module }: LaunchContext, requested: Program) {
-  const built = await builtForm(requested, module, 'wasm');
+async function wasiProgram({ module, world: { realFiles } }: LaunchContext, requested: Program) {
+  const build = () => builtForm(requested, module, 'wasm');
+  const built = await goExecutable(realFiles, requested, { module, purpose: 'wasm' }, build);
   const path = wasmOf(built, module);
   if (path === null) throw new UsageError(`${requested.command.join(' ')} can't be simulated`);
   const wasi = await import('../wasm/start.ts');
   const name = basename(path, '.wasm');
   const sources = { folders: foldersOfBuild(path), directory: dirname(module) };
-  const start = { program: wasi.compileWasi(path), sources };
+  const start = { program: wasi.compileWasi(unguarded(() => realFiles.read(path))), sources };
   return { name, argv: [`/usr/local/bin/${name}`, ...built.command.slice(1)], start, wasi };
 }
 

@@ -120,7 +120,7 @@ export function serverMachine(
       // /tmp overlays the real one, because users keep projects there too.
       for (const path of ['/tmp', '/nodes', directory])
         if (!disk.exists(path)) disk.mkdir(path, undefined, path === '/tmp' ? path : undefined);
-      [files, preparedCount] = [given, 0];
+      [files, preparedCount] = [world.realFiles.shownValues(given), 0];
       writeInto(directory);
     },
     async run(programs) {

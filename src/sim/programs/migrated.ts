@@ -131,9 +131,9 @@ function recordingMachines(simulation: Simulation, machines: ServerMachines, onM
   return { ...machines, all: machines.all.map((one) => (needed.includes(one.name) ? one : recording(one))) };
 }
 
-async function migrate({ deployment, nodes }: ServicePlatformOptions): Promise<Migration | null> {
+async function migrate({ deployment, nodes, realFiles }: ServicePlatformOptions): Promise<Migration | null> {
   const options = { deployment, nodes, seed: 0, runId: 'migrate', directory: null, simulator: { pingEveryUs: null } };
-  const platform = servicePlatform(options);
+  const platform = servicePlatform({ ...options, realFiles });
   let migration: Migration | null = null;
   const open: ServicePlatform['open'] = async (listener) =>
     recordingMachines(platform.simulation, await platform.open(listener), (result) => (migration = result));
@@ -147,7 +147,7 @@ async function migrate({ deployment, nodes }: ServicePlatformOptions): Promise<M
 async function migrationFor(options: ServicePlatformOptions): Promise<Migration | null> {
   const { system, settings } = options.deployment;
   const known = remembered(migrations, system, () => new Map());
-  const key = JSON.stringify([options.nodes, settings]);
+  const key = JSON.stringify([options.nodes, settings, options.realFiles?.id]);
   let migration = known.get(key);
   if (migration === undefined || (migration !== null && migration.versions !== versionsOf(migration.files)))
     migration = await migrate(options);
@@ -180,8 +180,7 @@ export function withMigratedDatabases(platform: ServicePlatform, options: Servic
     if (migration === null) return platform.open(listener);
     const { databases, output, usage, hash, endsUs } = migration;
     for (const [name, changes] of databases) sidecarFilesOf(hostOf(name)).initial = changes;
-    for (const part of ['files', 'unsupported'] as const)
-      for (const one of usage?.[part] ?? []) recordUsage(world)[part].add(one);
+    if (usage !== null) recordUsage(world).add(usage);
     world.hash.value(hash);
     // Rows may hold times up to the end of the migration.
     await world.time.sleep(endsUs);

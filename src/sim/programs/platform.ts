@@ -112,12 +112,15 @@ export function servicePlatform(options: ServicePlatformOptions): ServicePlatfor
     };
   };
 
+  const [noCommands] = world.realFiles.find('why no commands', () =>
+    [whyNoCommands(options.deployment.system, module, options.nodes) ?? []].flat(),
+  );
   return {
     kind: 'sim',
     simulation,
     capabilities: {
       ...simulatedCapabilities(options.deployment.system),
-      commands: whyNoCommands(options.deployment.system, module, options.nodes) ?? true,
+      commands: noCommands ?? true,
     },
     clock: time.clock,
     rng,

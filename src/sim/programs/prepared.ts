@@ -89,7 +89,8 @@ interface Request {
 
 async function runAlone(outer: Simulation, { node, files, program }: Request, stages: readonly Stage[]) {
   const nodes = outer.machines.map(({ name }) => name);
-  const { world, hostOf, drive, pathsAt } = makeSimulation({ nodes, seed: 0, deployment: outer.deployment });
+  const { realFiles } = outer.world;
+  const { world, hostOf, drive, pathsAt } = makeSimulation({ nodes, seed: 0, deployment: outer.deployment, realFiles });
   const host = hostOf(node);
   const { disk } = host;
   const [{ find }, { show }, shown, lines] = [world, disk, new Set<string>(), [] as string[]];
@@ -123,7 +124,7 @@ async function runAlone(outer: Simulation, { node, files, program }: Request, st
     if (hasChangedOutside(inside)) return null;
     const usage = recordUsage(world);
     const [hash, endsUs] = [world.hash.digest(), world.time.nowUs()];
-    return { hash, snapshot, endsUs, lines, shown, usage, versions: versionsOf(usage.files) };
+    return { hash, snapshot, endsUs, lines, shown, usage, versions: versionsOf(usage.realPaths()) };
   };
   return drive(run)
     .catch(() => null)
@@ -134,10 +135,11 @@ async function runAlone(outer: Simulation, { node, files, program }: Request, st
 const runs = new WeakMap<World, { readonly stages: Map<string, Stage>; last: Promise<unknown> }>();
 
 async function resultOf(simulation: Simulation, request: Request, stages: ReadonlyMap<string, Stage>) {
-  const { module, machines, pathsAt } = simulation;
+  const { module, machines, pathsAt, world } = simulation;
   const before = [...stages].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, stage]) => stage);
   const inputs = [
     module,
+    world.realFiles.id,
     machines.map(({ name }) => name),
     pathsAt(request.node),
     request,
@@ -145,7 +147,7 @@ async function resultOf(simulation: Simulation, request: Request, stages: Readon
   ];
   const key = createHash('sha256').update(JSON.stringify(inputs)).digest('hex');
   let result = results.get(key);
-  if (result === undefined || (result !== null && result.versions !== versionsOf(result.usage.files)))
+  if (result === undefined || (result !== null && result.versions !== versionsOf(result.usage.realPaths())))
     result = await runAlone(simulation, request, before);
   results.delete(key);
   results.set(key, result);
@@ -174,8 +176,7 @@ export async function prepared(simulation: Simulation, request: Request, isFirst
   if (result === null) return null;
   restoreSnapshot(disk, result.snapshot);
   for (const folder of result.shown) disk.show(folder);
-  const usage = recordUsage(world);
-  for (const part of ['files', 'unsupported'] as const) for (const one of result.usage[part]) usage[part].add(one);
+  recordUsage(world).add(result.usage);
   world.hash.value(result.hash);
   // The files may hold times up to the end of the command.
   await world.time.sleep(Math.max(0, result.endsUs - world.time.nowUs()));

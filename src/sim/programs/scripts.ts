@@ -50,6 +50,13 @@ export function scriptsOf(system: ServerSystem, module: string, settings: Settin
   return [...new Set(paths)].filter((path) => !isClews(path));
 }
 
+/** Whether a node or a needed server runs a Node.js program of the user's. */
+export const runsScripts = (system: ServerSystem, module: string, settings: Settings): boolean =>
+  programsAt(system, ['n1', ...neededBy(system)], settings).some((program) => {
+    const script = scriptOf(program, module);
+    return script !== null && !isClews(script.path);
+  });
+
 /** The programs that nodes run under these settings. */
 export const programsOfNodes = (system: ServerSystem, settings: Settings): readonly Program[] =>
   programsAt(system, allNodes, settings);

@@ -30,7 +30,7 @@ import { makeHolds } from '../os/holds.ts';
 import { makeHost, type SimulatedHost } from '../os/host.ts';
 import { SharedStart } from '../os/shared-start.ts';
 import { makeTracer } from '../trace/tracer.ts';
-import { treeOf } from '../../cluster/nodejs/packages.ts';
+import { RealFiles } from '../../cluster/real-files/view.ts';
 import { countTurn, watchTurns } from '../os/isolation/watchdog.ts';
 import { makeWires, type WiresOptions } from '../os/net/retransmit.ts';
 import type { Task, World } from '../os/world.ts';
@@ -40,6 +40,8 @@ export interface ServicePlatformOptions extends ServerOptions {
   readonly simulator?: SimulatorKnobs;
   readonly onStep?: OnStep;
   readonly startSeed?: number | undefined;
+  /** By default, programs see the real files as they are. */
+  readonly realFiles?: RealFiles | undefined;
 }
 
 export type Simulation = ReturnType<typeof makeSimulation>;
@@ -48,7 +50,7 @@ export const clientsName = 'clients';
 
 export type SimulationOptions = Pick<
   ServicePlatformOptions,
-  'nodes' | 'seed' | 'startSeed' | 'deployment' | 'simulator' | 'onStep'
+  'nodes' | 'seed' | 'startSeed' | 'deployment' | 'simulator' | 'onStep' | 'realFiles'
 >;
 
 /** The PRNG and the knobs that the run begins with. */
@@ -72,7 +74,7 @@ function networksOf({ knobs, rng, sharedStart }: ReturnType<typeof beginningOf>,
 }
 
 export function makeSimulation(options: SimulationOptions) {
-  const { nodes, seed, deployment, onStep } = options;
+  const { nodes, seed, deployment, onStep, realFiles = new RealFiles(deployment) } = options;
   const { system, module } = deployment;
   const { needs = {} } = system;
   const beginning = beginningOf(options);
@@ -107,13 +109,13 @@ export function makeSimulation(options: SimulationOptions) {
   const time = timeline({ hash, perform, describe: (event) => describeEvent(event, names), onStep });
 
   // The real folders that programs can read: the user's project, and Clew's package for its own programs.
-  const shown = [treeOf(module), resolve(packageRoot)];
+  const shown = [...realFiles.shownFolders, resolve(packageRoot)];
   const hosts = names.map((name, position) => {
     const address = name === clientsName ? '10.0.1.1' : `10.0.0.${position + 1}`;
     // Only nodes get slow processes, slow disks and drifting clocks.
     const own = position < nodes.length ? knobs : simulatorDefaults;
-    const image = images.get(name);
-    return makeHost({ name, position, address, time, rng, causes, knobs: own, sharedStart, shown, image });
+    const files = { shown, realFiles: realFiles.lowerLayer(name === clientsName), image: images.get(name) };
+    return makeHost({ name, position, address, time, rng, causes, knobs: own, sharedStart, ...files });
   });
   const at = (position: number): SimulatedHost => hosts[position] as SimulatedHost;
   const clients = at(names.length - 1);
@@ -138,6 +140,7 @@ export function makeSimulation(options: SimulationOptions) {
     memory: new MemoryLimits({ limitMb: system.memoryLimitMb, hosts: hosts.slice(0, -1), abort: driver.fail }),
     wires: makeWires({ time, causes, netOf }),
     os: knobs.os,
+    realFiles,
     sharedStart,
     nextSalt: isModelFree(system.promises) ? saltSequence(seed) : undefined,
     answers: lostAnswers(causes, (requester) => requester !== clients),

@@ -100,9 +100,13 @@ describe.runIf(canSimulate)('a simulated Linux program', () => {
     expect(installationChange(recorded, recorded)).toBeNull();
     const files = { ...later.files, '/no/such/file': '0' };
     expect(installationChange({ ...later, files }, later)).toContain('other files (/no/such/file)');
+    const moved = Object.entries(later.files).map(([path, digest]) => [path.replace(folder, '/old'), digest] as const);
+    expect(installationChange({ ...later, files: Object.fromEntries(moved) }, later)).toContain(
+      `recorded with the same files at other paths (now ${join(folder, 'input')})`,
+    );
     expect(installationChange(recorded, later)).toContain(`other files (${join(folder, 'input')})`);
     expect(installationChange({ ...later, features: `${later.features} amx_new` }, later)).toContain(
-      'features (amx_new)',
+      'this one lacks amx_new',
     );
   });
 

@@ -23,10 +23,7 @@ async function regressionsFolder(reference: string): Promise<string> {
 }
 
 /** Writes the regression file of a plan with this failure, and returns its path. The same course gets the same path. */
-export async function saveRegression(
-  { installation: _installation, containers: _containers, ...plan }: RunPlan,
-  failure: string,
-): Promise<string> {
+export async function saveRegression(plan: RunPlan, failure: string): Promise<string> {
   const folder = await regressionsFolder(plan.system);
   const hash = createHash('sha256')
     .update(JSON.stringify([plan.seed, plan.course]))

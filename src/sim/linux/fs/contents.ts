@@ -79,7 +79,7 @@ export class Contents {
     const fd = this.#realFiles.get(path) ?? openSync(path, 'r');
     this.#realFiles.set(path, fd);
     // The digests of its image and mounts stand for a container's files.
-    if (this.#kernel.host.container === undefined) this.#kernel.usage.files.add(path);
+    if (this.#kernel.host.container === undefined) this.#kernel.usage.noteRead(path);
     return fd;
   }
 

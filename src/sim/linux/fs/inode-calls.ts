@@ -179,7 +179,7 @@ export const inodeCalls: Syscalls = {
     if (isRemoved(directory)) return E.ENOENT;
     // Any file in a real folder may change the run, as when Python looks for its modules.
     if (directory.shows !== null && thread.kernel.host.container === undefined)
-      thread.kernel.usage.files.add(directory.shows);
+      thread.kernel.usage.folders.add(directory.shows);
     if (open.offset === 0 || open.listing.length === 0)
       open.listing = posix.readdir(callerOf(thread), directory, pseudoNames(directory));
     const records: Buffer[] = [];

@@ -1,7 +1,6 @@
 /** What `stat` reports of an inode. */
 
-import { hashString } from '../../../core/random.ts';
-import type { Entry } from '../../os/fs/entries.ts';
+import { inodeOfPath, type Entry } from '../../os/fs/entries.ts';
 import { sizeOf, typeOf } from '../../os/fs/inodes.ts';
 import { ints, longs, padded, struct } from '../abi.ts';
 
@@ -9,9 +8,9 @@ const rootId = 2;
 
 /** For an installed file it follows from the path, so that it does not depend on which other files are installed. */
 export function inodeNumber(entry: Entry): number {
-  const path = entry.kind === 'file' ? entry.realPath : entry.kind === 'directory' ? entry.shows : null;
+  const path = entry.kind === 'file' ? entry.shownPath : entry.kind === 'directory' ? entry.shows : null;
   if (path === undefined || path === null || entry.lower !== undefined) return entry.id;
-  return 2 ** 44 + (hashString(path) >>> 0) * 4096 + (hashString(`${path}/`) & 4095);
+  return inodeOfPath(path);
 }
 
 /** The device numbers of character devices. */

@@ -25,11 +25,12 @@ function relevant(stack: readonly PythonFrame[]): readonly PythonFrame[] {
 
 /** Empty for other programs. Paths are relative to `directory`, or begin with their package. */
 export function pythonLines(thread: Thread, directory: string): readonly SourceLine[] {
+  const { realFiles } = thread.kernel.owner.world;
   const lineOf = (frame: PythonFrame): SourceLine => {
-    const path = resolve(pathOfDirectory(thread.process.directory), frame.path);
+    const path = realFiles.realPath(resolve(pathOfDirectory(thread.process.directory), frame.path));
     const line = frame.line();
     const name = packageFolder.test(path) ? path.replace(packageFolder, '') : relative(directory, path);
-    const code = attempt(() => readFileSync(path, 'utf8'), '').split('\n')[line - 1] ?? '';
+    const code = attempt(() => readFileSync(realFiles.contentOf(path), 'utf8'), '').split('\n')[line - 1] ?? '';
     return { at: `${name}:${line}`, code: code.trim().slice(0, codeMax) };
   };
   return attempt(() => relevant(pythonStack(thread)).slice(0, linesMax).map(lineOf), []);

@@ -3,12 +3,14 @@
  * in it as a read-only lower layer.
  */
 
-import { lstatSync, readdirSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
+import { readFileSync, type Stats } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
-import { attempt } from '../../../core/errors.ts';
+import { hashString } from '../../../core/random.ts';
 import { unguarded } from '../isolation/fence.ts';
 import { contentPath } from '../../../cluster/images/store.ts';
 import type { ImageDirectory, ImageNode } from '../../../cluster/images/tree.ts';
+import { plainDirectory } from '../../../cluster/real-files/source.ts';
+import type { LowerLayer, ShownEntry } from '../../../cluster/real-files/view.ts';
 
 /** The numbers of the file systems. Only the disk has faults, and survives a power cut. */
 export const devices = { disk: 0x801, kernel: 0x15, '/dev/shm': 0x16, '/run': 0x17 } as const;
@@ -61,6 +63,8 @@ export interface File extends Common {
   replacingSize?: number;
   /** For a file of the real machine: its path there. */
   readonly realPath?: string;
+  /** The path at which programs find that file. Absent in a container. */
+  readonly shownPath?: string;
   /** Its real `mtime`, as long as it has the real content. */
   realChangedMs?: number | undefined;
 }
@@ -83,16 +87,26 @@ export type Entry = File | Directory | Link;
 export interface EntriesOptions {
   /** The machine's wall clock. */
   readonly nowMs: () => number;
-  /** Absolute paths of real folders whose files can be read. */
+  /** Absolute paths of real folders whose files can be read, as programs see them. */
   readonly shown: readonly string[];
+  /** Absent: the disk has no real files. */
+  readonly realFiles?: LowerLayer | undefined;
   /** Replaces the real machine as the lower layer. */
   readonly image?: ImageDirectory | undefined;
 }
 
 /** A file of the real machine, which is read on first access to its contents. */
-function realFile(path: string, { size, mtimeMs }: Pick<Stats, 'size' | 'mtimeMs'>, common: Common): File {
+function realFile(
+  path: string,
+  { size, mtimeMs }: Pick<Stats, 'size' | 'mtimeMs'>,
+  common: Common & Pick<File, 'shownPath'>,
+  onRead?: (path: string) => void,
+): File {
   let real: Buffer | null = null;
-  const read = (): Buffer => (real ??= unguarded(() => readFileSync(path)));
+  const read = (): Buffer => {
+    if (real === null) onRead?.(path);
+    return (real ??= unguarded(() => readFileSync(path)));
+  };
   const lazy = (name: 'data' | 'durable'): PropertyDescriptor => ({
     configurable: true,
     enumerable: true,
@@ -138,36 +152,44 @@ function imageChild(directory: Directory, name: string): Entry | undefined {
   return entry;
 }
 
-/** A folder that Clew's own user may not read looks empty. */
-const realNames = (folder: string): readonly string[] => unguarded(() => attempt(() => readdirSync(folder), []));
+/** The inode number of an installed file, which does not depend on which other files are installed. */
+export const inodeOfPath = (path: string): number =>
+  2 ** 44 + (hashString(path) >>> 0) * 4096 + (hashString(`${path}/`) & 4095);
 
-function inodeMakers(nowMs: () => number, nextId: () => number) {
+function inodeMakers({ nowMs, realFiles }: Pick<EntriesOptions, 'nowMs' | 'realFiles'>, nextId: () => number) {
   /** The timestamp of preinstalled files. It does not depend on when a program first looks at them. */
   const installedMs = nowMs() - 86_400_000;
-  const common = (mode: number, atMs = nowMs()): Common => {
+  /** `path`: that of a real file or folder. */
+  const common = (mode: number, path: string | null = null, atMs = nowMs()): Common => {
+    const id = path !== null && realFiles?.isPortable === true ? inodeOfPath(path) : nextId();
     const times = { accessedMs: atMs, changedMs: atMs, statusMs: atMs, bornMs: atMs };
-    return { id: nextId(), opens: 0, device: devices.disk, writeErrors: 0, mode, uid: 0, gid: 0, links: 0, ...times };
+    return { id, opens: 0, device: devices.disk, writeErrors: 0, mode, uid: 0, gid: 0, links: 0, ...times };
   };
   const newDirectory = (shows: string | null, mode = 0o755): Directory => {
-    return { kind: 'directory', ...common(mode), entries: new Map(), shows };
+    return { kind: 'directory', ...common(mode, shows), entries: new Map(), shows };
   };
   const newFile = (data: Buffer, mode: number): File => {
     const durable = { durable: data, durableSize: data.length };
     return { kind: 'file', ...common(mode), data, size: data.length, ...durable };
   };
-  const newLink = (target: string): Link => ({ kind: 'link', ...common(0o777), target });
-  const newRealFile = (path: string, stats: Stats): File =>
-    realFile(path, stats, common(stats.mode & 0o777, installedMs));
+  const newLink = (target: string, path?: string): Link => ({ kind: 'link', ...common(0o777, path), target });
+  const newRealFile = (path: string, real: ShownEntry): File =>
+    realFile(
+      real.content,
+      real,
+      { ...common(real.mode & 0o777, path, installedMs), shownPath: path },
+      realFiles?.noteRead,
+    );
   return { newDirectory, newFile, newLink, newRealFile };
 }
 
-export function makeEntries({ nowMs, shown: shownFirst, image }: EntriesOptions, nextId: () => number) {
+export function makeEntries({ nowMs, shown: shownFirst, image, realFiles }: EntriesOptions, nextId: () => number) {
   const shown = [...new Set(shownFirst)];
   const show = (folder: string): void => {
     if (!shown.includes(folder)) shown.push(folder);
   };
   const parentsOfEmpty = new Set<string>();
-  const { newDirectory, newFile, newLink, newRealFile } = inodeMakers(nowMs, nextId);
+  const { newDirectory, newFile, newLink, newRealFile } = inodeMakers({ nowMs, realFiles }, nextId);
   const root = image
     ? (entryFromImage({ node: image, hardLinks: null }, devices.disk) as Directory)
     : newDirectory(null);
@@ -178,8 +200,7 @@ export function makeEntries({ nowMs, shown: shownFirst, image }: EntriesOptions,
   /**
    * Workspaces and pnpm symlink their packages. Whatever is readable below a link is also readable below its target.
    */
-  const linkTo = (path: string): Entry => {
-    const target = readlinkSync(path);
+  const linkTo = (path: string, target: string): Entry => {
     const resolved = resolve(dirname(path), target);
     if (isWithin(path)) {
       if (!isWithin(resolved)) show(resolved);
@@ -188,23 +209,22 @@ export function makeEntries({ nowMs, shown: shownFirst, image }: EntriesOptions,
         if (folder.startsWith(path + sep)) show(resolved + folder.slice(path.length));
       }
     }
-    return newLink(target);
+    return newLink(target, path);
   };
   /** Looks up a path on the real machine, for programs that read their installed files. */
   const fromMachine = (path: string): Entry | undefined => {
     const isShown = isWithin(path) || isAbove(path);
     if (!isShown && !parentsOfEmpty.has(dirname(path))) return undefined;
-    return unguarded(() => {
-      const stats = lstatSync(path, { throwIfNoEntry: false });
-      if (stats === undefined) return undefined;
-      const { mode, uid, gid } = stats;
-      if (!isShown) return stats.isDirectory() ? { ...newDirectory(path, mode & 0o7777), uid, gid } : undefined;
-      if (stats.isDirectory()) return newDirectory(path);
-      if (stats.isFile()) return newRealFile(path, stats);
-      if (stats.isSymbolicLink()) return linkTo(path);
-      return undefined;
-    });
+    const real = unguarded(() => realFiles?.entry(path) ?? null);
+    if (real === null) return undefined;
+    const { kind, mode, uid, gid, target = '' } = real;
+    if (!isShown) return kind === 'directory' ? { ...newDirectory(path, mode), uid, gid } : undefined;
+    if (kind === 'directory') return newDirectory(path);
+    return kind === 'file' ? newRealFile(path, real) : linkTo(path, target);
   };
+  /** For a name that a recorded listing has, and the folder no longer. Only its number and kind are ever read. */
+  const placeholder = (path: string, kind: 'file' | 'directory'): Entry =>
+    kind === 'directory' ? newDirectory(path) : newRealFile(path, { ...plainDirectory, kind, content: path });
   const child = (directory: Directory, name: string): Entry | undefined => {
     const own = directory.entries.get(name);
     if (own !== undefined) return own ?? undefined;
@@ -233,9 +253,11 @@ export function makeEntries({ nowMs, shown: shownFirst, image }: EntriesOptions,
     list(directory: Directory): readonly (readonly [name: string, entry: Entry])[] {
       const { shows, entries } = directory;
       for (const name of lowerChildren(directory)?.keys() ?? []) child(directory, name);
-      const real = shows === null ? [] : realNames(shows).filter((name) => !entries.has(name));
-      const all = real.flatMap((name) => {
-        const entry = fromMachine(join(shows ?? '', name));
+      const real = shows === null ? [] : unguarded(() => realFiles?.list(shows) ?? []);
+      const all = real.flatMap(({ name, recorded }) => {
+        if (entries.has(name)) return [];
+        const path = join(shows ?? '', name);
+        const entry = fromMachine(path) ?? (recorded && placeholder(path, recorded));
         return entry === undefined ? [] : [[name, entry] as const];
       });
       const own = [...entries].flatMap(([name, entry]) => (entry === null ? [] : [[name, entry] as const]));

@@ -1,0 +1,96 @@
+/** Unpacks a pack into a private folder, which is removed when this process ends. */
+
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { PackedFiles } from '../../cluster/real-files/packed.ts';
+import { userCache } from '../../core/cache-folders.ts';
+import { UsageError } from '../../core/errors.ts';
+import { clewCommand, quote } from '../../core/shell.ts';
+import { runFile, storeError } from '../../store/layout.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import { readPlan } from '../../store/read-plan.ts';
+import { isModulePath } from '../modules.ts';
+import { readPack, type PackIndex } from './format.ts';
+
+export interface Unpacked {
+  /** Has the files of the run. */
+  readonly directory: string;
+  /** Runs on the pack's files. Null if the run is to be opened like any other, on this machine's code. */
+  readonly plan: RunPlan | null;
+}
+
+const folders: string[] = [];
+
+function temporaryFolder(): string {
+  if (folders.length === 0)
+    process.once('exit', () => folders.forEach((folder) => rmSync(folder, { recursive: true, force: true })));
+  const folder = realpathSync(mkdtempSync(join(userCache(), 'pack-')));
+  folders.push(folder);
+  return folder;
+}
+
+/** Throws a UsageError if the pack is invalid, or if its code would run without `trust`. */
+export async function unpack(
+  file: string,
+  { trust = false, system }: { readonly trust?: boolean; readonly system?: string },
+  signal?: AbortSignal,
+): Promise<Unpacked> {
+  const usesFiles = ({ files }: PackIndex): boolean => system === undefined && Object.keys(files.entries).length > 0;
+  const top = temporaryFolder();
+  const onIndex = (index: PackIndex): void => {
+    if (usesFiles(index) && !trust) throw new UsageError(consentText(file));
+  };
+  const onMember = (name: string, bytes: Buffer): void => {
+    if (system === undefined || name.startsWith('run/')) write(join(top, name), (path) => writeFileSync(path, bytes));
+  };
+  const index = await readPack(file, { onIndex, onMember }, signal);
+  const directory = join(top, 'run');
+  const stored = await readPlan(runFile(directory, 'schedule'));
+  if ((stored.cluster ?? 'sim') !== 'sim') throw new UsageError(`${file} is not a pack: its run is not simulated`);
+  if (!usesFiles(index)) return { directory, plan: null };
+  const folder = join(top, 'files');
+  addOtherEntries(folder, index.files);
+  const unpacked = (reference: string): string => {
+    if (!isModulePath(reference)) return reference;
+    if (Object.hasOwn(index.modules, reference)) return join(folder, index.modules[reference] ?? '');
+    throw new UsageError(`${file} is not a pack: it lacks the module ${reference}`);
+  };
+  const { course } = stored;
+  const faultModules = course.kind === 'drawn' ? course.faultModules?.map(unpacked) : undefined;
+  const plan: RunPlan = {
+    ...stored,
+    system: unpacked(stored.system),
+    workload: unpacked(stored.workload),
+    course: course.kind === 'drawn' && faultModules !== undefined ? { ...course, faultModules } : course,
+    pack: { folder, index: index.files },
+  };
+  return { directory, plan };
+}
+
+const consentText = (file: string): string =>
+  `${file} has code from another machine, which would run with all your rights: the simulator is no sandbox. ` +
+  `"${clewCommand()} pack --list ${quote(file)}" shows its files. If you trust its source, replay it with --trust. ` +
+  'To run its schedule on your own code, name that: --system <path>';
+
+function write(path: string, create: (path: string) => void): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    create(path);
+  } catch (thrown) {
+    throw storeError('unpack', path, thrown);
+  }
+}
+
+/** The definition runs outside the simulator too, where it may list folders, and Node resolves its imports through links. */
+function addOtherEntries(folder: string, { project, entries }: PackedFiles): void {
+  const makeFolder = (path: string): void => void mkdirSync(path, { recursive: true });
+  // It marks the root of the project.
+  if (entries[join(project, '.git')] === undefined) write(join(folder, project, '.git'), makeFolder);
+  for (const [name, { kind, target = '', sha256 }] of Object.entries(entries)) {
+    const path = join(folder, name);
+    if (kind === 'directory') write(path, makeFolder);
+    // `resolve` ends at the root, so no link leads out of the folder.
+    else if (kind === 'link') write(path, () => symlinkSync(join(folder, resolve(dirname(name), target)), path));
+    else if (sha256 === undefined) write(path, () => writeFileSync(path, '', { flag: 'wx' }));
+  }
+}
