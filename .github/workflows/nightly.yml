@@ -45,6 +45,8 @@ jobs:
               --faults none --faults each --faults all --time-limit 40 --cluster $cluster || code=1
           done
           exit "$code"
+      - run: npx clew pack store --refuse-secrets
+        if: failure()
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -140,6 +142,8 @@ jobs:
           done
           npx clew fuzz etcd --budget 15m || code=1
           exit "$code"
+      - run: npx clew pack store --refuse-secrets
+        if: failure()
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
@@ -302,6 +306,8 @@ jobs:
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends redis-server etcd-server nftables libsqlite3-dev liblmdb-dev libleveldb-dev
           rustup target add wasm32-wasip1
+      # One test replays as another user, who has to reach Clew.
+      - run: chmod o+x "$HOME"
       - run: >-
           sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" CI=true
           npm run test:slow -- --exclude 'test/slow/{compose,findings,servers,ssh}/**'
@@ -376,6 +382,8 @@ jobs:
           --merge $(find shards -type d -name 'campaign-*')
           --shrink-budget 120
           || test $? -eq 2
+      - run: npx clew pack store --refuse-secrets
+        if: failure()
       - uses: actions/upload-artifact@v7
         if: always()
         with:

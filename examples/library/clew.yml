@@ -29,6 +29,9 @@ jobs:
           GITHUB_STEP_SUMMARY=clew.md npx clew fuzz ./test/library.clew.mjs --seeds "$seeds" --budget "$BUDGET"
       - if: always() && hashFiles('clew.md') != ''
         run: cat clew.md >> "$GITHUB_STEP_SUMMARY"
+      # One file for each failure, which replays on another machine: clew replay run.clewpack --trust
+      - run: npx clew pack store --refuse-secrets
+        if: failure()
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -19,6 +19,9 @@ jobs:
       - run: npm test
       # In containers: the machines of GitHub have a Docker engine.
       - run: npx clew test ./system.ts --cluster docker --time-limit 30
+      # One file for each failure, which replays on another machine: clew replay run.clewpack --trust
+      - run: npx clew pack store --refuse-secrets
+        if: failure()
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -19,6 +19,9 @@ jobs:
       - run: npm test
       # Other seeds than those of the tests: each is another run.
       - run: npx clew fuzz --seeds 1001..2000 --budget 5m
+      # One file for each failure, which replays on another machine: clew replay run.clewpack --trust
+      - run: npx clew pack store --refuse-secrets
+        if: failure()
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
