@@ -28,7 +28,9 @@ export function nativeFrames(thread: Thread, registers: Registers): readonly Sta
 }
 
 export function nativeThread(thread: Thread): ThreadStack {
-  const frames = nativeFrames(thread, savedRegisters(thread));
+  const { rip, rsp, rbp } = savedRegisters(thread);
+  // The walk expects an address behind an instruction, but a held thread is at the first one of its function.
+  const frames = nativeFrames(thread, { rip: rip + 1, rsp, rbp });
   const isBlocked = thread.call !== null && frames.some((frame) => lockFunction.test(frame.function));
   return {
     name: thread.name,
