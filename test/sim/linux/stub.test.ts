@@ -9,6 +9,7 @@ import { probeStub } from '../../../src/core/linux-support.ts';
 import { stubFile, whyNoLinux } from '../../../src/sim/linux/support.ts';
 import { signatures } from '../../../src/sim/linux/syscall-names.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
+import { forgetStarts } from '../../../src/sim/linux/warm-start.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, canSimulate, compile } from './compile.ts';
 import { simulated } from './simulated.ts';
@@ -56,6 +57,8 @@ const descendants = (pid: string): readonly string[] =>
     .flatMap((child) => [child, ...descendants(child)]);
 
 it.runIf(canSimulate)('only the stub that the others are copies of outlives a run', async () => {
+  // The recorded starts of earlier tests keep a process each.
+  forgetStarts();
   await simulated(['/bin/sh', '-c', 'sleep 100 & kill -9 $!']);
   const isStub = (pid: string): boolean => read(`/proc/${pid}/comm`) === 'stub-x64\n';
   await expect.poll(() => descendants(String(process.pid)).filter(isStub), { timeout: 30_000 }).toHaveLength(1);
