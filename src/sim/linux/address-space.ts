@@ -2,6 +2,7 @@
 
 import type { RegularFile } from '../os/fs/regular-file.ts';
 import { decodeName, fail, getLong, has, longs, noBytes, pageBytes, PROT } from './abi.ts';
+import { BreakpointTable } from './breakpoint-table.ts';
 import { slots, Stub } from './stub.ts';
 
 /** Programs live between these addresses. The stub is above them. */
@@ -84,6 +85,7 @@ function writableBytesOf(mappings: readonly Mapping[]): number {
 
 export class AddressSpace {
   readonly stub: Stub;
+  readonly breakpoints: BreakpointTable;
   /** Sorted by address. */
   #mappings: Mapping[] = [];
   readonly #usedSlots = new Set<number>();
@@ -93,18 +95,23 @@ export class AddressSpace {
   heap = { start: 0, end: 0 };
   /** See `mutex-polling.ts`. */
   countsUnlocks = false;
+  /** As the program got it. A debugger finds the addresses of the executable and the loader there. */
+  auxiliaryVector: Buffer = noBytes;
   #growthBytes = 0;
 
-  constructor(stub = Stub.empty()) {
+  /** `original` is the address space that `stub` is a fork of. */
+  constructor(stub = Stub.empty(), original?: AddressSpace) {
     this.stub = stub;
+    this.breakpoints = new BreakpointTable(stub, original?.breakpoints);
   }
   /** A copy with one thread, which keeps its slot. */
   fork(slot: number): AddressSpace {
     this.#borrowed?.file?.reclaim?.();
-    const copy = new AddressSpace(this.stub.fork());
+    const copy = new AddressSpace(this.stub.fork(), this);
     copy.#mappings = [...this.#mappings];
     for (const { open } of this.#mappings) open?.retain();
     copy.heap = this.heap;
+    copy.auxiliaryVector = this.auxiliaryVector;
     copy.countsUnlocks = this.countsUnlocks;
     copy.#growthBytes = this.writableBytes();
     copy.#usedSlots.add(slot);
@@ -293,6 +300,7 @@ export class AddressSpace {
     return true;
   }
   #beforeChange(start: number, end: number): void {
+    this.breakpoints.removeDebuggersWithin(start, end);
     const borrowed = this.#borrowed;
     if (borrowed !== null && borrowed.start < end && start < borrowed.end) borrowed.file?.reclaim?.();
   }

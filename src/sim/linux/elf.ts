@@ -159,6 +159,7 @@ export function loadImage(memory: AddressSpace, slot: number, image: Image): voi
     ...[AUX.UID, uids[0], AUX.EUID, uids[1], AUX.GID, gids[0], AUX.EGID, gids[1]],
     ...[AUX.RANDOM, randomAt, AUX.PLATFORM, platformAt, AUX.EXECFN, addresses.at(-1) ?? 0, 0, 0],
   ];
+  memory.auxiliaryVector = longs(...auxiliary);
   const table = longs(
     argv.length,
     ...addresses.slice(0, argv.length),

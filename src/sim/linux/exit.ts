@@ -1,6 +1,7 @@
 /** The end of threads and processes, and waiting for children. */
 
 import { E, ERESTARTSYS, fail, has, ints, padded, SIG, timeval } from './abi.ts';
+import { stopBeforeExit } from './debug/debuggee.ts';
 import { releaseFutexes } from './futex.ts';
 import type { Blocking, Kernel, LinuxProcess, Syscalls, Thread } from './kernel.ts';
 import { PidFile } from './pidfd.ts';
@@ -33,6 +34,7 @@ export function exitThread(thread: Thread): void {
 export function exitProcess(kernel: Kernel, process: LinuxProcess, status: number): void {
   const { files } = process;
   if (status !== 0) recordCrashStack(process);
+  stopBeforeExit(kernel, process, status);
   for (const thread of [...process.threads]) exitThread(thread);
   for (const fd of files.numbers()) files.close(fd);
   for (const action of process.onExec.splice(0)) action();

@@ -3,7 +3,7 @@
 import { EventEmitter } from 'node:events';
 import { getSystemErrorMap } from 'node:util';
 import { DescriptorTable } from '../os/descriptors.ts';
-import type { Directory } from '../os/fs/entries.ts';
+import type { Directory, File } from '../os/fs/entries.ts';
 import { asDirectory, walk } from '../os/fs/lookup.ts';
 import { unguarded } from '../os/isolation/fence.ts';
 import { contextFor, Process, type Command, type Parent } from '../os/process.ts';
@@ -14,6 +14,7 @@ import { addon } from './addon.ts';
 import { AddressSpace } from './address-space.ts';
 import { execute } from './exec.ts';
 import { exitProcess, removeThread } from './exit.ts';
+import { Contents } from './fs/contents.ts';
 import { Device, InputPipe, LogPipe } from './fs/devices.ts';
 import { initialCapabilities } from './capabilities.ts';
 import { prepareDisk, showInstallation, showReal } from './fs/installed.ts';
@@ -54,6 +55,14 @@ interface Machine {
 }
 
 const machines = new WeakMap<Host, Machine>();
+
+/** Null unless a Linux program is running there. */
+export const kernelOf = (host: Host): Kernel | null => machines.get(host)?.scheduler.kernel ?? null;
+
+/** With what programs have stored through mappings, which the disk does not have yet. */
+export const readFile = (host: Host, file: File): Buffer =>
+  (file.realChangedMs === undefined ? kernelOf(host) : null)?.subsystem(Contents).read(file, 0, file.size) ??
+  file.data.subarray(0, file.size);
 
 /** Ends all real processes, and closes all files as the kernel does for a killed process. */
 function shutDown(kernel: Kernel): void {

@@ -11,6 +11,7 @@ import { StartingProcess, type Start } from './warm-start.ts';
 
 const queueBytes = 24_576;
 const storeBytesMax = 8192;
+const runFlags = { hasResult: 1, isSingleStep: 2 } as const;
 
 /** Why a thread has stopped, besides the numbers of the signals for faults. */
 export const stopReasons = {
@@ -21,6 +22,7 @@ export const stopReasons = {
   stepped: 101,
   spins: 102,
   outOfMemory: 103,
+  singleStep: 104,
 } as const;
 
 /** Indices into `gregset_t`. A slot has `fsBase` behind them. */
@@ -173,25 +175,15 @@ export class Stub {
   end(): void {
     this.#process.end();
   }
-  /** Runs a thread until it stops. `lastStop` then says why. */
-  run({
-    slot,
-    result,
-    nowNs,
-    wallOffsetUs,
-    steps,
-    pid,
-    tid,
-    answers,
-    emptyEpoll,
-    seekable,
-    drained,
-    memoryBytesMax,
-  }: RunOptions): void {
+  /** Runs a thread until it stops. `lastStop` then says why. A debugger's single step ends after one instruction at most. */
+  run(options: RunOptions, isSingleStep = false): void {
+    const { slot, result, nowNs, wallOffsetUs, steps, pid, tid } = options;
+    const { answers, emptyEpoll, seekable, drained, memoryBytesMax } = options;
     if (this.#process instanceof StartingProcess && this.#process.isTooLong) this.finishStart();
     const futexes = this.#futexes;
     const hasFutexes = answers > 0 && futexes.length <= 8 * futexSlotsMax;
-    const args = [slot, result === null ? 0 : 1, result ?? 0, nowNs, wallOffsetUs, steps, pid, tid];
+    const flags = (result === null ? 0 : runFlags.hasResult) | (isSingleStep ? runFlags.isSingleStep : 0);
+    const args = [slot, flags, result ?? 0, nowNs, wallOffsetUs, steps, pid, tid];
     const at = this.#reserve(commands.run, args, runBytes + (hasFutexes ? futexes.length : 0));
     this.#setLong(at, Math.min(answers, answersMax));
     this.#setLong(at + 8, emptyEpoll);

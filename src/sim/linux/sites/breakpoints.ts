@@ -6,6 +6,8 @@
 
 import { basename } from 'node:path';
 import type { AddressSpace } from '../address-space.ts';
+import { INT3 } from '../breakpoint-table.ts';
+import { resume } from '../debug/debuggee.ts';
 import type { Thread, Wait } from '../kernel.ts';
 import { lastStop, REG, stopReasons, type RunOptions } from '../stub.ts';
 import { threadHold } from '../tracing.ts';
@@ -13,8 +15,6 @@ import { entryName, executableOf, runsInterpreter, type LoadedCode } from './cod
 import type { ProgramFunction } from './elf-symbols.ts';
 import { rangeAt } from './sections.ts';
 import { ownFrames, sourceLines, stoppedRegisters } from './stack.ts';
-
-const INT3 = 0xcc;
 
 /** The breakpoints of an address space that are sites. Its others only measure coverage. */
 interface SiteBreakpoints {
@@ -29,13 +29,13 @@ const siteBreakpoints = new WeakMap<AddressSpace, SiteBreakpoints>();
 /** A stripped program that exports fewer is a tool in a script, or would show an arbitrary part of its code. */
 const exportsMin = 200;
 
-function plantEverywhere({ stub }: AddressSpace, { file, bias }: LoadedCode): void {
+function plantEverywhere({ breakpoints }: AddressSpace, { file, bias }: LoadedCode): void {
   if (file.functions().length === 0) return;
   // The loader or the program may have patched the code, so the file's copy would not do.
-  const code = Buffer.allocUnsafe(file.code().length);
-  if (!stub.transfer('read', bias + file.text.address, code)) return;
+  const code = breakpoints.read(bias + file.text.address, file.code().length);
+  if (code === null) return;
   for (const { start } of file.functions()) code[start - file.text.address] = INT3;
-  stub.transfer('write', bias + file.text.address, code);
+  breakpoints.write(bias + file.text.address, code);
 }
 
 /** Call it for a program that is loaded and has not run. It gets breakpoints in the functions that this run has yet to enter. */
@@ -57,7 +57,7 @@ export function plantForCoverage(thread: Thread): void {
   const [from, to] = [functions[0]?.start ?? 0, (functions.at(-1)?.start ?? 0) + 1];
   const code = Buffer.from(file.code().subarray(from - file.text.address, to - file.text.address));
   for (const [start, position] of file.positions()) if (entered[position] === 0) code[start - from] = INT3;
-  thread.memory.stub.transfer('write', bias + from, code);
+  thread.memory.breakpoints.write(bias + from, code);
 }
 
 function plant(thread: Thread): void {
@@ -76,7 +76,7 @@ function plant(thread: Thread): void {
   }
   for (const name of sites.awaitedAt(kernel.host.name))
     for (const { start } of code.file.entries().get(name) ?? []) {
-      memory.stub.transfer('write', code.bias + start, Buffer.of(INT3));
+      memory.breakpoints.write(code.bias + start, Buffer.of(INT3));
       planted.starts.add(start);
     }
 }
@@ -90,7 +90,7 @@ function remove(thread: Thread, address: number): ProgramFunction | null {
   const entered = rangeAt(file.functions(), address - bias);
   const original = file.code()[address - bias - file.text.address] ?? INT3;
   if (entered?.start !== address - bias || original === INT3) return null;
-  memory.stub.transfer('write', address, Buffer.of(original));
+  memory.breakpoints.write(address, Buffer.of(original));
   memory.setRegister(slot, REG.rip, address);
   const measured = thread.kernel.owner.world.holds.sites.functionCoverage?.programs.get(file.table());
   if (measured !== undefined) measured.entered[file.positions().get(entered.start) as number] = 1;
@@ -102,7 +102,7 @@ export function runToStop(thread: Thread, options: RunOptions): Wait | null {
   const { kernel, memory } = thread;
   const { sites } = kernel.owner.world.holds;
   if (sites.revision > 0) plant(thread);
-  memory.stub.run(options);
+  resume(thread, options);
   while ((sites.revision > 0 || sites.functionCoverage !== null) && lastStop.reason() === stopReasons.trap) {
     const registers = stoppedRegisters();
     const nowNs = lastStop.nowNs();
@@ -117,7 +117,7 @@ export function runToStop(thread: Thread, options: RunOptions): Wait | null {
       kernel.nowNs = nowNs;
       return wait;
     }
-    memory.stub.run({ ...options, result: null, nowNs, steps: -1 });
+    resume(thread, { ...options, result: null, nowNs, steps: -1 });
   }
   return null;
 }

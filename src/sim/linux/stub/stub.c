@@ -27,7 +27,9 @@ __attribute__((used)) static const char source[] = "source " SOURCE;
 
 enum { RUN = 1, SYSCALL, MAP_FILE_AT, FORK, MEMFD, FLUSH, STORE, PIN, OPEN_FILE, READ_FILE };
 /* Reasons for a stop, besides the numbers of signals. */
-enum { FAILED = -1, RUNAWAY = -2, POLLS_CLOCK = 100, STEPPED, SPINS, OUT_OF_MEMORY };
+enum { FAILED = -1, RUNAWAY = -2, POLLS_CLOCK = 100, STEPPED, SPINS, OUT_OF_MEMORY, SINGLE_STEP };
+/* The flags of RUN. A single step is a debugger's: it leaves the count of `steps_left` as it would be without it. */
+enum { HAS_RESULT = 1, IS_SINGLE_STEP = 2 };
 struct command { long kind, data_bytes, args[8]; };
 /* The data of RUN. `futexes` has the address that each thread waits on; their count is -1 if they are unknown. */
 struct run { long answers_max, empty_epoll, seekable, drained, memory_max, futex_count, futexes[256]; };
@@ -68,7 +70,7 @@ __asm__(".globl _start\n_start: mov 16(%rsp), %rdi\n and $-16, %rsp\n call start
 #define real(...) GATE(__VA_ARGS__, 0, 0, 0, 0, 0, 0)
 
 static int commands, stops, clews_ends[2], is_root = 1, file = -1;
-static long root_pid, current, pid, tid, now_ns, wall_offset_us, clock_reads, steps_left, stop_count;
+static long root_pid, current, pid, tid, now_ns, wall_offset_us, clock_reads, steps_left, stop_count, is_single_step;
 __attribute__((used)) static volatile long unlocks_left, unlock_target;
 static struct stop stop;
 static struct run run;
@@ -219,11 +221,12 @@ static void serve(int reason, const siginfo_t *info, ucontext_t *context) {
   copy(registers, slot->registers, sizeof slot->registers);
   copy(xsave, slot->xsave, xsave_bytes);
   __asm__ volatile("wrfsbase %0" : : "r"(slot->fs_base));
-  if (args[1]) registers[REG_RAX] = args[2];
+  if (args[1] & HAS_RESULT) registers[REG_RAX] = args[2];
+  is_single_step = args[1] & IS_SINGLE_STEP;
   now_ns = args[3], wall_offset_us = args[4], pid = args[6], tid = args[7];
   /* A breakpoint must not change where the thread stops next. */
   if (args[5] >= 0) steps_left = args[5], clock_reads = 0, unlocks_left = UNLOCKS_MAX;
-  if (steps_left > 0) registers[REG_EFL] |= TRAP_FLAG;
+  if (steps_left > 0 || is_single_step) registers[REG_EFL] |= TRAP_FLAG;
 }
 
 /* The functions of the vDSO. They run as part of the program, so their own system calls go to Clew. */
@@ -410,25 +413,27 @@ static void on_signal(int reason, siginfo_t *info, ucontext_t *context) {
       probe.left = 0;
       return;
     }
-    if (steps_left > 0) {
-      if (--steps_left > 0) return;
-      reason = STEPPED;
-    } else if (probe.left > 0 && is_spinning(context)) reason = SPINS;
+    if (steps_left > 0 && --steps_left == 0) reason = STEPPED;
+    else if (is_single_step) reason = SINGLE_STEP;
+    else if (steps_left > 0) return;
+    else if (probe.left > 0 && is_spinning(context)) reason = SPINS;
     else {
       if (probe.left <= 0) registers[REG_EFL] &= ~TRAP_FLAG;
       return;
     }
   }
   if (reason == SIGSEGV && info->si_code == SI_KERNEL && emulate(registers)) {
-    if (clock_reads <= CLOCK_READS_MAX) return;
-    reason = POLLS_CLOCK;
+    if (clock_reads > CLOCK_READS_MAX) reason = POLLS_CLOCK;
+    else if (is_single_step) reason = SINGLE_STEP;
+    else return;
   }
   long result = reason == SIGSYS ? answer(registers) : UNKNOWN;
   if (result != UNKNOWN) {
     registers[REG_RAX] = result;
     registers[REG_R11] = registers[REG_EFL] & ~TRAP_FLAG;
     probe.left = 0;
-    return;
+    if (!is_single_step) return;
+    reason = SINGLE_STEP;
   }
   /* The program must not see whether it was being probed. */
   stop_count++, probe.left = 0;

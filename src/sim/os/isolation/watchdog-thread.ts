@@ -10,7 +10,9 @@ import { workerData } from 'node:worker_threads';
 import { isRealMemoryShort, MiB } from '../../../core/real-memory.ts';
 import type { Watch } from './watchdog.ts';
 
-const { turns, limitS, heapBytes, isMain } = workerData as Watch;
+const { turns, isDebugged, limitS, heapBytes, isMain } = workerData as Watch;
+/** Odd during a turn that has to end by itself. */
+const turnCount = (): number => (Atomics.load(isDebugged, 0) === 1 ? 0 : Atomics.load(turns, 0));
 const warn = (text: string): void => void writeSync(2, `\nclew: ${text}\n`);
 
 /** The innermost line of the user's program on the main thread's stack. */
@@ -52,7 +54,7 @@ let last = 0;
 /** Counted, not read from a clock, because the whole process may have been suspended. */
 let seconds = 0;
 setInterval(() => {
-  const now = Atomics.load(turns, 0);
+  const now = turnCount();
   seconds = now === last && (now & 1) === 1 ? seconds + 1 : 0;
   last = now;
   if (seconds === Math.ceil(limitS / 6)) {
@@ -67,7 +69,7 @@ setInterval(() => {
 function watchAllocation(): void {
   let turn = { count: 0, startBytes: 0, isReported: false };
   const timer = setInterval(() => {
-    const count = Atomics.load(turns, 0);
+    const count = turnCount();
     const bytes = process.memoryUsage.rss();
     if (count !== turn.count || (count & 1) === 0) turn = { count, startBytes: bytes, isReported: false };
     const growth = bytes - turn.startBytes;
