@@ -308,6 +308,8 @@ jobs:
           rustup target add wasm32-wasip1
       # One test replays as another user, who has to reach Clew.
       - run: chmod o+x "$HOME"
+      - name: Install Delve
+        run: go install github.com/go-delve/delve/cmd/dlv@v1.28.0 && sudo cp "$(go env GOPATH)/bin/dlv" /usr/local/bin/
       - run: >-
           sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" CI=true
           npm run test:slow -- --exclude 'test/slow/{compose,findings,servers,ssh}/**'

@@ -63,6 +63,10 @@ const commands: Readonly<Record<string, Entry>> = {
     about: 'write one file with a simulated run and all that it read, to replay it on another machine',
     load: async () => (await import('./pack.ts')).packCommand(),
   },
+  debug: {
+    about: "stop a simulated run at one moment: for gdb, Delve or Node's inspector, or to get stacks and files",
+    load: async () => (await import('./debug.ts')).debugCommand(),
+  },
   keep: {
     about: 'turn a failure into a regression file, which fuzz runs first',
     load: async () => (await import('./keep.ts')).keepCommand(),

@@ -93,6 +93,14 @@ export const layouts: Readonly<Record<string, Layout>> = {
     groups: { 'Usual options': 'output list include', ...changedModules },
     examples: ['store/latest --output failure.clewpack', 'failure.clewpack --list'],
   },
+  debug: {
+    groups: {
+      'Usual options': 'at node stacks disk trust',
+      'The debugger': 'debugger port process symbols',
+      ...changedModules,
+    },
+    examples: ['store/latest --node n2 --at 12.4s', 'store/latest --at op:17 --stacks'],
+  },
   keep: {
     examples: ['store/latest', 'store/latest --system ./mine.ts'],
   },

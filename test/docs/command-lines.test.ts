@@ -62,7 +62,7 @@ const standIns: (readonly [RegExp, string])[] = [
   [/\.\/broadcast(\.js)?/, './examples/maelstrom/broadcast.ts'],
   [/\.\/test\//g, inCheckout('test/')],
   [/\S+\/failures\/[\w…-]+|<run>/, 'store/latest'],
-  [/(?<=^(replay|explain|keep|pack) )store\/latest(?!\S* --system)/, 'bundled/latest'],
+  [/(?<=^(replay|debug|explain|keep|pack) )store\/latest(?!\S* --system)/, 'bundled/latest'],
   [/store\/latest/, 'own/latest'],
   [/<queue>|"\$QUEUE"/, 'redis://127.0.0.1'],
   [/\*\.edn\.gz/, 'keys.edn'],

@@ -11,7 +11,7 @@ import { serverCluster } from '../../cluster/servers/cluster.ts';
 import { withMigratedDatabases } from './migrated.ts';
 import { servicePlatform, type ServiceRun } from './platform.ts';
 import { runsScripts } from './scripts.ts';
-import type { ServicePlatformOptions } from './simulation.ts';
+import type { ServicePlatformOptions, Simulation } from './simulation.ts';
 import type { FunctionCoverage } from '../../cluster/sites.ts';
 
 /** The fields of a plan that decide which real files its programs see. */
@@ -21,7 +21,7 @@ interface FileChoices {
   readonly pack?: UnpackedFiles;
 }
 
-export type ServiceCluster = Cluster & ServiceRun;
+export type ServiceCluster = Cluster & ServiceRun & { readonly simulation: Simulation };
 
 async function stacksAt({ name, processes }: Host, mayRun: boolean): Promise<NodeStacks> {
   const dumps = ([...processes] as Process[]).map(async ({ stacks, command, isNodejs }) => {
@@ -48,7 +48,7 @@ export function realFilesFor(
 /** Nothing happens until `drive` runs. */
 export function simulatedServices(options: ServicePlatformOptions): ServiceCluster {
   const platform = withMigratedDatabases(servicePlatform(options), options);
-  const { hash, events, rng, isUp, listens, native } = platform;
+  const { hash, events, rng, isUp, listens, native, simulation } = platform;
   const statusMs = options.simulator?.os?.statusMs;
   return Object.assign(serverCluster(options, platform, { statusMs }), {
     hash,
@@ -57,7 +57,8 @@ export function simulatedServices(options: ServicePlatformOptions): ServiceClust
     isUp,
     listens,
     native,
-    stacks: (mayRun: boolean) => Promise.all(platform.simulation.machines.map((host) => stacksAt(host, mayRun))),
+    stacks: (mayRun: boolean) => Promise.all(simulation.machines.map((host) => stacksAt(host, mayRun))),
+    simulation,
     measureFunctions: (coverage: FunctionCoverage) =>
       void (platform.simulation.world.holds.sites.functionCoverage = coverage),
     endStart: () => platform.simulation.world.sharedStart?.end(),

@@ -1,0 +1,47 @@
+/** Simulated Node.js programs and protocols run in Clew's own thread, so their debugger is its inspector. */
+
+import { close, open, url, waitForDebugger } from 'node:inspector';
+import { UsageError } from '../../core/errors.ts';
+import { running } from '../../sim/os/process.ts';
+import { formatMoment, type StoppedRun } from '../../runner/stopped-replay.ts';
+import { allowStops, startDebugger, type Attachment } from './attachment.ts';
+import { say, type DebugOptions } from './options.ts';
+
+/** For conditions of breakpoints. Programs that list the globals must not see it. */
+function defineGlobal(name: string, get: () => unknown): void {
+  Object.defineProperty(globalThis, name, { get, configurable: true, enumerable: false });
+}
+
+/** Returns when the user continues from the first pause. */
+export function attachInspector({ cluster, nowMs }: StoppedRun, node: string, options: DebugOptions): Attachment {
+  const { port, args } = options;
+  const unfit = (['process', 'symbols'] as const).find((name) => options[name] !== undefined);
+  if (unfit !== undefined || args.length > 0)
+    throw new UsageError(`${unfit === undefined ? args.join(' ') : `--${unfit}`} is only for gdb and Delve`);
+  if (url() !== undefined) throw new UsageError("Node's inspector is already open: start Clew without --inspect");
+  open(port ?? 0, '127.0.0.1');
+  const address = url();
+  if (address === undefined) throw new UsageError(`can't wait for a debugger on the port ${port} of 127.0.0.1`);
+  const { host } = new URL(address);
+  defineGlobal('clewTime', () => formatMoment(nowMs()));
+  if (cluster.runsServers === true) defineGlobal('clewNode', () => running()?.host.name);
+  const condition = cluster.runsServers === true ? `clewNode === '${node}'` : `this.env.self === '${node}'`;
+  say(`all nodes share their code, so a breakpoint for ${node} needs the condition ${condition}`);
+
+  const hasTerminal = port === undefined;
+  const restore = allowStops({ hasTerminal });
+  if (!hasTerminal) say(`waiting for chrome://inspect, an editor, or: node inspect ${host}`);
+  const exited = hasTerminal ? startDebugger([process.execPath, 'inspect', host], { hasTerminal }) : null;
+  void exited?.then(restore);
+  waitForDebugger();
+  debugger; // The cluster is stopped. Set your breakpoints, and continue.
+  return {
+    async end() {
+      if (hasTerminal) say('the run has ended');
+      else close();
+      await exited;
+      if (hasTerminal) close();
+      restore();
+    },
+  };
+}

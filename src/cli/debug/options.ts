@@ -1,0 +1,24 @@
+/** The options of `clew debug`. */
+
+import type { OpenOptions } from '../../runner/replay.ts';
+import type { Moment } from '../../runner/stopped-replay.ts';
+import { joinLines, stderr } from '../terminal.ts';
+
+export const debuggerNames = ['gdb', 'dlv', 'inspector'] as const;
+
+export interface DebugOptions extends OpenOptions {
+  readonly run: string;
+  readonly at: Moment;
+  readonly node?: string;
+  readonly stacks?: boolean;
+  readonly disk?: string;
+  readonly debugger?: (typeof debuggerNames)[number];
+  readonly port?: number;
+  readonly process?: string;
+  readonly symbols?: string;
+  /** For the debugger. */
+  readonly args: readonly string[];
+}
+
+/** Standard output is the debugger's, and has the stacks. */
+export const say = (...lines: readonly string[]): void => stderr.write(`${joinLines(lines)}\n`);
