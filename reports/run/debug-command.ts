@@ -10,6 +10,9 @@ import type { Summary } from './summary.ts';
 
 type Run = Pick<RunData, 'test' | 'trace' | 'stacks'>;
 
+/** A program takes a while to print its error and exit, and a replay can't stop at its very end. */
+const marginNs = 10e6;
+
 function targetOf({ test, trace, stacks }: Run, { checkers, byIndex, endNs, answer }: Summary) {
   const finding = quotedFinding(checkers.map(({ verdict }) => verdict));
   const wrong = byIndex.get(finding?.operation ?? -1);
@@ -17,12 +20,12 @@ function targetOf({ test, trace, stacks }: Run, { checkers, byIndex, endNs, answ
   if (wrong !== undefined && (stacks === undefined || finding?.kind !== 'no-progress'))
     return { node: called, ns: wrong.invocation.time };
   const record = trace.find(wentWrong);
-  // Events of the same moment may already have ended the process.
-  if (record !== undefined && answer === 'invalid') return { node: record.node, ns: record.time - 1e6 };
+  if (record !== undefined && answer === 'invalid')
+    return { node: record.node, ns: record.time < 0 ? -1 : Math.max(0, record.time - marginNs) };
   if (stacks === undefined) return null;
   const [suspect] = foldRecord(stacks).groups[0]?.counts.keys() ?? [];
   const ns = Math.min(endNs, 1e6 * (stacks.stalledAtMs ?? stacks.atMs));
-  return { node: stacks.stuck[0] ?? suspect ?? called ?? test.nodes[0], ns: ns - 1e6 };
+  return { node: stacks.stuck[0] ?? suspect ?? called ?? test.nodes[0], ns: ns - marginNs };
 }
 
 /** `place` is the run's directory, quoted for a command line. Null for other runs, and without a node and a moment. */

@@ -48,6 +48,16 @@ const groupsMax = 4;
 const framesMax = 2;
 const lineMax = 200;
 
+const describePlace = ({ example }: StackGroup): string =>
+  programFrames(example).slice(0, framesMax).map(describeFrame).join(' < ');
+
+/** For a campaign's summary: the first stack, if it is blocked or of a node that the verdict names. Otherwise null. */
+export function likeliestStack(record: StacksRecord): string | null {
+  const [group] = foldRecord(record).groups;
+  if (group === undefined || (group.example.isBlocked !== true && record.stuck.length === 0)) return null;
+  return shorten(`${describeGroup(group)}, at ${describePlace(group)}`, lineMax);
+}
+
 /** For the terminal. */
 export function stackLines(record: StacksRecord): readonly string[] {
   const problems = describeProblems(record);
@@ -57,12 +67,7 @@ export function stackLines(record: StacksRecord): readonly string[] {
   const title = `stacks at ${moment(record.atMs * 1e6)}`;
   return [
     groups.length === 0 ? `${title}: the nodes' threads are at the same places` : `${title}:`,
-    ...groups
-      .slice(0, groupsMax)
-      .flatMap((group) => [
-        `  ${describeGroup(group)}`,
-        `    ${programFrames(group.example).slice(0, framesMax).map(describeFrame).join(' < ')}`,
-      ]),
+    ...groups.slice(0, groupsMax).flatMap((group) => [`  ${describeGroup(group)}`, `    ${describePlace(group)}`]),
     ...(groups.length > groupsMax ? [`  and ${groups.length - groupsMax} more in the report`] : []),
     ...problems.map((problem) => `  ${problem}`),
   ].map(shown);

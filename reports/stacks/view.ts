@@ -22,7 +22,7 @@ export function framesView(frames: readonly StackFrame[]): Html {
 }
 
 const groupView = (group: StackGroup): Html =>
-  html`<h3 class="node">${shorten(describeGroup(group), lineMax)} <small>${group.program}</small></h3>
+  html`<h3 class="node">${shorten(describeGroup(group), lineMax)} <small>in the program ${group.program}</small></h3>
     ${framesView(group.example.frames)}`;
 
 function describeChoice({ stuck, nodes }: StacksRecord): string {

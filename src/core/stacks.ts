@@ -15,6 +15,8 @@ export interface ThreadStack {
   readonly state: string;
   /** It waits for a lock, or to send on a channel. An idle thread does neither. */
   readonly isBlocked?: true;
+  /** It waits for any of several events, or for a timer, as an idle loop does. */
+  readonly isIdle?: true;
   /** The innermost comes first. */
   readonly frames: readonly StackFrame[];
   /** How many threads have this state and these frames, if more than one. */
@@ -46,7 +48,7 @@ export interface StackGroup extends Pick<ProcessStacks, 'program' | 'unit'> {
 }
 
 export interface FoldedStacks {
-  /** The likeliest causes come first: blocked threads, and then those that the fewest nodes have. */
+  /** The likeliest causes come first: blocked threads before others and idle ones, each by how few nodes have them. */
   readonly groups: readonly StackGroup[];
   /** How many threads of the stuck nodes were left out. */
   readonly omitted: number;
@@ -113,7 +115,7 @@ export function foldStacks(
     if (peers.some(isHealthy)) return [...counts.keys()].some(isHealthy);
     return peers.length > 1 && counts.size === peers.length && example.isBlocked !== true;
   };
-  const rank = ({ example }: StackGroup): number => (example.isBlocked === true ? 0 : 1);
+  const rank = ({ example }: StackGroup): number => (example.isBlocked === true ? 0 : example.isIdle === true ? 2 : 1);
   const groups = groupsOf(nodes)
     .filter((group) => !isCommon(group))
     .sort((a, b) => rank(a) - rank(b) || a.counts.size - b.counts.size);

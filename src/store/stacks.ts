@@ -22,12 +22,13 @@ export function frameFrom(json: Json): StackFrame {
 }
 
 function threadFrom(json: Json): ThreadStack {
-  const { name, state, isBlocked, frames, count } = fieldsOf(json);
+  const { name, state, isBlocked, isIdle, frames, count } = fieldsOf(json);
   return {
     state: textOf(state),
     frames: listOf(frames).map(frameFrom),
     ...(typeof name === 'string' && { name }),
     ...(isBlocked === true && { isBlocked }),
+    ...(isIdle === true && { isIdle }),
     ...(typeof count === 'number' && { count }),
   };
 }

@@ -8,11 +8,12 @@ import { foldStacks, withMergedThreads, withoutStacks, type ThreadStack } from '
 import { parseJvmDump } from '../../src/sim/linux/stacks/jvm.ts';
 import { stacksFrom } from '../../src/store/stacks.ts';
 
-/** A name that begins with `lock` is blocked, and one that begins with `runtime` is not the program's. */
+/** A name that begins with `lock` is blocked, with `poll` idle, and with `runtime` not the program's. */
 const thread = (name: string): ThreadStack => ({
   state: 'waiting',
   frames: [{ function: name, at: 'main.go:1', ...(name.startsWith('runtime') && { isRuntime: true }) }],
   ...(name.startsWith('lock') && { isBlocked: true }),
+  ...(name.startsWith('poll') && { isIdle: true }),
 });
 
 const cluster = (...threads: readonly string[]) =>
@@ -28,8 +29,8 @@ const folded = (...parameters: Parameters<typeof foldStacks>): readonly string[]
 
 describe('folded stacks', () => {
   it('lack those that any healthy node has, and those of the runtime', () => {
-    const nodes = cluster('lead lock1', 'follow apply apply lock1 lock2 runtime.gc', 'follow');
-    expect(folded(nodes, ['n2'])).toEqual(['lock2 n2,1', 'apply n2,2']);
+    const nodes = cluster('lead lock1', 'follow poll apply apply lock1 lock2 runtime.gc', 'follow');
+    expect(folded(nodes, ['n2'])).toEqual(['lock2 n2,1', 'apply n2,2', 'poll n2,1']);
     expect(foldStacks(nodes, ['n2']).omitted).toBe(3);
   });
 

@@ -4,12 +4,19 @@
 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { likeliestStack } from '../../../reports/stacks/text.ts';
 import type { ProcessStacks } from '../../../src/core/stacks.ts';
+import { subjectOf } from '../../../src/runner/extensions.ts';
+import { keepRun } from '../../../src/runner/keep-run.ts';
+import { silentObserver } from '../../../src/runner/run-events.ts';
+import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { planFrom } from '../../../src/store/read-plan.ts';
+import { readRun } from '../../../src/store/read.ts';
 import type { Process } from '../../../src/sim/os/process.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
 import { simulated } from './simulated.ts';
-import { stuckRun } from './stuck-run.ts';
+import { stuckDefinition, stuckRun } from './stuck-run.ts';
 
 const folder = temporaryFolder('stacks');
 const built = (name: string, ...flags: readonly string[]): string =>
@@ -42,6 +49,47 @@ describe.runIf(canCompile)('a simulated Linux program', () => {
     expect(file('stacks.txt')).toContain('idle (');
     const { hash, verdicts } = await unobserved();
     expect(run.results).toMatchObject({ hash, checkers: verdicts });
+  });
+
+  it('has its stacks from before the fault that ends its stall, and goes on unchanged', async () => {
+    const nodes = ['n1', 'n2'];
+    const operations = Array.from({ length: 40 }, (_, i) => ({
+      atMs: 100 * i,
+      thread: i % 8,
+      f: 'generate',
+      value: null,
+    }));
+    const faults = nodes.map((node) => ({ kind: 'kill', node, atMs: 3500, untilMs: 3600 }));
+    const plan = planFrom(
+      {
+        format: 'clew-schedule',
+        version: 4,
+        clew: '0.5.0',
+        system: stuckDefinition(folder, [built('deadlock')]),
+        mutant: null,
+        workload: 'unique-ids',
+        nodes,
+        concurrency: 8,
+        seed: 1,
+        settings: {},
+        simulator: {},
+        progress: { fromMs: 1000, settleMs: 1000, quorum: nodes },
+        course: { kind: 'listed', operations, faults, healMs: [] },
+      },
+      'the plan',
+    );
+    const subject = await subjectOf(plan);
+    const { directory, hash, failures } = await keepRun(
+      plan,
+      subject,
+      { directory: join(folder, 'run') },
+      silentObserver,
+    );
+    const { stacks } = await readRun(directory);
+    expect(failures?.map(({ failure }) => failure)).toContain('progress: no-progress');
+    expect(stacks?.atMs).toBe(3500);
+    expect(stacks && likeliestStack(stacks)).toMatch(/^n1, n2: 2 threads, waits for a lock, at append /);
+    expect((await simulate(plan, subject)).hash).toBe(hash);
   });
 
   it('that crashes has its whole stack in the report', async () => {

@@ -10,7 +10,7 @@ async function ask(host: string, request: string): Promise<number> {
   return Number(String(await once(socket, 'data').finally(() => socket.destroy())));
 }
 
-export const stuckCluster = (command: readonly string[], cwd?: string) =>
+export const stuckCluster = (command: readonly string[]) =>
   defineSystem({
     name: 'stuck-cluster',
     workloads: ['unique-ids'],
@@ -20,7 +20,7 @@ export const stuckCluster = (command: readonly string[], cwd?: string) =>
     settlesWithinS: 2,
     answersWithinS: 0.2,
     port: 7000,
-    run: ({ name }) => ({ command: [...command, name.slice(1)], ...(cwd !== undefined && { cwd }) }),
+    run: ({ name }) => ({ command: [...command, name.slice(1)] }),
     status: async ({ host }) => ({ applied: await ask(host, 's') }),
     client: ({ host }) => ({ generate: () => ask(host, '?') }),
   });

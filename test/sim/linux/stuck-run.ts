@@ -9,17 +9,22 @@ import { planFrom } from '../../../src/store/read-plan.ts';
 import { readRun } from '../../../src/store/read.ts';
 import { clew } from '../../cli/clew.ts';
 
-export async function stuckRun(parent: string, command: readonly string[], cwd?: string) {
-  const folder = mkdtempSync(join(parent, 'run-'));
-  const [system, store] = [join(folder, 'stuck.clew.mjs'), join(parent, 'store')];
+/** Writes the definition into a new folder below `parent`, and returns its path. */
+export function stuckDefinition(parent: string, command: readonly string[]): string {
+  const system = join(mkdtempSync(join(parent, 'system-')), 'stuck.clew.mjs');
   const cluster = pathToFileURL(join(import.meta.dirname, 'stuck-cluster.ts')).href;
   writeFileSync(
     system,
     `import { stuckCluster } from '${cluster}';
-    export const system = stuckCluster(${JSON.stringify(command)}, ${JSON.stringify(cwd)});`,
+    export const system = stuckCluster(${JSON.stringify(command)});`,
   );
+  return system;
+}
+
+export async function stuckRun(parent: string, command: readonly string[]) {
+  const [system, store] = [stuckDefinition(parent, command), join(parent, 'store')];
   const options = '--cluster sim --faults none --time-limit 1s --rate 20 --seed 1 --store'.split(' ');
-  const { stdout, code } = await clew(['test', system, ...options, store]);
+  const { stdout } = await clew(['test', system, ...options, store]);
   const run = await readRun(join(store, 'latest'));
   const file = (name: string): string => readFileSync(join(run.directory, name), 'utf8');
   /** The same plan as a campaign runs it, without stacks. */
@@ -27,5 +32,5 @@ export async function stuckRun(parent: string, command: readonly string[], cwd?:
     const plan = planFrom(JSON.parse(file('schedule.json')), 'the schedule');
     return simulate(plan, await subjectOf(plan));
   };
-  return { stdout, code, run, file, unobserved };
+  return { stdout, run, file, unobserved };
 }

@@ -25,21 +25,23 @@ const unused: readonly number[] = [STATUS.idle, STATUS.dead, STATUS.deadExtra];
 const goroutinesMax = 2 ** 22;
 const depthMax = 64;
 
+type Wait = Pick<ThreadStack, 'state' | 'isBlocked' | 'isIdle'>;
+
 /** What a goroutine waits for, by a function of the runtime on its stack. Go numbers these reasons anew in each version. */
-const waits: readonly (readonly [RegExp, Pick<ThreadStack, 'state' | 'isBlocked'>])[] = [
+const waits: readonly (readonly [RegExp, Wait])[] = [
   [/^sync\.\(\*RWMutex\)\.RLock/, { state: 'sync.RWMutex.RLock', isBlocked: true }],
   [/^sync\.\(\*RWMutex\)\.Lock/, { state: 'sync.RWMutex.Lock', isBlocked: true }],
   [/^sync\.\(\*Mutex\)\./, { state: 'sync.Mutex.Lock', isBlocked: true }],
   [/^runtime\.chansend/, { state: 'chan send', isBlocked: true }],
   [/^runtime\.chanrecv/, { state: 'chan receive' }],
-  [/^runtime\.(?:selectgo|block)$/, { state: 'select' }],
+  [/^runtime\.(?:selectgo|block)$/, { state: 'select', isIdle: true }],
   [/^sync\.\(\*WaitGroup\)\.Wait/, { state: 'sync.WaitGroup.Wait' }],
   [/^sync\.\(\*Cond\)\.Wait/, { state: 'sync.Cond.Wait' }],
-  [/^time\.Sleep/, { state: 'sleep' }],
-  [/^runtime\.netpollblock/, { state: 'IO wait' }],
+  [/^time\.Sleep/, { state: 'sleep', isIdle: true }],
+  [/^runtime\.netpollblock/, { state: 'IO wait', isIdle: true }],
 ];
 
-function waitOf(frames: readonly StackFrame[]): Pick<ThreadStack, 'state' | 'isBlocked'> {
+function waitOf(frames: readonly StackFrame[]): Wait {
   const own = frames.findIndex(({ isRuntime }) => isRuntime !== true);
   const inner = own < 0 ? frames : frames.slice(0, own);
   return waits.find(([name]) => inner.some((frame) => name.test(frame.function)))?.[1] ?? { state: 'waiting' };
