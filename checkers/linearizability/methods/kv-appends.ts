@@ -15,7 +15,7 @@ import { outcomes } from '../../../src/history/columns.ts';
 import type { Json } from '../../../src/history/operation.ts';
 import type { Method, MethodAnswer } from '../method.ts';
 import type { Part } from '../part.ts';
-import { makersOf, type Makers } from './kv-appends/makers.ts';
+import { assignmentsOf, type Assignment } from './kv-appends/assignments.ts';
 import { keyOperationsOf, inputOf, valuesOf, type KeyOperations, type Values } from './kv-appends/values.ts';
 import { NO_VALUE, type RegisterOperations, sources } from './register/operations.ts';
 import { settle } from './register/settle.ts';
@@ -26,35 +26,40 @@ export const kvAppends: Method = {
 };
 
 /** The maximum number of assignments of appends to values. */
-const waysMax = 64;
+const assignmentsMax = 64;
 
 function decide(part: Part, initial: Json): MethodAnswer {
-  const calls = keyOperationsOf(part, initial);
-  if (typeof calls === 'string') return inapplicable(calls);
-  const values = valuesOf(calls);
+  const operations = keyOperationsOf(part, initial);
+  if (typeof operations === 'string') return inapplicable(operations);
+  const values = valuesOf(operations);
   if (typeof values === 'string') return inapplicable(values);
-  if (values.kind === 'strange') {
-    const makers = makersOfStrings(calls);
-    return { kind: 'invalid', core: increasing([values.get, ...values.strings.flatMap(makers)]) };
+  if (values.kind === 'impossible') {
+    const writers = values.strings.flatMap(writersByString(operations));
+    return { kind: 'invalid', core: increasing([values.get, ...writers]) };
   }
-  const made = makersOf(calls, values, waysMax);
-  if (made === null) return inapplicable('too many strings were appended more than once');
-  const { ways, unmade } = made;
-  if (unmade.length > 0) {
-    const shown = unmade.map((value) => values.shownBy[value] as number);
-    return { kind: 'invalid', core: withGets(calls, values, shown) };
+  const candidates = assignmentsOf(operations, values, assignmentsMax);
+  if (candidates === null) return inapplicable('too many strings were appended more than once');
+  const { assignments, unexplained } = candidates;
+  if (unexplained.length > 0) {
+    const gets = unexplained.map((value) => values.shownBy[value] as number);
+    return { kind: 'invalid', core: withGets(operations, values, gets) };
   }
-  let isOpen = false;
-  for (const makers of ways) {
-    const settled = settleWith(calls, values, makers);
+  let isUndecided = false;
+  // One valid assignment makes the part valid. A core proves a violation only if there is no other assignment.
+  for (const assignment of assignments) {
+    const settled = decideAsRegister(operations, values, assignment);
     if (settled.kind === 'valid') return settled;
-    if (settled.kind === 'open') isOpen = true;
-    else if (ways.length === 1) {
-      const core = settled.core === undefined ? undefined : withGets(calls, values, settled.core);
-      return core === undefined || isGuessed(calls, values, core) ? { kind: 'invalid' } : { kind: 'invalid', core };
+    if (settled.kind === 'open') isUndecided = true;
+    else if (assignments.length === 1) {
+      const core = settled.core === undefined ? undefined : withGets(operations, values, settled.core);
+      return core === undefined || isAmbiguousAlone(operations, values, core)
+        ? { kind: 'invalid' }
+        : { kind: 'invalid', core };
     }
   }
-  return isOpen ? inapplicable('it would take too long to determine which puts were observed') : { kind: 'invalid' };
+  return isUndecided
+    ? inapplicable('it would take too long to determine which puts were observed')
+    : { kind: 'invalid' };
 }
 
 const inapplicable = (why: string): MethodAnswer => ({ kind: 'inapplicable', why });
@@ -63,7 +68,7 @@ const inapplicable = (why: string): MethodAnswer => ({ kind: 'inapplicable', why
  * Translates the part into register operations and decides them. Unobserved values get numbers beyond those of
  * `values`.
  */
-function settleWith({ part, gets, appends, puts }: KeyOperations, values: Values, makers: Makers) {
+function decideAsRegister({ part, gets, appends, puts }: KeyOperations, values: Values, assignment: Assignment) {
   const { count, outcome, invoked, returned } = part;
   const found = new Int32Array(count).fill(NO_VALUE);
   const writes = new Int32Array(count).fill(NO_VALUE);
@@ -73,12 +78,12 @@ function settleWith({ part, gets, appends, puts }: KeyOperations, values: Values
   });
   for (const i of puts) writes[i] = values.put.get(inputOf(part, i) as string | null) as number;
   for (const i of appends) {
-    const value = makers.get(i) ?? NO_VALUE;
+    const value = assignment.get(i) ?? NO_VALUE;
     if (value !== NO_VALUE)
       found[i] = values.appendedOrPut.has(value) ? values.empty : (values.before[value] as number);
     writes[i] = value === NO_VALUE ? size++ : value;
   }
-  const operations: RegisterOperations = {
+  const register: RegisterOperations = {
     count,
     values: size,
     initial: 0,
@@ -89,46 +94,48 @@ function settleWith({ part, gets, appends, puts }: KeyOperations, values: Values
     invoked,
     returned,
   };
-  return settle(operations, sources(operations));
+  return settle(register, sources(register));
 }
 
 const increasing = (indices: Iterable<number>): readonly number[] => [...new Set(indices)].sort((a, b) => a - b);
 
 /** Returns a function from a string to its puts and appends, and from null to the deletes. */
-function makersOfStrings({ part, appends, puts }: KeyOperations): (string: string | null) => readonly number[] {
-  const makers = new Map<Json, number[]>();
-  for (const i of [...puts, ...appends]) {
-    addTo(makers, inputOf(part, i), i);
-  }
-  return (string) => makers.get(string) ?? [];
+function writersByString({ part, appends, puts }: KeyOperations): (string: string | null) => readonly number[] {
+  const writers = new Map<Json, number[]>();
+  for (const i of [...puts, ...appends]) addTo(writers, inputOf(part, i), i);
+  return (string) => writers.get(string) ?? [];
 }
 
 /**
  * Extends a core with gets that show what each of its appends was appended to, and with all operations that may have
  * produced what its gets show.
  */
-function withGets(calls: KeyOperations, values: Values, core: readonly number[]): readonly number[] {
-  const { part, gets, appends } = calls;
+function withGets(operations: KeyOperations, values: Values, core: readonly number[]): readonly number[] {
+  const { part, gets, appends } = operations;
   const { before, last, shownBy, endingWith, got } = values;
-  const makers = makersOfStrings(calls);
+  const writersOf = writersByString(operations);
   const valueOf = new Map<number, number>(gets.map((get, index) => [get, got[index] as number]));
   const isAppend = new Set(appends);
   const chosen = new Set<number>();
-  const open = [...core];
-  for (let i = open.pop(); i !== undefined; i = open.pop()) {
+  const pending = [...core];
+  for (let i = pending.pop(); i !== undefined; i = pending.pop()) {
     if (chosen.has(i)) continue;
     chosen.add(i);
     for (let value = valueOf.get(i) ?? NO_VALUE; value !== NO_VALUE; value = before[value] as number) {
-      open.push(...makers(last[value] ?? null));
+      pending.push(...writersOf(last[value] ?? null));
     }
     if (!isAppend.has(i)) continue;
-    for (const value of endingWith.get(inputOf(part, i) as string) ?? []) open.push(shownBy[value] as number);
+    for (const value of endingWith.get(inputOf(part, i) as string) ?? []) pending.push(shownBy[value] as number);
   }
   return increasing(chosen);
 }
 
 /** Whether, within the core alone, an append could have produced another value than it did in the full part. */
-function isGuessed({ part, appends }: KeyOperations, { put, appendedOrPut }: Values, core: readonly number[]): boolean {
+function isAmbiguousAlone(
+  { part, appends }: KeyOperations,
+  { put, appendedOrPut }: Values,
+  core: readonly number[],
+): boolean {
   const times = new Map<Json, number>();
   for (const i of appends) times.set(inputOf(part, i), (times.get(inputOf(part, i)) ?? 0) + 1);
   const isAppend = new Set(appends);

@@ -69,8 +69,8 @@ export interface Values {
 }
 
 /** `get` returned an impossible value: it begins with `strings`, and continues with no string that was appended. */
-export interface Strange {
-  readonly kind: 'strange';
+export interface ImpossibleValue {
+  readonly kind: 'impossible';
   readonly get: number;
   readonly strings: readonly (string | null)[];
 }
@@ -78,7 +78,7 @@ export interface Strange {
 /** The work limit for splitting, in substring look-ups. */
 const cutsMax = 1e8;
 
-export function valuesOf({ part, initial, gets, appends, puts }: KeyOperations): Values | Strange | string {
+export function valuesOf({ part, initial, gets, appends, puts }: KeyOperations): Values | ImpossibleValue | string {
   const before: number[] = [];
   const last: (string | null)[] = [];
   const shownBy: number[] = [];
@@ -168,11 +168,11 @@ export function valuesOf({ part, initial, gets, appends, puts }: KeyOperations):
         if (!result.complete) {
           const strings: (string | null)[] = [];
           for (let at = result.value; at !== NO_VALUE; at = before[at] as number) strings.push(last[at] ?? null);
-          return { kind: 'strange', get, strings };
+          return { kind: 'impossible', get, strings };
         }
         ({ value } = result);
       }
-      if (value === NO_VALUE) return { kind: 'strange', get, strings: [] };
+      if (value === NO_VALUE) return { kind: 'impossible', get, strings: [] };
       byNumber.set(number, value);
       for (let at = value; at !== NO_VALUE && shownBy[at] === -1; at = before[at] as number) shownBy[at] = get;
     }

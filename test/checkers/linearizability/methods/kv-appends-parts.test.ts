@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { makersOf } from '../../../../checkers/linearizability/methods/kv-appends/makers.ts';
+import { assignmentsOf } from '../../../../checkers/linearizability/methods/kv-appends/assignments.ts';
 import {
   keyOperationsOf,
   inputOf,
@@ -77,7 +77,7 @@ const trials: readonly (readonly [string, Trial<Json>])[] = [
 
 describe('the values of a key', () => {
   test.each(trials)('are found by splitting each get, if the split is unique: %s', (name, trial) => {
-    const kinds = { values: 0, strange: 0, ambiguous: 0 };
+    const kinds = { values: 0, impossible: 0, ambiguous: 0 };
     for (const { seed, calls } of callsIn(trial, rounds(600), `values, ${name}`)) {
       const { part, gets, puts, initial } = calls;
       const values = valuesOf(calls);
@@ -87,7 +87,7 @@ describe('the values of a key', () => {
         continue;
       }
       kinds[values.kind]++;
-      if (values.kind === 'strange') {
+      if (values.kind === 'impossible') {
         const shown = outputOf(part, values.get);
         const put = [initial, ...puts.map((i) => inputOf(part, i))];
         if (typeof shown !== 'string' || shown === '') expect(put).not.toContain(shown);
@@ -221,20 +221,20 @@ describe('the producers of the values', () => {
       const values = valuesOf(calls);
       if (typeof values === 'string' || values.kind !== 'values') continue;
       const expected = [...waysOf(calls, values)].sort();
-      const told = makersOf(calls, values, 1e6);
+      const told = assignmentsOf(calls, values, 1e6);
       if (told === null) throw new Error('there are not so many');
-      expect([seed, asTexts(told.ways)]).toEqual([seed, expected]);
+      expect([seed, asTexts(told.assignments)]).toEqual([seed, expected]);
       const { appends, part } = calls;
       const missing = [...values.endingWith].filter(
         ([string, made]) => made.length > appends.filter((i) => inputOf(part, i) === string).length,
       );
-      if (told.unmade.length > 0) expect(missing.map(([, made]) => made)).toContainEqual(told.unmade);
-      else if (missing.length > 0) expect(told.ways).toEqual([]);
+      if (told.unexplained.length > 0) expect(missing.map(([, made]) => made)).toContainEqual(told.unexplained);
+      else if (missing.length > 0) expect(told.assignments).toEqual([]);
       if (expected.length < 2) continue;
       several++;
       // Just enough, and one too few.
-      expect(makersOf(calls, values, expected.length)?.ways.length).toBe(expected.length);
-      expect(makersOf(calls, values, expected.length - 1)).toBeNull();
+      expect(assignmentsOf(calls, values, expected.length)?.assignments.length).toBe(expected.length);
+      expect(assignmentsOf(calls, values, expected.length - 1)).toBeNull();
     }
     if (name === 'repeated') expect(several).toBeGreaterThan(rounds(600) / 20);
   });
@@ -253,7 +253,7 @@ describe('the producers of the values', () => {
       const calls = many(count);
       const values = valuesOf(calls);
       if (typeof values === 'string' || values.kind !== 'values') throw new Error('no values');
-      return makersOf(calls, values, 1)?.ways.length ?? null;
+      return assignmentsOf(calls, values, 1)?.assignments.length ?? null;
     };
     expect(told(99)).toBe(1);
     expect(told(100)).toBeNull();
