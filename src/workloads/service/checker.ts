@@ -10,10 +10,10 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { History } from '../../history/operation.ts';
 import { count } from '../../history/format.ts';
 import { callsByKey } from './client-calls.ts';
-import { decisionOf, rehearsalOf, searchOf, type Decision, type Lessons, type Rehearsal } from './decision.ts';
-import { findingOf, type Judges } from './evidence.ts';
+import { decisionOf, modelTables, searchOf, type Decision, type ModelFacts, type ModelTables } from './decision.ts';
+import { findingOf, type EvidenceSearches } from './evidence.ts';
 import { rateLimitWarning } from './rate-limits.ts';
-import { playing, type Turns } from './turns.ts';
+import { inModelEnvironment, type TransitionTable } from './transitions.ts';
 import { objectOf } from './usable.ts';
 import { withOnlyIds, viewsOf, type View } from './views.ts';
 
@@ -41,72 +41,76 @@ export function modelChecker(promises: AnyPromises, budgetMs: number): Described
 }
 
 /** The initial time slice of each search. */
-const turnMs = 20;
+const firstSliceMs = 20;
 const findingsMax = 10;
 /** The share of the time budget for explaining a violation. */
 const shareOfEvidence = 0.25;
 const evidenceMsMax = 3000;
 
 /** The limit on memoised calls, over all undecided objects: about 2 GB. */
-const rememberedMax = 1_000_000;
+const memoisedMax = 1_000_000;
 
-interface Open {
+/** The search for one view, with its own memoised transitions. */
+interface PendingSearch {
   readonly decision: Decision;
-  readonly rehearsal: Rehearsal;
+  readonly tables: ModelTables;
 }
 
 function verdictOf(init: object, promises: AnyPromises, history: History, budgetMs: number): ModelVerdict {
   const deadline = performance.now() + budgetMs;
-  const lessons: Lessons = { changing: new Set(), steady: new Map() };
+  const facts: ModelFacts = { changing: new Set(), determinismChecks: new Map() };
   const isWeaker = promises.holds !== undefined && promises.holds !== 'one at a time';
-  const changes = isWeaker ? changingIn(history, rehearsalOf(init, lessons).loose()) : () => true;
-  const views = viewsOf(history, promises, changes);
+  const updates = () => findUpdates(history, modelTables(init, facts).loose());
+  // Linearizability treats all calls alike, so it needs the updates only to explain a violation.
+  const knownUpdates = isWeaker ? updates() : null;
+  const views = viewsOf(history, promises, knownUpdates ?? (() => true));
   const operations = views.reduce((sum, { calls }) => sum + calls.length, 0);
   if (!views.some(({ calls }) => calls.some(({ response }) => response !== undefined)))
     return { ...notChecked('no call got a response that the model judges'), findings: [], operations };
-  const waiting = new Map<View, Open>();
+  const pending = new Map<View, PendingSearch>();
   for (const view of views) {
-    const rehearsal = rehearsalOf(init, lessons);
-    waiting.set(view, { rehearsal, decision: decisionOf(rehearsal, view.calls, lessons) });
+    const tables = modelTables(init, facts);
+    pending.set(view, { tables, decision: decisionOf(tables, view.calls, facts) });
   }
-  const { failed, isFull } = decideAll(waiting, deadline);
+  const { failed, isFull } = decideAll(pending, deadline);
   if (failed.length > 0) {
-    const isUpdate = isWeaker ? changes : changingIn(history, rehearsalOf(init, lessons).loose());
-    const findings = failed.slice(0, findingsMax).map(({ view, until }, _, { length }) => {
-      const ms = Math.min(evidenceMsMax, budgetMs * shareOfEvidence) / length;
-      return findingOf(view, until, judgesOf(rehearsalOf(init, lessons), lessons, ms), isUpdate);
-    });
+    const isUpdate = knownUpdates ?? updates();
+    const reported = failed.slice(0, findingsMax);
+    const msEach = Math.min(evidenceMsMax, budgetMs * shareOfEvidence) / reported.length;
+    const findings = reported.map(({ view, until }) =>
+      findingOf(view, until, evidenceSearches(modelTables(init, facts), facts, msEach), isUpdate),
+    );
     return { valid: false, reason: findings[0]?.reason ?? '', findings, operations };
   }
-  const [open] = waiting.keys();
-  if (open === undefined) return { valid: true, findings: [], operations };
-  const where = open.key === null ? '' : ` of ${open.key}`;
+  const [undecided] = pending.keys();
+  if (undecided === undefined) return { valid: true, findings: [], operations };
+  const where = undecided.key === null ? '' : ` of ${undecided.key}`;
   const limit = isFull ? 'within the memory limit' : `in ${budgetMs / 1000} s`;
-  const reason = `whether the ${open.calls.length} calls${where} have a valid order could not be decided ${limit}`;
+  const reason = `whether the ${undecided.calls.length} calls${where} have a valid order could not be decided ${limit}`;
   return { valid: 'unknown', reason, findings: [], operations };
 }
 
-interface Failed {
+interface FailedView {
   readonly view: View;
   /** The calls that completed before this index have a valid order. */
   readonly until: number;
 }
 
-/** Runs the searches round-robin, doubling the time slice each round, and removes the decided ones from `waiting`. */
-function decideAll(waiting: Map<View, Open>, deadline: number) {
-  const failed: Failed[] = [];
-  let remembered = 0;
-  const isFull = (more = 0): boolean => remembered + more > rememberedMax;
-  for (let ms = turnMs; waiting.size > 0 && !isFull() && performance.now() < deadline; ms *= 2) {
-    for (const [view, { decision, rehearsal }] of waiting) {
+/** Runs the searches round-robin, doubling the time slice each round, and removes the decided ones from `pending`. */
+function decideAll(pending: Map<View, PendingSearch>, deadline: number) {
+  const failed: FailedView[] = [];
+  let memoised = 0;
+  const isFull = (more = 0): boolean => memoised + more > memoisedMax;
+  for (let ms = firstSliceMs; pending.size > 0 && !isFull() && performance.now() < deadline; ms *= 2) {
+    for (const [view, { decision, tables }] of pending) {
       const until = Math.min(deadline, performance.now() + ms);
-      remembered -= rehearsal.size();
-      const answer = decision.advance(() => isFull(rehearsal.size()) || performance.now() >= until);
-      remembered += rehearsal.size();
+      memoised -= tables.size();
+      const answer = decision.advance(() => isFull(tables.size()) || performance.now() >= until);
+      memoised += tables.size();
       if (answer === 'none') failed.push({ view, until: decision.explainedUntil() });
       if (answer !== 'stopped') {
-        waiting.delete(view);
-        remembered -= rehearsal.size();
+        pending.delete(view);
+        memoised -= tables.size();
       }
       if (isFull() || performance.now() >= deadline) break;
     }
@@ -115,15 +119,15 @@ function decideAll(waiting: Map<View, Open>, deadline: number) {
 }
 
 /** Finds the operations that change the model's state, by replaying all calls sequentially. */
-function changingIn(history: History, turns: Turns): (f: string) => boolean {
+function findUpdates(history: History, table: TransitionTable): (f: string) => boolean {
   const all = new Set<string>();
-  playing(turns, () => {
+  inModelEnvironment(table, () => {
     for (const calls of callsByKey(history).values()) {
-      let state = turns.init;
+      let state = table.init;
       for (const call of calls) {
-        const [turn] = turns.of(state, withOnlyIds(call));
-        if (turn?.changes === true) all.add(call.f);
-        state = turn?.state ?? state;
+        const [transition] = table.of(state, withOnlyIds(call));
+        if (transition?.changes === true) all.add(call.f);
+        state = transition?.state ?? state;
       }
     }
   });
@@ -131,7 +135,7 @@ function changingIn(history: History, turns: Turns): (f: string) => boolean {
 }
 
 /** The searches for explaining a violation, with a total budget of `ms`. */
-function judgesOf(rehearsal: Rehearsal, lessons: Lessons, ms: number): Judges {
+function evidenceSearches(tables: ModelTables, facts: ModelFacts, ms: number): EvidenceSearches {
   const end = performance.now() + ms;
   const stopAfter = (stepsMax: number): (() => boolean) => {
     let steps = 0;
@@ -139,9 +143,9 @@ function judgesOf(rehearsal: Rehearsal, lessons: Lessons, ms: number): Judges {
   };
   return {
     stopAfter,
-    search: (calls) => searchOf(rehearsal.exact(), calls, lessons),
+    search: (calls) => searchOf(tables.exact(), calls, facts),
     hasOrder(calls, stepsMax) {
-      const answer = decisionOf(rehearsal, calls, lessons).advance(stopAfter(stepsMax));
+      const answer = decisionOf(tables, calls, facts).advance(stopAfter(stepsMax));
       return answer === 'stopped' ? null : answer === 'found';
     },
   };

@@ -1,6 +1,6 @@
 /** Tracks which calls the search has linearized, and which may come next. Calls are indexed in invocation order. */
 
-import type { Call } from './turns.ts';
+import type { Call } from './transitions.ts';
 
 interface Timed {
   readonly from: number;

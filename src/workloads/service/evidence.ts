@@ -15,7 +15,7 @@ import { describeResponse, noAnswer } from './describe.ts';
 import type { OrderSearch } from './order.ts';
 import { withOnlyIds, unknown, type View } from './views.ts';
 
-export interface Judges {
+export interface EvidenceSearches {
   /** Whether the model allows some order of these calls; null if that takes more than `stepsMax` steps. */
   hasOrder(calls: readonly ClientCall[], stepsMax: number): boolean | null;
   search(calls: readonly ClientCall[]): OrderSearch;
@@ -30,15 +30,15 @@ const stepsMax = { firstWrong: 20_000, possible: 5000, needed: 500 };
 export function findingOf(
   { key, calls, user }: View,
   until: number,
-  judges: Judges,
+  searches: EvidenceSearches,
   isUpdate: (f: string) => boolean,
 ): Finding {
-  const { wrong, before } = firstWrong(calls, until, judges);
-  const possible = possibleOf(wrong, before, judges);
-  const found = needed(wrong, before, judges);
+  const { wrong, before } = firstWrong(calls, until, searches);
+  const possible = possibleOf(wrong, before, searches);
+  const found = needed(wrong, before, searches);
   // With many calls, shrinking runs out of steps and keeps calls that may be irrelevant.
   const isVague = !found.isMinimal && found.calls.length > listedMax;
-  const others = (isVague ? aboutSameIds(wrong, before, judges) : null) ?? found.calls;
+  const others = (isVague ? aboutSameIds(wrong, before, searches) : null) ?? found.calls;
   return {
     kind: 'wrong answer',
     about: suspectOf(wrong, others, isUpdate),
@@ -93,7 +93,7 @@ const toText = ({ f, args, response }: ClientCall): string =>
   `${callText(f, args)} ${response === undefined ? 'was called' : describeResponse(response)}`;
 
 /** The earliest response after which no valid order exists, and the calls invoked before it. */
-function firstWrong(calls: readonly ClientCall[], until: number, { hasOrder }: Judges) {
+function firstWrong(calls: readonly ClientCall[], until: number, { hasOrder }: EvidenceSearches) {
   const ended = calls.filter(({ to }) => to >= until && to < Infinity).sort((a, b) => a.to - b.to);
   for (const wrong of ended) {
     const before = calls
@@ -111,7 +111,7 @@ function firstWrong(calls: readonly ClientCall[], until: number, { hasOrder }: J
  * Shrinks `before` to the calls needed to contradict `wrong`, by delta debugging. A removed call becomes optional: it
  * may or may not have happened.
  */
-function needed(wrong: ClientCall, before: readonly ClientCall[], { hasOrder }: Judges) {
+function needed(wrong: ClientCall, before: readonly ClientCall[], { hasOrder }: EvidenceSearches) {
   let left: readonly ClientCall[] = before.filter(({ to }) => to < Infinity);
   let isMinimal = true;
   for (const { rest, size, accept } of removals(left)) {
@@ -132,7 +132,7 @@ function needed(wrong: ClientCall, before: readonly ClientCall[], { hasOrder }: 
 function aboutSameIds(
   wrong: ClientCall,
   before: readonly ClientCall[],
-  { hasOrder }: Judges,
+  { hasOrder }: EvidenceSearches,
 ): readonly ClientCall[] | null {
   const returned = ({ response }: ClientCall) =>
     idsAnywhere(response !== undefined && 'answer' in response ? response.answer : null);
@@ -155,7 +155,11 @@ function aboutSameIds(
 
 const shownMax = 3;
 
-function possibleOf(wrong: ClientCall, before: readonly ClientCall[], { search, stopAfter }: Judges): Possible {
+function possibleOf(
+  wrong: ClientCall,
+  before: readonly ClientCall[],
+  { search, stopAfter }: EvidenceSearches,
+): Possible {
   const stop = stopAfter(stepsMax.possible);
   const found = new Set<string>();
   const any = search([...before, { ...wrong, response: undefined, isAsked: true }]);

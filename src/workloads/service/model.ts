@@ -10,7 +10,7 @@ import { parseInvocation, parseResponse } from './calls.ts';
 import { callText } from './call-text.ts';
 import { isGiven, withId, type GivenIds } from './ids.ts';
 import { answerText, describeResponse } from './describe.ts';
-import { playing, turnsOf, type Call, type State } from './turns.ts';
+import { inModelEnvironment, transitionTable, type Call, type State } from './transitions.ts';
 import { objectOf } from './usable.ts';
 
 export interface ModelState {
@@ -23,15 +23,15 @@ export function userModel({
   promise,
   operations,
 }: Pick<AnyPromises, 'promise' | 'operations'>): Model<States<ModelState>> {
-  const turns = turnsOf(objectOf(promise, Object.keys(operations)), false);
+  const table = transitionTable(objectOf(promise, Object.keys(operations)), false);
   return nondeterministic<ModelState>({
     name: 'promise',
-    init: { state: turns.init, ids: null },
+    init: { state: table.init, ids: null },
     partition: byKey,
     key: ({ state, ids }) => `${state.number} ${ids?.hash ?? 0}`,
     step: (from, operation) =>
-      playing(turns, () =>
-        turns.of(from.state, callOf(operation)).flatMap(({ state, ids }) => {
+      inModelEnvironment(table, () =>
+        table.of(from.state, callOf(operation)).flatMap(({ state, ids }) => {
           if (state === from.state && ids.length === 0) return [from];
           return ids.some((id) => isGiven(from.ids, id)) ? [] : [{ state, ids: ids.reduce(withId, from.ids) }];
         }),

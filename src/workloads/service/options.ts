@@ -2,7 +2,7 @@
 
 import { isDone, type Done, type Open, type TimedCall } from './done.ts';
 import { firstShown } from './first-shown.ts';
-import type { State, Turn, Turns } from './turns.ts';
+import type { State, Transition, TransitionTable } from './transitions.ts';
 
 export interface Option {
   readonly call: number;
@@ -11,7 +11,7 @@ export interface Option {
 }
 
 export interface Options {
-  comesOf(state: State, call: number): readonly Turn[];
+  transitionsOf(state: State, call: number): readonly Transition[];
   /**
    * Whether the call is valid now and can be linearized immediately, because no call like it has ever changed the
    * state.
@@ -31,8 +31,8 @@ const dueMax = 6;
 const costMax = 3;
 
 /** `changing` has the operations known to change the state. The search adds to it, and searches may share it. */
-export function optionsOf(turns: Turns, calls: readonly TimedCall[], changing: Set<string>): Options {
-  const kinds = calls.map((call) => turns.kindOf(call));
+export function optionsOf(table: TransitionTable, calls: readonly TimedCall[], changing: Set<string>): Options {
+  const kinds = calls.map((call) => table.kindOf(call));
   /** Refusals are tracked separately: they rarely change the state, even for an operation that otherwise does. */
   const groups = calls.map(
     ({ f, response }) => `${f}${response !== undefined && 'refused' in response ? ' refused' : ''}`,
@@ -43,8 +43,8 @@ export function optionsOf(turns: Turns, calls: readonly TimedCall[], changing: S
   const callAt = (i: number): TimedCall => calls[i] as TimedCall;
   const isChanging = (i: number): boolean => changing.has(groups[i] as string);
 
-  const comesOf = (state: State, i: number): readonly Turn[] => {
-    const all = turns.of(state, callAt(i), kinds[i]);
+  const transitionsOf = (state: State, i: number): readonly Transition[] => {
+    const all = table.of(state, callAt(i), kinds[i]);
     if (all.some(({ changes }) => changes)) {
       changing.add(groups[i] as string);
       changingKinds.add(kinds[i] as number);
@@ -63,20 +63,20 @@ export function optionsOf(turns: Turns, calls: readonly TimedCall[], changing: S
   /** How far the state after `call` is from the upcoming responses. The nearest one weighs most. */
   const distance = (state: State, call: number, guides: readonly number[]): number => {
     let least = Infinity;
-    for (const turn of comesOf(state, call)) {
+    for (const transition of transitionsOf(state, call)) {
       let sum = 0;
       for (const [n, next] of guides.entries())
-        if (next !== call) sum += turns.distance(turn.state, callAt(next), kinds[next] as number) / (n + 1);
+        if (next !== call) sum += table.distance(transition.state, callAt(next), kinds[next] as number) / (n + 1);
       least = Math.min(least, sum);
     }
     return least;
   };
 
   return {
-    comesOf,
+    transitionsOf,
     isIdle(state, i) {
       if (isChanging(i)) return false;
-      const all = comesOf(state, i);
+      const all = transitionsOf(state, i);
       // A call that returns an id is not idle: the id may never be issued again, even if the model does not store it.
       return (
         all.length > 0 &&
@@ -85,7 +85,7 @@ export function optionsOf(turns: Turns, calls: readonly TimedCall[], changing: S
     },
     wereIdle(state, early) {
       const before = changing.size;
-      for (const i of early) comesOf(state, i);
+      for (const i of early) transitionsOf(state, i);
       return changing.size === before;
     },
     after(state, done, open) {
@@ -93,7 +93,9 @@ export function optionsOf(turns: Turns, calls: readonly TimedCall[], changing: S
       /** Among calls that are identical to the model, try only the one that completed first. */
       const add = (i: number): void => {
         const isLater = possible.some((other) => kinds[other] === kinds[i] && callAt(other).to <= callAt(i).to);
-        const isPossible = comesOf(state, i).some((turn) => callAt(i).to < Infinity || turn.state !== state);
+        const isPossible = transitionsOf(state, i).some(
+          (transition) => callAt(i).to < Infinity || transition.state !== state,
+        );
         if (!isLater && isPossible) possible.push(i);
       };
       for (const i of open.calls) add(i);

@@ -7,7 +7,7 @@
 import { nothingDone, openAfter, withCall, type Done, type Open, type TimedCall } from './done.ts';
 import { isGiven, withId, type GivenIds } from './ids.ts';
 import { optionsOf, type Option } from './options.ts';
-import type { State, Turn, Turns } from './turns.ts';
+import type { State, Transition, TransitionTable } from './transitions.ts';
 
 export interface OrderSearch {
   /** Searches until `stop`, which is polled often, returns true. After `stopped` it can be resumed. */
@@ -48,8 +48,8 @@ interface Fork {
 const worth = 12;
 
 /** `changing` has the operations known to change the state. The search adds to it, and searches may share it. */
-export function orderSearch(turns: Turns, calls: readonly TimedCall[], changing: Set<string>): OrderSearch {
-  const options = optionsOf(turns, calls, changing);
+export function orderSearch(table: TransitionTable, calls: readonly TimedCall[], changing: Set<string>): OrderSearch {
+  const options = optionsOf(table, calls, changing);
   let visited = new Map<string, SearchNode[]>();
   let forks = queue<Fork>();
   const found: SearchNode[] = [];
@@ -59,7 +59,7 @@ export function orderSearch(turns: Turns, calls: readonly TimedCall[], changing:
   const after = (
     place: SearchNode,
     call: number,
-    { state, ids, answer }: Turn,
+    { state, ids, answer }: Transition,
     cost: number,
     isEarly: boolean,
   ): SearchNode => {
@@ -120,10 +120,10 @@ export function orderSearch(turns: Turns, calls: readonly TimedCall[], changing:
     const cost = costOf(one);
     one.next++;
     if (one.next < one.options.length) put(one);
-    for (const turn of options.comesOf(place.state, call)) {
+    for (const transition of options.transitionsOf(place.state, call)) {
       // Skip an optional call that changes nothing.
-      if (calls[call]?.to === Infinity && turn.state === place.state) continue;
-      if (!turn.ids.some((id) => isGiven(place.ids, id))) enter(after(place, call, turn, cost, false));
+      if (calls[call]?.to === Infinity && transition.state === place.state) continue;
+      if (!transition.ids.some((id) => isGiven(place.ids, id))) enter(after(place, call, transition, cost, false));
     }
   };
 
@@ -139,7 +139,7 @@ export function orderSearch(turns: Turns, calls: readonly TimedCall[], changing:
   const begin = (): void => {
     visited = new Map();
     forks = queue();
-    const nothing = { state: turns.init, done: nothingDone, ids: null, early: [], answer: undefined };
+    const nothing = { state: table.init, done: nothingDone, ids: null, early: [], answer: undefined };
     enter({ ...nothing, before: null, call: -1, depth: 0, cost: 0 });
   };
 
