@@ -10,7 +10,7 @@ import { formatSeconds } from '../../reports/campaign/kill-figures.ts';
 import { ofExploration } from '../../reports/campaign/measurements.ts';
 import { count, number } from '../../reports/format/values.ts';
 import { exitCodes } from '../core/errors.ts';
-import { look } from '../search/explore/look.ts';
+import { runSearch } from '../search/explore/run-search.ts';
 import { defaultStartMs } from '../search/explore/start.ts';
 import { hostNow } from '../search/fuzz/matrix.ts';
 import { loadSystem } from '../runner/extensions.ts';
@@ -92,9 +92,9 @@ async function exploreOne(asked: ExplorationAsked, budgetMs: number, signal: Abo
   const began = process.threadCpuUsage();
   const exploration = await explorationOf(asked);
   const { space, bounds } = exploration;
-  const { finding, suspicion } = await look(space, bounds, {
+  const { finding, suspicion } = await runSearch(space, bounds, {
     unit: 'deviation',
-    most: Infinity,
+    boundMax: Infinity,
     afterMs: defaultStartMs(space),
     budgetMs,
     signal,

@@ -3,7 +3,8 @@
 import { count, number, operation } from '../../reports/format/values.ts';
 import type { Request } from '../../systems/protocol.ts';
 import type { Bounds, Seen } from '../search/explore/bounds.ts';
-import type { Horizon, Looked, Progress } from '../search/explore/look.ts';
+import type { Horizon, SearchResult, Progress } from '../search/explore/run-search.ts';
+import type { StopReason } from '../search/explore/work.ts';
 import type { Exploration } from './exploration.ts';
 
 /** Describes what is explored. */
@@ -37,12 +38,23 @@ export function describeProgress(progress: Progress): string {
     : `${count(progress.bound, progress.unit)}: ${count(progress.states, 'state')}`;
 }
 
+const stopReasons: Readonly<Record<StopReason, string>> = {
+  time: 'time ran out',
+  memory: 'memory ran out',
+  interrupt: 'the search was interrupted',
+};
+
 /** States what was covered and why the search ended. It never claims that the system is correct. */
-export function nothingFound({ whole, cut, answered, walks }: Looked, unit: Horizon['unit'], limits: string): string {
+export function nothingFound(
+  { exhausted, stoppedBy, answered, walks }: SearchResult,
+  unit: Horizon['unit'],
+  limits: string,
+): string {
+  const stop = stoppedBy && stopReasons[stoppedBy];
   const seen =
-    whole === null
-      ? `No violation found, but ${cut ?? 'the search ended'} before all ${unit === 'step' ? 'one-step' : 'fault-free'} runs were explored.`
-      : `Nothing is wrong in any run with up to ${count(whole.bound, unit)}${unit === 'step' ? '' : ' from the fault-free schedule'}, ${limits}${walks === 0 ? '' : `, and ${count(walks, 'random walk')}`}${cut === null ? '' : `, until ${cut}`}.`;
+    exhausted === null
+      ? `No violation found, but ${stop ?? 'the search ended'} before all ${unit === 'step' ? 'one-step' : 'fault-free'} runs were explored.`
+      : `Nothing is wrong in any run with up to ${count(exhausted.bound, unit)}${unit === 'step' ? '' : ' from the fault-free schedule'}, ${limits}${walks === 0 ? '' : `, and ${count(walks, 'random walk')}`}${stop === null ? '' : `, until ${stop}`}.`;
   if (answered.states === 0) return seen;
   const from = `from ${answered.isAll ? 'each of' : 'the first'} ${count(answered.states, 'state')}`;
   return `${seen}\nClients get a response ${from} once faults stop, even if all messages in flight are lost.`;

@@ -4,8 +4,11 @@ import { Command } from 'commander';
 import type { Settings } from '../../systems/protocol.ts';
 import { durationIn, parseDuration } from '../core/duration.ts';
 import { exitCodes, UsageError } from '../core/errors.ts';
+import { omitUndefined } from '../core/omit-undefined.ts';
 import { clewCommand, quote } from '../core/shell.ts';
+import type { SearchResult } from '../search/explore/run-search.ts';
 import type { Omission } from '../store/plan.ts';
+import type { Exploration, ExplorationAsked } from './exploration.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { parseCount, parseOmission, parseSetting } from './option-values.ts';
@@ -83,48 +86,80 @@ function parseWhole(text: string): number {
   return text.trim() === '0' ? 0 : parseCount(text);
 }
 
+/** Null if the flag is absent. Unlike other durations, it may be 0. */
+function parseAfter(after: string | undefined): number | null {
+  if (after === undefined) return null;
+  return durationIn('s', after) === 0 ? 0 : parseDuration(after, '--after');
+}
+
+/** What to explore. `--depth` tries every order, and so has smaller defaults. */
+function requestOf(system: string, flags: Flags): ExplorationAsked {
+  const hasDepth = flags.depth !== undefined;
+  const faultsMax = hasDepth ? 1 : Infinity;
+  const { crashes = faultsMax, timers = faultsMax, slowSyncs = 1, requests = hasDepth ? 2 : 3 } = flags;
+  const { nodes, set, workload, without } = flags;
+  return {
+    system,
+    nodes,
+    requests,
+    bounds: { crashes, timers, slowSyncs },
+    ...omitUndefined({ set, workload, without }),
+  };
+}
+
 async function explore(system: string, flags: Flags, command: Command): Promise<void> {
-  const [{ explorationOf }, { look }, { defaultStartMs }, { compareMerged }, text] = await Promise.all([
+  const { depth, deviations, mutant, write } = flags;
+  if (depth !== undefined && deviations !== undefined) throw new UsageError('--depth does not go with --deviations');
+  const budgetMs = parseDuration(flags.budget);
+  const afterMs = parseAfter(flags.after);
+  const request = requestOf(system, flags);
+  if (mutant === 'all') return exploreAllMutants(request, flags, budgetMs, command);
+  if (write !== undefined) throw new UsageError('--write goes with --mutant all');
+  return exploreOnce({ ...request, ...omitUndefined({ mutant }) }, flags, budgetMs, afterMs);
+}
+
+async function exploreAllMutants(
+  request: ExplorationAsked,
+  flags: Flags,
+  budgetMs: number,
+  command: Command,
+): Promise<void> {
+  const conflict = (['depth', 'deviations', 'after', 'store'] as const).find((name) => flags[name] !== undefined);
+  if (conflict !== undefined) throw new UsageError(`--${conflict} does not go with --mutant all`);
+  const [{ exploreMutants }, { optionArgs }] = await Promise.all([
+    import('./explore-matrix.ts'),
+    import('./config-defaults.ts'),
+  ]);
+  const line = [clewCommand(), 'explore', ...[request.system, ...optionArgs(command, ['cli'])].map(quote)].join(' ');
+  await exploreMutants({ asked: request, budgetMs, write: flags.write ?? null, command: line });
+}
+
+async function exploreOnce(
+  request: ExplorationAsked,
+  flags: Flags,
+  budgetMs: number,
+  chosenAfterMs: number | null,
+): Promise<void> {
+  const [{ explorationOf }, { runSearch }, { defaultStartMs }, text] = await Promise.all([
     import('./exploration.ts'),
-    import('../search/explore/look.ts'),
+    import('../search/explore/run-search.ts'),
     import('../search/explore/start.ts'),
-    import('../search/explore/identity.ts'),
     import('./explore-text.ts'),
   ]);
-  const { depth, deviations, budget, after, store, write, ...rest } = flags;
-  if (depth !== undefined && deviations !== undefined) throw new UsageError('--depth does not go with --deviations');
-  const budgetMs = parseDuration(budget);
-  const askedMs = after === undefined ? null : durationIn('s', after) === 0 ? 0 : parseDuration(after, '--after');
-  const defaultBound = depth === undefined ? Infinity : 1;
-  const { crashes = defaultBound, timers = defaultBound, slowSyncs = 1, requests = depth === undefined ? 3 : 2 } = rest;
-  const { mutant, ...others } = rest;
-  const asked = { ...others, system, requests, bounds: { crashes, timers, slowSyncs } };
-  if (mutant === 'all') {
-    const odd = (['depth', 'deviations', 'after', 'store'] as const).find((name) => flags[name] !== undefined);
-    if (odd !== undefined) throw new UsageError(`--${odd} does not go with --mutant all`);
-    const [{ exploreMutants }, { optionArgs }] = await Promise.all([
-      import('./explore-matrix.ts'),
-      import('./config-defaults.ts'),
-    ]);
-    const line = [clewCommand(), 'explore', ...[system, ...optionArgs(command, ['cli'])].map(quote)].join(' ');
-    await exploreMutants({ asked, budgetMs, write: write ?? null, command: line });
-    return;
-  }
-  if (write !== undefined) throw new UsageError('--write goes with --mutant all');
-  const exploration = await explorationOf({ ...asked, ...(mutant === undefined ? {} : { mutant }) });
+  const exploration = await explorationOf(request);
   const { space, bounds } = exploration;
-  const afterMs = askedMs ?? defaultStartMs(space);
+  const afterMs = chosenAfterMs ?? defaultStartMs(space);
   stdout.write(`${joinLines([text.titleOf(exploration, afterMs)])}\n`);
 
   const line = liveLine(onStderr());
-  const unit = depth === undefined ? 'deviation' : 'step';
-  const most = depth ?? deviations ?? Infinity;
-  const looked = await interruptible(
+  const unit = flags.depth === undefined ? 'deviation' : 'step';
+  const boundMax = flags.depth ?? flags.deviations ?? Infinity;
+  const result = await interruptible(
     (signal) =>
-      look(space, bounds, {
+      runSearch(space, bounds, {
         afterMs,
         budgetMs,
-        most,
+        boundMax,
         unit,
         signal,
         onBound(seen) {
@@ -135,24 +170,34 @@ async function explore(system: string, flags: Flags, command: Command): Promise<
       }),
     line.say,
   ).finally(line.end);
-  const { finding, suspicion, whole, cut } = looked;
-  if (finding !== null) {
-    const { reportFinding } = await import('./explore-finding.ts');
-    process.exitCode = await reportFinding(exploration, finding, store);
-    return;
-  }
-  stdout.write(`${text.nothingFound(looked, unit, text.limitsOf(space.subject.requests.length, bounds))}\n`);
-  const { difference } = compareMerged(space.table, comparisonsMost);
+  if (result.finding === null)
+    stdout.write(`${text.nothingFound(result, unit, text.limitsOf(space.subject.requests.length, bounds))}\n`);
+  const exitCode = await conclude(exploration, result, boundMax, flags.store);
+  if (exitCode !== undefined) process.exitCode = exitCode;
+}
+
+/** How many merged states are compared, to see whether merging them was sound. */
+const comparisonsMax = 300;
+
+/** Reports what the search has found, and returns the exit code; undefined if the system has passed. */
+async function conclude(
+  exploration: Exploration,
+  { finding, suspicion, exhausted, stoppedBy }: SearchResult,
+  boundMax: number,
+  store: string | undefined,
+): Promise<number | undefined> {
+  if (finding !== null) return (await import('./explore-finding.ts')).reportFinding(exploration, finding, store);
+  const { compareMerged } = await import('../search/explore/identity.ts');
+  const { difference } = compareMerged(exploration.space.table, comparisonsMax);
   if (difference !== null) {
     stdout.write(
       `This result is unreliable: two states that look equal behave differently. ${joinLines([difference])}.\nDoes the protocol keep state outside of its objects?\n`,
     );
-    process.exitCode = exitCodes.unknown;
-  } else if (suspicion !== null) {
-    const { reportSuspicion } = await import('./explore-finding.ts');
-    process.exitCode = await reportSuspicion(exploration, suspicion, store);
-  } else if (cut === 'the search was interrupted') process.exitCode = exitCodes.crash;
-  else if (whole === null || (cut !== null && most !== Infinity)) process.exitCode = exitCodes.unknown;
+    return exitCodes.unknown;
+  }
+  if (suspicion !== null) return (await import('./explore-finding.ts')).reportSuspicion(exploration, suspicion, store);
+  if (stoppedBy === 'interrupt') return exitCodes.crash;
+  // A search without a bound always ends with its budget.
+  const hasMissedBound = stoppedBy !== null && boundMax !== Infinity;
+  return exhausted === null || hasMissedBound ? exitCodes.unknown : undefined;
 }
-
-const comparisonsMost = 300;

@@ -8,7 +8,7 @@ const workMs = 50;
 /** Stop at this share of the heap limit, before the process runs out of memory. */
 const heapShare = 0.8;
 
-export type Cut = 'time ran out' | 'memory ran out' | 'the search was interrupted';
+export type StopReason = 'time' | 'memory' | 'interrupt';
 
 export class Work {
   readonly #signal: AbortSignal;
@@ -26,16 +26,16 @@ export class Work {
   /**
    * Runs `search` until it ends or `isOver` returns true, and then returns null. Otherwise returns why it was stopped.
    */
-  async run<T>(search: Iterable<T>, untilMs: number, isOver: (step: T) => boolean): Promise<Cut | null> {
+  async run<T>(search: Iterable<T>, untilMs: number, isOver: (step: T) => boolean): Promise<StopReason | null> {
     let pausedAt = performance.now();
     for (const step of search) {
       if (isOver(step)) return null;
       if (performance.now() - pausedAt < workMs) continue;
-      if (this.spentMs() > untilMs) return 'time ran out';
+      if (this.spentMs() > untilMs) return 'time';
       const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-      if (used > heapShare * limit) return 'memory ran out';
+      if (used > heapShare * limit) return 'memory';
       await pause();
-      if (this.#signal.aborted) return 'the search was interrupted';
+      if (this.#signal.aborted) return 'interrupt';
       pausedAt = performance.now();
     }
     return null;

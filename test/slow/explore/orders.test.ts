@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { look } from '../../../src/search/explore/look.ts';
+import { runSearch } from '../../../src/search/explore/run-search.ts';
 import { spaceOf } from '../../../src/search/explore/prepare.ts';
 import { requestsOf } from '../../../src/search/explore/requests.ts';
 import { loadSubject } from '../../../src/runner/extensions.ts';
@@ -21,13 +21,13 @@ async function threeDeviations(name: string, mutant: string | null, requests: nu
   });
   let perSecond = 0;
   const began = process.threadCpuUsage();
-  const looked = await look(
+  const result = await runSearch(
     space,
     { crashes: Infinity, timers: Infinity, slowSyncs: 1 },
     {
       afterMs: 0,
       unit: 'deviation',
-      most: 3,
+      boundMax: 3,
       budgetMs: 60_000,
       signal: new AbortController().signal,
       onBound({ bound, states }) {
@@ -39,13 +39,13 @@ async function threeDeviations(name: string, mutant: string | null, requests: nu
       onProgress: () => undefined,
     },
   );
-  return { ...looked, perSecond };
+  return { ...result, perSecond };
 }
 
 it('paxos tells clients one value, whatever three things go otherwise', async () => {
-  const { finding, whole, perSecond } = await threeDeviations('paxos', null, 3, 'clients');
+  const { finding, exhausted, perSecond } = await threeDeviations('paxos', null, 3, 'clients');
   expect(finding).toBeNull();
-  expect(whole?.bound).toBe(3);
+  expect(exhausted?.bound).toBe(3);
   expect(perSecond).toBeGreaterThan(50_000);
 });
 
@@ -55,7 +55,7 @@ it.each(['ballots-again', 'ballot-not-durable'])('paxos with %s tells clients tw
 });
 
 it("Raft's elections keep all invariants, whatever three things go otherwise", async () => {
-  const { finding, whole } = await threeDeviations('raft', null, 0, 'all');
+  const { finding, exhausted } = await threeDeviations('raft', null, 0, 'all');
   expect(finding).toBeNull();
-  expect(whole?.bound).toBe(3);
+  expect(exhausted?.bound).toBe(3);
 });
