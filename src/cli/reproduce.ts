@@ -7,7 +7,7 @@ import { Command } from 'commander';
 import { exitCodes, RunError, UsageError } from '../core/errors.ts';
 import { planOfRun, toExplain } from '../search/fuzz/explain/explain.ts';
 import { shrinkListed } from '../search/fuzz/shrink-listed.ts';
-import { CannotForce, forcible, libraryOf, playOf, shownFor } from './reproduce/play.ts';
+import { CannotForce, libraryOf, playOf, shownFor, withoutUnsupportedFaults } from './reproduce/play.ts';
 import { endedText, scriptOf } from './reproduce/script.ts';
 import { subjectOf } from '../runner/extensions.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
@@ -65,7 +65,7 @@ async function reproduce(path: string, flags: Flags, signal: AbortSignal): Promi
     : (await shrinkListed(run, subject, failure, { budgetMs, onProgress: quiet, signal })).plan;
   if (course.kind !== 'listed') throw new CannotForce('the failure has no list of operations and faults');
   // Shrinking keeps a fault even if it only changes a crash message. The real processes show whether it is needed.
-  const { course: forced, lacks } = forcible(course);
+  const { course: forced, refusal } = withoutUnsupportedFaults(course);
   const attempt = `${out}.${process.pid}.mjs`;
   await mkdir(dirname(out), { recursive: true });
   try {
@@ -88,7 +88,7 @@ async function reproduce(path: string, flags: Flags, signal: AbortSignal): Promi
   } finally {
     await rm(attempt, { force: true });
   }
-  if (lacks !== null) throw lacks;
+  if (refusal !== null) throw refusal;
   throw new CannotForce(
     `real processes did not show the failure in ${margins.length} attempts; it may need more precise timing than timers give`,
   );

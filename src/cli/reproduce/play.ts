@@ -17,8 +17,20 @@ export class CannotForce extends Error {
   override readonly name = 'CannotForce';
 }
 
-/** One temporary fault: the script functions that begin and end it, and the process or link that it affects. */
-type ScriptFault = readonly [begin: string, end: string, subject: string];
+/** One temporary fault. */
+interface ScriptFault {
+  /** The functions of the script that begin and end it. */
+  readonly begin: string;
+  readonly end: string;
+  /** The process or link that it affects. */
+  readonly target: string;
+}
+
+interface FaultPeriod {
+  readonly fault: ScriptFault;
+  readonly fromMs: number;
+  untilMs: number;
+}
 
 /** Translates a fault. One that affects neither a node nor Redis yields nothing. */
 function scriptFaultsOf(fault: FaultRecord, servers: readonly string[]): readonly ScriptFault[] {
@@ -27,11 +39,13 @@ function scriptFaultsOf(fault: FaultRecord, servers: readonly string[]): readonl
   if (edges !== null)
     return edges
       .filter(([from, to]) => servers.includes(from) !== servers.includes(to))
-      .map(([from, to]) => ['cut', 'join', servers.includes(to) ? `${from} to ${to}` : `${to} to ${from}`]);
+      .map(([from, to]) => (servers.includes(to) ? `${from} to ${to}` : `${to} to ${from}`))
+      .map((link) => ({ begin: 'cut', end: 'join', target: link }));
   // Redis syncs every write here, and these libraries keep nothing on disk, so a power cut equals a kill.
   if (fault.kind === 'kill' || fault.kind === 'power')
-    return [['kill', servers.includes(fault.node) ? 'startRedis' : 'startNode', fault.node]];
-  if (fault.kind === 'pause' && !('perEventMs' in fault)) return [['pause', 'resume', fault.node]];
+    return [{ begin: 'kill', end: servers.includes(fault.node) ? 'startRedis' : 'startNode', target: fault.node }];
+  if (fault.kind === 'pause' && !('perEventMs' in fault))
+    return [{ begin: 'pause', end: 'resume', target: fault.node }];
   const what = fault.kind === 'pause' ? 'a slow process' : `the fault "${fault.kind}"`;
   throw new CannotForce(
     `the shrunk run has ${what}, and a script can only kill and pause processes, and cut them off from Redis`,
@@ -56,35 +70,46 @@ export function libraryOf(system: ServerSystem | null, { settings }: Pick<RunPla
   return { ...config, kind, servers: needed.map(([name]) => name) };
 }
 
-/**
- * Merges overlapping faults on one process or link. Links that are cut or restored at the same time become one step.
- */
-function faultSteps(
+/** Overlapping faults on one process or link become one period. */
+function faultPeriods(
   { faults, healMs }: ListedCourse,
   servers: readonly string[],
   longerMs: number,
-): readonly ScriptStep[] {
-  const spans: { readonly wrong: ScriptFault; readonly fromMs: number; untilMs: number }[] = [];
-  for (const fault of faults.toSorted((a, b) => a.atMs - b.atMs)) {
-    const untilMs = (fault.untilMs ?? healMs.find((atMs) => atMs >= fault.atMs) ?? Infinity) + longerMs;
-    for (const wrong of scriptFaultsOf(fault, servers)) {
-      const open = spans.find((span) => isDeepStrictEqual(span.wrong, wrong) && span.untilMs >= fault.atMs);
-      if (open === undefined) spans.push({ wrong, fromMs: fault.atMs, untilMs });
-      else open.untilMs = Math.max(open.untilMs, untilMs);
+): readonly FaultPeriod[] {
+  const periods: FaultPeriod[] = [];
+  for (const record of faults.toSorted((a, b) => a.atMs - b.atMs)) {
+    const fromMs = record.atMs;
+    const untilMs = (record.untilMs ?? healMs.find((atMs) => atMs >= fromMs) ?? Infinity) + longerMs;
+    for (const fault of scriptFaultsOf(record, servers)) {
+      const current = periods.find((period) => isDeepStrictEqual(period.fault, fault) && period.untilMs >= fromMs);
+      if (current === undefined) periods.push({ fault, fromMs, untilMs });
+      else current.untilMs = Math.max(current.untilMs, untilMs);
     }
   }
-  const steps = spans.flatMap(({ wrong: [begin, end, subject], fromMs, untilMs }) => [
-    { atMs: fromMs, does: begin, subject },
-    ...(untilMs === Infinity ? [] : [{ atMs: untilMs, does: end, subject }]),
-  ]);
-  const together = Map.groupBy(steps, ({ atMs, does }, i) => (['cut', 'join'].includes(does) ? `${does} ${atMs}` : i));
-  return [...together.values()].flatMap((same) =>
-    same.slice(0, 1).map(({ atMs, does }) => ({ atMs, does, given: same.map(({ subject }) => subject) })),
-  );
+  return periods;
+}
+
+/** Links that are cut or restored at the same time share one step. */
+function faultSteps(periods: readonly FaultPeriod[]): readonly ScriptStep[] {
+  const steps: { readonly atMs: number; readonly f: string; readonly args: string[] }[] = [];
+  const addStep = (atMs: number, f: string, target: string): void => {
+    const isOfLinks = f === 'cut' || f === 'join';
+    const shared = isOfLinks ? steps.find((step) => step.atMs === atMs && step.f === f) : undefined;
+    if (shared === undefined) steps.push({ atMs, f, args: [target] });
+    else shared.args.push(target);
+  };
+  for (const { fault, fromMs, untilMs } of periods) {
+    addStep(fromMs, fault.begin, fault.target);
+    if (untilMs < Infinity) addStep(untilMs, fault.end, fault.target);
+  }
+  return steps;
 }
 
 /** Removes the faults that a script can't inject, and returns the reason for the first of them. */
-export function forcible(course: ListedCourse): { readonly course: ListedCourse; readonly lacks: CannotForce | null } {
+export function withoutUnsupportedFaults(course: ListedCourse): {
+  readonly course: ListedCourse;
+  readonly refusal: CannotForce | null;
+} {
   const refusals = course.faults.map((fault) => {
     try {
       scriptFaultsOf(fault, []);
@@ -95,7 +120,7 @@ export function forcible(course: ListedCourse): { readonly course: ListedCourse;
     }
   });
   const faults = course.faults.filter((_, i) => refusals[i] === null);
-  return { course: { ...course, faults }, lacks: refusals.find((refusal) => refusal !== null) ?? null };
+  return { course: { ...course, faults }, refusal: refusals.find((refusal) => refusal !== null) ?? null };
 }
 
 /** What the script must detect for a failure class. Throws for classes that it can't detect. */
@@ -118,11 +143,12 @@ export function playOf(
 ): Play {
   const calls = course.operations.map(({ atMs, f, thread, node }): ScriptStep => ({
     atMs,
-    does: f,
-    given: ofAllNodes.has(f) ? [] : [node ?? nodes[thread % nodes.length] ?? ''],
+    f,
+    args: ofAllNodes.has(f) ? [] : [node ?? nodes[thread % nodes.length] ?? ''],
   }));
-  const unknown = calls.find(({ does }) => !/^\w+$/.test(does));
-  if (unknown !== undefined) throw new CannotForce(`there is no operation ${JSON.stringify(unknown.does)}`);
-  const steps = [...faultSteps(course, library.servers, longerMs), ...calls].toSorted((a, b) => a.atMs - b.atMs);
+  const unknown = calls.find(({ f }) => !/^\w+$/.test(f));
+  if (unknown !== undefined) throw new CannotForce(`there is no operation ${JSON.stringify(unknown.f)}`);
+  const faults = faultSteps(faultPeriods(course, library.servers, longerMs));
+  const steps = [...faults, ...calls].toSorted((a, b) => a.atMs - b.atMs);
   return { ...library, adapter: resolve(dirname(definition), library.module), nodes, steps, shows };
 }

@@ -9,8 +9,8 @@ import { freshShare, rivalsFor } from '../../workloads/libraries/claims.ts';
 /** One timed step: a function of the script, and its arguments. */
 export interface ScriptStep {
   readonly atMs: number;
-  readonly does: string;
-  readonly given: readonly string[];
+  readonly f: string;
+  readonly args: readonly string[];
 }
 
 /**
@@ -191,9 +191,9 @@ const loopsFrom = 2;
 /** A line for each step, with the time since the one before. */
 function stepLines(steps: readonly ScriptStep[]): readonly string[] {
   const rows: { readonly call: string; readonly gapsMs: number[] }[] = [];
-  for (const [i, { atMs, does, given }] of steps.entries()) {
+  for (const [i, { atMs, f, args }] of steps.entries()) {
     // A process must have exited before it restarts. All other steps run concurrently with the following ones.
-    const call = `${does === 'kill' ? 'await ' : ''}${does}(${given.map(literal).join(', ')});`;
+    const call = `${f === 'kill' ? 'await ' : ''}${f}(${args.map(literal).join(', ')});`;
     if (rows.at(-1)?.call !== call) rows.push({ call, gapsMs: [] });
     rows.at(-1)?.gapsMs.push(atMs - (steps[i - 1]?.atMs ?? 0));
   }
@@ -268,9 +268,9 @@ const crashesWithinS = 15;
 export function scriptOf(play: Play): string {
   const { kind, adapter, nodes, servers, steps, shows, withinS } = play;
   const part = parts[kind](play);
-  const count = (...names: readonly string[]): number => steps.filter(({ does }) => names.includes(does)).length;
-  const hits = (does: string, some: readonly string[]): boolean =>
-    steps.some((step) => step.does === does && some.includes(step.given[0] ?? ''));
+  const count = (...names: readonly string[]): number => steps.filter(({ f }) => names.includes(f)).length;
+  const hits = (f: string, some: readonly string[]): boolean =>
+    steps.some((step) => step.f === f && some.includes(step.args[0] ?? ''));
   const used = (all: Readonly<Record<string, string>>) =>
     Object.keys(all).flatMap((name) => (count(name) > 0 ? [all[name]] : []));
   const isForked = hits('kill', nodes) || hits('pause', nodes);

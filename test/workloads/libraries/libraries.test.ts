@@ -2,7 +2,7 @@ import { parse } from 'acorn';
 import { expect, it } from 'vitest';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { Claims } from '../../../src/workloads/libraries/claims.ts';
-import { forcible, libraryOf, playOf, shownFor } from '../../../src/cli/reproduce/play.ts';
+import { libraryOf, playOf, shownFor, withoutUnsupportedFaults } from '../../../src/cli/reproduce/play.ts';
 import { scriptOf } from '../../../src/cli/reproduce/script.ts';
 import {
   cachesAgree,
@@ -60,7 +60,7 @@ const faults: readonly FaultRecord[] = [
 ];
 
 it('a script does operations and faults in the order of the plan', () => {
-  expect(play(oneHolder, faults).steps.map(({ atMs, does, given }) => [atMs, does, ...given].join(' '))).toEqual([
+  expect(play(oneHolder, faults).steps.map(({ atMs, f, args }) => [atMs, f, ...args].join(' '))).toEqual([
     ...[
       '10 cut n1 to redis',
       '20 hold n2',
@@ -78,7 +78,7 @@ it.each([oneHolder, eachJobRuns, eachMessageArrives, cachesAgree, forgetsForGood
     const played = play(promise, faults);
     const script = scriptOf(played);
     parse(script, { ecmaVersion: 'latest', sourceType: 'module' });
-    for (const { does } of played.steps) expect(script).toMatch(new RegExp(`(const|function) ${does}\\b`));
+    for (const { f } of played.steps) expect(script).toMatch(new RegExp(`(const|function) ${f}\\b`));
   },
 );
 
@@ -92,14 +92,14 @@ it('faults that overlap are one, and links that are cut together are one step', 
     { kind: 'partition', edges: both, atMs: 0, untilMs: 5 },
     { kind: 'packet', clogged: both, atMs: 900, untilMs: 1000 },
   ];
-  expect(play(eachJobRuns, overlapping).steps.filter(({ does }) => does !== 'addJob')).toEqual([
-    { atMs: 0, does: 'cut', given: ['n1 to redis', 'n2 to redis'] },
-    { atMs: 2000, does: 'join', given: ['n1 to redis', 'n2 to redis'] },
+  expect(play(eachJobRuns, overlapping).steps.filter(({ f }) => f !== 'addJob')).toEqual([
+    { atMs: 0, f: 'cut', args: ['n1 to redis', 'n2 to redis'] },
+    { atMs: 2000, f: 'join', args: ['n1 to redis', 'n2 to redis'] },
   ]);
 });
 
 it('a script has only what its steps use, and repeats a step in a loop', () => {
-  const steps = [0, 10, 20, 30].map((atMs) => ({ atMs, does: 'addJob', given: ['n1'] }));
+  const steps = [0, 10, 20, 30].map((atMs) => ({ atMs, f: 'addJob', args: ['n1'] }));
   const script = scriptOf({ ...play(eachJobRuns, []), steps });
   expect(script).toContain("addJob('n1');\nfor (let i = 0; i < 3; i++) { await sleep(10); addJob('n1'); }");
   expect(script).not.toMatch(/fork|proxy|const kill/);
@@ -113,8 +113,13 @@ it('steps that a script cannot reproduce are listed', () => {
   );
   expect(() => play(eachJobRuns, [], { needs: { db: postgres() } })).toThrow('can start Redis, and not "db"');
   const answer = { kind: 'answer', node: 'redis', share: 1, atMs: 0, untilMs: 1 } as never;
-  const { course, lacks } = forcible({ kind: 'listed', operations: [], faults: [answer, ...faults], healMs: [] });
-  expect([course.faults, lacks?.message]).toEqual([faults, expect.stringContaining('the fault "answer"')]);
+  const { course, refusal } = withoutUnsupportedFaults({
+    kind: 'listed',
+    operations: [],
+    faults: [answer, ...faults],
+    healMs: [],
+  });
+  expect([course.faults, refusal?.message]).toEqual([faults, expect.stringContaining('the fault "answer"')]);
   expect(() => shownFor('progress: no-progress')).toThrow('a crash or a violated guarantee');
   expect(() => libraryOf(null, { settings: {} })).toThrow('can only be written for library tests');
 });
