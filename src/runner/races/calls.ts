@@ -92,12 +92,17 @@ function faultSpans(history: History, crashesMs: readonly number[]): readonly Sp
   ];
 }
 
-/** `hasObjects`: the definition has `each`. Calls from `untilMs` on belong to the check of progress. */
+interface TrialOptions {
+  /** The definition has `each`. */
+  readonly hasObjects: boolean;
+  readonly crashesMs?: readonly number[];
+  /** Calls from then on belong to the check of progress. */
+  readonly untilMs?: number | undefined;
+}
+
 export function trialsIn(
   history: History,
-  crashesMs: readonly number[],
-  hasObjects: boolean,
-  untilMs: number,
+  { hasObjects, crashesMs = [], untilMs = Infinity }: TrialOptions,
 ): readonly Trial[] {
   const all = pairs(history).filter(
     ({ invocation }) => invocation.process !== 'nemesis' && invocation.time / 1e6 < untilMs,

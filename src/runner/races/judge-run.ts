@@ -142,7 +142,11 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   const { history } = notes.log;
   const promises = (subject.system as ServerSystem).promises as AnyPromises;
   const crashesMs = notes.watched.crashes.map(({ atMs }) => atMs);
-  const all = trialsIn(history, crashesMs, promises.each !== undefined, notes.progress?.phase()?.fromMs ?? Infinity);
+  const all = trialsIn(history, {
+    hasObjects: promises.each !== undefined,
+    crashesMs,
+    untilMs: notes.progress?.phase()?.fromMs,
+  });
   const trials = all.filter(({ calls }) => calls.some(({ isRacing, isAfterFault }) => isRacing || isAfterFault));
   const isAlone = plan.course.kind === 'listed' && all.length === 1;
   const resets = history.filter(({ f, type }) => f === resetName && type === 'ok');

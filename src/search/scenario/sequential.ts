@@ -17,13 +17,21 @@ import { moduleOf } from './service-cast.ts';
 import type { Stage } from './stage.ts';
 
 /** The methods that break nothing. */
-const harmless: readonly (keyof FaultControl)[] = ['holdCalls', 'observe', 'isUp', 'unsynced', 'timeouts', 'dropped'];
+const harmlessMethods: readonly (keyof FaultControl)[] = [
+  'holdCalls',
+  'observe',
+  'isUp',
+  'unsynced',
+  'timeouts',
+  'dropped',
+];
 
-function watched(faults: FaultControl, onFault: () => void): FaultControl {
+/** Calls `onFault` before each method that injects a fault. */
+function observingFaults(faults: FaultControl, onFault: () => void): FaultControl {
   return new Proxy(faults, {
     get(target, name: keyof FaultControl): unknown {
       const member: unknown = Reflect.get(target, name);
-      if (typeof member !== 'function' || harmless.includes(name)) return member;
+      if (typeof member !== 'function' || harmlessMethods.includes(name)) return member;
       return (...parameters: readonly unknown[]): unknown => {
         onFault();
         return Reflect.apply(member, target, parameters);
@@ -34,12 +42,9 @@ function watched(faults: FaultControl, onFault: () => void): FaultControl {
 
 /** All calls as one trial. They keep their objects and their pauses, in which something may expire. */
 function trialOf(history: History, promises: AnyPromises): Trial | undefined {
-  const [trial] = trialsIn(
-    history.map((operation) => ({ ...operation, key: 'the scenario' })),
-    [],
-    true,
-    Infinity,
-  );
+  // Calls on one object form one trial.
+  const onOneObject = history.map((operation) => ({ ...operation, key: 'the scenario' }));
+  const [trial] = trialsIn(onOneObject, { hasObjects: true });
   if (trial === undefined) return undefined;
   const calls = trial.calls.map((call, i): TrialCall => {
     const ended = trial.calls.slice(0, i).filter(({ end }) => end < call.invocation.index);
@@ -58,10 +63,10 @@ function trialOf(history: History, promises: AnyPromises): Trial | undefined {
 /** Whether a call may fail one at a time only because the script has computed its argument from an earlier result. */
 function mayHaveStaleArgument({ nearest: { order, execution, at } }: Violation): boolean {
   const succeeded = new Set(order.filter((_, i) => execution.responses[i]?.kind === 'result').map(({ f }) => f));
-  const isPlain = (argument: Json): boolean => referencesOf({ args: [argument] }).length === 0;
+  const isLiteral = (argument: Json): boolean => referencesOf({ args: [argument] }).length === 0;
   return order
     .slice(0, at + 1)
-    .some(({ f, args, response }) => response.kind === 'result' && !succeeded.has(f) && args.some(isPlain));
+    .some(({ f, args, response }) => response.kind === 'result' && !succeeded.has(f) && args.some(isLiteral));
 }
 
 export function sequentialComparison(options: ServiceScenarioOptions, stage: Stage) {
@@ -70,7 +75,7 @@ export function sequentialComparison(options: ServiceScenarioOptions, stage: Sta
   // Whether a fault may lose data is for the script to say.
   let hasFault = false;
   stage.cluster.onEvent(({ kind }) => (hasFault ||= kind === 'crash'));
-  const faults = watched(stage.cluster.faults, () => (hasFault = true));
+  const faults = observingFaults(stage.cluster.faults, () => (hasFault = true));
   return {
     /** The stage for the script. */
     stage: { ...stage, cluster: { ...stage.cluster, faults } },
@@ -86,7 +91,8 @@ export function sequentialComparison(options: ServiceScenarioOptions, stage: Sta
         { startsFresh: true },
       );
       const judgement = await judgeTrial(trial, { promises, reference, noise: initialNoise(promises) }, system);
-      if (judgement.kind !== 'failed') return judgement.kind === 'undecided' ? judgement.cause : undefined;
+      if (judgement.kind === 'undecided') return judgement.cause;
+      if (judgement.kind !== 'failed') return undefined;
       const { violation } = judgement;
       const { reason } = findingOf(violation, promises);
       if (mayHaveStaleArgument(violation)) return `${reason}: pass the results of earlier calls on unchanged`;

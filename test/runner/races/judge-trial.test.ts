@@ -43,7 +43,7 @@ function historyOf(text: string): readonly Operation[] {
     });
 }
 
-const trialOf = (text: string): Trial => trialsIn(historyOf(text), [], false, Infinity)[0] as Trial;
+const trialOf = (text: string): Trial => trialsIn(historyOf(text), { hasObjects: false })[0] as Trial;
 const verdictOf = (text: string, add: Partial<AnyOperation> = {}) => judged(trialOf(text), add, execute);
 
 async function judged(trial: Trial, add: Partial<AnyOperation>, sequential: typeof execute): Promise<string> {

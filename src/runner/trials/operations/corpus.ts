@@ -32,14 +32,27 @@ interface EntryAim {
 
 export type Corpus = ReturnType<typeof makeCorpus>;
 
+/** How often a trial is a planned one, and how often any other begins with an entry. */
 const odds = { aim: 0.65, entry: 0.75 } as const;
 /** A longer prefix keeps only the calls that concern the same data. */
 const prefixMax = 6;
 /** Of one operation: new connections and retries give it many lists of steps that differ in nothing else. */
 const entriesMax = 3;
 const stepsMax = { update: 8, read: 2 };
-/** When calls with a timer begin together. One try is too few: their latencies may differ by more than the timer. */
-const togetherTurns = [0, 2, 4];
+/** Planned trials run from the lowest rank up. A call's best step has the rank 0 and its next one 1, plus these penalties. */
+const penalties = {
+  read: 3,
+  /** For each entry that its operation had before. */
+  perEarlierEntry: 3,
+  /** The operation repeats another request of a recording. */
+  repeat: 2,
+  /** Its rival was refused as invalid. */
+  invalidRival: 3,
+  /** The maximum of a random one, which mixes the trials of different calls. */
+  random: 3,
+} as const;
+/** The ranks at which calls with a timer begin together. One try is too few: their latencies may differ by more than the timer. */
+const togetherRanks = [0, 2, 4];
 /** These statuses mostly refuse the request itself, whatever the state is. */
 const invalidStatuses = [400, 422];
 
@@ -79,23 +92,30 @@ export function stepsToHold(steps: readonly CallStep[], isRead: boolean): readon
     .sort((a, b) => Number(isCleanUp(a)) - Number(isCleanUp(b)) || b - a);
 }
 
+function penaltyOf({ f, isRead }: PastCall, earlierEntries: number): number {
+  const isRepeat = familyOf(f) !== f;
+  return (isRead ? penalties.read : 0) + earlierEntries * penalties.perEarlierEntry + (isRepeat ? penalties.repeat : 0);
+}
+
 export function makeCorpus(prng: Random) {
   /** By operation, and by the steps of the call. */
   const entries = new Map<string, Map<string, Entry>>();
-  const aims: (EntryAim & { readonly turn: number })[] = [];
+  const aims: (EntryAim & { readonly rank: number })[] = [];
   const entriesOf = (f: string): readonly Entry[] => [...(entries.get(f)?.values() ?? [])];
   const isRead = (f: string): boolean => entries.has(f) && entriesOf(f).every(({ call }) => call.isRead);
   const updates = (): readonly string[] => [...entries.keys()].filter((f) => !isRead(f));
-  const aimAt = (entry: Entry, delay: number, rival: Pick<EntryAim, 'rivalOperation'> = {}): void => {
+  /** Plans the trials that hold the entry's call. */
+  const aimAt = (entry: Entry, penalty: number, rival: Pick<EntryAim, 'rivalOperation'> = {}): void => {
     const { call, steps } = entry;
-    const turnAt = (i: number): number => delay + i + 3 * prng.next();
+    const penalized = (rank: number): number => penalty + rank + penalties.random * prng.next();
     const chosen = stepsToHold(steps, call.isRead);
     for (const [i, step] of chosen.slice(0, call.isRead ? stepsMax.read : stepsMax.update).entries())
-      aims.push({ entry, ...rival, step, turn: turnAt(i) });
+      aims.push({ entry, ...rival, step, rank: penalized(i) });
     // A held timer stops its whole process, so a rival in that process has to begin before the timer is due.
     const timer = call.isRead ? -1 : steps.findIndex(({ kind }) => kind === 'timer');
-    for (const i of timer < 0 ? [] : togetherTurns)
-      aims.push({ entry, ...rival, step: timer + 1, isTogether: true, turn: turnAt(i) });
+    if (timer < 0) return;
+    for (const rank of togetherRanks)
+      aims.push({ entry, ...rival, step: timer + 1, isTogether: true, rank: penalized(rank) });
   };
   return {
     aimAt,
@@ -111,7 +131,7 @@ export function makeCorpus(prng: Random) {
       if (known.has(signature) || known.size === entriesMax) return;
       const entry = { ...prefixesOf(earlier, call), call, steps: [...steps] };
       entries.set(call.f, known.set(signature, entry));
-      aimAt(entry, (call.isRead ? 3 : 0) + 3 * (known.size - 1) + (familyOf(call.f) === call.f ? 0 : 2));
+      aimAt(entry, penaltyOf(call, known.size - 1));
     },
     /**
      * `rival` was refused with `status` after the `earlier` calls. It gets to race the probable cause: the latest update
@@ -126,12 +146,12 @@ export function makeCorpus(prng: Random) {
       const extended = (prefix: readonly PastCall[]) => withSources(earlier, rival, (past) => prefix.includes(past));
       aimAt(
         { ...entry, prefix: extended(entry.prefix), fullPrefix: extended(entry.fullPrefix), rival },
-        invalidStatuses.includes(status) ? 3 : 0,
+        invalidStatuses.includes(status) ? penalties.invalidRival : 0,
       );
     },
     /** How the next trial begins. */
     next(): Partial<EntryAim> {
-      const aim = prng.next() < odds.aim ? aims.sort((a, b) => b.turn - a.turn).pop() : undefined;
+      const aim = prng.next() < odds.aim ? aims.sort((a, b) => b.rank - a.rank).pop() : undefined;
       const hasEntry = updates().length > 0 && prng.next() < odds.entry;
       return aim ?? (hasEntry ? { entry: prng.pick(entriesOf(prng.pick(updates()))) } : {});
     },
