@@ -77,6 +77,14 @@ function optionsOf(node: ServerNode, joined?: string): Readonly<Record<string, s
 const catchUpEntriesOf = ({ settings: { catchUpEntries = null } }: ServerNode): number | null =>
   catchUpEntries === null ? null : Number(catchUpEntries);
 
+/** The option has had four names, and etcd ignores those that it does not know. */
+export const catchUpOptions = (entries: number): Readonly<Record<string, number>> => ({
+  SnapshotCatchUpEntries: entries,
+  'experimental-snapshot-catch-up-entries': entries,
+  'experimental-snapshot-catchup-entries': entries,
+  'snapshot-catchup-entries': entries,
+});
+
 const configurationName = (joined?: string): string =>
   joined === undefined ? 'etcd.json' : `join-${joined.replaceAll(/=[^,]*/g, '')}.json`;
 
@@ -87,8 +95,7 @@ const configurationName = (joined?: string): string =>
 export function configurationFiles(node: ServerNode, options: object = {}): Readonly<Record<string, string>> {
   const entries = catchUpEntriesOf(node);
   if (entries === null) return {};
-  const names = ['SnapshotCatchUpEntries', 'experimental-snapshot-catchup-entries', 'snapshot-catchup-entries'];
-  const more = { ...options, 'enable-grpc-gateway': true, ...Object.fromEntries(names.map((name) => [name, entries])) };
+  const more = { ...options, 'enable-grpc-gateway': true, ...catchUpOptions(entries) };
   let clusters: (readonly ServerNode[])[] = [[]];
   for (const peer of node.nodes)
     clusters = [...(peer.name === node.name ? [] : clusters), ...clusters.map((some) => [...some, peer])];

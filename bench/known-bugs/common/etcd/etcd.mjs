@@ -1,4 +1,4 @@
-import { system } from './node_modules/clew/systems/servers/etcd.ts';
+import { catchUpOptions, system } from './node_modules/clew/systems/servers/etcd.ts';
 
 const url = ({ host }, port) => `http://${host}:${port}`;
 const initialCluster = (nodes) => nodes.map((node) => `${node.name}=${url(node, 2380)}`).join();
@@ -17,9 +17,7 @@ const configuration = (node, cluster, state) =>
     'initial-cluster-state': state,
     'enable-grpc-gateway': true,
     'snapshot-count': 50,
-    'snapshot-catchup-entries': 20,
-    // Older versions have no flag for it, and read it only from a file, by this name.
-    SnapshotCatchUpEntries: 20,
+    ...catchUpOptions(20),
   });
 
 /** Clew's own definition of etcd, with the installed program, frequent snapshots and all its administrator's actions. */
