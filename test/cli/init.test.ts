@@ -71,6 +71,7 @@ it('a workspace installs at the root, and is tested in its own folder', async ()
       'packages/a: npm run check',
       'packages/a: npm test',
       'packages/a: npx clew fuzz --seeds 1001..2000 --budget 5m',
+      'packages/a: npx clew pack store --refuse-secrets',
     ],
     given: { 'cache-dependency-path': 'package-lock.json', path: 'packages/a/store' },
   });
@@ -104,6 +105,7 @@ it.each([
     `packages/a: ${name} run check`,
     `packages/a: ${name} run test`,
     `packages/a: ${exec} clew test ./system.ts --cluster docker --time-limit 30`,
+    `packages/a: ${exec} clew pack store --refuse-secrets`,
   ]);
   expect(given).not.toHaveProperty('cache');
 });
