@@ -51,6 +51,7 @@ describe('a portable run', () => {
     const layer = view().lowerLayer(false);
     const timeOf = (name: string) => layer.entry(`/project/${name}`)?.mtimeMs;
     const real = (name: string): number => statSync(join(root, name)).mtimeMs;
+    const listedEarlier = layer.entry('/project/a.jar');
     const names = ['a.py', 'v/site-packages/b.py', 'a.jar', 'a.jsa', 'a.jar'];
     expect(names.map(timeOf)).toEqual([
       fixedTimeMs,
@@ -59,6 +60,7 @@ describe('a portable run', () => {
       fixedTimeMs,
       real('a.jar'),
     ]);
+    expect(listedEarlier?.mtimeMs).toBe(real('a.jar'));
   });
 
   it('sees modes without the umask, and links with the shown paths', () => {

@@ -216,7 +216,7 @@ export class RealFiles {
 
   /** `seesRealProject`: Node.js code runs on this disk. Elsewhere the project's real path is a link to where it is shown. */
   lowerLayer(seesRealProject: boolean): LowerLayer {
-    /** A JVM uses its class archive only with jars of the recorded times, and opens it before those. */
+    /** A JVM uses its class archive only with jars of the recorded times, which it may have listed before it opens the archive. */
     let hasClassArchive = false;
     const links = this.#isMoved && !seesRealProject ? this.#roots.filter((root) => root !== projectPath) : [];
     const entry = (path: string): ShownEntry | null => {
@@ -232,8 +232,14 @@ export class RealFiles {
       }
       if (real !== path || content !== real) this.#shownPaths.set(content, path);
       hasClassArchive ||= /\.(?:jsa|aot)$/.test(path) && !path.includes('/lib/server/');
-      const hidesTime = this.#isPortable && !hasClassArchive && path.endsWith('.jar');
-      return { ...found, content, ...(hidesTime && { mtimeMs: fixedTimeMs }) };
+      if (!this.#isPortable || !path.endsWith('.jar')) return { ...found, content };
+      return {
+        ...found,
+        content,
+        get mtimeMs() {
+          return hasClassArchive ? found.mtimeMs : fixedTimeMs;
+        },
+      };
     };
     const list: LowerLayer['list'] = (folder) => {
       const real = this.realPath(folder);

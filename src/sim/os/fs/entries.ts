@@ -66,7 +66,7 @@ export interface File extends Common {
   /** The path at which programs find that file. Absent in a container. */
   readonly shownPath?: string;
   /** Its real `mtime`, as long as it has the real content. */
-  realChangedMs?: number | undefined;
+  readonly realChangedMs?: number | undefined;
 }
 
 export interface Directory extends Common {
@@ -98,11 +98,12 @@ export interface EntriesOptions {
 /** A file of the real machine, which is read on first access to its contents. */
 function realFile(
   path: string,
-  { size, mtimeMs }: Pick<Stats, 'size' | 'mtimeMs'>,
+  stats: Pick<Stats, 'size' | 'mtimeMs'>,
   common: Common & Pick<File, 'shownPath'>,
   onRead?: (path: string) => void,
 ): File {
   let real: Buffer | null = null;
+  let isChanged = false;
   const read = (): Buffer => {
     if (real === null) onRead?.(path);
     return (real ??= unguarded(() => readFileSync(path)));
@@ -112,13 +113,19 @@ function realFile(
     enumerable: true,
     get: read,
     set(this: File, value: Buffer) {
-      this.realChangedMs = undefined;
+      isChanged = true;
       Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
     },
   });
-  const numbers = { size, durableSize: size };
-  const file = { kind: 'file', ...common, ...numbers, realPath: path, realChangedMs: mtimeMs };
-  return Object.defineProperties(file, { data: lazy('data'), durable: lazy('durable') }) as unknown as File;
+  const numbers = { size: stats.size, durableSize: stats.size };
+  const file = { kind: 'file', ...common, ...numbers, realPath: path };
+  // The time of a jar may change after its lookup.
+  const realChangedMs = { enumerable: true, get: () => (isChanged ? undefined : stats.mtimeMs) };
+  return Object.defineProperties(file, {
+    data: lazy('data'),
+    durable: lazy('durable'),
+    realChangedMs,
+  }) as unknown as File;
 }
 
 /** Above the numbers of new inodes. */
