@@ -159,6 +159,7 @@ async function runPhases(run: Run): Promise<void> {
   // Schedules of protocols that were stored without this check keep their hashes.
   if (cluster.runsServers !== true) notes.end.hash = cluster.hash();
   if (hooks.replicas !== 'skip') notes.end.replicas = await checkReplicas(run);
+  notes.lastLines.end(Math.min(cluster.clock.now() - time.startMs(), notes.progress?.unservedAtMs() ?? Infinity));
   if (cluster.checkRestarts !== undefined && !notes.watched.hasFaults()) await cluster.checkRestarts(ending.signal);
   await cluster.settle?.();
 }
@@ -236,7 +237,9 @@ function listedPlan({ plan, faults, notes }: Run): RunPlan {
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
   const isVersion5 = plan.startFault !== undefined || all.some(needsVersion5);
   const version = isVersion5 ? 5 : plan.version === 5 && plan.badDisk === undefined ? 4 : plan.version;
-  return { ...plan, version, progress: notes.progress?.phase() ?? null, course };
+  // Otherwise the list would end at the first violation, and the run did not.
+  const goesOn = isTimed(plan.course) && plan.failFast === undefined && { failFast: false };
+  return { ...plan, ...goesOn, version, progress: notes.progress?.phase() ?? null, course };
 }
 
 function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | null, invariants: TimedVerdicts) {
@@ -261,6 +264,8 @@ function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | nu
     /** The scenarios and extra steps that the run has begun. */
     played: notes.played,
     elections: notes.replication.elections,
+    /** What the nodes printed before the end of the final checks, or of a liveness phase without progress. */
+    lastLines: notes.lastLines.lines,
     /** Null unless those were trials at sites. */
     sites: notes.trials.sites,
     /** The hash of all events of a deterministic run; null otherwise. */

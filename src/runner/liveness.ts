@@ -206,7 +206,7 @@ function updatesWatch(updates: readonly string[], phase: ProgressPhase) {
 }
 
 /** A single call may meet a connection that a pool has kept since the faults. */
-const nodeCallsNeeded = 2;
+export const nodeCallsNeeded = 2;
 
 /** Checks that each of these nodes serves. The successes of the others would hide one that is stuck. */
 function nodesWatch(nodes: readonly NodeId[], phase: ProgressPhase) {

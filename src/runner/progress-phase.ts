@@ -3,7 +3,7 @@
 import type { NodeEvent } from '../cluster/cluster.ts';
 import type { Operation } from '../history/operation.ts';
 import { type ProgressPhase, type RunPlan } from '../store/plan.ts';
-import { progressWatch, type ProgressFailure } from './liveness.ts';
+import { progressEndMs, progressWatch, type ProgressFailure } from './liveness.ts';
 
 export function progressPhase(plan: RunPlan, planned: ProgressPhase, options: Parameters<typeof progressWatch>[1]) {
   let phase: ProgressPhase | null = null;
@@ -33,6 +33,8 @@ export function progressPhase(plan: RunPlan, planned: ProgressPhase, options: Pa
     },
     isOver: (atMs: number): boolean => watch?.isOver(atMs) ?? false,
     hasServed: (): boolean => watch?.hasServed() ?? false,
+    /** The deadline of the phase, unless it has not begun or clients have been served. */
+    unservedAtMs: (): number | null => (phase === null || watch?.hasServed() === true ? null : progressEndMs(phase)),
     failure: (endMs: number): ProgressFailure | null => watch?.failure(endMs) ?? null,
   };
 }

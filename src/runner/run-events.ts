@@ -94,6 +94,6 @@ export interface RunHooks {
   /** The instance for its sequential calls, which the caller stops. Absent: the run starts its own. */
   readonly reference?: ReferenceInstance;
   readonly onActivity?: (activity: Activity) => void;
-  /** Saves the comparison of the replicas, which waits a minute for those that differ. */
-  readonly replicas?: 'skip';
+  /** Saves or shortens the comparison of the replicas, which waits a minute for those that differ. */
+  readonly replicas?: 'skip' | { readonly timeoutMs: number };
 }

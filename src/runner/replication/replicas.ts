@@ -3,12 +3,14 @@
 import { divergences, replicaComparison, type Replica, type Disagreement } from '../../../checkers/replicas.ts';
 import { notApplicable, notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { rowOf, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { Definition } from '../../../systems/definition.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { defaultRecoveryS, neededBy } from '../../../systems/server.ts';
 import { NoAnswer } from '../../cluster/cluster.ts';
 import { isList } from '../../core/json.ts';
 import { andMore } from '../../history/format.ts';
 import { administered } from '../../workloads/protocol-client.ts';
+import { abilitiesOfSystem } from '../abilities.ts';
 import { failedClaim, isChecked, isClaimed } from '../claims.ts';
 import { lastPositions, replicaSources, type ReplicaSource, lastMembers } from './replica-sources.ts';
 import { traitorsOf } from '../run-faults.ts';
@@ -38,7 +40,7 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
     const unready = (await stoppedNodes(run)).filter((node) => nodes.includes(node));
     return unready.length === 0 ? verdict : checkReplicas(run, [...stopped, ...unready]);
   };
-  const timeoutMs = 1000 * timeoutS(run);
+  const timeoutMs = timeoutMsOf(run);
   // Trials poll seldom. Statuses from before the last updates would agree, although a node no longer follows.
   const statusMs = run.plan.simulator.os?.statusMs;
   if (statusMs !== undefined) await run.cluster.clock.sleep(statusMs);
@@ -66,7 +68,7 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
 
 function disagreement(run: Run, { problems, subclass, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>): Verdict {
   if (run.ending.signal.aborted) return notChecked('the run ended early');
-  const reason = `${timeoutS(run)} s after the last operation, ${problems[0] ?? ''}${andMore(problems.length)}`;
+  const reason = `${timeoutMsOf(run) / 1000} s after the last operation, ${problems[0] ?? ''}${andMore(problems.length)}`;
   return failedClaim(run.subject.system, claim, reason, { subclass, ...(stuckNodes.length > 0 && { stuckNodes }) });
 }
 
@@ -159,8 +161,12 @@ async function membersOf({ subject: { system }, cluster, faults }: Run, nodes: r
   return [];
 }
 
-function timeoutS({ subject: { system }, can }: Run): number {
-  if (!can.runPrograms) return system.settlesWithinS ?? defaultRecoveryS;
+const timeoutMsOf = ({ hooks: { replicas }, subject }: Run): number =>
+  typeof replicas === 'object' ? replicas.timeoutMs : 1000 * replicasTimeoutS(subject.system);
+
+/** How long replicas may take to agree. */
+export function replicasTimeoutS(system: Definition): number {
+  if (!abilitiesOfSystem(system).runPrograms) return system.settlesWithinS ?? defaultRecoveryS;
   const least = isClaimed(system, claim) ? claimedTimeoutS : defaultRecoveryS;
   return system.settlesWithinS ?? Math.max(least, system.recoversWithinS ?? 0);
 }

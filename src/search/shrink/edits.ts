@@ -161,6 +161,7 @@ export function simplerWorlds(
   const without = <T extends object>(all: T, names = Object.keys(all)): readonly T[] =>
     names.map((name) => Object.fromEntries(Object.entries(all).filter(([other]) => other !== name)) as T);
   return [
+    ...(plan.failFast === false ? without(plan, ['failFast']) : []),
     ...(plan.startFault === undefined ? [] : without(plan, ['startFault'])),
     ...(Object.keys(plan.simulator).length > 1 ? [{ ...plan, simulator: {} }] : []),
     ...(left.length > 1 ? [{ ...plan, settings: few }] : []),

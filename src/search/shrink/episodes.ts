@@ -1,7 +1,9 @@
 /** Cuts episodes out of a cluster's plan. An episode is a group of faults that overlap or closely follow each other. */
 
 import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { nodeCallsNeeded } from '../../runner/liveness.ts';
 import type { Election } from '../../runner/replication/watch.ts';
+import type { OperationRecord } from '../../store/plan.ts';
 import { moved, recordsOf, until, withCourse, withPauses, type ListedPlan } from './edits.ts';
 import type { Evidence } from './focus.ts';
 
@@ -69,12 +71,65 @@ export function withoutPeriod(
   };
 }
 
-/** Removes what begins after the violation. A run ends with its last call or healing, so a crash gets a healing after it. */
-export function untilViolation(plan: ListedPlan, { endMs, calls }: Evidence): ListedPlan {
+/**
+ * Removes what begins after the violation. A run ends with its last call or healing, so a violation that no call shows
+ * gets a healing after it.
+ */
+export function untilViolation(plan: ListedPlan, evidence: Evidence): ListedPlan {
+  const { endMs, calls, isStall = false } = evidence;
+  if (isStall) return untilStall(plan, evidence);
   if (plan.progress !== null || endMs === Infinity) return plan;
   const cut = until(plan, endMs);
   if (calls.some(({ isNamed }) => isNamed)) return cut;
   return withCourse(cut, { healMs: [...cut.course.healMs, Math.ceil(endMs) + afterwardsMs] });
+}
+
+/**
+ * Begins the liveness phase as soon as the faults that began by `untilMs` have ended, and leaves it only the calls that
+ * show the stall.
+ */
+export function untilStall(plan: ListedPlan, evidence: Evidence, untilMs = Infinity): ListedPlan {
+  const { progress, course } = plan;
+  if (progress === null) return plan;
+  const { fromMs, settleMs } = progress;
+  const faults = course.faults.filter(({ atMs }) => atMs <= untilMs || atMs >= fromMs);
+  // The others last until the healing, which moves with the phase.
+  const changes = faults.flatMap(({ atMs, untilMs }) => [atMs, untilMs ?? atMs]).filter((ms) => ms < fromMs);
+  const calmMs = changes.length === 0 ? fromMs : Math.min(fromMs, Math.floor(Math.max(...changes)) + 1);
+  const operations = [...course.operations.filter(({ atMs }) => atMs < calmMs), ...failingCalls(plan, evidence)];
+  const healMs = course.healMs.filter((atMs) => atMs < fromMs + settleMs);
+  return withoutPeriod(withCourse(plan, { operations, faults, healMs }), calmMs, fromMs, []);
+}
+
+/** One failing call of each kind at each node, all at the start of the phase's second half. */
+function failingCalls(plan: ListedPlan, { calls }: Evidence): readonly OperationRecord[] {
+  const { nodes, concurrency, progress, course } = plan;
+  const { fromMs = 0, settleMs = 0, quorum = [] } = progress ?? {};
+  const succeeded = new Set(calls.filter(({ isOk }) => isOk).map(({ record }) => record));
+  const failed = course.operations.filter(
+    (one) => one.atMs >= fromMs + settleMs && one.atMs < fromMs + 2 * settleMs && !succeeded.has(one),
+  );
+  const byNode = Map.groupBy(failed, ({ node, thread }) => node ?? nodes[thread % nodes.length]);
+  const each = quorum.every((node) => byNode.has(node)) ? 1 : nodeCallsNeeded;
+  return [...byNode.values()]
+    .flatMap((ofNode) =>
+      [...Map.groupBy(ofNode, ({ f }) => f).values()]
+        .flatMap((ofKind) => ofKind.slice(0, each))
+        // A call may take a whole timeout, so each gets another of the node's threads if it has enough.
+        .map((call, i) => {
+          const thread = (call.thread % nodes.length) + i * nodes.length;
+          return { ...call, thread: thread < concurrency ? thread : call.thread };
+        }),
+    )
+    .map((call, i) => ({ ...call, atMs: fromMs + settleMs + 1 + i }));
+}
+
+/** When the first episode after the last success has ended, or Infinity if that is the last one. */
+export function stalledByMs(plan: ListedPlan, { calls, trialStartsMs = [] }: Evidence): number {
+  const failing = new Set(failingCalls(plan, { calls, endMs: Infinity }).map(({ f }) => f));
+  const { fromMs = 0 } = calls.findLast(({ isOk, record }) => isOk && failing.has(record?.f ?? '')) ?? {};
+  const starts = trialStartsMs.length > 0 ? trialStartsMs : episodeStarts(plan);
+  return (starts.filter((ms) => ms > fromMs)[1] ?? Infinity) - 0.001;
 }
 
 /** Keeps the calls before `firstMs`, which wait for the first leader, then the period, then the calls that show the damage. */

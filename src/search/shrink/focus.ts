@@ -36,6 +36,8 @@ export interface Evidence {
   readonly trialStartsMs?: readonly number[];
   /** In the order of their times; absent if they were not observed. */
   readonly elections?: readonly Election[];
+  /** The failure is that a cluster of servers made no progress in its liveness phase. */
+  readonly isStall?: boolean;
 }
 
 /** The run is that of `plan`, and `verdict` lists the violation to be shrunk first. */

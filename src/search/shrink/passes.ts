@@ -3,8 +3,8 @@
 import { removals } from '../../core/delta-debugging.ts';
 import type { ListedCourse, OperationRecord } from '../../store/plan.ts';
 import * as edits from './edits.ts';
-import { momentsOf, recordsOf, type ListedPlan } from './edits.ts';
-import { episodeStarts, fewEpisodes, untilViolation, withoutPeriod } from './episodes.ts';
+import { momentsOf, recordsOf, sizeOf, type ListedPlan } from './edits.ts';
+import { episodeStarts, fewEpisodes, stalledByMs, untilStall, untilViolation, withoutPeriod } from './episodes.ts';
 import { chainsOf, focusedPlans, startingEarly } from './focus.ts';
 import { anyFails, repeated, withOtherSeeds, type Pass, type Shrinker } from './shrinker.ts';
 import { reachingHolds } from './sites.ts';
@@ -70,7 +70,7 @@ const trying =
     anyFails(shrinker, candidatesOf(shrinker.best(), shrinker));
 
 const withoutProgress = (plan: ListedPlan, { failure }: Shrinker): ListedPlan =>
-  failure.startsWith('progress') ? plan : { ...plan, progress: null };
+  plan.progress === null || failure.startsWith('progress') ? plan : { ...plan, progress: null };
 
 const confirm: Pass = (shrinker) => shrinker.confirm();
 const removeProgress = trying((plan, shrinker) => [withoutProgress(plan, shrinker)]);
@@ -84,19 +84,32 @@ const startEarly = trying((plan) => ((momentsOf(plan)[0] ?? 0) > 2000 ? [startin
 /** The first guess of `focus`, which costs one short run. */
 const keepNamedCalls = trying((plan, shrinker) => {
   const evidence = shrinker.evidence();
-  const hasNamed = evidence.calls.some(({ isNamed }) => isNamed);
+  const hasNamed = evidence.isStall !== true && evidence.calls.some(({ isNamed }) => isNamed);
   return hasNamed ? focusedPlans(withoutProgress(plan, shrinker), evidence).slice(0, 1) : [];
 });
+
+/** Calls take much of a run's time, and those on other keys mostly don't matter. It costs one run. */
+const keepNamedKeys = trying((plan, { evidence }) => {
+  const keys = new Set(evidence().calls.flatMap(({ isNamed, key }) => (isNamed ? [key] : [])));
+  const operations = plan.course.operations.filter(({ key }) => keys.has(key));
+  const isWorthARun = operations.length > 0 && operations.length <= plan.course.operations.length / 2;
+  return isWorthARun ? [edits.withCourse(plan, { operations })] : [];
+});
+
+/** When a listed run ends, apart from its final checks. */
+const endOf = ({ course: { operations, healMs } }: ListedPlan): number =>
+  Math.max(0, ...operations.map(({ atMs }) => atMs), ...healMs);
 
 const cutAfterViolation = trying((plan, shrinker) => {
   const evidence = shrinker.evidence();
   const cut = untilViolation(withoutProgress(plan, shrinker), evidence);
-  // Trials wait for a node that restarts, but a listed run ends with its last call or healing.
-  const { endMs, trialStartMs } = evidence;
-  const { operations, healMs } = plan.course;
-  const endsEarlier = [...operations.map(({ atMs }) => atMs), ...healMs].every((ms) => ms < endMs);
-  const needsHealing = trialStartMs !== undefined && endsEarlier && cut.course.healMs.length > healMs.length;
-  return recordsOf(cut) < recordsOf(plan) || needsHealing ? [cut] : [];
+  if (evidence.isStall === true)
+    return [untilStall(plan, evidence, stalledByMs(plan, evidence)), cut].filter(
+      (one) => recordsOf(one) < recordsOf(plan) || endOf(one) < endOf(plan),
+    );
+  // A drawn run may have waited for a node after its last call, which the list does not say.
+  const endsTooEarly = endOf(plan) < evidence.endMs && endOf(cut) >= evidence.endMs;
+  return recordsOf(cut) < recordsOf(plan) || endsTooEarly ? [cut] : [];
 });
 
 /** Removes episodes before the last one, with their operations and their time, which makes all later runs shorter. */
@@ -248,6 +261,19 @@ const retiming =
   (shrinker) =>
     pass(reachingHolds(shrinker));
 
+/** The calls that a stall names are those that show it, and say nothing about its cause. */
+const unlessStalled =
+  (pass: Pass): Pass =>
+  async (shrinker) =>
+    shrinker.evidence().isStall === true || pass(shrinker);
+
+/**
+ * Showing that a plan is minimal takes about two runs for each of its parts, none of which is progress. So this pass
+ * needs no patience if the budget allows those runs.
+ */
+const finish: Pass = (shrinker) =>
+  reduceService({})(shrinker.runsLeft() >= 2 * sizeOf(shrinker.best()) ? shrinker : shrinker.withPatience(0));
+
 /**
  * The state of replicated servers depends on earlier faults, so guesses about calls wait until those are removed. The
  * budget may be enough for only a few dozen runs, so no pass may use it up.
@@ -256,14 +282,17 @@ export const clusterPasses: readonly Pass[] = [
   keepNamedCalls,
   withPatience(0.2, retiming(keepFewEpisodes)),
   cutAfterViolation,
+  removeProgress,
+  unlessStalled(keepNamedKeys),
   confirm,
   withPatience(0.15, retiming(shortenRun)),
-  removeProgress,
   withPatience(0.1, withEffort({ otherSeeds: 4 }, keepLikeliestEpisode)),
   withPatience(0.15, removeFaults),
-  withPatience(0.05, withEffort({ longerThan: 2 * few }, focus)),
+  cutAfterViolation,
+  withPatience(0.05, withEffort({ longerThan: 2 * few }, unlessStalled(focus))),
   withPatience(0.05, simplifyWorld),
   withPatience(0.07, ...frugalPasses),
+  finish,
 ];
 
 /** Keeps half of the faults, and the commands that may have met them: those that begin meanwhile, and each thread's last before. */

@@ -1,6 +1,7 @@
 /**
  * Shrinks a failing run to a minimal schedule with the same failure class. Passes propose candidates. Each candidate is
- * a full run, and replaces the best plan if it still fails.
+ * a run, and replaces the best plan if it still fails. Candidates may end with a short final check (short-check.ts). The
+ * result then gets the full one, which may cost as much as all candidates together. If it passes, the passes begin again with a longer check.
  */
 
 import { hash } from 'node:crypto';
@@ -9,13 +10,15 @@ import type { RunPlan } from '../../store/plan.ts';
 import { isListed, sizeOf, type ListedPlan } from './edits.ts';
 import type { Evidence } from './focus.ts';
 
-export const digestOf = (plan: RunPlan): string => hash('sha1', JSON.stringify(plan));
+const digestOf = (plan: RunPlan): string => hash('sha1', JSON.stringify(plan));
 
 export interface ShrinkPlanOptions {
-  /** The classes of failure that a run of this plan shows. */
-  readonly classesOf: (plan: RunPlan) => Promise<readonly string[]>;
-  /** What the latest failing run has shown. Without it, passes get no hints. */
-  readonly evidence?: () => Evidence;
+  /** The classes of failure that a run of this plan shows. With `waitMs`, its final check waits only that long. */
+  readonly classesOf: (plan: ListedPlan, waitMs?: number) => Promise<readonly string[]>;
+  /** The values of `waitMs` to try before the full check, the shortest first. */
+  readonly shortWaitsMs?: readonly number[];
+  /** What the failing run of this plan has shown. Without it, passes get no hints. */
+  readonly evidence?: (plan: ListedPlan) => Evidence;
   /** The faults as a run of this plan injects them, at least until all its holds are reached, which says when they are. */
   readonly injectedBy?: (plan: RunPlan) => Promise<readonly FaultRecord[]>;
   /** The class to preserve. */
@@ -26,7 +29,7 @@ export interface ShrinkPlanOptions {
   readonly budgetMs: number;
   readonly now: () => number;
   /** Called with each schedule that is smaller than all before it. */
-  readonly onProgress?: (progress: ShrinkProgress, smallest: ListedPlan) => void;
+  readonly onProgress?: (progress: ShrinkProgress, smallest: ShrunkPlan) => void;
 }
 
 export interface ShrinkProgress {
@@ -43,6 +46,8 @@ export interface ShrunkPlan {
   readonly isMinimal: boolean;
   /** How much of the budget it used. */
   readonly tookMs?: number;
+  /** Only while shrinking goes on, and if `plan` has had only a short check: the plan to use if it passes the full one. */
+  readonly fallback?: ListedPlan;
 }
 
 /** The plan does not show the expected failure. */
@@ -57,14 +62,22 @@ export interface Shrinker extends Pick<ShrinkPlanOptions, 'failure' | 'settings'
   readonly isOutOfTime: () => boolean;
   /** Whether the candidate fails. If so, it becomes the best. */
   readonly fails: (candidate: ListedPlan) => Promise<boolean>;
-  /** Unless a candidate has failed, runs the original plan, even without any budget. Throws DoesNotFail if it passes. */
+  /**
+   * Unless a candidate has failed, runs the best plan, even without any budget. If it passes, that ends the passes: with
+   * DoesNotFail, or to begin again with a longer check.
+   */
   readonly confirm: () => Promise<void>;
   /** A shrinker that is also out of time once this share of the budget has passed without a smaller plan. */
   readonly withPatience: (share: number) => Shrinker;
+  /** How many runs like the latest ones the rest of the budget allows. */
+  readonly runsLeft: () => number;
 }
 
 /** A pass proposes only plans that are simpler than the best one, and uses no random numbers. */
 export type Pass = (shrinker: Shrinker) => Promise<unknown>;
+
+/** This many runs tell what the next one will cost. */
+const latestRuns = 5;
 
 /** Throws a RangeError unless `plan` is listed, and DoesNotFail unless it, or a part of it, fails with the class. */
 export async function shrinkPlan(
@@ -72,58 +85,148 @@ export async function shrinkPlan(
   passes: readonly Pass[],
   options: ShrinkPlanOptions,
 ): Promise<ShrunkPlan> {
-  const { classesOf, failure, budgetMs, now, onProgress } = options;
   if (!isListed(plan)) throw new RangeError('only a listed plan can be shrunk');
-  const began = now();
-  const isOutOfTime = (): boolean => now() >= began + budgetMs;
-  /** Later passes propose many candidates again, and the same plan gives the same run. */
-  const passed = new Set<string>();
-  let runs = 0;
-  let best = plan;
-  let improvedMs = began;
-  const lastPass = { hasGivenUp: false };
-  /** Null until a run has failed. */
-  let bestDigest: string | null = null;
-  const run = async (candidate: ListedPlan): Promise<boolean> => {
-    const digest = digestOf(candidate);
-    if (digest === bestDigest || passed.has(digest)) return digest === bestDigest;
-    runs++;
-    if (!(await classesOf(candidate)).includes(failure)) {
-      passed.add(digest);
-      return false;
-    }
-    best = candidate;
-    improvedMs = now();
-    bestDigest = digest;
-    if (best !== plan)
-      onProgress?.({ runs, operations: best.course.operations.length, faults: best.course.faults.length }, best);
-    return true;
-  };
-  const shrinker: Shrinker = {
-    evidence: () => ({ calls: [], endMs: Infinity }),
-    ...options,
-    best: () => best,
-    isOutOfTime,
-    fails: async (candidate) => !isOutOfTime() && run(candidate),
-    async confirm() {
-      if (!(await run(best))) throw new DoesNotFail(`the plan does not fail with "${failure}"`);
-    },
-    withPatience(share) {
-      const sinceMs = now();
-      const givesUp = (): boolean => {
-        const isOver = isOutOfTime() || now() >= Math.max(sinceMs, improvedMs) + share * budgetMs;
-        lastPass.hasGivenUp ||= isOver;
-        return isOver;
-      };
-      return { ...shrinker, isOutOfTime: givesUp, fails: async (candidate) => !givesUp() && run(candidate) };
-    },
-  };
-  for (const pass of passes) {
-    lastPass.hasGivenUp = false;
-    await pass(shrinker);
+  const search = new Search(plan, options);
+  for (const waitMs of options.shortWaitsMs ?? []) {
+    const shrunk = await search.runPasses(passes, waitMs);
+    if (shrunk !== null) return shrunk;
   }
-  const isMinimal = !isOutOfTime() && !lastPass.hasGivenUp;
-  return { plan: best, runs, isMinimal, tookMs: Math.min(budgetMs, now() - began) };
+  const shrunk = await search.runPasses(passes, undefined);
+  if (shrunk === null) throw new DoesNotFail(`the plan does not fail with "${options.failure}"`);
+  return shrunk;
+}
+
+class Search {
+  readonly #options: ShrinkPlanOptions;
+  readonly #original: ListedPlan;
+  readonly #beganMs: number;
+  readonly #runTimesMs: number[] = [];
+  /** The smallest plan that has failed the full check. */
+  #confirmed: ListedPlan | null = null;
+  /** The ever smaller plans that have failed only the short check since. */
+  #unconfirmed: ListedPlan[] = [];
+  #waitMs: number | undefined;
+  /** Whether a plan fails with this wait, by its digest. Later passes propose many candidates again. */
+  #results = new Map<string, boolean>();
+  /** The check has missed the failure, or has seen one where the full check sees none. */
+  #isMisleading = false;
+  #improvedMs: number;
+  #hasGivenUp = false;
+
+  constructor(original: ListedPlan, options: ShrinkPlanOptions) {
+    this.#options = options;
+    this.#original = original;
+    this.#beganMs = this.#improvedMs = options.now();
+  }
+
+  /** Null if the check with this wait is misleading. The smallest confirmed plan remains for the next call. */
+  async runPasses(passes: readonly Pass[], waitMs: number | undefined): Promise<ShrunkPlan | null> {
+    const { budgetMs, now } = this.#options;
+    if (waitMs !== undefined && this.#leftMs() <= 0) return null;
+    this.#waitMs = waitMs;
+    this.#isMisleading = false;
+    this.#results = new Map(waitMs === undefined && this.#confirmed ? [[digestOf(this.#confirmed), true]] : []);
+    const shrinker = this.#shrinker(() => this.#isOver());
+    for (const pass of passes) {
+      this.#hasGivenUp = false;
+      await pass(shrinker);
+    }
+    const isMinimal = !this.#isOver() && !this.#hasGivenUp;
+    await this.#checkInFull();
+    // oxlint-disable-next-line typescript/no-unnecessary-condition -- the passes set it
+    if (this.#isMisleading) return null;
+    const tookMs = Math.min(budgetMs, now() - this.#beganMs);
+    return { plan: this.#best(), runs: this.#runTimesMs.length, isMinimal, tookMs };
+  }
+
+  #best(): ListedPlan {
+    return this.#unconfirmed.at(-1) ?? this.#confirmed ?? this.#original;
+  }
+
+  #leftMs(): number {
+    return this.#beganMs + this.#options.budgetMs - this.#options.now();
+  }
+
+  #isOver(): boolean {
+    return this.#isMisleading || this.#leftMs() <= 0;
+  }
+
+  #shrinker(isOutOfTime: () => boolean): Shrinker {
+    const { evidence = () => ({ calls: [], endMs: Infinity }), budgetMs, now } = this.#options;
+    return {
+      ...this.#options,
+      best: () => this.#best(),
+      evidence: () => evidence(this.#best()),
+      isOutOfTime,
+      fails: async (candidate) => !isOutOfTime() && this.#try(candidate),
+      confirm: async () => {
+        this.#isMisleading ||= !(await this.#try(this.#best()));
+      },
+      withPatience: (share) => {
+        const sinceMs = now();
+        return this.#shrinker(() => {
+          const isOver = isOutOfTime() || now() >= Math.max(sinceMs, this.#improvedMs) + share * budgetMs;
+          this.#hasGivenUp ||= isOver;
+          return isOver;
+        });
+      },
+      runsLeft: () => {
+        const latest = this.#runTimesMs.slice(-latestRuns);
+        return (this.#leftMs() * latest.length) / latest.reduce((sum, ms) => sum + ms, Number.MIN_VALUE);
+      },
+    };
+  }
+
+  async #fails(plan: ListedPlan, waitMs: number | undefined): Promise<boolean> {
+    const { classesOf, failure, now } = this.#options;
+    const beganMs = now();
+    const classes = await classesOf(plan, waitMs);
+    this.#runTimesMs.push(now() - beganMs);
+    return classes.includes(failure);
+  }
+
+  /** The candidate becomes the best if it fails. */
+  async #try(candidate: ListedPlan): Promise<boolean> {
+    const digest = digestOf(candidate);
+    const known = this.#results.get(digest);
+    if (known !== undefined) return known;
+    const fails = await this.#fails(candidate, this.#waitMs);
+    const before = this.#best();
+    // No pass may return to an earlier plan.
+    if (fails) this.#results.set(digestOf(before), false);
+    this.#results.set(digest, fails);
+    if (!fails) return false;
+    if (this.#waitMs === undefined) this.#confirmed = candidate;
+    else if (candidate !== this.#confirmed) this.#unconfirmed.push(candidate);
+    this.#improvedMs = this.#options.now();
+    if (candidate !== before) this.#report();
+    return true;
+  }
+
+  /** If the best plan passes, bisection finds the last one that does not. */
+  async #checkInFull(): Promise<void> {
+    const plans = this.#unconfirmed;
+    if (plans.length === 0) return;
+    this.#unconfirmed = [];
+    for (let [low, high, at] = [0, plans.length, plans.length - 1]; low < high; at = (low + high) >> 1) {
+      const plan = plans[at] ?? this.#original;
+      if (await this.#fails(plan, undefined)) [this.#confirmed, low] = [plan, at + 1];
+      else [this.#isMisleading, high] = [true, at];
+    }
+    if (this.#confirmed !== null) this.#report();
+  }
+
+  #report(): void {
+    const plan = this.#best();
+    if (plan === this.#original) return;
+    const runs = this.#runTimesMs.length;
+    const { operations, faults } = plan.course;
+    const fallback = this.#unconfirmed.length === 0 ? {} : { fallback: this.#confirmed ?? this.#original };
+    this.#options.onProgress?.(
+      { runs, operations: operations.length, faults: faults.length },
+      { plan, runs, isMinimal: false, ...fallback },
+    );
+  }
 }
 
 /** Stops at the first candidate that fails. */

@@ -1,11 +1,12 @@
 /** Shrinking by episodes, on a stand-in for a cluster: the next node takes over from a leader that is paused. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { calledNodes, withCourse, type ListedPlan } from '../../../src/search/shrink/edits.ts';
-import { episodeStarts, withoutPeriod } from '../../../src/search/shrink/episodes.ts';
+import { episodeStarts, untilViolation, withoutPeriod } from '../../../src/search/shrink/episodes.ts';
 import { clusterPasses } from '../../../src/search/shrink/passes.ts';
-import { shrinkPlan } from '../../../src/search/shrink/shrinker.ts';
+import { shortWaitsMs } from '../../../src/search/shrink/short-check.ts';
+import { shrinkPlan, type ShrunkPlan } from '../../../src/search/shrink/shrinker.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { planOf } from '../fuzz/plans.ts';
 
@@ -73,12 +74,43 @@ it('a crash after the last call of a trial is still reached by the listed run', 
       const { faults, healMs } = (candidate as ListedPlan).course;
       return faults.some(({ atMs }) => healMs.some((ms) => ms > atMs + 800)) ? ['crashes'] : [];
     },
-    evidence: () => ({ calls: [], endMs: 900, trialStartMs: 0 }),
+    evidence: () => ({ calls: [], endMs: 900 }),
     failure: 'crashes',
     budgetMs: 1,
     now: () => 0,
   });
   expect(shrunk.plan.course).toMatchObject({ faults: [{ kind: 'kill' }], healMs: [expect.any(Number)] });
+});
+
+it('a run that lasts until its crash gets no further healing', async () => {
+  const kill = { kind: 'kill', node: 'n1', atMs: 100, untilMs: 200 } as const;
+  const heals: number[][] = [];
+  await shrinkPlan(withCourse(plan, { operations: [], faults: [kill], healMs: [900] }), clusterPasses.slice(0, 6), {
+    async classesOf({ course }) {
+      heals.push([...course.healMs]);
+      return ['crashes'];
+    },
+    evidence: () => ({ calls: [], endMs: 900 }),
+    failure: 'crashes',
+    budgetMs: 1,
+    now: () => 0,
+  });
+  expect(heals).toEqual([[900]]);
+});
+
+it('calls on other keys go before any single fault is tried', async () => {
+  const operations = plan.course.operations.map((call, i) => ({ ...call, key: `k${i % 10}` }));
+  const named = { record: operations.at(-1), key: 'k9', fromMs: 19_960, toMs: 19_970, isOk: true, isNamed: true };
+  const sizes: number[][] = [];
+  await shrinkPlan(withCourse(plan, { operations }), clusterPasses, {
+    classesOf: async ({ course }) => (course.faults.length === 18 ? ['lost'] : []),
+    evidence: () => ({ calls: [named], endMs: 19_970 }),
+    failure: 'lost',
+    budgetMs: 1,
+    now: () => sizes.length,
+    onProgress: ({ operations, faults }) => sizes.push([operations, faults]),
+  });
+  expect(sizes).toEqual([[40, 18]]);
 });
 
 it('a site that only many updates lead to is reached again after the earlier episodes are removed', async () => {
@@ -123,6 +155,86 @@ it('passes that make no progress give up before the budget ends, and the result 
   });
   expect(shrunk.runs).toBeLessThan(85);
   expect(shrunk.isMinimal).toBe(false);
+});
+
+describe('a short check', () => {
+  const killsIn = ({ course }: ListedPlan): number => course.faults.filter(({ kind }) => kind === 'kill').length;
+  const twoKills = withCourse(plan, {
+    operations: plan.course.operations.slice(0, 20),
+    faults: [1000, 2000].map((atMs) => ({ kind: 'kill', node: 'n1', atMs, untilMs: atMs + 100 })),
+  });
+  async function shrink(fails: (candidate: ListedPlan, waitMs: number) => boolean, budgetMs = 1e6) {
+    const waits: number[] = [];
+    const reported: ShrunkPlan[] = [];
+    const shrunk = await shrinkPlan(twoKills, clusterPasses, {
+      async classesOf(candidate, waitMs = Infinity) {
+        waits.push(waitMs);
+        return fails(candidate, waitMs) ? ['stuck'] : [];
+      },
+      shortWaitsMs: [1000, 2000, 4000],
+      failure: 'stuck',
+      budgetMs,
+      now: () => waits.length,
+      onProgress: (_, smaller) => reported.push(smaller),
+    });
+    return { ...shrunk, waits, reported };
+  }
+  /** After one kill, recovery takes 1.5 s. */
+  const recoversSlowly = (candidate: ListedPlan, waitMs: number): boolean =>
+    killsIn(candidate) > (waitMs < 1500 ? 0 : 1);
+
+  it('is used for all candidates, and the full one for the result', async () => {
+    const { waits, reported, isMinimal } = await shrink((candidate) => killsIn(candidate) === 2);
+    expect(waits.filter((ms) => ms !== 1000)).toEqual([Infinity]);
+    expect(isMinimal).toBe(true);
+    expect(reported.at(-2)?.fallback).toBe(twoKills);
+    expect(reported.at(-1)?.fallback).toBeUndefined();
+  });
+
+  it('gets longer if it takes a slow recovery for the failure', async () => {
+    const { plan, waits, reported, isMinimal } = await shrink(recoversSlowly);
+    expect(reported.map((one) => killsIn(one.plan))).toContain(1);
+    expect([killsIn(plan), plan.course.operations, isMinimal]).toEqual([2, [], true]);
+    expect(waits).not.toContain(4000);
+  });
+
+  it('gets longer if it misses the failure', async () => {
+    const { plan, isMinimal } = await shrink((candidate, waitMs) => killsIn(candidate) > 0 && waitMs > 3000);
+    expect([killsIn(plan), isMinimal]).toEqual([1, true]);
+  });
+
+  it('never decides the result, whenever the budget ends', async () => {
+    for (let budgetMs = 0; budgetMs < 30; budgetMs++)
+      expect(killsIn((await shrink(recoversSlowly, budgetMs)).plan)).toBe(2);
+  });
+
+  it('waits twice as long as the slowest election took, and is left out if that saves little', () => {
+    const elections = [-100, 1400, 2200, 15_000].map((atMs) => ({ atMs, node: 'n1' }));
+    expect(shortWaitsMs(twoKills, { elections, startMs: 300 }, 5000)).toEqual([600, 1200, 2400]);
+    expect(shortWaitsMs(twoKills, { elections, startMs: 3000 }, 5000)).toEqual([]);
+    expect(shortWaitsMs(twoKills, { elections: [], startMs: 300 }, 5000)).toEqual([]);
+  });
+});
+
+it('a small plan is shown to be minimal although none of those runs makes progress', async () => {
+  let runs = 0;
+  const small = withCourse(plan, { operations: plan.course.operations.slice(0, 6), faults: [], healMs: [] });
+  const shrunk = await shrinkPlan(small, clusterPasses, {
+    async classesOf({ course, nodes }) {
+      runs++;
+      return course.operations.length === 6 && nodes.length === 3 ? ['lost'] : [];
+    },
+    failure: 'lost',
+    budgetMs: 50,
+    now: () => runs,
+  });
+  expect(shrunk.isMinimal).toBe(true);
+});
+
+it('a run is cut after a violation that no call shows, and is not prolonged again', () => {
+  const cut = untilViolation(plan, { calls: [], endMs: 2500 });
+  expect(cut.course).toMatchObject({ faults: { length: 2 }, operations: { length: 50 }, healMs: [3500] });
+  expect(untilViolation(cut, { calls: [], endMs: 2500 })).toEqual(cut);
 });
 
 it('faults that overlap or closely follow each other are one episode', () => {

@@ -1,0 +1,52 @@
+/**
+ * Tells apart the failures of one class that say only that servers are stuck. Different causes mostly give clients
+ * different errors, or make the nodes repeat different lines.
+ */
+
+import { withoutMarkup } from '../../../systems/operations/error-pages.ts';
+import { causeOfLogLine, generalized } from '../../core/cause.ts';
+import { pairs } from '../../history/pairs.ts';
+import type { Outcome } from '../../runner/execute-plan.ts';
+import type { LoggedLine } from '../../runner/last-lines.ts';
+import type { RunPlan } from '../../store/plan.ts';
+
+type StuckRun = Pick<Outcome, 'history'> & Partial<Pick<Outcome, 'lastLines'>>;
+
+/** Reads and updates often get different errors, and only one may name the cause. */
+const errorsMax = 2;
+/** A rarer error or line may be chance. It is a share of the most frequent one. */
+const shareMin = 0.2;
+const repeatsMin = 3;
+
+/** The errors of the calls in the second half of the liveness phase. */
+function lateErrors({ progress }: RunPlan, { history }: StuckRun): readonly string[] {
+  if (progress === null) return [];
+  return pairs(history).flatMap(({ invocation, completion }) => {
+    const lateMs = invocation.time / 1e6 - progress.fromMs - progress.settleMs;
+    if (lateMs < 0 || lateMs > progress.settleMs || completion?.error === undefined) return [];
+    return [`error: ${generalized(withoutMarkup(completion.error))}`];
+  });
+}
+
+const symptomOf = ({ text }: LoggedLine): string => `line: ${causeOfLogLine(text, /^/)}`;
+
+/** The most frequent first. */
+function frequent(all: readonly string[], timesMin: number): readonly string[] {
+  const groups = [...Map.groupBy(all, (one) => one)].sort(([, a], [, b]) => b.length - a.length);
+  const least = Math.max(timesMin, shareMin * (groups[0]?.[1].length ?? 0));
+  return groups.filter(([, { length }]) => length >= least).map(([one]) => one);
+}
+
+/** What a smaller run has to show too. Lines count if a node has repeated them within the last `withinMs`. */
+export function lastingSymptoms(plan: RunPlan, run: StuckRun, withinMs: number): readonly string[] {
+  const recent = (run.lastLines?.() ?? []).filter(({ ageMs }) => ageMs <= withinMs);
+  const repeated = [...Map.groupBy(recent, ({ node }) => node).values()].flatMap((lines) =>
+    frequent(lines.map(symptomOf), repeatsMin),
+  );
+  return [...frequent(lateErrors(plan, run), 1).slice(0, errorsMax), ...new Set(repeated)];
+}
+
+/** Everything that the run has shown at least once since its last fault ended. */
+export function shownSymptoms(plan: RunPlan, run: StuckRun): ReadonlySet<string> {
+  return new Set([...lateErrors(plan, run), ...(run.lastLines?.() ?? []).map(symptomOf)]);
+}
