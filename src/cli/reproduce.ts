@@ -63,6 +63,7 @@ async function reproduce(path: string, flags: Flags, signal: AbortSignal): Promi
   const { nodes, course } = isSmallest
     ? plan
     : (await shrinkListed(run, subject, failure, { budgetMs, onProgress: quiet, signal })).plan;
+  signal.throwIfAborted();
   if (course.kind !== 'listed') throw new CannotForce('the failure has no list of operations and faults');
   // Shrinking keeps a fault even if it only changes a crash message. The real processes show whether it is needed.
   const { course: forced, refusal } = withoutUnsupportedFaults(course);

@@ -8,6 +8,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { subjectOf } from '../../src/runner/extensions.ts';
+import { resolveFuzz } from '../../src/search/fuzz/campaign-options.ts';
+import { runCampaign } from '../../src/search/fuzz/campaign.ts';
+import { toExplain } from '../../src/search/fuzz/explain/explain.ts';
 import { afterMicrotasks } from '../../src/sim/engine/timeline.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 import { formatPlan, type ListedCourse, type RunPlan } from '../../src/store/plan.ts';
@@ -135,6 +139,41 @@ describe('an interrupt', { timeout: 180_000 }, () => {
     const { code, stdout } = await interrupted(words, (said) => said.includes('futures from'));
     expect(stdout).toMatch(/^interrupted: the results are partial\n✗ invariants: counted-durable/);
     expect(code).toBe(255);
+  });
+
+  describe('while a failure is shrunk', { tags: ['long'] }, () => {
+    const options = { system: 'raft', mutant: 'ack-before-sync' };
+
+    it('leaves the smallest run so far in a campaign', async () => {
+      const { asked } = await resolveFuzz(options);
+      const directory = mkdtempSync(join(store, 'campaign-'));
+      const interrupt = new AbortController();
+      const { record } = await runCampaign(
+        { asked, directory, earlier: null, jobs: 1, budgetMs: null, failFast: true, shrinkMs: 60_000 },
+        ({ kind }) => kind === 'shrinking' && interrupt.abort(),
+        interrupt.signal,
+      );
+      const smallest = record.failures.find((one) => one.smallest !== null)?.smallest;
+      expect(smallest?.isMinimal).toBe(false);
+      const results = readFileSync(join(directory, smallest?.directory ?? '', 'results.json'), 'utf8');
+      expect((JSON.parse(results) as ResultsRecord).valid).toBe(false);
+    });
+
+    it('leaves it to explain', async () => {
+      const operations = Array.from({ length: 50 }, (_, i) => ({
+        atMs: 20 * i,
+        thread: 0,
+        f: 'write',
+        key: 'a',
+        value: i,
+      }));
+      const course: ListedCourse = { kind: 'listed', operations, faults: [], healMs: [] };
+      const long = plan(0, { mutant: 'ack-before-sync', nodes: ['n1', 'n2'], course });
+      const interrupt = new AbortController();
+      const found = await toExplain(long, await subjectOf(long), 60_000, () => interrupt.abort(), interrupt.signal);
+      expect((found.plan.course as ListedCourse).operations.length).toBeLessThan(50);
+      expect(found.plan.found?.failure).toBe(found.failure);
+    });
   });
 
   it('is handled between thousands of short runs', async () => {

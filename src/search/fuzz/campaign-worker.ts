@@ -39,7 +39,7 @@ export type CampaignMessage =
       readonly left?: readonly number[];
     }
   | { readonly kind: 'shrinking'; readonly progress: ShrinkProgress }
-  /** The smallest schedule so far. It is the result if the next run ends this thread. */
+  /** The smallest schedule so far. It is the result if the next run ends this thread, or after an interrupt. */
   | { readonly kind: 'smaller'; readonly shrunk: ShrunkSeed }
   | ({ readonly kind: 'shrunk' } & Shrinking)
   /** The run has failed again, and all its files are written. */

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
+import type { Smallest } from '../../store/campaign.ts';
 import type { Losses } from '../../store/recording.ts';
 import type { CampaignOptions, CampaignProgress, Shrunk } from './campaign-api.ts';
 import type { KeptSmallest } from './keep-smallest.ts';
@@ -61,17 +62,37 @@ export function minimalRuns(options: MinimalRunsOptions): (failure: string) => P
     }
     const name = folderOf(failure, [...folders.values()]);
     folders.set(failure, name);
-    const kept = smallestFrom(found.shrunk, name);
-    smallest.set(failure, kept);
-    onProgress({ kind: 'shrunk', failure, smallest: kept });
-    const { problem, failures } = await storeRun(found.shrunk, name, options);
+    // A worker may still be shrinking.
+    if (signal.aborted) workers.abandon?.();
+    const { shrunk, problem, failures } = await store(failure, found.shrunk, name);
     // A class that never occurs without this one, and survives its shrinking, is another symptom of the same bug.
     const seeds = new Set(failing.runs.map(({ seed }) => seed));
     for (const other of failures) {
       if (!options.runsOf(other.failure).every(({ seed }) => seeds.has(seed))) continue;
-      shared.set(other.failure, { ...found.shrunk, plan: { ...found.shrunk.plan, found: other } });
+      shared.set(other.failure, { ...shrunk, plan: { ...shrunk.plan, found: other } });
     }
     return problem;
+  }
+
+  async function store(
+    failure: string,
+    { fallback, ...shrunk }: ShrunkSeed,
+    folder: string,
+  ): Promise<KeptSmallest & { readonly shrunk: ShrunkSeed }> {
+    const note = (kept: Smallest): void => {
+      smallest.set(failure, kept);
+      onProgress({ kind: 'shrunk', failure, smallest: kept });
+    };
+    if (fallback === undefined) {
+      note(smallestFrom(shrunk, folder));
+      return { ...(await storeRun(shrunk, folder, options)), shrunk };
+    }
+    // Shrinking has ended early, so this run is the plan's first full check.
+    const kept = await storeRun(shrunk, folder, options);
+    const same = kept.failures.find((one) => one.failure === failure);
+    if (same === undefined) return store(failure, { ...shrunk, plan: fallback }, folder);
+    note({ ...smallestFrom(shrunk, folder), reason: same.reason });
+    return { ...kept, shrunk };
   }
 }
 

@@ -153,10 +153,7 @@ export function threads(jobs: number, timeoutMs = defaultTimeoutMs) {
       const buffers = watchBuffers(worker, giveUp);
       const onMessage = (report: CampaignMessage): void => {
         silence.refresh();
-        if (report.kind === 'smaller') {
-          smallest = report.shrunk;
-          return;
-        }
+        if (report.kind === 'smaller') smallest = report.shrunk;
         onReport?.(report);
         if (report.kind === 'ran' || report.kind === 'shrunk' || report.kind === 'kept') resolve(report);
         else if (report.kind === 'broke') fail(new RunError(report.message));

@@ -6,7 +6,7 @@ import { loadSimulated } from '../../runner/extensions.ts';
 import { isServerCluster } from '../../runner/abilities.ts';
 import type { CampaignAsked, Smallest } from '../../store/campaign.ts';
 import { describeHolds } from './name-holds.ts';
-import type { Pool } from './pool.ts';
+import type { Outcome, Pool } from './pool.ts';
 import type { ShrinkProgress } from '../shrink/shrinker.ts';
 import type { FailedRun } from './tally.ts';
 import { drawFor, type Shrinking, type ShrunkSeed } from './work.ts';
@@ -36,14 +36,17 @@ export interface ShrinkClassOptions {
   readonly onProgress: (seed: number, progress: ShrinkProgress) => void;
 }
 
-/** Shrinks the most promising runs and returns the shortest result, or the reason why there is none. */
+/** Shrinks the most promising runs and returns the shortest result, also after an abort, or the reason why there is none. */
 export async function shrinkClass(options: ShrinkClassOptions, signal: AbortSignal): Promise<Shrinking> {
   const { failure, workers, budgetMs, onProgress } = options;
   const seeds = await chosen(options);
   const { asked } = options;
   const isCluster = isServerCluster((await loadSimulated(asked.system, asked.settings)).system, asked.nodes);
   let leftMs = budgetMs;
-  const aborted = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null), { once: true }));
+  let soFar: Outcome | null = null;
+  const aborted = new Promise<Outcome | null>((resolve) =>
+    signal.addEventListener('abort', () => resolve(soFar), { once: true }),
+  );
   let best: ShrunkSeed | null = null;
   let why = 'it was interrupted';
   for (const [index, seed] of seeds.entries()) {
@@ -57,6 +60,7 @@ export async function shrinkClass(options: ShrinkClassOptions, signal: AbortSign
         budgetMs: Math.max(0, leftMs) / Math.min(isCluster ? 1 : shares, seeds.length - index),
       },
       (message) => {
+        if (message.kind === 'smaller') soFar = { kind: 'shrunk', shrunk: message.shrunk };
         if (message.kind === 'shrinking') onProgress(seed, message.progress);
       },
     );

@@ -52,7 +52,7 @@ export async function planOfRun(path: string, named: NamedExtensions = {}): Prom
 /**
  * Returns the plan's run and failure class, and the plan to explain, which is shrunk if it is long. With a `budgetMs` of
  * null, it is known to be minimal. Throws a UsageError if the run does not fail, or is long and can't be shrunk in
- * `budgetMs`. Rejects with the signal's reason.
+ * `budgetMs`. After an abort, the plan is the smallest so far; without one, it rejects with the signal's reason.
  */
 export async function toExplain(
   plan: RunPlan,
@@ -84,8 +84,7 @@ export async function toExplain(
       );
     },
   );
-  signal?.throwIfAborted();
-  if (shrunk.runs === 1)
+  if (shrunk.runs === 1 && signal?.aborted !== true)
     throw new UsageError(`had no time to shrink a run that fails with "${failure}": raise --shrink-budget`);
   return { plan: shrunk.plan, failure, isShrunk: true, run };
 }
