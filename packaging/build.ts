@@ -8,6 +8,7 @@ import { stripTypeScriptTypes } from 'node:module';
 import { dirname, join, posix, sep } from 'node:path';
 import { parse, tokTypes, type Token } from 'acorn';
 import { packageRoot } from '../src/core/package.ts';
+import { bundleCheck } from './check-bundle.ts';
 import { writeDeclarations } from './declarations.ts';
 import { bundleLibraries, bundleOf } from './libraries.ts';
 
@@ -53,4 +54,5 @@ async function buildModules(): Promise<void> {
 
 await rm(dist, { recursive: true, force: true });
 await Promise.all([bundleLibraries(dist), buildModules()]);
+await bundleCheck(dist);
 writeDeclarations();

@@ -3,14 +3,11 @@
  * project's code search for it. Commands that read possibly untrusted data use only a file that `--config` names.
  */
 
-import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import type { Command, Option } from 'commander';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
 import { isObject } from '../core/json.ts';
 import { findConfigFile } from '../runner/config-file.ts';
-import { isExported } from '../runner/exports.ts';
-import { importModule } from '../runner/load-module.ts';
 import { quote, settingArg } from '../core/shell.ts';
 import { parseAcceptances } from '../store/acceptance.ts';
 import { isKeeper } from './keeper.ts';
@@ -63,6 +60,11 @@ async function takeDefaults(command: Command, file: string, all: readonly Comman
 
 /** Returns the default export of the file. */
 async function load(file: string, name: string): Promise<Fields> {
+  const [{ readFile }, { isExported }, { importModule }] = await Promise.all([
+    import('node:fs/promises'),
+    import('../runner/exports.ts'),
+    import('../runner/load-module.ts'),
+  ]);
   // Check the exports first: importing any other program would run it.
   const isConfig = /\bexports?\b/.test(await readFile(file, 'utf8').catch(() => 'export'));
   const { default: config } = isConfig && (await isExported(file, 'default')) !== false ? await importModule(file) : {};

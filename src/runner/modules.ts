@@ -12,14 +12,12 @@ import type { ModuleRecord, ModuleRecords } from '../store/plan.ts';
 import { exportsOf, isExported } from './exports.ts';
 import { quote } from '../core/shell.ts';
 import { isComposeFile } from '../../systems/test-suite.ts';
+import { isModulePath } from './module-path.ts';
 
 /** The kinds of module, which are also the names of their exports. */
 export type ModuleKind = 'system' | 'workload' | 'fault';
 
-/** Whether a reference is the path of a module; anything else is the name of something that comes with Clew. */
-export function isModulePath(reference: string): boolean {
-  return /[\\/]|\.[cm]?[jt]s$/.test(reference) || isComposeFile(reference);
-}
+export { isModulePath };
 
 /** Where a reference comes from. */
 export interface Source {

@@ -14,7 +14,9 @@ const commands = page.match(/(?<=^npx clew )\w.*/gm) ?? [];
 const [doctor = '', correct = '', broken = '', simulated = ''] = commands;
 const project = temporaryFolder('first-cluster');
 
-const clew = (line: string) => execa(process.execPath, [main, ...line.split(' ')], { cwd: project, reject: false });
+/** The signal ends the command if its test times out. */
+const clew = (line: string, cancelSignal: AbortSignal) =>
+  execa(process.execPath, [main, ...line.split(' ')], { cwd: project, reject: false, cancelSignal });
 
 beforeAll(() => {
   writeFileSync(join(project, 'package.json'), '{ "type": "commonjs" }');
@@ -25,12 +27,12 @@ it('the page has only the commands that these tests run', () => {
   expect(commands.map((line) => line.split(' ')[0])).toEqual(['doctor', 'test', 'test', 'fuzz']);
 });
 
-it('doctor finds the cluster netns', async () => {
-  expect((await clew(doctor)).stdout).toMatch(/✓ netns/);
+it('doctor finds the cluster netns', async ({ signal }) => {
+  expect((await clew(doctor, signal)).stdout).toMatch(/^netns +yes/m);
 });
 
-it('etcd is valid, with every claim checked', async () => {
-  const { exitCode, stdout } = await clew(correct);
+it('etcd is valid, with every claim checked', async ({ signal }) => {
+  const { exitCode, stdout } = await clew(correct, signal);
   expect(exitCode, stdout).toBe(exitCodes.valid);
   expect(stdout).toContain('✓ VALID  ./etcd.ts, register, netns');
   expect(stdout).toMatch(/^covered: change of leader/m);
@@ -38,19 +40,23 @@ it('etcd is valid, with every claim checked', async () => {
     expect(stdout).toContain(`✓ ${claim}`);
 });
 
-it('local reads are not linearizable', async () => {
-  const { exitCode, stdout } = await clew(broken);
+it('local reads are not linearizable', async ({ signal }) => {
+  const { exitCode, stdout } = await clew(broken, signal);
   expect(exitCode, stdout).toBe(exitCodes.invalid);
   expect(stdout).toMatch(/^reason: not linearizable: process \d+ read /m);
 });
 
-it('the simulator finds the stale read, and the printed command repeats it', async () => {
-  const campaign = await clew(simulated);
-  expect(campaign.exitCode, campaign.stdout).toBe(exitCodes.invalid);
-  const [, reason = 'no reason'] = /^ +reason +(not linearizable: .*)/m.exec(campaign.stdout) ?? [];
-  const [, again = ''] = /^ +again .* (replay .*)/m.exec(campaign.stdout) ?? [];
-  expect(again, campaign.stdout).not.toBe('');
-  const replay = await clew(again);
-  expect(replay.exitCode, replay.stdout).toBe(exitCodes.invalid);
-  expect(replay.stdout).toContain(reason);
-});
+it(
+  'the simulator finds the stale read, and the printed command repeats it',
+  { timeout: 1_800_000 },
+  async ({ signal }) => {
+    const campaign = await clew(simulated, signal);
+    expect(campaign.exitCode, campaign.stdout).toBe(exitCodes.invalid);
+    const [, reason = 'no reason'] = /^ +reason +(not linearizable: .*)/m.exec(campaign.stdout) ?? [];
+    const [, again = ''] = /^ +again .* (replay .*)/m.exec(campaign.stdout) ?? [];
+    expect(again, campaign.stdout).not.toBe('');
+    const replay = await clew(again, signal);
+    expect(replay.exitCode, replay.stdout).toBe(exitCodes.invalid);
+    expect(replay.stdout).toContain(reason);
+  },
+);

@@ -10,7 +10,7 @@ import { describeReason } from '../../../reports/run/spectrum.ts';
 import type { Colours } from '../../../reports/text/terminal.ts';
 import { number, shorten } from '../../../reports/format/values.ts';
 import { chosenModel } from './workers/assignment.ts';
-import { placeInWorker, type PlaceAssignment, type PlaceOptions } from './workers/place-history.ts';
+import { placeInterruptibly, type PlaceAssignment, type PlaceOptions } from './workers/place-history.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { ReadColumnsOptions } from '../../history/read-columns.ts';
@@ -31,13 +31,13 @@ const ofNodes: readonly SpectrumModel[] = ['convergence', 'strong-eventual'];
 const repeatableReads =
   'REPEATABLE READ means snapshot-isolation in PostgreSQL and TiDB, and read-committed in MySQL: see docs/transactions.md for other databases.';
 
-/** `place` runs the checkers; by default it does so in a worker thread. */
+/** `place` runs the checkers; by default a long check moves to a worker thread. */
 export function ofConsistency(
   { read: how, said = {}, ...options }: ConsistencyOptions,
   place: (
     assignment: PlaceAssignment,
     signal?: AbortSignal,
-  ) => SpectrumVerdict | Promise<SpectrumVerdict> = placeInWorker,
+  ) => SpectrumVerdict | Promise<SpectrumVerdict> = placeInterruptibly,
 ): Question {
   const { only, model, assumptions } = options;
   const asksNodes = only === undefined || only.some((one) => ofNodes.includes(one));

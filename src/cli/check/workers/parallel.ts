@@ -3,8 +3,7 @@
  * size, and reads them from shared columns. The verdict is the same as with one thread.
  */
 
-import { availableParallelism } from 'node:os';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { checkDefaults, checkParts, type PartsReport } from '../../../../checkers/linearizability/check-parts.ts';
 import { conclusion, objected } from '../../../../checkers/linearizability/conclusion.ts';
 import { splitIntoParts, type PartTable } from '../../../../checkers/linearizability/part.ts';
@@ -60,7 +59,7 @@ export async function checkInParallel(
   if (divided.kind === 'objection') return objected(model.name, divided);
   const { parts, table, operations } = divided;
   // A single key can't be split, so the number of cores is irrelevant.
-  const jobs = most ?? (parts.length > 1 ? availableParallelism() : 1);
+  const jobs = most ?? (parts.length > 1 ? process.getBuiltinModule('node:os').availableParallelism() : 1);
   const progressOption = onProgress === undefined ? {} : { onProgress };
   const handsOver = signal !== undefined || Math.min(jobs, parts.length) > 1;
   const handOver = handsOver ? now() + headStartMs : Infinity;
@@ -152,11 +151,13 @@ async function runAll(
   onProgress: (worker: number, progress: Progress) => void,
   signal: AbortSignal | undefined,
 ): Promise<readonly PartsReport[]> {
+  // Most checks end before they need a worker, and this module takes long to load.
+  const threads = process.getBuiltinModule('node:worker_threads');
   const workers: Worker[] = [];
   try {
     return await Promise.all(
       assignments.map((assignment, i) => {
-        const worker = new Worker(workerFile, { workerData: assignment });
+        const worker = new threads.Worker(workerFile, { workerData: assignment });
         workers.push(worker);
         return reportOf(worker, (progress) => onProgress(i, progress), signal);
       }),

@@ -1,6 +1,5 @@
-/** Checks a history against the consistency models in a worker thread, so that the main thread can handle signals. */
+/** Checks a history against the consistency models. A long check runs in a worker thread, so that the main thread can handle signals. */
 
-import { Worker } from 'node:worker_threads';
 import type { SpectrumModel } from '../../../../checkers/spectrum/lattice.ts';
 import {
   checkSpectrum,
@@ -37,8 +36,45 @@ const nodesBytesMax = 200_000_000;
 
 const workerFile = modulePath(import.meta.url, './place-worker');
 
-/** Runs `placeHistory` in a worker. Rejects with the signal's reason. */
-export async function placeInWorker(assignment: PlaceAssignment, signal?: AbortSignal): Promise<SpectrumVerdict> {
+/** Starting a worker takes longer than most checks of a history of this size. */
+const smallBytes = 100_000;
+const headStartMs = 150;
+
+/**
+ * Runs `placeHistory` so that the signal can stop it, and rejects with the signal's reason. This thread tries a small history
+ * first. If that takes too long, a worker begins again.
+ */
+export async function placeInterruptibly(
+  assignment: PlaceAssignment,
+  signal?: AbortSignal,
+  now: () => number = () => performance.now(),
+): Promise<SpectrumVerdict> {
+  const quick = assignment.bytes <= smallBytes ? await placeBefore(assignment, now() + headStartMs, now) : null;
+  return quick ?? placeInWorker(assignment, signal);
+}
+
+/** Null once the deadline has passed. A smaller budget would not do: the checkers would divide it, and might decide or explain less. */
+async function placeBefore(
+  assignment: PlaceAssignment,
+  deadline: number,
+  now: () => number,
+): Promise<SpectrumVerdict | null> {
+  const tooLong = new Error('the head start is over');
+  const limitedNow = (): number => {
+    const time = now();
+    if (time > deadline) throw tooLong;
+    return time;
+  };
+  try {
+    return await placeHistory({ ...assignment, now: limitedNow });
+  } catch (thrown) {
+    if (thrown === tooLong) return null;
+    throw thrown;
+  }
+}
+
+async function placeInWorker(assignment: PlaceAssignment, signal?: AbortSignal): Promise<SpectrumVerdict> {
+  const { Worker } = process.getBuiltinModule('node:worker_threads');
   const workerData = { ...assignment, columns: sharedColumns(assignment.columns) };
   const worker = new Worker(workerFile, { workerData });
   const { promise, resolve, reject } = Promise.withResolvers<SpectrumVerdict>();
@@ -55,12 +91,18 @@ export async function placeInWorker(assignment: PlaceAssignment, signal?: AbortS
 }
 
 /** Runs the consistency checkers on this thread. */
-export async function placeHistory({ columns, bytes, options }: PlaceAssignment): Promise<SpectrumVerdict> {
+export async function placeHistory({
+  columns,
+  bytes,
+  options,
+  now,
+}: PlaceAssignment & Pick<SpectrumOptions, 'now'>): Promise<SpectrumVerdict> {
   const { model, atLeast, ...asked } = options;
   const history = asked.only === undefined && bytes > nodesBytesMax ? undefined : historyWithNodes(columns);
   const more = omitUndefined({
     model: model && (await initialModel({ ...omitUndefined({ init: asked.init }), ...model }, columns)),
     history,
+    now,
   });
   return promising(checkSpectrum(columns, { ...asked, ...more, also: atLeast }), atLeast);
 }

@@ -1,0 +1,102 @@
+/**
+ * Bundles `clew check --model` into one file. A small history takes less time to check than its 150 modules take to load.
+ *
+ * The bundle is a second copy of those modules, and the copies must not meet: errors are recognised by their class, and
+ * models by symbols. So the launcher (src/cli/clew.mjs) takes the bundle only for command lines that need no other module in
+ * this thread. Worker threads load the ordinary modules, and exchange only plain data with it.
+ */
+
+import { readFile } from 'node:fs/promises';
+import { dirname, join, posix, relative, resolve, sep } from 'node:path';
+import { build, type Plugin } from 'esbuild';
+
+/** Within `dist`. */
+const bundle = 'src/cli/check-bundle.js';
+
+/** Modules that are loaded on demand, and only for command lines that the launcher keeps from the bundle. */
+const leftOut = [
+  // --read and --config load the user's code, which may import Clew.
+  'src/runner/load-module.js',
+  'src/runner/exports.js',
+  // --consistency, --checker and --report need so much code that the bundle would load more slowly.
+  'src/cli/check/of-consistency.js',
+  'checkers/spectrum/lattice.js',
+  'src/workloads/index.js',
+  'src/cli/check/of-data.js',
+  'reports/run/page.js',
+];
+
+/** What the dispatcher loads for `check`. The rest is for other commands. */
+const dispatched = /\/(?:check|help|ineffective-options|config-defaults|commander)\.js$/;
+
+/** Whether a module that `importer` loads on demand stays outside the bundle. */
+function isLeftOut(target: string, importer: string): boolean {
+  if (importer === 'src/cli/commands.js') return !dispatched.test(target);
+  return importer === 'src/cli/catalogue.js' || leftOut.includes(target);
+}
+
+const fromBundle = (path: string): string => `./${posix.relative(posix.dirname(bundle), path)}`;
+
+function ownModules(dist: string): Plugin {
+  const within = (path: string): string => relative(dist, path).replaceAll(sep, '/');
+  return {
+    name: 'own-modules',
+    setup({ onResolve, onLoad }) {
+      onResolve({ filter: /^\./ }, ({ kind, path, importer }) => {
+        const target = within(resolve(dirname(importer), path));
+        const isOutside = kind === 'dynamic-import' && isLeftOut(target, within(importer));
+        return isOutside ? { path: fromBundle(target), external: true } : null;
+      });
+      // A module finds workers, libraries and the package's root from its own place.
+      onLoad({ filter: /\.js$/, namespace: 'file' }, async ({ path }) => {
+        const url = `new URL(${JSON.stringify(fromBundle(within(path)))}, import.meta.url).href`;
+        const text = await readFile(path, 'utf8');
+        // Libraries mention others in comments.
+        if (!within(path).startsWith('libraries/') && /import\.meta\.(?!url)/.test(text))
+          throw new Error(`${path} can be bundled only if it uses nothing of import.meta but its url`);
+        return { contents: text.replaceAll('import.meta.url', url) };
+      });
+    },
+  };
+}
+
+/**
+ * An import of a built-in module would move to the top of the bundle, and would also load whatever that module's getters
+ * load. Commander imports node:child_process for a feature that Clew does not use.
+ */
+const lazyBuiltIns: Plugin = {
+  name: 'lazy-built-ins',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^node:/ }, ({ path }) => ({ path, namespace: 'built-in' }));
+    onLoad({ filter: /./, namespace: 'built-in' }, ({ path }) => {
+      const module = `process.getBuiltinModule(${JSON.stringify(path)})`;
+      if (path === 'node:child_process')
+        return { contents: `export default new Proxy({}, { get: (_, name) => ${module}[name] });` };
+      // Unused exports are dropped, because they are marked as pure.
+      const names = Object.keys(process.getBuiltinModule(path) ?? {}).filter((name) => /^[a-z]\w*$/i.test(name));
+      const exports = names.map(
+        (name) => `const $${name} = /* @__PURE__ */ get('${name}'); export { $${name} as ${name} };`,
+      );
+      return { contents: `const get = (name) => ${module}[name]; export default ${module}; ${exports.join('\n')}` };
+    });
+  },
+};
+
+/** Call it when `dist` has the modules and the libraries. */
+export async function bundleCheck(dist: string): Promise<void> {
+  await build({
+    absWorkingDir: dist,
+    entryPoints: [join(dist, 'src/cli/main.js')],
+    outfile: join(dist, bundle),
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node24',
+    packages: 'external',
+    // Identifiers stay, because Commander names its errors after their class.
+    minifyWhitespace: true,
+    minifySyntax: true,
+    plugins: [ownModules(dist), lazyBuiltIns],
+    logLevel: 'error',
+  });
+}
