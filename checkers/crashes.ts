@@ -5,7 +5,6 @@
 
 import type { Check } from './checks.ts';
 import { notApplicable, type Checker, type Verdict } from './verdict.ts';
-import type { StackFrame } from '../src/core/stacks.ts';
 import { andMore, count } from '../src/history/format.ts';
 
 /** An exception in a node's protocol. `atMs` is the time since the test started. */
@@ -16,7 +15,7 @@ export interface Crash {
   /** The top frames of a simulated Linux program that has had a fatal signal. */
   readonly subclass?: string;
   /** All its frames. */
-  readonly frames?: readonly StackFrame[];
+  readonly frames?: readonly { readonly function: string; readonly at: string }[];
 }
 
 interface CrashesVerdict extends Verdict {
