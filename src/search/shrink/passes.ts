@@ -84,7 +84,7 @@ const startEarly = trying((plan) => ((momentsOf(plan)[0] ?? 0) > 2000 ? [startin
 /** The first guess of `focus`, which costs one short run. */
 const keepNamedCalls = trying((plan, shrinker) => {
   const evidence = shrinker.evidence();
-  const hasNamed = evidence.isStall !== true && evidence.calls.some(({ isNamed }) => isNamed);
+  const hasNamed = evidence.calls.some(({ isNamed }) => isNamed);
   return hasNamed ? focusedPlans(withoutProgress(plan, shrinker), evidence).slice(0, 1) : [];
 });
 
@@ -261,11 +261,13 @@ const retiming =
   (shrinker) =>
     pass(reachingHolds(shrinker));
 
-/** The calls that a stall names are those that show it, and say nothing about its cause. */
-const unlessStalled =
+/** For guesses from the failure's calls or time. Replicas differ at no known time, and the calls of a stall only show it. */
+const ifLocated =
   (pass: Pass): Pass =>
-  async (shrinker) =>
-    shrinker.evidence().isStall === true || pass(shrinker);
+  async (shrinker) => {
+    const { isStall = false, endMs } = shrinker.evidence();
+    if (!isStall && endMs < Infinity) await pass(shrinker);
+  };
 
 /**
  * Showing that a plan is minimal takes about two runs for each of its parts, none of which is progress. So this pass
@@ -279,17 +281,17 @@ const finish: Pass = (shrinker) =>
  * budget may be enough for only a few dozen runs, so no pass may use it up.
  */
 export const clusterPasses: readonly Pass[] = [
-  keepNamedCalls,
+  ifLocated(keepNamedCalls),
   withPatience(0.2, retiming(keepFewEpisodes)),
   cutAfterViolation,
   removeProgress,
-  unlessStalled(keepNamedKeys),
+  ifLocated(keepNamedKeys),
   confirm,
   withPatience(0.15, retiming(shortenRun)),
   withPatience(0.1, withEffort({ otherSeeds: 4 }, keepLikeliestEpisode)),
   withPatience(0.15, removeFaults),
   cutAfterViolation,
-  withPatience(0.05, withEffort({ longerThan: 2 * few }, unlessStalled(focus))),
+  withPatience(0.05, withEffort({ longerThan: 2 * few }, ifLocated(focus))),
   withPatience(0.05, simplifyWorld),
   withPatience(0.07, ...frugalPasses),
   finish,
