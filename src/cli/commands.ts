@@ -68,7 +68,7 @@ const commands: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./debug.ts')).debugCommand(),
   },
   keep: {
-    about: 'turn a failure into a regression file, which fuzz runs first',
+    about: 'before a fix: measure a failure, and write a regression file that fuzz runs first',
     load: async () => (await import('./keep.ts')).keepCommand(),
   },
   report: {

@@ -1,9 +1,13 @@
-/** `clew keep <run>`: turns a failure into a regression file. */
+/** `clew keep <run>`: turns a failure into a regression file, and measures how often its variations fail. */
 
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { Command } from 'commander';
 import { count } from '../../reports/format/values.ts';
 import { UsageError } from '../core/errors.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
+import type { Measurement } from '../search/fuzz/fixes/measure.ts';
+import { withScenario } from '../store/plan-scenario.ts';
 import type { RunPlan } from '../store/plan.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
@@ -12,25 +16,75 @@ import { joinLines, stdout } from './terminal.ts';
 
 interface Flags extends NamedExtensions {
   readonly shrinkBudget: number;
+  readonly budget?: number;
 }
 
 export function keepCommand(): Command {
   return withExtensions(new Command('keep'))
     .argument('<run>', 'the directory of a simulated run that failed, or its schedule file')
     .option('--shrink-budget <time>', 'CPU time to shrink a long run first', parseSeconds, 60)
-    .action(async (run: string, flags: Flags) => {
-      const { planAt } = await import('../runner/replay.ts');
-      const { saveRegression } = await import('../search/fuzz/fixes/regressions.ts');
-      const plan = await planAt(run, flags);
-      const { found, cluster = 'sim' } = plan;
-      if (cluster !== 'sim')
-        throw new UsageError(`can't keep ${run}, a run on ${cluster}: only a simulated run can be repeated exactly`);
-      if (found === undefined) throw new UsageError(`${run} did not fail, so there is nothing to keep`);
-      const file = await saveRegression(await shortPlan(plan, found.failure, flags), found.failure);
-      stdout.write(
-        `${joinLines([`wrote ${file}`, `commit it: fuzz now first checks that "${found.failure}" stays fixed`])}\n`,
-      );
-    });
+    .option(
+      '--budget <time>',
+      'CPU time to measure how often variations fail (default: 60s; 5m for replicated servers)',
+      parseSeconds,
+    )
+    .action(keep);
+}
+
+async function keep(run: string, flags: Flags): Promise<void> {
+  const { planAt } = await import('../runner/replay.ts');
+  const { readPlan } = await import('../store/read-plan.ts');
+  const { checkScenario, regressionPath, saveRegression } = await import('../search/fuzz/fixes/regressions.ts');
+  const { describeMeasurement } = await import('../search/fuzz/fixes/describe-fix.ts');
+  const { ratesOf } = await import('../search/fuzz/fixes/failure-rate.ts');
+  const plan = await planAt(run, flags);
+  const { found, cluster = 'sim' } = plan;
+  if (cluster !== 'sim')
+    throw new UsageError(`can't keep ${run}, a run on ${cluster}: only a simulated run can be repeated exactly`);
+  if (found === undefined) throw new UsageError(`${run} did not fail, so there is nothing to keep`);
+  await checkScenario(plan, run, flags);
+  const path = await regressionPath(plan, found.failure);
+  // A regression file is measured again in its place.
+  const file = resolve(dirname(run)) === resolve(dirname(path)) && run.endsWith('.json') ? run : path;
+  const earlier = existsSync(file) ? await readPlan(file).catch(() => null) : null;
+  const short = withScenario(file === run ? plan : await shortPlan(plan, found.failure, flags), plan);
+  const line = liveLine(onStderr());
+  await interruptible(async (signal) => {
+    const measured = await measure(short, found.failure, flags, line, signal).finally(line.end);
+    const isWorse = signal.aborted || measured === null || ratesOf(measured.plan).length === 0;
+    if (isWorse && earlier !== null && ratesOf(earlier).length > 0) {
+      signal.throwIfAborted();
+      stdout.write(`${joinLines([`no variation fails now, so ${file} keeps its earlier rate`])}\n`);
+      return;
+    }
+    await saveRegression(measured?.plan ?? short, file);
+    const rate = measured === null ? [] : describeMeasurement(measured, file, flags);
+    stdout.write(
+      `${joinLines([`wrote ${file}`, ...rate, `commit it: fuzz now first checks for "${found.failure}"`])}\n`,
+    );
+    signal.throwIfAborted();
+  }, line.say);
+}
+
+/** Null for a list of steps, which has no variations. */
+async function measure(
+  plan: RunPlan,
+  failure: string,
+  { budget }: Flags,
+  line: ReturnType<typeof liveLine>,
+  signal: AbortSignal,
+): Promise<Measurement | null> {
+  if (plan.course.kind === 'steps') return null;
+  const { isServerCluster } = await import('../runner/abilities.ts');
+  const { subjectOf } = await import('../runner/extensions.ts');
+  const { measureFailure } = await import('../search/fuzz/fixes/measure.ts');
+  const subject = await subjectOf(plan);
+  const nodes = (plan.scenario ?? plan).nodes.length;
+  return measureFailure(plan, subject, failure, {
+    budgetMs: 1000 * (budget ?? (isServerCluster(subject.system, nodes) ? 300 : 60)),
+    signal,
+    onProgress: (runs, failures) => line.show(() => `measuring: ${failures} of ${count(runs, 'variation')} failed`),
+  });
 }
 
 /** A listed plan with at most this many operations and faults is kept as it is, also after the fix. */

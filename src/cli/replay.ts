@@ -30,11 +30,15 @@ export function replayCommand(): Command {
     .option('--fail-fast', 'start no more runs after an invalid one')
     .option(
       '--variations <count>',
-      'if a failure no longer shows: number of other seeds and timings to try (default: 200; for programs, 20)',
+      'if a failure no longer shows: least number of other seeds and timings to try (default: 200; for programs, 20)',
       parseCount,
     )
     .option('--no-variations', 'run only the stored schedule')
-    .option('--budget <time>', 'CPU time for the variations (default: 2m)', parseSeconds)
+    .option(
+      '--budget <time>',
+      'CPU time for the variations (default: 10m for a kept failure, otherwise 2m)',
+      parseSeconds,
+    )
     .option('--store <dir>', 'directory for the files of the new runs (default: store)')
     .option(
       '--accept <class>',
@@ -48,7 +52,7 @@ export function replayCommand(): Command {
 async function replayRun(run: string, flags: Flags): Promise<void> {
   const { hosts, sshConfig, runs, failFast, variations, budget, accept = [], store, json = false, ...named } = flags;
   const { replayFix } = await import('../search/fuzz/fixes/replay-fix.ts');
-  const { describeFix } = await import('../search/fuzz/fixes/check-fix.ts');
+  const { describeFix } = await import('../search/fuzz/fixes/describe-fix.ts');
   const options = { run, named, ...omitUndefined({ hosts, sshConfig, runs, failFast, storeDirectory: store }) };
   const known = accept.map((failure) => ({ failure, reason: '--accept' }));
   // A pack has the old code, so its variations could not show a fix.
@@ -60,13 +64,15 @@ async function replayRun(run: string, flags: Flags): Promise<void> {
   });
   if (json) return;
   const { fix, outcome } = result;
-  const lines = [...(outcome === null ? [] : [outcome.sentence]), ...(fix === undefined ? [] : describeFix(fix))];
-  const advice = fix?.isOutOfTime === true ? ['to try them all, raise --budget'] : [];
-  if (lines.length > 0) stdout.write(`${joinLines([...lines, ...advice])}\n`);
+  const lines = [
+    ...(outcome === null ? [] : [outcome.sentence]),
+    ...(fix === undefined ? [] : describeFix(fix, run, named)),
+  ];
+  if (lines.length > 0) stdout.write(`${joinLines(lines)}\n`);
 }
 
 function jsonFields(result: ReplayedFix): object {
   const { fix, outcome } = result;
-  const variations = fix && { valid: fix.valid, tried: fix.tried, passed: fix.passed };
+  const variations = fix && { valid: fix.valid, tried: fix.tried, passed: fix.passed, needed: fix.evidence?.needed };
   return { same: outcome?.same ?? null, outcome: outcome?.kind ?? null, variations };
 }

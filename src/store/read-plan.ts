@@ -24,6 +24,7 @@ import {
   oneOfKinds,
   only,
   optional,
+  recordsMax,
   text,
   texts,
   whole,
@@ -33,7 +34,8 @@ import {
   type Place,
 } from '../core/checks.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
-import { machinesOf, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
+import { scenarioPlan } from './plan-scenario.ts';
+import { extensionsOf, machinesOf, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
 
 /** Upper limits for any run, however it is requested. */
 export const planLimits = {
@@ -93,8 +95,18 @@ export function planFrom(value: unknown, path: string): RunPlan {
   object({ progress, course: oneOfKinds('kind', courses) })(value, place);
   if (plan.course.kind === 'steps' && cluster !== 'sim')
     throw wrong(fieldOf(place, 'cluster'), '"sim", since its "course" has the kind "steps"', cluster);
+  const scenario = scenarioPlan(plan);
+  if (scenario !== null) {
+    planFrom(scenario, `the scenario of ${path}`);
+    if (scenario.course.kind !== 'drawn' || extensionsOf(scenario).faults.length > 0)
+      throw wrong(fieldOf(place, 'scenario'), 'a drawn course without fault modules', scenario.course);
+  }
   return plan;
 }
+
+const failureRate = object({ of: oneOf(['schedule', 'scenario']), runs: whole(1, recordsMax) }, (found, place) =>
+  object({ failures: whole(1, Number((found as Fields)['runs'])) })(found, place),
+);
 
 /** On real clusters they become names of folders, hosts and containers. */
 const nodeName = /^[A-Za-z0-9_][\w.-]{0,99}$/;
@@ -151,6 +163,8 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   installation: optional(object({ processor: text, features: text, files: object({}), listings: optional(listings) })),
   containers: optional(object({})),
   found: optional(object({ failure: text, reason: text })),
+  scenario: optional(object({ settings: object({}) })),
+  measured: optional(object({ digest: text, rates: objects('rate', failureRate) })),
   without: optional(list('["invariants"]', (omitted) => omitted === 'invariants')),
 };
 

@@ -20,6 +20,7 @@ import { runChecksOf } from '../../store/check-totals.ts';
 import { seedFailures } from './seed-failures.ts';
 import type { FunctionCoverage } from '../../cluster/sites.ts';
 import { encodeFunctions } from '../../store/function-coverage.ts';
+import { withScenario } from '../../store/plan-scenario.ts';
 import { machinesOf } from '../../store/plan.ts';
 
 export { drawFor, type Draw } from './strategy.ts';
@@ -125,10 +126,15 @@ export async function shrinkSeed(
   const run = remembered ?? (await simulate(plan, subject));
   // The failure may have been recorded by an earlier session, with other code.
   if (!failsWith(run)) return { shrunk: null, why: notAgain };
+  const ofSeed = (shrunk: ShrunkPlan): ShrunkSeed => ({
+    seed,
+    ...shrunk,
+    plan: withScenario(shrunk.plan, plan),
+    ...(shrunk.fallback && { fallback: withScenario(shrunk.fallback, plan) }),
+  });
   try {
-    const report = (progress: ShrinkProgress, smallest: ShrunkPlan): void =>
-      onProgress(progress, { seed, ...smallest });
-    return { shrunk: { seed, ...(await shrinkListed(run, subject, failure, { budgetMs, onProgress: report })) } };
+    const report = (progress: ShrinkProgress, smallest: ShrunkPlan): void => onProgress(progress, ofSeed(smallest));
+    return { shrunk: ofSeed(await shrinkListed(run, subject, failure, { budgetMs, onProgress: report })) };
   } catch (thrown) {
     if (!(thrown instanceof DoesNotFail)) throw thrown;
     if (remembered !== null && !failsWith(await simulate(plan, subject))) return { shrunk: null, why: notAgain };

@@ -1,27 +1,27 @@
-/** Decides whether a stored failure is gone: its plan has to pass, and so do its variations. */
+/** Decides whether a stored failure is gone: its plan has to pass, and so do enough variations for its measured rate. */
 
 import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
-import { count } from '../../../../reports/format/values.ts';
-import { omitUndefined } from '../../../core/omit-undefined.ts';
+import { abilitiesOfSystem } from '../../../runner/abilities.ts';
 import type { Subject } from '../../../runner/extensions.ts';
 import { checkOf, classOf, nameNow, isOfClass } from '../../../runner/failures.ts';
-import { ReferenceInstance } from '../../../runner/races/instance.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
+import { scenarioPlan } from '../../../store/plan-scenario.ts';
 import type { RunPlan } from '../../../store/plan.ts';
+import { isListed } from '../../shrink/edits.ts';
 import { withNamedHolds } from '../name-holds.ts';
 import { threadCpuMs, withOpenEnd } from '../shrink-listed.ts';
 import { simulate } from '../simulate.ts';
-import { isListed } from '../../shrink/edits.ts';
+import { gatherEvidence, type Evidence } from './evidence.ts';
+import { ratesOf, withRates } from './failure-rate.ts';
+import { variationJudge } from './judge.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
 import { holdsIn, randomVariations, varyHolds, type MovedHold } from './variations.ts';
-import { neverChecked } from '../../../../checkers/checks.ts';
-import { abilitiesOfSystem } from '../../../runner/abilities.ts';
 
 export interface CheckFixOptions {
-  /** The number of variations of seed and timing. The default is 200 for a protocol, and 20 for programs. */
+  /** The least number of variations of seed and timing. The default is 200 for a protocol, and 20 for programs. */
   readonly variations?: number | undefined;
-  /** CPU seconds for the variations of one failure. The default is 120. */
+  /** CPU seconds for the variations of one failure. The default is 600 if its rate was measured, and otherwise 120. */
   readonly budgetS?: number | undefined;
   /** Known failures, which do not count. The stored one always does. */
   readonly accept?: readonly Acceptance[] | undefined;
@@ -29,8 +29,14 @@ export interface CheckFixOptions {
 }
 
 export interface FixCheck {
-  /** False: a variation has a failure that is not accepted. Unknown: the time ran out, or fewer than half had a verdict. */
+  /**
+   * False: a variation has a failure that is not accepted. Unknown: too few passed for the measured rate. Without a
+   * rate, true says only that the failure did not recur: all variations were tried, and at least half had a verdict.
+   */
   readonly valid: Valid;
+  readonly isMeasured: boolean;
+  /** Null without a rate that applies to the program as it is now. */
+  readonly evidence: Evidence | null;
   /** The stored class of failure. */
   readonly failure: string;
   readonly tried: number;
@@ -56,46 +62,41 @@ export async function checkFix(
   stored: RunPlan,
   subject: Subject,
   failure: string,
-  {
-    variations = abilitiesOfSystem(subject.system).affordManyRuns ? 200 : 20,
-    budgetS = 120,
-    accept = [],
-    signal,
-  }: CheckFixOptions = {},
+  options: CheckFixOptions = {},
   onProgress?: (tried: number) => void,
 ): Promise<FixCheck> {
-  const plan = withOpenEnd(stored, subject, failure);
+  const rates = ratesOf(stored);
+  const isMeasured = rates.length > 0;
+  const { variations = abilitiesOfSystem(subject.system).affordManyRuns ? 200 : 20 } = options;
+  const { budgetS = isMeasured ? 600 : 120, accept = [], signal } = options;
+  const suite = subject.system.compose?.tests;
+  const plan = withOpenEnd(withRates(stored, []), subject, failure);
   const hasHolds = isListed(plan) && holdsIn(plan.course.faults).length > 0;
   const hasSites = isListed(plan) && plan.course.faults.some(isSiteHold);
-  const endMs = threadCpuMs() + 1000 * budgetS;
+  const startMs = threadCpuMs();
+  const usedS = (): number => (threadCpuMs() - startMs) / 1000;
   const state = { tried: 0, passed: 0, isOutOfTime: false, failing: null as RunPlan | null };
   const undecided = new Set<string>();
-  const reference = new ReferenceInstance();
+  const judge = variationJudge(subject, failure, signal);
   const isSame = ({ check }: { readonly check: string }): boolean => check === checkOf(failure);
 
   const execute = async (variation: RunPlan, trace: 'state' | 'full' = 'state') => {
     if (state.failing !== null) return null;
-    state.isOutOfTime = signal?.aborted === true || (state.tried > 0 && threadCpuMs() >= endMs);
+    state.isOutOfTime ||= signal?.aborted === true || (state.tried > 0 && usedS() >= budgetS);
     if (state.isOutOfTime) return null;
-    const options = { trace, ...omitUndefined({ signal }) };
-    // Without a model, only a suspect is worth the fresh starts of a full judgement.
-    let outcome = await simulate(variation, subject, { ...options, reference, races: 'unconfirmed' });
-    if (outcome.compared !== undefined && (outcome.failures.length > 0 || outcome.unknown !== null)) {
-      await reference.stop();
-      outcome = await simulate(variation, subject, options);
-    }
+    const { outcome, doubt } = await judge.run(variation, trace);
     const failures = outcome.failures.filter(
       (one) => isOfClass(one, nameNow(failure)) || acceptanceOf(accept, classOf(one)) === undefined,
     );
     const found = failures.find(isSame) ?? failures[0];
-    const doubt = outcome.unknown ?? neverChecked(outcome.checks).find(({ name }) => name === checkOf(failure))?.reason;
     if (found !== undefined) state.failing = { ...variation, found: { failure: classOf(found), reason: found.reason } };
     else if (doubt === undefined) state.passed++;
     else undecided.add(doubt);
     state.tried++;
     onProgress?.(state.tried);
     const faults = outcome.injected();
-    return { history: outcome.history, injected: () => faults };
+    const isClean = doubt === undefined && outcome.failures.length === 0;
+    return { history: outcome.history, injected: () => faults, isClean };
   };
   const traced = new Map<string, ReturnType<typeof execute>>();
   const executeOnce = (variation: RunPlan): ReturnType<typeof execute> => {
@@ -113,53 +114,43 @@ export async function checkFix(
     // The variations of holds include the plan itself.
     if (!hasHolds && !hasSites) await execute(plan);
     const atSites = hasSites ? await varySites(plan, { execute, probe }) : null;
+    const sites = atSites?.sites ?? [];
     const moved = hasHolds
       ? await varyHolds(atSites?.plan ?? plan, executeOnce)
-      : { plan: atSites?.plan ?? plan, holds: [] };
-    const varied = randomVariations(moved.plan, hasVariations(plan) ? variations : 0, subject.system.compose?.tests);
-    for (const variation of varied) {
+      : { plan: atSites?.plan ?? plan, placements: [atSites?.plan ?? plan], holds: [] };
+    const scenario = scenarioPlan(plan);
+    // At another site, the schedule may fail far more rarely than it did in the measurement.
+    const plans = {
+      schedule: sites.length === 0 ? moved.placements : [],
+      scenario: scenario === null ? [] : [scenario],
+    };
+    const rate = rates.find(({ of }) => plans[of].length > 0);
+    const triedBefore = state.tried;
+    const evidence =
+      rate === undefined
+        ? null
+        : await gatherEvidence(rate, plans[rate.of], { execute, usedS, budgetS, variations, suite });
+    state.isOutOfTime ||= state.failing === null && evidence?.neededS !== undefined;
+    const left = hasVariations(plan) ? Math.max(0, variations - (state.tried - triedBefore)) : 0;
+    for (const variation of randomVariations(moved.plan, left, suite)) {
       if ((await execute(variation)) === null) break;
     }
-    return { holds: moved.holds, sites: atSites?.sites ?? [] };
+    return { holds: moved.holds, sites, evidence };
   };
-  const { holds, sites } = await vary().finally(() => reference.stop());
+  const { holds, sites, evidence } = await vary().finally(judge.stop);
   const { failing, isOutOfTime, passed, tried } = state;
+  const isEnough = isMeasured
+    ? evidence !== null && evidence.passed >= evidence.needed
+    : !isOutOfTime && passed >= tried / 2;
   return {
     ...state,
-    valid: failing !== null ? false : isOutOfTime || passed < tried / 2 ? 'unknown' : true,
+    valid: failing !== null ? false : isEnough && signal?.aborted !== true ? true : 'unknown',
     failure: nameNow(failure),
+    isMeasured,
+    evidence,
     undecided: [...undecided],
     holds,
     sites,
     failing: failing !== null && isListed(failing) ? await withNamedHolds(failing, subject) : failing,
   };
-}
-
-/** The conclusion, and then its details. */
-export function describeFix(check: FixCheck): readonly string[] {
-  const { valid, failure, tried, passed, isOutOfTime, undecided, holds, sites, failing } = check;
-  const tally = `${passed === tried ? '' : `${passed} of `}${count(tried, 'variation')} passed`;
-  const found = failing?.found?.failure ?? failure;
-  const conclusion =
-    failing !== null
-      ? checkOf(found) === checkOf(failure)
-        ? `"${failure}" is not fixed: variation ${tried} fails with "${found}"`
-        : `"${failure}" did not show, but variation ${tried} fails with "${found}"`
-      : valid === true
-        ? `"${failure}" is gone: ${tally}`
-        : `"${failure}" may still be there: ${tally}${isOutOfTime ? ', and there was no time for the others' : ''}`;
-  return [
-    conclusion,
-    ...holds
-      .filter(({ was, is }) => was !== is)
-      .map(({ before, was, is }) =>
-        is === null
-          ? `the held call no longer gets to ${before}`
-          : `the hold before ${before} has moved from step ${was} to ${is}`,
-      ),
-    ...sites.map(({ was, is }) =>
-      is === null ? `the held node no longer gets to ${was}` : `the hold before ${was} has moved to ${is}`,
-    ),
-    ...undecided.slice(0, 3).map((reason) => `a variation has no verdict: ${reason}`),
-  ];
 }

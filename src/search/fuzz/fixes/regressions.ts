@@ -8,13 +8,16 @@ import type { Settings } from '../../../../systems/protocol.ts';
 import { messageOf, UsageError } from '../../../core/errors.ts';
 import { clewCommand, quote } from '../../../core/shell.ts';
 import { loadAnySystem, subjectOf } from '../../../runner/extensions.ts';
-import { isModulePath, moduleRecords } from '../../../runner/modules.ts';
-import { planAt } from '../../../runner/replay.ts';
+import { isModulePath, moduleRecords, type NamedExtensions } from '../../../runner/modules.ts';
+import { refuseChosenCommands } from '../../../runner/native-programs.ts';
+import { checkPlan, planAt } from '../../../runner/replay.ts';
 import { acceptanceOf, acceptedFor } from '../../../store/acceptance.ts';
+import { scenarioPlan } from '../../../store/plan-scenario.ts';
 import { extensionsOf, formatPlan, type RunPlan } from '../../../store/plan.ts';
 import { readPlan } from '../../../store/read-plan.ts';
 import { writeAtomically } from '../../../store/write.ts';
-import { checkFix, describeFix, type CheckFixOptions, type FixCheck } from './check-fix.ts';
+import { checkFix, type CheckFixOptions, type FixCheck } from './check-fix.ts';
+import { describeFix } from './describe-fix.ts';
 
 /** Beside the module of the system; for a bundled one, in the working directory. */
 async function regressionsFolder(reference: string): Promise<string> {
@@ -22,11 +25,12 @@ async function regressionsFolder(reference: string): Promise<string> {
   return join(isModulePath(reference) ? dirname(reference) : '.', 'clew-regressions', encodeURIComponent(name));
 }
 
-/** Writes the regression file of a plan with this failure, and returns its path. The same course gets the same path. */
-export async function saveRegression(plan: RunPlan, failure: string): Promise<string> {
-  const folder = await regressionsFolder(plan.system);
+/** Where the failure of this run is kept, whether shrunk or not. The same seed and course get the same path. */
+export async function regressionPath({ system, seed, course }: RunPlan, failure: string): Promise<string> {
+  // A replay changes these two.
+  const same = course.kind === 'drawn' ? { ...course, lastCallMs: undefined, faultModules: undefined } : course;
   const hash = createHash('sha256')
-    .update(JSON.stringify([plan.seed, plan.course]))
+    .update(JSON.stringify([seed, same]))
     .digest('hex')
     .slice(0, 8);
   const name = failure
@@ -34,10 +38,37 @@ export async function saveRegression(plan: RunPlan, failure: string): Promise<st
     .replaceAll(/[^a-z0-9]+/g, '-')
     .slice(0, 50)
     .replace(/-$/, '');
-  const file = join(folder, `${name}-${hash}.json`);
-  await mkdir(folder, { recursive: true });
+  return join(await regressionsFolder(system), `${name}-${hash}.json`);
+}
+
+export async function saveRegression(plan: RunPlan, file: string): Promise<void> {
+  await mkdir(dirname(file), { recursive: true });
   await writeAtomically(file, formatPlan({ ...plan, ...(await moduleRecords(extensionsOf(plan))) }));
-  return file;
+}
+
+/** Throws a UsageError if the file does not fit the system. `workload` is the module for a file that was recorded with one. */
+export async function readRegression(file: string, system: string, workload?: string) {
+  const recorded = await readPlan(file);
+  const { found, cluster = 'sim' } = recorded;
+  if (found === undefined || cluster !== 'sim') throw new UsageError('it has no failure of a simulated run');
+  if (!isModulePath(system) && recorded.system !== system) throw new UsageError(`it is for ${recorded.system}`);
+  const named = {
+    // Files beside a module are trusted as it is. Those of a bundled system must not choose its commands.
+    ...(isModulePath(system) && { system }),
+    ...(workload !== undefined && [workload, recorded.workload].every(isModulePath) && { workload }),
+  };
+  const plan = await planAt(file, named);
+  await checkScenario(plan, file, named);
+  return { ...plan, found };
+}
+
+/** A scenario needs the same checks as its plan, but only before it is run. Throws a UsageError. */
+export async function checkScenario(plan: RunPlan, path: string, named: NamedExtensions = {}): Promise<void> {
+  const scenario = scenarioPlan(plan);
+  if (scenario === null) return;
+  const source = `the scenario of ${path}`;
+  if (named.system === undefined) await refuseChosenCommands(scenario, await subjectOf(scenario), source);
+  await checkPlan(scenario, source);
 }
 
 export interface RegressionOptions extends CheckFixOptions {
@@ -51,6 +82,7 @@ export interface RegressionOptions extends CheckFixOptions {
 
 export interface Regression extends FixCheck {
   readonly file: string;
+  readonly modules: NamedExtensions;
 }
 
 export async function regressionFiles(system: string): Promise<readonly string[]> {
@@ -68,20 +100,17 @@ export async function* regressionsOf(system: string, options: RegressionOptions)
   for (const file of await regressionFiles(system)) {
     if (signal?.aborted === true) return;
     try {
-      const recorded = await readPlan(file);
-      const { found, cluster = 'sim' } = recorded;
-      if (found === undefined || cluster !== 'sim') throw new UsageError('it has no failure of a simulated run');
-      if (!isModulePath(system) && recorded.system !== system) throw new UsageError(`it is for ${recorded.system}`);
-      const stored = await planAt(file, {
-        // Files beside a module are trusted as it is. Those of a bundled system must not choose its commands.
-        ...(isModulePath(system) && { system }),
-        ...(workload !== undefined && [workload, recorded.workload].every(isModulePath) && { workload }),
-      });
+      const stored = await readRegression(file, system, workload);
+      const { found } = stored;
       const plan = { ...stored, mutant, settings: { ...stored.settings, ...settings } };
       const subject = await subjectOf(plan);
       const known = acceptedFor(accept, subject.system.name);
       if (acceptanceOf(known, found.failure) !== undefined) continue;
-      yield { ...(await checkFix(plan, subject, found.failure, { ...options, accept: known })), file };
+      yield {
+        ...(await checkFix(plan, subject, found.failure, { ...options, accept: known })),
+        file,
+        modules: { system, workload: plan.workload },
+      };
     } catch (cause) {
       if (!(cause instanceof UsageError)) throw cause;
       throw new UsageError(`can't run the regression file ${file}: ${messageOf(cause)}`, { cause });
@@ -93,16 +122,18 @@ export function describeRegression(regression: Regression): readonly string[] {
   const { file, failing } = regression;
   return [
     file,
-    ...[...describeFix(regression), ...(failing?.found === undefined ? [] : [failing.found.reason])].map(
-      (line) => `  ${line}`,
-    ),
+    ...[
+      ...describeFix(regression, file, regression.modules),
+      ...(failing?.found === undefined ? [] : [failing.found.reason]),
+    ].map((line) => `  ${line}`),
   ];
 }
 
 /**
  * Runs the files that `clew keep` has written for a system, each with the variations of `clew replay`. `system` is the path
- * of its module, from the working directory, or a bundled name. Writes no files. Rejects unless every failure is gone and
- * no other shows; with a UsageError if there is no file.
+ * of its module, from the working directory, or a bundled name. Writes no files. Rejects if a variation fails, or if too
+ * few passed for a file's measured failure rate; with a UsageError if there is no file. A file without a rate passes if its
+ * failure does not recur, which does not show a fix.
  *
  * @example
  * test('fixed races stay fixed', () => checkRegressions('./shop.clew.ts'), 600_000);

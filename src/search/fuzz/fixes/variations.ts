@@ -5,11 +5,11 @@
 
 import type { AnyTrouble, FaultRecord, Troubles } from '../../../../nemesis/target/troubles.ts';
 import { commandsOfRun, type TestSuite } from '../../../../systems/test-suite.ts';
-import { random } from '../../../core/random.ts';
+import { random, type Random } from '../../../core/random.ts';
 import { pairs } from '../../../history/pairs.ts';
 import type { Outcome } from '../../../runner/execute-plan.ts';
 import type { RunPlan } from '../../../store/plan.ts';
-import { isListed, momentsOf, withCourse, withPauses, type ListedPlan } from '../../shrink/edits.ts';
+import { isListed, momentsOf, moved, withCourse, withPauses, type ListedPlan } from '../../shrink/edits.ts';
 
 type Hold = Troubles['hold'];
 
@@ -80,29 +80,50 @@ async function atEveryStep(plan: ListedPlan, steps: readonly number[], index: nu
 /** Ids and times in a message differ between runs. */
 const withoutValues = (name: string): string => name.replaceAll(/[\w-]*\d[\w-]*/g, '#');
 
+export interface VariedHolds {
+  /** With each hold at the nearest step that has its stored name. */
+  readonly plan: ListedPlan;
+  /** One plan for each place where the race may be now: all steps with that name, or all steps if none has it. */
+  readonly placements: readonly ListedPlan[];
+  readonly holds: readonly MovedHold[];
+}
+
+/** No check could afford more. */
+const placementsMax = 1000;
+
 /**
  * Tries each hold at every step of its call, with longer pauses and with the stored ones. Meanwhile the other holds are at
- * the steps that have their stored names, as far as those are known. Returns the plan with all holds at those steps.
+ * the steps that have their stored names, as far as those are known. There are no placements if they would be too many.
  */
-export async function varyHolds(
-  plan: ListedPlan,
-  execute: Execute,
-): Promise<{ readonly plan: ListedPlan; readonly holds: readonly MovedHold[] }> {
+export async function varyHolds(plan: ListedPlan, execute: Execute): Promise<VariedHolds> {
   const stored = holdsIn(plan.course.faults);
   const steps = stored.map(({ step }) => step);
   const holds: MovedHold[] = [];
+  let placements: readonly (readonly number[])[] = [[]];
   const roomy = await withRoomForCalls(plan, execute);
   for (const [index, { before, step: was }] of stored.entries()) {
     const { names, isComplete } = await atEveryStep(roomy, steps, index, execute);
+    const alike = [...names].filter(
+      ([, name]) => before !== undefined && withoutValues(name) === withoutValues(before),
+    );
+    const places = alike.length > 0 ? alike.map(([step]) => step) : names.size > 0 ? [...names.keys()] : [was];
+    const isAffordable = placements.length * places.length <= placementsMax;
+    placements = isAffordable ? placements.flatMap((earlier) => places.map((step) => [...earlier, step])) : [];
     if (before === undefined) continue;
-    const alike = [...names].filter(([, name]) => withoutValues(name) === withoutValues(before));
     const is = (alike.find(([, name]) => name === before) ?? alike[0])?.[0] ?? null;
     if (is !== null || isComplete) holds.push({ before, was, is });
     steps[index] = is ?? was;
   }
   for (const timed of [roomy, plan]) for (const index of steps.keys()) await atEveryStep(timed, steps, index, execute);
-  return { plan: holdingAt(plan, steps), holds };
+  return { plan: holdingAt(plan, steps), placements: placements.map((each) => holdingAt(plan, each)), holds };
 }
+
+/** The failure may come from a race in the start, which therefore gets another seed too. */
+const reseeded = (plan: RunPlan, by: number): RunPlan => ({
+  ...plan,
+  seed: plan.seed + by,
+  ...(plan.startSeed !== undefined && { startSeed: plan.startSeed + by }),
+});
 
 /**
  * Variation `number`, from 1. Listed plans take turns: another seed; pauses of half to twice their length; both. With its
@@ -111,19 +132,85 @@ export async function varyHolds(
 function randomVariation(plan: RunPlan, number: number): RunPlan {
   const seed = plan.seed + number;
   if (!isListed(plan) || plan.progress !== null || momentsOf(plan).length === 0 || number % 3 === 1)
-    // The failure may come from a race in the start.
-    return { ...plan, seed, ...(plan.startSeed !== undefined && { startSeed: plan.startSeed + number }) };
+    return reseeded(plan, number);
   const prng = random(seed, 'variation');
   return { ...withPauses(plan, (ms) => ms * 2 ** (2 * prng.next() - 1)), seed: number % 3 === 2 ? plan.seed : seed };
 }
 
 /** A seed also selects among the commands of test templates, and others could not show the failure. */
-export function* randomVariations(plan: RunPlan, count: number, suite?: TestSuite): Generator<RunPlan> {
+function* withSameCommands(
+  plan: RunPlan,
+  vary: (number: number) => RunPlan,
+  count: number,
+  suite?: TestSuite,
+): Generator<RunPlan, void> {
   const commandsOf = ({ seed }: RunPlan): string => JSON.stringify(suite ? commandsOfRun(suite, seed) : []);
   for (let number = 1, left = count; left > 0; number++) {
-    const variation = randomVariation(plan, number);
+    const variation = vary(number);
     if (commandsOf(variation) !== commandsOf(plan)) continue;
     left--;
     yield variation;
   }
+}
+
+/** These stay close to the stored run, which helps to find a failure again, but says nothing if they pass. */
+export const randomVariations = (plan: RunPlan, count: number, suite?: TestSuite): Iterable<RunPlan> =>
+  withSameCommands(plan, (number) => randomVariation(plan, number), count, suite);
+
+/** More would change which timeouts expire, and could ask too much of a correct system's recovery. */
+const shiftMaxMs = 500;
+
+/** Each pause gets half to twice its length. Those of the liveness phase stay, since they are part of its check. */
+function withShiftedTimes(plan: ListedPlan, prng: Random): ListedPlan {
+  const { progress, simulator } = plan;
+  const { untilMs = null } = simulator.buggify ?? {};
+  const fromMs = progress?.fromMs ?? Infinity;
+  const moments = new Set([...momentsOf(plan), progress?.fromMs ?? 0, untilMs ?? 0]);
+  const times = new Map<number, number>();
+  let [previousMs, shiftMs] = [0, 0];
+  for (const atMs of [...moments].sort((a, b) => a - b)) {
+    const changeMs = (atMs - previousMs) * (2 ** (2 * prng.next() - 1) - 1);
+    if (atMs <= fromMs) shiftMs += Math.max(-shiftMaxMs, Math.min(shiftMaxMs, changeMs));
+    times.set(atMs, Math.round((atMs + shiftMs) * 1e6) / 1e6);
+    previousMs = atMs;
+  }
+  const timeOf = (atMs: number): number => times.get(atMs) ?? atMs;
+  return {
+    ...moved(plan, timeOf),
+    progress: progress && { ...progress, fromMs: timeOf(fromMs) },
+    ...(untilMs !== null && {
+      simulator: { ...simulator, buggify: { ...simulator.buggify, untilMs: timeOf(untilMs) } },
+    }),
+  };
+}
+
+/** An edit renumbers source lines, so each stall selects its lines again. */
+function withOtherLines(plan: ListedPlan, prng: Random): ListedPlan {
+  const redrawn = (trouble: AnyTrouble): AnyTrouble => {
+    if (trouble.kind !== 'stall') return trouble;
+    const { lines: _, ...anywhere } = trouble;
+    return { ...anywhere, seed: prng.int(2 ** 31) };
+  };
+  return withCourse(plan, { faults: plan.course.faults.map(redrawn) as FaultRecord[] });
+}
+
+/** A check has other seeds than the measurement, and than the runs of a campaign. */
+const firstSeeds = { measure: 1_000_000_000, check: 1_100_000_000 } as const;
+
+/**
+ * Independent variations that keep nothing of the stored run that an edit would change. Each has its own seed from the
+ * start of the nodes on, so all latencies, thread switches and elections differ, and a listed plan has other times too.
+ */
+export function perturbations(
+  plan: RunPlan,
+  use: keyof typeof firstSeeds,
+  count: number,
+  suite?: TestSuite,
+): Generator<RunPlan, void> {
+  const vary = (number: number): RunPlan => {
+    const other = reseeded(plan, firstSeeds[use] + number);
+    const prng = random(other.seed, 'perturbation');
+    return isListed(other) ? withShiftedTimes(withOtherLines(other, prng), prng) : other;
+  };
+  return withSameCommands(plan, vary, count, suite);
 }

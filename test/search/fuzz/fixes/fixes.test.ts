@@ -7,6 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { checkRegressions } from '../../../../src/public/index.ts';
+import { withRates } from '../../../../src/search/fuzz/fixes/failure-rate.ts';
+import { describeRegression, regressionsOf, type Regression } from '../../../../src/search/fuzz/fixes/regressions.ts';
 import type { RunPlan } from '../../../../src/store/plan.ts';
 import { clew } from '../../../cli/clew.ts';
 
@@ -87,18 +89,19 @@ describe('replay', () => {
     expect((await run('replay', 'store/latest', '--system', system, '--no-variations')).code).toBe(1);
   });
 
-  it('accepts a lock, and counts the variations', async () => {
+  it('gives no verdict on a lock, unless the failure was measured', async () => {
     const { code, stdout } = await replay('locked', '--variations', '3');
     // One without faults; seven steps and one beyond them, with both kinds of pauses; three of seed and timing.
-    expect(stdout).toContain('is gone: 20 variations passed');
-    expect(code).toBe(0);
+    expect(stdout).toContain('may still be there: 20 variations passed');
+    expect(stdout).toMatch(/on the code with the bug: .* keep .*locked.json --system /);
+    expect(code).toBe(2);
   });
 
   it('rejects a fix that crashes in a few variations, unless the crash is accepted', async () => {
     const { code, stdout } = await replay('crashes');
     expect(stdout).toMatch(/did not show, but variation \d+ fails with "crashes: /);
     expect(code).toBe(1);
-    expect((await replay('crashes', '--variations', '1', '--accept', 'crashes: *')).code).toBe(0);
+    expect((await replay('crashes', '--variations', '1', '--accept', 'crashes: *')).code).toBe(2);
   });
 
   it('gives no verdict if its time runs out', async () => {
@@ -121,7 +124,9 @@ describe('a regression file', () => {
 
   it('fails a test and a campaign until the bug is fixed', async () => {
     await expect(checkRegressions(system)).rejects.toThrow('no regression files');
-    expect((await run('keep', schedule('unlocked'), '--system', system)).code).toBe(0);
+    const kept = await run('keep', schedule('unlocked'), '--system', system);
+    expect(kept.stdout).toMatch(/10 of \d+ variations of its schedule failed/);
+    expect(kept.code).toBe(0);
     await expect(checkRegressions(system, { settings: { variant: 'wrong' } })).rejects.toThrow('is not fixed');
     await checkRegressions(system, { settings: { variant: 'locked' }, variations: 1 });
     await expect(checkRegressions(system, { settings: { variant: 'crashes' } })).rejects.toThrow('"crashes: ');
@@ -130,6 +135,52 @@ describe('a regression file', () => {
     expect(await fuzz('locked')).toMatchObject({ code: 0, stderr: expect.stringContaining('is gone') as string });
     expect((await fuzz('wrong', '--no-regressions')).stderr).not.toContain('clew-regressions');
   });
+
+  const keptFile = (name = 'stock'): string => globSync(join(project, `clew-regressions/${name}/*.json`)).join();
+  const planIn = (file: string) => JSON.parse(readFileSync(file, 'utf8')) as RunPlan;
+
+  it('gives its rate to a replay of the run, and keeps it after the fix', async () => {
+    const { code, stdout } = await replay('locked', '--variations', '1');
+    expect(stdout).toMatch(/is gone: .*with the bug, 10 of \d+ variations of its schedule failed/s);
+    expect(code).toBe(0);
+    const before = planIn(keptFile());
+    expect((await run('keep', schedule('locked'), '--system', system)).stdout).toContain('keeps its earlier rate');
+    expect(planIn(keptFile())).toEqual(before);
+  });
+
+  it('gives no verdict if its failure is too rare for the budget', async () => {
+    const rare = withRates(planIn(keptFile()), [{ of: 'schedule', failures: 1, runs: 100_000 }]);
+    writeFileSync(keptFile(), JSON.stringify(rare));
+    const options = { settings: { variant: 'locked' }, variations: 1 };
+    await expect(checkRegressions(system, options)).rejects.toThrow(/may still be there.* --budget \d+m/s);
+  });
+
+  it('without a rate passes, and claims no fix', async () => {
+    writeFileSync(keptFile(), JSON.stringify(withRates(planIn(keptFile()), [])));
+    const checked: Regression[] = [];
+    for await (const one of regressionsOf(system, { settings: { variant: 'locked' }, variations: 1 }))
+      checked.push(one);
+    expect(checked).toMatchObject([{ valid: true }]);
+    expect(checked.flatMap(describeRegression).join()).toMatch(/did not recur.*does not show a fix/);
+  });
+
+  it(
+    'of a campaign has its scenario, which finds the bug where the schedule has lost it',
+    { tags: ['long', 'exhaustive'] },
+    async () => {
+      await run(...'fuzz raft --mutant stale-read --seeds 1..100 --jobs 1 --fail-fast --shrink-budget 1s'.split(' '));
+      const [minimal = ''] = globSync(join(project, 'store/raft/campaign-*/failures/*/schedule.json'));
+      const plan = planIn(minimal);
+      const file = join(project, 'lost.json');
+      writeFileSync(file, JSON.stringify({ ...plan, course: { ...plan.course, operations: [], faults: [] } }));
+      expect((await run('keep', file)).stdout).toContain('variations of its scenario failed');
+      expect((await run('replay', file)).stdout).toContain('is not fixed');
+      const kept = keptFile('raft');
+      writeFileSync(kept, JSON.stringify({ ...planIn(kept), mutant: null }));
+      expect((await run('replay', kept, '--variations', '1')).stdout).toContain('is gone');
+      rmSync(kept);
+    },
+  );
 
   it(
     'of a cluster is shrunk first, and its variations tell the bug from its fix',
@@ -141,17 +192,16 @@ describe('a regression file', () => {
         ),
       );
       expect((await run('keep', 'store/latest')).code).toBe(0);
-      const [file = ''] = globSync(join(project, 'clew-regressions/raft/*.json'));
-      const text = readFileSync(file, 'utf8');
-      expect(text.length).toBeLessThan(3000);
-      const plan = JSON.parse(text) as RunPlan;
+      const file = keptFile('raft');
+      const plan = planIn(file);
+      expect(JSON.stringify(plan.course).length).toBeLessThan(2000);
       // Another seed stands for a change that only moves the timing.
       let { seed } = plan;
       do writeFileSync(file, JSON.stringify({ ...plan, seed: ++seed }));
       while ((await run('replay', file, '--no-variations')).code === 1);
       expect((await run('replay', file)).stdout).toContain('is not fixed');
       writeFileSync(file, JSON.stringify({ ...plan, mutant: null }));
-      expect((await run('replay', file)).stdout).toContain('is gone: 201 variations passed');
+      expect((await run('replay', file)).stdout).toContain('is gone');
     },
   );
 });

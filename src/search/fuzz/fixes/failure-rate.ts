@@ -1,0 +1,54 @@
+/** How many passing runs it takes to show that a failure with a measured rate is gone. */
+
+import { createHash } from 'node:crypto';
+import { canonical, type Json } from '../../../core/json.ts';
+import type { FailureRate, RunPlan } from '../../../store/plan.ts';
+
+/** That the true rate is below its lower bound. */
+const boundRisk = 0.05;
+/** That a bug with the rate of that bound passes the whole check. */
+const missRisk = 0.01;
+
+/** The probability of fewer than `failures` failures in `runs` runs. Its terms would underflow without logarithms. */
+function fewerThan({ failures, runs }: Pick<FailureRate, 'failures' | 'runs'>, rate: number): number {
+  let logTerm = runs * Math.log1p(-rate);
+  let sum = 0;
+  for (let i = 0; i < failures; i++) {
+    sum += Math.exp(logTerm);
+    logTerm += Math.log(((runs - i) / (i + 1)) * (rate / (1 - rate)));
+  }
+  return sum;
+}
+
+/** The one-sided bound of Clopper and Pearson. It also holds for a measurement that stops at a number of failures. */
+export function lowerBound(measured: Pick<FailureRate, 'failures' | 'runs'>): number {
+  let [low, high] = [0, 1];
+  for (let i = 0; i < 50; i++) {
+    const middle = (low + high) / 2;
+    if (1 - fewerThan(measured, middle) < boundRisk) low = middle;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Infinity if no run has failed. */
+export const runsNeeded = (measured: Pick<FailureRate, 'failures' | 'runs'>): number =>
+  measured.failures === 0 ? Infinity : Math.ceil(Math.log(missRisk) / Math.log1p(-lowerBound(measured)));
+
+/** Leaves out the seed, which each variation replaces, and the settings and the mutant, which may be the fix. */
+function digestOf({ nodes, concurrency, simulator, progress, course, scenario }: RunPlan): string {
+  const parts = [nodes, concurrency, simulator, progress, course, scenario ?? null];
+  const text = canonical(JSON.parse(JSON.stringify(parts)) as Json);
+  return createHash('sha256').update(text).digest('hex').slice(0, 8);
+}
+
+export function withRates({ measured: _, ...plan }: RunPlan, rates: readonly FailureRate[]): RunPlan {
+  return rates.length === 0 ? plan : { ...plan, measured: { digest: digestOf(plan), rates } };
+}
+
+/** None for a plan that was edited, shrunk or varied after its measurement. */
+export const ratesOf = (plan: RunPlan): readonly FailureRate[] =>
+  plan.measured?.digest === digestOf(plan) ? plan.measured.rates : [];
+
+export const describeRate = ({ of, failures, runs }: FailureRate): string =>
+  `${failures} of ${runs} variations of its ${of} failed`;

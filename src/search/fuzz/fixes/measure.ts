@@ -1,0 +1,150 @@
+/** Measures how often variations of a failure fail, while its bug exists. */
+
+import { conditions } from '../../../../nemesis/scenarios/conditions.ts';
+import { isScenarioName, scenarios } from '../../../../nemesis/scenarios/library.ts';
+import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
+import type { Subject } from '../../../runner/extensions.ts';
+import { isOfClass, nameNow } from '../../../runner/failures.ts';
+import { scenarioPlan, withScenario } from '../../../store/plan-scenario.ts';
+import { reactiveOf, siteSearchOf, type FailureRate, type RunPlan } from '../../../store/plan.ts';
+import { isListed } from '../../shrink/edits.ts';
+import { seedFailures } from '../seed-failures.ts';
+import { threadCpuMs, withOpenEnd } from '../shrink-listed.ts';
+import { runsNeeded, withRates } from './failure-rate.ts';
+import { variationJudge } from './judge.ts';
+import { holdsIn, perturbations } from './variations.ts';
+
+export interface MeasureOptions {
+  /** CPU time. */
+  readonly budgetMs: number;
+  /** Ends the measurement, with the runs that have finished. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: (runs: number, failures: number) => void;
+}
+
+export interface Measurement {
+  /** With its rates, and the scenario that they refer to. It has none if no variation has failed. */
+  readonly plan: RunPlan;
+  /** Whether the plan itself still fails. */
+  readonly fails: boolean;
+  readonly runs: number;
+  /** An estimate of the CPU time of a check. */
+  readonly checkMs: number;
+}
+
+interface Candidate {
+  readonly of: FailureRate['of'];
+  readonly plan: RunPlan;
+  readonly variations: Iterator<RunPlan>;
+  /** Includes the runs without a verdict, which neither a rate nor a check counts. */
+  tried: number;
+  runs: number;
+  failures: number;
+  cpuMs: number;
+}
+
+/** With this many, the lower bound is over half of the measured rate. */
+const enoughFailures = 10;
+/** For a scenario that only stands by, in case an edit removes the site of a hold. */
+const enoughForFallback = 4;
+const triedMax = 2000;
+/** A run of the scenario costs many of the schedule, so the schedule has these runs first. */
+const headStart = 20;
+/** If the plan itself passes, the bug is probably fixed. Then the first failure has to come within this share of the budget. */
+const doubtfulShare = 0.25;
+
+const broken = { doubt: 'the run broke', fails: false };
+const checkMsOf = (one: Candidate): number => (runsNeeded(one) * one.cpuMs) / one.runs;
+const msPerFailure = ({ cpuMs, failures }: Candidate): number => cpuMs / (1 + failures);
+
+/**
+ * Tries the schedule, its scenario, and that scenario narrowed to what preceded the failure. Most of the time goes to the
+ * one that fails soonest. Only failures of the same class count, although a check rejects any. Rejects if a stored plan breaks.
+ */
+export async function measureFailure(
+  stored: RunPlan,
+  subject: Subject,
+  failure: string,
+  { budgetMs, signal, onProgress }: MeasureOptions,
+): Promise<Measurement> {
+  const startMs = threadCpuMs();
+  const judge = variationJudge(subject, failure, signal);
+  const schedule = withOpenEnd(stored, subject, failure);
+  const faults = isListed(schedule) ? schedule.course.faults : [];
+  const hasSites = faults.some(isSiteHold);
+  const candidates: Candidate[] = [];
+  const total = (name: 'tried' | 'failures'): number => candidates.reduce((sum, one) => sum + one[name], 0);
+  const isAborted = (): boolean => signal?.aborted === true;
+
+  const add = (of: Candidate['of'], plan: RunPlan): Candidate => {
+    const variations = perturbations(plan, 'measure', Infinity, subject.system.compose?.tests);
+    const candidate = { of, plan, variations, tried: 0, runs: 0, failures: 0, cpuMs: 0 };
+    candidates.push(candidate);
+    return candidate;
+  };
+  const run = async (plan: RunPlan) => {
+    const { outcome, doubt } = await judge.run(plan);
+    return { outcome, doubt, fails: outcome.failures.some((one) => isOfClass(one, nameNow(failure))) };
+  };
+  const sample = async (candidate: Candidate): Promise<void> => {
+    const beganMs = threadCpuMs();
+    const { doubt, fails } = await run(candidate.variations.next().value as RunPlan).catch(() => broken);
+    if (isAborted()) return;
+    candidate.cpuMs += threadCpuMs() - beganMs;
+    candidate.tried++;
+    if (fails || doubt === undefined) candidate.runs++;
+    if (fails) candidate.failures++;
+    onProgress?.(total('tried'), total('failures'));
+  };
+
+  try {
+    const { fails } = await run(schedule);
+    const hasTime = (): boolean =>
+      !isAborted() && threadCpuMs() - startMs < budgetMs * (fails || total('failures') > 0 ? 1 : doubtfulShare);
+    // A check finds each hold by its name. In a plan that passes, the stored step may no longer be the one with that name.
+    const own = fails || holdsIn(faults).length === 0 ? add('schedule', schedule) : null;
+    const isOpen = (one: Candidate): boolean => one.failures < enoughFailures && one.tried < triedMax;
+    const isDone = (): boolean => {
+      const ofScenario = Math.max(0, ...candidates.filter((one) => one !== own).map(({ failures }) => failures));
+      const hasOwn = (own?.failures ?? 0) >= enoughFailures;
+      return hasOwn ? !hasSites || ofScenario >= enoughForFallback : ofScenario >= enoughFailures;
+    };
+    if (own !== null) while (isOpen(own) && own.tried < headStart && hasTime()) await sample(own);
+
+    const scenario = scenarioPlan(stored);
+    if (scenario !== null && !isDone() && hasTime()) {
+      if ((reactiveOf(scenario) ?? siteSearchOf(scenario)) !== undefined) {
+        const original = seedFailures(scenario, subject.system, (await run(scenario)).outcome);
+        const narrow = narrowed(scenario, original.find((one) => one.failure === nameNow(failure))?.after ?? []);
+        if (narrow !== null) add('scenario', narrow);
+      }
+      add('scenario', scenario);
+    }
+    while (!isDone() && hasTime()) {
+      const [next] = candidates.filter(isOpen).sort((a, b) => msPerFailure(a) - msPerFailure(b));
+      if (next === undefined) break;
+      await sample(next);
+    }
+
+    // The schedule goes first if it is good enough, since a scenario may also find other bugs of the same class.
+    const rank = (one: Candidate): number => (one === own && one.failures >= enoughFailures ? 0 : checkMsOf(one));
+    const ranked = candidates.filter(({ failures }) => failures > 0).sort((a, b) => rank(a) - rank(b));
+    const best = ranked.filter((one) => one === ranked.find(({ of }) => of === one.of));
+    const chosen = best.find(({ of }) => of === 'scenario');
+    const plan = withRates(
+      chosen === undefined ? stored : withScenario(stored, chosen.plan),
+      best.map(({ of, failures, runs }) => ({ of, failures, runs })),
+    );
+    return { plan, fails, runs: total('tried'), checkMs: best[0] === undefined ? 0 : checkMsOf(best[0]) };
+  } finally {
+    await judge.stop();
+  }
+}
+
+/** The plan begins with the scenario among `names`, and then plays only those. Null if they have none. */
+function narrowed(plan: RunPlan, names: readonly string[]): RunPlan | null {
+  const first = names.find(isScenarioName);
+  if (first === undefined) return null;
+  const others = [...Object.keys(scenarios), ...Object.keys(conditions)].filter((name) => !names.includes(name));
+  return { ...plan, version: 5, opening: [first], avoid: [...new Set([...(plan.avoid ?? []), ...others])] };
+}

@@ -1,0 +1,32 @@
+/** The scenario of a shrunk plan: the drawn plan that found its failure. It chooses its calls and faults as the run goes. */
+
+import { scenarioFields, type PlanScenario, type RunPlan } from './plan.ts';
+
+const isScenarioField = ([name]: readonly [string, unknown]): boolean => scenarioFields.some((field) => field === name);
+
+/** Leaves the plan as it is if `drawn` has faults of the user's own, since a scenario can't name code. */
+export function withScenario<Plan extends RunPlan>(plan: Plan, drawn: RunPlan): Plan {
+  if (drawn.course.kind !== 'drawn' || (drawn.course.faultModules ?? []).length > 0) return plan;
+  const { lastCallMs: _, ...whole } = drawn.course;
+  const { trials, reactive } = whole;
+  // The ids of the sites that a campaign has tried belong to one build.
+  const course = {
+    ...whole,
+    ...(trials && {
+      trials: { ...trials, violations: 1, ...(trials.sites && { sites: { ...trials.sites, tried: [] } }) },
+    }),
+    ...(reactive?.sites && { reactive: { ...reactive, sites: { ...reactive.sites, tried: [] } } }),
+  };
+  const settings = Object.fromEntries(Object.entries(drawn.settings).filter(([name]) => !(name in plan.settings)));
+  const scenario = Object.fromEntries(Object.entries({ ...drawn, settings, course }).filter(isScenarioField));
+  return { ...plan, scenario: scenario as unknown as PlanScenario };
+}
+
+/** The scenario as a plan of its own, for the same system, workload, mutant and settings. Null if there is none. */
+export function scenarioPlan({ scenario, measured: _, ...plan }: RunPlan): RunPlan | null {
+  if (scenario === undefined) return null;
+  const shared = Object.entries(plan).filter((entry) => !isScenarioField(entry));
+  const own = Object.entries(scenario).filter(isScenarioField);
+  const settings = { ...scenario.settings, ...plan.settings };
+  return { ...(Object.fromEntries([...shared, ...own]) as unknown as RunPlan), settings };
+}
