@@ -89,7 +89,7 @@ export function faults(
       const observed = fates.filter((fate) => fate === 'observed').length;
       const every = observed < all.length && !endsEarly ? ', at least one of each kind' : '';
       const unseen = describeUnseen(fates);
-      return `${early}${number(observed)} of ${count(all.length, 'fault')} were measured to take effect${every}${unseen === '' ? '' : `; ${unseen}`}.`;
+      return `${early}${number(observed)} of ${count(all.length, 'fault')} ${all.length === 1 ? 'was' : 'were'} measured to take effect${every}${unseen === '' ? '' : `; ${unseen}`}.`;
     },
   };
 }
