@@ -12,7 +12,7 @@ import { copyProject, makeProject, parsed, testWords } from './project.ts';
 describe.runIf(canCompile)('a failure of a native program', () => {
   const folder = temporaryFolder('elsewhere');
   const [home, pack] = [join(folder, 'home'), join(folder, 'failure.clewpack')];
-  const at = (cwd: string, ...words: readonly string[]) => clew(words, {}, undefined, cwd);
+  const at = (cwd: string, ...words: readonly string[]) => clew(words, { XDG_CACHE_HOME: folder }, undefined, cwd);
   let hash = '';
 
   beforeAll(async () => {

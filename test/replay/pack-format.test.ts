@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { zstdCompressSync } from 'node:zlib';
 import { pack } from 'tar-stream';
-import { describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { plainDirectory } from '../../src/cluster/real-files/source.ts';
 import { contentOf } from '../../src/runner/pack/format.ts';
 import { secretIn } from '../../src/runner/pack/secrets.ts';
@@ -15,6 +15,9 @@ import { planFrom } from '../../src/store/read-plan.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('pack-format');
+beforeAll(() => void vi.stubEnv('XDG_CACHE_HOME', folder));
+afterAll(() => void vi.unstubAllEnvs());
+
 const plan = {
   format: 'clew-schedule',
   version: 1,

@@ -1,6 +1,6 @@
 /** Unpacks a pack into a private folder, which is removed when this process ends. */
 
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { PackedFiles } from '../../cluster/real-files/packed.ts';
 import { userCache } from '../../core/cache-folders.ts';
@@ -21,9 +21,21 @@ export interface Unpacked {
 
 const folders: string[] = [];
 
+/** No replay takes this long, so such a folder is that of a process that was killed. */
+const abandonedMs = 7 * 24 * 3_600_000;
+
+const remove = (folder: string): void => rmSync(folder, { recursive: true, force: true });
+
+function removeAbandoned(): void {
+  for (const folder of globSync('pack-*', { cwd: userCache() }).map((name) => join(userCache(), name)))
+    if (Date.now() - (statSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? Infinity) > abandonedMs) remove(folder);
+}
+
 function temporaryFolder(): string {
-  if (folders.length === 0)
-    process.once('exit', () => folders.forEach((folder) => rmSync(folder, { recursive: true, force: true })));
+  if (folders.length === 0) {
+    removeAbandoned();
+    process.once('exit', () => folders.forEach(remove));
+  }
   const folder = realpathSync(mkdtempSync(join(userCache(), 'pack-')));
   folders.push(folder);
   return folder;
