@@ -47,10 +47,10 @@ async function keep(run: string, flags: Flags): Promise<void> {
   // A regression file is measured again in its place.
   const file = resolve(dirname(run)) === resolve(dirname(path)) && run.endsWith('.json') ? run : path;
   const earlier = existsSync(file) ? await readPlan(file).catch(() => null) : null;
-  const short = withScenario(file === run ? plan : await shortPlan(plan, found.failure, flags), plan);
   const line = liveLine(onStderr());
   await interruptible(async (signal) => {
-    const measured = await measure(short, found.failure, flags, line, signal).finally(line.end);
+    const short = withScenario(file === run ? plan : await shortPlan(plan, found.failure, flags, line, signal), plan);
+    const measured = signal.aborted ? null : await measure(short, found.failure, flags, line, signal).finally(line.end);
     const isWorse = signal.aborted || measured === null || ratesOf(measured.plan).length === 0;
     if (isWorse && earlier !== null && ratesOf(earlier).length > 0) {
       signal.throwIfAborted();
@@ -90,7 +90,14 @@ async function measure(
 /** A listed plan with at most this many operations and faults is kept as it is, also after the fix. */
 const recordsMax = 40;
 
-async function shortPlan(plan: RunPlan, failure: string, { shrinkBudget }: Flags): Promise<RunPlan> {
+/** After an interrupt, it is the smallest plan so far. */
+async function shortPlan(
+  plan: RunPlan,
+  failure: string,
+  { shrinkBudget }: Flags,
+  line: ReturnType<typeof liveLine>,
+  signal: AbortSignal,
+): Promise<RunPlan> {
   const { course } = plan;
   if (
     course.kind === 'steps' ||
@@ -102,17 +109,14 @@ async function shortPlan(plan: RunPlan, failure: string, { shrinkBudget }: Flags
   const { shrinkListed } = await import('../search/fuzz/shrink-listed.ts');
   const { DoesNotFail } = await import('../search/shrink/shrinker.ts');
   const subject = await subjectOf(plan);
-  const line = liveLine(onStderr());
   try {
-    return await interruptible(async (signal) => {
-      const shrunk = await shrinkListed(await simulate(plan, subject, { signal }), subject, failure, {
-        budgetMs: 1000 * shrinkBudget,
-        signal,
-        onProgress: ({ operations, faults }) =>
-          line.show(() => `shrinking: ${count(operations, 'operation')}, ${count(faults, 'fault')}`),
-      }).finally(() => signal.throwIfAborted());
-      return shrunk.plan;
-    }, line.say);
+    const shrunk = await shrinkListed(await simulate(plan, subject, { signal }), subject, failure, {
+      budgetMs: 1000 * shrinkBudget,
+      signal,
+      onProgress: ({ operations, faults }) =>
+        line.show(() => `shrinking: ${count(operations, 'operation')}, ${count(faults, 'fault')}`),
+    });
+    return shrunk.plan;
   } catch (cause) {
     if (!(cause instanceof DoesNotFail)) throw cause;
     throw new UsageError(

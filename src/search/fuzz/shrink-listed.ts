@@ -56,6 +56,7 @@ export async function shrinkListed(
   failure: string,
   { budgetMs, onProgress, signal }: ShrinkListedOptions,
 ): Promise<ShrunkPlan> {
+  signal?.throwIfAborted();
   const run = failing.confirmed?.get(failure) ?? failing;
   const listed = run.listed();
   const original = withOpenEnd(listed, subject, failure);
