@@ -12,7 +12,7 @@ import { lastStop, REG, stopReasons, type RunOptions } from '../stub.ts';
 export type Stop = { readonly thread: Thread } & (
   | { readonly reason: 'attach' | 'interrupt' | 'breakpoint' | 'step' }
   /** The only thread that the debugger has resumed has ended. */
-  | { readonly reason: 'no-thread' }
+  | { readonly reason: 'ended'; readonly tid: number }
   /** The process is about to die of it. */
   | { readonly reason: 'signal'; readonly signal: number }
 );
@@ -95,8 +95,8 @@ export class Debuggee {
     }
     this.#thread = thread;
     this.#isInTurn = options.result === null;
-    const reason = this.#reasonBeforeRun(thread);
-    if (reason !== null) this.#stop({ thread, reason });
+    const stop = this.#stopBeforeRun(thread);
+    if (stop !== null) this.#stop(stop);
     this.#runTurn(thread, options);
     this.#isInTurn = false;
   }
@@ -112,13 +112,13 @@ export class Debuggee {
     this.#debugger.onRestart();
     return true;
   }
-  #reasonBeforeRun(thread: Thread): 'step' | 'no-thread' | 'interrupt' | null {
+  #stopBeforeRun(thread: Thread): Stop | null {
     const resumption = this.#resumption;
     if (resumption.kind === 'step') {
-      if (resumption.thread === thread && this.#isStepInKernel) return 'step';
-      if (resumption.isAlone && !resumption.thread.isAlive) return 'no-thread';
+      if (resumption.thread === thread && this.#isStepInKernel) return { thread, reason: 'step' };
+      if (resumption.isAlone && !resumption.thread.isAlive) return { thread, reason: 'ended', tid: resumption.thread.tid };
     }
-    return this.#debugger.wantsStop() ? 'interrupt' : null;
+    return this.#debugger.wantsStop() ? { thread, reason: 'interrupt' } : null;
   }
   /** Runs the thread until a stop that is not the debugger's. */
   #runTurn(thread: Thread, options: RunOptions): void {

@@ -42,19 +42,19 @@ const xmlText = (text: string): string =>
   text.replaceAll(/[^\w ./-]/gu, (one) => `&#${Math.max(32, one.codePointAt(0) ?? 0)};`);
 
 function stopReply(stop: Stop): string {
-  const thread = `thread:${hex(stop.thread.tid)};`;
+  const thread = `thread:${hex(stop.reason === 'ended' ? stop.tid : stop.thread.tid)};`;
   const stopped = (signal: number): string => `T${hex(signal, 2)}${thread}`;
   switch (stop.reason) {
     case 'attach':
       return stopped(SIGNAL.none);
     case 'interrupt':
+    // gdb accepts a stop only from a thread that it has resumed. It would ignore the reply `N` after a restart.
+    case 'ended':
       return stopped(SIGNAL.interrupt);
     case 'breakpoint':
       return `${stopped(SIGNAL.trap)}swbreak:;`;
     case 'step':
       return stopped(SIGNAL.trap);
-    case 'no-thread':
-      return 'N';
     case 'signal':
       return stopped(signalNumbers[signalNamed(stop.signal) ?? ''] ?? stop.signal);
   }
@@ -103,6 +103,7 @@ export class GdbServer implements Debugger {
     this.#stop = stop;
     this.#selected = stop.thread;
     if (stop.reason === 'interrupt') this.#hasInterrupt = false;
+    if (stop.reason === 'ended') this.#print(`thread ${stop.tid} has ended during its step: select another one`);
     if (stop.reason !== 'attach') this.#connection.send(stopReply(stop));
     for (let packet; (packet = this.#connection.receive()) !== null;) {
       if (packet === interrupt) {
