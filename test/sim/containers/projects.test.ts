@@ -4,7 +4,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { canSimulateProjects, idle, shell, writeProject } from '../../compose/projects.ts';
@@ -92,6 +92,11 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
     expect(text).toContain('the same run, event by event');
     expect(text).not.toContain('this replay may');
     expect(read('store/latest/schedule.json')).toContain('"image busybox": "sha256:');
+
+    const disk = join(home, 'disk');
+    expect((await run(`debug store/latest --at 0.5 --disk ${disk}`)).text).toContain('the same run, event by event');
+    expect(readFileSync(join(disk, 'web-1/www/job'), 'utf8')).toBe('migrated\n');
+    expect(existsSync(join(disk, 'web-1/bin/mapped'))).toBe(false);
   });
 
   it('runs templates after the signal, and judges their assertions and whether they did anything', async () => {
