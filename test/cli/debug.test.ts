@@ -118,6 +118,7 @@ describe.runIf(canCompile && findTool('gdb') !== null)('clew debug, on a program
     ['--node n1 --at 1 --debugger dlv', /no Go program/],
     ['--node n1 --at 1 --symbols /bin/sh', /has other code than/],
     ['--at 1 --disk .', /not empty/],
+    ['--at 1 --disk /proc/files', /--disk \/proc\/files: /],
   ])('refuses %s', async (words, message) => {
     const { code, stderr } = await clew(['debug', ...stored.run, ...words.split(' ')]);
     expect(stderr).toMatch(message);

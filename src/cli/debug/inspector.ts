@@ -18,6 +18,9 @@ export function attachInspector({ cluster, nowMs }: StoppedRun, node: string, op
   const unfit = (['process', 'symbols'] as const).find((name) => options[name] !== undefined);
   if (unfit !== undefined || args.length > 0)
     throw new UsageError(`${unfit === undefined ? args.join(' ') : `--${unfit}`} is only for gdb and Delve`);
+  // At the end of its input, it would wait forever.
+  if (port === undefined && !process.stdin.isTTY)
+    throw new UsageError('"node inspect" needs a terminal: use --port to wait for another debugger');
   if (url() !== undefined) throw new UsageError("Node's inspector is already open: start Clew without --inspect");
   open(port ?? 0, '127.0.0.1');
   const address = url();

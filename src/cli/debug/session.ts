@@ -1,6 +1,6 @@
 /** Replays a run for `clew debug`: checks the options, does what they ask for at the moment, and compares the hashes. */
 
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { count } from '../../../reports/format/values.ts';
 import { renderStacks } from '../../../reports/stacks/text.ts';
@@ -23,6 +23,7 @@ import {
 import { exportDisk } from '../../sim/os/fs/export.ts';
 import { Process } from '../../sim/os/process.ts';
 import type { ServiceCluster } from '../../sim/programs/cluster.ts';
+import { makeDirectories } from '../../store/layout.ts';
 import { machinesOf } from '../../store/plan.ts';
 import { readRun } from '../../store/read.ts';
 import { joinLines, stdout } from '../terminal.ts';
@@ -39,14 +40,11 @@ const hasDebuggerOptions = (options: DebugOptions): boolean =>
 const wantsDebugger = (options: DebugOptions): boolean =>
   hasDebuggerOptions(options) || (options.stacks !== true && options.disk === undefined);
 
-function requireEmpty(folder: string): void {
-  let names: readonly string[] = [];
-  try {
-    names = readdirSync(folder);
-  } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code !== 'ENOENT') throw new UsageError(`--disk: ${messageOf(thrown)}`);
-  }
-  if (names.length > 0) throw new UsageError(`--disk ${folder}: the folder is not empty`);
+async function makeEmptyFolder(folder: string): Promise<void> {
+  await makeDirectories(folder).catch((thrown: unknown) => {
+    throw new UsageError(`--disk ${folder}: ${messageOf(thrown)}`);
+  });
+  if (readdirSync(folder).length > 0) throw new UsageError(`--disk ${folder}: the folder is not empty`);
 }
 
 /** Returns the exit code. */
@@ -71,7 +69,7 @@ export async function debugRun(options: DebugOptions, signal: AbortSignal): Prom
     throw new UsageError(`name the node to debug with --node (${nodes.join(', ')})`);
   if (options.stacks === true && subject.system.systemKind === 'protocol')
     throw new UsageError(`--stacks: ${subject.system.name} is a protocol, which has no stack between two events`);
-  if (disk !== undefined) requireEmpty(disk);
+  if (disk !== undefined) await makeEmptyFolder(disk);
 
   for (const note of opened.notes) say(note);
 
@@ -182,7 +180,6 @@ class Visit {
     const { nodes, state } = run.cluster;
     const { disk } = this.#options;
     if (disk !== undefined) {
-      mkdirSync(disk, { recursive: true });
       for (const node of nodes.filter((name) => isChosen(this.#options.node, name))) {
         const { values = [], logs = [] } = state?.disk(node) ?? {};
         const image = { values: Object.fromEntries(values), logs: Object.fromEntries(logs) };

@@ -116,7 +116,8 @@ export class Debuggee {
     const resumption = this.#resumption;
     if (resumption.kind === 'step') {
       if (resumption.thread === thread && this.#isStepInKernel) return { thread, reason: 'step' };
-      if (resumption.isAlone && !resumption.thread.isAlive) return { thread, reason: 'ended', tid: resumption.thread.tid };
+      if (resumption.isAlone && !resumption.thread.isAlive)
+        return { thread, reason: 'ended', tid: resumption.thread.tid };
     }
     return this.#debugger.wantsStop() ? { thread, reason: 'interrupt' } : null;
   }
