@@ -14,8 +14,9 @@ type StuckRun = Pick<Outcome, 'history'> & Partial<Pick<Outcome, 'lastLines'>>;
 
 /** Reads and updates often get different errors, and only one may name the cause. */
 const errorsMax = 2;
-/** A rarer error or line may be chance. It is a share of the most frequent one. */
+/** A rarer error may be chance. It is a share of the most frequent one. */
 const shareMin = 0.2;
+/** Lines have no such share: in a loop, the one that names the cause may come once for many retries. */
 const repeatsMin = 3;
 
 /** The errors of the calls in the second half of the liveness phase. */
@@ -30,23 +31,22 @@ function lateErrors({ progress }: RunPlan, { history }: StuckRun): readonly stri
 
 const symptomOf = ({ text }: LoggedLine): string => `line: ${causeOfLogLine(text, /^/)}`;
 
-/** The most frequent first. */
-function frequent(all: readonly string[], timesMin: number): readonly string[] {
-  const groups = [...Map.groupBy(all, (one) => one)].sort(([, a], [, b]) => b.length - a.length);
-  const least = Math.max(timesMin, shareMin * (groups[0]?.[1].length ?? 0));
-  return groups.filter(([, { length }]) => length >= least).map(([one]) => one);
-}
+/** Each distinct text with its count, the most frequent first. */
+const counted = (all: readonly string[]): readonly (readonly [string, number])[] =>
+  [...Map.groupBy(all, (one) => one)].map(([one, { length }]) => [one, length] as const).sort(([, a], [, b]) => b - a);
 
 /** What a smaller run has to show too. Lines count if a node has repeated them within the last `withinMs`. */
 export function lastingSymptoms(plan: RunPlan, run: StuckRun, withinMs: number): readonly string[] {
+  const errors = counted(lateErrors(plan, run)).slice(0, errorsMax);
+  const frequent = errors.filter(([, times]) => times >= shareMin * (errors[0]?.[1] ?? 0));
   const recent = (run.lastLines?.() ?? []).filter(({ ageMs }) => ageMs <= withinMs);
-  const repeated = [...Map.groupBy(recent, ({ node }) => node).values()].flatMap((lines) =>
-    frequent(lines.map(symptomOf), repeatsMin),
-  );
-  return [...frequent(lateErrors(plan, run), 1).slice(0, errorsMax), ...new Set(repeated)];
+  const repeated = [...Map.groupBy(recent, ({ node }) => node).values()]
+    .flatMap((lines) => counted(lines.map(symptomOf)))
+    .filter(([, times]) => times >= repeatsMin);
+  return [...new Set([...frequent, ...repeated].map(([one]) => one))];
 }
 
-/** Everything that the run has shown at least once since its last fault ended. */
+/** The errors and the last lines that the run has shown at least once. */
 export function shownSymptoms(plan: RunPlan, run: StuckRun): ReadonlySet<string> {
   return new Set([...lateErrors(plan, run), ...(run.lastLines?.() ?? []).map(symptomOf)]);
 }
