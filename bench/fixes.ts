@@ -11,8 +11,9 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { execa } from 'execa';
 import { messageOf } from '../src/core/errors.ts';
+import { readPlan } from '../src/store/read-plan.ts';
 import { runCampaign, shortRun, shrinkFailure } from './known-bugs/campaign.ts';
-import { readCases, selectCases, type Case } from './known-bugs/cases.ts';
+import { isTheBug, readCases, selectCases, type Case } from './known-bugs/cases.ts';
 import { install } from './known-bugs/install.ts';
 
 interface Edit {
@@ -125,6 +126,10 @@ async function measure(one: Case) {
   const rate = await keep(project, join(store, globSync('*/campaign-*/shrunk', { cwd: store }).join()));
   const file = join(folder, 'regression.json');
   await cp(join(project, globSync('clew-regressions/*/*.json', { cwd: project }).join()), file);
+
+  const { found } = await readPlan(file);
+  if (found === undefined || !isTheBug(one, found))
+    throw new Error(`shrinking arrived at another failure: ${found?.reason}`);
 
   const harmless = [];
   for (const edit of Object.values(edits[one.name] ?? {})) {

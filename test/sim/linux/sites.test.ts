@@ -6,11 +6,14 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { siteHoldsIn } from '../../../nemesis/target/troubles.ts';
+import { isSiteHold, siteHoldsIn } from '../../../nemesis/target/troubles.ts';
 import { describeSites } from '../../../reports/campaign/observations.ts';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { classOf } from '../../../src/runner/failures.ts';
 import { checkFix } from '../../../src/search/fuzz/fixes/check-fix.ts';
+import { withRates } from '../../../src/search/fuzz/fixes/failure-rate.ts';
+import { measureFailure } from '../../../src/search/fuzz/fixes/measure.ts';
+import { withScenario } from '../../../src/store/plan-scenario.ts';
 import { keepSmallest } from '../../../src/search/fuzz/keep-smallest.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';
@@ -19,7 +22,7 @@ import { runSeed } from '../../../src/search/fuzz/work.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { qualifiedName } from '../../../src/sim/linux/sites/elf-symbols.ts';
 import { sumOfObservations } from '../../../src/store/observations.ts';
-import { formatPlan, trialsOf } from '../../../src/store/plan.ts';
+import { formatPlan, trialsOf, type RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { run, trialPlan } from '../../runner/races/runs.ts';
 import { planOfProfile } from '../../search/fuzz/plans.ts';
@@ -45,6 +48,7 @@ describe.runIf(canCompile)('trials at sites', () => {
   let fixed: string;
   let failing: Awaited<ReturnType<typeof run>>;
   let failure: string;
+  let drawn: RunPlan;
   let minimal: ListedPlan;
   const checkWith = async (system: string) =>
     checkFix({ ...minimal, system }, await subjectOf({ ...minimal, system }), failure, { variations: 0 });
@@ -59,7 +63,7 @@ describe.runIf(canCompile)('trials at sites', () => {
     const system = build('broken');
     fixed = build('fixed', '-DFIXED');
     let seed = 1;
-    do failing = await run(await planOfProfile('sites', { system, faults: ['kill'] }, seed));
+    do failing = await run((drawn = await planOfProfile('sites', { system, faults: ['kill'] }, seed)));
     while (failing.failures.length === 0 && ++seed < 30);
     failure = failing.failures.map(classOf).join();
     const options = { budgetMs: Infinity, onProgress: () => undefined };
@@ -97,6 +101,19 @@ describe.runIf(canCompile)('trials at sites', () => {
     const holds = siteHoldsIn((check.failing as ListedPlan).course.faults);
     expect(holds).toMatchObject([{ site: 'rename log.# in swap < compact' }]);
     expect(await checkWith(fixed)).toMatchObject({ valid: true, sites: [] });
+  });
+
+  it('check a fix with their scenario where a site is lost', { tags: ['long', 'exhaustive'] }, async () => {
+    const subject = await subjectOf(minimal);
+    const { plan } = await measureFailure(withScenario(minimal, drawn), subject, failure, { budgetMs: Infinity });
+    expect(plan.measured?.rates.map(({ of }) => of).sort()).toEqual(['scenario', 'schedule']);
+    // The stored site has another name, as after an edit.
+    const faults = minimal.course.faults.map((fault) => (isSiteHold(fault) ? { ...fault, site: 'elsewhere' } : fault));
+    const lost = withRates({ ...plan, course: { ...minimal.course, faults } }, plan.measured?.rates ?? []);
+    const check = async (system: string) =>
+      checkFix({ ...lost, system }, await subjectOf({ ...lost, system }), failure, { variations: 0 });
+    expect(await check(minimal.system)).toMatchObject({ valid: false, failing: { course: { kind: 'drawn' } } });
+    expect(await check(fixed)).toMatchObject({ valid: true, evidence: { rate: { of: 'scenario' } } });
   });
 
   it('are a cluster’s second run, pass on the fixed program, and tell later runs what they have tried', async () => {
