@@ -80,7 +80,8 @@ describe.runIf(canCompile)('trials with failovers', () => {
     history.filter(({ type }) => type === 'ok').map(({ time, value }) => [time, value]);
 
   it('pass on a correct program, end all their faults, and replay from their listed plan', async () => {
-    const plan = await planWith('correct', ['kill', 'pause', 'partition']);
+    const drawn = await planWith('correct', ['kill', 'pause', 'partition']);
+    const plan = { ...drawn, version: 5, opening: ['deposedLeader', 'interruptedCatchUp'] } as const;
     const progress: string[] = [];
     const outcome = await simulate(plan, await subjectOf(plan), { onActivity: ({ text }) => progress.push(text) });
     expect(progress.slice(0, 2)).toEqual(['scenario 1', 'scenario 2']);
