@@ -102,6 +102,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
     examples: ['store/latest --node n2 --at 12.4s', 'store/latest --at op:17 --stacks'],
   },
   keep: {
+    groups: { 'Usual options': 'budget shrink-budget', ...changedModules },
     examples: ['store/latest', 'store/latest --system ./mine.ts'],
   },
   report: { examples: ['store/latest', 'store/latest --json'] },
