@@ -7,9 +7,11 @@ import { command } from './extra-steps.ts';
 import { byLoad, catchUpOdds, failoverOdds, updateCounts } from './odds.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
 import {
+  bringBackBriefly,
   catchingUp,
   chance,
   clog,
+  driveCatchUp,
   holdDuring,
   keepCalling,
   leaderOf,
@@ -50,18 +52,12 @@ function laterMessage({ random }: SiteStage, follower: NodeId): Target {
 
 /** Brings the follower back, and resolves in the middle of its catch-up. With sites, one of its threads then waits. */
 async function beginCatchUp(stage: Stage, follower: NodeId, bringBack: Release): Promise<Release | null> {
-  const { load, wait, random } = stage;
   if (!hasSites(stage)) {
-    await bringBack();
-    await wait.sleep((random.next() ** 2 * wait.failoverMs()) / 2);
+    await bringBackBriefly(stage, bringBack);
     return noRelease;
   }
   const target = (chance(stage, catchUpOdds.atFile) ? catchingUp : laterMessage)(stage, follower);
-  const { node, release } = await holdDuring(stage, target, 'thread', async (isHeld) => {
-    await bringBack();
-    await stage.untilListens(follower, isHeld);
-    await load.untilCaughtUp(follower, isHeld);
-  });
+  const { node, release } = await holdDuring(stage, target, 'thread', driveCatchUp(stage, follower, bringBack));
   return node === null ? release().then(() => null) : release;
 }
 

@@ -162,6 +162,21 @@ export function catchingUp(stage: SiteStage, recovering: NodeId): Target {
   };
 }
 
+/** Brings the node back, and resolves at a random moment at which it is likely to be catching up. */
+export async function bringBackBriefly({ wait, random }: Stage, bringBack: Release): Promise<void> {
+  await bringBack();
+  await wait.sleep((random.next() ** 2 * wait.failoverMs()) / 2);
+}
+
+/** Brings the node back, and lets it catch up. */
+export const driveCatchUp =
+  (stage: Stage, node: NodeId, bringBack: Release): Drive =>
+  async (isHeld) => {
+    await bringBack();
+    await stage.untilListens(node, isHeld);
+    await stage.load.untilCaughtUp(node, isHeld);
+  };
+
 /** Brings the node back. If it `crashes` while it catches up, resolves to its restart. */
 export async function rejoin(
   stage: Stage,
@@ -169,18 +184,12 @@ export async function rejoin(
   bringBack: Release,
   crashes: boolean,
 ): Promise<Release | null> {
-  const { load, wait, random } = stage;
   if (!crashes || waysToRemove(stage, 'crash').length === 0) return bringBack().then(() => null);
   if (!hasSites(stage)) {
-    await bringBack();
-    await wait.sleep((random.next() ** 2 * wait.failoverMs()) / 2);
+    await bringBackBriefly(stage, bringBack);
     return remove(stage, 'crash', [node]);
   }
-  const held = await holdDuring(stage, catchingUp(stage, node), 'node', async (isHeld) => {
-    await bringBack();
-    await stage.untilListens(node, isHeld);
-    await load.untilCaughtUp(node, isHeld);
-  });
+  const held = await holdDuring(stage, catchingUp(stage, node), 'node', driveCatchUp(stage, node, bringBack));
   const restart = held.node === null ? null : await remove(stage, 'crash', [node]);
   await held.release();
   return restart;

@@ -271,7 +271,7 @@ const ifLocated =
 
 /**
  * Showing that a plan is minimal takes about two runs for each of its parts, none of which is progress. So this pass
- * needs no patience if the budget allows those runs.
+ * has no time limit of its own if the budget allows those runs.
  */
 const finish: Pass = (shrinker) =>
   reduceService({})(shrinker.runsLeft() >= 2 * sizeOf(shrinker.best()) ? shrinker : shrinker.withPatience(0));
