@@ -85,6 +85,7 @@ export const scenarios = {
   interruptedCatchUp: { run: catchUp.interruptedCatchUp, needs: ['partition'], minNodes: 3 },
   rollingRestart: { run: maintenance.rollingRestart, needs: ['shutdown'], minNodes: 1 },
   crashAfterCommand: { run: maintenance.crashAfterCommand, needs: ['crash', 'command'], minNodes: 1 },
+  leaderLeaves: { run: maintenance.leaderLeaves, needs: ['membership'], minNodes: 3 },
   changeMembers: { run: maintenance.changeMembers, needs: ['membership'], minNodes: 3 },
   atFunction: atSites(faultAtFunction, 1, 'functions'),
   atCommonCall: atSites((stage) => faultAtCall(stage, 'commonCall'), 0.5),
@@ -133,6 +134,7 @@ export const opening: readonly ScenarioName[] = [
   'deafLeader',
   'crashInElection',
   'crashInRecovery',
+  'leaderLeaves',
   'changeMembers',
 ];
 

@@ -1,5 +1,6 @@
 /** Scenarios in which an administrator works on the cluster: restarts, commands, and changes of the members. */
 
+import type { NodeId } from '../../systems/protocol.ts';
 import { membersLeast } from '../faults/membership.ts';
 import { durationsMs, updateCounts } from './odds.ts';
 import type { Stage } from './stage.ts';
@@ -39,25 +40,41 @@ export async function crashAfterCommand(stage: Stage): Promise<void> {
   await remove(stage, 'crash', chance(stage, 0.3) ? view.nodes : [node]);
 }
 
+/** The first nodes of `order` leave, so that `kept` remain. Under a steady load they then replace the last ones. */
+async function beginChange(stage: Stage, order: readonly NodeId[], kept: number): Promise<() => Promise<unknown>> {
+  const { view, faults, load } = stage;
+  const size = Math.max(2, kept);
+  const steps = [order.slice(-size), ...(load.kind === 'steady' ? [order.slice(0, size)] : [])];
+  const before = view.members;
+  const plan = { shape: 'majority', steps: steps.map((one) => one.toSorted()), keepsRunning: true, isUrgent: true };
+  await faults.start('membership', plan);
+  for (const node of order.slice(0, -size)) stage.struck.add(node);
+  return () => keepCalling(stage, durationsMs.memberChange, () => view.members !== before);
+}
+
+/** A healthy leader removes itself and as many others as may leave, so the old and the new majority have least in common. */
+export async function leaderLeaves(stage: Stage): Promise<void> {
+  const leader = leaderOf(stage);
+  const order = [leader, ...othersThan(stage, leader)];
+  const untilChanged = await beginChange(stage, order, membersLeast(order.length));
+  await untilChanged();
+  await keepCalling(stage, stage.wait.electionMs());
+}
+
 /**
  * The leader or another node leaves, or is replaced. One node may be cut off meanwhile: a leader then logs a change that
  * it can't commit, and a removed node returns in the belief that it is a member.
  */
 export async function changeMembers(stage: Stage): Promise<void> {
-  const { view, faults, load, wait, random } = stage;
+  const { load, wait, random } = stage;
   const leader = leaderOf(stage);
   const order = random.next() < 0.5 ? [leader, ...othersThan(stage, leader)] : [...othersThan(stage, leader), leader];
   const cutOff = stage.isOpening ? [leader] : random.pick([[leader], [leader], order.slice(0, 1), [], []]);
-  const kept = Math.max(2, random.pick([order.length - 1, membersLeast(order.length)]));
-  const steps = [order.slice(-kept), ...(load.kind === 'steady' ? [order.slice(0, kept)] : [])].map((one) =>
-    one.toSorted(),
-  );
+  const kept = random.pick([order.length - 1, membersLeast(order.length)]);
   const reconnect = cutOff.length > 0 ? await remove(stage, 'isolate', cutOff) : noRelease;
-  const before = view.members;
-  await faults.start('membership', { shape: 'majority', steps, keepsRunning: true, isUrgent: true });
-  for (const node of order.slice(0, -kept)) stage.struck.add(node);
+  const untilChanged = await beginChange(stage, order, kept);
   if (cutOff.includes(leader)) await load.untilReplaced(cutOff);
-  await keepCalling(stage, durationsMs.memberChange, () => view.members !== before);
+  await untilChanged();
   await reconnect();
   await keepCalling(stage, wait.electionMs());
 }
