@@ -40,6 +40,7 @@ const capabilities = {
   anyCommand: ({ faults }) => faults.commands('one').length + faults.commands('leader').length > 0,
   anyFault: ({ faults }) => faults.transient.length > 0,
   directedLoad: ({ load }) => load.kind === 'directed',
+  maintenance: ({ load }) => load.prepareMaintenance !== undefined,
   sites: hasSites,
   errors: survives('errors'),
   hangs: survives('hangs'),
@@ -85,6 +86,7 @@ export const scenarios = {
   interruptedCatchUp: { run: catchUp.interruptedCatchUp, needs: ['partition'], minNodes: 3 },
   rollingRestart: { run: maintenance.rollingRestart, needs: ['shutdown'], minNodes: 1 },
   crashAfterCommand: { run: maintenance.crashAfterCommand, needs: ['crash', 'command'], minNodes: 1 },
+  crashInMaintenance: { run: maintenance.crashInMaintenance, needs: ['crash', 'maintenance'], minNodes: 1 },
   leaderLeaves: { run: maintenance.leaderLeaves, needs: ['membership'], minNodes: 3 },
   changeMembers: { run: maintenance.changeMembers, needs: ['membership'], minNodes: 3 },
   atFunction: atSites(faultAtFunction, 1, 'functions'),
@@ -174,6 +176,7 @@ const rare = {
 };
 const common = {
   changeMembers: 2,
+  crashInMaintenance: 2,
   farBehind: 0.5,
   interruptedCatchUp: 3,
   deafLeader: 0.3,
@@ -218,7 +221,15 @@ export const weights = {
     interruptedCommand: 1,
   },
   badDisk: { syncFails: 3, fileIsCorrupted: 3, snapshotIsCorrupted: 4, writeFails: 1, diskHangs: 1, dataIsLost: 1 },
-  sites: { atFunction: 6, atCommonCall: 1, atRareCall: 2, inCommand: 4, crashAfterCommand: 0.7, cleanRestart: 0.2 },
+  sites: {
+    atFunction: 6,
+    atCommonCall: 1,
+    atRareCall: 2,
+    inCommand: 4,
+    crashInMaintenance: 4,
+    crashAfterCommand: 0.7,
+    cleanRestart: 0.2,
+  },
   /** What may be added to a scenario. The last three are scenarios themselves, which then overlap it. */
   extra: {
     restart: 2,

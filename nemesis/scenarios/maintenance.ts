@@ -1,11 +1,13 @@
 /** Scenarios in which an administrator works on the cluster: restarts, commands, and changes of the members. */
 
 import type { NodeId } from '../../systems/protocol.ts';
+import type { Release } from '../fault.ts';
 import { membersLeast } from '../faults/membership.ts';
-import { durationsMs, updateCounts } from './odds.ts';
-import type { Stage } from './stage.ts';
+import { durationsMs, maintenanceSyncs, updateCounts } from './odds.ts';
+import { hasSites, type Stage } from './stage.ts';
 import {
   chance,
+  holdDuring,
   keepCalling,
   leaderOf,
   noRelease,
@@ -14,6 +16,7 @@ import {
   runCommand,
   shutDown,
   upgrade,
+  type Target,
 } from './steps.ts';
 
 /** Clean shutdowns with calls in flight, of one node after the other or of all at once. Nodes return with their new version. */
@@ -38,6 +41,47 @@ export async function crashAfterCommand(stage: Stage): Promise<void> {
   await runCommand(stage, node, random.pick(faults.commands('one')));
   await wait.sleep(random.pick(durationsMs.afterCommand));
   await remove(stage, 'crash', chance(stage, 0.3) ? view.nodes : [node]);
+}
+
+/** Crashes the node at one of its next syncs, or without sites after a short time. Resolves to its restart, if it has crashed. */
+async function crashAtNextSyncs(stage: Stage, node: NodeId): Promise<Release> {
+  const { wait, random } = stage;
+  if (!hasSites(stage)) {
+    await wait.sleep(random.pick(durationsMs.afterCommand));
+    return remove(stage, 'crash', [node]);
+  }
+  let left = random.int(maintenanceSyncs);
+  const target: Target = { site: null, matches: (at, { kind }) => at === node && kind === 'sync' && left-- === 0 };
+  const held = await holdDuring(stage, target, 'node', (isHeld) => wait.until(isHeld, durationsMs.wait.command));
+  const restart = held.node === null ? noRelease : await remove(stage, 'crash', [node]);
+  await held.release();
+  return restart;
+}
+
+/**
+ * Each node crashes at another step of the workload's maintenance, such as a compaction, and is read before any update can
+ * repair it. An undisturbed round comes first, so that the second has only a few steps, and its last ones are reached too.
+ */
+export async function crashInMaintenance(stage: Stage): Promise<void> {
+  const { view, load, wait, random } = stage;
+  const leader = leaderOf(stage);
+  const prepare = async () => {
+    await load.write([leader], 1 + random.int(updateCounts.beforeMaintenance));
+    return load.prepareMaintenance?.(leader);
+  };
+  await (await prepare())?.start();
+  await wait.sleep(durationsMs.maintenance);
+  const work = await prepare();
+  await wait.sleep(durationsMs.quiet);
+  const [restarts] = await Promise.all([
+    Promise.all(view.nodes.map((node) => crashAtNextSyncs(stage, node))),
+    work?.start(),
+  ]);
+  for (const restart of restarts) await restart();
+  for (const node of view.nodes) await stage.untilListens(node);
+  await wait.until(() => view.leaders().length > 0, wait.electionMs());
+  await wait.sleep(durationsMs.quiet);
+  for (const node of view.nodes) await work?.check(node);
 }
 
 /** The first nodes of `order` leave, so that `kept` remain. Under a steady load they then replace the last ones. */

@@ -73,6 +73,9 @@ export const composition = {
 /** How often an administrator repeats a command. */
 export const commandRetries = [0, 1, 1, 2] as const;
 
+/** A crash comes at one of this many first syncs of a maintenance. */
+export const maintenanceSyncs = 10;
+
 /** How a node is taken out. After `isolate` it should go on taking requests, and after `suspend` it keeps its memory. */
 export type Removal = 'any' | 'crash' | 'isolate' | 'suspend';
 
@@ -125,6 +128,7 @@ export const updateCounts = {
   uncommitted: [4, 16],
   racing: 4,
   whileDown: 7,
+  beforeMaintenance: 3,
   /** Twice the snapshot threshold that the manual recommends, since a log keeps some entries behind its snapshot. */
   farBehind: 130,
   /** After a failover. More might lead to a snapshot that repairs a replica. */
@@ -162,6 +166,10 @@ export const durationsMs = {
   fruitless: 12_000,
   /** From the start of a command to a crash. */
   afterCommand: [5, 20, 100, 500],
+  /** For a compaction of what a run has written. */
+  maintenance: 1500,
+  /** Until the periodic flushes of a node are done. */
+  quiet: 250,
   /** Some clusters refuse to change their members until they have been healthy for a few seconds. */
   memberChange: 8000,
   rejoin: 60_000,

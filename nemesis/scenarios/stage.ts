@@ -58,6 +58,13 @@ export interface HarmedDisk {
 
 export type Mix = 'update' | 'read' | 'any';
 
+export interface PreparedMaintenance {
+  /** Resolves when the server has responded, which may be before its work is done. */
+  readonly start: () => Promise<unknown>;
+  /** Reads what the work has left at the node. */
+  readonly check: (node: NodeId) => Promise<unknown>;
+}
+
 /**
  * The calls of clients. A directed load makes only the calls that a scenario asks for, which decides which node has
  * which updates. A steady load calls all nodes by itself, so there these methods only wait.
@@ -83,6 +90,11 @@ export interface Load {
   untilCaughtUp(node: NodeId, isDone: () => boolean): Promise<unknown>;
   /** Reads the keys of the latest successful updates, until a read fails. A steady load reads by itself. */
   readLatest?(node: NodeId, keys: number): Promise<unknown>;
+  /**
+   * Makes the calls that lead up to the workload's maintenance, such as a compaction. Absent if it has none, and under a
+   * steady load.
+   */
+  readonly prepareMaintenance?: (node: NodeId) => Promise<PreparedMaintenance>;
   /** Later updates go to another key. They would hide the loss of an earlier one by overwriting it. */
   nextKey(): void;
 }

@@ -9,8 +9,9 @@ import type { TrialParts } from '../trials/trial.ts';
 import type { WorkloadSource } from '../trials/workload-source.ts';
 import { durationsMs } from '../../../nemesis/scenarios/odds.ts';
 import { overrunMs } from '../../../nemesis/scenarios/waits.ts';
-import type { Load, Mix } from '../../../nemesis/scenarios/stage.ts';
+import type { Load, Mix, PreparedMaintenance } from '../../../nemesis/scenarios/stage.ts';
 import { keysOf } from '../../workloads/reads.ts';
+import type { Maintenance } from '../../workloads/workload.ts';
 
 export type DirectedLoad = ReturnType<typeof directedLoad>;
 
@@ -51,6 +52,20 @@ function caller({ run, clients, prng }: TrialParts, source: WorkloadSource) {
     return [call];
   };
   return { start, refuses, state };
+}
+
+async function prepare(
+  { calls, checksAt }: Maintenance,
+  node: NodeId,
+  call: (what: What | undefined, node: NodeId) => Promise<boolean>,
+): Promise<PreparedMaintenance> {
+  for (const what of calls.slice(0, -1)) await call(what, node);
+  return {
+    start: () => call(calls.at(-1), node),
+    async check(at) {
+      for (const what of checksAt(at)) await call(what, at);
+    },
+  };
 }
 
 export function directedLoad(parts: TrialParts, source: WorkloadSource) {
@@ -126,8 +141,11 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
         await load.run('update', durationsMs.wait.catchUp, { sparse: 8, isDone: () => isDone() || hasApplied() });
     },
   };
+  const call = (what: What | undefined, node: NodeId) => finish(what ? start(what, node) : [], durationsMs.call);
+  const { maintenance } = source;
   return {
     ...load,
+    ...(maintenance && { prepareMaintenance: (node: NodeId) => prepare(maintenance(state.key ?? ''), node, call) }),
     start,
     finish,
     started: (): number => state.started,

@@ -9,7 +9,7 @@ import type { Generator } from '../../workloads/generator/generator.ts';
 import { nothing } from '../../workloads/generator/lift.ts';
 import { withMethods } from '../../workloads/methods.ts';
 import type { What } from '../../workloads/mix.ts';
-import type { WorkloadOptions } from '../../workloads/workload.ts';
+import type { Maintenance, WorkloadOptions } from '../../workloads/workload.ts';
 import type { Run } from '../run.ts';
 import type { Call, TrialClients } from './clients.ts';
 import { checkSchedule, type CallSource } from './source.ts';
@@ -68,6 +68,8 @@ export interface WorkloadSource extends CallSource {
   skipKey(key: string | null): void;
   /** Null if the workload has no plain read of a key. */
   read(key: string | null): What | null;
+  /** Absent unless the workload has maintenance, and the client has the method for it. */
+  readonly maintenance?: (key: string) => Maintenance;
   /** `isViolated`, without its growing intervals. */
   isInvalid(): boolean;
 }
@@ -107,7 +109,10 @@ export function workloadSource(
     reads.needsFinalReads !== true &&
     options.isLess !== true &&
     demands.checkers.some((checker) => judge(checker, notes.log.history).valid === false);
+  const { maintenance } = workload;
+  const mayMaintain = maintenance !== undefined && cluster.clients?.methods.has(maintenance.f) !== false;
   return {
+    ...(mayMaintain && { maintenance: (key: string) => maintenance.draw(key, prng) }),
     isInvalid,
     read,
     skipKey(key) {

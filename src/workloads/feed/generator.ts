@@ -5,7 +5,7 @@ import { random, type Random } from '../../core/random.ts';
 import type { Generator } from '../generator/generator.ts';
 import { lift, phases } from '../generator/index.ts';
 import { unfolded, type What } from '../mix.ts';
-import type { WorkloadOptions } from '../workload.ts';
+import type { Maintenance, WorkloadOptions } from '../workload.ts';
 import { futureWatcher, movingWatchers, slowWatcher, type Poll } from './watchers.ts';
 
 const keys = ['a0', 'a1', 'a2', 'b0', 'b1', 'b2'];
@@ -34,6 +34,7 @@ const silencesMs = [0, 300, 1500];
 /** Long enough for the last updates to be sent into it. */
 const finalSilenceMs = 1500;
 const defaultSettlingS = 60;
+const deletesBeforeCompaction = 0.75;
 
 const featuresOf = (seed: number): Features =>
   Object.fromEntries(
@@ -86,6 +87,18 @@ export function feedOperations({ seed, nodes }: WorkloadOptions, options: FeedOp
     return drawChange(prng, ordinal, features, options);
   };
   return unfolded(1, (ordinal) => [draw(ordinal), ordinal + 1]);
+}
+
+/**
+ * A compaction of all but the newest change. A delete is the harder case, since nothing else of its key is left. The
+ * node's position must not fall, and its watcher must get that change.
+ */
+export function compaction(key: string, prng: Random): Maintenance {
+  const deletion = { f: 'change', key, value: { changes: [[key, null]], bytes: 0 } };
+  return {
+    calls: [...(prng.next() < deletesBeforeCompaction ? [deletion] : []), { f: 'compact', value: { keep: 0 } }],
+    checksAt: (node) => [{ f: 'read', key, value: null }, poll({ watcher: node, from: 'oldest', moves: true })],
+  };
 }
 
 /** Every stream has to deliver the last updates, also if they were lost with a connection and no later one shows the gap. */

@@ -12,7 +12,7 @@ import type { ExpectedResults } from '../results.ts';
 import { serverServiceClient } from '../server-client.ts';
 import type { Client, Workload } from '../workload.ts';
 import { feedKind } from './checker.ts';
-import { feedOperations, finalOperations } from './generator.ts';
+import { compaction, feedOperations, finalOperations } from './generator.ts';
 import { KnownPositions, type Cursor } from './positions.ts';
 import { Watcher, type Poll } from './watchers.ts';
 
@@ -80,6 +80,7 @@ export function feedWorkload(options: FeedOptions = {}): Workload {
     needs: ['change', 'read', 'watch'],
     updates: ['change'],
     background: ['watch', 'compact'],
+    maintenance: { f: 'compact', draw: compaction },
     reads: plainReads,
     generator: (run) => feedOperations(run, options),
     finalGenerator: (run, keys) => finalOperations(options, run, keys),
