@@ -124,11 +124,21 @@ export async function profileOfSeed(
 }
 
 export async function runCampaign(one: Case, options: CampaignOptions, signal: AbortSignal): Promise<Outcome> {
+  return (await runSharedCampaign([one], options, signal)).get(one) as Outcome;
+}
+
+/** One campaign for cases with the same project. Each gets the outcome at which a campaign of its own would have stopped. */
+export async function runSharedCampaign(
+  cases: readonly Case[],
+  options: CampaignOptions,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<Case, Outcome>> {
   const { checkout, project, store, budgetSeconds, firstSeed, firstRunSeconds = 0, without } = options;
   await rm(store, { recursive: true, force: true });
   await mkdir(store, { recursive: true });
   const flags = ['--jobs', '1', '--no-shrink', '--seeds', `${firstSeed}..${firstSeed + seeds}`, '--store', store];
-  if (one.faults !== undefined) flags.push('--faults', one.faults.join());
+  const { faults } = cases[0] ?? {};
+  if (faults !== undefined) flags.push('--faults', faults.join());
   const log = { file: join(store, 'output.txt'), append: true };
   const imports = without === undefined ? [] : ['--import', join(checkout, 'bench/known-bugs/without.ts')];
   const child = execa(process.execPath, [...imports, clew(checkout), 'fuzz', definitionIn(project), ...flags], {
@@ -143,29 +153,33 @@ export async function runCampaign(one: Case, options: CampaignOptions, signal: A
   const hasEnded = (withinMs: number): Promise<boolean> =>
     Promise.race([child.then(() => true), sleep(withinMs, false, { ref: false })]);
   const tree = () => (child.pid === undefined ? [] : processTree(child.pid));
-  const read = (): Findings => {
+  const read = (): readonly Run[] => {
     // `latest` is a link to the same campaign.
     const [file] = globSync('**/campaign-*/results.jsonl', { cwd: store });
-    return findingsOf(one, file === undefined ? [] : jsonLines<Run>(join(store, file)));
+    return file === undefined ? [] : jsonLines<Run>(join(store, file));
   };
 
   let cpuSeconds = 0;
-  let findings = read();
+  let runs: readonly Run[] = [];
+  const outcomes = new Map<Case, Outcome>();
+  const open = (): readonly Case[] => cases.filter((one) => !outcomes.get(one)?.bug);
   let isOver = false;
-  const hasTime = (): boolean => cpuSeconds < Math.max(budgetSeconds, findings.runs === 0 ? firstRunSeconds : 0);
-  while (!isOver && findings.bug === null && hasTime() && !signal.aborted) {
+  const hasTime = (): boolean => cpuSeconds < Math.max(budgetSeconds, runs.length === 0 ? firstRunSeconds : 0);
+  while (!isOver && open().length > 0 && hasTime() && !signal.aborted) {
     isOver = await hasEnded(pollMs);
-    findings = read();
+    runs = read();
     const now = tree().reduce((sum, each) => sum + each.cpuSeconds, 0);
-    cpuSeconds = Math.max(cpuSeconds, now);
+    cpuSeconds = Math.max(cpuSeconds, Math.round(now * 10) / 10);
+    for (const one of open()) outcomes.set(one, { ...findingsOf(one, runs), budgetSeconds, cpuSeconds });
   }
   // Runs that end after this point are beyond the budget, and do not count.
   child.kill('SIGINT');
   if (!(await hasEnded(graceMs))) for (const { pid } of tree()) kill(pid);
   const { stdout, stderr } = await child;
   signal.throwIfAborted();
-  const outcome = { ...findings, budgetSeconds, cpuSeconds: Math.round(cpuSeconds * 10) / 10 };
-  return isOver && findings.runs === 0 ? { ...outcome, error: (stderr || stdout).trim().slice(-1000) } : outcome;
+  if (!isOver || runs.length > 0) return outcomes;
+  const error = (stderr || stdout).trim().slice(-1000);
+  return new Map([...outcomes].map(([one, outcome]) => [one, { ...outcome, error }]));
 }
 
 /** Shrinks a failure of the campaign in `store`. Null if that fails; `shrinking.txt` then says why. */

@@ -52,6 +52,8 @@ interface CaseFile {
   readonly minimalFaults?: string;
   /** Why campaigns miss the bug. Without it, a miss fails the benchmark. */
   readonly miss?: string;
+  /** Why a failure with its signature may be another bug. The case then does not count as found. */
+  readonly doubt?: string;
   /** No campaign runs on it while the search is being developed, so that it can show how well that generalizes. */
   readonly isSetAside?: true;
   /** Why it can't be installed, or why the bug can't happen in the simulator. */
@@ -99,6 +101,7 @@ const isCaseFile = ajv.compile<CaseFile>(
       faults: texts,
       minimalFaults: text,
       miss: text,
+      doubt: text,
       registry: { enum: registries },
       previous: versions,
       isSetAside: { const: true },
@@ -129,6 +132,15 @@ export const foldersOf = ({ directory, common = [] }: Case): readonly string[] =
   ...common.map((name) => join(directory, '../../common', name)),
   directory,
 ];
+
+/** Whether a campaign on the bad version of one case is also that of the other. */
+export function haveSameCampaign(a: Case, b: Case): boolean {
+  const hasOwnFiles = ({ directory }: Case): boolean => readdirSync(directory).length > 1;
+  const inputsOf = ({ bad, dependencies, previous, common, files, faults, group }: Case): string =>
+    JSON.stringify([bad, dependencies, previous, common, files, faults, group]);
+  const isPlain = (one: Case): boolean => one.minimalFaults === undefined && !hasOwnFiles(one);
+  return inputsOf(a) === inputsOf(b) && isPlain(a) && isPlain(b);
+}
 
 /** The `files` of a case, with absolute sources. */
 export const filesOf = ({ directory, files = {} }: Case): readonly { source: string; target: string }[] =>

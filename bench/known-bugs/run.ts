@@ -1,18 +1,28 @@
 /** `npm run bench -- known-bugs`: do default campaigns find the bugs that real projects had? See README.md. */
 
 import { existsSync } from 'node:fs';
-import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
+import { appendFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
+import { cpus, homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { execa } from 'execa';
 import { messageOf } from '../../src/core/errors.ts';
-import { jsonLines, profileOfSeed, runCampaign, shortRun, shrinkFailure, type Outcome } from './campaign.ts';
-import { readCases, selectCases, whySkipped, type Case } from './cases.ts';
+import {
+  jsonLines,
+  profileOfSeed,
+  runSharedCampaign,
+  shortRun,
+  shrinkFailure,
+  type CampaignOptions,
+  type Outcome,
+} from './campaign.ts';
+import { haveSameCampaign, readCases, selectCases, whySkipped, type Case } from './cases.ts';
 import { install } from './install.ts';
 import { searchByFaults, type Campaigns } from './minimal-faults.ts';
 import type { Side } from './registries.ts';
-import { isRegression, profileTable, resultLine, resultTable, sectionOf, withTable, type Result } from './results.ts';
+import { isRegression, resultLine, stored, type Result } from './results.ts';
+import { storeResults } from './stored-results.ts';
+import { profileTable, resultTable, sectionOf } from './tables.ts';
 import { failureList, keepRuns } from './unseen.ts';
 
 interface Flags {
@@ -33,7 +43,7 @@ interface Flags {
   readonly setAside?: true;
   readonly profiles?: true;
   readonly tableOnly?: true;
-  readonly write?: string;
+  readonly write?: true;
 }
 
 function seconds(text: string): number {
@@ -77,10 +87,7 @@ const command = new Command('npm run bench -- known-bugs')
   .option('--directed', 'play the scenario of each case that has one, in both versions, and measure nothing')
   .option('--install-only', 'install both versions, and measure nothing')
   .option('--table-only', 'print the results so far, and measure nothing')
-  .option(
-    '--write <file>',
-    'update the tables that have the selected cases in a Markdown file, such as bench/known-bugs/RESULTS.md',
-  )
+  .option('--write', 'store the results in results.jsonl, and generate the tables of RESULTS.md and the track record')
   .parse();
 const flags = command.opts<Flags>();
 if (process.platform !== 'linux') command.error('This benchmark reads CPU times from /proc: run it on Linux.');
@@ -102,6 +109,25 @@ function budgetsOf({ group }: Case): Readonly<Record<Side, number>> {
   return { bad: flags.budget ?? defaults.bad, fixed: flags.fixedBudget ?? defaults.fixed };
 }
 
+/** The outcomes that cases have got from the campaign of another. */
+const shared = new Map<Case, Outcome>();
+
+/** A campaign on a bad version also serves the later cases that would repeat it. */
+async function runOrReuse(one: Case, side: Side, options: CampaignOptions): Promise<Outcome> {
+  const reused = side === 'bad' ? shared.get(one) : undefined;
+  if (reused !== undefined) return reused;
+  const later = side === 'bad' ? selected.slice(selected.indexOf(one) + 1) : [];
+  const others = later.filter((other) => isDue(other) && haveSameCampaign(one, other));
+  const outcomes = await runSharedCampaign([one, ...others], options, interrupt.signal);
+  for (const other of others) {
+    const store = join(directory, other.name, side);
+    await rm(store, { recursive: true, force: true });
+    await cp(options.store, store, { recursive: true, verbatimSymlinks: true });
+    shared.set(other, outcomes.get(other) as Outcome);
+  }
+  return outcomes.get(one) as Outcome;
+}
+
 async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outcome> {
   const budgetSeconds = budgetsOf(one)[side];
   const project = await install(one, side, flags.cache, flags.clew);
@@ -110,7 +136,7 @@ async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outco
   // The seed that showed the bug must get its verdict in the fixed version too, and one run of etcd takes long.
   const options = { checkout: flags.clew, project, store, firstRunSeconds: budgetsOf(one).bad, without: flags.without };
   const campaigns: Campaigns = {
-    run: (seed, budget) => runCampaign(one, { ...options, firstSeed: seed, budgetSeconds: budget }, interrupt.signal),
+    run: (seed, budget) => runOrReuse(one, side, { ...options, firstSeed: seed, budgetSeconds: budget }),
     async minimalFaults(bug) {
       const shrunk = await shrinkFailure(options, bug, interrupt.signal);
       return shrunk?.isMinimal === true ? JSON.stringify(shrunk.faults) : null;
@@ -125,9 +151,13 @@ async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outco
 }
 
 async function measure(one: Case): Promise<Result> {
-  let result: Result = { name: one.name, date: new Date().toISOString().slice(0, 10), commit };
+  const date = new Date().toISOString().slice(0, 10);
+  let result: Result = { name: one.name, date, commit, processor: cpus()[0]?.model ?? 'unknown' };
   try {
-    const bad = await campaign(one, 'bad', flags.firstSeed);
+    // A measurement without the fixed version can be completed later.
+    const earlier = flags.again ? undefined : readResults().get(one.name);
+    if (earlier?.bad?.bug) result = earlier;
+    const bad = result.bad ?? (await campaign(one, 'bad', flags.firstSeed));
     result = { ...result, bad };
     if (one.fixed === null) return { ...result, hasNoFix: true };
     // The seed that showed the bug is the likeliest to show it again.
@@ -172,6 +202,9 @@ function isMeasured(one: Case): boolean {
   return fixed !== undefined && (fixed.bug !== null || fixed.budgetSeconds >= budgetsOf(one).fixed);
 }
 
+const isDue = (one: Case): boolean =>
+  whySkipped(one, flags.setAside ?? false) === null && (flags.again ?? !isMeasured(one));
+
 async function checkInstallation(one: Case, side: Side): Promise<void> {
   const problem = await install(one, side, flags.cache, flags.clew).then(
     (project) => (flags.startOnly ? shortRun(flags.clew, project, join(directory, one.name, 'start')) : null),
@@ -210,7 +243,7 @@ for (const one of flags.tableOnly ? [] : selected) {
     await checkInstallation(one, 'bad');
     if (one.fixed !== null) await checkInstallation(one, 'fixed');
   } else {
-    if (flags.again || !isMeasured(one)) await record(await measure(one));
+    if (isDue(one)) await record(await measure(one));
     if (flags.shrink) await shrink(one);
     if (unseen.includes(one)) await keepFailures(one);
   }
@@ -219,13 +252,12 @@ for (const one of flags.tableOnly ? [] : selected) {
 if (!isCheck) {
   for (const { name } of unseen)
     console.log(`## ${name}\n\n${failureList(readResults().get(name), join(directory, name, 'bad'))}\n`);
-  for (const [section, members] of Map.groupBy(scored, sectionOf)) {
-    console.log(`## ${section}\n\n${resultTable(members, readResults())}\n`);
-    if (flags.write === undefined) continue;
-    const all = cases.filter((one) => sectionOf(one) === section);
-    const page = await readFile(flags.write, 'utf8');
-    await writeFile(flags.write, withTable(page, section, resultTable(all, readResults())));
-  }
+  const measured = new Map(
+    scored.flatMap(({ name }) => readResults().get(name) ?? []).map((one) => [one.name, stored(one)]),
+  );
+  for (const [section, members] of Map.groupBy(scored, sectionOf))
+    console.log(`## ${section}\n\n${resultTable(members, measured)}\n`);
+  if (flags.write) await storeResults(cases, measured);
   if (flags.profiles) console.log(profileTable(scored, readResults()));
   for (const one of selected) {
     const result = readResults().get(one.name);

@@ -1,19 +1,28 @@
-import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findingsOf, jsonLines, runCampaign, type Outcome } from '../../bench/known-bugs/campaign.ts';
-import { filesOf, foldersOf, readCases, selectCases, whySkipped, type Case } from '../../bench/known-bugs/cases.ts';
+import {
+  findingsOf,
+  jsonLines,
+  runCampaign,
+  runSharedCampaign,
+  type Outcome,
+} from '../../bench/known-bugs/campaign.ts';
+import {
+  filesOf,
+  foldersOf,
+  haveSameCampaign,
+  readCases,
+  selectCases,
+  whySkipped,
+  type Case,
+} from '../../bench/known-bugs/cases.ts';
 import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
 import { parseStat } from '../../bench/known-bugs/process-tree.ts';
-import {
-  isRegression,
-  resultTable,
-  sectionOf,
-  verdictOf,
-  withTable,
-  type Result,
-} from '../../bench/known-bugs/results.ts';
+import { isRegression, stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
+import { pagesWith, readStoredResults } from '../../bench/known-bugs/stored-results.ts';
+import { resultTable, sectionOf, summaryTable, withTable } from '../../bench/known-bugs/tables.ts';
 import { failureList } from '../../bench/known-bugs/unseen.ts';
 
 const caseFile = {
@@ -36,7 +45,13 @@ const theBug = { failure: 'crashes: Error', reason: 'n1 crashed: read ECONNRESET
 const otherCrash = { failure: 'crashes: Error', reason: 'n1 crashed: disk full' };
 const passed: Outcome = { runs: 5, undecided: null, bug: null, others: [], budgetSeconds: 120, cpuSeconds: 120 };
 const failed: Outcome = { ...passed, bug: { ...theBug, seed: 5 }, cpuSeconds: 9 };
-const result = (name: string, more: Partial<Result>): Result => ({ name, date: '2026-01-01', commit: 'abc', ...more });
+const result = (name: string, more: Partial<Result>): Result => ({
+  name,
+  date: '2026-01-01',
+  commit: 'abc',
+  processor: 'Z80',
+  ...more,
+});
 
 function folderWith(files: Readonly<Record<string, string>>): string {
   const root = mkdtempSync(join(tmpdir(), 'clew-known-bugs-'));
@@ -74,6 +89,14 @@ describe('the cases of known bugs', () => {
       expect(open.map(({ bad }) => bad)).not.toContainEqual(one.bad);
       expect(open.map(sectionOf)).not.toContain(sectionOf(one));
     }
+  });
+
+  it('share a campaign only if they have the same project and faults', () => {
+    const cases = readCases(resolve(import.meta.dirname, '../../bench/known-bugs'));
+    const share = (...names: string[]) => haveSameCampaign(...(selectCases(cases, names) as [Case, Case]));
+    expect(share('hashicorp-raft-695', 'hashicorp-raft-697')).toBe(true);
+    expect(share('etcd-17780', 'etcd-19179')).toBe(false);
+    expect(share('etcd-14685', 'etcd-14571')).toBe(false);
   });
 
   it('must pin exact versions', () => {
@@ -155,6 +178,27 @@ describe('a campaign on a known bug', () => {
       expect(await campaignOf(program, 1000)).toMatchObject({ runs: 1, bug: theBug });
     });
 
+    it('only when each case that shares it has its bug, and counts the runs for each', async () => {
+      const lines = [theBug, otherCrash].map(
+        (one, i) => `${JSON.stringify({ seed: i + 1, failures: [one], unknown: null })}\n`,
+      );
+      const program = `import fs from 'node:fs';
+        fs.mkdirSync('store/queue/campaign-1', { recursive: true });
+        for (const line of ${JSON.stringify(lines)}) {
+          fs.appendFileSync('store/queue/campaign-1/results.jsonl', line);
+          await new Promise((done) => setTimeout(done, 1500));
+        }
+        setInterval(() => {}, 1000);`;
+      const root = folderWith({ 'src/cli/clew.mjs': program, 'system.clew.mjs': '' });
+      const options = { checkout: root, project: root, store: join(root, 'store'), budgetSeconds: 1000, firstSeed: 1 };
+      const cases = [caseCalled('a'), caseCalled('b', { signatures: [{ class: '.', reason: 'disk full' }] })];
+      const outcomes = await runSharedCampaign(cases, options, new AbortController().signal);
+      expect([...outcomes.values()].map(({ runs, bug }) => [runs, bug?.seed])).toEqual([
+        [1, 1],
+        [2, 2],
+      ]);
+    });
+
     it('when it has used its CPU time', { tags: ['long'] }, async () => {
       const { cpuSeconds, error } = await campaignOf('for (;;);', 0.2);
       expect(cpuSeconds).toBeGreaterThanOrEqual(0.2);
@@ -228,7 +272,7 @@ describe('the table of known bugs', () => {
     ];
     const fixed = { ...passed, budgetSeconds: 30, others: [{ ...otherCrash, seed: 1, runs: 2 }] };
     const results = [result('a', { bad: failed, fixed }), result('b', { bad: passed })];
-    const table = resultTable(cases, new Map(results.map((one) => [one.name, one])));
+    const table = resultTable(cases, new Map(results.map((one) => [one.name, stored(one)])));
     expect(table).toContain(
       'Found: 1 of 3 bugs. Budget of CPU time: 120 s for the bad version, 30 s for the fixed one.',
     );
@@ -241,10 +285,22 @@ describe('the table of known bugs', () => {
 
   it('gives the share with and without the cases that are unavailable', () => {
     const cases = [caseCalled('a'), caseCalled('b', { unavailable: 'No registry has it.' }), caseCalled('c')];
-    const table = resultTable(cases, new Map([['a', result('a', { bad: failed, fixed: passed })]]));
+    const table = resultTable(cases, new Map([['a', stored(result('a', { bad: failed, fixed: passed }))]]));
     expect(table).toContain('Found: 1 of 3 bugs, or 1 of 2 without');
     expect(table).toContain('- b: No registry has it.');
     expect(table).toContain('Not measured: c.');
+  });
+
+  it('does not count a bug that is in doubt, here or in the summary', () => {
+    const cases = [caseCalled('a'), caseCalled('b', { doubt: 'It has a twin.' })];
+    const results = new Map(['a', 'b'].map((name) => [name, stored(result(name, { bad: failed, fixed: passed }))]));
+    expect(resultTable(cases, results)).toMatch(/^Found: 1 of 2 bugs.*\*\*not confirmed\*\*.*- b: It has a twin/s);
+    expect(summaryTable(cases, results)).toContain('#libraries) | 1 of 2 |  | abc | Z80 |');
+  });
+
+  it('is in the published pages as the stored results give it', () => {
+    const cases = readCases(resolve(import.meta.dirname, '../../bench/known-bugs'));
+    for (const [path, text] of pagesWith(cases, readStoredResults())) expect(readFileSync(path, 'utf8')).toBe(text);
   });
 
   it('gives no share if nothing was measured', () => {
