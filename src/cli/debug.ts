@@ -6,7 +6,7 @@ import type { Moment } from '../runner/stopped-replay.ts';
 import { debuggerNames, type DebugOptions } from './debug/options.ts';
 import { interruptible } from './interrupt.ts';
 import { withOpenOptions } from './option-values.ts';
-import { stderr } from './terminal.ts';
+import { say } from './terminal.ts';
 
 function parseMoment(text: string): Moment {
   if (text === 'end') return { kind: 'end' };
@@ -45,7 +45,6 @@ export function debugCommand(): Command {
     .option('--symbols <file>', 'an unstripped build of the executable, with the same code')
     .action(async (run: string, args: readonly string[], flags: Omit<DebugOptions, 'run' | 'args'>) => {
       const { debugRun } = await import('./debug/session.ts');
-      const say = (line: string): void => stderr.write(`${line}\n`);
       process.exitCode = await interruptible((signal) => debugRun({ ...flags, run, args }, signal), say);
     });
 }

@@ -105,8 +105,7 @@ async function exploreOne(asked: ExplorationAsked, budgetMs: number, signal: Abo
   const seconds = (user + system) / 1e6;
   if (finding !== null) {
     await confirmFinding(exploration, finding);
-    const check = finding.why.slice(0, finding.why.indexOf(':'));
-    return { seconds, found: { check, steps: finding.events.length } };
+    return { seconds, found: { check: finding.check, steps: finding.events.length } };
   }
   if (suspicion === null) return { seconds, found: null };
   await confirmSuspicion(exploration, suspicion);

@@ -12,9 +12,7 @@ import {
 import type { FuzzOptions } from '../search/fuzz/campaign-options.ts';
 import { interruptible } from './interrupt.ts';
 import { runAndReport } from './run-output.ts';
-import { joinLines, stderr } from './terminal.ts';
-
-const say = (...lines: readonly string[]): void => stderr.write(`${joinLines(lines)}\n`);
+import { say } from './terminal.ts';
 
 /** Returns the exit code for the files. The first variation that fails is stored, and printed like the run of a test. */
 export async function runRegressions(

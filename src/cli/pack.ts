@@ -15,7 +15,7 @@ import { runFiles } from '../store/run.ts';
 import { printError } from './error-line.ts';
 import { interruptible } from './interrupt.ts';
 import { withExtensions } from './option-values.ts';
-import { joinLines, stderr, stdout } from './terminal.ts';
+import { joinLines, say, stdout } from './terminal.ts';
 
 interface Flags extends NamedExtensions {
   readonly output?: string;
@@ -43,7 +43,6 @@ export function packCommand(): Command {
     );
 }
 
-const say = (line: string): void => stderr.write(`${joinLines([line])}\n`);
 const print = (lines: readonly string[]): void => stdout.write(`${joinLines(lines)}\n`);
 
 const sizeText = (bytes: number): string =>

@@ -13,7 +13,7 @@ import { subjectOf } from '../runner/extensions.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
 import { interruptible } from './interrupt.ts';
 import { parseSeconds, withExtensions } from './option-values.ts';
-import { stderr, stdout } from './terminal.ts';
+import { say, stdout } from './terminal.ts';
 
 interface Flags extends NamedExtensions {
   readonly out: string;
@@ -36,8 +36,6 @@ export function reproduceCommand(): Command {
       }
     });
 }
-
-const say = (line: string): void => stderr.write(`${line}\n`);
 
 /** Extra duration of faults in each attempt, in ms. Real TCP waits before it retransmits after a partition. */
 const margins = [0, 500, 1000, 2000, 5000];

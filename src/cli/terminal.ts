@@ -40,6 +40,9 @@ export function joinLines(lines: readonly string[]): string {
 export const stdout = { write: (text: string): void => void process.stdout.write(forTerminal(text)) };
 export const stderr = { write: (text: string): void => void process.stderr.write(forTerminal(text)) };
 
+/** Prints lines of progress or notes, which are no part of a command's result. */
+export const say = (...lines: readonly string[]): void => stderr.write(`${joinLines(lines)}\n`);
+
 /** Whether the stream is an interactive terminal. A CI log is not, even if it claims to be a TTY. */
 export function isLive(stream: NodeJS.WriteStream): boolean {
   return stream.isTTY && process.env['CI'] === undefined && process.env['TERM'] !== 'dumb';

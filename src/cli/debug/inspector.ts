@@ -5,7 +5,8 @@ import { UsageError } from '../../core/errors.ts';
 import { running } from '../../sim/os/process.ts';
 import { formatMoment, type StoppedRun } from '../../runner/stopped-replay.ts';
 import { allowStops, startDebugger, type Attachment } from './attachment.ts';
-import { say, type DebugOptions } from './options.ts';
+import { say } from '../terminal.ts';
+import type { DebugOptions } from './options.ts';
 
 /** For conditions of breakpoints. Programs that list the globals must not see it. */
 function defineGlobal(name: string, get: () => unknown): void {

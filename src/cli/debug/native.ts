@@ -12,7 +12,8 @@ import type { Connection } from '../../sim/linux/debug/connection.ts';
 import type { Executable } from '../../sim/linux/debug/programs.ts';
 import type { Kernel, Thread } from '../../sim/linux/kernel.ts';
 import { allowStops, startDebugger, type Attachment } from './attachment.ts';
-import { say, type DebugOptions } from './options.ts';
+import { say } from '../terminal.ts';
+import type { DebugOptions } from './options.ts';
 
 /** A debugger that is about to connect. */
 interface Client {

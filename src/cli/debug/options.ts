@@ -2,7 +2,6 @@
 
 import type { OpenOptions } from '../../runner/replay.ts';
 import type { Moment } from '../../runner/stopped-replay.ts';
-import { joinLines, stderr } from '../terminal.ts';
 
 export const debuggerNames = ['gdb', 'dlv', 'inspector'] as const;
 
@@ -21,4 +20,3 @@ export interface DebugOptions extends OpenOptions {
 }
 
 /** Standard output is the debugger's, and has the stacks. */
-export const say = (...lines: readonly string[]): void => stderr.write(`${joinLines(lines)}\n`);

@@ -26,11 +26,11 @@ import type { ServiceCluster } from '../../sim/programs/cluster.ts';
 import { makeDirectories } from '../../store/layout.ts';
 import { machinesOf } from '../../store/plan.ts';
 import { readRun } from '../../store/read.ts';
-import { joinLines, stdout } from '../terminal.ts';
+import { joinLines, say, stdout } from '../terminal.ts';
 import type { Attachment } from './attachment.ts';
 import { attachInspector } from './inspector.ts';
 import { attachNative } from './native.ts';
-import { say, type DebugOptions } from './options.ts';
+import type { DebugOptions } from './options.ts';
 
 type Replay = (stop: ReplayStop) => Promise<Outcome>;
 

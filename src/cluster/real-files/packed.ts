@@ -2,7 +2,8 @@
 
 import { join } from 'node:path';
 import { packageRoot } from '../../core/package.ts';
-import { isWithin, plainDirectory, portableSource, type FileSource, type RealEntry } from './source.ts';
+import { isWithin } from '../../core/paths.ts';
+import { plainDirectory, portableSource, type FileSource, type RealEntry } from './source.ts';
 
 export interface PackedEntry extends RealEntry {
   /** SHA-256 in hex. Absent unless the pack has the contents: most files were only looked up. */
@@ -30,22 +31,22 @@ export interface UnpackedFiles {
 /** `project` is its root on this machine: in the unpacked folder, or for a bundled system that of Clew. */
 export function packedSource({ folder, index }: UnpackedFiles, project: string): FileSource {
   const originalPath = (path: string): string => {
-    if (isWithin(project, path)) return join(index.project, path.slice(project.length));
-    return isWithin(folder, path) ? join('/', path.slice(folder.length)) : path;
+    if (isWithin(path, project)) return join(index.project, path.slice(project.length));
+    return isWithin(path, folder) ? join('/', path.slice(folder.length)) : path;
   };
   const localPath = (path: string): string =>
-    isWithin(index.project, path) ? join(project, path.slice(index.project.length)) : path;
+    isWithin(path, index.project) ? join(project, path.slice(index.project.length)) : path;
   const packed = (path: string): PackedEntry | undefined => index.entries[originalPath(path)];
   const here = portableSource(project, index.isMoved);
   /** Clew's own programs come from the installed Clew. */
-  const isClews = (path: string): boolean => isWithin(packageRoot, `${path}/`) && !isWithin(folder, path);
+  const isClews = (path: string): boolean => isWithin(`${path}/`, packageRoot) && !isWithin(path, folder);
   return {
     entry(path) {
       const entry = packed(path);
       if (entry !== undefined)
         return entry.target === undefined ? entry : { ...entry, target: localPath(entry.target) };
       if (isClews(path)) return here.entry(path);
-      return [folder, packageRoot, index.project].some((below) => isWithin(path, below)) ? plainDirectory : null;
+      return [folder, packageRoot, index.project].some((below) => isWithin(below, path)) ? plainDirectory : null;
     },
     names: (path) => index.listings[originalPath(path)] ?? (isClews(path) ? here.names(path) : []),
     contentOf(path) {

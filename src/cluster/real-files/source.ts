@@ -6,6 +6,7 @@
 import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { attempt } from '../../core/errors.ts';
+import { isWithin } from '../../core/paths.ts';
 import { remembered } from '../../core/memoize.ts';
 
 export interface RealEntry {
@@ -31,9 +32,6 @@ export interface FileSource {
   found(key: string): readonly string[] | undefined;
 }
 
-export const isWithin = (folder: string, path: string): boolean =>
-  path === folder || path.startsWith(folder.endsWith('/') ? folder : `${folder}/`);
-
 /** The modification time of real files in a portable run. */
 export const fixedTimeMs = Date.UTC(2025, 0, 1);
 
@@ -56,7 +54,7 @@ export const machineSource: FileSource = {
 
 /** Whether a path is one of the project's own files, and not of a package or a Python that is installed there. */
 export const isOwn = (project: string, path: string): boolean =>
-  isWithin(project, path) &&
+  isWithin(path, project) &&
   !/\/(?:node_modules|(?:site|dist)-packages|lib(?:64)?\/(?:python|pypy)\d[^/]*)(?:\/|$)/.test(
     path.slice(project.length),
   );
@@ -99,11 +97,11 @@ export function portableSource(project: string, absoluteLinks: boolean): FileSou
     // Python compiles a module again unless its cache has the time of the source. `view.ts` decides about jars.
     const keepsTime = path.endsWith('.jar') || (path.endsWith('.py') && !isOwn(project, path));
     const mtimeMs = keepsTime ? real.mtimeMs : fixedTimeMs;
-    if (!isWithin(project, path)) return { ...real, mtimeMs };
+    if (!isWithin(path, project)) return { ...real, mtimeMs };
     const plain = { ...real, mtimeMs, mode: plainMode(real.mode), uid: 0, gid: 0 };
     if (real.target === undefined || !absoluteLinks) return plain;
     const target = resolve(dirname(path), real.target);
-    return isWithin(project, target) ? plain : { ...plain, target };
+    return isWithin(target, project) ? plain : { ...plain, target };
   }
   return { ...machineSource, entry, names: (folder) => remembered(listings, folder, () => namesIn(folder)) };
 }

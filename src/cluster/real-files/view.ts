@@ -10,11 +10,11 @@ import { attempt } from '../../core/errors.ts';
 import { packageRoot } from '../../core/package.ts';
 import type { Listings } from '../cluster.ts';
 import { treeOf } from '../nodejs/packages.ts';
+import { isWithin } from '../../core/paths.ts';
 import { packedSource, type UnpackedFiles } from './packed.ts';
 import {
   fixedTimeMs,
   isOwn,
-  isWithin,
   machineSource,
   plainDirectory,
   portableSource,
@@ -91,7 +91,7 @@ export class RealFiles {
     const { movesProject = false, listings = {}, pack } = portable ?? {};
     const named = treeOf(module);
     const project = portable === undefined ? named : attempt(() => realpathSync(named), named);
-    const isInTheWay = (path: string): boolean => isWithin(projectPath, path) && !isWithin(path, projectPath);
+    const isInTheWay = (path: string): boolean => isWithin(path, projectPath) && !isWithin(projectPath, path);
     const canMove =
       pack?.index.isMoved ??
       !(systemFolder.test(project) || isInTheWay(project) || (project !== projectPath && isInTheWay(packageRoot)));
@@ -125,7 +125,7 @@ export class RealFiles {
   /** The text with `/project` for the project's path, whether or not programs see it there. */
   withoutProject(text: string): string {
     return text.replace(this.#pattern, (all, rest: string) =>
-      isWithin(this.project, join(this.project, rest)) ? projectPath + rest : this.#outside(all),
+      isWithin(join(this.project, rest), this.project) ? projectPath + rest : this.#outside(all),
     );
   }
   /** A path such as `PROJECT/../bin`. In a pack, the project lies in a copy of its original parents. */
@@ -148,7 +148,7 @@ export class RealFiles {
   }
   /** The real path of one that programs see. */
   realPath(path: string): string {
-    for (const [shown, real] of this.#moved) if (isWithin(shown, path)) return real + path.slice(shown.length);
+    for (const [shown, real] of this.#moved) if (isWithin(path, shown)) return real + path.slice(shown.length);
     return path;
   }
   /** The file of this machine with the contents of the real `path`, for what Clew reads on behalf of a program. */
@@ -172,7 +172,7 @@ export class RealFiles {
   }
   /** The real path of one that a plan records. */
   localPath(recorded: string): string {
-    const isInProject = this.#isPortable && isWithin(projectPath, recorded);
+    const isInProject = this.#isPortable && isWithin(recorded, projectPath);
     return isInProject ? join(this.project, recorded.slice(projectPath.length)) : this.realPath(recorded);
   }
   has(recorded: string): boolean {

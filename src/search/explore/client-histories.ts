@@ -8,6 +8,7 @@ import type { Request, Response } from '../../../systems/protocol.ts';
 import type { History, Operation } from '../../history/operation.ts';
 import { completionOf } from '../../workloads/completion.ts';
 import type { Transition } from './node-table.ts';
+import { violationOf, type Violation } from './violation.ts';
 
 interface Asked {
   readonly request: number;
@@ -20,7 +21,7 @@ interface Asked {
 export class ClientHistories {
   readonly #ids = new Map<string, number>();
   readonly #all: (readonly Asked[])[] = [];
-  readonly #verdicts: (string | null)[] = [];
+  readonly #verdicts: (Violation | null)[] = [];
   readonly #requests: readonly Request[];
   readonly #checkers: readonly Checker[];
 
@@ -36,7 +37,7 @@ export class ClientHistories {
   }
 
   /** Why the history violates the system's guarantee; null if it does not. */
-  verdict(id: number): string | null {
+  verdict(id: number): Violation | null {
     return this.#verdicts[id] ?? null;
   }
 
@@ -87,12 +88,12 @@ export class ClientHistories {
   }
 
   /** An unknown verdict is not a violation. */
-  #judge(all: readonly Asked[]): string | null {
+  #judge(all: readonly Asked[]): Violation | null {
     if (all.every(({ response }) => response === null)) return null;
     const history = historyOf(all, this.#requests);
     for (const checker of this.#checkers) {
       const { valid, reason = 'no reason given' } = checker.check(history);
-      if (valid === false) return `${checker.name}: ${reason}`;
+      if (valid === false) return violationOf(checker.name, reason);
     }
     return null;
   }

@@ -16,6 +16,7 @@ import { noEvent, Paths } from './paths.ts';
 import { Run } from './run.ts';
 import type { Finding, Space } from './space.ts';
 import { Tuples } from '../../core/tuples.ts';
+import type { Violation } from './violation.ts';
 
 /** The number of states between two progress reports. */
 const yieldEvery = 1024;
@@ -73,10 +74,10 @@ function statesFrom(space: Space, bounds: Bounds, start: Run) {
   const result: { finding: Finding | null } = { finding: null };
   let index = 0;
 
-  const found = (why: string | null, at: number): void => {
-    if (why !== null) result.finding ??= { why, events: paths.to(at) };
+  const found = (violation: Violation | null, at: number): void => {
+    if (violation !== null) result.finding ??= { ...violation, events: paths.to(at) };
   };
-  const enter = (event: Event, seen: number, crash: string | null): void => {
+  const enter = (event: Event, seen: number, crash: Violation | null): void => {
     if (!states.add(next)) return;
     paths.add(index, event);
     watched.push(seen);

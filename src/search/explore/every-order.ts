@@ -50,8 +50,8 @@ export function* everyOrder(space: Space, bounds: Bounds, start = new Run(space)
     const seen = invariants.seen(watched[index] ?? 0, from, step.to, step);
     watched.push(seen);
     const at = states.size - 1;
-    const why = step.crash ?? histories.verdict(next[history] ?? 0) ?? invariants.broken(seen, at, paths);
-    if (why !== null) result.finding = { why, events: paths.to(at) };
+    const violation = step.crash ?? histories.verdict(next[history] ?? 0) ?? invariants.broken(seen, at, paths);
+    if (violation !== null) result.finding = { ...violation, events: paths.to(at) };
   };
   /** Applies the event normally, with a power loss, and with a slow disk. */
   const actAnyhow = (node: number, kind: number, what = 0): void => {

@@ -10,6 +10,7 @@ import { crashes, isLost, isSlow, kindOf, kinds, nodeOf, type Event } from './ev
 import { LiveNode, type Subject } from './live-node.ts';
 import type { NodeTable, Transition } from './node-table.ts';
 import type { Paths } from './paths.ts';
+import { violationOf, type Violation } from './violation.ts';
 
 export class InvariantWatch {
   readonly #invariants: readonly Invariant[];
@@ -52,30 +53,30 @@ export class InvariantWatch {
    * The violation in state `at`, whose observation sequence is `seen`. Null if there is none, or the sequence was
    * checked before.
    */
-  broken(seen: number, at: number, paths: Paths): string | null {
+  broken(seen: number, at: number, paths: Paths): Violation | null {
     if (!this.isNew(seen)) return null;
     // Usually the live nodes can continue from the previous state.
     const more = this.#life === null ? null : paths.between(this.#at, at);
     this.#life = more === null || this.#life === null ? new Life(this.#subject, this.#invariants) : this.#life;
     this.#at = at;
     for (const event of more ?? paths.to(at)) this.#life.happen(event, this.#table);
-    return this.#life.why;
+    return this.#life.violation;
   }
 
   /** Starts checking a separate run. The returned function applies an event, and returns any violation. */
-  begin(): (event: Event) => string | null {
+  begin(): (event: Event) => Violation | null {
     if (this.#invariants.length === 0) return () => null;
     const life = new Life(this.#subject, this.#invariants);
     return (event) => {
       life.happen(event, this.#table);
-      return life.why;
+      return life.violation;
     };
   }
 }
 
 /** All nodes from their first start on, and the invariants that watch them. */
 class Life {
-  why: string | null = null;
+  violation: Violation | null = null;
   readonly #subject: Subject;
   readonly #nodes: LiveNode[];
   readonly #lives: number[];
@@ -92,7 +93,11 @@ class Life {
       node: (id) => this.#at(nodes.indexOf(id)).protocol.inspect?.() ?? null,
       disk: (id) => this.#at(nodes.indexOf(id)).durable(),
     };
-    this.#checks = invariantChecks(invariants, this.#cluster, (_node, name, why) => (this.why ??= `${name}: ${why}`));
+    this.#checks = invariantChecks(
+      invariants,
+      this.#cluster,
+      (_node, name, why) => (this.violation ??= violationOf(name, why)),
+    );
     for (const position of nodes.keys()) this.#start(position);
   }
 

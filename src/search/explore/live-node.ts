@@ -15,6 +15,7 @@ import { drawn, epochMs, firstDue } from '../../sim/engine/scheduled.ts';
 import { signatures } from '../../sim/engine/signatures.ts';
 import { messageOf } from '../../core/errors.ts';
 import { snapshot } from '../../cluster/protocol-host/disk-image.ts';
+import { violationOf, type Violation } from './violation.ts';
 
 /** What is explored. */
 export interface Subject {
@@ -39,7 +40,7 @@ export interface Output {
   readonly sent: { readonly to: NodeId; readonly message: Json }[];
   readonly replies: { readonly request: number; readonly response: Response }[];
   /** An exception in the protocol. */
-  crash: string | null;
+  crash: Violation | null;
   /** The disk and output if the power had failed before the first sync completed. Null if there was no sync. */
   unsynced: { readonly disk: DiskImage; readonly sent: number; readonly replies: number } | null;
 }
@@ -163,7 +164,7 @@ export class LiveNode {
         this.protocol.onSynced(ticket);
       }
     } catch (thrown) {
-      output.crash = thrown instanceof Error ? `${thrown.name}: ${messageOf(thrown)}` : String(thrown);
+      output.crash = violationOf(thrown instanceof Error ? thrown.name : 'Error', messageOf(thrown));
     }
     return output;
   }

@@ -11,6 +11,7 @@ import { eventOf, isLost, isSlow, kindOf, kinds, whatOf, type Event } from './ev
 import type { Lists } from './lists.ts';
 import { LiveNode, type Input, type Output, type Subject } from './live-node.ts';
 import { StateTexts } from './state-text.ts';
+import type { Violation } from './violation.ts';
 
 /** A state of one node. */
 export interface NodeState {
@@ -41,7 +42,7 @@ export interface Transition {
   /** The id of a list of message ids. */
   readonly sent: number;
   readonly replies: readonly { readonly request: number; readonly response: Response }[];
-  readonly crash: string | null;
+  readonly crash: Violation | null;
 }
 
 export interface Message {

@@ -86,8 +86,8 @@ export function firstBroken(space: Space, events: readonly Event[]): Finding | n
   for (const event of events) {
     const step = run.take(event);
     if (step === null) continue;
-    const why = step.crash ?? space.histories.verdict(run.history) ?? invariants(event);
-    if (why !== null) return { why, events: run.events };
+    const violation = step.crash ?? space.histories.verdict(run.history) ?? invariants(event);
+    if (violation !== null) return { ...violation, events: run.events };
   }
   return null;
 }

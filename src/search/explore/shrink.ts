@@ -32,12 +32,10 @@ export function* leaveOut(events: readonly Event[], attempt: Attempt): Generator
  * attempt.
  */
 export function* shrink(space: Space, finding: Finding): Generator<Finding, void> {
-  const { why } = finding;
   let best = finding;
   const attempt: Attempt = (events) => {
     const found = firstBroken(space, events);
-    if (found === null || promiseOf(found.why) !== promiseOf(why) || found.events.length > best.events.length)
-      return null;
+    if (found === null || found.check !== finding.check || found.events.length > best.events.length) return null;
     best = found;
     return found.events;
   };
@@ -49,6 +47,3 @@ export function* shrink(space: Space, finding: Finding): Generator<Finding, void
     yield best;
   }
 }
-
-/** The name of the checker or invariant, or of the exception. */
-const promiseOf = (why: string): string => why.slice(0, why.indexOf(':'));

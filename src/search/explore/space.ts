@@ -9,10 +9,10 @@ import { InvariantWatch } from './invariant-watch.ts';
 import { Lists } from './lists.ts';
 import type { Subject } from './live-node.ts';
 import { NodeTable } from './node-table.ts';
+import type { Violation } from './violation.ts';
 
 /** A violation, and the events that lead to it from the start. */
-export interface Finding {
-  readonly why: string;
+export interface Finding extends Violation {
   readonly events: readonly Event[];
 }
 

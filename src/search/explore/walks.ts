@@ -62,8 +62,8 @@ function walk(space: Space, bounds: Bounds, start: Run, draw: Random): Finding |
     used += costOf(event, bounds);
     fresh.push(...lists.items(step.sent));
     seen = invariants.seen(seen, from, step.to, step);
-    const why = step.crash ?? histories.verdict(run.history);
-    if (why !== null) return { why, events: run.events };
+    const violation = step.crash ?? histories.verdict(run.history);
+    if (violation !== null) return { ...violation, events: run.events };
   }
   return invariants.isNew(seen) ? firstBroken(space, run.events) : null;
 }

@@ -8,9 +8,10 @@ import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { contentPath } from '../../images/store.ts';
 import { childrenAt, nodeAt } from '../../images/tree.ts';
 import { outputFolderVariable, outputVariable } from '../assertions.ts';
+import { isWithin } from '../../../core/paths.ts';
 import { commandOf, wordsOf } from './command.ts';
 import { checkLabels, flagOf, labelOf } from './labels.ts';
-import { isJob, isWithin, labelsOf, parseMount, type Project } from './project.ts';
+import { isJob, labelsOf, parseMount, type Project } from './project.ts';
 import { replicaNames } from './replicas.ts';
 import { imageOf, type ProjectSource } from './source.ts';
 

@@ -182,8 +182,6 @@ export const isOptionalJob = (project: Project, name: string): boolean =>
     .flatMap((one) => one.depends_on?.[name] ?? [])
     .every(({ required }) => required === false);
 
-export const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(folder.replace(/\/?$/, '/'));
-
 export function labelsOf(labels: unknown): Readonly<Record<string, string>> {
   if (!Array.isArray(labels)) return (labels ?? {}) as Readonly<Record<string, string>>;
   return Object.fromEntries((labels as readonly string[]).map((label) => label.split(/=(.*)/s) as [string, string]));

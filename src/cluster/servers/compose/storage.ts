@@ -5,7 +5,8 @@
 
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { realPathOf } from '../mounts.ts';
-import { isJob, isWithin, mapValues, parseMount, volumeLenders, type Mount, type Project } from './project.ts';
+import { isWithin } from '../../../core/paths.ts';
+import { isJob, mapValues, parseMount, volumeLenders, type Mount, type Project } from './project.ts';
 
 /** A volume's name or an absolute path, as one service mounts it. */
 interface Use {

@@ -6,10 +6,11 @@ import { importFolder } from '../../../cluster/images/folder.ts';
 import type { Image } from '../../../cluster/images/load.ts';
 import { contentPath, digestOfValue, storeBytes } from '../../../cluster/images/store.ts';
 import { emptyDirectory, fixedAttributes, nodeAt, numberInodes, type ImageNode } from '../../../cluster/images/tree.ts';
-import { isWithin, parseMount, type Mount, type Project } from '../../../cluster/servers/compose/project.ts';
+import { parseMount, type Mount, type Project } from '../../../cluster/servers/compose/project.ts';
 import type { ProjectSource } from '../../../cluster/servers/compose/source.ts';
 import { checkCopied, realPathOf } from '../../../cluster/servers/mounts.ts';
 import { attempt, messageOf, UsageError } from '../../../core/errors.ts';
+import { isWithin } from '../../../core/paths.ts';
 import { notSimulated } from './fields.ts';
 import type { MountSpec, VolumeSpec } from './spec.ts';
 
