@@ -2,6 +2,7 @@
 
 import { removals } from '../../core/delta-debugging.ts';
 import type { ListedCourse, OperationRecord } from '../../store/plan.ts';
+import { removeEachItem } from './each-item.ts';
 import * as edits from './edits.ts';
 import { momentsOf, recordsOf, sizeOf, type ListedPlan } from './edits.ts';
 import { episodeStarts, fewEpisodes, stalledByMs, untilStall, untilViolation, withoutPeriod } from './episodes.ts';
@@ -269,12 +270,11 @@ const ifLocated =
     if (!isStall && endMs < Infinity) await pass(shrinker);
   };
 
-/**
- * Showing that a plan is minimal takes about two runs for each of its parts, none of which is progress. So this pass
- * has no time limit of its own if the budget allows those runs.
- */
-const finish: Pass = (shrinker) =>
-  reduceService({})(shrinker.runsLeft() >= 2 * sizeOf(shrinker.best()) ? shrinker : shrinker.withPatience(0));
+/** A plan that has become small is worth more passes, if the budget lets them finish: about two runs for each part, twice. */
+const finish: Pass = async (shrinker) => {
+  await removeEachItem(shrinker);
+  if (shrinker.runsLeft() >= 4 * sizeOf(shrinker.best())) await reduceService({})(shrinker);
+};
 
 /**
  * The state of replicated servers depends on earlier faults, so guesses about calls wait until those are removed. The

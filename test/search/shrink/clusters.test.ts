@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { isSiteHold, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import { calledNodes, withCourse, type ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { episodeStarts, untilViolation, withoutPeriod } from '../../../src/search/shrink/episodes.ts';
+import { removeEachItem } from '../../../src/search/shrink/each-item.ts';
 import { clusterPasses } from '../../../src/search/shrink/passes.ts';
 import { shortWaitsMs } from '../../../src/search/shrink/short-check.ts';
 import { shrinkPlan, type ShrunkPlan } from '../../../src/search/shrink/shrinker.ts';
@@ -229,6 +230,22 @@ it('a small plan is shown to be minimal although none of those runs makes progre
     now: () => runs,
   });
   expect(shrunk.isMinimal).toBe(true);
+});
+
+it('a plan that needs many of its operations is shown to be minimal in about two runs for each', async () => {
+  let runs = 0;
+  const whole = withCourse(plan, { operations: plan.course.operations.slice(0, 100), faults: [], healMs: [] });
+  const needed = whole.course.operations.slice(30, 60);
+  const shrunk = await shrinkPlan(whole, [removeEachItem], {
+    async classesOf({ course }) {
+      runs++;
+      return needed.every((one) => course.operations.includes(one)) ? ['lost'] : [];
+    },
+    failure: 'lost',
+    budgetMs: 85,
+    now: () => runs,
+  });
+  expect(shrunk).toMatchObject({ isMinimal: true, plan: { course: { operations: needed } } });
 });
 
 it('a run is cut after a violation that no call shows, and is not prolonged again', () => {
