@@ -70,7 +70,7 @@ export interface WorkloadSource extends CallSource {
   read(key: string | null): What | null;
   /** Absent unless the workload has maintenance, and the client has the method for it. */
   readonly maintenance?: (key: string) => Maintenance;
-  /** `isViolated`, without its growing intervals. */
+  /** `isViolated`, without its growing intervals and the workload's `nonFatalChecks`. */
   isInvalid(): boolean;
 }
 
@@ -104,16 +104,16 @@ export function workloadSource(
     return drawn === null ? [] : [await clients.call(thread, drawn)];
   };
   // Where reads may be stale, only the final ones show what is lost.
-  const isInvalid = (): boolean =>
+  const isInvalid = (checkers = demands.checkers): boolean =>
     reads !== undefined &&
     reads.needsFinalReads !== true &&
     options.isLess !== true &&
-    demands.checkers.some((checker) => judge(checker, notes.log.history).valid === false);
+    checkers.some((checker) => judge(checker, notes.log.history).valid === false);
   const { maintenance } = workload;
   const mayMaintain = maintenance !== undefined && cluster.clients?.methods.has(maintenance.f) !== false;
   return {
     ...(mayMaintain && { maintenance: (key: string) => maintenance.draw(key, prng) }),
-    isInvalid,
+    isInvalid: () => isInvalid(demands.checkers.filter(({ name }) => workload.nonFatalChecks?.includes(name) !== true)),
     read,
     skipKey(key) {
       const hasKey = (what: What | null): boolean => what !== null && keysOf(what).includes(key ?? '');

@@ -51,7 +51,7 @@ export function steering(
     observe(result) {
       inner?.observe(result);
       observed++;
-      const [first] = result.failures;
+      const first = result.failures.find(({ after }) => after !== undefined);
       if (first === undefined) return;
       const known: KnownClass = classes.get(first.failure) ?? { runs: 0, samples: [], despite: new Map() };
       classes.set(first.failure, known);

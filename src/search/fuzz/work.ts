@@ -6,7 +6,7 @@ import { callCountsOf } from '../../store/exercised.ts';
 import { figuresIn } from '../../store/figures.ts';
 import type { Outcome } from '../../runner/execute-plan.ts';
 import { subjectOf } from '../../runner/extensions.ts';
-import { isOfClass } from '../../runner/failures.ts';
+import { checkOf, isOfClass } from '../../runner/failures.ts';
 import type { RunHooks } from '../../runner/run-events.ts';
 import { shrinkListed } from './shrink-listed.ts';
 import { prefixCheck } from './determinism.ts';
@@ -69,8 +69,10 @@ export async function runSeed(
   return {
     seed,
     ...(mayNeedStrictDisk ? { syncScope: 'file' } : {}),
-    failures: seedFailures(plan, subject.system, outcome).map((failure) => ({
+    failures: seedFailures(plan, subject.system, outcome).map(({ after, ...failure }) => ({
       ...failure,
+      // Later runs avoid these actions, which pays only if the failure has ended this run.
+      ...(after && subject.workload.nonFatalChecks?.includes(checkOf(failure.failure)) !== true && { after }),
       reason: inexact === null ? failure.reason : `${failure.reason} (${inexact})`,
     })),
     unknown: failures.length === 0 ? (inexact ?? unknown) : unknown,

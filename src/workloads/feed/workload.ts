@@ -80,6 +80,7 @@ export function feedWorkload(options: FeedOptions = {}): Workload {
     needs: ['change', 'read', 'watch'],
     updates: ['change'],
     background: ['watch', 'compact'],
+    nonFatalChecks: [checker.name],
     maintenance: { f: 'compact', draw: compaction },
     reads: plainReads,
     generator: (run) => feedOperations(run, options),
