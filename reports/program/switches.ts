@@ -26,7 +26,9 @@ export function longestSwitch(one: readonly Action[], other: readonly Action[]) 
     running.flatMap((action) => {
       const found = switchOf(action);
       const next = stopped.find(({ at }) => at.seq > action.at.seq);
-      const isBetween = found !== null && next?.client === found.client && next.node === action.node;
+      // A thread keeps the client of its last request, so a switch may name one whose next request has yet to arrive.
+      const hasBegun = stopped.some(({ at }) => at.seq < action.at.seq);
+      const isBetween = found !== null && hasBegun && next?.client === found.client && next.node === action.node;
       return isBetween ? [{ ...found, ns: next.at.ns - action.at.ns }] : [];
     });
   const [longest] = [...stops(one, other), ...stops(other, one)].sort((a, b) => b.ns - a.ns);

@@ -31,6 +31,11 @@ it('a report names the switch that stopped one of two requests for longest', () 
   expect(longestSwitch(of('ben'), [action(6, 'dora', 'gets')])).toBeNull();
 });
 
+it('requests that follow each other are not called interleaved', () => {
+  const first = [action(7, 'ben', 'gets'), switches(8, 'ben', 'anna', 'futex'), action(9, 'ben', 'answers')];
+  expect(longestSwitch(first, [action(10, 'anna', 'gets'), action(11, 'anna', 'answers')])).toBeNull();
+});
+
 it('it keeps that switch, and the first and last among the requests that it shows', () => {
   expect(withFewSwitches(actions, actions[4]).map((one) => actions.indexOf(one))).toEqual([0, 1, 2, 4, 6, 8, 9]);
 });
