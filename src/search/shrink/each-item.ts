@@ -30,7 +30,8 @@ function without(plan: ListedPlan, from: number, count: number): ListedPlan {
  */
 export const removeEachItem: Pass = async ({ best, fails, isOutOfTime, runsLeft, withPatience }) => {
   const hasStalled = withPatience(patience).isOutOfTime;
-  for (let [at, chunk, needed] = [0, 1, 0]; needed < countOf(best()) && !isOutOfTime();) {
+  const first = Math.max(1, best().course.operations.length >> 2);
+  for (let [at, chunk, needed] = [0, first, 0]; needed < countOf(best()) && !isOutOfTime();) {
     if (runsLeft() < countOf(best()) - needed && hasStalled()) return;
     if (at >= countOf(best())) at = 0;
     if (await fails(without(best(), at, chunk))) [chunk, needed] = [2 * chunk, 0];

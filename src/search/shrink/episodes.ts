@@ -85,6 +85,21 @@ export function untilViolation(plan: ListedPlan, evidence: Evidence): ListedPlan
 }
 
 /**
+ * For a violation at an unknown time: plans that end soon after the last fault, or a quarter of the way from there to the
+ * end. The calls of a liveness phase often take most of a run, and the final checks need none of them.
+ */
+export function untilFaultsEnd(plan: ListedPlan): readonly ListedPlan[] {
+  const { operations, faults } = plan.course;
+  const calmMs = Math.max(0, ...faults.map(({ atMs, untilMs }) => untilMs ?? atMs)) + afterwardsMs;
+  const restMs = Math.max(0, ...operations.map(({ atMs }) => atMs)) - calmMs;
+  if (plan.progress !== null || restMs < calmMs / 4) return [];
+  return [calmMs, calmMs + restMs / 4].map((ms) => {
+    const cut = until(plan, ms);
+    return withCourse(cut, { healMs: [...cut.course.healMs, Math.ceil(ms)] });
+  });
+}
+
+/**
  * Begins the liveness phase as soon as the faults that began by `untilMs` have ended, and leaves it only the calls that
  * show the stall.
  */

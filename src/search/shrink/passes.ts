@@ -5,7 +5,15 @@ import type { ListedCourse, OperationRecord } from '../../store/plan.ts';
 import { removeEachItem } from './each-item.ts';
 import * as edits from './edits.ts';
 import { momentsOf, recordsOf, sizeOf, type ListedPlan } from './edits.ts';
-import { episodeStarts, fewEpisodes, stalledByMs, untilStall, untilViolation, withoutPeriod } from './episodes.ts';
+import {
+  episodeStarts,
+  fewEpisodes,
+  stalledByMs,
+  untilFaultsEnd,
+  untilStall,
+  untilViolation,
+  withoutPeriod,
+} from './episodes.ts';
 import { chainsOf, focusedPlans, startingEarly } from './focus.ts';
 import { anyFails, repeated, withOtherSeeds, type Pass, type Shrinker } from './shrinker.ts';
 import { reachingHolds } from './sites.ts';
@@ -112,6 +120,10 @@ const cutAfterViolation = trying((plan, shrinker) => {
   const endsTooEarly = endOf(plan) < evidence.endMs && endOf(cut) >= evidence.endMs;
   return recordsOf(cut) < recordsOf(plan) || endsTooEarly ? [cut] : [];
 });
+
+const cutAfterFaults = trying((plan, shrinker) =>
+  shrinker.evidence().endMs === Infinity ? untilFaultsEnd(withoutProgress(plan, shrinker)) : [],
+);
 
 /** Removes episodes before the last one, with their operations and their time, which makes all later runs shorter. */
 const removeEpisodes: Pass = async ({ best, fails, evidence, isOutOfTime }) => {
@@ -282,6 +294,7 @@ const finish: Pass = async (shrinker) => {
  */
 export const clusterPasses: readonly Pass[] = [
   ifLocated(keepNamedCalls),
+  cutAfterFaults,
   withPatience(0.2, retiming(keepFewEpisodes)),
   cutAfterViolation,
   removeProgress,
@@ -291,6 +304,7 @@ export const clusterPasses: readonly Pass[] = [
   withPatience(0.1, withEffort({ otherSeeds: 4 }, keepLikeliestEpisode)),
   withPatience(0.15, removeFaults),
   cutAfterViolation,
+  cutAfterFaults,
   withPatience(0.05, withEffort({ longerThan: 2 * few }, ifLocated(focus))),
   withPatience(0.05, simplifyWorld),
   withPatience(0.07, ...frugalPasses),

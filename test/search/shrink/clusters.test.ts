@@ -130,7 +130,7 @@ it('a site that only many updates lead to is reached again after the earlier epi
       return { ...fault, reachedMs: isReached ? siteMs - fault.atMs : undefined };
     });
   };
-  const shrunk = await shrinkPlan(withSite, clusterPasses.slice(0, 2), {
+  const shrunk = await shrinkPlan(withSite, clusterPasses.slice(0, 3), {
     classesOf: async (candidate) => (injected(candidate).some(({ reachedMs }) => reachedMs) ? ['lost'] : []),
     injectedBy: async (candidate) => injected(candidate),
     evidence: () => ({ calls: [], endMs: 5200 }),
@@ -246,6 +246,23 @@ it('a plan that needs many of its operations is shown to be minimal in about two
     now: () => runs,
   });
   expect(shrunk).toMatchObject({ isMinimal: true, plan: { course: { operations: needed } } });
+});
+
+it('a violation at an unknown time loses the calls long after the last fault in the first run', async () => {
+  const faults = [{ kind: 'kill', node: 'n1', atMs: 100, untilMs: 200 }] as const;
+  const long = withCourse({ ...plan, progress: null }, { faults, healMs: [] });
+  const lastCallsMs: number[] = [];
+  await shrinkPlan(long, clusterPasses, {
+    async classesOf({ course }) {
+      lastCallsMs.push(Math.max(...course.operations.map(({ atMs }) => atMs)));
+      return ['lost'];
+    },
+    failure: 'lost',
+    budgetMs: 1,
+    now: () => lastCallsMs.length,
+  });
+  expect(long.course.operations.at(-1)?.atMs).toBeGreaterThan(2000);
+  expect(lastCallsMs[0]).toBeLessThanOrEqual(1200);
 });
 
 it('a run is cut after a violation that no call shows, and is not prolonged again', () => {
