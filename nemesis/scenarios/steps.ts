@@ -51,12 +51,12 @@ export async function shutDown({ faults, struck }: Stage, nodes: readonly NodeId
   return faults.takeOut('shutdown', nodes);
 }
 
-/** Resets all connections between the node and its peers, with whatever they have yet to deliver. */
+/** Resets all connections between the node and its peers, with whatever they have yet to deliver. Its clients keep their sessions and streams. */
 export async function resetConnections(stage: Stage, node: NodeId): Promise<void> {
   if (!stage.faults.allows('connection')) return;
   const all = { kind: 'connection', hits: 'open', how: 'reset', share: 1, times: 1000 } as const;
-  for (const ends of [{ node }, ...othersThan(stage, node).map((peer) => ({ node: peer, from: node }))]) {
-    const end = await stage.faults.inject({ ...all, ...ends });
+  for (const [from, to] of edgesOf(node, stage.view.nodes)) {
+    const end = await stage.faults.inject({ ...all, node: to, from });
     await end();
   }
 }

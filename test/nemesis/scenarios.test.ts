@@ -57,6 +57,8 @@ it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady
       const endMs = played[i + 1]?.atMs ?? Infinity;
       const own = injected().filter(({ atMs }) => atMs >= (played[i]?.atMs ?? 0) && atMs < endMs);
       expect(own, name).not.toEqual([]);
+      // Clients keep their connections to a follower that falls behind.
+      if (name === 'farBehind') expect(own.filter((one) => one.kind === 'connection' && !('from' in one))).toEqual([]);
       expect(
         own.filter(({ untilMs }) => untilMs === null || untilMs > endMs),
         name,
