@@ -77,12 +77,14 @@ function optionsOf(node: ServerNode, joined?: string): Readonly<Record<string, s
 const catchUpEntriesOf = ({ settings: { catchUpEntries = null } }: ServerNode): number | null =>
   catchUpEntries === null ? null : Number(catchUpEntries);
 
-/** The option has had four names, and etcd ignores those that it does not know. */
+/**
+ * In a file the option has had three names, and etcd ignores those that it does not know. 3.6 knows the last two, and
+ * refuses to get both. Only that check is case-sensitive, hence the capital.
+ */
 export const catchUpOptions = (entries: number): Readonly<Record<string, number>> => ({
   SnapshotCatchUpEntries: entries,
   'experimental-snapshot-catch-up-entries': entries,
-  'experimental-snapshot-catchup-entries': entries,
-  'snapshot-catchup-entries': entries,
+  'Snapshot-catchup-entries': entries,
 });
 
 const configurationName = (joined?: string): string =>
