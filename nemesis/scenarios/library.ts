@@ -177,7 +177,7 @@ const rare = {
 const common = {
   changeMembers: 2,
   crashInMaintenance: 2,
-  farBehind: 0.5,
+  farBehind: 2,
   interruptedCatchUp: 3,
   deafLeader: 0.3,
   slowSync: 1,

@@ -22,7 +22,7 @@ const swarm = {
   futureStart: [0, 0.2, 0.2],
   /** A poll is the slow watcher's. */
   slowPoll: [0.02, 0.004],
-  disconnect: [0, 0.03],
+  disconnect: [0, 0.06],
 } as const;
 type Features = Readonly<Record<keyof typeof swarm, number>>;
 
@@ -54,7 +54,8 @@ function drawPoll(prng: Random, watcher: string, features: Features, options: Fe
     ...(isMoving && has(0.5) && { moves: true }),
     ...(isMoving && has(features.crowd) && { moves: true, copies: crowdSize }),
     ...(has(features.marker) && { markers: true }),
-    ...(has(features.disconnect) && { silenceMs: prng.pick(silencesMs) }),
+    // The others have to last until their node gets a snapshot or a new leader.
+    ...(isMoving && has(features.disconnect) && { silenceMs: prng.pick(silencesMs) }),
   });
 }
 
@@ -93,8 +94,10 @@ export function feedOperations({ seed, nodes }: WorkloadOptions, options: FeedOp
  * A compaction of all but the newest change. A delete is the harder case, since nothing else of its key is left. The
  * node's position must not fall, and its watcher must get that change.
  */
-export function compaction(key: string, prng: Random): Maintenance {
-  const deletion = { f: 'change', key, value: { changes: [[key, null]], bytes: 0 } };
+export function compaction(key: string, prng: Random, { singleKey = false }: FeedOptions): Maintenance {
+  // Some of them may not exist.
+  const chosen = [key, ...prng.shuffle(keys.filter((other) => other !== key))].slice(0, singleKey ? 1 : 3);
+  const deletion = { f: 'change', key, value: { changes: chosen.map((one) => [one, null]), bytes: 0 } };
   return {
     calls: [...(prng.next() < deletesBeforeCompaction ? [deletion] : []), { f: 'compact', value: { keep: 0 } }],
     checksAt: (node) => [{ f: 'read', key, value: null }, poll({ watcher: node, from: 'oldest', moves: true })],

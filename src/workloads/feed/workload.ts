@@ -81,7 +81,7 @@ export function feedWorkload(options: FeedOptions = {}): Workload {
     updates: ['change'],
     background: ['watch', 'compact'],
     nonFatalChecks: [checker.name],
-    maintenance: { f: 'compact', draw: compaction },
+    maintenance: { f: 'compact', draw: (key, prng) => compaction(key, prng, options) },
     reads: plainReads,
     generator: (run) => feedOperations(run, options),
     finalGenerator: (run, keys) => finalOperations(options, run, keys),
