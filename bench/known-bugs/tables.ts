@@ -87,18 +87,15 @@ export function summaryTable(cases: readonly Case[], results: Results): string {
     const measured = measuredOf(members, results);
     if (measured.length === 0) return [];
     const found = measured.filter(({ verdict }) => verdict === 'found').length;
-    const shrunk = measured.flatMap(({ result }) => (result.shrunk === undefined ? [] : [result.shrunk]));
-    const minimal = shrunk.filter((one) => one?.isMinimal === true).length;
     return row([
       `[${section}](../bench/known-bugs/RESULTS.md#${anchorOf(section)})`,
       `${found} of ${members.length}`,
-      shrunk.length === 0 ? '' : `${minimal} of ${shrunk.length}`,
       distinct(measured.map(({ result }) => result.commit)),
       distinct(measured.map(({ result }) => result.processor)),
     ]);
   });
-  const header = ['cases', 'found', 'shrunk to a minimal run', 'commit', 'processor'];
-  return [row(header), row(['---', '---:', '---:', '---', '---']), ...rows].join('\n');
+  const header = ['cases', 'found', 'commit', 'processor'];
+  return [row(header), row(['---', '---:', '---', '---']), ...rows].join('\n');
 }
 
 /** The run profile that showed each bug first. */
