@@ -58,7 +58,7 @@ it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady
       const own = injected().filter(({ atMs }) => atMs >= (played[i]?.atMs ?? 0) && atMs < endMs);
       expect(own, name).not.toEqual([]);
       // Clients keep their connections to a follower that falls behind.
-      if (name === 'farBehind') expect(own.filter((one) => one.kind === 'connection' && !('from' in one))).toEqual([]);
+      if (name === 'farBehind') expect(own.filter((one) => 'hits' in one && !('from' in one))).toEqual([]);
       expect(
         own.filter(({ untilMs }) => untilMs === null || untilMs > endMs),
         name,
