@@ -123,8 +123,12 @@ export async function profileOfSeed(
   return (await execa(process.execPath, [script, join(store, campaign), String(seed)], { cwd: project })).stdout;
 }
 
+export async function runCampaign(one: Case, options: CampaignOptions, signal: AbortSignal): Promise<Outcome> {
+  return (await runSharedCampaign([one], options, signal)).get(one) as Outcome;
+}
+
 /** One campaign for cases with the same project. Each gets the outcome at which a campaign of its own would have stopped. */
-export async function runCampaign(
+export async function runSharedCampaign(
   cases: readonly Case[],
   options: CampaignOptions,
   signal: AbortSignal,

@@ -10,7 +10,7 @@ import { messageOf } from '../../src/core/errors.ts';
 import {
   jsonLines,
   profileOfSeed,
-  runCampaign,
+  runSharedCampaign,
   shortRun,
   shrinkFailure,
   type CampaignOptions,
@@ -118,7 +118,7 @@ async function runOrReuse(one: Case, side: Side, options: CampaignOptions): Prom
   if (reused !== undefined) return reused;
   const later = side === 'bad' ? selected.slice(selected.indexOf(one) + 1) : [];
   const others = later.filter((other) => isDue(other) && haveSameCampaign(one, other));
-  const outcomes = await runCampaign([one, ...others], options, interrupt.signal);
+  const outcomes = await runSharedCampaign([one, ...others], options, interrupt.signal);
   for (const other of others) {
     const store = join(directory, other.name, side);
     await rm(store, { recursive: true, force: true });

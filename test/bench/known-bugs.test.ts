@@ -2,7 +2,13 @@ import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findingsOf, jsonLines, runCampaign, type Outcome } from '../../bench/known-bugs/campaign.ts';
+import {
+  findingsOf,
+  jsonLines,
+  runCampaign,
+  runSharedCampaign,
+  type Outcome,
+} from '../../bench/known-bugs/campaign.ts';
 import {
   filesOf,
   foldersOf,
@@ -156,11 +162,10 @@ describe('a campaign on a known bug', () => {
   });
 
   /** Runs `program` in the place of Clew. */
-  async function campaignOf(program: string, budgetSeconds: number): Promise<Outcome> {
+  function campaignOf(program: string, budgetSeconds: number): Promise<Outcome> {
     const root = folderWith({ 'src/cli/clew.mjs': program, 'system.clew.mjs': '' });
     const options = { checkout: root, project: root, store: join(root, 'store'), budgetSeconds, firstSeed: 1 };
-    const [outcome] = (await runCampaign([caseCalled('a')], options, new AbortController().signal)).values();
-    return outcome as Outcome;
+    return runCampaign(caseCalled('a'), options, new AbortController().signal);
   }
 
   describe.runIf(process.platform === 'linux')('stops', () => {
@@ -187,7 +192,7 @@ describe('a campaign on a known bug', () => {
       const root = folderWith({ 'src/cli/clew.mjs': program, 'system.clew.mjs': '' });
       const options = { checkout: root, project: root, store: join(root, 'store'), budgetSeconds: 1000, firstSeed: 1 };
       const cases = [caseCalled('a'), caseCalled('b', { signatures: [{ class: '.', reason: 'disk full' }] })];
-      const outcomes = await runCampaign(cases, options, new AbortController().signal);
+      const outcomes = await runSharedCampaign(cases, options, new AbortController().signal);
       expect([...outcomes.values()].map(({ runs, bug }) => [runs, bug?.seed])).toEqual([
         [1, 1],
         [2, 2],
