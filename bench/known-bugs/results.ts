@@ -1,5 +1,6 @@
 /** The result of measuring a case, and its verdict. */
 
+import { count } from '../../src/history/format.ts';
 import type { Outcome, Shrunk } from './campaign.ts';
 import type { Case } from './cases.ts';
 
@@ -71,7 +72,6 @@ export function isRegression({ miss, isSetAside, group }: Case, result: Result):
   return verdict === 'does not run' || (verdict !== 'found' && miss === undefined && !isSetAside && group !== 'unseen');
 }
 
-export const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
 export const cost = ({ cpuSeconds, runs }: Pick<Outcome, 'cpuSeconds' | 'runs'>): string =>
   `${Math.round(cpuSeconds)} s, ${count(runs, 'run')}`;
 

@@ -1,7 +1,8 @@
 /** The results of the benchmark as Markdown. */
 
+import { count } from '../../src/history/format.ts';
 import type { Case } from './cases.ts';
-import { cost, count, otherFailures, shrinking, verdictOf, type Result, type StoredResult } from './results.ts';
+import { cost, otherFailures, shrinking, verdictOf, type Result, type StoredResult } from './results.ts';
 
 export type Results = ReadonlyMap<string, StoredResult>;
 
