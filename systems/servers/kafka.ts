@@ -12,6 +12,7 @@
 
 import { UsageError } from '../../src/core/errors.ts';
 import { defineSystem } from '../define.ts';
+import { quickStartFlags } from './java.ts';
 import type { Program, ServerNode } from '../server.ts';
 import {
   brokerPort,
@@ -27,7 +28,7 @@ import { choiceOf } from './settings.ts';
 
 const clusterId = 'Y2xldy1rYWZrYS10ZXN0cw';
 /** Several servers share the machine, and none runs for long. */
-const small = ['-Xmx300m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+const small = ['-Xmx300m', ...quickStartFlags];
 
 function java(...words: readonly string[]): Program {
   const home = process.env['KAFKA_HOME'];

@@ -12,6 +12,7 @@ import type { Client, Exception } from 'node-zookeeper-client';
 import { requirePeers } from '../../src/core/peer-packages.ts';
 import { defineSystem } from '../define.ts';
 import { Refused, type ServerNode } from '../server.ts';
+import { quickStartFlags } from './java.ts';
 import { choiceOf, largeValues, paddedJson } from './settings.ts';
 
 const port = 2181;
@@ -106,7 +107,11 @@ export const system = defineSystem({
   }),
   run: ({ directory }) => ({
     command: ['zkServer.sh', 'start-foreground', `${directory}/zoo.cfg`],
-    env: { ZOO_LOG_DIR: directory, JVMFLAGS: ['-Xmx256m', '-XX:TieredStopAtLevel=1', ...loggerFlags()].join(' ') },
+    env: {
+      ZOO_LOG_DIR: directory,
+      JMXDISABLE: 'true',
+      JVMFLAGS: ['-Xmx256m', ...quickStartFlags, ...loggerFlags()].join(' '),
+    },
   }),
   // The administrator's guide has a supervisor restart a server after any error, and a corrupt one emptied.
   badDisk: {

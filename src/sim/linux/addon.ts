@@ -21,11 +21,16 @@ interface Addon {
 
 let loaded: Addon | null | undefined;
 
+/** To save system calls, its `setTraps` takes its own last result, or -1. */
+type Exports = Omit<Addon, 'setTraps'> & { readonly setTraps: (last: number) => number };
+
 function load(): Addon {
-  const module = { exports: {} as Addon };
+  const module = { exports: {} as Exports };
   realProcess.dlopen(module, join(dirname(stubFile()), 'addon-x64.so'));
-  thread.clearTraps = module.exports.clearTraps;
-  return module.exports;
+  const { setTraps, clearTraps, exchange } = module.exports;
+  thread.clearTraps = clearTraps;
+  let last = -1;
+  return { setTraps: () => void (last = setTraps(last)), clearTraps, exchange };
 }
 
 /** V8's profiler reads the clock in a signal handler, where a trap would end the process. */

@@ -136,7 +136,7 @@ export class Thread {
   /** Its calls since it last blocked, and how many of them only gave way to other threads. */
   busyCalls = 0;
   yields = 0;
-  /** Its sleeps of less than a millisecond, since its last call other than `futex`. */
+  /** Its sleeps of less than a millisecond, since it last had work. */
   shortSleeps = 0;
   cpuNs = 0;
 

@@ -37,6 +37,8 @@ const backoffMax = 10;
  */
 const shortSleepNs = 1e6;
 const timerSlackNs = 50_000;
+/** The shortest of those sleeps may grow to a scheduler's time slice. Go's monitor thread would make a fifth of all stops otherwise. */
+const shortestSleep = { upToNs: 20_000, delayMaxNs: 10e6 } as const;
 
 /** How threads are preempted. Each machine draws one value from each list for a run. */
 const preemption = {
@@ -50,8 +52,12 @@ const preemption = {
   stepsMax: 2048,
 } as const;
 
-const argumentRegisters = [REG.rdi, REG.rsi, REG.rdx, REG.r10, REG.r8, REG.r9] as const;
-type Arguments = [number, number, number, number, number, number];
+const argument = (isInt: readonly boolean[], index: number, register: number): number =>
+  index < isInt.length && isInt[index] === true ? lastStop.int(register) : lastStop.long(register);
+
+/** Whether a call between two sleeps leaves the thread without work. */
+const isIdling = (name: string, outcome: ReturnType<Syscall>): boolean =>
+  name === 'futex' || name === 'sched_yield' || (name === 'epoll_pwait' && outcome === 0);
 
 function runaway({ name, memory }: Thread): RunError {
   const address = lastStop.address();
@@ -249,9 +255,8 @@ export class Scheduler {
     for (let i = 0; i < count; i++) {
       thread.syscall = answered(i, 0);
       const { handler } = syscallNumbered(thread.syscall);
-      const args: Arguments = [answered(i, 1), answered(i, 2), answered(i, 3), 0, 0, 0];
-      this.#strace?.call(thread, args);
-      this.#finish(thread, handler(thread, args[0], args[1], args[2], 0, 0, 0) as number);
+      this.#strace?.call(thread, [answered(i, 1), answered(i, 2), answered(i, 3), 0, 0, 0]);
+      this.#finish(thread, handler(thread, answered(i, 1), answered(i, 2), answered(i, 3), 0, 0, 0) as number);
     }
     thread.result = null;
     return thread.wait !== null;
@@ -273,22 +278,24 @@ export class Scheduler {
   #syscall(thread: Thread, delayShare: number): void {
     thread.syscall = lastStop.int(REG.rax);
     const { name, isInt, handler } = syscallNumbered(thread.syscall);
-    const args: Arguments = [0, 0, 0, 0, 0, 0];
-    for (let i = 0; i < args.length; i++) {
-      const register = argumentRegisters[i] as number;
-      args[i] = i < isInt.length && isInt[i] === true ? lastStop.int(register) : lastStop.long(register);
-    }
-    this.#strace?.call(thread, args);
+    // Variables, since an array would be allocated and converted for each call.
+    const a0 = argument(isInt, 0, REG.rdi);
+    const a1 = argument(isInt, 1, REG.rsi);
+    const a2 = argument(isInt, 2, REG.rdx);
+    const a3 = argument(isInt, 3, REG.r10);
+    const a4 = argument(isInt, 4, REG.r8);
+    const a5 = argument(isInt, 5, REG.r9);
+    this.#strace?.call(thread, [a0, a1, a2, a3, a4, a5]);
     let outcome: ReturnType<Syscall>;
     try {
-      outcome = handler(thread, args[0], args[1], args[2], args[3], args[4], args[5]);
+      outcome = handler(thread, a0, a1, a2, a3, a4, a5);
     } catch (thrown) {
       outcome = resultOf(thrown);
     }
     if (typeof outcome === 'number') this.#finish(thread, outcome);
     else if (outcome !== null) this.#continue(thread, outcome, 'ready');
     if (name === 'nanosleep' || name === 'clock_nanosleep') this.#oversleep(thread);
-    else if (name !== 'futex') thread.shortSleeps = 0;
+    else if (!isIdling(name, outcome)) thread.shortSleeps = 0;
     if (thread.wait !== null || !thread.isAlive) return;
     if (name === 'sched_yield') this.#backOff(thread);
     else if (delayShare > 0 && thread.savedMask === null && this.#owner.random.next() < delayShare)
@@ -333,8 +340,10 @@ export class Scheduler {
   }
   #oversleep(thread: Thread): void {
     const deadlineNs = thread.wait?.deadlineNs ?? Infinity;
-    if (deadlineNs - this.kernel.nowNs >= shortSleepNs) return;
-    thread.wait = { deadlineNs: deadlineNs + Math.min(shortSleepNs, timerSlackNs * 4 ** thread.shortSleeps++) };
+    const sleepNs = deadlineNs - this.kernel.nowNs;
+    if (sleepNs >= shortSleepNs) return;
+    const delayMaxNs = sleepNs <= shortestSleep.upToNs ? shortestSleep.delayMaxNs : shortSleepNs;
+    thread.wait = { deadlineNs: deadlineNs + Math.min(delayMaxNs, timerSlackNs * 4 ** thread.shortSleeps++) };
   }
   /** For a thread that waits by polling. */
   #backOff(thread: Thread): void {

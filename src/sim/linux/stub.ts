@@ -49,6 +49,9 @@ const stopBytes = 8 * (answersIndex + 1 + answerLongs * answersMax);
 const futexSlotsMax = 256;
 /** `struct run`, without its futexes. */
 const runBytes = 48;
+/** The end of `struct command`. */
+const argumentBytes = 64;
+const noArguments: readonly number[] = [];
 /** The process whose memory the windows show; null if there are none, or that memory may have changed. */
 let windowsOf: RealProcess | StartingProcess | null = null;
 
@@ -183,8 +186,17 @@ export class Stub {
     const futexes = this.#futexes;
     const hasFutexes = answers > 0 && futexes.length <= 8 * futexSlotsMax;
     const flags = (result === null ? 0 : runFlags.hasResult) | (isSingleStep ? runFlags.isSingleStep : 0);
-    const args = [slot, flags, result ?? 0, nowNs, wallOffsetUs, steps, pid, tid];
-    const at = this.#reserve(commands.run, args, runBytes + (hasFutexes ? futexes.length : 0));
+    const at = this.#reserve(commands.run, noArguments, runBytes + (hasFutexes ? futexes.length : 0));
+    // One by one, since this is the most frequent command, and an array of them costs more than all the rest.
+    const argumentsAt = at - argumentBytes;
+    this.#setLong(argumentsAt, slot);
+    this.#setLong(argumentsAt + 8, flags);
+    this.#setLong(argumentsAt + 16, result ?? 0);
+    this.#setLong(argumentsAt + 24, nowNs);
+    this.#setLong(argumentsAt + 32, wallOffsetUs);
+    this.#setLong(argumentsAt + 40, steps);
+    this.#setLong(argumentsAt + 48, pid);
+    this.#setLong(argumentsAt + 56, tid);
     this.#setLong(at, Math.min(answers, answersMax));
     this.#setLong(at + 8, emptyEpoll);
     this.#setLong(at + 16, seekable);
@@ -259,7 +271,8 @@ export class Stub {
     const at = this.#queued;
     this.#setLong(at, kind);
     this.#setLong(at + 8, dataBytes);
-    for (let i = 0; i < 8; i++) this.#setLong(at + 16 + 8 * i, i < args.length ? (args[i] as number) : 0);
+    if (kind !== commands.run)
+      for (let i = 0; i < 8; i++) this.#setLong(at + 16 + 8 * i, i < args.length ? (args[i] as number) : 0);
     this.#queued += commandBytes + dataBytes;
     return at + commandBytes;
   }

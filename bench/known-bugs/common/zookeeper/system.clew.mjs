@@ -1,7 +1,6 @@
 import { defineSystem } from 'clew/system';
 import { system as zookeeper } from './node_modules/clew/systems/servers/zookeeper.ts';
-
-const java = ['java', '-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', 'lib/*'];
+import { archive, javaOptions, mainClass } from './java.mjs';
 
 /** Clew's own definition of ZooKeeper, with the installed jars, frequent snapshots and log files of 64 KiB. */
 export const system = defineSystem({
@@ -12,7 +11,7 @@ export const system = defineSystem({
     return { ...files, 'zoo.cfg': `${files['zoo.cfg']}\nsnapCount=50\npreAllocSize=64\n` };
   },
   run: ({ directory }) => ({
-    command: [...java, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', `${directory}/zoo.cfg`],
+    command: ['java', `-XX:SharedArchiveFile=${archive}`, ...javaOptions, mainClass, `${directory}/zoo.cfg`],
     cwd: '.',
   }),
 });

@@ -27,6 +27,8 @@ int napi_create_int32(void *env, int value, void **result);
 __attribute__((weak)) int __register_atfork(void *before, void *in_parent, void (*in_child)(void), void *library);
 
 static struct sigaction previous;
+/* How often any thread has lost a trap. While it stays the same, `set_traps` has nothing to do. */
+static _Atomic int losses;
 
 /* Unlike `syscall`, it leaves `errno` alone. */
 static long call(long number, long first, long second, long third) {
@@ -39,6 +41,7 @@ static long set_cpuid(int is_allowed) { return call(SYS_arch_prctl, ARCH_SET_CPU
 static void on_fault(int signal, siginfo_t *info, void *context) {
   const unsigned char *code = (void *)((ucontext_t *)context)->uc_mcontext.gregs[REG_RIP];
   if (info->si_code == SI_KERNEL && code[0] == 0x0f) {
+    losses++;
     if (code[1] == 0xa2 && set_cpuid(1) == 0) return;
     if ((code[1] == 0x31 || (code[1] == 1 && code[2] == 0xf9)) && set_rdtsc(PR_TSC_ENABLE) == 0) return;
   }
@@ -55,14 +58,23 @@ __attribute__((constructor)) static void install_handler(void) {
   if (__register_atfork) __register_atfork(NULL, NULL, after_fork, NULL);
 }
 
+/* Takes its last result in this thread, or -1. */
 static void *set_traps(void *env, void *info) {
+  void *last, *result;
+  size_t count = 1;
+  int known, now = losses;
+  if (napi_get_cb_info(env, info, &count, &last, NULL, NULL) || napi_get_value_int32(env, last, &known)) return NULL;
+  if (known == now) return last;
   struct sigaction current;
   /* A crash reporter may have replaced the handler. */
   int is_safe = sigaction(SIGSEGV, NULL, &current) == 0 && current.sa_sigaction == on_fault;
   set_cpuid(!is_safe), set_rdtsc(is_safe ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
-  return NULL;
+  return napi_create_int32(env, now, &result) == 0 ? result : NULL;
 }
-static void *clear_traps(void *env, void *info) { return set_cpuid(1), set_rdtsc(PR_TSC_ENABLE), NULL; }
+static void *clear_traps(void *env, void *info) {
+  losses++;
+  return set_cpuid(1), set_rdtsc(PR_TSC_ENABLE), NULL;
+}
 
 static void *exchange(void *env, void *info) {
   void *args[5], *from, *into, *result;
