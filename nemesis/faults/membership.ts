@@ -10,7 +10,7 @@ import { canChangeMembers, type ServerSystem } from '../../systems/server.ts';
 import { count } from '../../src/history/format.ts';
 import type { Random } from '../../src/core/random.ts';
 import { background, type Pause } from '../background.ts';
-import type { Evidence, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';
+import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';
 import { planGroups } from '../fault-plan.ts';
 
 const askAgainMs = 100;
@@ -47,6 +47,8 @@ function drawSteps(random: Random, nodes: readonly NodeId[], shape: string): rea
       return [some(1), some(0)];
     case 'replace':
       return [some(1), some(0, -1)];
+    case 'transfer':
+      return [order.slice(0, 2)];
     case 'majority':
       return [some(0, least), some(-least)];
     default:
@@ -95,15 +97,48 @@ async function ask(
   }
 }
 
+/** Asks the leader to hand over to the first of these nodes that does not lead, again and again until that one does. */
+async function transferLeadership(
+  target: NemesisTarget,
+  lead: NonNullable<MembershipRequests['lead']>,
+  preferred: readonly NodeId[],
+): Promise<ActiveFault> {
+  const [first] = await target.leaders();
+  const successor = preferred.find((node) => node !== first) ?? '';
+  let hasMoved = false;
+  const work = background(target.clock, async (pause) => {
+    do {
+      const [leader] = await target.leaders();
+      hasMoved = leader === successor;
+      // The response comes only after the transfer, which `leaders` shows anyway.
+      if (!hasMoved && leader !== undefined) target.ask?.(leader, lead(successor)).catch(() => undefined);
+    } while (!hasMoved && (await pause(betweenStepsMs)));
+  });
+  const evidence = (): Evidence =>
+    hasMoved
+      ? { effect: 'observed', detail: `${successor} took over the leadership` }
+      : { effect: 'unknown', detail: `${successor} did not take over the leadership` };
+  return {
+    done: { nodes: [successor] },
+    async observe() {
+      const deadline = target.clock.now() + timeoutMs;
+      while (!hasMoved && target.clock.now() < deadline) await target.clock.sleep(askAgainMs);
+      await work.stop();
+      return evidence();
+    },
+    undo: () => work.stop().then(() => undefined),
+  };
+}
+
 /**
  * The fault for a system. `remove`, `add` and `replace` affect one node, `majority` replaces most members at once, and
- * `many` keeps moving to random configurations for as long as it lasts.
+ * `many` keeps moving to random configurations for as long as it lasts. `transfer` moves only the leadership.
  */
 export function membership(system: Administered): FaultKind {
   const requests = membershipRequests(system);
   const isOfServers = requests === ofServers;
   const giveUpAfterMs = Math.max(timeoutMs, 1000 * (system.recoversWithinS ?? 0));
-  const shapes = ['remove', 'add', 'replace', 'majority', 'many'];
+  const shapes = ['remove', 'add', 'replace', 'majority', 'many', ...(requests?.lead ? ['transfer'] : [])];
   return {
     name: 'membership',
     description: 'removes, adds and replaces members, as an administrator does',
@@ -111,12 +146,15 @@ export function membership(system: Administered): FaultKind {
     colour: '#8a5a9e',
     needs: isOfServers ? ['anew'] : [],
     repeating: ['many'],
+    notFirst: ['transfer'],
     isLate: true,
     shapes: (nodes, capabilities) =>
       requests === undefined || nodes.length < 3 || (isOfServers && capabilities.anew !== true) ? [] : shapes,
     draw: (random, nodes, shape): FaultPlan => ({ shape, steps: drawSteps(random, nodes, shape) }),
     apply(plan, target) {
       const steps = planGroups(plan, 'steps', target.nodes, 1);
+      if (plan.shape === 'transfer' && requests?.lead !== undefined)
+        return transferLeadership(target, requests.lead, steps.flat());
       const inOrder = (some: readonly NodeId[]): string => target.nodes.filter((node) => some.includes(node)).join(' ');
       const ways: string[] = [];
       /** The current members, in node order; null until a node has reported them. */

@@ -163,6 +163,24 @@ export async function deafLeader(stage: Stage): Promise<void> {
   else await keepCalling(stage, wait.electionMs());
 }
 
+/**
+ * A node of a bare majority still receives, but can no longer send. So it alone knows what that majority has accepted.
+ * The minority then returns, and the cluster goes on without that node.
+ */
+export async function muteNode(stage: Stage): Promise<void> {
+  const { faults, load, wait } = stage;
+  const leader = leaderOf(stage);
+  const [follower = leader, ...others] = othersThan(stage, leader);
+  const mute = chance(stage, failoverOdds.muteLeader) ? leader : follower;
+  const bringBack = await remove(stage, 'suspend', minorityAmong(stage, others));
+  await faults.start('partition', { shape: 'one-way-out', node: mute });
+  stage.struck.add(mute);
+  await writeUncommitted(stage, leader);
+  await wait.sleep(wait.failoverMs());
+  await bringBack();
+  await load.untilServed(othersThan(stage, mute));
+}
+
 /** A node crashes as soon as it takes part in the election, when it may have voted and not stored that. */
 export async function crashInElection(stage: Stage): Promise<void> {
   const { view, load, wait, random } = stage;

@@ -96,6 +96,14 @@ async function beginChange(stage: Stage, order: readonly NodeId[], kept: number)
   return () => keepCalling(stage, durationsMs.memberChange, () => view.members !== before);
 }
 
+/** An administrator moves the leadership, as before maintenance. Servers do that with a command of their definition. */
+export async function leaderHandsOver(stage: Stage): Promise<void> {
+  const leader = leaderOf(stage);
+  await stage.faults.start('membership', { shape: 'transfer', steps: [othersThan(stage, leader)] });
+  await keepCalling(stage, stage.wait.electionMs(), () => !stage.view.leaders().includes(leader));
+  await stage.load.untilServed(stage.view.nodes);
+}
+
 /** A healthy leader removes itself and as many others as may leave, so the old and the new majority have least in common. */
 export async function leaderLeaves(stage: Stage): Promise<void> {
   const leader = leaderOf(stage);

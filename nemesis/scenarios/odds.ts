@@ -35,6 +35,8 @@ export const failoverOdds = {
   leaderFunction: 0.85,
   /** That thread goes on only when its node has learnt of the successor. */
   learnsFirst: 0.75,
+  /** The node that can no longer send is the leader. */
+  muteLeader: 0.3,
   /** The requests around late messages are reads, which may bypass the log and its checks. */
   lateRead: 0.75,
 } as const;

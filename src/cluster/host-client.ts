@@ -14,7 +14,7 @@ import type { Status } from './protocol-host/api.ts';
 /** How long `observeHost` waits, in ms. */
 export const observeTimeoutMs = 500;
 
-const skewTimeoutMs = 2_000;
+const changeTimeoutMs = 2_000;
 const pollEveryMs = 8;
 /** A connection attempt is abandoned after this long, so that the next request starts a new one. */
 const connectTimeoutMs = 1_000;
@@ -61,14 +61,22 @@ export async function observeHost(address: Address): Promise<Status | null> {
   }
 }
 
-/** Sets the node's wall clock. Throws a RunError if the node does not acknowledge it. */
-export async function skewHost(address: Address, skew: Skew): Promise<void> {
+/** Throws a RunError that begins with `doing` if the node does not acknowledge the change. */
+async function change(address: Address, path: string, body: unknown, doing: string): Promise<void> {
   const fail = (why: string): never => {
-    throw new RunError(`setting the clock of ${describe(address)}: ${why}`);
+    throw new RunError(`${doing} of ${describe(address)}: ${why}`);
   };
-  const answer = await once(address, '/clock', skew, skewTimeoutMs).catch((thrown: unknown) => fail(messageOf(thrown)));
+  const answer = await once(address, path, body, changeTimeoutMs).catch((thrown: unknown) => fail(messageOf(thrown)));
   if (answer.status !== 200) fail(errorIn(answer));
 }
+
+/** Sets the node's wall clock. */
+export const skewHost = (address: Address, skew: Skew): Promise<void> =>
+  change(address, '/clock', skew, 'setting the clock');
+
+/** Makes the node hold back the messages of exactly these peers. */
+export const clogHost = (address: Address, peers: readonly NodeId[]): Promise<void> =>
+  change(address, '/clog', peers, 'clogging the links');
 
 /** Polls until the node responds; false if it has not after `timeoutMs`. */
 export async function untilAnswers(address: Address, timeoutMs: number): Promise<boolean> {

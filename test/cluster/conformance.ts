@@ -459,6 +459,27 @@ export function conformance(name: string, runId: string, make: (options: Cluster
         );
         expect(inbox.map((each) => (each as readonly Json[])[1])).toEqual(said);
       });
+
+      check('clog only one direction, also of a node that was down when the clog began', async () => {
+        const { clog, kill, start } = cluster.faults;
+        if (clog === undefined) return;
+        await kill(b);
+        await clog([[a, b]]);
+        await start(b);
+        await cluster.clock.sleep(300);
+        await value(a, 'send', b, 'held');
+        await value(b, 'send', a, 'passes');
+        await eventually(
+          () => inboxOf(a, 'passes'),
+          (found) => found.length === 1,
+        );
+        expect(await inboxOf(b, 'held')).toEqual([]);
+        await clog([]);
+        await eventually(
+          () => inboxOf(b, 'held'),
+          (found) => found.length === 1,
+        );
+      });
     });
 
     describe('corrupted disks', () => {

@@ -68,6 +68,14 @@ describe('the membership fault', () => {
     },
   );
 
+  it('transfer moves the leadership and keeps the members, and has no effect without a leader', async () => {
+    const { evidence, members, served } = await inflict('transfer', 3);
+    expect(evidence?.effect).toBe('observed');
+    expect(evidence?.detail).toMatch(/^n\d took over the leadership$/);
+    expect({ members, served }).toEqual({ members: [nodesOf(3), nodesOf(3)], served: true });
+    expect((await inflict('transfer', 3, true)).evidence?.effect).toBe('unknown');
+  });
+
   it('changes nothing if no node responds', async () => {
     expect((await inflict('remove', 3, true)).evidence).toEqual({
       effect: 'unknown',

@@ -9,7 +9,8 @@ import { NoAnswer, traitorsMaxOf, type ClusterOptions } from '../cluster.ts';
 import { connectHost, observeHost, skewHost, untilAnswers } from '../host-client.ts';
 import { parseNodeLog } from '../node-log.ts';
 import type { HostMachine, HostMachines } from './platform.ts';
-import type { Software } from './software.ts';
+import type { Site, Software } from './software.ts';
+import { withClogs } from './host-clogs.ts';
 import { inputCollector } from './input-collector.ts';
 
 const peerPort = 7000;
@@ -40,6 +41,7 @@ export function protocolHosts(options: ClusterOptions): Software<HostMachines> {
   const { module, mutant, settings } = options.deployment;
   let script = '';
   let configs: ReadonlyMap<HostMachine, HostConfig> = new Map();
+  let started: Site<HostMachines> | null = null;
   const { recordsInputs = false } = options;
   const collector = inputCollector(options.nodes);
   const statusOf = async (node: string) => {
@@ -62,6 +64,7 @@ export function protocolHosts(options: ClusterOptions): Software<HostMachines> {
       script = (await bundleHost(module)).path;
     },
     async start(site) {
+      started = site;
       const { all } = site.machines;
       configs = new Map(
         all.map((machine) => {
@@ -86,6 +89,7 @@ export function protocolHosts(options: ClusterOptions): Software<HostMachines> {
     },
     said: parseNodeLog,
     ended: (_program, how) => ({ exit: how, crash: null }),
+    faults: (control) => withClogs(control, () => started),
     skew: ({ door }, skew) => skewHost(door.outside, skew),
     // Always query the node, whatever its expected state: only its silence shows that a kill or a pause took effect.
     observe: ({ door }) => observeHost(door.outside),

@@ -1,12 +1,13 @@
 /**
  * A node's HTTP API, for clients, the control node and curl: `POST /request` takes a `Request` and returns a
- * `Response`; `GET /status`; `POST /clock` takes a `Skew`; `POST /stop` shuts the process down gracefully.
+ * `Response`; `GET /status`; `POST /clock` takes a `Skew`; `POST /clog` takes the peers whose messages wait;
+ * `POST /stop` shuts the process down gracefully.
  */
 
 import { rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 
-import type { Json, Request, Response } from '../../../systems/protocol.ts';
+import type { Json, NodeId, Request, Response } from '../../../systems/protocol.ts';
 import type { Observation, Skew } from '../faults.ts';
 import { messageOf } from '../../core/errors.ts';
 import { callHeader, type Address } from './config.ts';
@@ -33,6 +34,7 @@ export interface ApiOptions {
   readonly onRequest: (request: Request, call: number | null, answer: (response: Response) => void) => () => void;
   readonly status: () => Status;
   readonly onClock: (skew: Skew) => void;
+  readonly onClog: (peers: readonly NodeId[]) => void;
   readonly onStop: () => void;
 }
 
@@ -70,6 +72,10 @@ export async function openApi(options: ApiOptions): Promise<Api> {
     },
     'POST /clock': (body, res) => {
       options.onClock(parseSkew(parseJson(body)));
+      send(res, 200, { ok: true });
+    },
+    'POST /clog': (body, res) => {
+      options.onClog(parsePeers(parseJson(body)));
       send(res, 200, { ok: true });
     },
     'POST /stop': (_body, res) => {
@@ -176,6 +182,11 @@ function parseSkew(value: Json): Skew {
   if (typeof offsetMs !== 'number') throw wrong('"offsetMs" is not a number');
   if (typeof rate !== 'number' || rate < 0) throw wrong('"rate" is not a number >= 0');
   return { offsetMs, rate };
+}
+
+function parsePeers(value: Json): readonly NodeId[] {
+  if (Array.isArray(value) && value.every((peer) => typeof peer === 'string')) return value;
+  throw new BadRequest(400, 'the body is not a list of names; expected ["<peer>", …]');
 }
 
 function fields(value: Json, wrong: (what: string) => Error): Readonly<Record<string, Json | undefined>> {

@@ -134,6 +134,7 @@ export async function startHost(options: HostOptions): Promise<Host> {
       probes: { ...probes, ...replicaProbes(protocol.inspect()) },
     }),
     onClock: wall.set,
+    onClog: transport.clog,
     onStop: options.onStop,
   });
 

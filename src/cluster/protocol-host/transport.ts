@@ -21,6 +21,8 @@ export interface Transport {
   heardMs(): Record<NodeId, number>;
   /** For each peer the last round trip in ms, where there was one. */
   rttMs(): Record<NodeId, number>;
+  /** Holds back the messages of exactly these peers. Those held from other peers are delivered, in order. */
+  clog(peers: readonly NodeId[]): void;
   /** Messages dropped because a queue was full. */
   dropped(): number;
   close(): void;
@@ -44,6 +46,16 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
   const peers = Object.keys(config.peers);
   const receivedAt = new Map(peers.map((peer) => [peer, now()]));
   const incoming = new Map<Socket, { receivedAt: number }>();
+  /** By clogged peer. Its connections stay open, since a cut of one direction would stall TCP in both. */
+  const held = new Map<NodeId, (readonly [id: string, message: Json])[]>();
+  const noteReceived = (peer: NodeId): void => {
+    if (!held.has(peer)) receivedAt.set(peer, now());
+  };
+  const receive = (from: NodeId, message: readonly [id: string, message: Json]): void => {
+    const queue = held.get(from);
+    if (queue === undefined) onMessage(from, ...message);
+    else queue.push(message);
+  };
 
   const accept = (socket: Socket): void => {
     const state = { receivedAt: now() };
@@ -59,9 +71,9 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
         from = frame.hello.from;
         links.get(from)?.nudge();
       }
-      receivedAt.set(from, state.receivedAt);
+      noteReceived(from);
       if (frame.kind === 'ping') socket.write(encode('pong', String(frame.sentAt)));
-      else if (frame.kind === 'message') onMessage(from, ...(frame.message as [id: string, message: Json]));
+      else if (frame.kind === 'message') receive(from, frame.message as [id: string, message: Json]);
     };
     const read = frameReader(onFrame);
     socket.on('data', (chunk) => {
@@ -92,7 +104,7 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
         address,
         now,
         beforeSend: options.beforeSend,
-        onReceived: () => receivedAt.set(peer, now()),
+        onReceived: () => noteReceived(peer),
       }),
     ]),
   );
@@ -116,6 +128,12 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
           return rtt === null ? [] : [[peer, rtt]];
         }),
       ),
+    clog(clogged) {
+      const released = [...held].filter(([peer]) => !clogged.includes(peer));
+      for (const [peer] of released) held.delete(peer);
+      for (const peer of clogged) held.set(peer, held.get(peer) ?? []);
+      for (const [peer, messages] of released) for (const message of messages) receive(peer, message);
+    },
     dropped: () => [...links.values()].reduce((sum, link) => sum + link.dropped(), 0),
     close() {
       clearInterval(ticking);
