@@ -49,7 +49,7 @@ withGo('a build for the simulator', () => {
     expect(readFileSync(await build(one)).equals(readFileSync(await build(other)))).toBe(true);
   });
 
-  it('uses libraries from vendor/ and go.work, including bbolt', async () => {
+  it('uses libraries from vendor/ and go.work, including bbolt', { tags: ['exhaustive'] }, async () => {
     for (const [name, words] of [
       ['vendored', 'mod vendor'],
       ['workspace', 'work init .'],

@@ -55,16 +55,20 @@ withGo('services in Go', () => {
     );
   });
 
-  it('on hashicorp/raft are deterministic, with and without source lines in the trace', async () => {
-    const run = await seedsOf({
-      system: inRepository('examples/go/raftkv/raftkv.clew.ts'),
-      faults: ['power', 'partition'],
-      settings: { fixed: true },
-    });
-    const [plain, traced] = [await run(1), await run(1, 'full')];
-    expect(plain.history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(20);
-    expect(traced.hash).toBe(plain.hash);
-  });
+  it(
+    'on hashicorp/raft are deterministic, with and without source lines in the trace',
+    { tags: ['exhaustive'] },
+    async () => {
+      const run = await seedsOf({
+        system: inRepository('examples/go/raftkv/raftkv.clew.ts'),
+        faults: ['power', 'partition'],
+        settings: { fixed: true },
+      });
+      const [plain, traced] = [await run(1), await run(1, 'full')];
+      expect(plain.history.filter(({ type }) => type === 'ok').length).toBeGreaterThan(20);
+      expect(traced.hash).toBe(plain.hash);
+    },
+  );
 });
 
 withGo('a node of Maelstrom in Go', () => {

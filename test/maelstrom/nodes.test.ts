@@ -26,24 +26,29 @@ const run = async (workload: string, program: string, args: readonly string[], m
   return runs[0];
 };
 
-it.each([
-  ['echo', 'echo', /got "Please echo .*" back/],
-  ['unique-ids', 'unique-ids', /both got the id/],
-  ['broadcast', 'broadcast', /did not converge on \w+: node n\d lacks \d+/],
-  ['g-set', 'set', /no node has it at the end/],
-  ['g-counter', 'counter', /the acknowledged additions make/],
-  ['pn-counter', 'counter', /the acknowledged additions make/],
-  ['register', 'lin-kv', /not linearizable/],
-  ['txn-list-append', 'transactions', /./],
-  ['txn-rw-register', 'transactions', /./],
-  ['kafka', 'logs', /offset \d+ of partition log\d/],
-])('%s', async (workload, program, reason) => {
+async function failsOnlyIfCareless(workload: string, program: string, reason: RegExp): Promise<void> {
   expect(await run(workload, program, [])).toMatchObject({ valid: true, reason: null });
   expect(await run(workload, program, ['careless'])).toMatchObject({
     valid: false,
     reason: expect.stringMatching(reason) as string,
   });
-});
+}
+
+it.each([
+  ['echo', 'echo', /got "Please echo .*" back/],
+  ['unique-ids', 'unique-ids', /both got the id/],
+  ['broadcast', 'broadcast', /did not converge on \w+: node n\d lacks \d+/],
+  ['g-set', 'set', /no node has it at the end/],
+  ['pn-counter', 'counter', /the acknowledged additions make/],
+  ['register', 'lin-kv', /not linearizable/],
+  ['txn-list-append', 'transactions', /./],
+  ['kafka', 'logs', /offset \d+ of partition log\d/],
+])('%s', failsOnlyIfCareless);
+
+it.each([
+  ['g-counter', 'counter', /the acknowledged additions make/],
+  ['txn-rw-register', 'transactions', /./],
+])('%s', { tags: ['exhaustive'] }, failsOnlyIfCareless);
 
 it('nodes that are killed are not totally available', async () => {
   expect(await run('echo', 'echo', [], { availability: 1, first: 0 }, ['kill'])).toMatchObject({

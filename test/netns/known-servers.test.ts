@@ -62,18 +62,32 @@ describe.skipIf(missingProgram(etcd) !== null).concurrent('etcd', () => {
   });
 });
 
-it.skipIf(missingProgram(redisSentinel) !== null).concurrent('Redis replicas converge', async () => {
-  const { results } = await run('redis-sentinel', { faults: ['kill'] });
-  expect(results?.reason).toBeUndefined();
-  expect(results?.checkers['consistency']?.summary).toMatch(/^Eventual \(convergence\), as promised/);
-});
+it.skipIf(missingProgram(redisSentinel) !== null).concurrent(
+  'Redis replicas converge',
+  { tags: ['exhaustive'] },
+  async () => {
+    const { results } = await run('redis-sentinel', { faults: ['kill'] });
+    expect(results?.reason).toBeUndefined();
+    expect(results?.checkers['consistency']?.summary).toMatch(/^Eventual \(convergence\), as promised/);
+  },
+);
 
-it.skipIf(missingProgram(postgres) !== null).concurrent('PostgreSQL has write skew at repeatable read', async () => {
-  const settings = { isolation: 'repeatable read' };
-  const asked = { workload: 'txn-rw-register', faults: ['none'], rate: 300, atLeast: 'strict-serializable', settings };
-  const { results } = await run('postgres', { ...asked, ...untilFound });
-  expect(results?.checkers['linearizable']?.valid).toBe(false);
-});
+it.skipIf(missingProgram(postgres) !== null).concurrent(
+  'PostgreSQL has write skew at repeatable read',
+  { tags: ['exhaustive'] },
+  async () => {
+    const settings = { isolation: 'repeatable read' };
+    const asked = {
+      workload: 'txn-rw-register',
+      faults: ['none'],
+      rate: 300,
+      atLeast: 'strict-serializable',
+      settings,
+    };
+    const { results } = await run('postgres', { ...asked, ...untilFound });
+    expect(results?.checkers['linearizable']?.valid).toBe(false);
+  },
+);
 
 it.skipIf(missingProgram(postgres) !== null).concurrent('PostgreSQL has write skew among predicate reads', async () => {
   const settings = { isolation: 'repeatable read' };

@@ -19,8 +19,9 @@ for (const manager of managers)
     () => expectNodeUnchanged(folder, manager, source),
   );
 
-it('the project keeps its Node when install scripts are off', () =>
-  expectNodeUnchanged(folder, { ...npm, add: [...npm.add, '--ignore-scripts'] }, source));
+it('the project keeps its Node when install scripts are off', { tags: ['exhaustive'] }, () =>
+  expectNodeUnchanged(folder, { ...npm, add: [...npm.add, '--ignore-scripts'] }, source),
+);
 
 // Each install from git is a build, so the other managers are in test/slow/package.
 it('the project keeps its Node when npm installs Clew from git', { tags: ['exhaustive'] }, async () =>

@@ -103,18 +103,22 @@ describe.skipIf(!hasRedis)('a campaign on several machines', { tags: ['long'] },
     expect(timing.farm?.compared).toBeGreaterThan(0);
   });
 
-  it('sends the scripts and packages of services, which run as they do locally', { timeout: 240_000 }, async () => {
-    const system = './examples/services/sessions.clew.ts';
-    const settings = { fixed: true };
-    const resolved = await resolveFuzz({ system, settings, seeds: '1..2', jobs: 1, shrink: false });
-    const alone = { ...resolved, directory: await newDirectory(), earlier: null };
-    await runCampaign(alone, () => undefined, quiet);
+  it(
+    'sends the scripts and packages of services, which run as they do locally',
+    { timeout: 240_000, tags: ['exhaustive'] },
+    async () => {
+      const system = './examples/services/sessions.clew.ts';
+      const settings = { fixed: true };
+      const resolved = await resolveFuzz({ system, settings, seeds: '1..2', jobs: 1, shrink: false });
+      const alone = { ...resolved, directory: await newDirectory(), earlier: null };
+      await runCampaign(alone, () => undefined, quiet);
 
-    startWorkers(2);
-    const shared = { ...alone, directory: await newDirectory() };
-    const connection = await connect(parseQueue(redis.url), () => undefined);
-    const farm = await openFarm(connection, shared.directory, resolved.asked);
-    await runCampaign({ ...shared, farm }, () => undefined, quiet);
-    expect(await results(shared.directory)).toBe(await results(alone.directory));
-  });
+      startWorkers(2);
+      const shared = { ...alone, directory: await newDirectory() };
+      const connection = await connect(parseQueue(redis.url), () => undefined);
+      const farm = await openFarm(connection, shared.directory, resolved.asked);
+      await runCampaign({ ...shared, farm }, () => undefined, quiet);
+      expect(await results(shared.directory)).toBe(await results(alone.directory));
+    },
+  );
 });

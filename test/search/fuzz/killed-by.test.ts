@@ -94,7 +94,7 @@ describe('the check that a mutant names', () => {
     expect([...found]).toContain(killedBy);
   };
   const isCostly = ({ mutant }: (typeof cases)[number]): boolean =>
-    ['lease-trusts-clocks', 'serves-on', 'longest-log'].includes(mutant);
+    ['lease-trusts-clocks', 'serves-on', 'longest-log', 'heard-when-sent'].includes(mutant);
   it.each(cases.filter((one) => !isCostly(one)))('finds $mutant of $system: $killedBy', isFound);
   it.each(cases.filter(isCostly))('finds $mutant of $system: $killedBy', { tags: ['exhaustive'] }, isFound);
 

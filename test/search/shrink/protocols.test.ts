@@ -52,9 +52,9 @@ describe('shrinking a run that fails', () => {
   it.each([['raft', 'ack-before-sync', 6]] as const)(littleIsLeft, leavesLittle);
   it.each([
     ['raft', 'no-session', 8],
-    ['raft', 'stale-read', 12],
     ['causal-store', 'fifo-only', 6],
   ] as const)(littleIsLeft, { tags: ['long'] }, leavesLittle);
+  it.each([['raft', 'stale-read', 12]] as const)(littleIsLeft, { tags: ['long', 'exhaustive'] }, leavesLittle);
 
   it('removes drawn settings, but none that the user chose', async () => {
     const plan = { ...(await simulate(planOf('raft', null, 1), subjectOf(planOf('raft', null, 1)))).listed() };

@@ -8,7 +8,7 @@ import { run, tours } from './run.ts';
 const twenty = [19, 188, 267, 272, 292, 417, 478, 521, 567, 668, 718, 723, 738, 762, 767, 783, 832, 898, 911, 928];
 
 describe.skipIf(installed().found.length === 0)('an installed PostgreSQL', { tags: ['long'], timeout: 400_000 }, () => {
-  it('loses only asynchronous commits in a power cut', async () => {
+  it('loses only asynchronous commits in a power cut', { tags: ['exhaustive'] }, async () => {
     const cut = { faults: ['power'], seed: 13 };
     const safe = await run('../servers/ledger.clew.ts', cut);
     expect(safe).toMatchObject({
