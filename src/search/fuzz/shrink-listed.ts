@@ -112,7 +112,7 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
   const injected = new WeakMap<RunPlan, readonly FaultRecord[]>();
 
   const evidenceIn = (plan: ListedPlan, outcome: FailingRun): Evidence => ({
-    ...evidenceOf(plan, outcome, leadingWith(failure, outcome.verdicts)[checkOf(failure)]),
+    ...evidenceOf(plan, outcome, leadingWith(failure, outcome.verdicts)[checkOf(failure)], subject.workload.reads),
     elections: outcome.elections ?? [],
     isStall: isCluster && isStall(failure),
   });

@@ -1,5 +1,6 @@
 /** Pure functions that make simpler plans from a listed one. */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Edge } from '../../cluster/faults.ts';
@@ -158,21 +159,31 @@ export function simplerWorlds(
   const few = Object.fromEntries(Object.entries(plan.settings).filter(([name]) => !settings.includes(name)));
   const left = settings.filter((name) => name in plan.settings);
   const { os = {} } = plan.simulator;
+  const { statusMs } = os;
   const without = <T extends object>(all: T, names = Object.keys(all)): readonly T[] =>
     names.map((name) => Object.fromEntries(Object.entries(all).filter(([other]) => other !== name)) as T);
-  return [
-    ...(plan.failFast === false ? without(plan, ['failFast']) : []),
-    ...(plan.startFault === undefined ? [] : without(plan, ['startFault'])),
-    ...(Object.keys(plan.simulator).length > 1 ? [{ ...plan, simulator: {} }] : []),
-    ...(left.length > 1 ? [{ ...plan, settings: few }] : []),
-    ...without(plan.simulator).map((simulator) => ({ ...plan, simulator })),
-    // So that the report names only those traits of the operating system that the failure needs.
-    ...(Object.keys(os).length > 1
-      ? without(os).map((less) => ({ ...plan, simulator: { ...plan.simulator, os: less } }))
-      : []),
-    ...without(plan.settings, left).map((settings) => ({ ...plan, settings })),
-    // The WebAssembly build is another program, and has no sites.
-  ].filter((simpler: ListedPlan) => simpler.simulator.os?.nativeGo === os.nativeGo);
+  return (
+    [
+      ...(plan.failFast === false ? without(plan, ['failFast']) : []),
+      ...(plan.startFault === undefined ? [] : without(plan, ['startFault'])),
+      ...(Object.keys(plan.simulator).length > 1 ? [{ ...plan, simulator: {} }] : []),
+      ...(left.length > 1 ? [{ ...plan, settings: few }] : []),
+      ...without(plan.simulator).map((simulator) => ({ ...plan, simulator })),
+      // So that the report names only those traits of the operating system that the failure needs.
+      ...(Object.keys(os).length > 1
+        ? without(os).map((less) => ({ ...plan, simulator: { ...plan.simulator, os: less } }))
+        : []),
+      ...without(plan.settings, left).map((settings) => ({ ...plan, settings })),
+    ]
+      // With the default, each further candidate would ask the nodes for their status more often.
+      .map((simpler: ListedPlan) =>
+        statusMs === undefined
+          ? simpler
+          : { ...simpler, simulator: { ...simpler.simulator, os: { ...simpler.simulator.os, statusMs } } },
+      )
+      // The WebAssembly build is another program, and has no sites.
+      .filter((simpler) => simpler.simulator.os?.nativeGo === os.nativeGo && !isDeepStrictEqual(simpler, plan))
+  );
 }
 
 /**

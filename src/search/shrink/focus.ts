@@ -10,6 +10,7 @@ import { pairs } from '../../history/pairs.ts';
 import type { Outcome } from '../../runner/execute-plan.ts';
 import type { Election } from '../../runner/replication/watch.ts';
 import type { OperationRecord } from '../../store/plan.ts';
+import { plainReads, type WorkloadReads } from '../../workloads/reads.ts';
 import { parseInvocation, isOwnCall } from '../../workloads/service/calls.ts';
 import { moved, withCourse, type ListedPlan } from './edits.ts';
 
@@ -23,6 +24,8 @@ interface RanCall {
   readonly isOk: boolean;
   /** Whether the checker's finding names it. */
   readonly isNamed: boolean;
+  /** Whether it is a read, or has definitely failed. */
+  readonly hasNoEffect?: boolean;
 }
 
 export interface Evidence {
@@ -45,6 +48,7 @@ export function evidenceOf(
   plan: ListedPlan,
   { history, trialStartsMs }: Pick<Outcome, 'history' | 'trialStartsMs'>,
   verdict: Verdict | undefined,
+  { isRead }: WorkloadReads = plainReads,
 ): Evidence {
   const finding = verdict === undefined ? null : quotedFinding([verdict]);
   const named = new Set(finding === null ? [] : [finding.operation, ...finding.others]);
@@ -52,11 +56,13 @@ export function evidenceOf(
   const inOrder = plan.course.operations.toSorted((a, b) => a.atMs - b.atMs);
   const byThread = Map.groupBy(inOrder, ({ thread }) => thread);
   const lastNs = history.at(-1)?.time ?? 0;
-  const calls = pairs(history).flatMap(({ invocation: { index, process, key, time }, completion }) => {
+  const calls = pairs(history).flatMap(({ invocation, completion }) => {
+    const { index, process, key, time } = invocation;
     if (process === 'nemesis') return [];
     const record = byThread.get(process % plan.concurrency)?.shift();
     const [fromMs, toMs] = [time / 1e6, (completion?.time ?? lastNs) / 1e6];
-    return [{ record, key, fromMs, toMs, isOk: completion?.type === 'ok', isNamed: named.has(index) }];
+    const hasNoEffect = completion?.type === 'fail' || isRead(invocation);
+    return [{ record, key, fromMs, toMs, hasNoEffect, isOk: completion?.type === 'ok', isNamed: named.has(index) }];
   });
   const { crashes, broken } = fieldsOf(verdict as Json | undefined);
   const { atMs } = fieldsOf([...listOf(crashes), ...listOf(broken)][0]);

@@ -105,6 +105,20 @@ const keepNamedKeys = trying((plan, { evidence }) => {
   return isWorthARun ? [edits.withCourse(plan, { operations })] : [];
 });
 
+/** Reads and failed calls leave nothing in the replicas, and lie between the updates, where no chunk has them alone. */
+const removeCallsWithoutEffect = trying((plan, { evidence }) => {
+  const { calls, isStall = false } = evidence();
+  const fromMs = isStall ? (plan.progress?.fromMs ?? Infinity) : Infinity;
+  const useless = calls.filter((call) => call.hasNoEffect === true && !call.isNamed && call.fromMs < fromMs);
+  // A finding names no call if replicas differ, but only reads may show that.
+  const early = useless.filter(({ toMs }) => toMs < Math.max(0, ...plan.course.faults.map(({ atMs }) => atMs)));
+  return [useless, early, useless.filter(({ isOk }) => !isOk)].flatMap((removed) => {
+    const records = new Set(removed.map(({ record }) => record));
+    const operations = plan.course.operations.filter((operation) => !records.has(operation));
+    return operations.length < plan.course.operations.length - 1 ? [edits.withCourse(plan, { operations })] : [];
+  });
+});
+
 /** When a listed run ends, apart from its final checks. */
 const endOf = ({ course: { operations, healMs } }: ListedPlan): number =>
   Math.max(0, ...operations.map(({ atMs }) => atMs), ...healMs);
@@ -282,10 +296,20 @@ const ifLocated =
     if (!isStall && endMs < Infinity) await pass(shrinker);
   };
 
-/** A plan that has become small is worth more passes, if the budget lets them finish: about two runs for each part, twice. */
+/**
+ * For passes that change the world, after which the nodes start afresh and all removals have to be tried again. They run
+ * if the budget lets that finish: about two runs for each part, twice.
+ */
+const ifAffordable =
+  (...passes: readonly Pass[]): Pass =>
+  async (shrinker) => {
+    if (shrinker.runsLeft() < 4 * sizeOf(shrinker.best())) return;
+    for (const pass of passes) await pass(shrinker);
+  };
+
 const finish: Pass = async (shrinker) => {
   await removeEachItem(shrinker);
-  if (shrinker.runsLeft() >= 4 * sizeOf(shrinker.best())) await reduceService({})(shrinker);
+  await ifAffordable(reduceService({}))(shrinker);
 };
 
 /**
@@ -305,9 +329,10 @@ export const clusterPasses: readonly Pass[] = [
   withPatience(0.15, removeFaults),
   cutAfterViolation,
   cutAfterFaults,
+  removeCallsWithoutEffect,
   withPatience(0.05, withEffort({ longerThan: 2 * few }, ifLocated(focus))),
-  withPatience(0.05, simplifyWorld),
-  withPatience(0.07, ...frugalPasses),
+  withPatience(0.1, withEffort({ longerThan: 2 * few }, removeKeys, removeOperations)),
+  ifAffordable(withPatience(0.05, simplifyWorld), withPatience(0.07, ...frugalPasses)),
   finish,
 ];
 

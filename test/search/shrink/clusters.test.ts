@@ -114,6 +114,28 @@ it('calls on other keys go before any single fault is tried', async () => {
   expect(sizes).toEqual([[40, 18]]);
 });
 
+it('reads that the finding does not name go in one run, although they lie between updates that are needed', async () => {
+  const operations = plan.course.operations.slice(0, 60).map((call, i) => ({ ...call, f: i % 2 ? 'read' : 'write' }));
+  const start = withCourse(plan, { operations, faults: [], healMs: [] });
+  const sizes: number[] = [];
+  const updatesOf = ({ course }: ListedPlan): number => course.operations.filter(({ f }) => f === 'write').length;
+  await shrinkPlan(start, clusterPasses, {
+    classesOf: async (candidate) => (updatesOf(candidate) === 30 ? ['lost'] : []),
+    evidence: ({ course }) => ({
+      endMs: Infinity,
+      calls: course.operations.map((record) => ({
+        ...{ record, key: undefined, fromMs: record.atMs, toMs: record.atMs, isOk: true, isNamed: false },
+        hasNoEffect: record.f === 'read',
+      })),
+    }),
+    failure: 'lost',
+    budgetMs: 1,
+    now: () => 0,
+    onProgress: ({ operations: left }) => void sizes.push(left),
+  });
+  expect(sizes[0]).toBe(30);
+});
+
 it('a site that only many updates lead to is reached again after the earlier episodes are removed', async () => {
   const hold = { kind: 'hold', node: 'n1', site: 'rename', stops: 'node', reachedMs: 60, atMs: 4900, untilMs: 5011 };
   const kill = { kind: 'kill', node: 'n1', atMs: 5010, untilMs: 5100 };
