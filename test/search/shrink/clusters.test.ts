@@ -124,7 +124,12 @@ it('reads that the finding does not name go in one run, although they lie betwee
     evidence: ({ course }) => ({
       endMs: Infinity,
       calls: course.operations.map((record) => ({
-        ...{ record, key: undefined, fromMs: record.atMs, toMs: record.atMs, isOk: true, isNamed: false },
+        record,
+        key: undefined,
+        fromMs: record.atMs,
+        toMs: record.atMs,
+        isOk: true,
+        isNamed: false,
         hasNoEffect: record.f === 'read',
       })),
     }),
