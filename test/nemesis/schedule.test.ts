@@ -239,7 +239,7 @@ describe('a schedule is refused', () => {
     const packets = { loss: nft, bandwidth: nft, duplicate: nft, delay: 'the kernel has no netem', reorder: nft };
     const capabilities = { ...able, ...realProcesses, ...packets };
     expect(() => schedule({ ...usual, capabilities })).toThrow(
-      'the fault packet is not possible here: nft is not installed; the kernel has no netem; only simulated so far',
+      'the fault packet is not possible here: nft is not installed; the kernel has no netem; the links of servers stall only in the simulator',
     );
     expect(() => schedule({ ...usual, nodes: ['n1'] })).toThrow(
       'partition is not possible here: it needs more than 1 node',

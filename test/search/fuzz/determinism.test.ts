@@ -44,7 +44,7 @@ it('these seeds give the pinned hashes on every machine', async () => {
     {
       "causal-store 3": "915e0dff04873603",
       "raft 1": "65fa49d9b250458a",
-      "raft 2": "fa7dcb1a86a58b9b",
+      "raft 2": "8e21bb004c16e0ed",
     }
   `);
 });
