@@ -3,6 +3,8 @@
  * what costs most in the simulator.
  */
 export const quickStartFlags: readonly string[] = [
+  // Java 8 lacks two of them.
+  '-XX:+IgnoreUnrecognizedVMOptions',
   '-XX:TieredStopAtLevel=1',
   '-XX:CompileThresholdScaling=10',
   '-XX:-UseDynamicNumberOfCompilerThreads',

@@ -460,6 +460,15 @@ export function conformance(name: string, runId: string, make: (options: Cluster
         expect(inbox.map((each) => (each as readonly Json[])[1])).toEqual(said);
       });
 
+      check('end a clog that has begun just as its receiver was paused', async () => {
+        const { clog, pause, resume } = cluster.faults;
+        if (clog === undefined) return;
+        await Promise.all([pause(b), clog([[a, b]])]);
+        await clog([]);
+        await resume(b);
+        await allHear();
+      });
+
       check('clog only one direction, also of a node that was down when the clog began', async () => {
         const { clog, kill, start } = cluster.faults;
         if (clog === undefined) return;

@@ -6,28 +6,42 @@ import { clogHost } from '../host-client.ts';
 import type { HostMachines } from './platform.ts';
 import type { Site } from './software.ts';
 
+const retries = 4;
+const retryMs = 200;
+
 /** `siteOf` is null until the cluster has started. */
 export function withClogs(control: FaultControl, siteOf: () => Site<HostMachines> | null): FaultControl {
   let clogged: readonly Edge[] = [];
-  /** What each running host has acknowledged. */
-  const applied = new Map<NodeId, string>();
+  /** What each running host has acknowledged. Null after a request without a response, which it may yet execute. */
+  const applied = new Map<NodeId, string | null>();
   /** These don't listen yet. */
   const starting = new Set<NodeId>();
+  /** The last update of each node. Two at once could arrive in the wrong order. */
+  const updates = new Map<NodeId, Promise<void>>();
 
   /** A paused host can't respond, and one that is down has lost its queues. They catch up when they are back. */
-  async function update(node: NodeId): Promise<void> {
+  async function send(node: NodeId, attemptsLeft: number): Promise<void> {
     const site = siteOf();
     const machine = site?.machines.all.find(({ name }) => name === node);
+    if (!site || !machine || site.isOver() || site.look(node).status !== 'up' || starting.has(node)) return;
     const peers = clogged.flatMap(([from, to]) => (to === node ? [from] : []));
-    if (!site || !machine || site.look(node).status !== 'up' || (applied.get(node) ?? '') === peers.join()) return;
-    const { starts } = site.look(node);
+    if (applied.has(node) ? applied.get(node) === peers.join() : peers.length === 0) return;
+    applied.set(node, null);
     try {
       await clogHost(machine.door.outside, peers);
       applied.set(node, peers.join());
     } catch (thrown) {
-      const now = site.look(node);
-      if (now.status === 'up' && now.starts === starts && !site.isOver()) throw thrown;
+      if (attemptsLeft === 0) throw thrown;
+      // Another fault or a crash may have hit the node, which its status shows a moment later.
+      await site.clock.sleep(retryMs);
+      await send(node, attemptsLeft - 1);
     }
+  }
+  function update(node: NodeId): Promise<void> {
+    const next = (): Promise<void> => send(node, retries);
+    const done = updates.get(node)?.then(next, next) ?? next();
+    updates.set(node, done);
+    return done;
   }
 
   return {
@@ -37,7 +51,7 @@ export function withClogs(control: FaultControl, siteOf: () => Site<HostMachines
     },
     async clog(edges) {
       clogged = edges;
-      await Promise.all(control.nodes.filter((node) => !starting.has(node)).map(update));
+      await Promise.all(control.nodes.map(update));
     },
     async start(node) {
       if (siteOf()?.look(node).status === 'down') applied.delete(node);
