@@ -437,7 +437,7 @@ test(
   'a cluster that does not support a fault says why',
   on(async (_, target) => {
     await expect(target.addClog([['n1', 'n2']])).rejects.toThrow(
-      "this cluster can't do clog: the links of servers stall only",
+      "this cluster can't do clog: the links of servers stall only in the simulator",
     );
     await expect(target.holdSlow('n1', 5)).rejects.toThrow("can't do slow");
     await expect(target.addTimerRate('n1', 1.1)).rejects.toThrow("can't do timers");

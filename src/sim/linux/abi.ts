@@ -80,6 +80,8 @@ export const SIG = {
   VTALRM: 26, PROF: 27, WINCH: 28, IO: 29, SYS: 31, RTMIN: 32, RTMAX: 64,
 } as const;
 
-/** What every simulated machine reports, whatever the real one has. */
-/** Runtimes wake a thread for each processor. Two allow the same races as more, and a run of etcd has a seventh fewer stops than with four. */
+/**
+ * What every simulated machine reports, whatever the real one has. Runtimes wake a thread for each processor, which costs
+ * stops, and two are the fewest on which their threads still race.
+ */
 export const hardware = { processors: 2, memoryBytes: 2 ** 32, release: '6.1.0' } as const;
