@@ -8,9 +8,13 @@ import { withoutSubclass } from '../../src/core/subclass.ts';
 /**
  * The folders of cases: libraries of Node.js and of Go, and replicated systems, which run as Linux programs. A case in
  * `unseen` is a release of a replicated system with several bugs, whose failures are traced in their logs.
- * `etcd` has the bugs of etcd's own track record that `replicated` lacks.
+ * `current` has recent releases, in which campaigns look for new bugs, and `etcd` the bugs of etcd's own track record that `replicated` lacks.
  */
-export const groups = ['node', 'go', 'replicated', 'etcd', 'unseen'] as const;
+export const groups = ['node', 'go', 'replicated', 'etcd', 'unseen', 'current'] as const;
+
+/** Whether the failures of a group's cases are traced one by one, since no signature judges them. */
+export const isTraced = ({ group }: Pick<Case, 'group'>): boolean => group === 'unseen' || group === 'current';
+
 const registries = ['npm', 'go', 'maven', 'conda-forge', 'crates.io'] as const;
 export type Registry = (typeof registries)[number];
 
@@ -27,8 +31,8 @@ interface CaseFile {
   readonly project: string;
   /** The URL of the public issue, pull request or commit. */
   readonly source: string;
-  /** What a client sees. */
-  readonly symptom: string;
+  /** What a client sees. Cases that are traced need none. */
+  readonly symptom?: string;
   /** By default npm in `node/`, and Go elsewhere. */
   readonly registry?: Registry;
   readonly bad: Versions;
@@ -44,9 +48,11 @@ interface CaseFile {
   readonly files?: Readonly<Record<string, string>>;
   /** Native addons that install scripts would compile, as paths in node_modules. */
   readonly addons?: readonly string[];
+  /** The CPU time for the bad version, where it is not that of the group. */
+  readonly budgetSeconds?: number;
   /** For `--faults`, where the bug needs faults that no campaign has by default. */
   readonly faults?: readonly string[];
-  /** A failure is this bug if it matches one of these. Only cases in `unseen` have none. */
+  /** A failure is this bug if it matches one of these. Cases that are traced have none. */
   readonly signatures?: readonly Signature[];
   /** A regular expression that the faults of its minimal run must match too, as JSON. */
   readonly minimalFaults?: string;
@@ -91,14 +97,16 @@ const signatures = { type: 'array', minItems: 1, items: object({ class: text, re
 const ajv = new Ajv();
 const isCaseFile = ajv.compile<CaseFile>(
   object(
-    { project: text, source: text, symptom: text, bad: versions, fixed: { ...versions, nullable: true } },
+    { project: text, source: text, bad: versions, fixed: { ...versions, nullable: true } },
     {
+      symptom: text,
       signatures,
       files: { type: 'object', additionalProperties: text },
       dependencies: versions,
       common: texts,
       addons: texts,
       faults: texts,
+      budgetSeconds: { type: 'number', exclusiveMinimum: 0 },
       minimalFaults: text,
       miss: text,
       doubt: text,
@@ -121,7 +129,8 @@ export function readCases(root: string): readonly Case[] {
       const path = join(directory, 'case.json');
       const content: unknown = JSON.parse(readFileSync(path, 'utf8'));
       if (!isCaseFile(content)) throw new Error(ajv.errorsText(isCaseFile.errors, { dataVar: path }));
-      if (content.signatures === undefined && group !== 'unseen') throw new Error(`${path} must have signatures`);
+      if ((content.signatures === undefined || content.symptom === undefined) && !isTraced({ group }))
+        throw new Error(`${path} must have signatures and a symptom`);
       return { registry: group === 'node' ? 'npm' : 'go', signatures: [], ...content, name, group, directory };
     });
   });
@@ -146,16 +155,14 @@ export function haveSameCampaign(a: Case, b: Case): boolean {
 export const filesOf = ({ directory, files = {} }: Case): readonly { source: string; target: string }[] =>
   Object.entries(files).map(([target, source]) => ({ source: join(directory, '../../../..', source), target }));
 
-/** The cases with one of these names or groups; all but `unseen` if there is none. Throws for a name that selects nothing. */
+/** The cases with one of these names or groups; all that have signatures if there is none. Throws for a name that selects nothing. */
 export function selectCases(cases: readonly Case[], names: readonly string[]): readonly Case[] {
   const selects = (name: string, one: Case): boolean => name === one.name || name === one.group;
   const unknown = names.find((name) => !cases.some((one) => selects(name, one)));
   if (unknown !== undefined) {
     throw new Error(`no case is called ${unknown}; choose from ${cases.map(({ name }) => name).join(', ')}`);
   }
-  return cases.filter((one) =>
-    names.length === 0 ? one.group !== 'unseen' : names.some((name) => selects(name, one)),
-  );
+  return cases.filter((one) => (names.length === 0 ? !isTraced(one) : names.some((name) => selects(name, one))));
 }
 
 /** Why no campaign may run on the case; null if one may. Naming a case is not enough to run one that is set aside. */

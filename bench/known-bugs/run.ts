@@ -16,14 +16,14 @@ import {
   type CampaignOptions,
   type Outcome,
 } from './campaign.ts';
-import { haveSameCampaign, readCases, selectCases, whySkipped, type Case } from './cases.ts';
+import { haveSameCampaign, isTraced, readCases, selectCases, whySkipped, type Case } from './cases.ts';
 import { install } from './install.ts';
 import { searchByFaults, type Campaigns } from './minimal-faults.ts';
 import type { Side } from './registries.ts';
 import { isRegression, resultLine, stored, type Result } from './results.ts';
 import { storeResults } from './stored-results.ts';
 import { profileTable, resultTable, sectionOf } from './tables.ts';
-import { failureList, keepRuns } from './unseen.ts';
+import { failureList, keepRuns } from './traced.ts';
 
 interface Flags {
   readonly budget?: number;
@@ -59,7 +59,10 @@ function seedList(text: string): number[] {
 const path = (text: string): string => resolve(text);
 const userCache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
 const command = new Command('npm run bench -- known-bugs')
-  .argument('[cases...]', 'names of cases, node, go, replicated, etcd or unseen (default: all but unseen)')
+  .argument(
+    '[cases...]',
+    'names of cases, node, go, replicated, etcd, unseen or current (default: all but the last two)',
+  )
   .option('--budget <s>', 'CPU time for the bad version (default: 120, or 300 for a replicated system)', seconds)
   .option('--fixed-budget <s>', 'CPU time for the fixed version (default: 30, or 120 for a replicated system)', seconds)
   .option('--cache <dir>', 'where the versions are installed', path, join(userCache, 'clew-known-bugs'))
@@ -77,7 +80,7 @@ const command = new Command('npm run bench -- known-bugs')
   )
   .option(
     '--keep <seeds>',
-    'for an unseen case: store these runs, such as 3,8 (default: the first of each class of failure)',
+    'for an unseen or current case: store these runs, such as 3,8 (default: the first of each class of failure)',
     seedList,
   )
   .option('--again', 'also measure cases that have a result')
@@ -94,8 +97,8 @@ if (process.platform !== 'linux') command.error('This benchmark reads CPU times 
 
 const cases = readCases(import.meta.dirname);
 const selected = selectCases(cases, command.args);
-const unseen = selected.filter(({ group }) => group === 'unseen');
-const scored = selected.filter(({ group }) => group !== 'unseen');
+const traced = selected.filter(isTraced);
+const scored = selected.filter((one) => !isTraced(one));
 const { stdout: commit } = await execa('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: flags.clew });
 const variant = [commit, flags.without && `without-${flags.without}`, flags.firstSeed > 1 && `from-${flags.firstSeed}`];
 const directory = flags.results ?? join(flags.cache, 'results', variant.filter(Boolean).join('-'));
@@ -104,9 +107,9 @@ const readResults = () => new Map(jsonLines<Result>(resultsFile).map((result) =>
 const interrupt = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => interrupt.abort());
 
-function budgetsOf({ group }: Case): Readonly<Record<Side, number>> {
+function budgetsOf({ group, budgetSeconds }: Case): Readonly<Record<Side, number>> {
   const defaults = group === 'node' || group === 'go' ? { bad: 120, fixed: 30 } : { bad: 300, fixed: 120 };
-  return { bad: flags.budget ?? defaults.bad, fixed: flags.fixedBudget ?? defaults.fixed };
+  return { bad: flags.budget ?? budgetSeconds ?? defaults.bad, fixed: flags.fixedBudget ?? defaults.fixed };
 }
 
 /** The outcomes that cases have got from the campaign of another. */
@@ -170,7 +173,7 @@ async function measure(one: Case): Promise<Result> {
 async function record(result: Result): Promise<void> {
   if (interrupt.signal.aborted) return;
   await appendFile(resultsFile, `${JSON.stringify(result)}\n`);
-  if (!unseen.some(({ name }) => name === result.name)) console.error(resultLine(result));
+  if (!traced.some(({ name }) => name === result.name)) console.error(resultLine(result));
 }
 
 async function shrink(one: Case): Promise<void> {
@@ -245,12 +248,12 @@ for (const one of flags.tableOnly ? [] : selected) {
   } else {
     if (isDue(one)) await record(await measure(one));
     if (flags.shrink) await shrink(one);
-    if (unseen.includes(one)) await keepFailures(one);
+    if (traced.includes(one)) await keepFailures(one);
   }
   if (interrupt.signal.aborted) command.error('Interrupted. The same command continues.', { exitCode: 130 });
 }
 if (!isCheck) {
-  for (const { name } of unseen)
+  for (const { name } of traced)
     console.log(`## ${name}\n\n${failureList(readResults().get(name), join(directory, name, 'bad'))}\n`);
   const measured = new Map(
     scored.flatMap(({ name }) => readResults().get(name) ?? []).map((one) => [one.name, stored(one)]),

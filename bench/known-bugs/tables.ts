@@ -52,7 +52,7 @@ export function resultTable(cases: readonly Case[], results: Results): string {
     row([
       `[${one.name}](${one.source})`,
       ...[one.bad, one.fixed].map((versions) => Object.values(versions ?? {})[0] ?? 'none'),
-      escaped(one.symptom),
+      escaped(one.symptom ?? ''),
       verdict === 'found' ? verdict : `**${verdict}**`,
       ...[result.bad, result.fixed].map((outcome) => (outcome === undefined ? '' : cost(outcome))),
       ...(hasShrunk ? [shrinking(result)] : []),

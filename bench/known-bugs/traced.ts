@@ -1,4 +1,4 @@
-/** The results of the cases in `unseen/`. No signature judges their failures, so these are listed and stored for tracing. */
+/** The results of the cases in `unseen/` and `current/`. No signature judges their failures, so these are listed and stored for tracing. */
 
 import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';

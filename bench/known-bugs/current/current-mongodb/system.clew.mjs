@@ -1,0 +1,9 @@
+import { defineSystem } from 'clew/system';
+import { system as mongodb } from './node_modules/clew/systems/servers/mongodb.ts';
+
+export const system = defineSystem({
+  ...mongodb,
+  workloads: ['txn-list-append'],
+  run: (node) => ({ command: mongodb.run(node).command.with(0, `${import.meta.dirname}/env/bin/mongod`) }),
+  badDisk: { survives: ['errors', 'hangs', 'corruption'], repair: 'wipe' },
+});

@@ -1,0 +1,7 @@
+import { defineSystem } from 'clew/system';
+import { system as bundled } from './node_modules/clew/systems/servers/nats-feed.ts';
+
+export const system = defineSystem({
+  ...bundled,
+  run: () => ({ command: [`${import.meta.dirname}/env/bin/nats-server`, '-c', 'nats.conf'] }),
+});
