@@ -1,6 +1,8 @@
 // Lists on hashicorp/raft, with its log in bbolt. Reads go through the log too.
 //
 //	lists OWN-NAME NAME=HOST…
+//
+// With only its own host, a node waits until a leader adds it.
 package main
 
 import (
@@ -93,6 +95,9 @@ func start(name string, members []string, lists *machine) *raft.Raft {
 	store := must(raftboltdb.NewBoltStore("raft.db"))
 	transport := must(raft.NewTCPTransport(own, nil, 3, time.Second, os.Stderr))
 	node := must(raft.NewRaft(config, lists, store, store, must(raft.NewFileSnapshotStore(".", 2, os.Stderr)), transport))
+	if len(members) == 1 {
+		return node
+	}
 	if err := node.BootstrapCluster(all).Error(); err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
 		log.Fatal(err)
 	}
@@ -126,12 +131,21 @@ func main() {
 	}
 	http.HandleFunc("/read/{key}", apply)
 	http.HandleFunc("/append/{key}/{element}", apply)
-	http.HandleFunc("/transfer", func(w http.ResponseWriter, _ *http.Request) {
-		if err := node.LeadershipTransfer().Error(); err != nil {
-			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-			return
-		}
-		json.NewEncoder(w).Encode(true)
+	command := func(pattern string, begin func(name, host string) raft.Future) {
+		http.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			if err := begin(r.PathValue("name"), r.PathValue("host")).Error(); err != nil {
+				http.Error(w, err.Error(), http.StatusServiceUnavailable)
+				return
+			}
+			json.NewEncoder(w).Encode(true)
+		})
+	}
+	command("/transfer", func(_, _ string) raft.Future { return node.LeadershipTransfer() })
+	command("/add/{name}/{host}", func(name, host string) raft.Future {
+		return node.AddVoter(raft.ServerID(name), raft.ServerAddress(host+":7000"), 0, time.Second)
+	})
+	command("/remove/{name}", func(name, _ string) raft.Future {
+		return node.RemoveServer(raft.ServerID(name), 0, time.Second)
 	})
 	http.HandleFunc("/status", func(w http.ResponseWriter, _ *http.Request) {
 		role, term := roleAndTerm(node)
