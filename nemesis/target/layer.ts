@@ -5,6 +5,7 @@
 
 import type { FaultControl } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
+import type { Serial } from '../../src/core/serial.ts';
 import type { Release } from '../fault.ts';
 
 export interface Layer<T> {
@@ -13,19 +14,6 @@ export interface Layer<T> {
   add(item: T): Promise<Release>;
   /** Removes all items, and updates the cluster even if there were none: it may be in another state than expected. */
   clear(): Promise<void>;
-}
-
-/** Runs asynchronous actions one after another. */
-export type Serial = <T>(action: () => Promise<T>) => Promise<T>;
-
-/** A new queue. Each action starts when the actions before it have settled, even if they failed. */
-export function serial(): Serial {
-  let last: Promise<unknown> = Promise.resolve();
-  return (action) => {
-    const result = last.then(action);
-    last = result.catch(() => undefined);
-    return result;
-  };
 }
 
 export interface LayerOptions<T> {

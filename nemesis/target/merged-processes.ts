@@ -4,11 +4,11 @@
  * on it ends. A node that refuses to start is lost until it is repaired. Changes to one node wait for each other in a queue.
  */
 
+import { serial, type Serial } from '../../src/core/serial.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import { RefusedToStart, type FaultControl, type Skew } from '../../src/cluster/faults.ts';
 import { RunError } from '../../src/core/errors.ts';
 import type { NodeState, Release, Skewing } from '../fault.ts';
-import { type Serial, serial } from './layer.ts';
 
 export interface MergedProcesses {
   /** With `graceMs`, a running node first gets that long for a clean shutdown. */

@@ -1,6 +1,7 @@
 /** Clogs the links of a protocol on a real cluster. The receiving host queues the messages, so no kernel feature is needed. */
 
 import type { NodeId } from '../../../systems/protocol.ts';
+import { serial, type Serial } from '../../core/serial.ts';
 import type { Edge, FaultControl } from '../faults.ts';
 import { clogHost } from '../host-client.ts';
 import type { HostMachines } from './platform.ts';
@@ -16,8 +17,8 @@ export function withClogs(control: FaultControl, siteOf: () => Site<HostMachines
   const applied = new Map<NodeId, string | null>();
   /** These don't listen yet. */
   const starting = new Set<NodeId>();
-  /** The last update of each node. Two at once could arrive in the wrong order. */
-  const updates = new Map<NodeId, Promise<void>>();
+  /** Two updates of a node at once could arrive in the wrong order. */
+  const queues = new Map<NodeId, Serial>();
 
   /** A paused host can't respond, and one that is down has lost its queues. They catch up when they are back. */
   async function send(node: NodeId, attemptsLeft: number): Promise<void> {
@@ -38,10 +39,9 @@ export function withClogs(control: FaultControl, siteOf: () => Site<HostMachines
     }
   }
   function update(node: NodeId): Promise<void> {
-    const next = (): Promise<void> => send(node, retries);
-    const done = updates.get(node)?.then(next, next) ?? next();
-    updates.set(node, done);
-    return done;
+    const enqueue = queues.get(node) ?? serial();
+    queues.set(node, enqueue);
+    return enqueue(() => send(node, retries));
   }
 
   return {

@@ -8,13 +8,13 @@ import { faultActionsOf } from '../../../systems/fault-commands.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { definitionAt } from '../../../systems/roles.ts';
 import { fieldsOf, type Fields } from '../../core/json.ts';
+import { serial } from '../../core/serial.ts';
 import { INTERRUPTED, type Operation } from '../../history/operation.ts';
 import { isTimed, machinesOf, plannedFaults, siteSearchOf } from '../../store/plan.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
 import type { AnyTrouble } from '../../../nemesis/target/troubles.ts';
 import { shutdownGraceMs } from '../../../nemesis/faults/victim.ts';
-import { serial } from '../../../nemesis/target/layer.ts';
 import { packetEffects } from '../../cluster/faults.ts';
 
 /** The run's faults, and the variants of them that its cluster has. */
