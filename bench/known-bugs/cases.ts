@@ -60,6 +60,8 @@ interface CaseFile {
   readonly miss?: string;
   /** Why a failure with its signature may be another bug. The case then does not count as found. */
   readonly doubt?: string;
+  /** For a current release: the causes of its stored failures, as Markdown for the track record. */
+  readonly causes?: string;
   /** No campaign runs on it while the search is being developed, so that it can show how well that generalizes. */
   readonly isSetAside?: true;
   /** Why it can't be installed, or why the bug can't happen in the simulator. */
@@ -110,6 +112,7 @@ const isCaseFile = ajv.compile<CaseFile>(
       minimalFaults: text,
       miss: text,
       doubt: text,
+      causes: text,
       registry: { enum: registries },
       previous: versions,
       isSetAside: { const: true },

@@ -2,7 +2,7 @@
 
 import { count } from '../../src/history/format.ts';
 import type { Outcome, Shrunk } from './campaign.ts';
-import type { Case } from './cases.ts';
+import { isTraced, type Case } from './cases.ts';
 
 /** A line of `results.jsonl`. A later line for a case replaces an earlier one. */
 export interface Result {
@@ -35,6 +35,8 @@ export interface CampaignSummary extends Pick<
 export interface StoredResult extends Omit<Result, 'bad' | 'fixed' | 'shrunk'> {
   readonly bad?: CampaignSummary;
   readonly fixed?: CampaignSummary;
+  /** Only for a current release. */
+  readonly failedRuns?: number;
   readonly shrunk?: (Omit<Shrunk, 'faults'> & { readonly faults: number }) | null;
 }
 
@@ -66,10 +68,12 @@ export function verdictOf({ bad, fixed, hasNoFix }: Campaigns): Verdict {
   return fixed.bug === null ? 'found' : 'also in the fixed version';
 }
 
-/** Whether the result fails the benchmark: every case must run, and only one with a `miss`, set aside or unseen, may go unfound. */
+/** Whether the result fails the benchmark: every case must run, and only one with a `miss`, set aside or traced, may go unfound. */
 export function isRegression({ miss, isSetAside, group }: Case, result: Result): boolean {
   const verdict = verdictOf(result);
-  return verdict === 'does not run' || (verdict !== 'found' && miss === undefined && !isSetAside && group !== 'unseen');
+  return (
+    verdict === 'does not run' || (verdict !== 'found' && miss === undefined && !isSetAside && !isTraced({ group }))
+  );
 }
 
 export const cost = ({ cpuSeconds, runs }: Pick<Outcome, 'cpuSeconds' | 'runs'>): string =>

@@ -23,7 +23,7 @@ import type { Side } from './registries.ts';
 import { isRegression, resultLine, stored, type Result } from './results.ts';
 import { storeResults } from './stored-results.ts';
 import { profileTable, resultTable, sectionOf } from './tables.ts';
-import { failureList, keepRuns } from './traced.ts';
+import { failedRunsOf, failureList, keepRuns } from './traced.ts';
 
 interface Flags {
   readonly budget?: number;
@@ -260,6 +260,11 @@ if (!isCheck) {
   );
   for (const [section, members] of Map.groupBy(scored, sectionOf))
     console.log(`## ${section}\n\n${resultTable(members, measured)}\n`);
+  for (const { name, group } of traced) {
+    const result = readResults().get(name);
+    if (group !== 'current' || result?.bad === undefined) continue;
+    measured.set(name, { ...stored(result), failedRuns: failedRunsOf(result, join(directory, name, 'bad')).length });
+  }
   if (flags.write) await storeResults(cases, measured);
   if (flags.profiles) console.log(profileTable(scored, readResults()));
   for (const one of selected) {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { jsonLines } from './campaign.ts';
 import type { Case } from './cases.ts';
 import type { StoredResult } from './results.ts';
-import { resultTable, sectionOf, summaryTable, withTable, type Results } from './tables.ts';
+import { currentTable, resultTable, sectionOf, summaryTable, withTable, type Results } from './tables.ts';
 
 const resultsFile = join(import.meta.dirname, 'results.jsonl');
 const resultsPage = join(import.meta.dirname, 'RESULTS.md');
@@ -17,12 +17,14 @@ export const readStoredResults = (): Results =>
 
 /** The text of each page with these results, by its path. */
 export function pagesWith(cases: readonly Case[], results: Results): ReadonlyMap<string, string> {
+  const { current = [], known = [] } = Object.groupBy(cases, ({ group }) => (group === 'current' ? group : 'known'));
   let page = readFileSync(resultsPage, 'utf8');
-  for (const [section, members] of Map.groupBy(cases, sectionOf))
+  for (const [section, members] of Map.groupBy(known, sectionOf))
     if (members.some(({ name }) => results.has(name))) page = withTable(page, section, resultTable(members, results));
+  const record = withTable(readFileSync(trackRecord, 'utf8'), 'Published bugs', summaryTable(known, results));
   return new Map([
     [resultsPage, page],
-    [trackRecord, withTable(readFileSync(trackRecord, 'utf8'), 'Published bugs', summaryTable(cases, results))],
+    [trackRecord, withTable(record, 'Current releases', currentTable(current, results))],
   ]);
 }
 

@@ -25,13 +25,18 @@ export async function keepRuns(
   }
 }
 
+/** The runs of the campaign in `store` that failed within its budget. */
+export const failedRunsOf = ({ bad }: Result, store: string): readonly SeedResult[] =>
+  jsonLines<SeedResult>(join(campaignIn(store), 'results.jsonl'))
+    .slice(0, bad?.runs ?? 0)
+    .filter(({ failures }) => failures.length > 0);
+
 /** Markdown: each failure that the campaign in `store` has reported within its budget. */
 export function failureList(result: Result | undefined, store: string): string {
   if (result === undefined) return 'Not measured.';
   const { bad, commit } = result;
   if (bad === undefined || verdictOf(result) === 'does not run') return resultLine(result);
-  const runs = jsonLines<SeedResult>(join(campaignIn(store), 'results.jsonl')).slice(0, bad.runs);
-  const failed = runs.filter(({ failures }) => failures.length > 0);
+  const failed = failedRunsOf(result, store);
   const lines = failed.flatMap(({ seed, failures }) => [
     `- Seed ${seed}: ${existsSync(runFolder(store, seed)) ? runFolder(store, seed) : `--keep ${seed} stores it`}`,
     ...failures.map(({ failure, reason }) => `  - ${failure}: ${reason.replaceAll(/\s+/g, ' ')}`),

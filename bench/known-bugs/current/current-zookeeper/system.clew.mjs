@@ -1,8 +1,7 @@
 import { defineSystem } from 'clew/system';
 import { system as base } from './base.mjs';
-import { reconfigure } from './reconfigure.mjs';
 
-const member = ({ index, host }, role) => `server.${index + 1}=${host}:2888:3888:${role};2181`;
+export const member = ({ index, host }, role) => `server.${index + 1}=${host}:2888:3888:${role};2181`;
 
 /** As the manual advises, a new server starts as an observer of the others, so that it can't elect a leader of its own. */
 function configuration(node, isJoining) {
@@ -25,7 +24,4 @@ export const system = defineSystem({
     const { command, cwd } = base.run(node);
     return { command: joined ? command.with(-1, `${node.directory}/join.cfg`) : command, cwd };
   },
-  startsBeforeJoin: true,
-  join: (node, { at }) => reconfigure(at, { joining: member(node, 'participant') }),
-  leave: (node, { at }) => reconfigure(at, { leaving: String(node.index + 1) }),
 });
