@@ -103,14 +103,15 @@ export function summaryTable(cases: readonly Case[], results: Results): string {
 export function currentTable(cases: readonly Case[], results: Results): string {
   const rows = measuredOf(cases, results).map(({ one, result: { bad, failedRuns = 0 } }) =>
     row([
-      `[${one.project}](../bench/known-bugs/current/${one.name}) ${Object.values(one.bad)[0]?.replace(/^v/, '') ?? ''}`,
+      `[${one.project}](../bench/known-bugs/current/${one.name})`,
+      Object.values(one.bad)[0]?.replace(/^v/, '') ?? '',
       `${Math.round((bad?.cpuSeconds ?? 0) / 60)} min`,
       ...[bad?.runs ?? 0, failedRuns, bad?.undecided?.runs ?? 0].map(String),
       one.causes ?? (failedRuns > 0 ? '**not traced**' : ''),
     ]),
   );
-  const header = ['system', 'CPU time', 'runs', 'failed', 'no verdict', 'causes, with their runs'];
-  return [row(header), row(['---', '---:', '---:', '---:', '---:', '---']), ...rows].join('\n');
+  const header = ['system', 'version', 'CPU time', 'runs', 'failed', 'no verdict', 'causes, with their runs'];
+  return [row(header), row(['---', '---', '---:', '---:', '---:', '---:', '---']), ...rows].join('\n');
 }
 
 /** The run profile that showed each bug first. */

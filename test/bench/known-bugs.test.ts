@@ -22,8 +22,8 @@ import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
 import { parseStat } from '../../bench/known-bugs/process-tree.ts';
 import { isRegression, stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
 import { pagesWith, readStoredResults } from '../../bench/known-bugs/stored-results.ts';
-import { resultTable, sectionOf, summaryTable, withTable } from '../../bench/known-bugs/tables.ts';
-import { failureList } from '../../bench/known-bugs/unseen.ts';
+import { currentTable, resultTable, sectionOf, summaryTable, withTable } from '../../bench/known-bugs/tables.ts';
+import { failureList } from '../../bench/known-bugs/traced.ts';
 
 const caseFile = {
   project: 'queue',
@@ -110,6 +110,23 @@ describe('the cases of known bugs', () => {
     expect(selectCases(cases, [])).toEqual(cases);
     expect(() => selectCases(cases, ['d'])).toThrow('no case is called d');
   });
+});
+
+it('a current release shows its failed runs, and says so if they have no cause', () => {
+  const release = { project: 'store', source: 'https://example.com', bad: { store: 'v1.2.3' }, fixed: null };
+  const files = {
+    'current/a/case.json': JSON.stringify(release),
+    'current/b/case.json': JSON.stringify({ ...release, causes: 'a bug (2)' }),
+  };
+  const cases = readCases(folderWith(files));
+  const bad = { budgetSeconds: 900, cpuSeconds: 900, runs: 40, undecided: null, bug: null, others: [] };
+  const result = { date: '2026-12-01', commit: 'abc', processor: 'any', bad, failedRuns: 2 };
+  const table = currentTable(cases, new Map(cases.map(({ name }) => [name, { ...result, name }])));
+  expect(table.split('\n').slice(2)).toEqual([
+    '| [store](../bench/known-bugs/current/a) | 1.2.3 | 15 min | 40 | 2 | 0 | **not traced** |',
+    '| [store](../bench/known-bugs/current/b) | 1.2.3 | 15 min | 40 | 2 | 0 | a bug (2) |',
+  ]);
+  expect(selectCases(cases, [])).toEqual([]);
 });
 
 describe('an unseen case', () => {

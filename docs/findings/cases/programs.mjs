@@ -63,7 +63,7 @@ export async function start([program, ...words], cwd, port) {
   let [printed, hasEnded] = ['', false];
   child.stderr.on('data', (text) => (printed += text));
   const ended = once(child, 'close').then(() => (hasEnded = true));
-  const kill = () => (hasEnded || process.kill(-child.pid, 'SIGKILL'), ended);
+  const kill = () => ((child.exitCode ?? child.signalCode) === null && process.kill(-child.pid, 'SIGKILL'), ended);
   process.on('exit', kill);
   while (!hasEnded && !(await isOpen(port))) await sleep(20);
   const request = async (method, path) => (await fetch(`http://${host}:${port}/${path}`, { method })).text();
@@ -101,6 +101,15 @@ export const killedAt = (call, file, nth = 1) => [
   '-e',
   `inject=${call}:signal=KILL:when=${nth}`,
 ];
+
+/** Delays these system calls of a running process, on any file or on this one. Returns the function that ends this. */
+export function delayCalls(pid, calls, delayMs, file) {
+  const words = ['-f', '-qq', '-p', pid, '-e', `trace=${calls}`, '-e', `inject=${calls}:delay_enter=${delayMs}ms`];
+  if (file !== undefined) words.push('-P', file);
+  const strace = spawn('strace', words, { stdio: 'ignore' });
+  const closed = once(strace, 'close');
+  return () => (strace.kill(), closed);
+}
 
 /**
  * A real file system on a loop device, with its default options. Needs root. `cutPower` keeps only what the kernel has sent to

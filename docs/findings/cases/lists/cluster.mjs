@@ -23,6 +23,7 @@ function newNode(command, folder, env) {
       child.stderr.on('data', (text) => (node.output += text));
       ended = once(child, 'close').then(() => (node.isRunning = false));
     },
+    pid: () => child.pid,
     signal: (name) => node.isRunning && process.kill(-child.pid, name),
     kill(signal = 'SIGKILL') {
       node.signal(signal);

@@ -79,7 +79,7 @@ for (const server of servers) {
   ];
   writeFileSync(join(folder, `${name}.conf`), lines.join('\n'));
   proxyOf(server);
-  startServer('-c', join(folder, `${name}.conf`));
+  server.pid = startServer('-c', join(folder, `${name}.conf`)).pid;
 }
 for (const server of servers) server.request = await until(() => clientOf(server));
 

@@ -90,21 +90,29 @@ class Server {
   }
 }
 
-/** The servers are not started yet. They have the timeouts of zoo_sample.cfg. */
-export async function newEnsemble(folders = [newFolder(), newFolder(), newFolder()]) {
+/**
+ * The servers are not started yet. They have the timeouts of zoo_sample.cfg. `route` may give the port through which one
+ * server reaches a port of another, both by their index.
+ */
+export async function newEnsemble(folders = [newFolder(), newFolder(), newFolder()], route = (port) => port) {
   if (!existsSync(jars)) {
     const options = { cwd: import.meta.dirname, stdio: ['ignore', 2, 2] };
     execFileSync('mvn', ['--batch-mode', '--quiet', 'dependency:copy-dependencies'], options);
   }
   const shared = ['tickTime=2000', 'initLimit=10', 'syncLimit=5', 'admin.enableServer=false'];
-  for (const id of [1, 2, 3]) shared.push(`server.${id}=${host}:${await freePort()}:${await freePort()}`);
+  const peerPorts = await Promise.all(folders.map(() => Promise.all([freePort(), freePort()])));
   const servers = [];
   for (const [index, folder] of folders.entries()) {
     const port = await freePort();
+    const peers = [];
+    for (const [peer, ports] of peerPorts.entries()) {
+      const routed = await Promise.all(ports.map((one) => route(one, index, peer)));
+      peers.push(`server.${peer + 1}=${host}:${routed.join(':')}`);
+    }
     const configuration = join(newFolder(), 'zoo.cfg');
     writeFileSync(
       configuration,
-      [...shared, `dataDir=${folder}`, `clientPortAddress=${host}`, `clientPort=${port}`].join('\n'),
+      [...shared, ...peers, `dataDir=${folder}`, `clientPortAddress=${host}`, `clientPort=${port}`].join('\n'),
     );
     writeFileSync(join(folder, 'myid'), String(index + 1), { flush: true });
     servers.push(new Server(folder, port, configuration));
