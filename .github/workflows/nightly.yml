@@ -304,7 +304,7 @@ jobs:
       # The runner's image has PostgreSQL and Rust.
       - run: |
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends redis-server etcd-server nftables libsqlite3-dev liblmdb-dev libleveldb-dev
+          sudo apt-get install -y --no-install-recommends redis-server etcd-server nftables busybox-static libsqlite3-dev liblmdb-dev libleveldb-dev
           rustup target add wasm32-wasip1
       # One test replays as another user, who has to reach Clew.
       - run: chmod o+x "$HOME"

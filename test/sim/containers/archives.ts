@@ -15,17 +15,17 @@ export function tarOf(entries: readonly TarEntry[]): Promise<Buffer> {
   return buffer(archive);
 }
 
-export const configOf = (layers: readonly Buffer[], architecture = 'amd64'): string =>
+export const configOf = (layers: readonly Buffer[], architecture = 'amd64', command?: readonly string[]): string =>
   JSON.stringify({
     os: 'linux',
     architecture,
-    config: { Env: ['OF_IMAGE=yes'] },
+    config: { Env: ['OF_IMAGE=yes'], Cmd: command },
     rootfs: { diff_ids: layers.map((layer) => `sha256:${digestOf(layer)}`) },
   });
 
 /** As `docker save` writes it. */
-export function savedImage(name: string, layers: readonly Buffer[]): Promise<Buffer> {
-  const config = configOf(layers);
+export function savedImage(name: string, layers: readonly Buffer[], command?: readonly string[]): Promise<Buffer> {
+  const config = configOf(layers, 'amd64', command);
   const files = layers.map((content, i) => ({ name: `${i}/layer.tar`, content }));
   const manifest = {
     Config: `${digestOf(config)}.json`,
@@ -54,15 +54,19 @@ export function ociArchive() {
   return { put, finish };
 }
 
-/** Writes the image `busybox`, from this machine's static BusyBox. */
-export async function saveBusybox(path: string, more: readonly TarEntry[] = []): Promise<void> {
+/** A layer with this machine's static BusyBox. */
+export function busyboxLayer(more: readonly TarEntry[] = []): Promise<Buffer> {
   const applets = execFileSync('/bin/busybox', ['--list'], { encoding: 'utf8' }).trim().split('\n');
-  const layer = await tarOf([
+  return tarOf([
     ...applets.map((name): TarEntry => ({ name: `bin/${name}`, type: 'symlink', linkname: 'busybox' })),
     { name: 'bin/busybox', mode: 0o755, content: readFileSync('/bin/busybox') },
     { name: 'tmp', type: 'directory', mode: 0o1777 },
     { name: 'etc/passwd', content: 'root:x:0:0::/root:/bin/sh\napp:x:7:8::/home/app:/bin/sh\n' },
     ...more,
   ]);
-  writeFileSync(path, await savedImage('busybox', [layer]));
+}
+
+/** Writes the image `busybox`. */
+export async function saveBusybox(path: string, more: readonly TarEntry[] = []): Promise<void> {
+  writeFileSync(path, await savedImage('busybox', [await busyboxLayer(more)]));
 }
