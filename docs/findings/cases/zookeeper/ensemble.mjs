@@ -70,6 +70,10 @@ class Server {
     return this.#child !== null;
   }
 
+  pause() {
+    process.kill(-this.#child.pid, 'SIGSTOP');
+  }
+
   kill() {
     if (this.#child !== null) process.kill(-this.#child.pid, 'SIGKILL');
     return this.exited;
