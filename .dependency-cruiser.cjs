@@ -444,7 +444,7 @@ module.exports = {
         '^test/compat/released/',
         '^test/sim/nodejs/(?:programs|typescript)/',
         '^test/packages/(?:services\\.mjs$|cases/supplied/)',
-        '^bench/known-bugs/(?:node|go|replicated|unseen|common)/',
+        '^bench/known-bugs/(?:node|go|replicated|unseen|current|common)/',
       ],
     },
     tsPreCompilationDeps: true,
