@@ -91,12 +91,11 @@ export function summaryTable(cases: readonly Case[], results: Results): string {
     return row([
       `[${section}](../bench/known-bugs/RESULTS.md#${anchorOf(section)})`,
       `${found} of ${members.length}`,
-      distinct(measured.map(({ result }) => result.commit)),
       distinct(measured.map(({ result }) => result.processor)),
     ]);
   });
-  const header = ['cases', 'found', 'commit', 'processor'];
-  return [row(header), row(['---', '---:', '---', '---']), ...rows].join('\n');
+  const header = ['cases', 'found', 'processor'];
+  return [row(header), row(['---', '---:', '---']), ...rows].join('\n');
 }
 
 /** The campaigns on current releases. */

@@ -312,7 +312,7 @@ describe('the table of known bugs', () => {
     const cases = [caseCalled('a'), caseCalled('b', { doubt: 'It has a twin.' })];
     const results = new Map(['a', 'b'].map((name) => [name, stored(result(name, { bad: failed, fixed: passed }))]));
     expect(resultTable(cases, results)).toMatch(/^Found: 1 of 2 bugs.*\*\*not confirmed\*\*.*- b: It has a twin/s);
-    expect(summaryTable(cases, results)).toContain('#libraries) | 1 of 2 | abc | Z80 |');
+    expect(summaryTable(cases, results)).toContain('#libraries) | 1 of 2 | Z80 |');
   });
 
   it('is in the published pages as the stored results give it', () => {
