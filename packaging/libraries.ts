@@ -55,13 +55,13 @@ export async function bundleLibraries(dist: string): Promise<void> {
     entryPoints: libraries.map((specifier) => ({ in: specifier, out: nameOf(specifier) })),
     outdir: join(dist, folder),
     bundle: true,
-    // Vega-Lite stands on Vega.
+    // Libraries share packages, such as asn1js.
     splitting: true,
     format: 'esm',
     platform: 'node',
     target: 'node24',
-    // Vega would paint on it, and debug would colour by the other, if a user had them.
-    external: ['canvas', 'supports-color'],
+    // debug would colour its output by it, if a user had it.
+    external: ['supports-color'],
     banner: {
       js: "const require = (id) => process.getBuiltinModule(id) ?? process.getBuiltinModule('module').createRequire(import.meta.url)(id);",
     },

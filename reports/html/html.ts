@@ -29,10 +29,7 @@ export function escape(text: string): string {
   return visible(text).replace(/[&<>"']/g, (character) => entities[character] ?? character);
 }
 
-/**
- * Marks `markup` as safe without escaping it. Use it for markup from this project or its chart library, never for a
- * run's data.
- */
+/** Marks `markup` as safe without escaping it. Use it for markup from this project, never for a run's data. */
 export function trusted(markup: string): Html {
   return { markup, [made]: true };
 }

@@ -194,6 +194,10 @@ rect.jump { fill: var(--invalid); opacity: .14; } .events { margin: 6px 0 0; pad
 .legend { display: flex; flex-wrap: wrap; gap: 2px 18px; padding: 0; list-style: none; font-size: .86rem; color: var(--muted); }
 .axis path { stroke: var(--rule); } .axis text { fill: var(--muted); }
 rect.fault { opacity: .16; }
+.plot .violation { stroke: var(--invalid); stroke-width: 1.5; stroke-dasharray: 4 3; }
+.ok-points { stroke: var(--ok); stroke-width: 2.2; stroke-linecap: round; } .fail-points { stroke: var(--fail); stroke-width: 3; stroke-linecap: square; } .info-points { fill: var(--info); }
+.series { fill: none; stroke: var(--ok); stroke-width: 1.5; stroke-linecap: round; stroke-linejoin: round; } .ok-line { stroke-width: 2.25; } .p95-line { stroke: var(--p95); } .p99-line { stroke: var(--p99); }
+.max-line { stroke: var(--muted); stroke-width: 1; stroke-dasharray: 1 3; } .fail-line { stroke: var(--fail); stroke-dasharray: 1 3; } .info-line { stroke: var(--info); stroke-dasharray: 5 4; }
 .role text { font-size: 11px; fill: var(--text); } .role rect { stroke: var(--page); stroke-width: .5; }
 .role.leader rect, .swatch.leader { fill: var(--leader); } .role.leader text { fill: var(--leader-text); font-weight: 600; }
 .role.candidate rect, .swatch.candidate { fill: var(--candidate); } .role.follower rect, .swatch.follower { fill: var(--follower); }

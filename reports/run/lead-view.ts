@@ -5,7 +5,7 @@ import { duration, moment, number } from '../format/values.ts';
 import { axisMarks, bothWidths, faultShades, margin, timeAxis, type Width } from '../html/axis.ts';
 import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
-import type { Shade } from './charts.ts';
+import type { Shade } from './plot.ts';
 import type { Anomaly } from './lead.ts';
 import { legend } from './tables.ts';
 

@@ -9,14 +9,8 @@ import { causalityBody, transcriptBody } from './causality.ts';
 import { pageWithClients } from './client-names.ts';
 import { consistencyBody, measuredIn } from './findings.ts';
 import { banner } from './banner.ts';
-import {
-  latencyPoints,
-  latencyQuantiles,
-  measuredOverTime,
-  pointsMax,
-  throughput,
-  type ChartOptions,
-} from './charts.ts';
+import { latencyPoints, latencyQuantiles, measuredOverTime, pointsMax, throughput } from './charts.ts';
+import type { ChartOptions } from './plot.ts';
 import { asShownBy, findingsIn, quotedFinding } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { faultLabel, type FaultInterval } from './fault-intervals.ts';
@@ -415,14 +409,11 @@ function faultTimeline({ subject, faults }: View): Section | null {
   return { id: 'faults', title: 'Faults', body };
 }
 
-type Chart = (width: Width) => Promise<Html>;
-
-async function figure(title: string, note: string, key: Html, chart: Chart): Promise<Html> {
-  const [wide, narrow] = [await chart('wide'), await chart('narrow')];
+function figure(title: string, note: string, key: Html, chart: (width: Width) => Html): Html {
   return html`<figure class="chart">
     <h3>${title}</h3>
     <p class="note">${note}</p>
-    ${key} ${bothWidths((width) => (width === 'wide' ? wide : narrow))}
+    ${key} ${bothWidths(chart)}
   </figure>`;
 }
 
@@ -435,7 +426,7 @@ const outcomeLegend = [
 /** With fewer completed calls, the timeline shows each latency, and quantiles and rates mean nothing. */
 const chartedMin = 12;
 
-async function performance({ subject, summary, faults, marks }: View): Promise<Section | null> {
+function performance({ subject, summary, faults, marks }: View): Section | null {
   if (!subject.hasTimes) return null;
   const { calls, endNs } = summary;
   const total = calls.filter(({ completion }) => completion !== null).length;
@@ -450,13 +441,13 @@ async function performance({ subject, summary, faults, marks }: View): Promise<S
     drawn < total
       ? ` ${number(drawn)} of ${count(total, 'operation')} are drawn: frequent outcomes are sampled evenly. The quantiles below are exact.`
       : '';
-  const points = await figure(
+  const points = figure(
     'Latency of each operation',
     `From invocation to completion, by invocation time.${sampled}`,
     legend(outcomeLegend),
     (width) => latencyPoints(calls, options, width),
   );
-  const quantiles = await figure(
+  const quantiles = figure(
     'Latency quantiles',
     `Successful operations, in windows of ${duration(length)}. Dotted: the slowest.`,
     legend([
@@ -466,7 +457,7 @@ async function performance({ subject, summary, faults, marks }: View): Promise<S
     ]),
     (width) => latencyQuantiles(all, options, width),
   );
-  const rate = await figure(
+  const rate = figure(
     'Throughput',
     `Completions per second, in windows of ${duration(length)}.`,
     legend(outcomeLegend),
@@ -476,7 +467,7 @@ async function performance({ subject, summary, faults, marks }: View): Promise<S
   for (const { name, verdict } of summary.checkers) {
     for (const [what, values] of measuredIn(verdict)) {
       const note = `Measured by the checker ${name}.`;
-      measured.push(await figure(what, note, html``, (width) => measuredOverTime(values, options, width)));
+      measured.push(figure(what, note, html``, (width) => measuredOverTime(values, options, width)));
     }
   }
   const body = html`${subject.faults !== null && html`<p class="note">Shaded: a fault is active.</p>`}
@@ -484,14 +475,14 @@ async function performance({ subject, summary, faults, marks }: View): Promise<S
   return { id: 'latency', title: 'Latency and throughput', body };
 }
 
-async function agreement({ subject, summary, faults, marks }: View): Promise<Section | null> {
+function agreement({ subject, summary, faults, marks }: View): Section | null {
   const last = subject.agreement.at(-1);
   if (last === undefined) return null;
   const { endNs } = summary;
   const all = [...subject.agreement, { ...last, time: Math.max(last.time, endNs) }];
   const shares = all.map(({ time, value: share }) => ({ time, value: Math.min(100, Math.max(0, share)) }));
   const note = 'Counts keys written in the last second, and older keys whose replicas still differ.';
-  const body = await figure(
+  const body = figure(
     'Percentage of keys on which all replicas agree',
     `${note} Shaded: a fault is active. Nodes that are down are left out.`,
     kindsLegend(faults) ?? html``,
@@ -580,17 +571,17 @@ function settings({ subject }: View): Section {
   return { id: 'settings', title: 'Settings', body: settingsTable(subject.settings) };
 }
 
-/** The page for a run, as far as the run got. The chart libraries are loaded here and not before. */
-export function renderReport(run: RunData): Promise<string> {
+/** The page for a run, as far as the run got. */
+export function renderReport(run: RunData): string {
   return render(subjectOfRun(shareableRun(run)));
 }
 
 /** The page for an imported history: a run's page without the sections that need a trace. */
-export async function renderHistoryReport(checked: CheckedHistory): Promise<string> {
-  return pageWithClients(await render(subjectOfHistory(shareableHistory(checked))), checked.clients);
+export function renderHistoryReport(checked: CheckedHistory): string {
+  return pageWithClients(render(subjectOfHistory(shareableHistory(checked))), checked.clients);
 }
 
-async function render(subject: ReportSubject): Promise<string> {
+function render(subject: ReportSubject): string {
   const view = viewOf(subject);
   const [wrong, [lines, sent]] = [failure(view), course(view)];
   // Without recorded messages, the node logs are the only evidence, so they come early.
@@ -619,10 +610,10 @@ async function render(subject: ReportSubject): Promise<string> {
     consistency(view),
     checkers(view),
     ...(isOfStream ? [] : pictures(view)),
-    await agreement(view),
+    agreement(view),
     nodes(view),
     faultTimeline(view),
-    await performance(view),
+    performance(view),
     operations(view),
     isFirst ? null : logged,
     keptFiles(view),

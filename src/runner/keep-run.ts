@@ -343,7 +343,7 @@ export async function report(directory: string, observer: RunObserver): Promise<
     import('../../reports/run/linked-files.ts'),
   ]);
   const data = await readRun(directory, forReport);
-  await writeAtomically(runFile(directory, 'report'), await renderReport(data));
+  await writeAtomically(runFile(directory, 'report'), renderReport(data));
   await writeAtomically(runFile(directory, 'junit'), renderJunit(data));
   for (const [name, render] of linkedFiles(data)) await writeAtomically(join(directory, name), render());
 }

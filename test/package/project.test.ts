@@ -119,7 +119,7 @@ it('the bundled libraries load, have their licences, and call Docker as in a che
   const imports = (await readdir(bundles)).filter((name) => name.endsWith('.js')).map((name) => `import './${name}';`);
   await execa(process.execPath, ['--input-type=module', '-e', imports.join('')], { cwd: bundles });
   expect(await readFile(join(bundles, 'LICENSES.md'), 'utf8')).toMatch(
-    /^## dockerode [^]*Apache License[^]*^## vega /m,
+    /^## dockerode [^]*Apache License[^]*^## yaml /m,
   );
   const ofDocker = (text: string) => /^.*\bdocker +.*$/m.exec(text)?.[0] ?? 'no line';
   const own = await inProject(process.execPath, launcher, 'doctor');

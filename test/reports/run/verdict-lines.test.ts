@@ -110,7 +110,7 @@ describe('lost writes', () => {
     const [, first, plot = ''] = terminalOf(run);
     expect(first).toMatch(/^2 of 5 acknowledged writes were lost/);
     expect(/\|(.*)\|/.exec(plot)?.[1]?.replaceAll(' ', '')).toBe('·██··');
-    const page = await renderReport(run);
+    const page = renderReport(run);
     expect(page).toMatch(/<p class="lead">2 of 5 acknowledged writes were lost[^]*<p class="reason/);
     expect(sectionsOf(page).slice(0, 2)).toEqual(['lost', 'failure']);
     const lost = [...page.matchAll(/<title>from ([\d.]+) s: 1 of 1 lost/g)].map(([, seconds]) => Number(seconds));
@@ -179,7 +179,7 @@ describe('transactions', () => {
     const run = runOf(checker, historyOf(steps));
     const namesIn = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, name]) => name).sort();
     expect(namesIn(terminalOf(run)[2] ?? '', / -(\w+)-> /g)).toEqual(edges);
-    const [, first = ''] = (await renderReport(run)).split('<section ');
+    const [, first = ''] = renderReport(run).split('<section ');
     expect(first).toMatch(/^id="failure"/);
     expect(namesIn(first.split('</article>')[0] ?? '', /<div class="edge">\s*<b class="\w+">(\w+)</g)).toEqual(edges);
   });
