@@ -95,12 +95,16 @@ const traced = new Set(['fd_write', 'sync', 'sync_mapping']);
 /** Only Clew's builds of Go programs have these imports. */
 const isGo = (imports: WasiProgram['imports']): boolean => imports.some(({ module }) => module === 'clew');
 
-/**
- * 64 MiB. Go grows its memory in small steps, and V8 answers many of them by collecting its whole heap. Go uses what
- * is there at its start and declares no maximum, and untouched pages take no memory.
- */
-const goHeapPages = 1024;
 const pageBytes = 2 ** 16;
+/** 64 MiB. */
+const goHeapPagesMax = 1024;
+
+/**
+ * Go grows its memory in small steps, and V8 answers many of them by collecting its whole heap. So Go gets its first heap
+ * in one step: it uses what is there at its start, and untouched pages take no memory. But V8 counts them, and a large
+ * step costs a collection too. So the step is in proportion to the program's static data.
+ */
+const goHeapPages = ({ buffer }: Growing): number => Math.min(goHeapPagesMax, (2 * buffer.byteLength) / pageBytes);
 
 function importsFor(kernel: Kernel, { imports }: WasiProgram, sources: Sources): object {
   const sockets = socketCalls(kernel);
@@ -112,7 +116,7 @@ function importsFor(kernel: Kernel, { imports }: WasiProgram, sources: Sources):
       : {},
   };
   const { memory: limits } = kernel.process.world;
-  const limitBytes = limits.bytesFor('wasm') + (isGo(imports) ? goHeapPages * pageBytes : 0);
+  const limitBytes = limits.bytesFor('wasm') + (isGo(imports) ? goHeapPagesMax * pageBytes : 0);
   const all: Record<string, Record<string, object>> = {};
   for (const { module, name } of imports) {
     const lacking = (): number => (kernel.process.refusal(`${module}.${name}`), errno.ENOSYS);
@@ -182,7 +186,7 @@ export function runWasi(process: Process, start: WasiStart): (text: string) => v
     ended(thrown instanceof Exit ? thrown.status : null);
   };
   const { exports } = new wasm.Instance(program.module, importsFor(kernel, program, sources));
-  if (isGo(program.imports)) exports.memory.grow(goHeapPages);
+  if (isGo(program.imports)) exports.memory.grow(goHeapPages(exports.memory));
   memory.of = exports.memory;
   if (isGo(program.imports)) process.stacks = () => Promise.resolve(goroutinesIn(kernel));
   wasm
