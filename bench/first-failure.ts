@@ -1,12 +1,12 @@
 /**
  * The CPU time from `clew fuzz --fail-fast` to a minimal failure of six example services, and of `clew explain` on
- * that failure, side by side with an earlier commit. Both run from source, with the packages of this checkout.
+ * that failure, side by side with an earlier commit. Both run from source, each with its own packages.
  *
  * `npm run bench -- first-failure [--against COMMIT] [--only seats,tours] [--limit SECONDS] [--at-once COUNT] [--write]`
  */
 
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
@@ -121,7 +121,7 @@ function checkOut(commit: string, folder: string): string {
   const archive = `${folder}.tar`;
   execFileSync('git', ['archive', '--output', archive, commit], { cwd: packageRoot });
   execFileSync('tar', ['-xf', archive, '-C', folder]);
-  symlinkSync(join(packageRoot, 'node_modules'), join(folder, 'node_modules'));
+  execFileSync('npm', ['ci', '--no-audit', '--no-fund'], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
   return folder;
 }
 
