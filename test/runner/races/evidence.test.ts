@@ -44,7 +44,7 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
       onActivity: ({ text, suspect }) => activities.push(suspect?.failure ?? text),
     });
     expect(outcome.failures.map(classOf)).toEqual([failure]);
-    expect(activities.slice(0, activities.indexOf(`confirming ${failure}`))).toContain(failure);
+    expect(activities.indexOf(`confirming ${failure}`)).toBe(activities.indexOf(failure) + 1);
     const alone = outcome.confirmed?.get(failure);
     const reason = alone?.failures[0]?.reason ?? '';
     expect(reason).toMatch(/db\.votes in the database was a list of [23] elements, but a list of 1 element/);
