@@ -28,6 +28,7 @@ jobs:
             docker,
             go,
             long,
+            more-compat,
             more-go,
             more-long,
             more-netns,

@@ -47,15 +47,15 @@ function relativePaths(directory: string): (text: string) => string {
 function mapTexts(data: unknown, replace: (text: string) => string): unknown {
   if (typeof data === 'string') return replace(data);
   if (typeof data !== 'object' || data === null) return data;
-  const changed = Object.entries(data).flatMap(([name, value]) => {
-    const shown = mapTexts(value, replace);
-    return shown === value ? [] : [[name, shown] as const];
-  });
-  if (changed.length === 0) return data;
-  return Object.assign(
-    Array.isArray(data) ? [...(data as readonly unknown[])] : { ...data },
-    Object.fromEntries(changed),
-  );
+  const fields = data as Readonly<Record<string, unknown>>;
+  let copy: Record<string, unknown> | undefined;
+  for (const name of Object.keys(fields)) {
+    const shown = mapTexts(fields[name], replace);
+    if (shown === fields[name]) continue;
+    copy ??= (Array.isArray(data) ? [...(data as readonly unknown[])] : { ...fields }) as Record<string, unknown>;
+    copy[name] = shown;
+  }
+  return copy ?? data;
 }
 
 /**

@@ -227,7 +227,7 @@ describe('clew test --consistency', () => {
 
   it(
     'reports which models the run satisfies, and requires none unless one is named',
-    { tags: ['long', 'symlinks'] },
+    { tags: ['long', 'symlinks', 'exhaustive'] },
     async () => {
       const { code, stdout } = await run('--consistency', 'spectrum');
       expect(stdout).toContain(

@@ -72,7 +72,7 @@ describe.runIf(canCompile && findTool('gdb') !== null)('clew debug, on a program
     expect(code).toBe(0);
   });
 
-  it('stops at an operation, steps over a system call, and shows a crash', async () => {
+  it('stops at an operation, steps over a system call, and shows a crash', { tags: ['exhaustive'] }, async () => {
     const commands = [
       'break getpid',
       'continue',
@@ -89,7 +89,7 @@ describe.runIf(canCompile && findTool('gdb') !== null)('clew debug, on a program
     expect(stdout).toContain(stored.same);
   });
 
-  it('waits on the loopback address, and goes on when the debugger vanishes', async () => {
+  it('waits on the loopback address, and goes on when the debugger vanishes', { tags: ['exhaustive'] }, async () => {
     const { child, found } = await startWaiting([...stored.run, '--node', 'n1', '--at', '0'], /(?<=127\.0\.0\.1:)\d+/);
     const socket = connect(Number(found), '127.0.0.1').setEncoding('latin1');
     socket.write('noise$mffffffffffffffff,8#00$Z0,0,1#00$vCont;s:ffff#00');

@@ -88,12 +88,7 @@ it('a service that starts but never responds', async () => {
 
 it('a service in an endless loop', async () => {
   const cwd = project('require("http").createServer(() => {\n  for (;;);\n}).listen(8080)');
-  const ran = await clewAlone(
-    ['test', './mine.clew.ts', '--cluster', 'sim'],
-    { CLEW_TURN_LIMIT: '12' },
-    undefined,
-    cwd,
-  );
-  expect(ran.stderr).toMatch(/may be in an infinite loop at \S+server\.js:2\n+clew: gave up after 12 s/);
+  const ran = await clewAlone(['test', './mine.clew.ts', '--cluster', 'sim'], { CLEW_TURN_LIMIT: '7' }, undefined, cwd);
+  expect(ran.stderr).toMatch(/may be in an infinite loop at \S+server\.js:2\n+clew: gave up after 7 s/);
   expect(ran.code).toBe(255);
 });

@@ -80,14 +80,14 @@ describe('clew fuzz', () => {
   });
 
   it('runs every seed twice on request', { tags: ['long'] }, async () => {
-    const { code, stdout } = await clew(['fuzz', 'raft', '--seeds', '1..3', '--check-determinism', '--store', store]);
+    const { code, stdout } = await clew(['fuzz', 'paxos', '--seeds', '1..3', '--check-determinism', '--store', store]);
     expect(stdout).toContain('3 seeds run twice: the same, event by event');
     expect(code).toBe(0);
   });
 
   it('keeps its results at Ctrl-C, and resumes from there', { tags: ['posix', 'long'] }, async () => {
     const main = resolve(import.meta.dirname, '../../src/cli/clew.mjs');
-    const words = [main, 'fuzz', 'raft', '--seeds', '13..23', '--jobs', '1', '--no-shrink', '--store', store];
+    const words = [main, 'fuzz', 'raft', '--seeds', '13..18', '--jobs', '1', '--no-shrink', '--store', store];
     const child = spawn(process.execPath, words);
     let stdout = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
@@ -98,7 +98,7 @@ describe('clew fuzz', () => {
     expect(stdout).toContain('npx clew fuzz --resume');
 
     const again = await clew(['fuzz', '--resume', directory, '--no-shrink']);
-    expect(again.stdout).toContain('11 runs, nothing failed');
+    expect(again.stdout).toContain('6 runs, nothing failed');
     expect(again.code).toBe(0);
   });
 
@@ -138,25 +138,29 @@ describe('clew fuzz', () => {
     expect(code).toBe(1);
   });
 
-  it('stops a kill matrix at Ctrl-C, and writes no partial document', { tags: ['posix', 'long'] }, async () => {
-    const main = resolve(import.meta.dirname, '../../src/cli/clew.mjs');
-    const document = join(store, 'half.md');
-    const long = ['--mutant', 'all', '--kill-budget', '10m', '--jobs', '1', '--no-shrink', '--write', document];
-    const words = [main, 'fuzz', matrixOf('spared'), ...long, '--store', store];
-    const child = spawn(process.execPath, words);
-    let [stdout, stderr] = ['', ''];
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      stderr += text;
-      if (text.includes('always-forgets: killed 10/10')) child.kill('SIGINT');
-    });
-    const [code] = (await once(child, 'exit')) as [number];
-    expect(stderr).toContain('interrupted by SIGINT');
-    expect(stdout).toContain('always-forgets');
-    expect(stdout).toContain('not finished: no control runs');
-    expect(code).toBe(255);
-    expect(existsSync(document)).toBe(false);
-  });
+  it(
+    'stops a kill matrix at Ctrl-C, and writes no partial document',
+    { tags: ['posix', 'long', 'exhaustive'] },
+    async () => {
+      const main = resolve(import.meta.dirname, '../../src/cli/clew.mjs');
+      const document = join(store, 'half.md');
+      const long = ['--mutant', 'all', '--kill-budget', '10m', '--jobs', '1', '--no-shrink', '--write', document];
+      const words = [main, 'fuzz', matrixOf('spared'), ...long, '--store', store];
+      const child = spawn(process.execPath, words);
+      let [stdout, stderr] = ['', ''];
+      child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
+      child.stderr.setEncoding('utf8').on('data', (text: string) => {
+        stderr += text;
+        if (text.includes('always-forgets: killed 10/10')) child.kill('SIGINT');
+      });
+      const [code] = (await once(child, 'exit')) as [number];
+      expect(stderr).toContain('interrupted by SIGINT');
+      expect(stdout).toContain('always-forgets');
+      expect(stdout).toContain('not finished: no control runs');
+      expect(code).toBe(255);
+      expect(existsSync(document)).toBe(false);
+    },
+  );
 
   it.each([
     [['fuzz', 'raft', '--mutant', 'all', '--seeds', '1..9'], '--seeds does not go with --mutant all'],

@@ -130,7 +130,7 @@ describe('an interrupt', { timeout: 180_000 }, () => {
     expect(reading).toEqual({ code: 255, stdout: 'interrupted by SIGINT before the end\n', stderr: '' });
   });
 
-  it('of explain prints the partial results', { tags: ['long'] }, async () => {
+  it('of explain prints the partial results', { tags: ['long', 'exhaustive'] }, async () => {
     const schedule = join(store, 'lost.json');
     const operations = [{ atMs: 0, thread: 0, f: 'write', key: 'a', value: 1 }];
     const course: ListedCourse = { kind: 'listed', operations, faults: [], healMs: [] };

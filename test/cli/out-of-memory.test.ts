@@ -44,14 +44,14 @@ it('a campaign names the node that leaks, and reports no other failure', async (
   expect(code).toBe(1);
 });
 
-it('so does a run with a full trace, which has the stacks of its callbacks', async () => {
+it('so does a run with a full trace, which has the stacks of its callbacks', { tags: ['exhaustive'] }, async () => {
   const leak = "fetch('http://n1:8080/').then(() => setInterval(() => kept.push(Buffer.alloc(2 ** 22)), 1))";
   const { code, stdout } = await clewAlone(singleRun, {}, undefined, project('traced', leak));
   expect(stdout).toContain('n2 crashed: out of memory');
   expect(code).toBe(1);
 });
 
-it("the files of a simulated disk count as Clew's memory", async () => {
+it("the files of a simulated disk count as Clew's memory", { tags: ['exhaustive'] }, async () => {
   const cwd = project('files', "require('fs').writeFileSync(`f${kept.push(0)}`, Buffer.alloc(2 ** 24))");
   const { code, stderr } = await clewAlone(singleRun, {}, undefined, cwd);
   expect(stderr).toMatch(/no node beyond its limit of 16 MiB: .*n2 \d MiB.*Clew with the simulated disks \d{3,} MiB/);

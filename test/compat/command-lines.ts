@@ -55,12 +55,28 @@ function runAlone(
   return command;
 }
 
-export async function expectToWork(project: string, row: CommandLine, queue = ''): Promise<void> {
-  const { line, exitCodes, text } = row;
+function prepare(project: string, { line }: CommandLine, queue = '') {
   const fresh = `made/${++started}`;
   mkdirSync(join(project, fresh), { recursive: true });
   const [words = '', inputFile] = line.replaceAll('{new}', fresh).replaceAll('{queue}', queue).split(' < ');
-  const args = words.split(' ');
+  return { fresh, inputFile, args: words.split(' ') };
+}
+
+/** A new campaign, which is not marked quick. */
+export const isLongCampaign = ({ line, isQuick }: CommandLine): boolean =>
+  !isQuick && /^fuzz (?!--resume|--merge|--help)/.test(line);
+
+/** The command takes its flags and loads its system. Ctrl-C then stops it. */
+export async function expectToStart(project: string, row: CommandLine): Promise<void> {
+  const { exitCode, all } = await runClewInHost(project, prepare(project, row).args, true);
+  expect(all).toContain('interrupted by SIGINT');
+  expect(all).not.toMatch(/^clew: (?!interrupted)/m);
+  expect(exitCode, all).toBe(255);
+}
+
+export async function expectToWork(project: string, row: CommandLine, queue = ''): Promise<void> {
+  const { line, exitCodes, text } = row;
+  const { fresh, inputFile, args } = prepare(project, row, queue);
   const { exitCode, timedOut, all, stdout } = await (sharesProcess(row)
     ? runClewInHost(project, args)
     : runAlone(project, row, args, inputFile));

@@ -69,10 +69,10 @@ export const runClew = (project: string, args: readonly string[], options?: RunO
 
 let hosts: ReturnType<typeof commandHosts> | undefined;
 
-/** The same, in a process of the installed package that may have run other commands. */
-export async function runClewInHost(project: string, words: readonly string[]) {
+/** The same, in a process of the installed package that may have run other commands. `isInterrupted`: Ctrl-C before its first run. */
+export async function runClewInHost(project: string, words: readonly string[], isInterrupted = false) {
   hosts ??= commandHosts(join(project, 'node_modules/clew/src/cli/clew.mjs'), 600_000);
-  const { code, stdout, stderr } = await hosts.run({ words, env: environmentOf(project), cwd: project });
+  const { code, stdout, stderr } = await hosts.run({ words, env: environmentOf(project), cwd: project, isInterrupted });
   return { exitCode: code, timedOut: false, stdout, all: `${stderr}\n${stdout}` };
 }
 

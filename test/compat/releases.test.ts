@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startRedis } from '../search/farm/redis.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { expectToWork, readCommandLines, type CommandLine } from './command-lines.ts';
+import { expectToStart, expectToWork, isLongCampaign, readCommandLines, type CommandLine } from './command-lines.ts';
 import { createProject, endHosts, expectSuccess, isAvailable, released, run, runClew, runTsc } from './project.ts';
 import { compareTypes } from './types.ts';
 
@@ -47,12 +47,14 @@ describe('names', () => {
   });
 });
 
-function testEach(rows: readonly CommandLine[]): void {
+function testEach(rows: readonly CommandLine[], check = expectToWork): void {
   for (const row of rows) {
-    it.concurrent(`clew ${row.line}`, { tags: row.isQuick ? [] : ['long'] }, async ({ skip }) => {
+    const isExhaustive = check === expectToWork && isLongCampaign(row);
+    const tags = [...(row.isQuick ? [] : ['long']), ...(isExhaustive ? ['exhaustive'] : [])];
+    it.concurrent(`clew ${row.line}`, { tags }, async ({ skip }) => {
       const missing = row.needs.filter((need) => !isAvailable(need));
       skip(missing.length > 0, `needs ${missing.join(', ')}`);
-      await expectToWork(project, row);
+      await check(project, row);
     });
   }
 }
@@ -71,18 +73,25 @@ describe('command lines', () => testEach(plain));
 // These come later, since they replace the failures that other lines look at.
 describe('resumed campaigns', () => testEach(resuming));
 
-it('command lines with a queue are served by clew work', { tags: ['long'] }, async ({ skip, onTestFinished }) => {
-  skip(!isAvailable('redis-server'), 'needs redis-server');
-  const redis = await startRedis();
-  onTestFinished(() => redis.stop());
-  const work = queued.find(({ line }) => line.startsWith('work '));
-  if (work === undefined) throw new Error('flags.tsv has no line for clew work');
-  const worker = runClew(project, work.line.replace('{queue}', redis.url).split(' '), { timeout: 600_000 });
-  try {
-    for (const row of queued) if (row !== work) await expectToWork(project, row, redis.url);
-  } finally {
-    worker.kill('SIGINT');
-  }
-  await expectSuccess(worker);
-  expect((await worker).all).toContain(work.text);
-});
+// For the gate, which leaves these campaigns to another job. They come last, since an interrupt may leave work in its host.
+describe('the start of a campaign', () => testEach(plain.filter(isLongCampaign), expectToStart));
+
+it(
+  'command lines with a queue are served by clew work',
+  { tags: ['long', 'exhaustive'] },
+  async ({ skip, onTestFinished }) => {
+    skip(!isAvailable('redis-server'), 'needs redis-server');
+    const redis = await startRedis();
+    onTestFinished(() => redis.stop());
+    const work = queued.find(({ line }) => line.startsWith('work '));
+    if (work === undefined) throw new Error('flags.tsv has no line for clew work');
+    const worker = runClew(project, work.line.replace('{queue}', redis.url).split(' '), { timeout: 600_000 });
+    try {
+      for (const row of queued) if (row !== work) await expectToWork(project, row, redis.url);
+    } finally {
+      worker.kill('SIGINT');
+    }
+    await expectSuccess(worker);
+    expect((await worker).all).toContain(work.text);
+  },
+);

@@ -50,19 +50,23 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
     expect(text).toContain('singleton_driver_fill mentions ANTITHESIS_STOP_FAULTS');
   });
 
-  it('has an outage among its first seeds that outlasts the timeout of a standby', async () => {
-    const watch = `misses=0; while [ $misses -lt 9 ]; do sleep 10; timeout 1 ${get} && misses=0 || misses=$((misses + 1)); done`;
-    const standby = { ...shell(`${watch}; exec httpd -f -h /etc`), labels: { 'clew.faults': 'false' } };
-    const scripts = {
-      singleton_driver_get: `${get}; true`,
-      finally_one_primary: '! wget -qO- http://standby/hostname',
-    };
-    const { run } = write(templateProject(scripts, { standby }));
-    const { code, text } = await run('fuzz compose.yml --seeds 1..10 --jobs 1 --fail-fast --no-shrink');
-    expect(text).toContain('finally_one_primary fails after healing');
-    expect(text).toContain('no node was out for longer than');
-    expect(code).toBe(1);
-  });
+  it(
+    'has an outage among its first seeds that outlasts the timeout of a standby',
+    { tags: ['exhaustive'] },
+    async () => {
+      const watch = `misses=0; while [ $misses -lt 9 ]; do sleep 10; timeout 1 ${get} && misses=0 || misses=$((misses + 1)); done`;
+      const standby = { ...shell(`${watch}; exec httpd -f -h /etc`), labels: { 'clew.faults': 'false' } };
+      const scripts = {
+        singleton_driver_get: `${get}; true`,
+        finally_one_primary: '! wget -qO- http://standby/hostname',
+      };
+      const { run } = write(templateProject(scripts, { standby }));
+      const { code, text } = await run('fuzz compose.yml --seeds 1..10 --jobs 1 --fail-fast --no-shrink');
+      expect(text).toContain('finally_one_primary fails after healing');
+      expect(text).toContain('no node was out for longer than');
+      expect(code).toBe(1);
+    },
+  );
 
   const leavesWork = `${get}; mkdir /once && exit; touch /open; sleep 4; rm -f /open`;
 

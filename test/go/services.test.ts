@@ -99,6 +99,7 @@ withGo('a node of Maelstrom in Go', () => {
 
   it.runIf(process.platform === 'linux')(
     'runs in real time from its source, and its native binary is not simulated',
+    { tags: ['exhaustive'] },
     async () => {
       expect(await run(source, [], 'auto')).toMatchObject({ valid: true });
       const bin = join(store, 'node');

@@ -31,25 +31,29 @@ withGo('sites of a program that starts with "go run"', () => {
     expect((await run(outcome.listed())).failures).toEqual(outcome.failures);
   });
 
-  it.runIf(canSimulate)('are tried on a single node, whose other runs use WebAssembly', async () => {
-    // New flags, so that neither build is in the cache.
-    const definition = join(folder, 'single.clew.mjs');
-    const command = ['go', 'run', `-ldflags=-buildid=${randomUUID()}`, './checkpoint', '1', '127.0.0.1'];
-    writeFileSync(
-      definition,
-      `import { system as cluster } from ${JSON.stringify(system)};
+  it.runIf(canSimulate)(
+    'are tried on a single node, whose other runs use WebAssembly',
+    { tags: ['exhaustive'] },
+    async () => {
+      // New flags, so that neither build is in the cache.
+      const definition = join(folder, 'single.clew.mjs');
+      const command = ['go', 'run', `-ldflags=-buildid=${randomUUID()}`, './checkpoint', '1', '127.0.0.1'];
+      writeFileSync(
+        definition,
+        `import { system as cluster } from ${JSON.stringify(system)};
       const program = ${JSON.stringify({ command, cwd: dirname(system) })};
       export const system = { ...cluster, sizes: [1], run: (node) => ({ ...cluster.run(node), ...program }) };`,
-    );
-    const { stdout } = await clew([
-      'fuzz',
-      definition,
-      ...'--seeds 3..4 --jobs 1 --no-shrink --store'.split(' '),
-      folder,
-    ]);
-    expect(stdout).toMatch(/sites: tried [1-9]/);
-    expect(stdout).not.toContain('the run broke');
-  });
+      );
+      const { stdout } = await clew([
+        'fuzz',
+        definition,
+        ...'--seeds 3..4 --jobs 1 --no-shrink --store'.split(' '),
+        folder,
+      ]);
+      expect(stdout).toMatch(/sites: tried [1-9]/);
+      expect(stdout).not.toContain('the run broke');
+    },
+  );
 
   it.runIf(canSimulate)('have the program’s own line for a call that was inlined', async () => {
     const hold = { kind: 'hold', node: 'n1', site: 'rename next in main.checkpoint', stops: 'node' };

@@ -12,21 +12,25 @@ const store = temporaryFolder('maelstrom-local');
 const bin = resolve(import.meta.dirname, '../../examples/maelstrom/broadcast.ts');
 
 describe('plain processes', { tags: ['long'] }, () => {
-  it('agree though they were cut off from each other, killed programs apart, and each fault has an effect', async () => {
-    const { runs } = await runTest({
-      system: 'maelstrom',
-      workload: 'broadcast',
-      storeDirectory: store,
-      seed: 3,
-      nodes: 3,
-      rate: 20,
-      timeLimitS: 12,
-      faults: ['partition', 'packet', 'pause'],
-      faultIntervalS: 2,
-      settings: { bin, latency: 5 },
-    });
-    expect(runs[0]).toMatchObject({ valid: true, reason: null });
-  });
+  it(
+    'agree though they were cut off from each other, killed programs apart, and each fault has an effect',
+    { tags: ['exhaustive'] },
+    async () => {
+      const { runs } = await runTest({
+        system: 'maelstrom',
+        workload: 'broadcast',
+        storeDirectory: store,
+        seed: 3,
+        nodes: 3,
+        rate: 20,
+        timeLimitS: 12,
+        faults: ['partition', 'packet', 'pause'],
+        faultIntervalS: 2,
+        settings: { bin, latency: 5 },
+      });
+      expect(runs[0]).toMatchObject({ valid: true, reason: null });
+    },
+  );
 
   it('counts the messages between nodes, which are named from n0, and shows them', async () => {
     const shown: string[] = [];

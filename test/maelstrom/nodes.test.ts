@@ -38,14 +38,14 @@ it.each([
   ['echo', 'echo', /got "Please echo .*" back/],
   ['unique-ids', 'unique-ids', /both got the id/],
   ['broadcast', 'broadcast', /did not converge on \w+: node n\d lacks \d+/],
-  ['g-set', 'set', /no node has it at the end/],
-  ['pn-counter', 'counter', /the acknowledged additions make/],
   ['register', 'lin-kv', /not linearizable/],
-  ['txn-list-append', 'transactions', /./],
-  ['kafka', 'logs', /offset \d+ of partition log\d/],
 ])('%s', failsOnlyIfCareless);
 
 it.each([
+  ['g-set', 'set', /no node has it at the end/],
+  ['pn-counter', 'counter', /the acknowledged additions make/],
+  ['txn-list-append', 'transactions', /./],
+  ['kafka', 'logs', /offset \d+ of partition log\d/],
   ['g-counter', 'counter', /the acknowledged additions make/],
   ['txn-rw-register', 'transactions', /./],
 ])('%s', { tags: ['exhaustive'] }, failsOnlyIfCareless);

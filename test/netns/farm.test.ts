@@ -11,6 +11,7 @@ import { hasRedis, startRedis } from '../search/farm/redis.ts';
 
 it.skipIf(!hasRedis)(
   'a farm runs on the clusters of another machine, which sends back all files of a failed run',
+  { tags: ['exhaustive'] },
   async () => {
     const redis = await startRedis();
     const store = await mkdtemp(join(tmpdir(), 'clew-runs-'));

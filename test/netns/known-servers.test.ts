@@ -29,7 +29,7 @@ describe.skipIf(missingProgram(etcd) !== null).concurrent('etcd', () => {
     expect(trace.filter(({ name, detail }) => name === 'role' && detail === 'leader').length).toBeGreaterThan(0);
   });
 
-  it('adds and removes members, and loses nothing', async () => {
+  it('adds and removes members, and loses nothing', { tags: ['exhaustive'] }, async () => {
     const { results, history, trace } = await run('etcd', { faults: ['membership'], timeLimitS: 15 });
     expect(results?.reason).toBeUndefined();
     const details = history.flatMap(({ f, value }) => (f === 'stop-membership' ? JSON.stringify(value) : []));
@@ -49,7 +49,7 @@ describe.skipIf(missingProgram(etcd) !== null).concurrent('etcd', () => {
     expect(results?.checkers['linearizable']?.valid).toBe(true);
   });
 
-  it('has serializable reads that are only sequentially consistent', async () => {
+  it('has serializable reads that are only sequentially consistent', { tags: ['exhaustive'] }, async () => {
     const asked = { faults: ['partition'], timeLimitS: 15, rate: 300, settings: { reads: 'serializable' } };
     const summaries: string[] = [];
     // In some runs nobody happens to read an old value.
@@ -89,16 +89,20 @@ it.skipIf(missingProgram(postgres) !== null).concurrent(
   },
 );
 
-it.skipIf(missingProgram(postgres) !== null).concurrent('PostgreSQL has write skew among predicate reads', async () => {
-  const settings = { isolation: 'repeatable read' };
-  const load = { nodes: 1, rate: 1000, concurrency: 8, timeLimitS: 3 };
-  const asked = { workload: 'txn-predicate', faults: ['none'], atLeast: 'serializable', settings };
-  const { results } = await run('postgres', { ...asked, ...load, ...untilFound });
-  // Which of the run's anomalies the verdict quotes depends on timing. Between these two levels, each is a write skew.
-  const { models } = (results?.checkers['consistency'] ?? {}) as { models?: unknown };
-  expect(models).toContainEqual(expect.objectContaining({ model: 'serializable', valid: false }));
-  expect(models).toContainEqual(expect.objectContaining({ model: 'snapshot-isolation', valid: true }));
-});
+it.skipIf(missingProgram(postgres) !== null).concurrent(
+  'PostgreSQL has write skew among predicate reads',
+  { tags: ['exhaustive'] },
+  async () => {
+    const settings = { isolation: 'repeatable read' };
+    const load = { nodes: 1, rate: 1000, concurrency: 8, timeLimitS: 3 };
+    const asked = { workload: 'txn-predicate', faults: ['none'], atLeast: 'serializable', settings };
+    const { results } = await run('postgres', { ...asked, ...load, ...untilFound });
+    // Which of the run's anomalies the verdict quotes depends on timing. Between these two levels, each is a write skew.
+    const { models } = (results?.checkers['consistency'] ?? {}) as { models?: unknown };
+    expect(models).toContainEqual(expect.objectContaining({ model: 'serializable', valid: false }));
+    expect(models).toContainEqual(expect.objectContaining({ model: 'snapshot-isolation', valid: true }));
+  },
+);
 
 it.skipIf(missingProgram(mariadb) !== null).concurrent('MariaDB at read committed has no snapshots', async () => {
   const settings = { isolation: 'read committed' };

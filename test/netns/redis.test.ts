@@ -8,14 +8,7 @@ import { decided, untilFound } from '../servers/decided.ts';
 
 const isInstalled = spawnSync('redis-server', ['--version']).status === 0;
 
-// Together: they mostly wait.
-it.skipIf(!isInstalled).concurrent.each([
-  ['queue', 'no', false],
-  ['queue', 'always', true],
-  ['bank', 'always', true],
-  ['at-least-once', 'no', false, 'redis-stream'],
-  ['at-least-once', 'always', true, 'redis-stream'],
-])('the %s of a Redis with fsync=%s survives power cuts: %s', async (workload, fsync, survives, example = 'redis') => {
+async function cutPower(workload: string, fsync: string, survives: boolean, example = 'redis'): Promise<void> {
   const storeDirectory = mkdtempSync(join(tmpdir(), 'clew-redis-'));
   try {
     const times = { faultIntervalS: 3, timeLimitS: 12, seed: 1, ...(survives ? {} : untilFound) };
@@ -35,4 +28,17 @@ it.skipIf(!isInstalled).concurrent.each([
   } finally {
     rmSync(storeDirectory, { recursive: true, force: true });
   }
-});
+}
+
+// Together: they mostly wait.
+const withRedis = it.skipIf(!isInstalled).concurrent;
+const title = 'the %s of a Redis with fsync=%s survives power cuts: %s';
+withRedis.each([
+  ['queue', 'no', false],
+  ['queue', 'always', true],
+])(title, cutPower);
+withRedis.each([
+  ['bank', 'always', true, 'redis'],
+  ['at-least-once', 'no', false, 'redis-stream'],
+  ['at-least-once', 'always', true, 'redis-stream'],
+])(title, { tags: ['exhaustive'] }, cutPower);

@@ -195,7 +195,7 @@ describe.concurrent('a test of servers', () => {
     expect((await run({ ...short, faults: ['power'] })).valid).toBe(true);
   });
 
-  it('finds that replicas do not converge, where that is their guarantee', async () => {
+  it('finds that replicas do not converge, where that is their guarantee', { tags: ['exhaustive'] }, async () => {
     const asked = { timeLimitS: 4, nodes: 2, faults: ['none'] };
     const { runs, valid } = await run({ ...asked, settings: { copies: 'apart' } });
     expect(valid).toBe(false);

@@ -99,16 +99,20 @@ describe('a simulated run', () => {
     expect(again.runs[0]?.hash).toBe(results?.hash);
   });
 
-  it('is identical when replayed from its directory, and differs for another seed', { tags: ['long'] }, async () => {
-    const { runs } = await run({ seed: 5, rate: 30 });
-    const again = await replay(
-      { run: runs[0]?.directory ?? '', storeDirectory },
-      silentObserver,
-      new AbortController().signal,
-    );
-    expect(again.runs[0]?.hash).toBe(runs[0]?.hash);
-    expect((await run({ seed: 6, rate: 30 })).runs[0]?.hash).not.toBe(runs[0]?.hash);
-  });
+  it(
+    'is identical when replayed from its directory, and differs for another seed',
+    { tags: ['long', 'exhaustive'] },
+    async () => {
+      const { runs } = await run({ seed: 5, rate: 30 });
+      const again = await replay(
+        { run: runs[0]?.directory ?? '', storeDirectory },
+        silentObserver,
+        new AbortController().signal,
+      );
+      expect(again.runs[0]?.hash).toBe(runs[0]?.hash);
+      expect((await run({ seed: 6, rate: 30 })).runs[0]?.hash).not.toBe(runs[0]?.hash);
+    },
+  );
 });
 
 describe('the world of a simulated run', () => {
@@ -136,7 +140,7 @@ describe('the world of a simulated run', () => {
 
   it(
     'is drawn for a mutant that needs that, and a plain one comes with a warning',
-    { timeout: 300_000, tags: ['long'] },
+    { timeout: 300_000, tags: ['long', 'exhaustive'] },
     async () => {
       const mutant = 'append-before-snapshot';
       expect((await recordOf({ mutant })).test.world?.kind).toBe('drawn');

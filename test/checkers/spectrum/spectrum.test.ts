@@ -23,7 +23,7 @@ describe('the lattice', () => {
 
   it(
     'is contradicted by no random history, and the spectrum agrees with each checker alone',
-    { tags: ['long'] },
+    { tags: ['long', 'exhaustive'] },
     () => {
       const { verdicts, apart } = judgeLattice(2000);
       for (const [model, { holds, fails }] of Object.entries(verdicts)) {

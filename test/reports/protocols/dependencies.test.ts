@@ -224,7 +224,7 @@ it('malformed reports are skipped, and the rest is still drawn', () => {
 });
 
 // An edge for each pair of commands would make 800 million, and the test would time out.
-it('the graph is built even if all commands of a long run conflict', () => {
+it('the graph is built even if all commands of a long run conflict', { tags: ['exhaustive'] }, () => {
   const trace = Array.from({ length: 40_000 }, (_, i) => {
     const [led, number] = [i % 5, Math.floor(i / 5)];
     const after = Object.fromEntries([0, 1, 2, 3, 4].map((node) => [`n${node}`, node < led ? number + 1 : number]));
@@ -244,7 +244,7 @@ async function reportOf(options: Partial<Parameters<typeof runTest>[0]>) {
   return { run: await readRun(directory), section };
 }
 
-it('for a simulated run, the computed execution order explains all results', async () => {
+it('for a simulated run, the computed execution order explains all results', { tags: ['exhaustive'] }, async () => {
   const { run, section } = await reportOf({ seed: 5, timeLimitS: 20 });
   expect(section).toMatch(/The graph shows (?:the first \d+ of the \d+ commands in )?the largest cycle/);
   const decisions = decisionsIn(run.decisions ?? [], run.test.dependencies?.states ?? {}, Infinity);
@@ -284,8 +284,13 @@ it('for a planted bug, the graph names the command that was decided twice', asyn
   expect(section).toMatch(/n\d\.\d+ was decided twice, with different dependencies/);
 });
 
-it('a service on the same protocol gets the graph, and one on another protocol does not', async () => {
-  const on = (order: string) => reportOf({ system: 'locks', seed: 1, settings: { order }, timeLimitS: 3, faults: [] });
-  expect((await on('epaxos')).section).toContain('acquire');
-  expect((await on('raft')).section).toBe('');
-});
+it(
+  'a service on the same protocol gets the graph, and one on another protocol does not',
+  { tags: ['exhaustive'] },
+  async () => {
+    const on = (order: string) =>
+      reportOf({ system: 'locks', seed: 1, settings: { order }, timeLimitS: 3, faults: [] });
+    expect((await on('epaxos')).section).toContain('acquire');
+    expect((await on('raft')).section).toBe('');
+  },
+);

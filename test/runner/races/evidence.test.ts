@@ -85,7 +85,7 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     expect(compared?.ignored).toEqual({ '(data).db.prizes[].ticket': 'id' });
   });
 
-  it('fails if one operation undoes the count of another', async () => {
+  it('fails if one operation undoes the count of another', { tags: ['exhaustive'] }, async () => {
     const { failures } = await run(await planFor('fixed', 6, resolve(import.meta.dirname, 'likes.clew.ts')));
     expect(failures.map(classOf)).toEqual(['races: wrong state (save)']);
   });
@@ -96,31 +96,35 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     expect({ failures, suspects: compared?.suspects }).toEqual({ failures: [], suspects: undefined });
   });
 
-  it('has no verdict if a race does not show after a fresh start, unless that race is accepted', async () => {
-    const plan = await planFor('late', 7);
-    const result = await runSeed(() => plan, 1);
-    const { asked } = await resolveFuzz({ system: secret });
-    const recordWith = (accept: readonly Acceptance[]) => {
-      const sum = tally([], [], accept);
-      sum.add({ ...result, unknown: null });
-      return sum.record(asked, { smallest: new Map(), problems: new Map() }, '');
-    };
-    const record = recordWith([]);
-    expect(answerOf(record)).toBe('unknown');
-    expect(record.undecided?.[0]?.reason).toContain(failure);
-    expect(describeOutcome({ ...record, runs: 2 })).toBe('1 of 2 runs judged, 1 unconfirmed suspect');
-    expect(answerOf(recordWith([{ failure, reason: 'known' }]))).toBe('valid');
+  it(
+    'has no verdict if a race does not show after a fresh start, unless that race is accepted',
+    { tags: ['exhaustive'] },
+    async () => {
+      const plan = await planFor('late', 7);
+      const result = await runSeed(() => plan, 1);
+      const { asked } = await resolveFuzz({ system: secret });
+      const recordWith = (accept: readonly Acceptance[]) => {
+        const sum = tally([], [], accept);
+        sum.add({ ...result, unknown: null });
+        return sum.record(asked, { smallest: new Map(), problems: new Map() }, '');
+      };
+      const record = recordWith([]);
+      expect(answerOf(record)).toBe('unknown');
+      expect(record.undecided?.[0]?.reason).toContain(failure);
+      expect(describeOutcome({ ...record, runs: 2 })).toBe('1 of 2 runs judged, 1 unconfirmed suspect');
+      expect(answerOf(recordWith([{ failure, reason: 'known' }]))).toBe('valid');
 
-    const suspects = suspectList(() => false);
-    suspects.add(result);
-    const first = () => suspects.addTo(record).suspects?.[0] as Suspect;
-    const directory = mkdtempSync(join(tmpdir(), 'clew-suspect-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    await suspects.store(first(), plan, directory, new AbortController().signal);
-    const report = readFileSync(join(directory, first().directory ?? '', 'report.html'), 'utf8');
-    expect(report).toContain('a suspect did not fail again by itself');
-    expect(report).toContain('the changed rows of the database');
-  });
+      const suspects = suspectList(() => false);
+      suspects.add(result);
+      const first = () => suspects.addTo(record).suspects?.[0] as Suspect;
+      const directory = mkdtempSync(join(tmpdir(), 'clew-suspect-'));
+      onTestFinished(() => rmSync(directory, { recursive: true }));
+      await suspects.store(first(), plan, directory, new AbortController().signal);
+      const report = readFileSync(join(directory, first().directory ?? '', 'report.html'), 'utf8');
+      expect(report).toContain('a suspect did not fail again by itself');
+      expect(report).toContain('the changed rows of the database');
+    },
+  );
 });
 
 it.runIf(installed().found.length > 0)('a restore sets sequences back, except those for blocks of ids', async () => {

@@ -116,7 +116,7 @@ it('an operation that never succeeds leaves the verdict unknown', async () => {
   );
 });
 
-it('a campaign says what to do as soon as a run has no verdict', { tags: ['long'] }, async () => {
+it('a campaign says what to do as soon as a run has no verdict', { tags: ['long', 'exhaustive'] }, async () => {
   const path = definition('advised', `operations: { me: { call: ({ get }) => get('/me') } }`);
   const options = await resolveFuzz({ system: path, seeds: '1..1', jobs: 1 });
   const advice: string[] = [];

@@ -79,17 +79,21 @@ describe.runIf(canCompile)('trials with failovers', () => {
   const responses = ({ history }: Outcome) =>
     history.filter(({ type }) => type === 'ok').map(({ time, value }) => [time, value]);
 
-  it('pass on a correct program, end all their faults, and replay from their listed plan', async () => {
-    const drawn = await planWith('correct', ['kill', 'pause', 'partition']);
-    const plan = { ...drawn, version: 5, opening: ['deposedLeader', 'interruptedCatchUp'] } as const;
-    const progress: string[] = [];
-    const outcome = await simulate(plan, await subjectOf(plan), { onActivity: ({ text }) => progress.push(text) });
-    expect(progress.slice(0, 2)).toEqual(['scenario 1', 'scenario 2']);
-    expect(outcome).toMatchObject({ failures: [], unknown: null });
-    expect(faultsOf(outcome)).toContainEqual(expect.objectContaining({ kind: 'hold', node: 'n2', stops: 'thread' }));
-    expect(faultsOf(outcome).filter(({ untilMs }) => untilMs === null)).toEqual([]);
-    expect(responses(await run(outcome.listed()))).toEqual(responses(outcome));
-  });
+  it(
+    'pass on a correct program, end all their faults, and replay from their listed plan',
+    { tags: ['exhaustive'] },
+    async () => {
+      const drawn = await planWith('correct', ['kill', 'pause', 'partition']);
+      const plan = { ...drawn, version: 5, opening: ['deposedLeader', 'interruptedCatchUp'] } as const;
+      const progress: string[] = [];
+      const outcome = await simulate(plan, await subjectOf(plan), { onActivity: ({ text }) => progress.push(text) });
+      expect(progress.slice(0, 2)).toEqual(['scenario 1', 'scenario 2']);
+      expect(outcome).toMatchObject({ failures: [], unknown: null });
+      expect(faultsOf(outcome)).toContainEqual(expect.objectContaining({ kind: 'hold', node: 'n2', stops: 'thread' }));
+      expect(faultsOf(outcome).filter(({ untilMs }) => untilMs === null)).toEqual([]);
+      expect(responses(await run(outcome.listed()))).toEqual(responses(outcome));
+    },
+  );
 
   it('inject only the faults that are allowed, and upgrade nodes that crash', async () => {
     const faults = faultsOf(await runWith('upgrading', ['kill', 'upgrade']));

@@ -87,7 +87,7 @@ describe('a campaign', () => {
     },
   );
 
-  it('starts no more runs after the first failure with fail-fast', { tags: ['long'] }, async () => {
+  it('starts no more runs after the first failure with fail-fast', { tags: ['long', 'exhaustive'] }, async () => {
     const { record, isComplete } = await runCampaign(
       await options({ seeds: '1..400', mutant: 'no-session', failFast: true }),
       () => undefined,
@@ -133,17 +133,21 @@ describe('a campaign', () => {
     expect(JSON.parse(await bytes('results.jsonl'))).toMatchObject({ seed: seed + 1 });
   });
 
-  it('reports how many runs reached each probe, and which were never reached', { tags: ['long'] }, async () => {
-    const { record } = await runCampaign(await options({ seeds: '1..5' }), () => undefined, quiet);
-    const won = record.coverage.find(({ probe }) => probe === 'election-won');
-    expect(won?.runs).toBe(5);
-    expect(won?.times).toBeGreaterThan(5);
-    expect(record.coverage.some(({ probe }) => probe === 'role')).toBe(false);
-  });
+  it(
+    'reports how many runs reached each probe, and which were never reached',
+    { tags: ['long', 'exhaustive'] },
+    async () => {
+      const { record } = await runCampaign(await options({ seeds: '1..5' }), () => undefined, quiet);
+      const won = record.coverage.find(({ probe }) => probe === 'election-won');
+      expect(won?.runs).toBe(5);
+      expect(won?.times).toBeGreaterThan(5);
+      expect(record.coverage.some(({ probe }) => probe === 'role')).toBe(false);
+    },
+  );
 });
 
 describe('a failing run whose plan a strategy proposed', () => {
-  it('can be replayed from its file, and shrunk by a later session', { tags: ['long'] }, async () => {
+  it('can be replayed from its file, and shrunk by a later session', { tags: ['long', 'exhaustive'] }, async () => {
     const forgetful = { system: 'canary', settings: { forgetfulPerMille: 1000 }, workload: 'register', nodes: 3 };
     const first = await options({ ...forgetful, faults: ['none'], seeds: '500' });
     const draw = await drawFor(first.asked);

@@ -185,13 +185,13 @@ describe.runIf(canSimulateProjects)('a simulated compose project', () => {
     expect(code).toBe(2);
   });
 
-  it('names the service whose start hangs, with its log', async () => {
+  it('names the service whose start hangs, with its log', { tags: ['exhaustive'] }, async () => {
     const db = { ...shell('echo waiting for a lock; sleep 999'), healthcheck: { test: 'false', interval: '1s' } };
     const { run } = project('hangs', { services: { db, tests: { ...idle, labels: { 'clew.test': 'true' } } } });
     expect((await run(once)).text).toMatch(/the service db was not healthy after \d+ s .*: waiting for a lock/);
   });
 
-  it('begins after an expensive first start, and says how to name a test', async () => {
+  it('begins after an expensive first start, and says how to name a test', { tags: ['exhaustive'] }, async () => {
     const db = {
       ...shell(
         'trap exit TERM; [ -e /data/done ] || for i in $(seq 4000); do read -t 0.001; done; echo start >>/data/done; httpd -h /data; sleep 999 & wait',

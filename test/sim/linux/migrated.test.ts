@@ -31,19 +31,23 @@ describe.runIf(canSimulate && hasPostgres)('a migration', () => {
     expect(await start(1)).toEqual(first);
   });
 
-  it('in Node.js reaches a database at localhost, and runs again only when a file that it has read is newer', async () => {
-    const path = join(folder, 'migration.sql');
-    const startWith = (seed: number, value: number, mtimeS: number) => {
-      writeFileSync(path, `create table numbers as select ${value} as number`);
-      utimesSync(path, mtimeS, mtimeS);
-      return start(seed, folder, 'migrated-node.clew.ts');
-    };
-    expect((await startWith(1, 7, 1000)).next).toBe('number 7');
-    expect((await startWith(2, 8, 1000)).next).toBe('number 7');
-    expect((await startWith(2, 8, 2000)).next).toBe('number 8');
-  });
+  it(
+    'in Node.js reaches a database at localhost, and runs again only when a file that it has read is newer',
+    { tags: ['exhaustive'] },
+    async () => {
+      const path = join(folder, 'migration.sql');
+      const startWith = (seed: number, value: number, mtimeS: number) => {
+        writeFileSync(path, `create table numbers as select ${value} as number`);
+        utimesSync(path, mtimeS, mtimeS);
+        return start(seed, folder, 'migrated-node.clew.ts');
+      };
+      expect((await startWith(1, 7, 1000)).next).toBe('number 7');
+      expect((await startWith(2, 8, 1000)).next).toBe('number 7');
+      expect((await startWith(2, 8, 2000)).next).toBe('number 8');
+    },
+  );
 
-  it('runs in each run if it leaves a file', async () => {
+  it('runs in each run if it leaves a file', { tags: ['exhaustive'] }, async () => {
     const first = await start(1, 'echo > generated');
     expect(first.next).toBe('next 2');
     expect((await start(2, 'echo > generated')).receipt).not.toBe(first.receipt);

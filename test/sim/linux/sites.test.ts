@@ -95,7 +95,7 @@ describe.runIf(canCompile)('trials at sites', () => {
     expect(await sitesOf(build('stripped', '-s'))).toContain('rename log.# in thread compacting');
   });
 
-  it('are found again after a function is renamed and runs later', async () => {
+  it('are found again after a function is renamed and runs later', { tags: ['exhaustive'] }, async () => {
     const check = await checkWith(build('changed', '-Dreplace_log=swap', '-DPERIOD_MS=4900'));
     expect(check.valid).toBe(false);
     const holds = siteHoldsIn((check.failing as ListedPlan).course.faults);
@@ -116,21 +116,27 @@ describe.runIf(canCompile)('trials at sites', () => {
     expect(await check(fixed)).toMatchObject({ valid: true, evidence: { rate: { of: 'scenario' } } });
   });
 
-  it('are a cluster’s second run, pass on the fixed program, and tell later runs what they have tried', async () => {
-    const plan = await trialPlan({ system: fixed, faults: ['kill'] }, {}, 2);
-    const result = await runSeed(() => plan, 2);
-    const { calls = [], tried = [] } = result.sites ?? {};
-    expect(result).toMatchObject({ failures: [], unknown: null });
-    expect(tried.length).toBeGreaterThan(2);
-    const strategy = triedSites(() => plan);
-    strategy.observe(result);
-    expect(trialsOf(planFrom(strategy.next(3), 'the plan'))?.sites).toEqual({ tried });
-    const sum = sumOfObservations();
-    sum.add(result);
-    sum.add(result);
-    const triedCalls = calls.filter((id) => tried.includes(id));
-    expect(describeSites(sum.all())[0]).toContain(`tried ${triedCalls.length} of the ${calls.length} file operations`);
-  });
+  it(
+    'are a cluster’s second run, pass on the fixed program, and tell later runs what they have tried',
+    { tags: ['exhaustive'] },
+    async () => {
+      const plan = await trialPlan({ system: fixed, faults: ['kill'] }, {}, 2);
+      const result = await runSeed(() => plan, 2);
+      const { calls = [], tried = [] } = result.sites ?? {};
+      expect(result).toMatchObject({ failures: [], unknown: null });
+      expect(tried.length).toBeGreaterThan(2);
+      const strategy = triedSites(() => plan);
+      strategy.observe(result);
+      expect(trialsOf(planFrom(strategy.next(3), 'the plan'))?.sites).toEqual({ tried });
+      const sum = sumOfObservations();
+      sum.add(result);
+      sum.add(result);
+      const triedCalls = calls.filter((id) => tried.includes(id));
+      expect(describeSites(sum.all())[0]).toContain(
+        `tried ${triedCalls.length} of the ${calls.length} file operations`,
+      );
+    },
+  );
 
   it('are not made on a single node', async () => {
     expect(trialsOf(await trialPlan({ system: fixed, nodes: 1 }))).not.toHaveProperty('sites');

@@ -21,8 +21,12 @@ async function failuresOf(seed: number, settings: Readonly<Record<string, boolea
   return [run, again].map(({ failures }) => failures.map(({ check, kind }) => `${check}: ${kind}`));
 }
 
-it("a job vanishes when Redis's reply to its worker is lost, unless the worker recovers such jobs", async () => {
-  const lost = ['total-queue: lost'];
-  expect(await failuresOf(5)).toEqual([lost, lost]);
-  expect(await failuresOf(5, { fixed: true })).toEqual([[], []]);
-});
+it(
+  "a job vanishes when Redis's reply to its worker is lost, unless the worker recovers such jobs",
+  { tags: ['exhaustive'] },
+  async () => {
+    const lost = ['total-queue: lost'];
+    expect(await failuresOf(5)).toEqual([lost, lost]);
+    expect(await failuresOf(5, { fixed: true })).toEqual([[], []]);
+  },
+);

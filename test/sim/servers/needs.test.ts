@@ -85,7 +85,7 @@ it('a function implements an outside service, also over HTTPS, and shares variab
   expect(results?.checkers['counter']?.valid).toBe(true);
 });
 
-it('a lost response makes a service that retries charge twice', { tags: ['long'] }, async () => {
+it('a lost response makes a service that retries charge twice', { tags: ['long', 'exhaustive'] }, async () => {
   const asked = { system: 'shop', faults: ['http'], faultIntervalS: 1.5, timeLimitS: 15, rate: 12 };
   const [once, twice] = [await run(asked), await run({ ...asked, settings: { again: true } })];
   expect(once.results?.checkers['faults']?.valid).toBe(true);

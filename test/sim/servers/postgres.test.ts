@@ -47,16 +47,20 @@ async function run(settings: Readonly<Record<string, string>> = {}) {
   return simulate(plan, { ...subject, faults: faults.kinds });
 }
 
-it('a power cut loses no committed transaction, unless commits are asynchronous', { tags: ['long'] }, async () => {
-  const safe = await run();
-  expect(safe.failures).toEqual([]);
-  expect((await run()).hash).toBe(safe.hash);
-  expect((await run({ synchronous_commit: 'off' })).failures.map(({ check }) => check)).toContain('counter');
-});
+it(
+  'a power cut loses no committed transaction, unless commits are asynchronous',
+  { tags: ['long', 'exhaustive'] },
+  async () => {
+    const safe = await run();
+    expect(safe.failures).toEqual([]);
+    expect((await run()).hash).toBe(safe.hash);
+    expect((await run({ synchronous_commit: 'off' })).failures.map(({ check }) => check)).toContain('counter');
+  },
+);
 
 it(
   'waiting and endless statements take simulated time, and end as they do in PostgreSQL',
-  { tags: ['long'] },
+  { tags: ['long', 'exhaustive'] },
   async () => {
     const { lines } = await simulated(resolve(import.meta.dirname, 'waits.ts'), { seconds: 700, env: prepared() });
     expect(lines).toEqual([

@@ -140,31 +140,35 @@ it('a transaction fails if a watched key has expired', async () => {
   expect(await askAll([['multi'], ['incr', 'other'], ['exec']])).toEqual(['+OK', '+QUEUED', '_']);
 });
 
-it('an endless script blocks other clients until it is killed, which fails if it has written', async () => {
-  const server = await start('own');
-  const other = await server.another();
-  await other.ask(['config', 'set', 'lua-time-limit', '100']);
-  const busy = '-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.';
-  const endless = [
-    'while true do end',
-    'return pcall(function() repeat until false end)',
-    'return string.find(string.rep("a", 5000), ".-.-.-.-b")',
-  ];
-  for (const script of endless) {
-    const answer = server.askAll([['eval', script, '0'], ['ping']]);
+it(
+  'an endless script blocks other clients until it is killed, which fails if it has written',
+  { tags: ['exhaustive'] },
+  async () => {
+    const server = await start('own');
+    const other = await server.another();
+    await other.ask(['config', 'set', 'lua-time-limit', '100']);
+    const busy = '-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.';
+    const endless = [
+      'while true do end',
+      'return pcall(function() repeat until false end)',
+      'return string.find(string.rep("a", 5000), ".-.-.-.-b")',
+    ];
+    for (const script of endless) {
+      const answer = server.askAll([['eval', script, '0'], ['ping']]);
+      await expect.poll(() => other.ask(['get', 'x'])).toBe(busy);
+      expect(await other.ask(['script', 'kill'])).toBe('+OK');
+      expect(await answer).toEqual([expect.stringContaining('-ERR Script killed by user'), '+PONG']);
+    }
+    void server.ask(['eval', 'redis.call("set", "x", 1) while true do end', '0']).catch(() => undefined);
     await expect.poll(() => other.ask(['get', 'x'])).toBe(busy);
-    expect(await other.ask(['script', 'kill'])).toBe('+OK');
-    expect(await answer).toEqual([expect.stringContaining('-ERR Script killed by user'), '+PONG']);
-  }
-  void server.ask(['eval', 'redis.call("set", "x", 1) while true do end', '0']).catch(() => undefined);
-  await expect.poll(() => other.ask(['get', 'x'])).toBe(busy);
-  expect(await other.ask(['script', 'kill'])).toMatch(/^-UNKILLABLE/);
-  await server.kill();
-  // The writes of an unfinished script are not in the file.
-  expect(await (await start('own', 3, server.directory)).ask(['get', 'x'])).toBe('_');
-});
+    expect(await other.ask(['script', 'kill'])).toMatch(/^-UNKILLABLE/);
+    await server.kill();
+    // The writes of an unfinished script are not in the file.
+    expect(await (await start('own', 3, server.directory)).ask(['get', 'x'])).toBe('_');
+  },
+);
 
-it('a value too large for JavaScript is refused, and the server keeps running', async () => {
+it('a value too large for JavaScript is refused, and the server keeps running', { tags: ['exhaustive'] }, async () => {
   const { ask, askAll } = await start('own');
   const many = Array.from({ length: 200_000 }, (_, i) => String(i));
   expect(

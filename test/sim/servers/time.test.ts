@@ -39,7 +39,7 @@ it('a quiet phase exposes data that expires when idle', async () => {
   expect(await failuresOf('unique-ids', { ...quiet, forMs: 3000 })).toEqual(['unique-ids']);
 });
 
-it('nodes are paused for longer than a lock of 10 s', async () => {
+it('nodes are paused for longer than a lock of 10 s', { tags: ['exhaustive'] }, async () => {
   const outlast = { kind: 'outlast', plan: { shape: 'pause', seed: 1 }, atMs: 500, forMs: 60_000 };
   expect(await failuresOf('counter', outlast)).toContain('counter');
 });

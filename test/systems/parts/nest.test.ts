@@ -67,7 +67,7 @@ const system: System<Nested> = {
   mutants: [],
 };
 
-it('several parts on one node keep their guarantees under faults', { tags: ['long'] }, async () => {
+it('several parts on one node keep their guarantees under faults', { tags: ['long', 'exhaustive'] }, async () => {
   const reached = new Set<string>();
   for (let seed = 1; seed <= 4; seed++) {
     const plan = planOfSeed({ systemArgument: system.name, system: normalize(system), mutant: null }, seed);

@@ -22,14 +22,17 @@ const run = async (name: string, options: Partial<TestOptions> = {}) => {
   return runs[0];
 };
 
-it.each(['sessions', 'orders'])('%s, fixed, matches its model', async (name) => {
-  expect(await run(name, { settings: { fixed: true }, timeLimitS: 3 })).toMatchObject({ valid: true, reason: null });
-});
+const tagsOf = (name: string) => ({ tags: name === 'sessions' ? [] : ['exhaustive'] });
 
-it.each([
-  ['seats', /^(book|cancel|seatsLeft)\(/],
-  ['sessions', /^(basket|add)\(/],
-  ['limiter', /^request\(\)/],
-])('%s returns a response that its model does not allow, and the reason names the call', async (name, reason) => {
-  expect(await run(name)).toMatchObject({ valid: false, reason: expect.stringMatching(reason) as string });
-});
+for (const name of ['sessions', 'orders']) {
+  it(`${name}, fixed, matches its model`, tagsOf(name), async () => {
+    expect(await run(name, { settings: { fixed: true }, timeLimitS: 3 })).toMatchObject({ valid: true, reason: null });
+  });
+}
+
+const reasons = { seats: /^(book|cancel|seatsLeft)\(/, sessions: /^(basket|add)\(/, limiter: /^request\(\)/ };
+for (const [name, reason] of Object.entries(reasons)) {
+  it(`${name} returns a response that its model forbids, and the reason names the call`, tagsOf(name), async () => {
+    expect(await run(name)).toMatchObject({ valid: false, reason: expect.stringMatching(reason) as string });
+  });
+}

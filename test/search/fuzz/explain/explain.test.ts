@@ -124,19 +124,23 @@ describe('the transcript of a run', () => {
 describe('an explanation', () => {
   const options = { futures: 20, budgetMs: 60_000, now: () => 0 };
 
-  it('names the event at which the failure became likely, and is the same every time', { tags: ['long'] }, async () => {
-    const failed = await stale();
-    const failure = await failing(failed);
-    expect(failure).toBe('linearizable');
-    const record = await explainFailure(failed, subjectOf(failed), failure, options);
-    expect(shareOf(record.likelihoods[0] ?? { atMs: 0, futures: 1, failed: 1 })).toBeLessThan(0.7);
-    expect(record.jump).not.toBeNull();
-    expect(record.jump?.atMs).toBeLessThan(2000);
-    expect(record.jump?.after).toBeGreaterThan(0.8);
-    expect(record.transcript).toContain('deciding event:');
-    expect(record.transcript).toMatch(/§ +This response is wrong: n1 answers p0: k1: read → 1/);
-    expect(await explainFailure(failed, subjectOf(failed), failure, options)).toEqual(record);
-  });
+  it(
+    'names the event at which the failure became likely, and is the same every time',
+    { tags: ['long', 'exhaustive'] },
+    async () => {
+      const failed = await stale();
+      const failure = await failing(failed);
+      expect(failure).toBe('linearizable');
+      const record = await explainFailure(failed, subjectOf(failed), failure, options);
+      expect(shareOf(record.likelihoods[0] ?? { atMs: 0, futures: 1, failed: 1 })).toBeLessThan(0.7);
+      expect(record.jump).not.toBeNull();
+      expect(record.jump?.atMs).toBeLessThan(2000);
+      expect(record.jump?.after).toBeGreaterThan(0.8);
+      expect(record.transcript).toContain('deciding event:');
+      expect(record.transcript).toMatch(/§ +This response is wrong: n1 answers p0: k1: read → 1/);
+      expect(await explainFailure(failed, subjectOf(failed), failure, options)).toEqual(record);
+    },
+  );
 
   describe('of the wrong step', () => {
     const stepOf = async (plan: RunPlan, subject = subjectOf(plan), failure?: string) =>

@@ -97,12 +97,16 @@ describe('replay', () => {
     expect(code).toBe(2);
   });
 
-  it('rejects a fix that crashes in a few variations, unless the crash is accepted', async () => {
-    const { code, stdout } = await replay('crashes');
-    expect(stdout).toMatch(/did not show, but variation \d+ fails with "crashes: /);
-    expect(code).toBe(1);
-    expect((await replay('crashes', '--variations', '1', '--accept', 'crashes: *')).code).toBe(2);
-  });
+  it(
+    'rejects a fix that crashes in a few variations, unless the crash is accepted',
+    { tags: ['exhaustive'] },
+    async () => {
+      const { code, stdout } = await replay('crashes');
+      expect(stdout).toMatch(/did not show, but variation \d+ fails with "crashes: /);
+      expect(code).toBe(1);
+      expect((await replay('crashes', '--variations', '1', '--accept', 'crashes: *')).code).toBe(2);
+    },
+  );
 
   it('gives no verdict if its time runs out', async () => {
     const { code, stdout } = await replay('wrong', '--budget', '0.001', '--json');
@@ -148,14 +152,14 @@ describe('a regression file', () => {
     expect(planIn(keptFile())).toEqual(before);
   });
 
-  it('gives no verdict if its failure is too rare for the budget', async () => {
+  it('gives no verdict if its failure is too rare for the budget', { tags: ['exhaustive'] }, async () => {
     const rare = withRates(planIn(keptFile()), [{ of: 'schedule', failures: 1, runs: 100_000 }]);
     writeFileSync(keptFile(), JSON.stringify(rare));
     const options = { settings: { variant: 'locked' }, variations: 1 };
     await expect(checkRegressions(system, options)).rejects.toThrow(/may still be there.* --budget \d+m/s);
   });
 
-  it('without a rate passes, and claims no fix', async () => {
+  it('without a rate passes, and claims no fix', { tags: ['exhaustive'] }, async () => {
     writeFileSync(keptFile(), JSON.stringify(withRates(planIn(keptFile()), [])));
     const checked: Regression[] = [];
     for await (const one of regressionsOf(system, { settings: { variant: 'locked' }, variations: 1 }))

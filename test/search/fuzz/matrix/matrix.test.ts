@@ -29,7 +29,7 @@ async function matrix(
 describe('a kill matrix', () => {
   it(
     'says how soon each mutant is killed, the same with any number of workers, and keeps its smallest run',
-    { tags: ['long'] },
+    { tags: ['long', 'exhaustive'] },
     async () => {
       const told: MatrixProgress[] = [];
       const record = await matrix('right', { killBudget: '60s', jobs: 2 }, (progress) => told.push(progress));

@@ -7,7 +7,7 @@ const timeLimitS = 20;
 /** With timed faults, the runs of these seeds don't change with the scenarios. */
 const faultIntervalS = 4;
 
-it('is causally convergent under all faults, and its nodes agree after healing', { tags: ['long'] }, () =>
+it('is causally convergent under all faults, and its nodes agree after healing', { tags: ['long', 'exhaustive'] }, () =>
   keepsItsPromises(1, timeLimitS),
 );
 

@@ -30,7 +30,7 @@ describe('the setting isolation', () => {
     expect([valid, judged(level).valid, judged(above).valid]).toEqual([true, true, false]);
   });
 
-  it('is strict serializability by default, with all faults', { tags: ['long'] }, async () => {
+  it('is strict serializability by default, with all faults', { tags: ['long', 'exhaustive'] }, async () => {
     const { judged } = await run({ faults: system.survives, timeLimitS: 20 });
     const { valid, transactions } = judged('strict-serializable');
     expect(valid).toBe(true);
