@@ -1,0 +1,47 @@
+/**
+ * What one default run of `clew test` finds: each mutant of a system without hints, or with `--correct` the system itself.
+ *
+ *   npm run bench -- default-test raft --cluster netns [--mutants a,b] [--runs 10] [--jobs 4] [-- OPTIONS OF TEST]
+ *   npm run bench -- default-test --correct --cluster sim --runs 50
+ *   npm run bench -- default-test [SYSTEM...] --write
+ *
+ * Without a name it takes every bundled protocol but `canary`, which is wrong by design.
+ * A mutant counts as found if the run is invalid; `unknown` is a miss. It
+ * counts as found without invariants if any other checker has failed. Seeds begin at `--seed`.
+ *
+ * `--write` measures the rows of the track record instead, each with its own arguments. It skips those that are from
+ * this commit, so it continues after an interrupt.
+ */
+
+import { cpus } from 'node:os';
+import { execa } from 'execa';
+import { packageRoot, packageVersion } from '../../src/core/package.ts';
+import { markdown } from '../lib/performance-page.ts';
+import { measure, parseOptions } from './measure.ts';
+import { readRows, storeRow } from './stored-rows.ts';
+
+const options = parseOptions(process.argv.slice(2));
+if (options.write) await measureTrackRecord(options.names);
+else {
+  const all = await measure(options);
+  const columns = ['system', 'runs', 'invalid', 'without invariants', 'unknown', 'valid'];
+  const rows = all.map((one) => [one.system, one.runs, one.invalid, one.withoutInvariants, one.unknown, one.valid]);
+  console.log(`\n${markdown({ columns, rows: rows.map((row) => row.map(String)) })}`);
+  if (options.correct && all.some(({ valid, runs }) => valid < runs)) process.exitCode = 1;
+}
+
+async function measureTrackRecord(names: readonly string[]): Promise<void> {
+  const { stdout: commit } = await execa('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: packageRoot });
+  const origin = { release: packageVersion(), commit, processor: cpus()[0]?.model ?? 'unknown' };
+  for (const row of readRows()) {
+    const own = parseOptions(row.args.split(' '));
+    if (row.commit === commit || (names.length > 0 && !own.names.some((name) => names.includes(name)))) continue;
+    for (const { system, runs, invalid, withoutInvariants, unknown, valid } of await measure(own)) {
+      if (invalid + unknown + valid === runs) storeRow({ ...row, runs, found: invalid, withoutInvariants, ...origin });
+      else {
+        console.error(`${system} did not make all its runs, so its row stays as it is`);
+        process.exitCode = 1;
+      }
+    }
+  }
+}
