@@ -12,6 +12,17 @@ export type DefinedSystem<Model> = ServerSystem & { readonly promises?: { readon
  */
 export const definedIn: unique symbol = Symbol.for('clew.definedIn');
 
+/** Marks a list of faults as the default. Shared by all copies of Clew. */
+const isDefault = Symbol.for('clew.defaultFaults');
+
+/** A definition that spreads another system may add or remove faults of its own, so it does not inherit that one's default. */
+function survivedBy(definition: ServerDefinition | ServiceDefinition<object, string>): readonly string[] {
+  const { survives } = definition;
+  if (survives !== undefined && !(Array.isArray(survives) && isDefault in survives)) return survives;
+  const faults = ['partition', 'packet', 'kill', 'pause', 'power', 'clock', ...declaredFaults(definition)];
+  return Object.defineProperty(faults, isDefault, { value: true });
+}
+
 /**
  * Defines a server by its `client` and `workloads`, or a service by its `operations` and, optionally, a model in `promise`. Export the
  * result as `system`, and name the module on the command line.
@@ -23,10 +34,10 @@ export function defineSystem<Model = object, Each extends string = string>(
   const { compose } = definition;
   const system = {
     description: 'real servers',
-    survives: ['partition', 'packet', 'kill', 'pause', 'power', 'clock', ...declaredFaults(definition)],
     // If it is not a list, validating the definition reports that.
     ...(Array.isArray(compose?.nodes) ? { sizes: [compose.nodes.length] } : {}),
     ...('operations' in definition ? withClients(definition) : definition),
+    survives: survivedBy(definition),
   };
   // Not enumerable, so a modified copy lacks it: the defining module exports the original, not the copy.
   return Object.defineProperty(system as DefinedSystem<Model>, definedIn, { value: callingModule() });
