@@ -152,14 +152,14 @@ describe('a regression file', () => {
     expect(planIn(keptFile())).toEqual(before);
   });
 
-  it('gives no verdict if its failure is too rare for the budget', { tags: ['exhaustive'] }, async () => {
+  it('gives no verdict if its failure is too rare for the budget', async () => {
     const rare = withRates(planIn(keptFile()), [{ of: 'schedule', failures: 1, runs: 100_000 }]);
     writeFileSync(keptFile(), JSON.stringify(rare));
     const options = { settings: { variant: 'locked' }, variations: 1 };
     await expect(checkRegressions(system, options)).rejects.toThrow(/may still be there.* --budget \d+m/s);
   });
 
-  it('without a rate passes, and claims no fix', { tags: ['exhaustive'] }, async () => {
+  it('without a rate passes, and claims no fix', async () => {
     writeFileSync(keptFile(), JSON.stringify(withRates(planIn(keptFile()), [])));
     const checked: Regression[] = [];
     for await (const one of regressionsOf(system, { settings: { variant: 'locked' }, variations: 1 }))
