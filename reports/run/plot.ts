@@ -2,6 +2,7 @@
 
 import { axisMarks, faultShades, margin, timeAxis, type Width } from '../html/axis.ts';
 import { html, type Html } from '../html/html.ts';
+import { px } from '../space-time/svg.ts';
 
 /** A fault as a shaded interval. */
 export interface Shade {
@@ -88,23 +89,22 @@ interface Chart extends ChartOptions {
 }
 
 const padding = { top: 8, bottom: 24 } as const;
-const pixels = (position: number): number => Math.round(position * 10) / 10;
 
 export function plot(chart: Chart, draw: (place: Place) => Html): Html {
   const { label, height, values, shades, marks } = chart;
   const axis = timeAxis(chart.width, chart.endNs);
-  const y = (value: number): number => pixels(height * (1 - values.share(value)));
+  const y = (value: number): number => height * (1 - values.share(value));
   const levels = values.ticks.map(
     ([value, text]) =>
-      html`<path d="M${margin.left - 5} ${y(value)}H${axis.width - margin.right}" />
-        <text x="${margin.left - 8}" y="${y(value) + 4}" text-anchor="end">${text}</text>`,
+      html`<path d="M${margin.left - 5} ${px(y(value))}H${axis.width - margin.right}" />
+        <text x="${margin.left - 8}" y="${px(y(value) + 4)}" text-anchor="end">${text}</text>`,
   );
   const box = `0 ${-padding.top} ${axis.width} ${padding.top + height + padding.bottom}`;
   return html`<svg class="plot" viewBox="${box}" role="img" aria-label="${label}">
     <g class="axis">${levels}</g>
     ${axisMarks(axis, height)} ${faultShades(shades, axis.x, height)}
-    ${marks.map((ns) => html`<path class="violation" d="M${pixels(axis.x(ns))} 0V${height}" />`)}
-    ${draw(({ ns, value }) => `${pixels(axis.x(ns))},${y(value)}`)}
+    ${marks.map((ns) => html`<path class="violation" d="M${px(axis.x(ns))} 0V${height}" />`)}
+    ${draw(({ ns, value }) => `${px(axis.x(ns))},${px(y(value))}`)}
   </svg>`;
 }
 
