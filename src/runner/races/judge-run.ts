@@ -153,10 +153,9 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   const mostlyRestarts = resets.filter(({ value }) => howOf(value) === 'restart').length > resets.length / 2;
   const screening = new Screening(trials, run, { isAlone, startsFresh: !isAlone && mostlyRestarts });
   const unconfirmed: Violation[] = [];
-  // A campaign's first run ends at its first violation, to report it soon. That may hide others behind a known race, so
-  // the rest of the opening does so only where each trial costs starts.
-  const endsEarly = trialsOf(plan)?.violations === 1 && (plan.seed === 1 || screening.judging.reference.startsFresh);
-  let wanted = endsEarly ? 1 : Infinity;
+  // Where each trial costs starts, the first runs of a campaign end at their first violation, to report it soon.
+  const isCostly = trialsOf(plan)?.violations === 1 && screening.judging.reference.startsFresh;
+  let wanted = isCostly || hooks.stopsAtFirstRace === true ? 1 : Infinity;
   let found = { confirmed: new Map<string, Outcome>(), violations: [] as readonly Violation[] };
   while (found.violations.length === 0 && !screening.isOver) {
     const suspects = await screening.next(wanted);

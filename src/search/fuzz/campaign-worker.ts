@@ -15,7 +15,11 @@ import { drawFor, withProposed, type Draw } from './strategy.ts';
 import { runSeed, shrinkSeed, type ShrunkSeed, type Shrinking } from './work.ts';
 
 /** A seed that has no entry in `plans` draws its own plan. */
-export type CampaignAssignment = { readonly plans?: ProposedPlans } &
+export type CampaignAssignment = {
+  readonly plans?: ProposedPlans;
+  /** No failure is accepted, so any race fails the campaign, and its first run may stop there. */
+  readonly acceptsNothing?: boolean;
+} &
   /** With `sliceMs`, the worker reports early: after a run that fails, or once so much time has passed. */
   (
     | { readonly kind: 'seeds'; readonly seeds: readonly number[]; readonly sliceMs?: number }
@@ -108,8 +112,9 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
   for (const seed of seeds) {
     const isFirst = placeOf(asked, seed) === 0;
     const onActivity = (activity: Activity): void => post({ kind: 'activity', seed, ...activity });
-    const result = await runSeed(draw, seed, { ...options, checksExactness: isFirst, onActivity }).catch(
-      (thrown: unknown) => brokenRun(seed, thrown),
+    const first = { checksExactness: isFirst, stopsAtFirstRace: isFirst && assignment.acceptsNothing === true };
+    const result = await runSeed(draw, seed, { ...options, ...first, onActivity }).catch((thrown: unknown) =>
+      brokenRun(seed, thrown),
     );
     // A result that waits in a queue for a resumed campaign must bring its plan along.
     results.push({ ...result, ...omitUndefined({ plan: assignment.plans?.[seed] }) });

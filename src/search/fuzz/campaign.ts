@@ -94,7 +94,7 @@ export async function runCampaign(
     });
 
   await writeRecord();
-  const workers = withActivities(withPlans(farm ?? threadsFor(options), proposals), sum.isAccepted, onProgress);
+  const workers = withActivities(withPlans(workersFor(options), proposals), sum.isAccepted, onProgress);
   const storing = { ...options, lost, workers, ...shrunk, onProgress, signal };
   const shrink = minimalRuns({ ...storing, runsOf: sum.failed });
   const hurry = new AbortController();
@@ -205,6 +205,13 @@ async function storeSuspects(
 /** Whether no trial can be compared until the definition changes, as when its recording does not replay. */
 const needsOtherDefinition = ({ advice, compared, failures }: SeedResult): boolean =>
   advice !== undefined && compared?.trials === 0 && failures.length === 0;
+
+/** They learn whether a failure may be accepted, since a run that stopped at an accepted race would hide the others. */
+function workersFor(options: CampaignOptions): Pool {
+  const workers = options.farm ?? threadsFor(options);
+  const acceptsNothing = (options.accept ?? []).length === 0;
+  return { ...workers, assign: (work, onReport) => workers.assign({ ...work, acceptsNothing }, onReport) };
+}
 
 /** A budget asks for as many runs as fit into it, so all threads start at once. */
 function threadsFor({ asked, jobs, failFast, budgetMs }: CampaignOptions): Pool {

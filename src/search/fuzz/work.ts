@@ -28,7 +28,7 @@ export { drawFor, type Draw } from './strategy.ts';
 /** This thread's last failing run, which it may be asked to shrink next. */
 let lastFailed: { readonly plan: string; readonly outcome: Outcome } | undefined;
 
-interface SeedOptions extends Pick<RunHooks, 'onActivity'> {
+interface SeedOptions extends Pick<RunHooks, 'onActivity' | 'stopsAtFirstRace'> {
   readonly hasFeedback?: boolean;
   /** The beginning of a run with native programs is repeated, because they may not be deterministic. */
   readonly checksExactness?: boolean;
@@ -38,7 +38,13 @@ interface SeedOptions extends Pick<RunHooks, 'onActivity'> {
 export async function runSeed(
   draw: Draw,
   seed: number,
-  { hasFeedback = false, checksExactness = false, measuresFunctions = false, onActivity }: SeedOptions = {},
+  {
+    hasFeedback = false,
+    checksExactness = false,
+    measuresFunctions = false,
+    onActivity,
+    stopsAtFirstRace,
+  }: SeedOptions = {},
 ): Promise<SeedResult> {
   const plan = draw(seed);
   const subject = await subjectOf(plan);
@@ -52,7 +58,7 @@ export async function runSeed(
     functions,
     ...prefix?.hooks,
     talliesSuspects: true,
-    ...omitUndefined({ onEvent: reached?.onEvent, onActivity }),
+    ...omitUndefined({ onEvent: reached?.onEvent, onActivity, stopsAtFirstRace }),
   });
   const { failures, unknown, hash, events, lastedMs, coverage, history, native } = outcome;
   if (prefix !== null && native !== null) onActivity?.({ text: 'checking that the run repeats' });

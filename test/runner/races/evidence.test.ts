@@ -9,6 +9,8 @@ import { dataChanges } from '../../../src/cluster/servers/data-changes.ts';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { classOf } from '../../../src/runner/failures.ts';
 import { ReferenceInstance } from '../../../src/runner/races/instance.ts';
+import { runCampaign } from '../../../src/search/fuzz/campaign.ts';
+import type { SeedResult } from '../../../src/store/seed-results.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';
 import { tally } from '../../../src/search/fuzz/tally.ts';
@@ -41,6 +43,7 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     const subject = await subjectOf(plan);
     const activities: string[] = [];
     const outcome = await simulate(plan, subject, {
+      stopsAtFirstRace: true,
       onActivity: ({ text, suspect }) => activities.push(suspect?.failure ?? text),
     });
     expect(outcome.failures.map(classOf)).toEqual([failure]);
@@ -62,6 +65,22 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
       expect(starts).toHaveBeenCalledTimes(expected);
     }
     await reference.stop();
+  });
+
+  it('ends the first run of a campaign at its first race, unless some failure is accepted', async () => {
+    const resolved = await resolveFuzz({ system: secret, settings: { mode: 'careless' }, seeds: '1', jobs: 1 });
+    const comparedTrials = async (accept: readonly Acceptance[]): Promise<number> => {
+      const directory = mkdtempSync(join(tmpdir(), 'clew-first-race-'));
+      onTestFinished(() => rmSync(directory, { recursive: true }));
+      // The interrupt saves shrinking, and the report.
+      const stop = new AbortController();
+      const options = { ...resolved, accept, directory, earlier: null };
+      await runCampaign(options, ({ kind }) => kind === 'failure' && stop.abort(), stop.signal);
+      const { failures, compared } = JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult;
+      expect(failures).not.toEqual([]);
+      return compared?.trials ?? 0;
+    };
+    expect(await comparedTrials([])).toBeLessThan(await comparedTrials([{ failure: 'races: *', reason: 'known' }]));
   });
 
   it('passes when it is correct, although its rows have counters, times and random texts', async () => {
