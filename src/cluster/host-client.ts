@@ -78,10 +78,10 @@ export const skewHost = (address: Address, skew: Skew): Promise<void> =>
 export const clogHost = (address: Address, peers: readonly NodeId[]): Promise<void> =>
   change(address, '/clog', peers, 'clogging the links');
 
-/** Polls until the node responds; false if it has not after `timeoutMs`. */
-export async function untilAnswers(address: Address, timeoutMs: number): Promise<boolean> {
+/** Polls until the node responds; false if it has not after `timeoutMs`, or when `signal` aborts. */
+export async function untilAnswers(address: Address, timeoutMs: number, signal?: AbortSignal): Promise<boolean> {
   const deadline = performance.now() + timeoutMs;
-  while (performance.now() < deadline) {
+  while (performance.now() < deadline && signal?.aborted !== true) {
     if ((await observeHost(address)) !== null) return true;
     await new Promise((resolve) => setTimeout(resolve, pollEveryMs));
   }

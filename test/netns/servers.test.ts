@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';
 import { netnsPlatform } from '../../src/cluster/netns/platform.ts';
@@ -51,6 +51,25 @@ describe('a server', () => {
       { command: [process.execPath, '-e', script, name, host, hostname()] },
     ];
     await expect(started({ prepare }, ['n1', 'n2']).start()).resolves.toBeUndefined();
+  });
+
+  it("starts after its companion, so that none of its connections can take the companion's port", async () => {
+    const script = `net.connect(47100, process.argv[1]).on('connect', () => process.exit(0));`;
+    const prepare = ({ host }: ServerNode) => [{ command: [process.execPath, '-e', script, host] }];
+    await expect(started({ prepare }, ['n1', 'n2']).start()).resolves.toBeUndefined();
+  });
+
+  it("says at once why its companion can't start", async () => {
+    const lines = { line: () => undefined, exit: () => undefined };
+    const machines = await netnsPlatform({ runId, nodes: ['n1'], runsServers: true }).open(lines);
+    onTestFinished(() => machines.stop());
+    const script = `net.createServer().listen(47100, () => console.log('listening'));`;
+    const line = vi.spyOn(lines, 'line');
+    await machines.all[0]?.run([{ command: [process.execPath, '-e', script] }]);
+    await vi.waitFor(() => expect(line).toHaveBeenCalled(), 30_000);
+    const error = await machines.accompany?.().catch((thrown: unknown) => thrown);
+    await machines.stop();
+    expect(String(error)).toMatch(/the companion of n1 ended with code 71: can't start: listen EADDRINUSE/);
   });
 
   it('is killed, paused and observed with all its processes, and keeps its files', async () => {

@@ -6,7 +6,8 @@ import type Docker from 'dockerode';
 
 import { noDisk, type Disk } from '../disks.ts';
 import { realProcesses } from '../faults.ts';
-import type { HostMachine, Listener } from '../machines/platform.ts';
+import type { HostMachine, Listener, ProgramListener } from '../machines/platform.ts';
+import type { CompanionPlace } from '../servers/companions.ts';
 import { archiveOf, bindOf, confined, control, variables, type Container } from './container.ts';
 import { engineDoes } from './engine.ts';
 import type { Machines } from './machines.ts';
@@ -42,29 +43,41 @@ export interface DockerMachineOptions {
 export const containerNameOf = (run: Pick<EngineRun, 'name'>, machine: string): string =>
   `${run.name}-${machine.replaceAll(/[^a-zA-Z0-9_.-]/g, '_')}`;
 
-/** The container is created when the first script runs. */
-export function dockerMachine(options: DockerMachineOptions): HostMachine {
+/** The container is created when the first script runs. A listener given with that script replaces the machine's. */
+export function dockerMachine(options: DockerMachineOptions): HostMachine & CompanionPlace {
   const { name, machines, listener, disk = noDisk(realProcesses.power) } = options;
   const host = machines.addresses[name] ?? '';
   const containerName = containerNameOf(machines, name);
   let outside = { host, port: apiPort };
   let container: Container | null = null;
 
-  const make = async (script: string, env: Readonly<Record<string, string>>): Promise<Container> => {
+  const ofMachine = (script: string): ProgramListener => ({
+    line: (text) => listener.line(name, text),
+    exit: (how) => listener.exit(name, script, how),
+  });
+  const make = async (
+    script: string,
+    env: Readonly<Record<string, string>>,
+    output: ProgramListener,
+  ): Promise<Container> => {
     outside = (await machines.relay?.forwardPort(outside)) ?? outside;
     const made = await createContainer(options, containerName, env);
     const program = await archiveOf({ [programPath.slice(1)]: await readFile(script, 'utf8') });
     await engineDoes(`copying the program into ${containerName}`, made.putArchive(program, { path: '/' }));
     return control(made, containerName, {
-      line: (text) => listener.line(name, text),
+      line: output.line,
       exit(how) {
         machines.left(name);
-        listener.exit(name, script, how);
+        output.exit(how);
       },
     });
   };
-  const start = async (script: string, env: Readonly<Record<string, string>>): Promise<void> => {
-    container ??= await make(script, env);
+  const start = async (
+    script: string,
+    env: Readonly<Record<string, string>>,
+    output = ofMachine(script),
+  ): Promise<void> => {
+    container ??= await make(script, env, output);
     const { launch, ended, pid, runs } = container;
     await launch();
     machines.waitOnStop(ended());
@@ -81,7 +94,7 @@ export function dockerMachine(options: DockerMachineOptions): HostMachine {
     get door() {
       return { inside: { host: '0.0.0.0', port: apiPort }, outside };
     },
-    runScript: (script, env) => machines.making(start(script, env)),
+    runScript: (...script: Parameters<typeof start>) => machines.making(start(...script)),
     runs: () => container?.runs() ?? false,
     kill: async () => container?.kill(),
     pause: async () => container?.pause(),

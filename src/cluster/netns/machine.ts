@@ -113,10 +113,10 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
       host,
       door,
       directory: `${directory}-companion`,
-      async runScript(script, env) {
+      async runScript(script, env, scriptListener) {
         mkdirSync(`${directory}-companion`);
         // Not in the machine's directory: a disk that is in use can't be unmounted for a power cut.
-        await orders.spawn(companion, [...inNetwork, process.execPath, script], env);
+        await agent.spawn(scriptListener, companion, [...inNetwork, process.execPath, script], env);
       },
     },
     runs: () => own.size > 0,

@@ -223,7 +223,7 @@ function servers(
         .startClients({ module, settings, ...assigned }, controlSide(started, parts), startsWithinMs)
         .then((connected) => (driver = connected));
       const start = { system, site: started, driver: connecting, parts, serving, startsWithinMs, connectsWithinMs };
-      const [names] = await Promise.all([startServers(start), machines.accompany?.()]).catch((thrown: unknown) => {
+      const names = await startServers(start).catch((thrown: unknown) => {
         throw refusal ?? thrown;
       });
       for (const name of [...names, ...Object.keys(system.promises?.operations ?? {})]) clients.about.methods.add(name);

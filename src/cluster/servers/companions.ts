@@ -5,17 +5,20 @@ import { modulePath } from '../../core/package.ts';
 import { bundleHost, type Bundle } from '../protocol-host/bundle.ts';
 import { newKeys } from '../protocol-host/keys.ts';
 import { untilAnswers } from '../host-client.ts';
-import type { HostMachine } from '../machines/platform.ts';
+import type { ProgramListener } from '../machines/platform.ts';
 import { hostConfig, type HostPlace } from '../machines/protocol-hosts.ts';
+import { parseNodeLog, wordsOf } from '../node-log.ts';
 
-/** They compete for the CPU with servers that are starting. */
+/** They compete for the CPU with the client process, and with other runs. */
 const startsWithinMs = 60_000;
-/** No server listens here by default. */
+/** No server listens here by default. Linux may give it to an outgoing connection, so companions start first. */
 const port = 47_100;
 
 export const companionProgram = (): Promise<Bundle> => bundleHost(modulePath(import.meta.url, './companion'));
 
-export type CompanionPlace = HostPlace & Pick<HostMachine, 'runScript'>;
+export interface CompanionPlace extends HostPlace {
+  runScript(script: string, env: Readonly<Record<string, string>>, listener: ProgramListener): Promise<void>;
+}
 
 /** Resolves when all companions respond. */
 export async function startCompanions(places: readonly CompanionPlace[], { path }: Bundle): Promise<void> {
@@ -23,9 +26,16 @@ export async function startCompanions(places: readonly CompanionPlace[], { path 
   await Promise.all(
     places.map(async (place) => {
       const own = { keys: keys.of(place.name), mutant: null, traitor: null, settings: {} };
-      await place.runScript(path, { CLEW_NODE: JSON.stringify(hostConfig(place, places, port, own)) });
-      if (await untilAnswers(place.door.outside, startsWithinMs)) return;
-      throw new RunError(`the companion of ${place.name} did not start in time`);
+      const env = { CLEW_NODE: JSON.stringify(hostConfig(place, places, port, own)) };
+      let lastLine = '';
+      const exited = new AbortController();
+      await place.runScript(path, env, {
+        line: (text) => (lastLine = wordsOf(parseNodeLog(place.name, text))),
+        exit: (how) => exited.abort(how),
+      });
+      if (await untilAnswers(place.door.outside, startsWithinMs, exited.signal)) return;
+      const what = exited.signal.aborted ? `ended with ${String(exited.signal.reason)}` : 'did not start in time';
+      throw new RunError(`the companion of ${place.name} ${what}${lastLine === '' ? '' : `: ${lastLine}`}`);
     }),
   );
 }

@@ -37,6 +37,10 @@ export async function startServers(options: StartOptions): Promise<ReadonlySet<s
   const { system, site, startsWithinMs } = options;
   const { clock } = site;
   for (const notice of site.machines.notices ?? []) site.waiting.say?.(notice);
+  // Its error is thrown below, where it is awaited.
+  options.driver.catch(() => undefined);
+  // Before the servers, whose outgoing connections could take the companions' port.
+  if (site.machines.accompany !== undefined) await site.machines.accompany();
   const { atMs = 0, forMs = 0 } = site.waiting.fault ?? {};
   // TCP may back off for as long as the fault has lasted.
   await startNodes(options, clock.now() + startsWithinMs + atMs + 2 * forMs);

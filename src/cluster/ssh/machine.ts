@@ -155,10 +155,10 @@ export async function sshMachine(options: SshMachineOptions): Promise<SshMachine
       door,
       host: facts.address,
       directory: posix.join(session.directory, 'companion'),
-      async runScript(path, env) {
+      async runScript(path, env, scriptListener) {
         await orders.write(this.directory, {});
-        const unheard = { line: () => undefined, exit: () => undefined };
-        await spawnOn(session, 'companion', await placed(session, this.directory, await script(path, env)), unheard);
+        const program = await placed(session, this.directory, await script(path, env));
+        await spawnOn(session, 'companion', program, scriptListener);
       },
     },
     runs: () => own.size > 0,
