@@ -91,8 +91,11 @@ export interface RunHooks {
   readonly confirms?: boolean;
   /** An unconfirmed suspect leaves the verdict as it is: the caller reads `compared`, and knows what is accepted. */
   readonly talliesSuspects?: boolean;
-  /** Compares no further trials once a race is confirmed. That reports it sooner, and may hide others. */
-  readonly stopsAtFirstRace?: boolean;
+  /**
+   * Compares no further trials once a race is confirmed. That reports it sooner, and may hide others. `if-costly`: only
+   * in a campaign's opening runs, and if each trial needs a fresh start.
+   */
+  readonly stopsAtFirstRace?: 'always' | 'if-costly';
   /** The instance for its sequential calls, which the caller stops. Absent: the run starts its own. */
   readonly reference?: ReferenceInstance;
   readonly onActivity?: (activity: Activity) => void;

@@ -17,6 +17,8 @@ export interface Compared {
   readonly observed?: Readonly<Record<string, boolean>>;
   /** The trials whose tables were compared too. */
   readonly byData?: number;
+  /** The trials that were not judged because the run stopped at its first race. */
+  readonly skipped?: number;
 }
 
 export const describeSuspect = (what: string): string => `a suspect did not fail again by itself: ${what}`;
@@ -64,6 +66,7 @@ export function sumOfCompared(one: Compared | undefined, other: Compared | undef
   if (one === undefined || other === undefined) return one ?? other;
   const add = (a: number, b: number): number => a + b;
   const byData = (one.byData ?? 0) + (other.byData ?? 0);
+  const skipped = (one.skipped ?? 0) + (other.skipped ?? 0);
   return {
     trials: one.trials + other.trials,
     undecided: merged(one.undecided, other.undecided, add),
@@ -74,5 +77,6 @@ export function sumOfCompared(one: Compared | undefined, other: Compared | undef
     }),
     ...((one.observed ?? other.observed) && { observed: merged(one.observed, other.observed, (a, b) => a || b) }),
     ...(byData > 0 && { byData }),
+    ...(skipped > 0 && { skipped }),
   };
 }

@@ -153,9 +153,9 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   const mostlyRestarts = resets.filter(({ value }) => howOf(value) === 'restart').length > resets.length / 2;
   const screening = new Screening(trials, run, { isAlone, startsFresh: !isAlone && mostlyRestarts });
   const unconfirmed: Violation[] = [];
-  // Where each trial costs starts, the first runs of a campaign end at their first violation, to report it soon.
   const isCostly = trialsOf(plan)?.violations === 1 && screening.judging.reference.startsFresh;
-  let wanted = isCostly || hooks.stopsAtFirstRace === true ? 1 : Infinity;
+  const stopsEarly = hooks.stopsAtFirstRace === 'always' || (hooks.stopsAtFirstRace === 'if-costly' && isCostly);
+  let wanted = stopsEarly ? 1 : Infinity;
   let found = { confirmed: new Map<string, Outcome>(), violations: [] as readonly Violation[] };
   while (found.violations.length === 0 && !screening.isOver) {
     const suspects = await screening.next(wanted);
@@ -169,7 +169,8 @@ export async function judgeWithoutModel<Outcome extends { readonly failures: rea
   }
   const { confirmed, violations } = found;
   const suspects = await remainingSuspects(hooks.signal?.aborted === true ? [] : unconfirmed, screening);
-  const compared = comparisonOf(screening, unconfirmed, suspects);
+  const skipped = screening.isOver ? 0 : trials.length - screening.counts.judged;
+  const compared = { ...comparisonOf(screening, unconfirmed, suspects), ...(skipped > 0 && { skipped }) };
   const verdictOf = (check: Violation['check'], summary: string): RacesVerdict => {
     const findings = violations.filter((one) => one.check === check).map((one) => findingOf(one, promises));
     if (findings[0] !== undefined) return { valid: false, reason: findings[0].reason, findings };

@@ -112,7 +112,8 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
   for (const seed of seeds) {
     const isFirst = placeOf(asked, seed) === 0;
     const onActivity = (activity: Activity): void => post({ kind: 'activity', seed, ...activity });
-    const first = { checksExactness: isFirst, stopsAtFirstRace: isFirst && assignment.acceptsNothing === true };
+    const stopsAtFirstRace = isFirst ? ('always' as const) : ('if-costly' as const);
+    const first = { checksExactness: isFirst, ...(assignment.acceptsNothing === true && { stopsAtFirstRace }) };
     const result = await runSeed(draw, seed, { ...options, ...first, onActivity }).catch((thrown: unknown) =>
       brokenRun(seed, thrown),
     );

@@ -262,8 +262,11 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
     suspects.add(result);
     return result;
   };
-  // Broken runs are repeated, unless no runs are started at all.
-  const isKept = ({ broke }: SeedResult): boolean => broke !== true || budgetMs === 0;
+  const stoppedAtAccepted = ({ compared, failures }: SeedResult): boolean =>
+    compared?.skipped !== undefined && failures.every(({ failure }) => sum.isAccepted(failure));
+  // Broken and incomplete runs are repeated, unless no runs are started at all.
+  const isKept = (result: SeedResult): boolean =>
+    (result.broke !== true && !stoppedAtAccepted(result)) || budgetMs === 0;
   await sortSeedResults(directory, asked, (result) => add(result, campaignFile(directory, 'results')), isKept);
   for (const result of farm?.left.toSorted((a, b) => a.seed - b.seed) ?? []) {
     if (!hasSeed(asked, result.seed) || done.has(result.seed) || !isKept(result)) continue;

@@ -43,7 +43,7 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     const subject = await subjectOf(plan);
     const activities: string[] = [];
     const outcome = await simulate(plan, subject, {
-      stopsAtFirstRace: true,
+      stopsAtFirstRace: 'always',
       onActivity: ({ text, suspect }) => activities.push(suspect?.failure ?? text),
     });
     expect(outcome.failures.map(classOf)).toEqual([failure]);
@@ -67,20 +67,24 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     await reference.stop();
   });
 
-  it('ends the first run of a campaign at its first race, unless some failure is accepted', async () => {
+  it('ends the first run of a campaign at its first race, and repeats it whole once that race is accepted', async () => {
     const resolved = await resolveFuzz({ system: secret, settings: { mode: 'careless' }, seeds: '1', jobs: 1 });
-    const comparedTrials = async (accept: readonly Acceptance[]): Promise<number> => {
-      const directory = mkdtempSync(join(tmpdir(), 'clew-first-race-'));
-      onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = mkdtempSync(join(tmpdir(), 'clew-first-race-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const comparison = async (accept: readonly Acceptance[]) => {
       // The interrupt saves shrinking, and the report.
       const stop = new AbortController();
       const options = { ...resolved, accept, directory, earlier: null };
       await runCampaign(options, ({ kind }) => kind === 'failure' && stop.abort(), stop.signal);
       const { failures, compared } = JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult;
       expect(failures).not.toEqual([]);
-      return compared?.trials ?? 0;
+      return { trials: compared?.trials ?? 0, skipped: compared?.skipped ?? 0 };
     };
-    expect(await comparedTrials([])).toBeLessThan(await comparedTrials([{ failure: 'races: *', reason: 'known' }]));
+    const { trials, skipped } = await comparison([]);
+    expect(skipped).toBeGreaterThan(0);
+    const resumed = await comparison([{ failure: 'races: *', reason: 'known' }]);
+    expect(resumed.trials).toBeGreaterThan(trials);
+    expect(resumed.skipped).toBe(0);
   });
 
   it('passes when it is correct, although its rows have counters, times and random texts', async () => {
