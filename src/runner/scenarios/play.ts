@@ -80,7 +80,9 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
   const isInitial = ({ kind }: ScheduledFault): boolean =>
     subject.faults.some(({ name, isInborn }) => name === kind && isInborn === true);
   const later = schedule.filter((fault) => !isInitial(fault));
-  const recoveryMs = can.observeService ? recoveryTimeoutMs(subject.system) : blindWaitMs;
+  // With a Byzantine node, one more fault may rightly stop the system. Waiting for it would use up the run.
+  const mayStall = later.length < schedule.length;
+  const recoveryMs = can.observeService && !mayStall ? recoveryTimeoutMs(subject.system) : blindWaitMs;
   const wait = new Waits({
     view,
     pause,
