@@ -9,6 +9,7 @@ import { execa } from 'execa';
 
 import { RunError } from '../../../core/errors.ts';
 import { engineAddress, variablesFor, type Environment } from '../../docker/engine-address.ts';
+import { findTool } from '../../tools.ts';
 import { mapValues, mergeVolumesByName, type Project } from './project.ts';
 import { checkReplicas } from './replicas.ts';
 import { checkFiles, parseYaml } from './yaml.ts';
@@ -34,38 +35,36 @@ const configTimeoutS = 30;
 export type Compose = (...args: readonly string[]) => Promise<string>;
 
 /**
- * Finds `docker compose` or the older `docker-compose`, to run in `folder` with `env`. Throws a RunError if neither
- * works.
+ * Finds `docker compose` or the older `docker-compose`, to run in `folder` with `env`. Throws a RunError if there
+ * is neither.
  */
 async function findCompose(folder: string, env: Environment): Promise<Compose> {
-  let reason = '';
-  for (const [program, ...first] of [['docker', 'compose'], ['docker-compose']] as const) {
-    const { failed, stderr, originalMessage } = await execa(program, [...first, 'version'], { env, reject: false });
-    if (failed) {
-      reason = stderr === '' ? (originalMessage ?? '') : (stderr.trim().split('\n').at(-1) ?? '');
-      continue;
-    }
-    return async (...args) => {
-      const timeout = args.at(-1) === 'config' ? 1000 * configTimeoutS : 0;
-      // Not in the terminal's process group, where a Ctrl-C would end it in the middle.
-      const result = await execa(program, [...first, ...args], {
-        cwd: folder,
-        env,
-        reject: false,
-        detached: true,
-        timeout,
-      });
-      if (!result.failed) return result.stdout;
-      const command = [program, ...first, args.at(-1)].join(' ');
-      if (result.timedOut)
-        throw new RunError(`${command} exceeds the limit of ${configTimeoutS} s (docs/compose.md#limits)`);
-      const lines = result.stderr.split(/[\r\n]+/).filter((line) => !progressLine.test(line));
-      // The error comes last.
-      const output = lines.join(' ').replaceAll(/\s+/g, ' ').trim().slice(-quotedMax);
-      throw new RunError(`${command}: ${output || `it ended with ${result.signal ?? `code ${result.exitCode}`}`}`);
-    };
+  const { failed, stderr, originalMessage } = await execa('docker', ['compose', 'version'], { env, reject: false });
+  // Asking the older one for its version would take as long as reading the project.
+  if (failed && findTool('docker-compose', env['PATH'] ?? process.env['PATH']) === null) {
+    const reason = stderr === '' ? (originalMessage ?? '') : (stderr.trim().split('\n')[0] ?? '');
+    throw new RunError(`a compose project needs "docker compose", which does not run here: ${reason}`);
   }
-  throw new RunError(`a compose project needs "docker compose", which does not run here: ${reason}`);
+  const [program, ...first] = failed ? (['docker-compose'] as const) : (['docker', 'compose'] as const);
+  return async (...args) => {
+    const timeout = args.at(-1) === 'config' ? 1000 * configTimeoutS : 0;
+    // Not in the terminal's process group, where a Ctrl-C would end it in the middle.
+    const result = await execa(program, [...first, ...args], {
+      cwd: folder,
+      env,
+      reject: false,
+      detached: true,
+      timeout,
+    });
+    if (!result.failed) return result.stdout;
+    const command = [program, ...first, args.at(-1)].join(' ');
+    if (result.timedOut)
+      throw new RunError(`${command} exceeds the limit of ${configTimeoutS} s (docs/compose.md#limits)`);
+    const lines = result.stderr.split(/[\r\n]+/).filter((line) => !progressLine.test(line));
+    // The error comes last.
+    const output = lines.join(' ').replaceAll(/\s+/g, ' ').trim().slice(-quotedMax);
+    throw new RunError(`${command}: ${output || `it ended with ${result.signal ?? `code ${result.exitCode}`}`}`);
+  };
 }
 
 const defaultFiles = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
