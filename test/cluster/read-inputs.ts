@@ -13,5 +13,7 @@ for (const path of process.argv.slice(2)) {
     : readProject(() => readFile(path, 'utf8'), path);
   errors.push(await reading.then(() => null, messageOf));
 }
-const { maxRSS } = process.resourceUsage();
+// On Linux, `maxRSS` includes the memory of the parent at the time of the fork.
+const status = await readFile('/proc/self/status', 'latin1').catch(() => '');
+const maxRSS = Number(/^VmHWM:\s*(\d+)/m.exec(status)?.[1] ?? process.resourceUsage().maxRSS);
 process.stdout.write(JSON.stringify({ errors, megabytes: maxRSS / 1024 }));

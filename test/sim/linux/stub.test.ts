@@ -9,7 +9,6 @@ import { probeStub } from '../../../src/core/linux-support.ts';
 import { stubFile, whyNoLinux } from '../../../src/sim/linux/support.ts';
 import { signatures } from '../../../src/sim/linux/syscall-names.ts';
 import { implemented } from '../../../src/sim/linux/syscalls.ts';
-import { forgetStarts } from '../../../src/sim/linux/warm-start.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, canSimulate, compile } from './compile.ts';
 import { simulated } from './simulated.ts';
@@ -50,18 +49,19 @@ it.runIf(canCompile)(
 );
 
 const read = (path: string): string => attempt(() => readFileSync(path, 'latin1'), '');
+const children = (pid: string): readonly string[] =>
+  read(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean);
 const descendants = (pid: string): readonly string[] =>
-  read(`/proc/${pid}/task/${pid}/children`)
-    .split(' ')
-    .filter(Boolean)
-    .flatMap((child) => [child, ...descendants(child)]);
+  children(pid).flatMap((child) => [child, ...descendants(child)]);
 
 it.runIf(canSimulate)('only the stub that the others are copies of outlives a run', async () => {
-  // The recorded starts of earlier tests keep a process each.
-  forgetStarts();
+  // Other test files share this process, and may have left theirs.
+  const before = descendants(String(process.pid));
   await simulated(['/bin/sh', '-c', 'sleep 100 & kill -9 $!']);
   const isStub = (pid: string): boolean => read(`/proc/${pid}/comm`) === 'stub-x64\n';
-  await expect.poll(() => descendants(String(process.pid)).filter(isStub), { timeout: 30_000 }).toHaveLength(1);
+  const [root = ''] = children(String(process.pid)).filter(isStub);
+  expect(root).not.toBe('');
+  await expect.poll(() => descendants(root).filter((pid) => !before.includes(pid)), { timeout: 30_000 }).toEqual([]);
 });
 
 it.runIf(canSimulate)('no real process outlives a Clew that is killed', { tags: ['long'] }, async () => {
