@@ -4,7 +4,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { relative, resolve } from 'node:path';
 import { execa } from 'execa';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { createVitest, parseCLI } from 'vitest/node';
 import { parse } from 'yaml';
 import { groups, planNight } from '../../.ci/night.ts';
 import { systems } from '../../systems/index.ts';
@@ -100,10 +101,14 @@ it('some workflow runs every test file', async () => {
     const options = /^vitest run (.*)/.exec(scripts[name] ?? '')?.[1];
     if (options !== undefined) selections.add(`${options} ${args}`.replaceAll(/--tags-filter=\S+|-t \S+/g, '').trim());
   }
+  const vitest = await createVitest({ root, watch: false });
+  onTestFinished(() => vitest.close());
   const covered = new Set<string>();
   for (const selection of selections) {
-    for (const line of await linesOf(`vitest list ${selection} --filesOnly`))
-      covered.add(line.replace(/^\[.+?\] /, ''));
+    const { filter, options } = parseCLI(`vitest run ${selection}`);
+    const projects = [options.project ?? []].flat();
+    for (const { project, moduleId } of await vitest.globTestSpecifications(filter))
+      if (projects.includes(project.name)) covered.add(relative(root, moduleId));
   }
   // These run in projects of their own, which test/compat and project.test.ts make.
   const exclude = ['**/node_modules', 'test/compat/released/**', 'examples/service/**'];

@@ -11,9 +11,9 @@ it(
   "removing one client's operations leaves the results of the others unchanged, to the microsecond",
   { tags: ['long'] },
   async () => {
-    const plan = drawPlan(drawSetup({ systemArgument: module, system: normalize(system), mutant: null }, 1));
+    const plan = drawPlan(drawSetup({ systemArgument: module, system: normalize(system), mutant: null, nodes: 3 }, 1));
     const subject = await subjectOf(plan);
-    const listed = (await simulate(plan, subject)).listed();
+    const listed = (await simulate({ ...plan, progress: null }, subject)).listed();
     const course = listed.course as ListedCourse;
     /** What all but the first client see. Only that one uses its key. */
     const seen = async (operations: ListedCourse['operations']): Promise<readonly string[]> => {

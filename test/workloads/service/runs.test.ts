@@ -15,7 +15,7 @@ const run = async (name: string, options: Partial<TestOptions> = {}) => {
     cluster: 'sim',
     seed: 1,
     storeDirectory: store,
-    timeLimitS: 6,
+    timeLimitS: 3,
     faults: ['none'],
     ...options,
   });
@@ -26,13 +26,16 @@ const tagsOf = (name: string) => ({ tags: name === 'sessions' ? [] : ['exhaustiv
 
 for (const name of ['sessions', 'orders']) {
   it(`${name}, fixed, matches its model`, tagsOf(name), async () => {
-    expect(await run(name, { settings: { fixed: true }, timeLimitS: 3 })).toMatchObject({ valid: true, reason: null });
+    expect(await run(name, { settings: { fixed: true } })).toMatchObject({ valid: true, reason: null });
   });
 }
 
 const reasons = { seats: /^(book|cancel|seatsLeft)\(/, sessions: /^(basket|add)\(/, limiter: /^request\(\)/ };
 for (const [name, reason] of Object.entries(reasons)) {
   it(`${name} returns a response that its model forbids, and the reason names the call`, tagsOf(name), async () => {
-    expect(await run(name)).toMatchObject({ valid: false, reason: expect.stringMatching(reason) as string });
+    expect(await run(name, { timeLimitS: name === 'sessions' ? 2 : 6 })).toMatchObject({
+      valid: false,
+      reason: expect.stringMatching(reason) as string,
+    });
   });
 }

@@ -6,7 +6,15 @@ import { runCampaign, type Campaign } from '../../../../src/search/fuzz/campaign
 import { resolveFuzz } from '../../../../src/search/fuzz/campaign-options.ts';
 
 async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Campaign> {
-  const { asked, ...how } = await resolveFuzz({ system: 'canary', seeds, nodes: 3, jobs: 1, shrinkBudgetS: 600 });
+  const shrink = forgetfulPerMille === undefined;
+  const { asked, ...how } = await resolveFuzz({
+    system: 'canary',
+    seeds,
+    nodes: 3,
+    jobs: 1,
+    shrink,
+    shrinkBudgetS: 600,
+  });
   const settings = forgetfulPerMille === undefined ? {} : { forgetfulPerMille };
   const directory = await mkdtemp(join(tmpdir(), 'clew-canary-'));
   const options = { ...how, asked: { ...asked, settings }, directory, earlier: null };
