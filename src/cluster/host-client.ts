@@ -10,6 +10,7 @@ import { callHeader, type Address } from './protocol-host/config.ts';
 import { type Connection, NoAnswer } from './cluster.ts';
 import type { Skew } from './faults.ts';
 import type { Status } from './protocol-host/api.ts';
+import type { IncomingFaults } from './protocol-host/inbox.ts';
 
 /** How long `observeHost` waits, in ms. */
 export const observeTimeoutMs = 500;
@@ -74,9 +75,9 @@ async function change(address: Address, path: string, body: unknown, doing: stri
 export const skewHost = (address: Address, skew: Skew): Promise<void> =>
   change(address, '/clock', skew, 'setting the clock');
 
-/** Makes the node hold back the messages of exactly these peers. */
-export const clogHost = (address: Address, peers: readonly NodeId[]): Promise<void> =>
-  change(address, '/clog', peers, 'clogging the links');
+/** Makes the node apply exactly these faults to the messages of its peers. */
+export const setHostLinks = (address: Address, faults: IncomingFaults): Promise<void> =>
+  change(address, '/links', faults, 'changing the links');
 
 /** Polls until the node responds; false if it has not after `timeoutMs`, or when `signal` aborts. */
 export async function untilAnswers(address: Address, timeoutMs: number, signal?: AbortSignal): Promise<boolean> {

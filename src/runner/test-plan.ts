@@ -8,11 +8,12 @@ import { schedule } from '../../nemesis/schedule.ts';
 import type { Settings } from '../../systems/protocol.ts';
 import type { Definition } from '../../systems/definition.ts';
 import type { Capabilities } from '../cluster/faults.ts';
+import { lateCopiesUs } from '../cluster/network-model/network.ts';
 import { simulatedWorld } from '../sim/programs/capabilities.ts';
 import { simulatorDefaults, type SimulatorKnobs } from '../sim/engine/knobs.ts';
 import { knobsOf, traitsOf } from '../sim/engine/draw-knobs.ts';
 import { random } from '../core/random.ts';
-import { machinesOf, withReactiveFaults, type RunPlan } from '../store/plan.ts';
+import { machinesOf, plannedFaults, withReactiveFaults, type RunPlan } from '../store/plan.ts';
 import { recoveryMs } from './course.ts';
 import { judgedBy, systemUnder, type Subject } from './extensions.ts';
 import { faultsFor, omittedFaults } from './fault-selection.ts';
@@ -99,6 +100,13 @@ function serverVariation<Value>(seed: number, name: string, values: readonly Val
   return random(Math.ceil(seed / seedsPerDraw), 'setting', name).pick(values);
 }
 
+/** Lets the duplicates of a protocol's messages arrive late. For servers, TCP discards them. */
+function withLateCopies(plan: RunPlan, system: Subject['system']): RunPlan {
+  if (abilitiesOfSystem(system).runPrograms || !plannedFaults(plan).includes('packet')) return plan;
+  const network = { ...plan.simulator.network, copyDelayUs: lateCopiesUs };
+  return { ...plan, version: 5, simulator: { ...plan.simulator, network } };
+}
+
 /** One run: its plan, its loaded system and workload, and metadata for its record. */
 export interface PlannedRun {
   readonly plan: RunPlan;
@@ -148,7 +156,8 @@ export function planTest(
       schedule: drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS),
     },
   };
-  const drawn = isReactive ? withReactiveFaults(timed, { untilMs: untilHealedMs(common.course.timeLimitS) }) : timed;
+  const reacting = isReactive ? withReactiveFaults(timed, { untilMs: untilHealedMs(common.course.timeLimitS) }) : timed;
+  const drawn = kind === 'sim' && isReactive ? withLateCopies(reacting, system) : reacting;
   const plan: RunPlan =
     badDisk.length === 0
       ? drawn

@@ -427,7 +427,7 @@ export function conformance(name: string, runId: string, make: (options: Cluster
         );
       });
 
-      check('deliver duplicated messages twice, if supported; TCP discards the copies', async () => {
+      check('deliver duplicated messages twice, if supported', async () => {
         const { capabilities, dropped, shape } = cluster.faults;
         if (capabilities.duplicate !== true) return;
         await allHear();
@@ -436,9 +436,24 @@ export function conformance(name: string, runId: string, make: (options: Cluster
         await value(a, 'send', b, 'doubled');
         await eventually(
           () => inboxOf(b, 'doubled'),
-          (inbox) => inbox.length === (capabilities.real === true ? 1 : 2),
+          (inbox) => inbox.length === 2,
         );
         expect(await dropped()).toBeGreaterThan(before);
+        await shape([]);
+      });
+
+      check('let messages overtake those that are held back, if supported', async () => {
+        const { capabilities, shape } = cluster.faults;
+        if (capabilities.reorder !== true) return;
+        await allHear();
+        await shape([{ edges: [[a, b]], reorder: 0.5 }]);
+        const sent = Array.from({ length: 40 }, (_, i) => `overtaken ${i}`);
+        for (const payload of sent) await value(a, 'send', b, payload);
+        const inbox = await eventually(
+          () => inboxOf(b, 'overtaken'),
+          (found) => found.length === sent.length,
+        );
+        expect(inbox.map((each) => (each as readonly Json[])[1])).not.toEqual(sent);
         await shape([]);
       });
 

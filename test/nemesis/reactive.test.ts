@@ -1,6 +1,7 @@
 /** @module-tag long */
 
 import { expect, it } from 'vitest';
+import { lateCopiesUs } from '../../src/cluster/network-model/network.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/test-options.ts';
@@ -40,6 +41,18 @@ it.each([400, 4000])('a partition lasts about as long as a failover after %i ms'
   const lastedMs = ((faults[0]?.toNs ?? 0) - (faults[0]?.fromNs ?? 0)) / 1e6;
   expect(lastedMs).toBeGreaterThan(electionTimeoutMs);
   expect(lastedMs).toBeLessThan(1.5 * electionTimeoutMs + 2000);
+});
+
+it('only a run with packet faults has late duplicates, which earlier releases would ignore', async () => {
+  const [some, none] = await Promise.all([planned({}), planned({ faults: ['kill'] })]);
+  expect(some.plan).toMatchObject({ version: 5, simulator: { network: { copyDelayUs: lateCopiesUs } } });
+  expect([none.plan.version, none.plan.simulator.network]).toEqual([4, undefined]);
+});
+
+it('scenarios go on although a Byzantine node and another fault stop the system', async () => {
+  const { played, failures, unknown } = await run({ system: 'hotstuff', rate: 20 });
+  expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
+  expect(played.map(({ name }) => name)).toContain('muteNode');
 });
 
 it('a short run still has an effect of each kind of fault', async () => {

@@ -23,6 +23,13 @@ test.concurrent('the inputs of killed nodes are executed again, and the invarian
   expect(times).toEqual(times.toSorted((a, b) => a - b));
 });
 
+test.concurrent('messages that arrived twice are executed twice', async () => {
+  const faults = ['packet:duplicate-all'];
+  const { results, trace } = await raft({ faults, faultIntervalS: 1, timeLimitS: 5, seed: 1 });
+  expect(results?.checkers['invariants']).toMatchObject({ valid: true });
+  expect(trace.filter(({ name }) => name.includes('the trace has no messages'))).toEqual([]);
+});
+
 test.concurrent('a bug that no client sees breaks an invariant, and the trace has the messages', async () => {
   const { results, trace } = await raft({ mutant: 'ack-before-sync', faults: ['none'], timeLimitS: 3, seed: 2 });
   expect(results?.checkers).toMatchObject({ invariants: { valid: false }, linearizable: { valid: true } });

@@ -10,7 +10,7 @@ import { connectHost, observeHost, skewHost, untilAnswers } from '../host-client
 import { parseNodeLog } from '../node-log.ts';
 import type { HostMachine, HostMachines } from './platform.ts';
 import type { Site, Software } from './software.ts';
-import { withClogs } from './host-clogs.ts';
+import { withLinkFaults } from './host-links.ts';
 import { inputCollector } from './input-collector.ts';
 
 const peerPort = 7000;
@@ -89,7 +89,7 @@ export function protocolHosts(options: ClusterOptions): Software<HostMachines> {
     },
     said: parseNodeLog,
     ended: (_program, how) => ({ exit: how, crash: null }),
-    faults: (control) => withClogs(control, () => started),
+    faults: (control) => withLinkFaults(control, () => started),
     skew: ({ door }, skew) => skewHost(door.outside, skew),
     // Always query the node, whatever its expected state: only its silence shows that a kill or a pause took effect.
     observe: ({ door }) => observeHost(door.outside),

@@ -18,6 +18,8 @@ export interface NetworkOptions {
   readonly slowUs: readonly number[];
   /** Messages per thousand that are duplicated. */
   readonly duplicatePerMille: number;
+  /** Each duplicate, by this knob or by a rule, is late by one of these. Absent: it is as fast as any message. */
+  readonly copyDelayUs?: readonly number[];
   /** Each link delivers in order, like one TCP connection, except for messages that are held back. */
   readonly inOrder: boolean;
   /** Messages per thousand that are held back for one of `heldBackUs`, so that later ones overtake them. */
@@ -36,6 +38,9 @@ export const localNetwork: NetworkOptions = {
   reorderPerMille: 0,
   heldBackUs: [1_000, 2_000, 4_000, 8_000, 15_000, 30_000, 60_000, 120_000],
 };
+
+/** Values for `copyDelayUs`. Some copies outlast an election or a restart, as a retry may. */
+export const lateCopiesUs: readonly number[] = [0, 0, 2_000, 10_000, 50_000, 200_000, 600_000, 2_000_000];
 
 /** One direction between two nodes. */
 export interface Link {
@@ -189,7 +194,7 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
   };
   const ofEdge = ([from, to]: Edge): Link => at(index.get(from) ?? -1, index.get(to) ?? -1);
 
-  const { duplicatePerMille, reorderPerMille, heldBackUs, inOrder } = options;
+  const { duplicatePerMille, copyDelayUs = [0], reorderPerMille, heldBackUs, inOrder } = options;
   const draw = (link: Link, what: number): number => rng.draw(link.family, link.ordinal * purposes + what);
   const drawForPing = (link: Link, what: number): number => rng.draw(link.pingFamily, link.pings * purposes + what);
   const latency = (link: Link, what: number): number => {
@@ -246,7 +251,7 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
       const drawn = draw(link, purpose.duplicate);
       if (drawn < link.duplicate) troubled++;
       else if (drawn >= either(link.duplicate, duplicatePerMille / 1000)) return -1;
-      return latency(link, purpose.copy);
+      return latency(link, purpose.copy) + choose(copyDelayUs, draw(link, purpose.held));
     },
     ping(link) {
       link.pings++;

@@ -1,16 +1,17 @@
 /**
  * A node's HTTP API, for clients, the control node and curl: `POST /request` takes a `Request` and returns a
- * `Response`; `GET /status`; `POST /clock` takes a `Skew`; `POST /clog` takes the peers whose messages wait;
+ * `Response`; `GET /status`; `POST /clock` takes a `Skew`; `POST /links` takes `IncomingFaults`;
  * `POST /stop` shuts the process down gracefully.
  */
 
 import { rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 
-import type { Json, NodeId, Request, Response } from '../../../systems/protocol.ts';
+import type { Json, Request, Response } from '../../../systems/protocol.ts';
 import type { Observation, Skew } from '../faults.ts';
 import { messageOf } from '../../core/errors.ts';
 import { callHeader, type Address } from './config.ts';
+import type { IncomingFaults } from './inbox.ts';
 
 const maxBodyBytes = 1024 * 1024;
 
@@ -34,7 +35,7 @@ export interface ApiOptions {
   readonly onRequest: (request: Request, call: number | null, answer: (response: Response) => void) => () => void;
   readonly status: () => Status;
   readonly onClock: (skew: Skew) => void;
-  readonly onClog: (peers: readonly NodeId[]) => void;
+  readonly onLinks: (faults: IncomingFaults) => void;
   readonly onStop: () => void;
 }
 
@@ -74,8 +75,8 @@ export async function openApi(options: ApiOptions): Promise<Api> {
       options.onClock(parseSkew(parseJson(body)));
       send(res, 200, { ok: true });
     },
-    'POST /clog': (body, res) => {
-      options.onClog(parsePeers(parseJson(body)));
+    'POST /links': (body, res) => {
+      options.onLinks(parseLinks(parseJson(body)));
       send(res, 200, { ok: true });
     },
     'POST /stop': (_body, res) => {
@@ -184,9 +185,9 @@ function parseSkew(value: Json): Skew {
   return { offsetMs, rate };
 }
 
-function parsePeers(value: Json): readonly NodeId[] {
-  if (Array.isArray(value) && value.every((peer) => typeof peer === 'string')) return value;
-  throw new BadRequest(400, 'the body is not a list of names; expected ["<peer>", …]');
+/** Only the control node sends this, so its details are not checked. */
+function parseLinks(value: Json): IncomingFaults {
+  return fields(value, (what) => new BadRequest(400, `${what}; expected {"<peer>": {…}}`)) as IncomingFaults;
 }
 
 function fields(value: Json, wrong: (what: string) => Error): Readonly<Record<string, Json | undefined>> {

@@ -134,7 +134,7 @@ export async function startHost(options: HostOptions): Promise<Host> {
       probes: { ...probes, ...replicaProbes(protocol.inspect()) },
     }),
     onClock: wall.set,
-    onClog: transport.clog,
+    onLinks: transport.setFaults,
     onStop: options.onStop,
   });
 

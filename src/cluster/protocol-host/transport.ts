@@ -8,6 +8,7 @@ import { createServer, type Socket } from 'node:net';
 import type { Json, NodeId } from '../../../systems/protocol.ts';
 import type { HostConfig } from './config.ts';
 import { encode, type Frame, frameReader } from './frames.ts';
+import { type IncomingFaults, openInbox } from './inbox.ts';
 import { outgoingLink, silentAfterMs } from './outgoing-link.ts';
 
 const tickEveryMs = 100;
@@ -21,8 +22,8 @@ export interface Transport {
   heardMs(): Record<NodeId, number>;
   /** For each peer the last round trip in ms, where there was one. */
   rttMs(): Record<NodeId, number>;
-  /** Holds back the messages of exactly these peers. Those held from other peers are delivered, in order. */
-  clog(peers: readonly NodeId[]): void;
+  /** Applies exactly these faults to the messages of peers. */
+  setFaults(faults: IncomingFaults): void;
   /** Messages dropped because a queue was full. */
   dropped(): number;
   close(): void;
@@ -46,15 +47,9 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
   const peers = Object.keys(config.peers);
   const receivedAt = new Map(peers.map((peer) => [peer, now()]));
   const incoming = new Map<Socket, { receivedAt: number }>();
-  /** By clogged peer. Its connections stay open, since a cut of one direction would stall TCP in both. */
-  const held = new Map<NodeId, (readonly [id: string, message: Json])[]>();
+  const inbox = openInbox(onMessage);
   const noteReceived = (peer: NodeId): void => {
-    if (!held.has(peer)) receivedAt.set(peer, now());
-  };
-  const receive = (from: NodeId, message: readonly [id: string, message: Json]): void => {
-    const queue = held.get(from);
-    if (queue === undefined) onMessage(from, ...message);
-    else queue.push(message);
+    if (!inbox.isClogged(peer)) receivedAt.set(peer, now());
   };
 
   const accept = (socket: Socket): void => {
@@ -73,7 +68,7 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
       }
       noteReceived(from);
       if (frame.kind === 'ping') socket.write(encode('pong', String(frame.sentAt)));
-      else if (frame.kind === 'message') receive(from, frame.message as [id: string, message: Json]);
+      else if (frame.kind === 'message') inbox.receive(from, ...(frame.message as [id: string, message: Json]));
     };
     const read = frameReader(onFrame);
     socket.on('data', (chunk) => {
@@ -128,15 +123,11 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
           return rtt === null ? [] : [[peer, rtt]];
         }),
       ),
-    clog(clogged) {
-      const released = [...held].filter(([peer]) => !clogged.includes(peer));
-      for (const [peer] of released) held.delete(peer);
-      for (const peer of clogged) held.set(peer, held.get(peer) ?? []);
-      for (const [peer, messages] of released) for (const message of messages) receive(peer, message);
-    },
+    setFaults: inbox.setFaults,
     dropped: () => [...links.values()].reduce((sum, link) => sum + link.dropped(), 0),
     close() {
       clearInterval(ticking);
+      inbox.close();
       server.close();
       for (const link of links.values()) link.close();
       for (const socket of incoming.keys()) socket.destroy();

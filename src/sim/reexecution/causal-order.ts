@@ -18,8 +18,8 @@ export interface Step {
 
 /** What the re-execution has produced so far. */
 export interface Effects {
-  /** The messages that were sent and will be delivered, as JSON by id. */
-  readonly messages: Map<string, string>;
+  /** The messages that were sent and will be delivered, as JSON by id. A duplicated one is delivered twice. */
+  readonly messages: Map<string, { readonly text: string; deliveriesLeft: number }>;
   /** The calls that have a response. */
   readonly responded: Set<number>;
   /** The incarnations that have exited. */

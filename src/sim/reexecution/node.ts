@@ -81,8 +81,9 @@ export function reexecutedNode(
       emit(self, 'sync', String(input.ticket));
     }
     if (input.kind !== 'message') return null;
-    const body = JSON.parse(effects.messages.get(input.id) ?? 'null') as Json;
-    effects.messages.delete(input.id);
+    const sent = effects.messages.get(input.id);
+    const body = JSON.parse(sent?.text ?? 'null') as Json;
+    if (sent !== undefined && --sent.deliveriesLeft === 0) effects.messages.delete(input.id);
     emit(self, 'deliver', input.from, body);
     return body;
   };

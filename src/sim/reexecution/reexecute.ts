@@ -68,7 +68,8 @@ export async function reexecute(system: System, log: InputLog<NodeEvent>, tracer
       world.emit(node, 'violation', name, detail);
     }),
     send(from, to, id, text) {
-      if (delivered.has(id)) effects.messages.set(id, text);
+      const deliveriesLeft = delivered.get(id);
+      if (deliveriesLeft !== undefined) effects.messages.set(id, { text, deliveriesLeft });
       if (trace === undefined) return;
       const body = JSON.parse(text) as Json;
       world.emit(from, 'send', to, body);
@@ -121,13 +122,14 @@ export async function reexecute(system: System, log: InputLog<NodeEvent>, tracer
 const inFlightMs = 100;
 
 function deliveriesIn({ entries }: InputLog<NodeEvent>) {
-  const delivered = new Set<string>();
+  /** How often, by id. */
+  const delivered = new Map<string, number>();
   let endAt = 0;
   for (const own of entries.values()) {
     for (const entry of own) {
       if (entry.kind !== 'input') continue;
       const [input] = entry.record;
-      if (input.kind === 'message') delivered.add(input.id);
+      if (input.kind === 'message') delivered.set(input.id, (delivered.get(input.id) ?? 0) + 1);
       endAt = Math.max(endAt, entry.at);
     }
   }

@@ -69,6 +69,12 @@ describe('probabilities', () => {
     expect(net.troubled()).toBe(struck.length);
   });
 
+  it('delay only the copy of a duplicated message by copyDelayUs', () => {
+    const net = make({ latencyUs: [100], duplicatePerMille: 1000, copyDelayUs: [0, 7000] });
+    const latencies = upTo(50).map(() => [net.next(net.link(0, 1), 0), net.duplicate(net.link(0, 1))].join());
+    expect(new Set(latencies)).toEqual(new Set(['100,100', '100,7100']));
+  });
+
   it('of packet rules and knobs combine: a message must escape both', () => {
     const net = make({ duplicatePerMille: 500 });
     net.shape([{ edges: [['n1', 'n2']], duplicate: 0.5 }]);

@@ -1,18 +1,39 @@
-/** Clogs the links of a protocol on a real cluster. The receiving host queues the messages, so no kernel feature is needed. */
+/** Tells the hosts of a protocol on a real cluster which messages to queue, duplicate or reorder (see `inbox.ts`). */
 
 import type { NodeId } from '../../../systems/protocol.ts';
 import { serial, type Serial } from '../../core/serial.ts';
-import type { Edge, FaultControl } from '../faults.ts';
-import { clogHost } from '../host-client.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { packetEffects, type Edge, type FaultControl, type PacketRule } from '../faults.ts';
+import { setHostLinks } from '../host-client.ts';
+import { lateCopiesUs, localNetwork } from '../network-model/network.ts';
+import type { IncomingFaults, LinkFaults } from '../protocol-host/inbox.ts';
 import type { HostMachines } from './platform.ts';
 import type { Site } from './software.ts';
 
 const retries = 4;
 const retryMs = 200;
 
+/** As in the simulator. */
+const delaysUs = { duplicate: lateCopiesUs, reorder: localNetwork.heldBackUs };
+
+function linkFaults(from: NodeId, to: NodeId, clogged: readonly Edge[], rules: readonly PacketRule[]): LinkFaults {
+  const isIn = (edges: readonly Edge[]): boolean => edges.some((edge) => edge[0] === from && edge[1] === to);
+  const own = rules.filter(({ edges }) => isIn(edges));
+  const delayOf = (effect: keyof typeof delaysUs) => {
+    const share = own.reduce((all, rule) => packetEffects[effect].merge(all, rule[effect] ?? 0), 0);
+    return share === 0 ? undefined : { share, delaysMs: delaysUs[effect].map((us) => us / 1000) };
+  };
+  return omitUndefined({
+    isClogged: isIn(clogged) || undefined,
+    duplicate: delayOf('duplicate'),
+    reorder: delayOf('reorder'),
+  });
+}
+
 /** `siteOf` is null until the cluster has started. */
-export function withClogs(control: FaultControl, siteOf: () => Site<HostMachines> | null): FaultControl {
+export function withLinkFaults(control: FaultControl, siteOf: () => Site<HostMachines> | null): FaultControl {
   let clogged: readonly Edge[] = [];
+  let rules: readonly PacketRule[] = [];
   /** What each running host has acknowledged. Null after a request without a response, which it may yet execute. */
   const applied = new Map<NodeId, string | null>();
   /** These don't listen yet. */
@@ -25,12 +46,14 @@ export function withClogs(control: FaultControl, siteOf: () => Site<HostMachines
     const site = siteOf();
     const machine = site?.machines.all.find(({ name }) => name === node);
     if (!site || !machine || site.isOver() || site.look(node).status !== 'up' || starting.has(node)) return;
-    const peers = clogged.flatMap(([from, to]) => (to === node ? [from] : []));
-    if (applied.has(node) ? applied.get(node) === peers.join() : peers.length === 0) return;
+    const links = control.nodes.map((from) => [from, linkFaults(from, node, clogged, rules)] as const);
+    const faults: IncomingFaults = Object.fromEntries(links.filter(([, link]) => Object.keys(link).length > 0));
+    const text = JSON.stringify(faults);
+    if (text === (applied.has(node) ? applied.get(node) : '{}')) return;
     applied.set(node, null);
     try {
-      await clogHost(machine.door.outside, peers);
-      applied.set(node, peers.join());
+      await setHostLinks(machine.door.outside, faults);
+      applied.set(node, text);
     } catch (thrown) {
       if (attemptsLeft === 0) throw thrown;
       // Another fault or a crash may have hit the node, which its status shows a moment later.
@@ -51,6 +74,12 @@ export function withClogs(control: FaultControl, siteOf: () => Site<HostMachines
     },
     async clog(edges) {
       clogged = edges;
+      await Promise.all(control.nodes.map(update));
+    },
+    async shape(next) {
+      // The packets get these rules too, since the kernel counts them and pings measure their delays.
+      await control.shape(next);
+      rules = next;
       await Promise.all(control.nodes.map(update));
     },
     async start(node) {
