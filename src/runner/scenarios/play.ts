@@ -29,6 +29,8 @@ const firstPrimitiveId = 100_000;
 /** Starts the scenarios beside the run's clients. Returns a function that says whether they are over. */
 export function playUnderSteadyLoad(run: Run, { schedule }: DrawnCourse): () => boolean {
   const { cluster, ending } = run;
+  // After an interrupt during the start, no event would ever stop them.
+  if (ending.signal.aborted) return () => true;
   let isOver = false;
   const work = background(cluster.clock, async (pause) => {
     const primitives = trialFaults(run, {}, pause, firstPrimitiveId);
