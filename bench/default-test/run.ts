@@ -1,7 +1,7 @@
 /**
  * What one default run of `clew test` finds: each mutant of a system without hints, or with `--correct` the system itself.
  *
- *   npm run bench -- default-test raft --cluster netns [--mutants a,b] [--runs 10] [--jobs 4] [-- OPTIONS OF TEST]
+ *   npm run bench -- default-test raft --cluster netns [--mutants a,b] [--runs 10] [--jobs 2] [-- OPTIONS OF TEST]
  *   npm run bench -- default-test --correct --cluster sim --runs 50
  *   npm run bench -- default-test [SYSTEM...] --write
  *
@@ -13,9 +13,8 @@
  * this commit, so it continues after an interrupt.
  */
 
-import { cpus } from 'node:os';
-import { execa } from 'execa';
 import { packageRoot, packageVersion } from '../../src/core/package.ts';
+import { originOf } from '../lib/origin.ts';
 import { markdown } from '../lib/performance-page.ts';
 import { measure, parseOptions } from './measure.ts';
 import { readRows, storeRow } from './stored-rows.ts';
@@ -31,11 +30,10 @@ else {
 }
 
 async function measureTrackRecord(names: readonly string[]): Promise<void> {
-  const { stdout: commit } = await execa('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: packageRoot });
-  const origin = { release: packageVersion(), commit, processor: cpus()[0]?.model ?? 'unknown' };
+  const origin = { release: packageVersion(), ...(await originOf(packageRoot)) };
   for (const row of readRows()) {
     const own = parseOptions(row.args.split(' '));
-    if (row.commit === commit || (names.length > 0 && !own.names.some((name) => names.includes(name)))) continue;
+    if (row.commit === origin.commit || (names.length > 0 && !own.names.some((name) => names.includes(name)))) continue;
     for (const { system, runs, invalid, withoutInvariants, unknown, valid } of await measure(own)) {
       if (invalid + unknown + valid === runs) storeRow({ ...row, runs, found: invalid, withoutInvariants, ...origin });
       else {

@@ -2,11 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { appendFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
-import { cpus, homedir } from 'node:os';
+import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { execa } from 'execa';
 import { messageOf } from '../../src/core/errors.ts';
+import { originOf } from '../lib/origin.ts';
 import {
   jsonLines,
   profileOfSeed,
@@ -93,13 +94,15 @@ const command = new Command('npm run bench -- known-bugs')
   .option('--write', 'store the results in results.jsonl, and generate the tables of RESULTS.md and the track record')
   .parse();
 const flags = command.opts<Flags>();
+if (flags.write && !flags.fixed)
+  command.error('--write publishes only bugs that the fixed version lacks: leave out --no-fixed.');
 if (process.platform !== 'linux') command.error('This benchmark reads CPU times from /proc: run it on Linux.');
 
 const cases = readCases(import.meta.dirname);
 const selected = selectCases(cases, command.args);
 const traced = selected.filter(isTraced);
 const scored = selected.filter((one) => !isTraced(one));
-const { stdout: commit } = await execa('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: flags.clew });
+const { commit, processor } = await originOf(flags.clew);
 const variant = [commit, flags.without && `without-${flags.without}`, flags.firstSeed > 1 && `from-${flags.firstSeed}`];
 const directory = flags.results ?? join(flags.cache, 'results', variant.filter(Boolean).join('-'));
 const resultsFile = join(directory, 'results.jsonl');
@@ -155,7 +158,7 @@ async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outco
 
 async function measure(one: Case): Promise<Result> {
   const date = new Date().toISOString().slice(0, 10);
-  let result: Result = { name: one.name, date, commit, processor: cpus()[0]?.model ?? 'unknown' };
+  let result: Result = { name: one.name, date, commit, processor };
   try {
     // A measurement without the fixed version can be completed later.
     const earlier = flags.again ? undefined : readResults().get(one.name);
