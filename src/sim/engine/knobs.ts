@@ -131,7 +131,8 @@ export const wideNetwork: NetworkOptions = {
 };
 
 export const simulatorDefaults: SimulatorOptions = {
-  network: localNetwork,
+  // A stored plan may have only the knobs that are named here.
+  network: { ...localNetwork, copyDelayUs: [0] },
   client: {
     latencyUs: localNetwork.latencyUs,
     anonymous: false,
