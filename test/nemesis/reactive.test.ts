@@ -43,7 +43,7 @@ it.each([400, 4000])('a partition lasts about as long as a failover after %i ms'
   expect(lastedMs).toBeLessThan(1.5 * electionTimeoutMs + 2000);
 });
 
-it('only a run with packet faults has late duplicates, which earlier releases would ignore', async () => {
+it('only a run with packet faults has late duplicates, which need version 5', async () => {
   const [some, none] = await Promise.all([planned({}), planned({ faults: ['kill'] })]);
   expect(some.plan).toMatchObject({ version: 5, simulator: { network: { copyDelayUs: lateCopiesUs } } });
   expect([none.plan.version, none.plan.simulator.network]).toEqual([4, undefined]);

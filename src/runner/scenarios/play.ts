@@ -117,7 +117,7 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
       ),
     struck: new Set(),
     disk: harmedDisk(run, primitives, nemesis),
-    toleratesMinority: later.length === schedule.length && toleratesMinority(subject.system, view.nodes.length),
+    toleratesMinority: !mayStall && toleratesMinority(subject.system, view.nodes.length),
     toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
     isOpening: !isShuffled && search === undefined,
     outageMs: outageMs ?? (can.outlastTimeouts && isTimed(plan.course) ? durationsMs.outageInTests : 0),
