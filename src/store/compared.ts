@@ -23,6 +23,14 @@ export interface Compared {
 
 export const describeSuspect = (what: string): string => `a suspect did not fail again by itself: ${what}`;
 
+/** Why a run without a failure has no verdict either. Undefined if it has one. */
+export function doubtAbout({ suspects = {}, skipped }: Partial<Compared> = {}): string | undefined {
+  const [suspect] = Object.keys(suspects);
+  if (suspect !== undefined) return describeSuspect(suspect);
+  if (skipped === undefined) return undefined;
+  return `the run stopped at a race that has been accepted since, before ${count(skipped, 'further trial')}; --resume repeats it`;
+}
+
 export function withoutAccepted(
   { suspects = {}, ...rest }: Compared,
   isAccepted: (failure: string) => boolean,

@@ -5,7 +5,7 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import { packageVersion } from '../../core/package.ts';
 import { generalized } from '../../core/cause.ts';
 import { rankOf } from '../../runner/races/findings.ts';
-import { describeSuspect, sumOfCompared, withoutAccepted, type Compared } from '../../store/compared.ts';
+import { doubtAbout, sumOfCompared, withoutAccepted, type Compared } from '../../store/compared.ts';
 import { acceptanceOf, unmatched, type Acceptance } from '../../store/acceptance.ts';
 import type { CampaignAsked, CampaignRecord, FailureClass, Reached, Undecided } from '../../store/campaign.ts';
 import { sumOfCalls, type DeclaredOperation } from '../../store/exercised.ts';
@@ -153,8 +153,7 @@ export function tally(
       sums.operations += operations;
       sums.virtualMs += virtualMs;
       const hasFailed = failures.some(({ failure }) => !isAccepted(failure));
-      const [suspect] = Object.keys(comparison?.suspects ?? {});
-      const doubt = unknown ?? (hasFailed || suspect === undefined ? undefined : describeSuspect(suspect));
+      const doubt = unknown ?? (hasFailed ? undefined : doubtAbout(comparison));
       if (doubt !== undefined) notJudged(seed, doubt);
       if (broke === true) sums.broke++;
       for (const [probe, times] of Object.entries(coverage)) {

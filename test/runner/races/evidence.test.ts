@@ -9,11 +9,11 @@ import { dataChanges } from '../../../src/cluster/servers/data-changes.ts';
 import { subjectOf } from '../../../src/runner/extensions.ts';
 import { classOf } from '../../../src/runner/failures.ts';
 import { ReferenceInstance } from '../../../src/runner/races/instance.ts';
+import { tally } from '../../../src/search/fuzz/tally.ts';
 import { runCampaign } from '../../../src/search/fuzz/campaign.ts';
 import type { SeedResult } from '../../../src/store/seed-results.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
 import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { tally } from '../../../src/search/fuzz/tally.ts';
 import { runSeed } from '../../../src/search/fuzz/work.ts';
 import { installed } from '../../../src/sim/servers/postgres/installed.ts';
 import type { Acceptance } from '../../../src/store/acceptance.ts';
@@ -82,7 +82,15 @@ describe.runIf(installed().found.length > 0)('a service whose responses hide its
     };
     const { trials, skipped } = await comparison([]);
     expect(skipped).toBeGreaterThan(0);
-    const resumed = await comparison([{ failure: 'races: *', reason: 'known' }]);
+    const accept = [{ failure: 'races: *', reason: 'known' }];
+    // A merge repeats nothing, so that run has no verdict.
+    const merged = tally([], [], accept);
+    merged.add(JSON.parse(readFileSync(join(directory, 'results.jsonl'), 'utf8')) as SeedResult);
+    expect(merged.record(resolved.asked, { smallest: new Map(), problems: new Map() }, '')).toMatchObject({
+      judged: 0,
+      undecided: [{ reason: expect.stringContaining('accepted since') as string }],
+    });
+    const resumed = await comparison(accept);
     expect(resumed.trials).toBeGreaterThan(trials);
     expect(resumed.skipped).toBe(0);
   });
