@@ -137,18 +137,25 @@ function inRounds(options: ScheduleOptions, traitors: readonly NodeId[]): readon
   });
 }
 
+/** The least `timeLimitMs` in which each of this many transient kinds has its turn. */
+export const shortestLimitMs = (
+  kinds: number,
+  { firstAtMs, shortestIntervalMs, tailMs }: Pace = measuredPace,
+): number => firstAtMs + kinds * shortestIntervalMs + tailMs;
+
 /** How many faults fit, and how far apart. */
 function slotsFor(
   kinds: number,
   { intervalMs, timeLimitMs, runOf = (ms) => Math.ceil(ms / 1000) }: ScheduleOptions,
-  { firstAtMs, shortestIntervalMs, tailMs }: Pace,
+  pace: Pace,
 ) {
+  const { firstAtMs, shortestIntervalMs, tailMs } = pace;
   if (!(intervalMs > 0)) throw new UsageError(`the fault interval must be more than 0 s, not ${intervalMs / 1000} s`);
   const spanMs = timeLimitMs - firstAtMs - tailMs;
-  const shortest = kinds * shortestIntervalMs;
-  if (spanMs < shortest) {
+  const shortestMs = shortestLimitMs(kinds, pace);
+  if (timeLimitMs < shortestMs) {
     const what = kinds === 1 ? 'a fault does' : `${kinds} kinds of faults, each once, do`;
-    const enough = runOf(shortest + firstAtMs + tailMs);
+    const enough = runOf(shortestMs);
     throw new UsageError(`${what} not fit into so short a run: ask for --time-limit ${enough}, or for fewer faults`);
   }
   const interval = Math.max(shortestIntervalMs, intervalMs);

@@ -49,10 +49,11 @@ export const disk: FaultKind = {
   needs: ['disk'],
   damaging: ['bit-flip', 'misdirected'],
   notFirst: ['torn', 'bit-flip', 'misdirected'],
-  shapes: (_nodes, capabilities) =>
-    shapes.filter(
-      (shape) => capabilities[shape === 'full' && capabilities.real === true ? 'disk' : needed[shape]] === true,
-    ),
+  shapes(_nodes, capabilities) {
+    // Real servers have a file system that can be filled. A protocol's host only interferes with its own syncs.
+    const hasRealDisks = capabilities.real === true && capabilities.disk === true && capabilities.commands === true;
+    return shapes.filter((shape) => capabilities[needed[shape]] === true || (shape === 'full' && hasRealDisks));
+  },
   draw,
   async apply(plan, target) {
     switch (plan.shape as Shape) {
@@ -113,10 +114,14 @@ async function hold(target: NemesisTarget, node: NodeId, trouble: Parameters<Nem
   const look = async () => (await target.whyDiskUnused?.(node)) ?? null;
   const whyUnused = (await look()) === null ? () => Promise.resolve(null) : look;
   const release = await target.addDiskTrouble(node, trouble);
+  const before = seen?.disk ?? null;
+  // A real disk goes on while the fault is on its way to it. One that counts its failures is judged by those.
+  const isLate = target.capabilities.real === true && before !== null && before.failed === undefined;
+  const syncs = isLate ? (await target.observe(node))?.disk?.syncs : undefined;
   return {
     node,
     incarnation: seen?.incarnation ?? null,
-    before: seen?.disk ?? null,
+    before: before && { ...before, syncs: syncs ?? before.syncs },
     whyUnused,
     release,
   } satisfies Troubled;

@@ -9,8 +9,7 @@ import { attempt, messageOf, RunError } from '../core/errors.ts';
 import { callHeader, type Address } from './protocol-host/config.ts';
 import { type Connection, NoAnswer } from './cluster.ts';
 import type { Skew } from './faults.ts';
-import type { Status } from './protocol-host/api.ts';
-import type { IncomingFaults } from './protocol-host/inbox.ts';
+import type { HostFaults, Status } from './protocol-host/api.ts';
 
 /** How long `observeHost` waits, in ms. */
 export const observeTimeoutMs = 500;
@@ -75,9 +74,9 @@ async function change(address: Address, path: string, body: unknown, doing: stri
 export const skewHost = (address: Address, skew: Skew): Promise<void> =>
   change(address, '/clock', skew, 'setting the clock');
 
-/** Makes the node apply exactly these faults to the messages of its peers. */
-export const setHostLinks = (address: Address, faults: IncomingFaults): Promise<void> =>
-  change(address, '/links', faults, 'changing the links');
+/** Makes the node apply exactly these faults to the messages of its peers, and to its disk. */
+export const setHostFaults = (address: Address, faults: HostFaults): Promise<void> =>
+  change(address, '/faults', faults, 'changing the faults');
 
 /** Polls until the node responds; false if it has not after `timeoutMs`, or when `signal` aborts. */
 export async function untilAnswers(address: Address, timeoutMs: number, signal?: AbortSignal): Promise<boolean> {

@@ -4,7 +4,7 @@ import { damageableOf } from '../../nemesis/faults/damage.ts';
 import type { ScheduledFault } from '../../nemesis/fault.ts';
 import { damageMaxOf } from '../../nemesis/faults/membership.ts';
 import { capabilitiesWithin } from '../../nemesis/selection/memory.ts';
-import { schedule } from '../../nemesis/schedule.ts';
+import { schedule, shortestLimitMs } from '../../nemesis/schedule.ts';
 import type { Settings } from '../../systems/protocol.ts';
 import type { Definition } from '../../systems/definition.ts';
 import type { Capabilities } from '../cluster/faults.ts';
@@ -16,7 +16,7 @@ import { random } from '../core/random.ts';
 import { machinesOf, plannedFaults, withReactiveFaults, type RunPlan } from '../store/plan.ts';
 import { recoveryMs } from './course.ts';
 import { judgedBy, systemUnder, type Subject } from './extensions.ts';
-import { faultsFor, omittedFaults } from './fault-selection.ts';
+import { faultsFor, omittedFaults, type FaultTarget } from './fault-selection.ts';
 import type { ResolvedOptions } from './resolve-test.ts';
 import { portableFor, type Selection } from './select-cluster.ts';
 import { commandOf, defaults } from './test-options.ts';
@@ -107,6 +107,14 @@ function withLateCopies(plan: RunPlan, system: Subject['system']): RunPlan {
   return { ...plan, version: 5, simulator: { ...plan.simulator, network } };
 }
 
+/** Until 0.6.0 a protocol had no disk faults on real clusters. A run that was just long enough without them must still work. */
+function withinTimeLimit(asked: ResolvedOptions, system: Subject['system'], target: FaultTarget): FaultTarget {
+  if (target.kind === 'sim' || asked.faultSource === 'user' || abilitiesOfSystem(system).runPrograms) return target;
+  const { length } = faultsFor(asked, system, target).filter(({ isInborn }) => isInborn !== true);
+  if (untilHealedMs(asked.plan.course.timeLimitS) >= shortestLimitMs(length)) return target;
+  return { ...target, capabilities: { ...target.capabilities, disk: 'the run is too short; raise --time-limit' } };
+}
+
 /** One run: its plan, its loaded system and workload, and metadata for its record. */
 export interface PlannedRun {
   readonly plan: RunPlan;
@@ -133,7 +141,7 @@ export function planTest(
     : common.settings;
   const system = systemUnder(asked.system, settings);
   const capabilities = capabilitiesWithin(machines, system.budget, common.nodes.length);
-  const target = { kind, machines: machinesOf(common), capabilities };
+  const target = withinTimeLimit(asked, system, { kind, machines: machinesOf(common), capabilities });
   const faults = faultsFor(asked, system, target);
   const options = { ...asked, system, faults };
   // A test ends with a check of progress, so the system has to do without the harmed node.

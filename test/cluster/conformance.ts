@@ -298,6 +298,17 @@ export function conformance(name: string, runId: string, make: (options: Cluster
         await sync;
       });
 
+      check('take longer for each sync while they are slow, also after a restart, if supported', async () => {
+        const { disk, kill, start } = cluster.faults;
+        if (disk === undefined) return;
+        await disk(b, [{ kind: 'slow', syncMs: 200 }]);
+        await kill(b);
+        await start(b);
+        await value(b, 'sync');
+        expect((await observation(b)).disk?.lastSyncMs).toBeGreaterThanOrEqual(200);
+        await disk(b, []);
+      });
+
       check('end the process when a sync fails, if supported', async () => {
         const { disk } = cluster.faults;
         if (disk === undefined) return;

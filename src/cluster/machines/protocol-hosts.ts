@@ -5,12 +5,13 @@
 
 import { bundleHost } from '../protocol-host/bundle.ts';
 import type { HostConfig } from '../protocol-host/config.ts';
+import { realClock } from '../clock.ts';
 import { NoAnswer, traitorsMaxOf, type ClusterOptions } from '../cluster.ts';
 import { connectHost, observeHost, skewHost, untilAnswers } from '../host-client.ts';
 import { parseNodeLog } from '../node-log.ts';
 import type { HostMachine, HostMachines } from './platform.ts';
 import type { Site, Software } from './software.ts';
-import { withLinkFaults } from './host-links.ts';
+import { withHostFaults, withRetries } from './host-faults.ts';
 import { inputCollector } from './input-collector.ts';
 
 const peerPort = 7000;
@@ -89,8 +90,11 @@ export function protocolHosts(options: ClusterOptions): Software<HostMachines> {
     },
     said: parseNodeLog,
     ended: (_program, how) => ({ exit: how, crash: null }),
-    faults: (control) => withLinkFaults(control, () => started),
-    skew: ({ door }, skew) => skewHost(door.outside, skew),
+    faults: (control) => withHostFaults(control, () => started),
+    skew: ({ name, door }, skew) =>
+      withRetries(realClock, async () => {
+        if (started?.look(name).status === 'up') await skewHost(door.outside, skew);
+      }),
     // Always query the node, whatever its expected state: only its silence shows that a kill or a pause took effect.
     observe: ({ door }) => observeHost(door.outside),
     connect(machine, client = 'administrator') {

@@ -1,6 +1,6 @@
 /**
  * A node's HTTP API, for clients, the control node and curl: `POST /request` takes a `Request` and returns a
- * `Response`; `GET /status`; `POST /clock` takes a `Skew`; `POST /links` takes `IncomingFaults`;
+ * `Response`; `GET /status`; `POST /clock` takes a `Skew`; `POST /faults` takes `HostFaults`;
  * `POST /stop` shuts the process down gracefully.
  */
 
@@ -10,8 +10,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Json, Request, Response } from '../../../systems/protocol.ts';
 import type { Observation, Skew } from '../faults.ts';
 import { messageOf } from '../../core/errors.ts';
+import { isList } from '../../core/json.ts';
 import { callHeader, type Address } from './config.ts';
-import type { IncomingFaults } from './inbox.ts';
+import type { DiskFaults } from './disk-faults.ts';
+import type { IncomingFaults, LinkFaults, RandomDelay } from './inbox.ts';
 
 const maxBodyBytes = 1024 * 1024;
 
@@ -26,6 +28,12 @@ export interface Status extends Observation {
   readonly inputs: number;
 }
 
+/** The faults that only the host can apply. */
+export interface HostFaults {
+  readonly links: IncomingFaults;
+  readonly disk: DiskFaults;
+}
+
 export interface ApiOptions {
   readonly address: Address;
   /**
@@ -35,7 +43,7 @@ export interface ApiOptions {
   readonly onRequest: (request: Request, call: number | null, answer: (response: Response) => void) => () => void;
   readonly status: () => Status;
   readonly onClock: (skew: Skew) => void;
-  readonly onLinks: (faults: IncomingFaults) => void;
+  readonly onFaults: (faults: HostFaults) => void;
   readonly onStop: () => void;
 }
 
@@ -75,8 +83,8 @@ export async function openApi(options: ApiOptions): Promise<Api> {
       options.onClock(parseSkew(parseJson(body)));
       send(res, 200, { ok: true });
     },
-    'POST /links': (body, res) => {
-      options.onLinks(parseLinks(parseJson(body)));
+    'POST /faults': (body, res) => {
+      options.onFaults(parseFaults(parseJson(body)));
       send(res, 200, { ok: true });
     },
     'POST /stop': (_body, res) => {
@@ -185,12 +193,43 @@ function parseSkew(value: Json): Skew {
   return { offsetMs, rate };
 }
 
-/** Only the control node sends this, so its details are not checked. */
-function parseLinks(value: Json): IncomingFaults {
-  return fields(value, (what) => new BadRequest(400, `${what}; expected {"<peer>": {…}}`)) as IncomingFaults;
+function parseFaults(value: Json): HostFaults {
+  const wrong = (what: string) => new BadRequest(400, `${what}; expected {"links": {"<peer>": {…}}, "disk": {…}}`);
+  const amount = (given?: Json): number => {
+    if (typeof given === 'number' && given >= 0) return given;
+    throw wrong(`${JSON.stringify(given)} is not a number >= 0`);
+  };
+  const delay = (given: Json, name: string): RandomDelay => {
+    const { share, delaysMs = null } = fields(given, wrong, name);
+    if (!isList(delaysMs) || delaysMs.length === 0) throw wrong('"delaysMs" is not a list of numbers');
+    return { share: amount(share), delaysMs: delaysMs.map(amount) };
+  };
+  const link = (peer: string, given: Json = null): LinkFaults => {
+    const { isClogged, duplicate, reorder } = fields(given, wrong, `"${peer}"`);
+    return {
+      isClogged: isClogged === true,
+      ...(duplicate !== undefined && { duplicate: delay(duplicate, '"duplicate"') }),
+      ...(reorder !== undefined && { reorder: delay(reorder, '"reorder"') }),
+    };
+  };
+  const { links = null, disk = null } = fields(value, wrong);
+  const peers = Object.entries(fields(links, wrong, '"links"'));
+  const { slowMs, isStalled, isFailing } = fields(disk, wrong, '"disk"');
+  return {
+    links: Object.fromEntries(peers.map(([peer, given]) => [peer, link(peer, given)])),
+    disk: {
+      ...(slowMs !== undefined && { slowMs: amount(slowMs) }),
+      isStalled: isStalled === true,
+      isFailing: isFailing === true,
+    },
+  };
 }
 
-function fields(value: Json, wrong: (what: string) => Error): Readonly<Record<string, Json | undefined>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw wrong('the body is not an object');
+function fields(
+  value: Json,
+  wrong: (what: string) => Error,
+  name = 'the body',
+): Readonly<Record<string, Json | undefined>> {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw wrong(`${name} is not an object`);
   return value as Readonly<Record<string, Json>>;
 }

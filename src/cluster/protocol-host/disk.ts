@@ -4,6 +4,8 @@
  */
 
 import type { Disk, DiskImage, SyncTicket } from '../../../systems/protocol.ts';
+import type { DiskObservation } from '../faults.ts';
+import { diskFaults, type DiskFaults } from './disk-faults.ts';
 import { applyWrite, imageOf, snapshot, type DiskWrite, writesOf } from './disk-image.ts';
 import { openWal, type Wal } from './wal.ts';
 
@@ -20,6 +22,8 @@ export interface HostDisk {
   readonly recovered: DiskImage;
   /** Bytes of an unfinished write that recovery dropped. */
   readonly droppedBytes: number;
+  readonly setFaults: (faults: DiskFaults) => void;
+  observe(): DiskObservation;
   /** Resolves when no sync is in progress. */
   idle(): Promise<void>;
   /** Call this only when idle. Nothing may be written afterwards. */
@@ -45,6 +49,8 @@ export async function openDisk(options: HostDiskOptions): Promise<HostDisk> {
   const image = imageOf(payloads.flatMap((payload) => JSON.parse(payload) as DiskWrite[]));
   const recovered = snapshot(image);
 
+  const faults = diskFaults();
+  const times = syncTimes();
   let writes: DiskWrite[] = [];
   let tickets = 0;
   let waiting: SyncTicket[] = [];
@@ -63,11 +69,13 @@ export async function openDisk(options: HostDiskOptions): Promise<HostDisk> {
       writes = writes.slice(covered);
       waiting = [];
       covered = 0;
-      if (batch.length > 0) {
+      await faults.sync(async () => {
+        if (batch.length === 0) return;
         options.beforeWrite?.();
         await wal.append(JSON.stringify(batch));
         for (const write of batch) applyWrite(image, write);
-      }
+      });
+      times.complete(done.length);
       for (const ticket of done) onSynced(ticket);
       if (wal.size >= smallest && wal.size >= compactAtFactor * compactSize) compactSize = await compact(wal, image);
     }
@@ -87,6 +95,7 @@ export async function openDisk(options: HostDiskOptions): Promise<HostDisk> {
     trim: (log, first) => void writes.push(['trim', log, position(first)]),
     sync() {
       waiting.push(tickets);
+      times.begin();
       covered = writes.length;
       // After a failed write `flushing` stays as it is, so that nothing is ever written again.
       flushing ??= flush().catch(fail);
@@ -97,10 +106,28 @@ export async function openDisk(options: HostDiskOptions): Promise<HostDisk> {
     disk,
     recovered,
     droppedBytes,
+    setFaults: faults.set,
+    observe: () => ({ ...times.observe(), droppedBytes }),
     async idle() {
       while (flushing !== null && !failed) await flushing;
     },
     close: wal.close,
+  };
+}
+
+/** Measures syncs, which complete in the order in which they began. */
+function syncTimes() {
+  const beganMs: number[] = [];
+  let syncs = 0;
+  let lastSyncMs: number | null = null;
+  const ageOf = (atMs?: number): number => (atMs === undefined ? 0 : Math.ceil(performance.now() - atMs));
+  return {
+    begin: (): void => void beganMs.push(performance.now()),
+    complete(count: number): void {
+      syncs += count;
+      lastSyncMs = ageOf(beganMs.splice(0, count).at(-1));
+    },
+    observe: () => ({ syncs, lastSyncMs, waitingMs: ageOf(beganMs[0]) }),
   };
 }
 

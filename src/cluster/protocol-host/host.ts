@@ -43,11 +43,12 @@ export interface Host {
   stop(): Promise<void>;
 }
 
+const monotonicNow = (): number => performance.now();
+
 /** Resolves once the node serves its API. Rejects if it can't listen, can't read its disk, or the mutant is unknown. */
 export async function startHost(options: HostOptions): Promise<Host> {
   const { config, system, incarnation, log, recorder } = options;
   const create = creatorOf(system.under?.(config.settings) ?? system, config.mutant, config.traitor);
-  const monotonicNow = () => performance.now();
   const wall = wallClock(realClock.now);
   const requests = pendingRequests();
   const probes: Record<string, Json> = {};
@@ -77,7 +78,7 @@ export async function startHost(options: HostOptions): Promise<Host> {
       options.onDiskError(error);
     },
   });
-  const { droppedBytes: bytes } = opened;
+  const bytes = opened.droppedBytes;
   if (bytes > 0) log({ kind: 'log', name: 'recovery dropped an unfinished write', detail: { bytes } });
 
   const transport = await openTransport({
@@ -131,10 +132,14 @@ export async function startHost(options: HostOptions): Promise<Host> {
       rttMs: transport.rttMs(),
       queueDrops: transport.dropped(),
       inputs: recorder.count(),
+      disk: opened.observe(),
       probes: { ...probes, ...replicaProbes(protocol.inspect()) },
     }),
     onClock: wall.set,
-    onLinks: transport.setFaults,
+    onFaults({ links, disk }) {
+      transport.setFaults(links);
+      opened.setFaults(disk);
+    },
     onStop: options.onStop,
   });
 

@@ -34,7 +34,7 @@ function allowedKinds({ plan, can, faults }: Run, hasLinks: boolean): ReadonlySe
   if (kinds.has('pause') && slow === true) kinds.add('slowNode');
   // A slow sync only pauses a thread. But a test reports on exactly the faults that it has named.
   const maySlowDisks = kinds.has('disk') || (kinds.has('pause') && !isTimed(plan.course));
-  if (maySlowDisks && disk === true && real !== true) kinds.add('slowSync');
+  if (maySlowDisks && disk === true && (real !== true || !can.runPrograms)) kinds.add('slowSync');
   return kinds;
 }
 

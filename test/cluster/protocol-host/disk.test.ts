@@ -45,6 +45,30 @@ test('a new disk is empty', async () => {
   expect(plain((await open()).recovered)).toEqual({ values: {}, logs: {} });
 });
 
+test('a stalled sync has written nothing, and completes when the stall ends', async () => {
+  const first = await open();
+  first.setFaults({ isStalled: true });
+  first.disk.put('vote', 'n1');
+  first.disk.sync();
+  await expect.poll(() => first.observe().waitingMs).toBeGreaterThan(50);
+  expect([first.synced, plain((await open()).recovered)]).toEqual([[], { values: {}, logs: {} }]);
+  first.setFaults({});
+  await first.idle();
+  expect(first.observe()).toMatchObject({ syncs: 1, waitingMs: 0 });
+  expect(plain((await open()).recovered)).toEqual({ values: { vote: 'n1' }, logs: {} });
+});
+
+test('a sync that is stalled when syncs begin to fail is never reported as complete', async () => {
+  const first = await open();
+  first.setFaults({ isStalled: true });
+  first.disk.put('vote', 'n1');
+  const sync = first.sync();
+  await expect.poll(() => first.observe().waitingMs).toBeGreaterThan(5);
+  first.setFaults({ isFailing: true });
+  await sync;
+  expect([first.synced, first.errors.map(String)]).toEqual([[], [expect.stringContaining('EIO')]]);
+});
+
 test('writes after the last sync are lost, those before it are not', async () => {
   const first = await open();
   first.disk.put('vote', 'n1');

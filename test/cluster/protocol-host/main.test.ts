@@ -118,6 +118,9 @@ describe('the API', () => {
       ['POST', '/request', `{"f":"${'x'.repeat(2_000_000)}"}`, 413, 'bytes'],
       ['POST', '/clock', '{"offsetMs":1}', 400, '\\"rate\\" is not a number'],
       ['POST', '/clock', '{"offsetMs":1,"rate":-1}', 400, '>= 0'],
+      ['POST', '/faults', '{"links":{}}', 400, '\\"disk\\" is not an object'],
+      ['POST', '/faults', '{"links":{},"disk":{"slowMs":"1"}}', 400, 'is not a number'],
+      ['POST', '/faults', '{"links":{"n2":{"reorder":{"share":1}}},"disk":{}}', 400, 'delaysMs'],
       ['GET', '/request', undefined, 405, 'POST /request'],
       ['GET', '/', undefined, 404, 'GET /status'],
     ];

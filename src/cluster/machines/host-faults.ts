@@ -1,12 +1,15 @@
-/** Tells the hosts of a protocol on a real cluster which messages to queue, duplicate or reorder (see `inbox.ts`). */
+/** Tells the hosts of a protocol on a real cluster the faults of their messages (`inbox.ts`) and syncs (`disk-faults.ts`). */
 
 import type { NodeId } from '../../../systems/protocol.ts';
 import { serial, type Serial } from '../../core/serial.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import { packetEffects, type Edge, type FaultControl, type PacketRule } from '../faults.ts';
-import { setHostLinks } from '../host-client.ts';
+import type { Clock } from '../clock.ts';
+import { packetEffects, type DiskTrouble, type Edge, type FaultControl, type PacketRule } from '../faults.ts';
+import { setHostFaults } from '../host-client.ts';
 import { lateCopiesUs, localNetwork } from '../network-model/network.ts';
-import type { IncomingFaults, LinkFaults } from '../protocol-host/inbox.ts';
+import type { HostFaults } from '../protocol-host/api.ts';
+import type { DiskFaults } from '../protocol-host/disk-faults.ts';
+import type { LinkFaults } from '../protocol-host/inbox.ts';
 import type { HostMachines } from './platform.ts';
 import type { Site } from './software.ts';
 
@@ -30,10 +33,38 @@ function linkFaults(from: NodeId, to: NodeId, clogged: readonly Edge[], rules: r
   });
 }
 
+function diskFaults(troubles: readonly DiskTrouble[]): DiskFaults {
+  const slowMs = troubles.reduce((sum, trouble) => sum + (trouble.kind === 'slow' ? trouble.syncMs : 0), 0);
+  return omitUndefined({
+    slowMs: slowMs || undefined,
+    isStalled: troubles.some(({ kind }) => kind === 'stall') || undefined,
+    isFailing: troubles.some(({ kind }) => kind === 'io-error') || undefined,
+  });
+}
+
+const noFaults = JSON.stringify({ links: {}, disk: {} } satisfies HostFaults);
+
+/**
+ * Repeats a request to a host until it succeeds. A failing disk, a crash or another fault may have hit the node, which its
+ * status shows only a moment later, so `request` has to check that first.
+ */
+export async function withRetries(clock: Clock, request: () => Promise<void>): Promise<void> {
+  for (let attemptsLeft = retries; ; attemptsLeft--) {
+    try {
+      await request();
+      return;
+    } catch (thrown) {
+      if (attemptsLeft === 0) throw thrown;
+      await clock.sleep(retryMs);
+    }
+  }
+}
+
 /** `siteOf` is null until the cluster has started. */
-export function withLinkFaults(control: FaultControl, siteOf: () => Site<HostMachines> | null): FaultControl {
+export function withHostFaults(control: FaultControl, siteOf: () => Site<HostMachines> | null): FaultControl {
   let clogged: readonly Edge[] = [];
   let rules: readonly PacketRule[] = [];
+  const troubles = new Map<NodeId, readonly DiskTrouble[]>();
   /** What each running host has acknowledged. Null after a request without a response, which it may yet execute. */
   const applied = new Map<NodeId, string | null>();
   /** These don't listen yet. */
@@ -42,35 +73,31 @@ export function withLinkFaults(control: FaultControl, siteOf: () => Site<HostMac
   const queues = new Map<NodeId, Serial>();
 
   /** A paused host can't respond, and one that is down has lost its queues. They catch up when they are back. */
-  async function send(node: NodeId, attemptsLeft: number): Promise<void> {
+  async function send(node: NodeId): Promise<void> {
     const site = siteOf();
     const machine = site?.machines.all.find(({ name }) => name === node);
     if (!site || !machine || site.isOver() || site.look(node).status !== 'up' || starting.has(node)) return;
     const links = control.nodes.map((from) => [from, linkFaults(from, node, clogged, rules)] as const);
-    const faults: IncomingFaults = Object.fromEntries(links.filter(([, link]) => Object.keys(link).length > 0));
+    const faults: HostFaults = {
+      links: Object.fromEntries(links.filter(([, link]) => Object.keys(link).length > 0)),
+      disk: diskFaults(troubles.get(node) ?? []),
+    };
     const text = JSON.stringify(faults);
-    if (text === (applied.has(node) ? applied.get(node) : '{}')) return;
+    if (text === (applied.has(node) ? applied.get(node) : noFaults)) return;
     applied.set(node, null);
-    try {
-      await setHostLinks(machine.door.outside, faults);
-      applied.set(node, text);
-    } catch (thrown) {
-      if (attemptsLeft === 0) throw thrown;
-      // Another fault or a crash may have hit the node, which its status shows a moment later.
-      await site.clock.sleep(retryMs);
-      await send(node, attemptsLeft - 1);
-    }
+    await setHostFaults(machine.door.outside, faults);
+    applied.set(node, text);
   }
   function update(node: NodeId): Promise<void> {
     const enqueue = queues.get(node) ?? serial();
     queues.set(node, enqueue);
-    return enqueue(() => send(node, retries));
+    return enqueue(() => withRetries(control.clock, () => send(node)));
   }
 
   return {
     ...control,
     get capabilities() {
-      return { ...control.capabilities, clog: true as const };
+      return { ...control.capabilities, clog: true as const, disk: true as const };
     },
     async clog(edges) {
       clogged = edges;
@@ -81,6 +108,10 @@ export function withLinkFaults(control: FaultControl, siteOf: () => Site<HostMac
       await control.shape(next);
       rules = next;
       await Promise.all(control.nodes.map(update));
+    },
+    async disk(node, next) {
+      troubles.set(node, next);
+      await update(node);
     },
     async start(node) {
       if (siteOf()?.look(node).status === 'down') applied.delete(node);
