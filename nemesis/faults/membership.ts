@@ -186,12 +186,14 @@ export function membership(system: Administered): FaultKind {
         }
       };
       const work = background(target.clock, async (pause) => {
-        const listed = want(null, pause);
-        listed.catch(() => undefined);
-        // A leader that is cut off does not respond to that, and would never get the change.
-        present = plan['isUrgent'] === true ? inOrder(target.nodes) : await listed;
+        // A leader that is cut off would not list the members, and so never get the change.
+        const isUrgent = plan['isUrgent'] === true;
+        present = isUrgent ? inOrder(target.nodes) : await want(null, pause);
         for (const wanted of steps) {
-          if (!(await reach(wanted, pause))) return;
+          const reached = reach(wanted, pause);
+          // Another administrator lists the members while they change.
+          if (isUrgent) want(null, pause).catch(() => undefined);
+          if (!(await reached)) return;
           hasReached = true;
           if (!(await pause(betweenStepsMs))) return;
         }

@@ -7,7 +7,7 @@ import { pickWeighted } from '../../src/core/random.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import { allDone } from '../background.ts';
 import type { Release } from '../fault.ts';
-import { conditions } from './conditions.ts';
+import type { Condition } from './conditions.ts';
 import { beforeRemoval, scenarios, type Scenario, type ScenarioName } from './library.ts';
 import { composition } from './odds.ts';
 import type { Injector, Stage } from './stage.ts';
@@ -22,8 +22,8 @@ export interface ComposeOptions {
   readonly extraSteps: readonly Choice[];
   /** That a situation leads to one of them. */
   readonly odds: number;
-  /** The names of the conditions under which the scenario may be played. */
-  readonly conditions: readonly string[];
+  /** By name, the conditions under which the scenario may be played. */
+  readonly conditions: Readonly<Record<string, Condition>>;
   /** Whether another fault may begin. */
   readonly hasTime: () => boolean;
   readonly onPlay: (name: string) => void;
@@ -95,8 +95,8 @@ async function watchElections({ view, wait }: Stage, isOver: () => boolean, onSi
 
 async function beginConditions(stage: Stage, options: ComposeOptions): Promise<readonly Release[]> {
   const releases: Release[] = [];
-  for (const [name, { needs, odds, begin }] of Object.entries(conditions)) {
-    if (!options.conditions.includes(name) || !stage.faults.allows(needs) || stage.random.next() >= odds) continue;
+  for (const [name, { needs, odds, begin }] of Object.entries(options.conditions)) {
+    if (!stage.faults.allows(needs) || stage.random.next() >= odds) continue;
     options.onPlay(name);
     releases.push(...(await begin(stage)));
   }
@@ -108,8 +108,11 @@ export async function playComposed(stage: Stage, name: ScenarioName, options: Co
   const { extraSteps, odds, hasTime } = options;
   const { random, struck } = stage;
   const node = drawNode(stage);
-  if (odds === 0) return playAlone(stage, name, node, options);
   const releases = await beginConditions(stage, options);
+  const endConditions = async (): Promise<void> => {
+    for (const release of releases) await release();
+  };
+  if (odds === 0) return playAlone(stage, name, node, options).finally(endConditions);
   const started: Promise<unknown>[] = [];
   let active = 0;
   let isOver = false;
@@ -130,6 +133,6 @@ export async function playComposed(stage: Stage, name: ScenarioName, options: Co
   const watch = watchElections(stage, () => isOver, onSituation);
   const result = await playAlone(stage, name, node, options, onSituation).finally(() => (isOver = true));
   await allDone([watch, ...started]);
-  for (const release of releases) await release();
+  await endConditions();
   return result;
 }

@@ -22,7 +22,7 @@ const packets = (effect: string, odds: number, ...amounts: readonly Readonly<Rec
   ],
 });
 
-export const conditions: Readonly<Record<string, Condition>> = {
+export const conditions = {
   slowLinks: packets('delay', 0.5, { delayMs: 1, jitterMs: 10 }, { delayMs: 5, jitterMs: 40 }),
   lossyLinks: packets('loss', 0.35, { loss: 0.03 }, { loss: 0.1 }, { loss: 0.2 }),
   duplicates: packets('duplicate', 0.5, { duplicate: 0.2 }),
@@ -37,4 +37,7 @@ export const conditions: Readonly<Record<string, Condition>> = {
         ),
       ),
   },
-};
+} satisfies Record<string, Condition>;
+
+/** Other conditions are packet faults, which take a real cluster long to measure. */
+export const openingConditions = { slowDisks: { ...conditions.slowDisks, odds: 1 } };

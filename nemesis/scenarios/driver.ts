@@ -10,9 +10,10 @@ import type { FaultPlan, Release, ScheduledFault } from '../fault.ts';
 import { majorityOf } from '../topology.ts';
 import { surveyFunctions } from './at-sites.ts';
 import { playComposed, type Choice } from './compose.ts';
-import { conditions } from './conditions.ts';
+import { conditions, openingConditions, type Condition } from './conditions.ts';
 import {
   isPossible,
+  openingWithConditions,
   scenarios,
   weights as allWeights,
   type Scenario,
@@ -20,7 +21,7 @@ import {
   type Weights,
 } from './library.ts';
 import { restoreMembers } from './maintenance.ts';
-import { composition, durationsMs } from './odds.ts';
+import { composition, durationsMs, scenarioCosts } from './odds.ts';
 import { hasSites, isRemoval, type Stage } from './stage.ts';
 
 export interface DriverOptions {
@@ -32,6 +33,8 @@ export interface DriverOptions {
   readonly weights: () => Weights;
   /** That a situation in a scenario after the opening leads to an extra step. Default: 0. */
   readonly extraStepOdds?: number;
+  /** The cost of the run so far, in the unit of `scenarioCosts`. Without it, a scenario is played once each time it is drawn. */
+  readonly cost?: () => number;
   /** The faults between scenarios. Those whose time passes in a scenario are skipped. */
   readonly schedule: readonly ScheduledFault[];
   readonly inject: (kind: string, plan: FaultPlan) => Promise<{ readonly done: Json; readonly release: Release }>;
@@ -59,7 +62,7 @@ export class ScenarioDriver {
   readonly #options: DriverOptions;
   readonly #unused: ScheduledFault[];
   #extraSteps: readonly Choice[] = [];
-  #conditions: readonly string[] = [];
+  #conditions: Readonly<Record<string, Condition>> = {};
   #isOver = false;
   /** How long scenarios have waited for sites in vain. */
   #missedMs = 0;
@@ -87,15 +90,33 @@ export class ScenarioDriver {
     // Bugs hide behind each other, and a step may prevent what another needs. So each run of a campaign leaves some out.
     const isEnabled = (): boolean => this.#options.untried !== null || random.next() < composition.enabled;
     this.#extraSteps = this.#choices(allWeights.extra).filter(isEnabled);
-    this.#conditions = Object.keys(conditions).filter((name) => !this.#options.avoid.includes(name) && isEnabled());
+    this.#conditions = this.#allowed(conditions, isEnabled);
     while (this.#goesOn() && rows.length + this.#unused.length > 0) {
       const row = pickWeighted(rows, random);
       const releaseOther =
         row === undefined || random.next() < composition.scheduled
           ? await this.#nextScheduled(row !== undefined)
           : undefined;
-      if (row !== undefined && !(await this.#play(row.name, false, releaseOther)))
+      if (row !== undefined) await this.#playTurn(row, releaseOther);
+    }
+  }
+
+  /**
+   * A cheap scenario is repeated, and a costly one is then drawn less often, so that the weights are shares of the CPU time.
+   * Otherwise the costly ones get nearly all of it.
+   */
+  async #playTurn(row: Choice, releaseOther?: Release): Promise<void> {
+    const { cost } = this.#options;
+    const { turn, playsMax } = scenarioCosts;
+    const before = cost?.() ?? 0;
+    for (let plays = 1; plays <= playsMax; plays++) {
+      if (!(await this.#play(row.name, false, plays === 1 ? releaseOther : undefined)))
         row.weight *= (scenarios[row.name] as Scenario).decay ?? 1;
+      if (cost === undefined || !this.#goesOn()) return;
+      const spent = cost() - before;
+      if (spent + spent / plays / 2 <= turn) continue;
+      row.weight *= Math.min(1, turn / spent);
+      return;
     }
   }
 
@@ -121,6 +142,12 @@ export class ScenarioDriver {
 
   #mayPlay(name: ScenarioName): boolean {
     return !this.#options.avoid.includes(name) && isPossible(this.#stage, scenarios[name]);
+  }
+
+  #allowed(all: Readonly<Record<string, Condition>>, isEnabled = () => true): Readonly<Record<string, Condition>> {
+    return Object.fromEntries(
+      Object.entries(all).filter(([name]) => !this.#options.avoid.includes(name) && isEnabled()),
+    );
   }
 
   #choices(weights: Weights): readonly Choice[] {
@@ -178,7 +205,9 @@ export class ScenarioDriver {
     const odds = extraSteps.length === 0 ? 0 : extraStepOdds;
     const toleratesMinority = this.#stage.toleratesMinority && releaseOther === undefined && odds === 0;
     const stage: Stage = { ...this.#stage, isOpening, toleratesMinority, struck: new Set() };
-    const options = { extraSteps, odds, onPlay, conditions: this.#conditions, hasTime: () => this.#hasTime() };
+    const inOpening = isOpening && openingWithConditions.includes(name) ? this.#allowed(openingConditions) : {};
+    const possible = odds === 0 ? inOpening : this.#conditions;
+    const options = { extraSteps, odds, onPlay, conditions: possible, hasTime: () => this.#hasTime() };
     const startMs = nowMs();
     this.#isOver = !beforeScenario();
     const hasMissed = !this.#isOver && (await playComposed(stage, name, options)) === false;

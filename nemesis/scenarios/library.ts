@@ -146,6 +146,11 @@ export const opening: readonly ScenarioName[] = [
   'changeMembers',
 ];
 
+/** The opening plays these with `openingConditions`. The others check that a majority serves, which a condition would excuse. */
+export const openingWithConditions: readonly ScenarioName[] = opening.filter(
+  (name) => !['deposedLeader', 'bareMajority', 'laggardLeads', 'deafLeader'].includes(name),
+);
+
 /** One early run of a campaign plays what its other early runs may never draw. Restarts come last, since a run has only a few. */
 export const tour: readonly ScenarioName[] = [
   'interruptedCatchUp',
@@ -186,8 +191,8 @@ const common = {
   farBehind: 2,
   interruptedCatchUp: 3,
   deafLeader: 0.3,
-  slowSync: 1,
-  partialCut: 0.7,
+  slowSync: 0.3,
+  partialCut: 0.4,
 };
 
 /** By kind of run. A thread can be stale at far more places if functions are sites. */

@@ -55,7 +55,7 @@ export const catchUpOdds = {
 /** How scenarios are combined with extra steps. */
 export const composition = {
   /** That a situation in a scenario leads to an extra step. Each run draws one of these. */
-  odds: [0, 0.1, 0.2, 0.4],
+  odds: [0, 0, 0.1, 0.2, 0.4],
   oddsInTests: 0.5,
   /** A run of a campaign has a kind of extra step. */
   enabled: 0.5,
@@ -183,5 +183,7 @@ export const durationsMs = {
 
 /** A run has one restart for this many sites that it has seen, within the bounds. Restarts are most of its cost. */
 export const restartBudget = { sitesEach: 8, least: 8, most: 30 } as const;
+/** What the parts of a scenario take to simulate, roughly, in calls. A scenario is repeated until it has cost one `turn`. */
+export const scenarioCosts = { second: 6, restart: 60, turn: 200, playsMax: 8 } as const;
 /** Nor does a scenario begin after this many calls. */
 export const callsMax = 700;

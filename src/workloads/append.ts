@@ -28,7 +28,7 @@ export const append: Workload = {
   mixes: mixesOfKeys,
   updates: ['append'],
   generator: (options) => readsAndUpdates(appends, options),
-  reads: plainReads,
+  reads: { ...plainReads, showsAllUpdates: true },
   finalGenerator: finalReads,
   open: requestClient,
   promise: linearizableKeys,

@@ -10,6 +10,8 @@ export interface WorkloadReads {
   isRead(call: Call): boolean;
   /** A call that shows the state of a key, and changes nothing. Null if there is none. `seed` is for its random choices. */
   of(key: string, seed: number): Call | null;
+  /** A read shows every earlier update of its key, so later updates can't hide that one was lost. */
+  readonly showsAllUpdates?: boolean;
   /** The checkers can judge only a whole run, as they would take what is still in a queue for lost. */
   readonly needsFinalReads?: boolean;
 }

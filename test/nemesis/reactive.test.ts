@@ -1,13 +1,18 @@
 /** @module-tag long */
 
 import { expect, it } from 'vitest';
+import { realProcesses } from '../../src/cluster/faults.ts';
 import { lateCopiesUs } from '../../src/cluster/network-model/network.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
+import { loadAnySystem } from '../../src/runner/extensions.ts';
+import { resolveOptions } from '../../src/runner/resolve-test.ts';
+import { planTest } from '../../src/runner/test-plan.ts';
+import { simulatedCapabilities } from '../../src/sim/programs/capabilities.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/test-options.ts';
 import { simulate } from '../../src/search/fuzz/simulate.ts';
 import { situations } from '../../src/store/coverage.ts';
-import { reactiveOf } from '../../src/store/plan.ts';
+import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
 
 const planned = async (options: Partial<TestOptions>) =>
   (await prepareTest({ system: 'raft', cluster: 'sim', seed: 1, ...options })).next(0);
@@ -53,6 +58,30 @@ it('scenarios go on although a Byzantine node and another fault stop the system'
   const { played, failures, unknown } = await run({ system: 'hotstuff', rate: 20 });
   expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
   expect(played.map(({ name }) => name)).toContain('muteNode');
+});
+
+it('the opening has slow disks, but not while it checks that a majority serves', async () => {
+  const { played } = await run({ timeLimitS: 20 });
+  expect(played.slice(0, 6).map(({ name }) => name)).toEqual(
+    'deposedLeader slowDisks majorityCrash slowDisks divergingLogs bareMajority'.split(' '),
+  );
+});
+
+it('a real run of a protocol has disk faults, unless it is only long enough for the other kinds', async () => {
+  const cluster = { kind: 'netns', reason: 'as asked' } as const;
+  const capabilities = {
+    ...simulatedCapabilities((await loadAnySystem('raft')).system),
+    ...realProcesses,
+    disk: true,
+  } as const;
+  const planFor = async (timeLimitS: number) =>
+    planTest(await resolveOptions({ system: 'raft', timeLimitS }), cluster, capabilities, 1);
+  const [short, long] = await Promise.all([planFor(7), planFor(8)]);
+  expect(plannedFaults(long.plan)).toContain('disk');
+  expect(plannedFaults(short.plan)).toEqual(plannedFaults(long.plan).filter((kind) => kind !== 'disk'));
+  expect(short.about.omittedFaults).toMatchObject([
+    { name: 'disk', reason: expect.stringContaining('too short') as string },
+  ]);
 });
 
 it('a short run still has an effect of each kind of fault', async () => {

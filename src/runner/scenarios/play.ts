@@ -5,7 +5,14 @@ import type { Release, ScheduledFault } from '../../../nemesis/fault.ts';
 import { Catalog } from '../../../nemesis/scenarios/catalog.ts';
 import { ScenarioDriver, type DriverOptions } from '../../../nemesis/scenarios/driver.ts';
 import { isScenarioName, opening, weights } from '../../../nemesis/scenarios/library.ts';
-import { callsMax, composition, durationsMs, failoverOdds, restartBudget } from '../../../nemesis/scenarios/odds.ts';
+import {
+  callsMax,
+  composition,
+  durationsMs,
+  failoverOdds,
+  restartBudget,
+  scenarioCosts,
+} from '../../../nemesis/scenarios/odds.ts';
 import type { Stage } from '../../../nemesis/scenarios/stage.ts';
 import { steadyLoad } from '../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../nemesis/scenarios/waits.ts';
@@ -47,9 +54,12 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>): Prom
   const { hasMajorityStalled } = run.notes.replication;
   const load = directedLoad(parts, source);
   const hasFailovers = trials.sites?.failovers === true;
+  const { second, restart } = scenarioCosts;
+  const cost = (): number => load.started() + (second * run.time.nowMs()) / 1000 + restart * parts.faults.restarts();
   let health = 'healthy';
   await play(run, {
     load,
+    ...(hasFailovers && { cost }),
     schedule: [],
     primitives: parts.faults,
     pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.ending.signal.aborted),
@@ -69,11 +79,11 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>): Prom
   return health === 'diverged' || hasMajorityStalled() || source.isInvalid();
 }
 
-type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
+type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario' | 'cost'> &
   Pick<WaitOptions, 'pause'> &
   Partial<Pick<Stage, 'load'>> & { readonly primitives: TrialFaults };
 
-async function play(run: Run, { schedule, pause, primitives, load, afterScenario }: PlayOptions): Promise<void> {
+async function play(run: Run, { schedule, pause, primitives, load, ...forDriver }: PlayOptions): Promise<void> {
   const { plan, subject, cluster, time, notes, can } = run;
   const { view } = notes.replication;
   const { untilMs = Infinity, isShuffled = false, outageMs } = reactiveOf(plan) ?? {};
@@ -128,8 +138,8 @@ async function play(run: Run, { schedule, pause, primitives, load, afterScenario
   const kinds = [...new Set(later.map(({ kind }) => kind))];
   await new ScenarioDriver(stage, {
     ...(stage.disk === undefined ? selection(run, stage) : badDiskSelection(stage)),
+    ...forDriver,
     untilMs,
-    afterScenario,
     nowMs: time.nowMs,
     schedule: later.filter(({ kind }) => plan.avoid?.includes(kind) !== true),
     avoid: plan.avoid ?? [],

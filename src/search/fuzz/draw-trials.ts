@@ -31,8 +31,10 @@ export function someOf({ draw }: Setup, moves: Moves): Moves {
 
 export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoices): RunPlan {
   const { options, system, nodes, machines } = setup;
-  const { clientsPerNode, operationsPerKey, statusMs } =
+  const { clientsPerNode, statusMs, ...usual } =
     choices.sites?.failovers === true ? swarm.failoverTrials : swarm.trials;
+  const hasLongKeys = choices.sites !== undefined && setup.workload.workload.reads?.showsAllUpdates === true;
+  const operationsPerKey = hasLongKeys ? swarm.operationsPerList : usual.operationsPerKey;
   const plan = drawPlan(setup, { kinds: [] });
   const kinds = setup.allowedKinds.map(({ name }) => name);
   const ofNeeds = Object.entries(system.needs ?? {}).map(

@@ -51,6 +51,8 @@ export const swarm = {
   },
   /** Trials with failovers have to know the leader, leave many calls in flight, and overwrite little of what may be lost. */
   failoverTrials: { statusMs: 500, clientsPerNode: 16, operationsPerKey: 10 },
+  /** In scenarios whose updates overwrite nothing. Each key is read at each node, up to five times. */
+  operationsPerList: 40,
   /** Fault scenarios under a steady load. */
   scenarios: {
     lengthsMs: { programs: 30_000, protocols: 15_000 },

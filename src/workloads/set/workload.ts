@@ -28,7 +28,7 @@ export const set: Workload = {
   mixes: mixesOfKeys,
   updates: ['add'],
   generator: (options) => readsAndUpdates(adds, options),
-  reads: plainReads,
+  reads: { ...plainReads, showsAllUpdates: true },
   finalGenerator: finalReadsByAll,
   open: requestClient,
   promise: linearizableAs(model),
