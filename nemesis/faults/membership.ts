@@ -11,7 +11,7 @@ import { count } from '../../src/history/format.ts';
 import type { Random } from '../../src/core/random.ts';
 import { background, type Pause } from '../background.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';
-import { planGroups } from '../fault-plan.ts';
+import { planGroups, planNodes } from '../fault-plan.ts';
 
 const askAgainMs = 100;
 const manySteps = 20;
@@ -131,13 +131,109 @@ async function transferLeadership(
 }
 
 /**
+ * Moves through the plan's `steps`, and restores all members at the end. With `isUrgent` it does not list the members first,
+ * and takes them to be `from`, or all nodes. With `givesUp` it does not repeat a request whose outcome is unknown.
+ */
+function changeMembers(target: NemesisTarget, plan: FaultPlan, system: Administered): ActiveFault {
+  const requests = membershipRequests(system);
+  const isOfServers = requests === ofServers;
+  const giveUpAfterMs = Math.max(timeoutMs, 1000 * (system.recoversWithinS ?? 0));
+  const steps = planGroups(plan, 'steps', target.nodes, 1);
+  const inOrder = (some: readonly NodeId[]): string => target.nodes.filter((node) => some.includes(node)).join(' ');
+  const assumed = 'from' in plan ? planNodes(plan, 'from', target.nodes) : target.nodes;
+  const ways: string[] = [];
+  /** The current members, in node order; null until a node has reported them. */
+  let present: string | null = null;
+  let hasReached = false;
+  let isMeasured = false;
+  let problem: Problem | null = null;
+  const want = async (members: readonly NodeId[] | null, pause: Pause): Promise<string | null> => {
+    if (requests === undefined) return null;
+    const request = {
+      ...requests.change(members),
+      ...(isOfServers && 'keepsRunning' in plan && { keepsRunning: true }),
+    };
+    const next = await ask(target, request, pause, (met) => (problem = met));
+    return next === null ? null : inOrder(next);
+  };
+  /**
+   * Repeats the request until these are the members, since servers change one step at a time. False if time runs
+   * out.
+   */
+  const reach = async (members: readonly NodeId[], pause: Pause): Promise<boolean> => {
+    for (;;) {
+      const next = await want(members, pause);
+      if (next === null) return false;
+      if (present !== null && present !== next) ways.push(next);
+      present = next;
+      if (!isOfServers || next === inOrder(members)) return true;
+      if (!(await pause(askAgainMs))) return false;
+    }
+  };
+  const change = async (pause: Pause): Promise<void> => {
+    // A leader that is cut off would not list the members, and so never get the change.
+    const isUrgent = plan['isUrgent'] === true;
+    present = isUrgent ? inOrder(assumed) : await want(null, pause);
+    for (const wanted of steps) {
+      const reached = reach(wanted, pause);
+      // Another administrator lists the members while they change.
+      if (isUrgent) want(null, pause).catch(() => undefined);
+      if (!(await reached)) return;
+      hasReached = true;
+      if (!(await pause(betweenStepsMs))) return;
+    }
+  };
+  const hasGivenUp = (): boolean => plan['givesUp'] === true && problem?.type === 'info';
+  const work = background(target.clock, (pause) =>
+    change(async (ms) => !hasGivenUp() && (await pause(ms)) && !hasGivenUp()),
+  );
+  const evidence = (): Evidence => {
+    const last = ways.at(-1);
+    if (last !== undefined) {
+      const detail = `changed the members ${count(ways.length, 'time')}, in the end to ${last}`;
+      return { effect: 'observed', detail };
+    }
+    if (hasReached) return { effect: 'unknown', detail: 'they were the members already' };
+    const { type, error } = problem ?? {};
+    if (type === 'fail') {
+      const detail = `the cluster refused to change the members: ${error ?? ''}`;
+      return { effect: 'unknown', isRefused: true, detail };
+    }
+    const why = error === undefined ? '' : `: ${error}`;
+    return { effect: 'unknown', detail: `the membership change timed out${why}` };
+  };
+  return {
+    done: { steps },
+    async observe() {
+      isMeasured = true;
+      const deadline = target.clock.now() + giveUpAfterMs;
+      while (ways.length === 0 && !hasGivenUp() && target.clock.now() < deadline) await target.clock.sleep(askAgainMs);
+      await work.stop();
+      return evidence();
+    },
+    async undo() {
+      const back = work.stop().then(async () => {
+        const giveUpAt = target.clock.now() + giveUpAfterMs;
+        await reach(target.nodes, async (ms) => {
+          await target.clock.sleep(ms);
+          return target.clock.now() < giveUpAt;
+        });
+      });
+      // In runs without measurements, faults must end on time.
+      if (isMeasured) await back;
+      else back.catch(() => undefined);
+      return isMeasured ? undefined : evidence();
+    },
+  };
+}
+
+/**
  * The fault for a system. `remove`, `add` and `replace` affect one node, `majority` replaces most members at once, and
  * `many` keeps moving to random configurations for as long as it lasts. `transfer` moves only the leadership.
  */
 export function membership(system: Administered): FaultKind {
   const requests = membershipRequests(system);
   const isOfServers = requests === ofServers;
-  const giveUpAfterMs = Math.max(timeoutMs, 1000 * (system.recoversWithinS ?? 0));
   const shapes = ['remove', 'add', 'replace', 'majority', 'many', ...(requests?.lead ? ['transfer'] : [])];
   return {
     name: 'membership',
@@ -155,87 +251,7 @@ export function membership(system: Administered): FaultKind {
       const steps = planGroups(plan, 'steps', target.nodes, 1);
       if (plan.shape === 'transfer' && requests?.lead !== undefined)
         return transferLeadership(target, requests.lead, steps.flat());
-      const inOrder = (some: readonly NodeId[]): string => target.nodes.filter((node) => some.includes(node)).join(' ');
-      const ways: string[] = [];
-      /** The current members, in node order; null until a node has reported them. */
-      let present: string | null = null;
-      let hasReached = false;
-      let isMeasured = false;
-      let problem: Problem | null = null;
-      const want = async (members: readonly NodeId[] | null, pause: Pause): Promise<string | null> => {
-        if (requests === undefined) return null;
-        const request = {
-          ...requests.change(members),
-          ...(isOfServers && 'keepsRunning' in plan && { keepsRunning: true }),
-        };
-        const next = await ask(target, request, pause, (met) => (problem = met));
-        return next === null ? null : inOrder(next);
-      };
-      /**
-       * Repeats the request until these are the members, since servers change one step at a time. False if time runs
-       * out.
-       */
-      const reach = async (members: readonly NodeId[], pause: Pause): Promise<boolean> => {
-        for (;;) {
-          const next = await want(members, pause);
-          if (next === null) return false;
-          if (present !== null && present !== next) ways.push(next);
-          present = next;
-          if (!isOfServers || next === inOrder(members)) return true;
-          if (!(await pause(askAgainMs))) return false;
-        }
-      };
-      const work = background(target.clock, async (pause) => {
-        // A leader that is cut off would not list the members, and so never get the change.
-        const isUrgent = plan['isUrgent'] === true;
-        present = isUrgent ? inOrder(target.nodes) : await want(null, pause);
-        for (const wanted of steps) {
-          const reached = reach(wanted, pause);
-          // Another administrator lists the members while they change.
-          if (isUrgent) want(null, pause).catch(() => undefined);
-          if (!(await reached)) return;
-          hasReached = true;
-          if (!(await pause(betweenStepsMs))) return;
-        }
-      });
-      const evidence = (): Evidence => {
-        const last = ways.at(-1);
-        if (last !== undefined) {
-          const detail = `changed the members ${count(ways.length, 'time')}, in the end to ${last}`;
-          return { effect: 'observed', detail };
-        }
-        if (hasReached) return { effect: 'unknown', detail: 'they were the members already' };
-        const { type, error } = problem ?? {};
-        if (type === 'fail') {
-          const detail = `the cluster refused to change the members: ${error ?? ''}`;
-          return { effect: 'unknown', isRefused: true, detail };
-        }
-        const why = error === undefined ? '' : `: ${error}`;
-        return { effect: 'unknown', detail: `the membership change timed out${why}` };
-      };
-      return Promise.resolve({
-        done: { steps },
-        async observe() {
-          isMeasured = true;
-          const deadline = target.clock.now() + giveUpAfterMs;
-          while (ways.length === 0 && target.clock.now() < deadline) await target.clock.sleep(askAgainMs);
-          await work.stop();
-          return evidence();
-        },
-        async undo() {
-          const back = work.stop().then(async () => {
-            const giveUpAt = target.clock.now() + giveUpAfterMs;
-            await reach(target.nodes, async (ms) => {
-              await target.clock.sleep(ms);
-              return target.clock.now() < giveUpAt;
-            });
-          });
-          // In runs without measurements, faults must end on time.
-          if (isMeasured) await back;
-          else back.catch(() => undefined);
-          return isMeasured ? undefined : evidence();
-        },
-      });
+      return Promise.resolve(changeMembers(target, plan, system));
     },
   };
 }

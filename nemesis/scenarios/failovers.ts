@@ -205,23 +205,36 @@ export async function crashInRecovery(stage: Stage): Promise<void> {
 }
 
 /**
- * The leader stops in the middle of a request, which one follower has been slow to acknowledge. When it has been
+ * The leader stops in the middle of a request, which a minority has been slow to acknowledge. When it has been
  * replaced, it gets a new request, and then the old acknowledgements and retries, from one node after the other.
  */
 export async function lateMessages(stage: Stage): Promise<void> {
   const { load, wait, random } = stage;
   const leader = leaderOf(stage);
   const others = othersThan(stage, leader);
-  const [slow = leader, ...prompt] = others;
+  const slow = minorityAmong(stage, others);
+  const prompt = others.slice(slow.length);
   const mix = chance(stage, failoverOdds.lateRead) ? 'read' : 'update';
-  const deliveries = [await clog(stage, [[slow, leader]])];
+  const deliveries = [
+    await clog(
+      stage,
+      slow.map((node) => [node, leader]),
+    ),
+  ];
+  // Without sites nothing shows when their acknowledgements are on the way.
+  if (!hasSites(stage)) await wait.sleep(wait.failoverMs() / 4);
   let messagesLeft = others.length + random.int(others.length);
   const isLast = ({ kind }: { readonly kind: string }): boolean => kind === 'message' && messagesLeft-- === 0;
   const resume = await stopAt(stage, leader, 'node', isLast, (isHeld) => {
     load.start(mix, prompt[0]);
     return wait.until(isHeld, durationsMs.call);
   });
-  for (const node of prompt) deliveries.unshift(await clog(stage, [[node, leader]]));
+  for (const node of prompt) {
+    const deliver = await clog(stage, [[node, leader]]);
+    // A node that was not stopped in a request has sent nothing old, and its news would only depose the leader first.
+    if (hasSites(stage)) deliveries.unshift(deliver);
+    else deliveries.push(deliver);
+  }
   const outgoing = others.map((node) => [leader, node] as const);
   deliveries.push(await clog(stage, outgoing));
   stage.struck.add(leader);

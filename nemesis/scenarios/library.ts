@@ -92,6 +92,8 @@ export const scenarios = {
   crashInMaintenance: { run: maintenance.crashInMaintenance, needs: ['crash', 'maintenance'], minNodes: 1 },
   leaderHandsOver: { run: maintenance.leaderHandsOver, needs: ['transfer'], minNodes: 3 },
   leaderLeaves: { run: maintenance.leaderLeaves, needs: ['membership'], minNodes: 3 },
+  minorityShrinks: { run: maintenance.minorityShrinks, needs: ['membership', 'isolate'], minNodes: 3 },
+  minorityGrows: { run: maintenance.minorityGrows, needs: ['membership', 'isolate'], minNodes: 5 },
   changeMembers: { run: maintenance.changeMembers, needs: ['membership'], minNodes: 3 },
   atFunction: atSites(faultAtFunction, 1, 'functions'),
   atCommonCall: atSites((stage) => faultAtCall(stage, 'commonCall'), 0.5),
@@ -143,7 +145,9 @@ export const opening: readonly ScenarioName[] = [
   'crashInRecovery',
   'leaderHandsOver',
   'leaderLeaves',
-  'changeMembers',
+  'minorityShrinks',
+  'minorityGrows',
+  'lateMessages',
 ];
 
 /** The opening plays these with `openingConditions`. The others check that a majority serves, which a condition would excuse. */
@@ -186,7 +190,9 @@ const rare = {
   crashAfterCommand: 0.7,
 };
 const common = {
-  changeMembers: 2,
+  changeMembers: 1.5,
+  minorityShrinks: 0.5,
+  minorityGrows: 0.3,
   crashInMaintenance: 2,
   farBehind: 2,
   interruptedCatchUp: 3,
@@ -199,6 +205,10 @@ const common = {
 export const weights = {
   failovers: {
     ...Object.fromEntries(opening.map((name) => [name, 2])),
+    leaderLeaves: 1,
+    minorityShrinks: 1,
+    minorityGrows: 0.5,
+    changeMembers: 2,
     lateMessages: 1,
     interruptedCommand: 1,
     longOutages: 1,

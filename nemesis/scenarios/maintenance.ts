@@ -10,6 +10,7 @@ import {
   holdDuring,
   keepCalling,
   leaderOf,
+  minorityAmong,
   noRelease,
   othersThan,
   remove,
@@ -84,16 +85,24 @@ export async function crashInMaintenance(stage: Stage): Promise<void> {
   for (const node of view.nodes) await work?.check(node);
 }
 
-/** The first nodes of `order` leave, so that `kept` remain. Under a steady load they then replace the last ones. */
-async function beginChange(stage: Stage, order: readonly NodeId[], kept: number): Promise<() => Promise<unknown>> {
-  const { view, faults, load } = stage;
-  const size = Math.max(2, kept);
-  const steps = [order.slice(-size), ...(load.kind === 'steady' ? [order.slice(0, size)] : [])];
+/** Asks the leader at once for each of these lists of members in turn. Returns a function that waits for a change. */
+async function askForMembers(
+  stage: Stage,
+  steps: readonly (readonly NodeId[])[],
+  more: { readonly givesUp?: true } = {},
+) {
+  const { view, faults } = stage;
   const before = view.members;
   const plan = { shape: 'majority', steps: steps.map((one) => one.toSorted()), keepsRunning: true, isUrgent: true };
-  await faults.start('membership', plan);
-  for (const node of order.slice(0, -size)) stage.struck.add(node);
+  await faults.start('membership', { ...plan, ...more });
+  for (const node of view.nodes) if (steps[0]?.includes(node) === false) stage.struck.add(node);
   return () => keepCalling(stage, durationsMs.memberChange, () => view.members !== before);
+}
+
+/** The first nodes of `order` leave, so that `kept` remain. Under a steady load they then replace the last ones. */
+function beginChange(stage: Stage, order: readonly NodeId[], kept: number): Promise<() => Promise<unknown>> {
+  const size = Math.max(2, kept);
+  return askForMembers(stage, [order.slice(-size), ...(stage.load.kind === 'steady' ? [order.slice(0, size)] : [])]);
 }
 
 /** An administrator moves the leadership, as before maintenance. Servers do that with a command of their definition. */
@@ -113,6 +122,46 @@ export async function leaderLeaves(stage: Stage): Promise<void> {
   await keepCalling(stage, stage.wait.electionMs());
 }
 
+/** Cuts these nodes off while the administrator asks them for a change, until the others have served for a while. */
+async function changeInMinority(
+  stage: Stage,
+  minority: readonly NodeId[],
+  begin: () => Promise<unknown>,
+): Promise<void> {
+  const reconnect = await remove(stage, 'isolate', minority);
+  await begin();
+  await stage.load.untilReplaced(minority, true);
+  await keepCalling(stage, stage.wait.failoverMs());
+  // The change can't end before the partition does.
+  await reconnect();
+}
+
+/**
+ * A leader that is cut off with a minority is told to shrink the cluster, until that minority is a majority of it. If it obeys
+ * without the old majority, both sides accept writes. The administrator does not ask again, so what the leader has logged
+ * has to be undone.
+ */
+export async function minorityShrinks(stage: Stage): Promise<void> {
+  const leader = leaderOf(stage);
+  const order = [leader, ...othersThan(stage, leader)];
+  const minority = minorityAmong(stage, order);
+  const kept = order.slice(0, Math.max(2, 2 * minority.length - 1));
+  await changeInMinority(stage, minority, () => askForMembers(stage, [kept], { givesUp: true }));
+}
+
+/** The reverse: some nodes have left, and a leader that reaches only those is told to add them. They must not count yet. */
+export async function minorityGrows(stage: Stage): Promise<void> {
+  const { view, faults, load } = stage;
+  const leader = leaderOf(stage);
+  const joining = minorityAmong(stage, othersThan(stage, leader));
+  const members = view.nodes.filter((node) => !joining.includes(node));
+  const untilChanged = await askForMembers(stage, [members]);
+  await untilChanged();
+  await load.untilServed([leader]);
+  const addAll = () => faults.start('membership', { shape: 'add', from: members, steps: [view.nodes], isUrgent: true });
+  await changeInMinority(stage, [leader, ...joining], addAll);
+}
+
 /**
  * The leader or another node leaves, or is replaced. One node may be cut off meanwhile: a leader then logs a change that
  * it can't commit, and a removed node returns in the belief that it is a member.
@@ -121,7 +170,7 @@ export async function changeMembers(stage: Stage): Promise<void> {
   const { load, wait, random } = stage;
   const leader = leaderOf(stage);
   const order = random.next() < 0.5 ? [leader, ...othersThan(stage, leader)] : [...othersThan(stage, leader), leader];
-  const cutOff = stage.isOpening ? [leader] : random.pick([[leader], [leader], order.slice(0, 1), [], []]);
+  const cutOff = random.pick([[leader], [leader], order.slice(0, 1), [], []]);
   const kept = random.pick([order.length - 1, membersLeast(order.length)]);
   const reconnect = cutOff.length > 0 ? await remove(stage, 'isolate', cutOff) : noRelease;
   const untilChanged = await beginChange(stage, order, kept);

@@ -67,6 +67,20 @@ it('the opening has slow disks, but not while it checks that a majority serves',
   );
 });
 
+it.each([
+  ['disjoint-majorities', 'minorityShrinks'],
+  ['learner-counts', 'minorityGrows'],
+])('%s splits the cluster in %s, which shows without invariants', async (mutant, scenario) => {
+  const failedChecks = async (name?: string) => {
+    const options = { faults: ['partition', 'membership'], timeLimitS: 8 };
+    const { plan, subject } = await planned({ ...options, ...(name && { mutant: name, hints: false }) });
+    const { failures } = await simulate({ ...plan, version: 5, opening: [scenario] }, subject);
+    return failures.map(({ check }) => check).filter((check) => check !== 'invariants');
+  };
+  expect(await failedChecks(mutant)).not.toEqual([]);
+  expect(await failedChecks()).toEqual([]);
+});
+
 it('a real run of a protocol has disk faults, unless it is only long enough for the other kinds', async () => {
   const cluster = { kind: 'netns', reason: 'as asked' } as const;
   const capabilities = {
