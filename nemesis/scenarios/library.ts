@@ -181,6 +181,16 @@ export const beforeRemoval: readonly ScenarioName[] = [
   'holdThread',
 ];
 
+/** The scenarios of a plain run. */
+export const basic: readonly ScenarioName[] = [
+  'deposedLeader',
+  'divergingLogs',
+  'laggardLeads',
+  'majorityCrash',
+  'lateMessages',
+  'interruptedCommand',
+];
+
 /** These mostly restart nodes, which is what costs most in a run with sites. */
 const rare = {
   bareMajority: 0.3,

@@ -229,7 +229,11 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
 }
 
 const siteSearch = optional(
-  object({ tried: list('a list of whole numbers', Number.isInteger), failovers: optional(oneOf([true, false])) }),
+  object({
+    tried: list('a list of whole numbers', Number.isInteger),
+    failovers: optional(oneOf([true, false])),
+    isPlain: optional(oneOf([true, false])),
+  }),
 );
 
 const trialsAt = (machines: readonly NodeId[]): Check =>

@@ -1,7 +1,7 @@
 /** @module-tag long */
 
 import { expect, it } from 'vitest';
-import { opening, scenarios, weights } from '../../nemesis/scenarios/library.ts';
+import { basic, opening, scenarios, weights } from '../../nemesis/scenarios/library.ts';
 import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/campaign-options.ts';
 import { drawSetup } from '../../src/search/fuzz/draw-setup.ts';
 import { planOfSeed, profiles, type ProfileName } from '../../src/search/fuzz/profiles.ts';
@@ -66,6 +66,16 @@ it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady
     }
   },
 );
+
+it('a plain run has only basic scenarios, and needs version 5', async () => {
+  const course = {
+    trials: { count: 8, violations: 1, moves: [], faults: allowed, sites: { ...sites, isPlain: true } },
+  };
+  const plan = await planOf('plainFailovers', ids, course);
+  const { failures, played } = await run({ ...plan, concurrency: 12 });
+  expect([plan.version, failures, played.length]).toEqual([5, [], 8]);
+  expect(basic).toEqual(expect.arrayContaining(played.map(({ name }) => name)));
+});
 
 it('a long outage takes each node out in turn, and is listed in a schedule of version 4', async () => {
   const plan = await planOf('longOutages', ids, { reactive: { untilMs: 120_000, outageMs: 10_000 } });

@@ -4,7 +4,7 @@ import { background } from '../../../nemesis/background.ts';
 import type { Release, ScheduledFault } from '../../../nemesis/fault.ts';
 import { Catalog } from '../../../nemesis/scenarios/catalog.ts';
 import { ScenarioDriver, type DriverOptions } from '../../../nemesis/scenarios/driver.ts';
-import { isScenarioName, opening, weights } from '../../../nemesis/scenarios/library.ts';
+import { basic, isScenarioName, opening, weights, type Weights } from '../../../nemesis/scenarios/library.ts';
 import {
   callsMax,
   composition,
@@ -167,11 +167,16 @@ function selection(
   if (search === undefined)
     return { extraStepOdds, opening: named ?? (isOpening ? opening : []), weights: () => weights.failovers };
   if (search.failovers !== true) return { opening: named ?? [], weights: () => weights.sites };
+  const { isPlain = false } = search;
   return {
-    extraStepOdds,
+    extraStepOdds: isPlain ? 0 : extraStepOdds,
     // What the set-up has just made may so far be only in the logs, and any election would settle it.
     opening: named ?? (prng.next() < failoverOdds.crashesFirst ? ['majorityCrash'] : []),
-    weights: () => (sites?.catalog.hasFunctions === true ? weights.failoversAtFunctions : weights.failoversAtCalls),
+    weights() {
+      const all: Weights =
+        sites?.catalog.hasFunctions === true ? weights.failoversAtFunctions : weights.failoversAtCalls;
+      return isPlain ? Object.fromEntries(basic.map((name) => [name, all[name]])) : all;
+    },
   };
 }
 

@@ -4,7 +4,7 @@ import type { FaultKind } from '../../../nemesis/fault.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { runsGo } from '../../../systems/server.ts';
 import { isClaimed } from '../../runner/claims.ts';
-import { withReactiveFaults, type ReactiveFaults, type RunPlan } from '../../store/plan.ts';
+import { withReactiveFaults, type ReactiveFaults, type RunPlan, type SiteSearch } from '../../store/plan.ts';
 import { drawPlan, type Choices } from './draw-plan.ts';
 import type { Setup } from './draw-setup.ts';
 import { drawTests } from './draw-tests.ts';
@@ -53,7 +53,7 @@ export function drawLongOutages(setup: Setup, isOpening: boolean): RunPlan {
 }
 
 /** Under a directed load if the workload allows that. */
-export function drawSiteSearch(setup: Setup, isOpening: boolean, kind: { readonly failovers?: true } = {}): RunPlan {
+export function drawSiteSearch(setup: Setup, isOpening: boolean, kind: Omit<SiteSearch, 'tried'> = {}): RunPlan {
   const { can, system, settings } = setup;
   const sites = { ...kind, tried: [] };
   const plan = can.directLoad
@@ -62,9 +62,9 @@ export function drawSiteSearch(setup: Setup, isOpening: boolean, kind: { readonl
   const os = {
     ...plan.simulator.os,
     ...(can.stopAtSites && runsGo(system, settings) && { nativeGo: true }),
-    ...(kind.failovers && { rareGoCollections: true }),
+    ...(kind.failovers === true && { rareGoCollections: true }),
   };
-  const version = can.directLoad && system.promises === undefined ? 4 : 5;
+  const version = can.directLoad && system.promises === undefined && kind.isPlain !== true ? 4 : 5;
   return { ...plan, version, simulator: { ...plan.simulator, os } };
 }
 

@@ -75,9 +75,16 @@ export const profiles = {
   },
   /** The same while the leader changes. A cluster without sites still gains from a directed load, if its leader is known. */
   failoversAtSites: {
-    weight: (setup) => (isNativeCluster(setup) ? 250 : 10),
+    weight: (setup) => (isNativeCluster(setup) ? 150 : 10),
     appliesTo: allowsDirectedFailovers,
     draw: (setup, isOpening) => drawSiteSearch(withFewestNodes(setup, 3), isOpening, { failovers: true }),
+  },
+  /** A bug in a basic scenario may need twenty tries. Extra steps make each try cost more, and often spoil its timing. */
+  plainFailovers: {
+    weight: (setup) => (isNativeCluster(setup) ? 150 : 0),
+    appliesTo: allowsDirectedFailovers,
+    draw: (setup, isOpening) =>
+      drawSiteSearch(withFewestNodes(setup, 3), isOpening, { failovers: true, isPlain: true }),
   },
   /** Some errors in quorums and in changes of the members can't show on three nodes. */
   fiveNodes: {
@@ -249,14 +256,15 @@ function openingOf(setup: Setup): readonly ProfileName[] {
     return [
       'failovers',
       'sites',
-      'failoversAtSites',
+      'plainFailovers',
       'failoversAtSites',
       'sites',
+      profiles.longOutages.appliesTo(setup) ? 'longOutages' : 'plainFailovers',
       'badDisk',
       'everyStep',
       'fiveNodes',
       'everyFault',
-      'longOutages',
+      'plainFailovers',
       'races',
     ];
   // The first run of a cluster has faults, also if a guaranteed share of successes rules out scenarios.
