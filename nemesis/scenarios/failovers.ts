@@ -231,7 +231,7 @@ export async function lateMessages(stage: Stage): Promise<void> {
   });
   for (const node of prompt) {
     const deliver = await clog(stage, [[node, leader]]);
-    // A node that was not stopped in a request has sent nothing old, and its news would only depose the leader first.
+    // Without sites these nodes have no old messages queued, and their higher term would depose the leader too early.
     if (hasSites(stage)) deliveries.unshift(deliver);
     else deliveries.push(deliver);
   }

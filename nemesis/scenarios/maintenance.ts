@@ -122,7 +122,7 @@ export async function leaderLeaves(stage: Stage): Promise<void> {
   await keepCalling(stage, stage.wait.electionMs());
 }
 
-/** Cuts these nodes off while the administrator asks them for a change, until the others have served for a while. */
+/** Partitions these nodes from the others and requests a change. Heals soon after the others have replaced the leader. */
 async function changeInMinority(
   stage: Stage,
   minority: readonly NodeId[],
@@ -137,9 +137,9 @@ async function changeInMinority(
 }
 
 /**
- * A leader that is cut off with a minority is told to shrink the cluster, until that minority is a majority of it. If it obeys
- * without the old majority, both sides accept writes. The administrator does not ask again, so what the leader has logged
- * has to be undone.
+ * Partitions the leader into a minority. An administrator then requests a configuration in which that minority is a quorum.
+ * If the leader commits it without the old quorum, both sides accept writes. The administrator does not retry, so the leader
+ * has to roll back the uncommitted change.
  */
 export async function minorityShrinks(stage: Stage): Promise<void> {
   const leader = leaderOf(stage);
@@ -149,7 +149,10 @@ export async function minorityShrinks(stage: Stage): Promise<void> {
   await changeInMinority(stage, minority, () => askForMembers(stage, [kept], { givesUp: true }));
 }
 
-/** The reverse: some nodes have left, and a leader that reaches only those is told to add them. They must not count yet. */
+/**
+ * An administrator removes some nodes, and adds them again while the leader can reach only those. They must not count
+ * towards a quorum before the change is committed.
+ */
 export async function minorityGrows(stage: Stage): Promise<void> {
   const { view, faults, load } = stage;
   const leader = leaderOf(stage);

@@ -107,7 +107,7 @@ function withLateCopies(plan: RunPlan, system: Subject['system']): RunPlan {
   return { ...plan, version: 5, simulator: { ...plan.simulator, network } };
 }
 
-/** Until 0.6.0 a protocol had no disk faults on real clusters. A run that was just long enough without them must still work. */
+/** Omits a real protocol's disk faults if they don't fit. Commands written for 0.5.0 may have time only for the other kinds. */
 function withinTimeLimit(asked: ResolvedOptions, system: Subject['system'], target: FaultTarget): FaultTarget {
   if (target.kind === 'sim' || asked.faultSource === 'user' || abilitiesOfSystem(system).runPrograms) return target;
   const { length } = faultsFor(asked, system, target).filter(({ isInborn }) => isInborn !== true);

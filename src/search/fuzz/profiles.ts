@@ -79,7 +79,7 @@ export const profiles = {
     appliesTo: allowsDirectedFailovers,
     draw: (setup, isOpening) => drawSiteSearch(withFewestNodes(setup, 3), isOpening, { failovers: true }),
   },
-  /** A bug in a basic scenario may need twenty tries. Extra steps make each try cost more, and often spoil its timing. */
+  /** A bug in a basic scenario may need twenty tries. Extra steps make each try cost more. */
   plainFailovers: {
     weight: (setup) => (isNativeCluster(setup) ? 150 : 0),
     appliesTo: allowsDirectedFailovers,
