@@ -51,7 +51,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
     program = compile(join(linux, 'programs/compacting.c'), folder, '-DFIXED');
   });
 
-  /** A campaign's third seed. `digest` is an expression that may use the node's `name`. */
+  /** The first seed of a campaign whose failovers have extra steps. `digest` is an expression that may use the node's `name`. */
   async function planWith(file: string, faults: readonly string[], digest = '0', moreFields = '') {
     const system = join(folder, `${file}.clew.ts`);
     writeFileSync(
@@ -69,8 +69,8 @@ describe.runIf(canCompile)('trials with failovers', () => {
         ${moreFields}
       };`,
     );
-    const plan = await trialPlan({ system, faults }, { count }, 3);
-    expect(trialsOf(plan)?.sites?.failovers).toBe(true);
+    const plan = await trialPlan({ system, faults }, { count }, 4);
+    expect(trialsOf(plan)?.sites).toEqual({ failovers: true, tried: [] });
     return planFrom(JSON.parse(formatPlan(plan)), 'the plan');
   }
   const runWith = async (...args: Parameters<typeof planWith>) => run(await planWith(...args));
@@ -162,8 +162,10 @@ describe.runIf(canCompile)('trials with failovers', () => {
   });
 
   it('end with the first trial after which the replicas differ', async () => {
-    const outcome = await runWith('diverged', ['kill'], 'name');
-    expect(outcome.failures).toMatchObject([{ check: 'replicas-agree' }]);
-    expect(faultsOf(outcome).filter(({ kind }) => kind === 'kill').length).toBeLessThanOrEqual(4);
+    const plan = await planWith('diverged', ['kill'], 'name');
+    let made = 0;
+    const { failures } = await simulate(plan, await subjectOf(plan), { onActivity: () => made++ });
+    expect(failures).toMatchObject([{ check: 'replicas-agree' }]);
+    expect(made).toBe(1);
   });
 });
