@@ -18,6 +18,8 @@ export function parseOptions(words: readonly string[]) {
     options: {
       cluster: { type: 'string', default: 'netns' },
       mutants: { type: 'string' },
+      /** Leaves this system out of the bundled ones. */
+      except: { type: 'string' },
       correct: { type: 'boolean', default: false },
       runs: { type: 'string', default: '1' },
       seed: { type: 'string', default: '1' },
@@ -88,11 +90,13 @@ export interface Counts {
   readonly valid: number;
 }
 
+export const systemsOf = ({ names, except }: Options): readonly string[] =>
+  names.length > 0 ? names : systems.map(({ name }) => name).filter((name) => name !== 'canary' && name !== except);
+
 /** Returns the counts of each system. */
 export async function measure(options: Options): Promise<readonly Counts[]> {
-  const { names, jobs, runs: runsEach } = options;
-  const chosen = names.length > 0 ? names : systems.map(({ name }) => name).filter((name) => name !== 'canary');
-  const cases = (await Promise.all(chosen.map((system) => casesOf(system, options)))).flat();
+  const { jobs, runs: runsEach } = options;
+  const cases = (await Promise.all(systemsOf(options).map((system) => casesOf(system, options)))).flat();
   const queue = cases.values();
   const all: Run[] = [];
   await Promise.all(

@@ -5,7 +5,7 @@
  *   npm run bench -- default-test --correct --cluster sim --runs 50
  *   npm run bench -- default-test [SYSTEM...] --write
  *
- * Without a name it takes every bundled protocol but `canary`, which is wrong by design.
+ * Without a name it takes every bundled protocol but `canary`, which is wrong by design, and `--except SYSTEM`.
  * A mutant counts as found if the run is invalid; `unknown` is a miss. It
  * counts as found without invariants if any other checker has failed. Seeds begin at `--seed`.
  *
@@ -16,7 +16,7 @@
 import { packageRoot, packageVersion } from '../../src/core/package.ts';
 import { originOf } from '../lib/origin.ts';
 import { markdown } from '../lib/performance-page.ts';
-import { measure, parseOptions } from './measure.ts';
+import { measure, parseOptions, systemsOf, type Counts } from './measure.ts';
 import { readRows, storeRow } from './stored-rows.ts';
 
 const options = parseOptions(process.argv.slice(2));
@@ -33,13 +33,15 @@ async function measureTrackRecord(names: readonly string[]): Promise<void> {
   const origin = { release: packageVersion(), ...(await originOf(packageRoot)) };
   for (const row of readRows()) {
     const own = parseOptions(row.args.split(' '));
-    if (row.commit === origin.commit || (names.length > 0 && !own.names.some((name) => names.includes(name)))) continue;
-    for (const { system, runs, invalid, withoutInvariants, unknown, valid } of await measure(own)) {
-      if (invalid + unknown + valid === runs) storeRow({ ...row, runs, found: invalid, withoutInvariants, ...origin });
-      else {
-        console.error(`${system} did not make all its runs, so its row stays as it is`);
-        process.exitCode = 1;
-      }
+    const isWanted = names.length === 0 || systemsOf(own).some((name) => names.includes(name));
+    if (row.commit === origin.commit || !isWanted) continue;
+    const all = await measure(own);
+    const sum = (count: Exclude<keyof Counts, 'system'>): number => all.reduce((total, one) => total + one[count], 0);
+    const [runs, found, withoutInvariants] = [sum('runs'), sum('invalid'), sum('withoutInvariants')];
+    if (found + sum('unknown') + sum('valid') === runs) storeRow({ ...row, runs, found, withoutInvariants, ...origin });
+    else {
+      console.error(`not all runs for "${row.bugs}" were made, so that row stays as it is`);
+      process.exitCode = 1;
     }
   }
 }

@@ -9,7 +9,7 @@ import { markdown } from '../lib/performance-page.ts';
 export interface Row {
   /** What the runs look for. It names the row. */
   readonly bugs: string;
-  /** Of this benchmark. They name one system. */
+  /** Of this benchmark. */
   readonly args: string;
   readonly runs: number;
   readonly found: number;

@@ -1,11 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { measure, parseOptions } from '../../bench/default-test/measure.ts';
+import { measure, parseOptions, systemsOf } from '../../bench/default-test/measure.ts';
 import { readRows, trackRecord, trackRecordWith } from '../../bench/default-test/stored-rows.ts';
 
-it('the track record shows the stored rows, whose arguments each name one system', () => {
+it('the track record shows the stored rows, whose arguments are those of the benchmark', () => {
   expect(readFileSync(trackRecord, 'utf8')).toBe(trackRecordWith(readRows()));
-  for (const { args } of readRows()) expect(parseOptions(args.split(' ')).names).toHaveLength(1);
+  for (const { args } of readRows()) expect(systemsOf(parseOptions(args.split(' ')))).not.toEqual([]);
+});
+
+it('takes all protocols but the canary and the one that is left out', () => {
+  const all = systemsOf(parseOptions([]));
+  expect(all).toHaveLength(30);
+  expect(systemsOf(parseOptions(['--except', 'raft']))).toEqual(all.filter((name) => name !== 'raft'));
 });
 
 it('a mutant that only an invariant sees is not found without invariants', { tags: ['long'] }, async () => {
