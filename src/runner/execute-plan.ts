@@ -230,16 +230,21 @@ function monitor({ plan, cluster, hooks, notes, time, ending, failsFast }: Run):
 const isInvocation = ({ type, process }: Operation): boolean => type === 'invoke' && process !== 'nemesis';
 
 /** The plan with every operation and fault listed as it happened. */
-function listedPlan({ plan, faults, notes }: Run): RunPlan {
+function listedPlan({ plan, faults, notes, time }: Run): RunPlan {
   if (plan.course.kind !== 'drawn') return plan;
   const operations = operationRecords(notes.log.history, plan);
-  const { faults: all, healMs } = faults.listed();
+  const { faults: all, healMs: healed } = faults.listed();
+  const progress = notes.progress?.phase() ?? null;
+  // A list ends with its last operation or healing. That may be before the crash that stopped a test, or the end of an outage.
+  const endsEarly =
+    healed.length === 0 && progress === null && (isTimed(plan.course) || notes.replication.hasMajorityStalled());
+  const healMs = endsEarly ? [Math.floor(time.nowMs()) + 1] : healed;
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
   const isVersion5 = plan.startFault !== undefined || all.some(needsVersion5);
   const version = isVersion5 ? 5 : plan.version === 5 && plan.badDisk === undefined ? 4 : plan.version;
   // Otherwise the list would end at the first violation, and the run did not.
   const goesOn = isTimed(plan.course) && plan.failFast === undefined && { failFast: false };
-  return { ...plan, ...goesOn, version, progress: notes.progress?.phase() ?? null, course };
+  return { ...plan, ...goesOn, version, progress, course };
 }
 
 function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | null, invariants: TimedVerdicts) {

@@ -42,9 +42,8 @@ export function runFaults(
   const recorded = recordingTarget(
     nemesisTarget(notingActions(administered(cluster), effects), memory, mortals),
     startMs,
-    {
-      waits: !isMeasured,
-    },
+    // The listed plan of a reactive test has to give the same run. Timed tests keep the times of earlier releases.
+    { waits: !isMeasured || (reactiveOf(plan) !== undefined && cluster.faults.capabilities.real !== true) },
   );
   const target: RecordingTarget = {
     ...recorded,

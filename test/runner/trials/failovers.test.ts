@@ -152,6 +152,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
     const needsAllNodes = `client: ({ nodes }) => ({
       generate: async () => (await Promise.all(nodes.map((node) => base.client(node).generate())))[0],
     })`;
+    onlyTrial('bareMajority');
     const outcome = await runWith('unanimous', ['kill'], '0', needsAllNodes);
     expect(outcome.failures).toMatchObject([{ check: 'majority-progress' }]);
     const options = { budgetMs: 1000, onProgress: () => undefined };
