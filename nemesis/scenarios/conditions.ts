@@ -14,6 +14,8 @@ export interface Condition {
   readonly begin: (stage: Stage) => Promise<readonly Release[]>;
 }
 
+const skewsMs = [300, 3000, 600_000] as const;
+
 const packets = (effect: string, odds: number, ...amounts: readonly Readonly<Record<string, number>>[]): Condition => ({
   needs: `packet.${effect}`,
   odds,
@@ -37,7 +39,17 @@ export const conditions = {
         ),
       ),
   },
+  /** The order of timestamps then differs from that of events. */
+  skewedClocks: {
+    needs: 'clock.jump',
+    odds: 0.5,
+    async begin({ faults, random, view }) {
+      const nodes = random.shuffle(view.nodes).slice(random.pick([1, Math.ceil(view.nodes.length / 2)]));
+      const offsetMs = random.pick([-1, 1]) * random.pick(skewsMs);
+      return [await faults.start('clock', { shape: 'jump', nodes: nodes.toSorted(), offsetMs })];
+    },
+  },
 } satisfies Record<string, Condition>;
 
-/** Other conditions are packet faults, which take a real cluster long to measure. */
+/** The other conditions are faults that take a real cluster long to measure. */
 export const openingConditions = { slowDisks: { ...conditions.slowDisks, odds: 1 } };

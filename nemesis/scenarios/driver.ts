@@ -135,9 +135,16 @@ export class ScenarioDriver {
       for (const [i, kind] of kinds.entries()) {
         wait.deadlineMs = nowMs() + Math.max(shortestMs, (untilMs - nowMs()) / (kinds.length - i));
         const fault = this.#take((one) => one.kind === kind);
-        await this.#scheduled(fault && attempt === 0 && hasSteps(kind) ? { ...fault, forMs: 0 } : fault);
+        await this.#scheduled(fault && attempt === 0 ? { ...fault, forMs: this.#aloneMs(fault) } : fault);
       }
     }
+  }
+
+  /** How long the first fault of a kind lasts. One that strikes again and again needs time, and later other faults disturb it. */
+  #aloneMs({ kind, plan, forMs }: ScheduledFault): number {
+    if (hasSteps(kind)) return 0;
+    const { repeating } = this.#stage.faults.transient.find((one) => one.kind.name === kind)?.kind ?? {};
+    return repeating?.includes(plan.shape) === true ? durationsMs.repeatingAlone : forMs;
   }
 
   #mayPlay(name: ScenarioName): boolean {

@@ -1,8 +1,9 @@
 /** Scenarios that build situations in which replication tends to fail. They know leaders, majorities and updates, and no protocol. */
 
+import type { Edge } from '../../src/cluster/faults.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import type { Release } from '../fault.ts';
-import { deaf, minorityOf } from '../topology.ts';
+import { deaf, minorityOf, split } from '../topology.ts';
 import type { SeenSite } from './catalog.ts';
 import { byLoad, commandRetries, durationsMs, failoverOdds, odds, updateCounts } from './odds.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
@@ -168,15 +169,18 @@ export async function deafLeader(stage: Stage): Promise<void> {
  * The minority then returns, and the cluster goes on without that node.
  */
 export async function muteNode(stage: Stage): Promise<void> {
-  const { faults, load, wait } = stage;
+  const { view, faults, load, wait } = stage;
   const leader = leaderOf(stage);
   const [follower = leader, ...others] = othersThan(stage, leader);
   const mute = chance(stage, failoverOdds.muteLeader) ? leader : follower;
   const bringBack = await remove(stage, 'suspend', minorityAmong(stage, others));
   await faults.start('partition', { shape: 'one-way-out', node: mute });
   stage.struck.add(mute);
+  const before = view.statusOf(leader);
   await writeUncommitted(stage, leader);
   await wait.sleep(wait.failoverMs());
+  // Otherwise the same leader would complete those updates. Its timeouts may have grown since the last failover.
+  if (view.hasLeaders) await wait.until(() => view.statusOf(leader) !== before, wait.electionMs());
   await bringBack();
   await load.untilServed(othersThan(stage, mute));
 }
@@ -196,11 +200,43 @@ export async function crashInElection(stage: Stage): Promise<void> {
   await load.untilServed(voters);
 }
 
+/**
+ * Two majorities in a row elect a leader. The nodes that they share crash in between, when they have voted and have no
+ * entry of the winner yet. Only their record of that vote keeps the second leader out of the same term.
+ */
+export async function sharedVoter(stage: Stage): Promise<void> {
+  const { view, faults, load, wait } = stage;
+  const leader = leaderOf(stage);
+  const nodes = [leader, ...othersThan(stage, leader)];
+  const size = minorityOf(view.nodes.length);
+  const [second, voters, first] = [nodes.slice(0, size), nodes.slice(size, -size), nodes.slice(-size)];
+  const cut = async (edges: readonly Edge[]) =>
+    edges.length === 0 ? noRelease : faults.start('partition', { shape: 'random', edges });
+  const trouble = { kind: 'slow', syncMs: Math.ceil(wait.failoverMs() / 5) } as const;
+  const slowed = faults.allows('slowSync') ? voters : [];
+  const speedUps = await Promise.all(slowed.map((node) => faults.inject({ kind: 'disk', node, trouble })));
+  const statuses = () => voters.map((node) => view.statusOf(node)).join();
+  const before = statuses();
+  // Only one node of each side reaches the voters, or several would stand at once and split the vote.
+  await cut([...split([first, second]), ...split([voters, [...first.slice(1), ...second.slice(1)]])]);
+  const heal = await cut(split([voters, [leader]]));
+  await wait.until(() => statuses() !== before, view.hasLeaders ? wait.electionMs() : wait.failoverMs());
+  // Their votes still leave, when the slow syncs are done.
+  await cut(voters.flatMap((voter) => first.slice(0, 1).map((node) => [node, voter] as const)));
+  await wait.until(() => view.leaders().some((node) => !second.includes(node)), wait.failoverMs());
+  const restart = await remove(stage, 'crash', voters);
+  await cut(voters.flatMap((voter) => first.slice(0, 1).map((node) => [voter, node] as const)));
+  for (const end of [heal, ...speedUps, restart]) await end();
+  await load.untilServed([leader]);
+}
+
 /** A node that has missed some writes crashes again while it reads its disk or catches up. */
 export async function crashInRecovery(stage: Stage): Promise<void> {
   const [node = '', ...others] = othersThan(stage);
   const restart = await remove(stage, 'crash', [node]);
   if (await stage.load.untilServed(others)) await stage.load.write(others, updateCounts.whileDown);
+  // Without a leader, nothing shows when the others have given the node up.
+  if (stage.isOpening && !stage.view.hasLeaders) await keepCalling(stage, durationsMs.crashDetection);
   await rejoin(stage, node, restart, true);
 }
 

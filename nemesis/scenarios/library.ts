@@ -79,6 +79,7 @@ export const scenarios = {
   bareMajority: { run: failovers.bareMajority, needs: ['remove'], minNodes: 2 },
   laggardLeads: { run: failovers.laggardLeads, needs: ['remove'], minNodes: 3 },
   crashInElection: { run: failovers.crashInElection, needs: ['crash'], minNodes: 3 },
+  sharedVoter: { run: failovers.sharedVoter, needs: ['crash', 'partition'], minNodes: 3 },
   crashInRecovery: { run: failovers.crashInRecovery, needs: ['crash'], minNodes: 2 },
   lateMessages: { run: failovers.lateMessages, needs: ['pause', 'clog'], minNodes: 3 },
   interruptedCommand: { run: failovers.interruptedCommand, needs: ['pause', 'leaderCommand'], minNodes: 3 },
@@ -99,6 +100,7 @@ export const scenarios = {
   atCommonCall: atSites((stage) => faultAtCall(stage, 'commonCall'), 0.5),
   atRareCall: atSites((stage) => faultAtCall(stage, 'rareCall'), 0.5),
   inCommand: atSites(faultInCommand, 0.85, 'command'),
+  rapidFaults: { run: extra.rapidFaults, needs: ['anyFault'], minNodes: 1 },
   restart: { run: extra.restart, needs: ['crash'], minNodes: 1 },
   cleanRestart: { run: extra.cleanRestart, needs: ['shutdown'], minNodes: 1 },
   suspend: { run: extra.suspend, needs: ['suspend'], minNodes: 2 },
@@ -142,12 +144,15 @@ export const opening: readonly ScenarioName[] = [
   'deafLeader',
   'muteNode',
   'crashInElection',
+  'sharedVoter',
   'crashInRecovery',
   'leaderHandsOver',
   'leaderLeaves',
   'minorityShrinks',
   'minorityGrows',
   'lateMessages',
+  // A crash may spare what was not synced, so one try is often in vain.
+  'sharedVoter',
 ];
 
 /** The opening plays these with `openingConditions`. The others check that a majority serves, which a condition would excuse. */
@@ -229,7 +234,8 @@ export const weights = {
     crashAfterCommand: 1,
     flappingLinks: 2,
     restart: 3,
-    anyFault: 6,
+    anyFault: 3,
+    rapidFaults: 12,
   },
   failoversAtFunctions: {
     ...rare,

@@ -72,6 +72,13 @@ export const composition = {
   lengths: [0.4, 1.5, 1.5, 3],
 } as const;
 
+export const rapidFaultOdds = {
+  count: 10,
+  concurrentMax: 3,
+  /** From one fault to the next, as multiples of a failover's duration. */
+  gaps: [0.2, 0.5, 1, 1.5],
+} as const;
+
 /** How often an administrator repeats a command. */
 export const commandRetries = [0, 1, 1, 2] as const;
 
@@ -156,6 +163,10 @@ export const durationsMs = {
   briefStall: 50,
   /** A long stall or a partition: beyond common election timeouts. */
   outage: [2500, 2500, 6000],
+  /** Longer than most failure detectors take. */
+  crashDetection: 3000,
+  /** The first fault of a kind that strikes again and again, in a test. */
+  repeatingAlone: 6000,
   /** A long outage in a test, which has time for no more. */
   outageInTests: 12_000,
   /** No scenario with a failover begins after this time. */

@@ -25,7 +25,7 @@ export interface TransientFault {
 export interface Injector {
   /** The nodes, and the other machines from which they may be cut off. */
   readonly machines: readonly NodeId[];
-  /** `kind` is a fault, or a variant that not every cluster has: `clog`, `shutdown`, `slowSync`, `slowNode`, `packet.delay` and so on. */
+  /** `kind` is a fault, or a variant that not every cluster has: `clog`, `shutdown`, `slowSync`, `slowNode`, `packet.delay`, `clock.jump` and so on. */
   readonly allows: (kind: string) => boolean;
   /** The administrator's actions that may hit any one node, or the leader. */
   readonly commands: (shape: 'one' | 'leader') => readonly string[];

@@ -6,6 +6,7 @@ import type { ClusterView } from './view.ts';
 const pollMs = 10;
 /** The assumed duration of a failover until one has been seen. */
 const initialFailoverMs = 1000;
+const shortestFailoverMs = 300;
 /** Clients that try no update for this long are not waited for. */
 const idleMs = 2000;
 /** A wait for recovery lasts this much longer than an outage may, so that the outage can be judged. */
@@ -16,6 +17,8 @@ export interface WaitOptions {
   readonly nowMs: () => number;
   /** Resolves to false if the run has ended. It may resolve early, once `isDone` holds. */
   readonly pause: (ms: number, isDone?: () => boolean) => Promise<boolean>;
+  /** The system may have a leader that no node reports. Otherwise faults are short until an outage has shown its timeouts. */
+  readonly mayHideLeader: boolean;
   /** How long the system may take to serve again. */
   readonly recoveryMs: number;
   /** How much longer it may take now, because TCP has backed off. */
@@ -41,9 +44,11 @@ export class Waits {
 
   /** The median time that the system has needed to replace a leader. */
   failoverMs(): number {
+    const { view, mayHideLeader } = this.#options;
+    const mayFailOver = view.hasLeaders || mayHideLeader;
     const recent = this.#failoversMs.slice(-15).sort((a, b) => a - b);
     // Leaders that take turns succeed each other without any timeout.
-    return Math.max(300, recent[recent.length >> 1] ?? initialFailoverMs);
+    return Math.max(shortestFailoverMs, recent[recent.length >> 1] ?? (mayFailOver ? initialFailoverMs : 0));
   }
 
   /** Long enough for any node to notice that it has lost its peers. */
@@ -115,8 +120,9 @@ export class Waits {
   /** The first failover may take the whole time for recovery. After one that never came, the next gets less. */
   #timeoutMs(): number {
     const { recoveryMs } = this.#options;
-    const learnedMs = Math.max(2000, 4 * this.failoverMs());
-    const fullMs = this.#failoversMs.length > 0 ? Math.min(recoveryMs, learnedMs) : recoveryMs;
+    const hasLearned = this.#failoversMs.length > 0;
+    const learnedMs = Math.max(2000, 4 * (hasLearned ? this.failoverMs() : initialFailoverMs));
+    const fullMs = hasLearned ? Math.min(recoveryMs, learnedMs) : recoveryMs;
     return Math.max(learnedMs / 2, fullMs / 3 ** this.#missedFailovers);
   }
 }

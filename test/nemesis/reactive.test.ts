@@ -23,6 +23,13 @@ async function run(options: Partial<TestOptions>) {
   return { ...outcome, subject, faults: nemesisRecord(outcome.history).faults };
 }
 
+/** The checks that fail in a short run that begins with these scenarios. */
+async function failedAfter(opening: readonly string[], options: Partial<TestOptions>) {
+  const { plan, subject } = await planned({ timeLimitS: 12, ...options, ...(options.mutant && { hints: false }) });
+  const { failures } = await simulate({ ...plan, version: 5, opening }, subject);
+  return failures.map(({ check }) => check);
+}
+
 it('a default run of a correct system is valid, and has every situation', async () => {
   const { failures, unknown, situations: covered } = await run({});
   expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
@@ -71,14 +78,42 @@ it.each([
   ['disjoint-majorities', 'minorityShrinks'],
   ['learner-counts', 'minorityGrows'],
 ])('%s splits the cluster in %s, which shows without invariants', async (mutant, scenario) => {
-  const failedChecks = async (name?: string) => {
-    const options = { faults: ['partition', 'membership'], timeLimitS: 8 };
-    const { plan, subject } = await planned({ ...options, ...(name && { mutant: name, hints: false }) });
-    const { failures } = await simulate({ ...plan, version: 5, opening: [scenario] }, subject);
-    return failures.map(({ check }) => check).filter((check) => check !== 'invariants');
-  };
-  expect(await failedChecks(mutant)).not.toEqual([]);
-  expect(await failedChecks()).toEqual([]);
+  const options = { faults: ['partition', 'membership'], timeLimitS: 8 };
+  const failed = await failedAfter([scenario], { ...options, mutant });
+  expect(failed.filter((check) => check !== 'invariants')).not.toEqual([]);
+  expect(await failedAfter([scenario], options)).toEqual([]);
+});
+
+it('a vote that a crash erases leads to two leaders in one term', async () => {
+  const opening = ['sharedVoter', 'sharedVoter', 'sharedVoter'];
+  const faults = ['partition', 'kill', 'disk'];
+  expect(await failedAfter(opening, { faults, mutant: 'forget-vote' })).toContain('one-leader-per-term');
+  expect(await failedAfter(opening, { faults })).toEqual([]);
+});
+
+it('a node stays mute until the leader is given up, however long the timeouts have become', async () => {
+  const options = { system: 'pbft', mutant: 'speculative', faults: ['partition', 'pause'], timeLimitS: 30 };
+  expect(await failedAfter(['divergingLogs', 'laggardLeads', 'muteNode'], options)).toEqual(['invariants']);
+});
+
+it('rapid faults overlap, are of several kinds, and all end', async () => {
+  const { plan, subject } = await planned({ faults: ['partition', 'kill', 'pause'], timeLimitS: 12 });
+  const { history, played, failures } = await simulate({ ...plan, version: 5, opening: ['rapidFaults'] }, subject);
+  const endNs = (played[1]?.atMs ?? 0) * 1e6;
+  const own = nemesisRecord(history).faults.filter(({ fromNs }) => fromNs < endNs);
+  expect(failures).toEqual([]);
+  expect(own.length).toBeGreaterThanOrEqual(10);
+  expect(new Set(own.map(({ kind }) => kind)).size).toBe(3);
+  expect(own.some(({ fromNs }, i) => fromNs < (own[i - 1]?.toNs ?? 0))).toBe(true);
+  expect(own.filter(({ toNs }) => toNs > endNs)).toEqual([]);
+});
+
+it.each([
+  ['clocks that differ throughout a scenario', 'multi-master', 'wall-clock'],
+  ['a crash that outlasts its timeout', 'failure-detector', 'heard-when-sent'],
+  ['some seconds of its adversary alone', 'ben-or', 'rounds-mixed'],
+])('a default run of a system without a leader has %s', async (_what, system, mutant) => {
+  expect((await run({ system, mutant, hints: false, failFast: true })).failures).not.toEqual([]);
 });
 
 it('a real run of a protocol has disk faults, unless it is only long enough for the other kinds', async () => {
@@ -116,6 +151,13 @@ it.each(['stale-read', 'ack-before-sync', 'prev-term-unchecked'])(
     expect((await simulate(listed(), subject)).failures[0]?.check).toBe(failures[0]?.check);
   },
 );
+
+it('the list gives each response at the same time, also if several nodes crash at once', async () => {
+  const { history, listed, subject } = await run({ timeLimitS: 12 });
+  const responses = (operations: typeof history) =>
+    operations.filter(({ type, time }) => type === 'ok' && time < 12e9).map(({ time, value }) => [time, value]);
+  expect(responses((await simulate(listed(), subject)).history)).toEqual(responses(history));
+});
 
 it('a majority that can elect no leader violates the claim of progress', async () => {
   const { failures } = await run({ mutant: 'strictly-up-to-date', faults: ['partition'], hints: false });

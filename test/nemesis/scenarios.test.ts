@@ -36,7 +36,7 @@ const groups = [
   'deposedLeader majorityCrash divergingLogs bareMajority lateMessages slowSync slowNode clockJump command',
   'laggardLeads crashInElection interruptedCommand deafLeader farBehind partialCut oneWayCut crashInRecovery',
   'delayMessages breakConnection suspend flappingLinks restart cleanRestart crashAfterCommand rollingRestart',
-  'interruptedCatchUp muteNode',
+  'interruptedCatchUp muteNode sharedVoter',
 ].map((names) => names.split(' '));
 
 it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(

@@ -30,6 +30,7 @@ function allowedKinds({ plan, can, faults }: Run, hasLinks: boolean): ReadonlySe
       if (capabilities[capability] === true) kinds.add(`packet.${capability}`);
   // A lost retransmission doubles TCP's backoff after a partition, which the check after each scenario can't know.
   if (siteSearchOf(plan) !== undefined) kinds.delete('packet.loss');
+  if (kinds.has('clock') && capabilities.clock === true) kinds.add('clock.jump');
   if (kinds.has('kill') && can.runPrograms) kinds.add('shutdown');
   if (kinds.has('pause') && slow === true) kinds.add('slowNode');
   // A slow sync only pauses a thread. But a test reports on exactly the faults that it has named.

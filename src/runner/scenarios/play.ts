@@ -99,6 +99,7 @@ async function play(run: Run, { schedule, pause, primitives, load, ...forDriver 
     view,
     pause,
     recoveryMs,
+    mayHideLeader: can.runPrograms,
     nowMs: time.nowMs,
     backoffMs: () => notes.replication.backoffMs(time.nowMs()),
   });

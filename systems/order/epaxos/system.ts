@@ -29,6 +29,7 @@ export const system: System<EPaxosMessage> = {
   budget,
   idiom,
   invariants,
+  testSettings: { compactEvery: 200 },
   variations: {
     compactEvery: [20, 200, 10_000],
     heartbeatMs: [50, 100],

@@ -33,6 +33,7 @@ const under = ({ order = 'raft' }: Settings): System<Nested> => ({
   },
   invariants,
   coverage: services.flatMap((service) => [`${service}/busy`, `${service}/overtaken`]),
+  testSettings: { snapshotEvery: 40 },
   variations: {
     order: ['raft', 'raft', 'multi-paxos'],
     snapshotEvery: [20, 500],

@@ -38,6 +38,7 @@ const under = ({
   },
   idiom: { ...idiomOfParts('coordinator', idiomsUnder(order)), activities },
   invariants,
+  testSettings: { snapshotEvery: 40 },
   variations: {
     coordinators: [3, 3, 1],
     replicas: [3, 3, 1],
