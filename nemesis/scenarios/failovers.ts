@@ -224,9 +224,10 @@ export async function sharedVoter(stage: Stage): Promise<void> {
   // Their votes still leave, when the slow syncs are done.
   await cut(voters.flatMap((voter) => first.slice(0, 1).map((node) => [node, voter] as const)));
   await wait.until(() => view.leaders().some((node) => !second.includes(node)), wait.failoverMs());
-  const restart = await remove(stage, 'crash', voters);
+  const restarts: Release[] = [];
+  for (const voter of voters) restarts.push(await remove(stage, 'crash', [voter]));
   await cut(voters.flatMap((voter) => first.slice(0, 1).map((node) => [voter, node] as const)));
-  for (const end of [heal, ...speedUps, restart]) await end();
+  for (const end of [heal, ...speedUps, ...restarts]) await end();
   await load.untilServed([leader]);
 }
 

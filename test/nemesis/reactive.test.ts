@@ -37,6 +37,12 @@ it('a default run of a correct system is valid, and has every situation', async 
   expect(Object.values(covered ?? {})).not.toContain(0);
 });
 
+it.each([3, 4, 6])('each scenario of the opening can inject its faults on %i nodes', async (nodes) => {
+  const { failures, unknown, played } = await run({ system: 'multi-paxos', nodes, timeLimitS: 40 });
+  expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
+  expect(played.map(({ name }) => name)).toContain('lateMessages');
+});
+
 it('a run without faults covers nothing', async () => {
   const { situations: covered } = await run({ faults: ['none'], timeLimitS: 3 });
   expect(new Set(Object.values(covered ?? {}))).toEqual(new Set([0]));
