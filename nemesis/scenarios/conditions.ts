@@ -44,7 +44,9 @@ export const conditions = {
     needs: 'clock.jump',
     odds: 0.5,
     async begin({ faults, random, view }) {
-      const nodes = random.shuffle(view.nodes).slice(random.pick([1, Math.ceil(view.nodes.length / 2)]));
+      const shuffled = random.shuffle(view.nodes);
+      const spared = random.pick([1, Math.ceil(shuffled.length / 2)]);
+      const nodes = shuffled.slice(Math.min(spared, shuffled.length - 1));
       const offsetMs = random.pick([-1, 1]) * random.pick(skewsMs);
       return [await faults.start('clock', { shape: 'jump', nodes: nodes.toSorted(), offsetMs })];
     },

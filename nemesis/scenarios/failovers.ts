@@ -221,7 +221,7 @@ export async function sharedVoter(stage: Stage): Promise<void> {
   await cut([...split([first, second]), ...split([voters, [...first.slice(1), ...second.slice(1)]])]);
   const heal = await cut(split([voters, [leader]]));
   await wait.until(() => statuses() !== before, view.hasLeaders ? wait.electionMs() : wait.failoverMs());
-  // Their votes still leave, when the slow syncs are done.
+  // A one-way cut keeps the winner's entries from the voters, and lets their votes out once those are synced.
   await cut(voters.flatMap((voter) => first.slice(0, 1).map((node) => [node, voter] as const)));
   await wait.until(() => view.leaders().some((node) => !second.includes(node)), wait.failoverMs());
   const restarts: Release[] = [];
