@@ -37,6 +37,8 @@ const shapes = Object.keys(needed) as readonly Shape[];
 const syncsMs = [20, 50, 150, 400, 1000] as const;
 /** How long to wait for an effect. */
 const effectTimeoutMs = 3000;
+/** The same once another node has shown it. A cluster that this has stopped attempts no sync, and waiting only prolongs its outage. */
+const laterEffectTimeoutMs = 500;
 /** Without the fault, no sync waits this long. */
 const stalledMs = 100;
 
@@ -132,13 +134,14 @@ async function watchDisk(
   target: NemesisTarget,
   { node, incarnation, before }: Troubled,
   judge: (now: DiskObservation, syncsSince: number, isLast: boolean) => Finding | null,
+  timeoutMs: () => number = () => effectTimeoutMs,
 ): Promise<Finding> {
-  const deadline = target.clock.now() + effectTimeoutMs;
+  const startMs = target.clock.now();
   for (;;) {
     if (target.state(node).status !== 'running' || before === null) return noResponse;
     const seen = await target.observe(node);
     if (seen?.disk === undefined || seen.incarnation !== incarnation) return noResponse;
-    const isLast = target.clock.now() >= deadline;
+    const isLast = target.clock.now() >= startMs + timeoutMs();
     const finding = judge(seen.disk, seen.disk.syncs - before.syncs, isLast);
     if (finding !== null) return finding;
     if (isLast) return { effect: 'unknown', detail: 'attempted no sync' };
@@ -150,7 +153,7 @@ async function slow(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault
   const nodes = planNodes(plan, 'nodes', target.nodes);
   const syncMs = planNumber(plan, 'syncMs');
   const held = await holdAll(nodes, (node) => hold(target, node, { kind: 'slow', syncMs }));
-  return steady(nodes, { syncMs }, held, (troubled) =>
+  return steady(target, nodes, { syncMs }, held, (troubled) =>
     watchDisk(target, troubled, ({ lastSyncMs, waitingMs }, syncsSince, isLast) => {
       const tookMs = Math.max(syncsSince > 0 ? (lastSyncMs ?? 0) : 0, waitingMs);
       if (tookMs >= syncMs) return { effect: 'observed', detail: `took ${durationText(tookMs)} for a sync` };
@@ -167,13 +170,18 @@ async function stall(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFaul
   const nodes = planNodes(plan, 'nodes', target.nodes);
   const trouble = { kind: 'stall', ...(plan['mayExit'] === true && { mayExit: true }) } as const;
   const held = await holdAll(nodes, (node) => hold(target, node, trouble));
-  return steady(nodes, {}, held, (troubled) =>
-    watchDisk(target, troubled, ({ waitingMs }, syncsSince) => {
-      // A real disk goes on while the fault is on its way to it.
-      if (syncsSince > 0 && target.capabilities.real !== true)
-        return { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
-      return waitingMs < stalledMs ? null : { effect: 'observed', detail: 'had syncs wait without end' };
-    }),
+  return steady(target, nodes, {}, held, (troubled, timeoutMs) =>
+    watchDisk(
+      target,
+      troubled,
+      ({ waitingMs }, syncsSince) => {
+        // A real disk goes on while the fault is on its way to it.
+        if (syncsSince > 0 && target.capabilities.real !== true)
+          return { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
+        return waitingMs < stalledMs ? null : { effect: 'observed', detail: 'had syncs wait without end' };
+      },
+      timeoutMs,
+    ),
   );
 }
 
@@ -191,13 +199,19 @@ async function evidenceOfNoData(held: readonly Troubled[]): Promise<Evidence | u
 }
 
 function steady(
+  target: NemesisTarget,
   nodes: readonly NodeId[],
   asked: { readonly syncMs?: number },
   held: readonly Troubled[],
-  find: (troubled: Troubled) => Promise<Finding>,
+  find: (troubled: Troubled, timeoutMs: () => number) => Promise<Finding>,
 ): ActiveFault {
+  let hasEffect = false;
+  // Simulated tests keep their timing, which stored runs replay.
+  const timeoutMs = (): number =>
+    hasEffect && target.capabilities.real === true ? laterEffectTimeoutMs : effectTimeoutMs;
   const findOnData = async (troubled: Troubled): Promise<Finding> => {
-    const finding = await find(troubled);
+    const finding = await find(troubled, timeoutMs);
+    hasEffect ||= finding.effect === 'observed';
     const why = await troubled.whyUnused();
     return why === null ? finding : noData(why);
   };
@@ -224,23 +238,30 @@ async function fail(plan: FaultPlan, kind: FailingShape, target: NemesisTarget):
   const nodes = planNodes(plan, 'nodes', target.nodes);
   const what = failing[kind];
   const held = await holdAll(nodes, (node) => hold(target, node, { kind }));
-  const find = async (troubled: Troubled): Promise<Finding> => {
+  const find = async (troubled: Troubled, timeoutMs: () => number): Promise<Finding> => {
     const { node, incarnation, before } = troubled;
-    const finding = await watchDisk(target, troubled, ({ failed, isFull }, syncsSince, isLast) => {
-      if (kind === 'full' && isFull !== undefined)
-        return isFull ? noRoom : { effect: 'absent', detail: 'still had room' };
-      if (failed === undefined) {
-        return syncsSince === 0
-          ? null
-          : { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
-      }
-      // A program may keep running after the failure.
-      const since = failed - (before?.failed ?? 0);
-      const detail =
-        isFull === undefined ? count(since, `failed ${what}`) : `${count(since, 'write')} fail on the way to the disk`;
-      if (since > 0) return { effect: 'observed', detail: `had ${detail}` };
-      return isLast ? { effect: 'unknown', detail: `attempted no ${what}` } : null;
-    });
+    const finding = await watchDisk(
+      target,
+      troubled,
+      ({ failed, isFull }, syncsSince, isLast) => {
+        if (kind === 'full' && isFull !== undefined)
+          return isFull ? noRoom : { effect: 'absent', detail: 'still had room' };
+        if (failed === undefined) {
+          return syncsSince === 0
+            ? null
+            : { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
+        }
+        // A program may keep running after the failure.
+        const since = failed - (before?.failed ?? 0);
+        const detail =
+          isFull === undefined
+            ? count(since, `failed ${what}`)
+            : `${count(since, 'write')} fail on the way to the disk`;
+        if (since > 0) return { effect: 'observed', detail: `had ${detail}` };
+        return isLast ? { effect: 'unknown', detail: `attempted no ${what}` } : null;
+      },
+      timeoutMs,
+    );
     if (finding !== noResponse || incarnation === null || target.state(node).status !== 'running') return finding;
     // No fault holds the node down, yet it does not respond: the I/O error ended its process.
     return (await target.observe(node)) === null
@@ -248,7 +269,7 @@ async function fail(plan: FaultPlan, kind: FailingShape, target: NemesisTarget):
       : finding;
   };
   return {
-    ...steady(nodes, {}, held, find),
+    ...steady(target, nodes, {}, held, find),
     async undo() {
       await releaseAll(held);
       await Promise.all(nodes.map((node) => restartIfDown(target, node)));

@@ -251,3 +251,26 @@ it.each([1, 2, 3])('a long schedule of overlapping faults has effects, and is fu
     0.6,
   );
 });
+
+it('a real cluster does not wait long for idle disks once another has stalled', async () => {
+  const cluster = simulatedCluster({
+    deployment: { system: oneCopy, module: '', mutant: null, settings: {} },
+    runId: 'test',
+    nodes: nodesOf(3),
+    seed: 1,
+    directory: null,
+  });
+  await cluster.drive(async () => {
+    await cluster.start();
+    const target = nemesisTarget(cluster.faults);
+    const real = { ...target, capabilities: { ...target.capabilities, real: true } } as const;
+    const fault = await kindOf('disk').apply({ shape: 'stall', nodes: nodesOf(3) }, real);
+    await protocolClient(cluster, 'n1').command({ f: 'write', key: 'k', value: 1 });
+    const startMs = cluster.clock.now();
+    expect(await fault.observe()).toMatchObject({
+      effect: 'observed',
+      detail: expect.stringContaining('attempted no sync') as string,
+    });
+    expect(cluster.clock.now() - startMs).toBeLessThan(1000);
+  });
+});
