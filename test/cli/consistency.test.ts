@@ -229,7 +229,9 @@ describe('clew test --consistency', () => {
     'reports which models the run satisfies, and requires none unless one is named',
     { tags: ['long', 'symlinks', 'exhaustive'] },
     async () => {
-      const { code, stdout } = await run('--consistency', 'spectrum');
+      // With timed faults, this run does not change with the scenarios.
+      const timed = ['--seed', '4', '--fault-interval', '1'];
+      const { code, stdout } = await run(...timed, '--consistency', 'spectrum');
       expect(stdout).toContain(
         'The strongest model that holds: causal convergence (CCv) and causal memory (CM) and eventual (convergence).',
       );
@@ -245,9 +247,9 @@ describe('clew test --consistency', () => {
       const again = await clew(['replay', join(directory, 'latest'), '--store', directory]);
       expect(again.stdout).toContain('The strongest model that holds');
 
-      const promised = await run('--consistency', 'linearizable');
+      const promised = await run(...timed, '--consistency', 'linearizable');
       expect(promised.code).toBe(1);
-      expect((await run('--consistency', 'spectrum', '--at-least', 'CCv')).code).toBe(0);
+      expect((await run(...timed, '--consistency', 'spectrum', '--at-least', 'CCv')).code).toBe(0);
     },
   );
 

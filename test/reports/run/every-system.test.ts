@@ -27,7 +27,7 @@ const bugs = [
   ['chain', 'final-too-early', 1],
   ['paxos', 'collision-forgotten', 3],
   ['barrier', 'counts-requests', 1],
-  ['config', 'local-reads', 1],
+  ['config', 'local-reads', 2],
   ['lamport-mutex', 'asks-nobody', 1],
   ['locks', 'same-token', 1],
   ['quorum-lock', 'majority-of-answers', 1],
