@@ -8,15 +8,9 @@ import { fieldsOf, formatValue } from '../../core/json.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count, duration } from '../../history/format.ts';
-import {
-  hasFailed,
-  indexOf,
-  isOk,
-  processOf,
-  type DataKind,
-  type Finding,
-} from '../../../checkers/data/data-checker.ts';
+import { indexOf, isOk, processOf, type DataKind, type Finding } from '../../../checkers/data/data-checker.ts';
 import { excessOf, holdingsOf, sizeOf, type Excess, type Holding } from './holdings.ts';
+import { checkFreeAtEnd } from './free-at-end.ts';
 import { holdersPicture } from './picture.ts';
 
 const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
@@ -184,54 +178,6 @@ const sentence = ({ pair, token }: OfToken): string => {
   return `${processOf(pair)} ${verb} token ${token}`;
 };
 
-/** A lock counts as stuck after a lone client has waited this long in vain, with no faults active. */
-const stuckAfterMs = 5000;
-
-/**
- * Finds a stuck lock: the last acquires failed although every lease had expired. Leases count double, since clock rates
- * may differ by 2 to 1. Clients that timed out may still be queued and get the lock in turn, until a later acquire
- * succeeds.
- */
-function stuckFinding(operations: readonly Pair[], healthyFromNs: number): readonly Finding[] {
-  const asked = operations.filter(({ invocation: { f } }) => f === 'acquire' || f === 'renew');
-  const longestNs = Math.max(0, ...asked.map(leaseNsOf));
-  let heldUntilNs = healthyFromNs;
-  let freeFromNs = healthyFromNs;
-  let waitedNs = 0;
-  let failed: readonly Pair[] = [];
-  for (const [i, pair] of asked.entries()) {
-    const { invocation, completion } = pair;
-    const endNs = completion?.time ?? invocation.time;
-    const isAcquire = invocation.f === 'acquire';
-    const leaseNs = 2 * (isAcquire ? leaseNsOf(pair) : longestNs);
-    if (isOk(pair)) {
-      heldUntilNs = Math.max(heldUntilNs, endNs + leaseNs);
-      freeFromNs = isAcquire ? heldUntilNs : Math.max(freeFromNs, heldUntilNs);
-      if (isAcquire) [failed, waitedNs] = [[], 0];
-      continue;
-    }
-    const isAlone = (asked[i + 1]?.invocation.time ?? Infinity) >= endNs;
-    if (isAcquire) failed = [...failed, pair];
-    if (isAcquire && isAlone) waitedNs += Math.max(0, endNs - Math.max(invocation.time, freeFromNs));
-    freeFromNs = Math.max(freeFromNs, endNs) + (hasFailed(pair) ? 0 : leaseNs);
-  }
-  const last = failed.at(-1);
-  if (last === undefined || waitedNs < stuckAfterMs * 1e6) return [];
-  const times = `requested ${count(failed.length, 'time')}, and clients waited ${duration(waitedNs)} although all leases had expired`;
-  return [
-    {
-      kind: 'stuck',
-      reason: `no client could acquire it in the end: it was ${times}`,
-      operation: indexOf(last),
-      others: [],
-    },
-  ];
-}
-
-/** The lease of an `acquire`; infinite if it has none. */
-const leaseNsOf = ({ invocation: { f, value } }: Pair): number =>
-  f === 'acquire' ? Number(fieldsOf(value)['leaseMs'] ?? Infinity) * 1e6 : 0;
-
 export const holdersKind: DataKind<'acquired' | 'renewed', { readonly most: number; readonly isFreeAtEnd: boolean }> = {
   description: 'more holders of a lock, or permits of a semaphore, than allowed; holders who lose it too soon',
   operations: ['acquire', 'renew', 'release'],
@@ -252,12 +198,14 @@ export const holdersKind: DataKind<'acquired' | 'renewed', { readonly most: numb
     const renewed = operations.filter(
       ({ invocation, completion }) => invocation.f === 'renew' && completion?.type === 'ok',
     );
+    const atEnd = isFreeAtEnd ? checkFreeAtEnd(operations, healthyFromNs) : { findings: [] };
     return {
+      ...atEnd,
       findings: [
         ...excessOf(holdings, most).map((excess) => excessFinding(excess, most, strays)),
         ...orderFindings(known),
         ...holdings.flatMap((holding) => refusedFinding(holding, operations)),
-        ...(isFreeAtEnd ? stuckFinding(operations, healthyFromNs) : []),
+        ...atEnd.findings,
       ],
       counts: { acquired: holdings.length, renewed: renewed.length },
     };

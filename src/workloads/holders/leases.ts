@@ -134,20 +134,27 @@ function ofHolder(thing: Holdable, choice: number, token: Json, ordinal: number)
 /** How long the final acquire of each key is retried, since some systems refuse immediately. */
 const timeoutS = 10;
 
-/** The final phase: acquires each key until it succeeds, since no lease lasts forever, and then observes it. */
+/**
+ * The final phase: acquires each key until it succeeds, since no lease lasts forever, and then observes it. Between the
+ * attempts it asks who holds it.
+ */
 export const takenInTheEnd = (
   thing: Holdable,
   { settlesWithinS = timeoutS }: WorkloadOptions,
   used: readonly string[],
 ): Generator =>
-  untilFinished<'asking' | 'looking'>(
+  untilFinished<'asking' | 'waiting' | 'looking'>(
     {
       first: 'asking',
       timeoutS: settlesWithinS,
-      next: (state, process) =>
-        (state === 'looking' ? thing.look?.(0) : null) ?? { f: 'acquire', value: thing.lastWish(process) },
+      next(state, process) {
+        if (state === 'waiting') return { f: 'observe', value: null };
+        return (state === 'looking' ? thing.look?.(0) : null) ?? { f: 'acquire', value: thing.lastWish(process) };
+      },
       after(state, { type }) {
-        if (type !== 'ok' && state === 'asking') return { state, isProgress: false, restS: 0 };
+        if (state === 'waiting') return { state: 'asking', isProgress: false, restS: 0 };
+        if (type !== 'ok' && state === 'asking')
+          return { state: thing.look === undefined ? state : 'waiting', isProgress: false, restS: 0 };
         return state === 'looking' || thing.look === undefined ? null : { state: 'looking', isProgress: true };
       },
     },

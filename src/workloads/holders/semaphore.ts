@@ -2,6 +2,7 @@
 
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { family, uniform } from '../../core/random.ts';
+import { resultOf } from '../service-client.ts';
 import { typedClient, type Doing } from '../typed-client.ts';
 import { passes } from '../promises.ts';
 import type { ExpectedResults } from '../results.ts';
@@ -46,8 +47,9 @@ const doing =
         own.set(key, asked);
         return asked.acquire(wish.permits);
       }
+      // The typed client only counts the holders, and the checker needs their tokens.
+      if (f === 'observe') return resultOf(await client.query({ f, key, value: null }));
       const semaphore = own.get(key) ?? new Semaphore(client, key, size);
-      if (f === 'observe') return semaphore.holders();
       await (f === 'renew' ? semaphore.renew() : semaphore.release());
       return undefined;
     };

@@ -17,6 +17,17 @@ const during = (process: number, f: string, value: Json, fromMs: number, toMs: n
   [process, 'fail', f, value, { time: toMs * 1e6 }],
 ];
 
+/** Acquires of 50 ms each, whose clients may still be in the queue. */
+const timeouts = (length: number): Line[] =>
+  Array.from({ length }, (_, i): Line[] => [
+    [10 + i, 'invoke', 'acquire', { leaseMs: 100 }, { time: (20 + 50 * i) * 1e6 }],
+    [10 + i, 'info', 'acquire', { leaseMs: 100 }, { time: (70 + 50 * i) * 1e6 }],
+  ]).flat();
+const saw = (ms: number, holders: Json): Line[] => [
+  [1, 'invoke', 'observe', null, { time: ms * 1e6 }],
+  [1, 'ok', 'observe', holders, { time: ms * 1e6 }],
+];
+
 judges('holders', {
   good: {
     'one after the other': [...took(0, 0, 10, 1), ...at(20, 0, 'release', 1), ...took(1, 5, 21, 2)],
@@ -95,7 +106,26 @@ judges('holders', {
       says: 'x: no client could acquire it in the end: it was requested 2 times, and clients waited 5 s although all leases had expired',
       proof: [4],
     },
+    'a holder outlasts its lease, while clients time out': {
+      lines: [...took(0, 0, 10, 1), ...timeouts(60), ...saw(6010, [{ token: 1 }])],
+      options: { isFreeAtEnd: true, most: 3 },
+      kind: 'stuck',
+      says: 'x: no client could acquire it in the end: process 1 still saw token 1 after 6 s without a fault or a renewal, and its lease was at most 100 ms',
+      proof: [122, 0],
+    },
   },
+});
+
+it.each<[string, Line[]]>([
+  ['the holder has renewed its lease', [...at(5000, 0, 'renew', 1), ...saw(6010, [{ token: 1 }])]],
+  ['another client holds it by now', saw(6010, [{ token: 7 }])],
+  ['the holders were only counted', saw(6010, 1)],
+])('the final state is not checked behind clients that timed out, if %s', (_what, lines) => {
+  const checker = dataChecker('holders', { isFreeAtEnd: true, most: 3 });
+  expect(checker.check(history(...took(0, 0, 10, 1), ...timeouts(60), ...lines))).toMatchObject({
+    valid: true,
+    checks: [{ name: 'holders (final state)', status: 'not-checked' }],
+  });
 });
 
 it('the checker blames the first of several successes with an old token', () => {
