@@ -54,6 +54,7 @@ const byItself = (order: Json): System<BroadcastMessage> => ({
   budget: { progress: (nodes) => (order === 'total' ? 0 : nodes - 1), damage: () => 0 },
   idiom,
   invariants: [sentOrder, answersHelp],
+  testSettings: { messagesMost: 5 },
   variations: { order: ['none', 'fifo', 'causal', 'total'], gossipMs: [50, 100, 200], messagesMost: [5, 200] },
   create: creating(Broadcast),
   mutants,

@@ -29,6 +29,7 @@ export const system: System<EPaxosMessage> = {
   budget,
   idiom,
   invariants,
+  claims: ['replicas-agree', 'majority-progress'],
   testSettings: { compactEvery: 200 },
   variations: {
     compactEvery: [20, 200, 10_000],

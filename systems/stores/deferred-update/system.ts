@@ -21,6 +21,7 @@ export const system: System<EPaxosMessage> = {
   budget,
   idiom,
   invariants: [sameOrder, sameState],
+  testSettings: { commitsKept: 1 },
   variations: {
     stepMs: [1, 5, 20, 50],
     compactEvery: [20, 200, 10_000],
