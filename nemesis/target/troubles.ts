@@ -19,6 +19,7 @@ import {
   type Stall,
   type Version,
 } from '../../src/cluster/faults.ts';
+import { mixedKind } from '../../src/cluster/protocol-host/mixed-traitor.ts';
 import {
   callFailures,
   describeFailedCall,
@@ -389,6 +390,7 @@ export function troubleName(trouble: { readonly kind: string }): TroubleName {
 export const needsVersion5 = (trouble: AnyTrouble): boolean =>
   'graceMs' in trouble ||
   'fails' in trouble ||
+  (trouble.kind === 'byzantine' && trouble.traitor === mixedKind) ||
   ['damage', 'reboot', 'repair'].includes(trouble.kind) ||
   (trouble.kind === 'connection' && (trouble.isSilent === true || 'from' in trouble)) ||
   (trouble.kind === 'membership' && 'keepsRunning' in trouble.request);

@@ -8,6 +8,7 @@ import { schedule, shortestLimitMs } from '../../nemesis/schedule.ts';
 import type { Settings } from '../../systems/protocol.ts';
 import type { Definition } from '../../systems/definition.ts';
 import type { Capabilities } from '../cluster/faults.ts';
+import { mixedKind } from '../cluster/protocol-host/mixed-traitor.ts';
 import { lateCopiesUs } from '../cluster/network-model/network.ts';
 import { simulatedWorld } from '../sim/programs/capabilities.ts';
 import { simulatorDefaults, type SimulatorKnobs } from '../sim/engine/knobs.ts';
@@ -107,6 +108,25 @@ function withLateCopies(plan: RunPlan, system: Subject['system']): RunPlan {
   return { ...plan, version: 5, simulator: { ...plan.simulator, network } };
 }
 
+/** The share of unusual clients in a test. */
+const unusual = 0.3;
+
+/** A test is a single run, so it gets what a campaign spreads over its runs: unusual clients, and each kind of Byzantine node. */
+function withVariety(
+  plan: RunPlan,
+  { workload, faults }: Pick<Subject, 'workload' | 'faults'>,
+  capabilities: Capabilities,
+): RunPlan {
+  if (plan.course.kind !== 'drawn') return plan;
+  const mix = workload.mixes?.includes('unusual') === true ? { unusual, ...plan.course.mix } : plan.course.mix;
+  const byzantine = faults.find(({ name }) => name === 'byzantine');
+  const isMixed = (byzantine?.shapes(plan.nodes, capabilities).length ?? 0) > 1;
+  const schedule = plan.course.schedule.map((fault) =>
+    isMixed && fault.kind === byzantine?.name ? { ...fault, plan: { ...fault.plan, shape: mixedKind } } : fault,
+  );
+  return { ...plan, version: isMixed ? 5 : plan.version, course: { ...plan.course, mix, schedule } };
+}
+
 /** Omits a real protocol's disk faults if they don't fit. Commands written for 0.5.0 may have time only for the other kinds. */
 function withinTimeLimit(asked: ResolvedOptions, system: Subject['system'], target: FaultTarget): FaultTarget {
   if (target.kind === 'sim' || asked.faultSource === 'user' || abilitiesOfSystem(system).runPrograms) return target;
@@ -165,7 +185,8 @@ export function planTest(
     },
   };
   const reacting = isReactive ? withReactiveFaults(timed, { untilMs: untilHealedMs(common.course.timeLimitS) }) : timed;
-  const drawn = kind === 'sim' && isReactive ? withLateCopies(reacting, system) : reacting;
+  const varied = mayReact ? withVariety(reacting, options, capabilities) : reacting;
+  const drawn = kind === 'sim' && isReactive ? withLateCopies(varied, system) : varied;
   const plan: RunPlan =
     badDisk.length === 0
       ? drawn

@@ -1,6 +1,6 @@
 /** Byzantine nodes, in a system that tolerates them and in one that trusts every node. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createColors } from 'picocolors';
@@ -86,7 +86,7 @@ describe('a test with Byzantine nodes', () => {
     const data = await readRun(directory);
     const { test, trace, results } = data;
     const traitors = Object.keys(traitorsIn(test.schedule));
-    expect(traitors).toHaveLength(1);
+    expect(Object.values(traitorsIn(test.schedule))).toEqual(['mixed']);
     const unmasked = trace.filter(({ name, detail }) => name === 'role' && detail === 'traitor');
     expect([...new Set(unmasked.map(({ node }) => node))]).toEqual(traitors);
     expect(results?.checkers['faults']).toMatchObject({ valid: true });
@@ -95,6 +95,15 @@ describe('a test with Byzantine nodes', () => {
     expect(renderReport(data)).toContain(told);
     const again = await replay({ run: directory, storeDirectory }, silentObserver, signal);
     expect(again.runs[0]?.hash).toBe(hash);
+  });
+
+  it('finds a bug that only one kind shows, and stores a list that only new releases read', async () => {
+    for (const seed of [1, 2, 3]) {
+      const { valid, runs } = await run({ mutant: 'believes-anyone', seed, failFast: true });
+      expect(valid).toBe(false);
+      const listed: unknown = JSON.parse(await readFile(join(runs[0]?.directory ?? '', 'listed.json'), 'utf8'));
+      expect(listed).toMatchObject({ version: 5 });
+    }
   });
 
   it('is refused if the system tolerates none', async () => {

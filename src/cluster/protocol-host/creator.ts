@@ -2,6 +2,7 @@
 
 import type { CreateProtocol, System } from '../../../systems/protocol.ts';
 import { unknownName } from '../../core/errors.ts';
+import { mixed, mixedKind } from './mixed-traitor.ts';
 
 /** `mutant` and `traitor` are names from the system's definition, or null. Throws a UsageError for an unknown name. */
 export function creatorOf(system: System, mutant: string | null, traitor: string | null): CreateProtocol {
@@ -15,7 +16,7 @@ export function creatorOf(system: System, mutant: string | null, traitor: string
     );
   }
   if (traitor === null) return honest.create;
-  const betray = traitors[traitor];
+  const betray = traitors[traitor] ?? (traitor === mixedKind ? mixed(Object.values(traitors)) : undefined);
   if (betray === undefined) throw unknownName(`traitor of ${name}`, traitor, Object.keys(traitors));
   return unmasked(betray(honest.create));
 }

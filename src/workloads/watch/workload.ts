@@ -39,10 +39,11 @@ const keptMax = 30;
 const awayShare = 0.3;
 /**
  * A watcher that is away this long returns to more changes than fit in one response. Compaction then keeps `keptThen`
- * more revisions.
+ * more revisions, but only in every second period of `periodOperations`: otherwise it would never overtake a watcher.
  */
 const longMs = 2000;
 const keptThen = 2000;
+const periodOperations = 1500;
 const prefixes = ['', 'k', 'k1'] as const;
 
 const isWatcher = ({ concurrency }: WorkloadOptions, thread: Thread, share: number): boolean =>
@@ -71,7 +72,8 @@ function operations(options: WorkloadOptions): Generator {
       return [{ f: 'watch', value, ...omitUndefined({ node }) }, after];
     }
     if (sample('compact') < compactShare) {
-      const value = Math.floor(sample('kept') ** 3 * keptMax) + (isLong ? keptThen : 0);
+      const keepsMore = isLong && Math.floor(ordinal / periodOperations) % 2 === 1;
+      const value = Math.floor(sample('kept') ** 3 * keptMax) + (keepsMore ? keptThen : 0);
       return [{ f: 'compact', value }, after];
     }
     const { slot, name } = keyOf(seed, ordinal, used, keys);
