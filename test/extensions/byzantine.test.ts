@@ -97,12 +97,12 @@ describe('a test with Byzantine nodes', () => {
     expect(again.runs[0]?.hash).toBe(hash);
   });
 
-  it('finds a bug that only one kind shows, and stores a list that only new releases read', async () => {
+  it('finds a bug that only one kind shows, and stores a schedule that only new releases read', async () => {
     for (const seed of [1, 2, 3]) {
       const { valid, runs } = await run({ mutant: 'believes-anyone', seed, failFast: true });
       expect(valid).toBe(false);
-      const listed: unknown = JSON.parse(await readFile(join(runs[0]?.directory ?? '', 'listed.json'), 'utf8'));
-      expect(listed).toMatchObject({ version: 5 });
+      const plan: unknown = JSON.parse(await readFile(join(runs[0]?.directory ?? '', 'schedule.json'), 'utf8'));
+      expect(plan).toMatchObject({ version: 5 });
     }
   });
 
