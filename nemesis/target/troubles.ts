@@ -19,7 +19,6 @@ import {
   type Stall,
   type Version,
 } from '../../src/cluster/faults.ts';
-import { mixedKind } from '../../src/cluster/protocol-host/mixed-traitor.ts';
 import {
   callFailures,
   describeFailedCall,
@@ -39,6 +38,7 @@ import {
   type Check,
   type Checks,
 } from '../../src/core/checks.ts';
+import { mixedKind } from '../../src/core/roles.ts';
 import type { NodeId, Request } from '../../systems/protocol.ts';
 import { describeEdges, mergeRules, describeRule, union } from './packet-rules.ts';
 

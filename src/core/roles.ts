@@ -8,3 +8,6 @@ export const termProbes: ReadonlySet<string> = new Set(['term', 'view', 'epoch',
 
 /** The probe for an exit that the definition expects, after which the node is restarted. */
 export const restartProbe = 'exited on purpose';
+
+/** A Byzantine node that has each kind of its system in turn. A kind of the system's own with this name takes its place. */
+export const mixedKind = 'mixed';

@@ -23,13 +23,14 @@ test.concurrent.each([
     workload: echo,
     cluster: 'netns',
     faults: ['byzantine'],
-    timeLimitS: 5,
+    // Each of the three kinds needs its turn.
+    timeLimitS: 8,
     seed: 4,
     storeDirectory,
     ...(mutant === null ? {} : { mutant, ...untilFound }),
   });
   const { test, results } = await readRun(runs[0]?.directory ?? '');
-  expect(test.schedule).toMatchObject([{ kind: 'byzantine', plan: { shape: 'liar' } }]);
+  expect(test.schedule).toMatchObject([{ kind: 'byzantine', plan: { shape: 'mixed' } }]);
   expect(results?.checkers['faults']).toMatchObject({ valid: true });
   expect(valid).toBe(isValid);
 });

@@ -2,7 +2,8 @@
 
 import type { CreateProtocol, System } from '../../../systems/protocol.ts';
 import { unknownName } from '../../core/errors.ts';
-import { mixed, mixedKind } from './mixed-traitor.ts';
+import { mixedKind } from '../../core/roles.ts';
+import { mixed } from './mixed-traitor.ts';
 
 /** `mutant` and `traitor` are names from the system's definition, or null. Throws a UsageError for an unknown name. */
 export function creatorOf(system: System, mutant: string | null, traitor: string | null): CreateProtocol {

@@ -6,9 +6,6 @@
 import type { Env, Json, Protocol, SyncTicket, Traitor } from '../../../systems/protocol.ts';
 import { applyWrite, copyOf, emptyImage, snapshot, type DiskWrite } from './disk-image.ts';
 
-/** Its name in plans and reports. A kind of the system's own with this name takes its place. */
-export const mixedKind = 'mixed';
-
 const turnMs = 2500;
 /** No timer of a kind has this name, because theirs get a prefix. */
 const turnTimer = 'turn';
