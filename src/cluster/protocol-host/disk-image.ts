@@ -1,6 +1,6 @@
 /** The contents of a node's disk, and how each write changes them. */
 
-import type { DiskImage, Json } from '../../../systems/protocol.ts';
+import type { Disk, DiskImage, Json } from '../../../systems/protocol.ts';
 
 /** One write, as stored in the write-ahead log: put, append, truncate or trim (the methods of `Disk`). */
 export type DiskWrite =
@@ -47,6 +47,26 @@ export function applyWrite(image: StoredImage, write: DiskWrite): void {
       return;
   }
 }
+
+/** The writing methods of `disk`, which pass each write to `note` first. */
+export const notingWrites = (disk: Disk, note: (write: DiskWrite) => void): Omit<Disk, 'sync'> => ({
+  put(name, value) {
+    note(['put', name, value]);
+    disk.put(name, value);
+  },
+  append(log, record) {
+    note(['append', log, record]);
+    disk.append(log, record);
+  },
+  truncate(log, length) {
+    note(['truncate', log, length]);
+    disk.truncate(log, length);
+  },
+  trim(log, first) {
+    note(['trim', log, first]);
+    disk.trim(log, first);
+  },
+});
 
 export function imageOf(writes: readonly DiskWrite[]): StoredImage {
   const image = emptyImage();

@@ -4,7 +4,7 @@
  */
 
 import type { Env, Json, Protocol, SyncTicket, Traitor } from '../../../systems/protocol.ts';
-import { applyWrite, copyOf, emptyImage, snapshot, type DiskWrite } from './disk-image.ts';
+import { applyWrite, copyOf, emptyImage, notingWrites, snapshot } from './disk-image.ts';
 
 const turnMs = 2500;
 /** No timer of a kind has this name, because theirs get a prefix. */
@@ -20,7 +20,6 @@ export const mixed =
     const waiting: Traitor[] = [];
     const timers = new Set<string>();
     const tickets = new Set<SyncTicket>();
-    const note = (...write: DiskWrite): void => applyWrite(image, write);
     const { disk } = env;
     const tracked: Env<Json> = {
       ...env,
@@ -33,22 +32,7 @@ export const mixed =
         env.cancelTimer(prefix + name);
       },
       disk: {
-        put(name, value) {
-          note('put', name, value);
-          disk.put(name, value);
-        },
-        append(log, record) {
-          note('append', log, record);
-          disk.append(log, record);
-        },
-        truncate(log, length) {
-          note('truncate', log, length);
-          disk.truncate(log, length);
-        },
-        trim(log, first) {
-          note('trim', log, first);
-          disk.trim(log, first);
-        },
+        ...notingWrites(disk, (write) => applyWrite(image, write)),
         sync() {
           const ticket = disk.sync();
           tickets.add(ticket);

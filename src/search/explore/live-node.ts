@@ -14,7 +14,7 @@ import { simulatedDisk, type SimulatedDisk } from '../../sim/engine/disk.ts';
 import { drawn, epochMs, firstDue } from '../../sim/engine/scheduled.ts';
 import { signatures } from '../../sim/engine/signatures.ts';
 import { messageOf } from '../../core/errors.ts';
-import { snapshot } from '../../cluster/protocol-host/disk-image.ts';
+import { notingWrites, snapshot } from '../../cluster/protocol-host/disk-image.ts';
 import { violationOf, type Violation } from './violation.ts';
 
 /** What is explored. */
@@ -176,24 +176,8 @@ export class LiveNode {
 
   #disk(): Env<Json>['disk'] {
     const { disk } = this.#storage;
-    const note = (...write: readonly unknown[]): void => void this.#unsynced.at(-1)?.push(write);
     return {
-      put(name, value) {
-        note('put', name, value);
-        disk.put(name, value);
-      },
-      append(log, record) {
-        note('append', log, record);
-        disk.append(log, record);
-      },
-      truncate(log, length) {
-        note('truncate', log, length);
-        disk.truncate(log, length);
-      },
-      trim(log, first) {
-        note('trim', log, first);
-        disk.trim(log, first);
-      },
+      ...notingWrites(disk, (write) => void this.#unsynced.at(-1)?.push(write)),
       sync: () => {
         this.#unsynced.push([]);
         return disk.sync();
