@@ -66,7 +66,7 @@ export function spaceTime(run: SpaceTime): Html | null {
   const chosen = run.chosen && new Set([...run.chosen, ...byTime]);
   const cone = diagram.violated === null ? null : diagramOf({ ...inputOf(run), ledTo: run.shownBy, chosen });
   const whole = wholeView(diagram, run);
-  if (cone === null) return whole;
+  if (cone === null || cone.arrows.length === 0) return whole;
   // After a node's violation, a few messages may not explain enough, so the full diagram starts expanded.
   const isOpen = run.chosen === null && cone.arrows.length < informativeMin;
   return html`${coneView(cone, run, byTime.length > 0)}

@@ -7,12 +7,12 @@ import { gap, layoutOf } from '../../reports/space-time/layout.ts';
 import { messagesOf, uneventful, vainRequests } from '../../reports/space-time/messages.ts';
 import { notesOf, nodePeriods } from '../../reports/space-time/nodes.ts';
 import { peerTraffic } from '../../reports/space-time/peer-traffic.ts';
-import { violationOf } from '../../reports/space-time/section.ts';
+import { spaceTime, violationOf } from '../../reports/space-time/section.ts';
 import type { Call } from '../../reports/run/operations.ts';
 import { fieldsOf } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { pairs } from '../../src/history/pairs.ts';
-import type { TraceRecord } from '../../src/store/run.ts';
+import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
 import { did, history } from '../checkers/build.ts';
 
 /** `at` in ms. */
@@ -633,6 +633,29 @@ it('the causal cone includes the last change at each node that a violated invari
   const diagram = diagramOf(told(records, { violated, ledTo: [] }));
   expect(diagram?.arrows.map(({ title }) => title)).toEqual(['"has 13"', '"snapshot"']);
   expect(diagram?.notes.map(({ text }) => text)).toContain('snapshot installed 10');
+});
+
+it('the section has only the whole diagram if no message of the causal cone precedes the violation', () => {
+  const calls = pairs(history([0, 'invoke', 'read', null, { time: 10e6 }], [0, 'ok', 'read', 40, { time: 12e6 }]));
+  const asked = { body: { f: 'read' }, latencyMs: 0.5 };
+  const records = [
+    ...[send(1, 'a', 'c', 'beat'), deliver(2, 'a', 'c', 'beat')],
+    ...[record(11, 'b', 'request', 'process 0', asked), record(11, 'b', 'reply', 'process 0', asked)],
+  ];
+  const section = spaceTime({
+    records,
+    calls,
+    faults: [],
+    failed: new Set(),
+    test: { nodes: ['a', 'b', 'c'], concurrency: 2, colours: {} } as unknown as TestRecord,
+    violated: { at: { seq: 1, ns: 3e6 }, text: 'out of order' },
+    shownBy: calls,
+    chosen: null,
+    taken: null,
+    rows: new Set(),
+  });
+  expect(JSON.stringify(section)).toContain('Each arrow is a message');
+  expect(JSON.stringify(section)).not.toContain('led to the violation');
 });
 
 it('the causal cone includes the message that brought the returned value to the responding node', () => {
