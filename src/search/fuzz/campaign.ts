@@ -79,8 +79,7 @@ export async function runCampaign(
     withProposedSeeds(suspects.addTo({ ...sum.record(asked, shrunk, code), ...functions }), proposals);
   const writeRecord = (): Promise<void> => lost.attempt(() => writeJson(campaignFile(directory, 'campaign'), record()));
   const mayShrink = (): boolean => !signal.aborted && lost.first() === null;
-  const mayGoOn = (): boolean =>
-    !isEnough && mayShrink() && (options.budgetMs === null || performance.now() - began < options.budgetMs);
+  const mayGoOn = (): boolean => !isEnough && mayShrink() && hasTime(options, performance.now() - began, sum.runs());
   const reportProgress = (): void =>
     onProgress({
       kind: 'runs',
@@ -159,6 +158,12 @@ export async function runCampaign(
       if (farm !== undefined && times === earlyRuns) void shrink(one.failure);
     }
   }
+}
+
+function hasTime({ budgetMs, farm }: CampaignOptions, elapsedMs: number, runs: number): boolean {
+  if (budgetMs === null || elapsedMs < budgetMs) return true;
+  // On a busy machine, the start alone can outlast a short budget. A budget of 0 only merges, and a farm may have no worker.
+  return runs === 0 && budgetMs > 0 && farm === undefined;
 }
 
 /** Returns a function that takes each result after `sum` has, and says whether too many runs have broken. */

@@ -98,14 +98,13 @@ describe('a campaign', () => {
     expect(isComplete).toBe(false);
   });
 
-  it('starts no more runs when its time is up', async () => {
+  it('starts no more runs when its time is up, but has one however short its budget is', async () => {
     const { record } = await runCampaign(
-      await options({ seeds: '1..100000', budget: '500ms' }),
+      await options({ system: 'paxos', seeds: '1..100000', jobs: 1, budget: '1ms' }),
       () => undefined,
       quiet,
     );
-    expect(record.runs).toBeGreaterThan(0);
-    expect(record.runs).toBeLessThan(1000);
+    expect(record.runs).toBe(1);
   });
 
   it('drops a run that outlasts the budget, and leaves it to be resumed', { tags: ['long'] }, async () => {
