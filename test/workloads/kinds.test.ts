@@ -35,6 +35,8 @@ it('every onRequest workload has a case', () => {
 });
 
 const seedsMax = 60;
+/** Skips the seeds before a rare anomaly. If seeds come to draw other runs, the test only takes longer. */
+const firstSeeds: Readonly<Record<string, number>> = { 'long-fork': 37, 'txn-rw-register': 3 };
 
 it.each(found)('%s finds %s', async (name, mutant, check, kind) => {
   const workload = workloads.find((known) => known.name === name);
@@ -43,8 +45,9 @@ it.each(found)('%s finds %s', async (name, mutant, check, kind) => {
     const plan = planOf('raft', planted, seed, { workload: { argument: name, workload } });
     return (await simulate(plan, subjectOf(plan))).failures;
   };
-  for (let seed = 1; ; seed++) {
-    if (seed > seedsMax) throw new Error(`not found in ${seedsMax} runs`);
+  const first = firstSeeds[name] ?? 1;
+  for (let seed = first; ; seed++) {
+    if (seed >= first + seedsMax) throw new Error(`not found in ${seedsMax} runs`);
     const failures = await run(mutant, seed);
     if (!failures.some((failure) => failure.check === check && failure.kind === kind)) continue;
     expect(await run(null, seed)).toEqual([]);
