@@ -40,6 +40,7 @@ const awayShare = 0.3;
 /**
  * A watcher that is away this long returns to more changes than fit in one response. Compaction then keeps `keptThen`
  * more revisions, but only in every second period of `periodOperations`: otherwise it would never overtake a watcher.
+ * A short run has only one period, so the seed says which comes first.
  */
 const longMs = 2000;
 const keptThen = 2000;
@@ -72,7 +73,7 @@ function operations(options: WorkloadOptions): Generator {
       return [{ f: 'watch', value, ...omitUndefined({ node }) }, after];
     }
     if (sample('compact') < compactShare) {
-      const keepsMore = isLong && Math.floor(ordinal / periodOperations) % 2 === 1;
+      const keepsMore = isLong && (seed + Math.floor(ordinal / periodOperations)) % 2 === 0;
       const value = Math.floor(sample('kept') ** 3 * keptMax) + (keepsMore ? keptThen : 0);
       return [{ f: 'compact', value }, after];
     }
