@@ -39,7 +39,9 @@ export interface Observed {
   } | null;
   /** Null if the history is not to be checked against the consistency models. */
   readonly consistency:
-    | (Pick<SpectrumOptions, 'timeBudgetMs' | 'settlesWithinS'> & { readonly atLeast: SpectrumModel | null })
+    | (Pick<SpectrumOptions, 'timeBudgetMs' | 'settlesWithinS' | 'stoppedNodes'> & {
+        readonly atLeast: SpectrumModel | null;
+      })
     | null;
 }
 

@@ -64,6 +64,8 @@ export interface ConvergenceOptions {
    * that no client contacted.
    */
   readonly isSingleNode?: boolean;
+  /** Nodes that may stay behind, because they have a bad disk and say that they are not ready. Their reads are left out. */
+  readonly stoppedNodes?: readonly string[];
 }
 
 const listedMax = 50;
@@ -73,11 +75,12 @@ export function convergence({
   same = canonical,
   settlesWithinS = defaultTimeoutS,
   isSingleNode = false,
+  stoppedNodes = [],
 }: ConvergenceOptions = {}): DescribedChecker<ConvergenceVerdict> {
   return {
     name: 'convergence',
     description: 'whether all nodes agree on every key once the faults are over, and after how long',
-    check: (history) => check(history, { same, settlesWithinS, isSingleNode }),
+    check: (history) => check(history, { same, settlesWithinS, isSingleNode, stoppedNodes }),
     summary,
   };
 }
@@ -91,14 +94,15 @@ function summary({ keys, tookMs }: ConvergenceVerdict): string {
 }
 
 function check(history: History, options: Required<ConvergenceOptions>): ConvergenceVerdict {
-  const { same, settlesWithinS, isSingleNode } = options;
+  const { same, settlesWithinS, isSingleNode, stoppedNodes } = options;
   const nodesMin = isSingleNode ? 1 : 2;
   const observed = observations(history);
   const quietOf = quietByKey(observed);
   const finals = new Map<string | null, Map<string, NodeRead>>();
   for (const { key } of [...observed.updates, ...observed.reads]) if (!finals.has(key)) finals.set(key, new Map());
   for (const read of observed.reads) {
-    if (read.invoked > quietOf(read.key)) finals.get(read.key)?.set(read.node, read);
+    if (read.invoked > quietOf(read.key) && !stoppedNodes.includes(read.node))
+      finals.get(read.key)?.set(read.node, read);
   }
   const unread: (string | null)[] = [];
   const diverged: (Divergence & { readonly at: number; readonly doubt: string | null })[] = [];
@@ -108,7 +112,7 @@ function check(history: History, options: Required<ConvergenceOptions>): Converg
     same,
     settlesWithinS,
   );
-  const lost = possiblyLostNodes(history);
+  const lost = [...possiblyLostNodes(history), ...stoppedNodes];
   const expected = Math.max(nodesMin, observed.nodes.filter((node) => !lost.includes(node)).length);
   let agreed = 0;
   for (const [key, reads] of finals) {

@@ -130,6 +130,8 @@ export interface SpectrumOptions {
   readonly settlesWithinS?: number;
   /** The cluster has one node, so convergence needs no second one. */
   readonly isSingleNode?: boolean;
+  /** Nodes that need not converge. */
+  readonly stoppedNodes?: readonly string[];
   readonly timeBudgetMs?: number;
   readonly memoryBudgetBytes?: number;
   /** A monotonic clock, in milliseconds. */
@@ -268,7 +270,7 @@ const firstShare = 0.25;
 function placeOperations(given: HistoryColumns, options: Resolved, board: Board): void {
   const { init, now = () => performance.now(), history } = options;
   const { timeBudgetMs, memoryBudgetBytes } = { ...defaults, ...options };
-  const { settlesWithinS, isSingleNode = false } = options;
+  const { settlesWithinS, isSingleNode = false, stoppedNodes = [] } = options;
   const columns = withEmptied(initOfKey(init, null), given);
   const deadline = now() + timeBudgetMs;
   const realTime = (share: number): LinearizableVerdict =>
@@ -281,7 +283,12 @@ function placeOperations(given: HistoryColumns, options: Resolved, board: Board)
   if (board.isOpen('convergence'))
     place(
       'convergence',
-      convergence({ same: stateIn, isSingleNode, ...(settlesWithinS === undefined ? {} : { settlesWithinS }) }),
+      convergence({
+        same: stateIn,
+        isSingleNode,
+        stoppedNodes,
+        ...(settlesWithinS === undefined ? {} : { settlesWithinS }),
+      }),
     );
   if (board.isOpen('strong-eventual')) place('strong-eventual', strongEventual());
   let first: LinearizableVerdict | null = null;

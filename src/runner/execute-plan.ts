@@ -42,7 +42,7 @@ import { healedWithinMs } from './recovery.ts';
 import { claimVerdicts } from './replication/verdicts.ts';
 import { checksOf } from './run-checks.ts';
 import { needsVersion5 } from '../../nemesis/target/troubles.ts';
-import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
+import { mayBeUnavailable, stoppedNodes, withLastHarm } from './bad-disk.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
@@ -159,6 +159,7 @@ async function runPhases(run: Run): Promise<void> {
   // Schedules of protocols that were stored without this check keep their hashes.
   if (cluster.runsServers !== true) notes.end.hash = cluster.hash();
   if (hooks.replicas !== 'skip') notes.end.replicas = await checkReplicas(run);
+  if (run.demands.isLess) notes.end.stopped = await stoppedNodes(run);
   notes.lastLines.end(Math.min(cluster.clock.now() - time.startMs(), notes.progress?.unservedAtMs() ?? Infinity));
   if (cluster.checkRestarts !== undefined && !notes.watched.hasFaults()) await cluster.checkRestarts(ending.signal);
   await cluster.settle?.();
@@ -330,7 +331,7 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
           ...(messages === undefined ? {} : { traffic: { messages, timeLimitS: plan.course.timeLimitS } }),
         }
       : null,
-    consistency: isPlaced ? { atLeast, timeBudgetMs: budgetMs, ...settling } : null,
+    consistency: isPlaced ? { atLeast, timeBudgetMs: budgetMs, stoppedNodes: notes.end.stopped, ...settling } : null,
   });
   const verdicts: Record<string, Verdict> = { ...earlier };
   const tookMs: Record<string, number> = {};

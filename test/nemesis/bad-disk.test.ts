@@ -70,6 +70,25 @@ it('a single node may refuse to start on a damaged file, and a replay damages th
   expect(diskFaultsIn(replay.history)).toEqual(diskFaultsIn(outcome.history));
 });
 
+it.each([
+  [false, []],
+  [true, ['consistency']],
+])('a damaged node need not converge unless it is ready (%s)', { tags: ['long'] }, async (hides, checks) => {
+  const options = { system: './test/servers/stale-replica.ts', settings: { hides }, faults: ['kill'] };
+  const plan = (await drawFor((await resolveFuzz(options)).asked))(1);
+  const reads = [0, 1, 2, 0, 1, 2].map((thread, i) => ({ atMs: 20_000 + 1000 * i, thread, f: 'read', value: null }));
+  const operations = [{ atMs: 10, thread: 0, f: 'write', value: 1 }, ...reads].map((one) => ({ ...one, key: 'k1' }));
+  const how = { kind: 'delete', files: 'any', bits: 1, seed: 1 };
+  const harms = [
+    { kind: 'kill', node: 'n3', atMs: 1000, untilMs: 3000 },
+    { kind: 'damage', node: 'n3', how, atMs: 2000, untilMs: 2000 },
+  ];
+  const course = { kind: 'listed', operations, faults: harms, healMs: [] };
+  const listed = { ...plan, version: 5, concurrency: 3, badDisk: ['loss'], progress: null, simulator: {}, course };
+  const { failures, unknown } = await run(planFrom(listed, 'the plan'));
+  expect({ failed: failures.map(({ check }) => check), unknown }).toEqual({ failed: checks, unknown: null });
+});
+
 it.each(['errors', 'hangs', 'corruption', 'loss'] as const)('the store survives %s', exhaustive, async (only) => {
   const [plan] = await plansOf({ faults }, 1);
   const outcome = await run({ ...(plan as RunPlan), badDisk: [only] });

@@ -29,6 +29,13 @@ describe('convergence', () => {
     });
   });
 
+  test('lets a node stay behind if it has stopped, and still compares the others', () => {
+    const round = [read('a', 'x', 2), read('b', 'x', 1), read('c', 'x', 2)];
+    const history = nodeHistory(write('a', 'x', 1), write('a', 'x', 2), heal, ...round, ...round);
+    const without = (...stoppedNodes: string[]) => convergence({ stoppedNodes }).check(history).valid;
+    expect([without('b'), without('c'), without('b', 'c')]).toEqual([true, false, 'unknown']);
+  });
+
   test('blames the result that the fewest nodes returned', () => {
     const round = [read('a', 'x', 2), read('b', 'x', 1), read('c', 'x', 2)];
     const { findings, divergences } = judge(write('a', 'x', 1), write('a', 'x', 2), heal, ...round, ...round);
