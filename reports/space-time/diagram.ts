@@ -207,21 +207,28 @@ function clientArrows(
 /**
  * Renames anonymous connections in the records to their processes. A connection belongs to one process, and one of its
  * requests leaves exactly when that process invokes an operation. If several processes invoke at that time, the one
- * whose completion coincides with a reply is chosen; those without a response are matched in order.
+ * whose completion coincides with a reply is chosen; those without a response are matched in order. A retry may coincide
+ * with the operation of another process, so the process with the most matches is chosen.
  */
 export function withProcesses(records: readonly TraceRecord[], calls: readonly Call[]): readonly TraceRecord[] {
   const begun = Map.groupBy(calls, ({ invocation }) => invocation.time);
   const ended = Map.groupBy(calls, ({ completion }) => completion?.time);
-  const owners = new Map<string, string>();
+  const matches: { readonly name: string; readonly client: string }[] = [];
   /** Connections with several candidate processes, and the calls that started with them. */
   const open = new Map<string, readonly Call[]>();
   for (const { time, kind, name, detail } of records) {
-    if (!isAnonymous(name) || owners.has(name) || (kind !== 'request' && kind !== 'reply')) continue;
+    if (!isAnonymous(name) || (kind !== 'request' && kind !== 'reply')) continue;
     const way = Math.round(Number(fieldsOf(detail)['latencyMs']) * 1e6);
     const [call, ...others] = (kind === 'request' ? begun.get(time - way) : ended.get(time + way)) ?? [];
-    if (call !== undefined && others.length === 0) owners.set(name, clientOf(call));
+    if (call !== undefined && others.length === 0) matches.push({ name, client: clientOf(call) });
     else if (call !== undefined && kind === 'request' && !open.has(name)) open.set(name, [call, ...others]);
   }
+  const owners = new Map<string, string>();
+  const byFrequency = [...Map.groupBy(matches, ({ name, client }) => `${name} ${client}`).values()].sort(
+    (a, b) => b.length - a.length,
+  );
+  for (const [match] of byFrequency)
+    if (match !== undefined && !owners.has(match.name)) owners.set(match.name, match.client);
   const known = new Set(owners.values());
   for (const [name, some] of open) {
     const left = owners.has(name) ? undefined : some.map(clientOf).find((client) => !known.has(client));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeEdges } from '../../nemesis/target/packet-rules.ts';
 import { formatTrouble } from '../../nemesis/target/troubles.ts';
-import { diagramOf, type DiagramInput } from '../../reports/space-time/diagram.ts';
+import { diagramOf, withProcesses, type DiagramInput } from '../../reports/space-time/diagram.ts';
 import { wrap } from '../../reports/space-time/labels.ts';
 import { gap, layoutOf } from '../../reports/space-time/layout.ts';
 import { messagesOf, uneventful, vainRequests } from '../../reports/space-time/messages.ts';
@@ -656,6 +656,20 @@ it('the section has only the whole diagram if no message of the causal cone prec
   });
   expect(JSON.stringify(section)).toContain('Each arrow is a message');
   expect(JSON.stringify(section)).not.toContain('led to the violation');
+});
+
+it('a connection belongs to its process, although a retry on it coincides with the operation of another', () => {
+  const calls = pairs(
+    history(
+      [0, 'invoke', 'read', null, { time: 1e6 }],
+      [1, 'invoke', 'read', null, { time: 5e6 }],
+      [0, 'ok', 'read', 1, { time: 7e6 }],
+      [0, 'invoke', 'read', null, { time: 10e6 }],
+    ),
+  );
+  const on = (at: number, kind: string): TraceRecord => record(at, 'a', kind, 'connection 3', { latencyMs: 1 });
+  const names = withProcesses([on(6, 'request'), on(6, 'reply'), on(11, 'request')], calls).map(({ name }) => name);
+  expect(names).toEqual(['process 0', 'process 0', 'process 0']);
 });
 
 it('the causal cone includes the message that brought the returned value to the responding node', () => {
