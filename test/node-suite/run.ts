@@ -79,6 +79,7 @@ function passesInNode(path: string): boolean {
 
 const { files: all, passes } = suiteIn(folder, asked);
 const files = all.filter(({ file }) => new RegExp(values.only).test(file));
+if (files.length === 0) throw new Error(`no test of ${folder} is selected`);
 const { log } = values;
 if (log !== undefined) rmSync(log, { force: true });
 const waiting = [...files];
