@@ -1,7 +1,7 @@
 /**
  * Whether `clew explain` shows where planted bugs did their harm, of which it knows nothing. `bench/lib/planted-turn.ts` finds that out.
  *
- * `npm run bench -- explain raft paxos` takes the first failures that docs/TRACK-RECORD.jsonl names, and needs about half a minute for each.
+ * `npm run bench -- explain raft paxos` takes the first failures that bench/planted-bugs.jsonl names, and needs about half a minute for each.
  * With `--clients`, runs are judged by what clients see, and not by invariants. After the bug comes what `explain` says:
  *
  * - `right`: the turn in which the bug did its harm is the step that is named, or one of the same node while it made the answer that is named.
@@ -53,7 +53,7 @@ function resultOf(step: WrongStep | null, { node, atMs }: Turn): string {
   return step.kind === 'wrong' ? 'wrong' : 'elsewhere';
 }
 
-const record = readFileSync(new URL('../docs/TRACK-RECORD.jsonl', import.meta.url), 'utf8');
+const record = readFileSync(new URL('../bench/planted-bugs.jsonl', import.meta.url), 'utf8');
 const mutants = ofKind(parseMeasurements(record), 'mutant');
 const counts = new Map<string, number>();
 for (const system of process.argv.slice(2).filter((word) => !word.startsWith('--'))) {

@@ -1,5 +1,5 @@
 /**
- * etcd's own API against a model of one key: versions, transactions, leases and permissions (docs/store-models.md). Needs
+ * etcd's own API against a model of one key: versions, transactions, leases and permissions (docs/guides/models.md). Needs
  * `etcd` and the package `fast-check`.
  *
  * ```

@@ -1,4 +1,4 @@
-/** What a definition promises when the disk of one node goes bad (docs/disks.md). */
+/** What a definition promises when the disk of one node goes bad (docs/guides/disks.md). */
 
 import type { Settings } from './protocol.ts';
 

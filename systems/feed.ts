@@ -1,4 +1,4 @@
-/** What the definition of a server gives for the workload `feed` (docs/feeds.md). */
+/** What the definition of a server gives for the workload `feed` (docs/guides/feeds.md). */
 
 /** A revision, offset or id: a whole number, or a tuple of them that is compared from the left. */
 export type FeedPosition = number | readonly number[];

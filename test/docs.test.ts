@@ -1,11 +1,13 @@
-/** The links of the documents lead somewhere, and the manual's table names every page. */
+/** The links of the documents and of Clew's messages lead somewhere, and the manual's table names every page. */
 
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { expect, it } from 'vitest';
 
 const root = resolve(import.meta.dirname, '..');
-const pages = globSync(['*.md', '{docs,bench,test}/*.md', '{docs,bench,test}/*/*.md'], { cwd: root });
+const pages = globSync(['*.md', '{docs,bench,test}/*.md', '{docs,bench,test}/*/*.md', 'bench/known-bugs/*/*.md'], {
+  cwd: root,
+});
 
 /** A page without its blocks of code, in which `#` and `](` mean something else. */
 const prose = (path: string): string =>
@@ -37,5 +39,22 @@ it('every link names a file that exists, and a heading in it', () => {
 
 it('docs/README.md lists every page of the manual', () => {
   const listed = ['README.md', ...links('docs/README.md')];
-  expect(globSync('*.md', { cwd: join(root, 'docs') }).filter((page) => !listed.includes(page))).toEqual([]);
+  const manual = globSync(['*.md', '{start,guides,reference,evidence}/*.md'], { cwd: join(root, 'docs') });
+  expect(manual.filter((page) => !listed.includes(page.replaceAll(sep, '/')))).toEqual([]);
+});
+
+it('every page that a message, a template or a comment names exists, and has that heading', () => {
+  const sources = globSync(
+    '{src,checkers,nemesis,reports,systems,examples,packaging}/**/*.{ts,js,mjs,cjs,json,yml,md,go,py,c}',
+    { cwd: root, exclude: (name) => name.endsWith('node_modules') },
+  );
+  // An address on the web is matched too, so that a path inside it is not.
+  const named = /https?:\S+|\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g;
+  const all = sources.flatMap((source) =>
+    (readFileSync(join(root, source), 'utf8').match(named) ?? [])
+      .filter((link) => link.startsWith('docs/'))
+      .map((link) => ({ source, link })),
+  );
+  expect(all.length).toBeGreaterThan(20);
+  expect(all.filter(({ link }) => !leadsSomewhere('README.md', link))).toEqual([]);
 });

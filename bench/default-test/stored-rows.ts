@@ -1,4 +1,4 @@
-/** results.jsonl has the published measurements. The track record's table of default tests is generated from it. */
+/** results.jsonl has the published measurements. The table of RESULTS.md is generated from it. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,11 +21,11 @@ export interface Row {
 }
 
 const resultsFile = join(import.meta.dirname, 'results.jsonl');
-export const trackRecord = join(import.meta.dirname, '../../docs/TRACK-RECORD.md');
+export const resultsPage = join(import.meta.dirname, 'RESULTS.md');
 
 export const readRows = (): readonly Row[] => jsonLines<Row>(resultsFile);
 
-export function trackRecordWith(rows: readonly Row[]): string {
+export function resultsPageWith(rows: readonly Row[]): string {
   const table = markdown({
     columns: ['bugs', 'runs', 'found', 'without invariants', 'release', 'processor', 'arguments'],
     rows: rows.map(({ bugs, runs, found, withoutInvariants, release, processor, args }) => [
@@ -36,12 +36,12 @@ export function trackRecordWith(rows: readonly Row[]): string {
       `\`${args}\``,
     ]),
   });
-  return withTable(readFileSync(trackRecord, 'utf8'), 'Default tests', table);
+  return withTable(readFileSync(resultsPage, 'utf8'), 'Default tests', table);
 }
 
 /** Replaces the row for the same bugs. */
 export function storeRow(measured: Row): void {
   const rows = readRows().map((row) => (row.bugs === measured.bugs ? measured : row));
   writeFileSync(resultsFile, rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
-  writeFileSync(trackRecord, trackRecordWith(rows));
+  writeFileSync(resultsPage, resultsPageWith(rows));
 }

@@ -10,7 +10,7 @@ import { currentTable, resultTable, sectionOf, summaryTable, withTable, type Res
 
 const resultsFile = join(import.meta.dirname, 'results.jsonl');
 const resultsPage = join(import.meta.dirname, 'RESULTS.md');
-const trackRecord = join(import.meta.dirname, '../../docs/TRACK-RECORD.md');
+const trackRecord = join(import.meta.dirname, '../../docs/evidence/track-record.md');
 
 export const readStoredResults = (): Results =>
   new Map(jsonLines<StoredResult>(resultsFile).map((result) => [result.name, result]));
@@ -23,8 +23,8 @@ export function pagesWith(cases: readonly Case[], results: Results): ReadonlyMap
     if (members.some(({ name }) => results.has(name))) page = withTable(page, section, resultTable(members, results));
   const record = withTable(readFileSync(trackRecord, 'utf8'), 'Published bugs', summaryTable(known, results));
   return new Map([
-    [resultsPage, page],
-    [trackRecord, withTable(record, 'Current releases', currentTable(current, results))],
+    [resultsPage, withTable(page, 'Current releases', currentTable(current, results))],
+    [trackRecord, record],
   ]);
 }
 

@@ -89,7 +89,7 @@ export function summaryTable(cases: readonly Case[], results: Results): string {
     if (measured.length === 0) return [];
     const found = measured.filter(({ verdict }) => verdict === 'found').length;
     return row([
-      `[${section}](../bench/known-bugs/RESULTS.md#${anchorOf(section)})`,
+      `[${section}](../../bench/known-bugs/RESULTS.md#${anchorOf(section)})`,
       `${found} of ${members.length}`,
       distinct(measured.map(({ result }) => result.processor)),
     ]);
@@ -102,7 +102,7 @@ export function summaryTable(cases: readonly Case[], results: Results): string {
 export function currentTable(cases: readonly Case[], results: Results): string {
   const rows = measuredOf(cases, results).map(({ one, result: { bad, failedRuns = 0 } }) =>
     row([
-      `[${one.project}](../bench/known-bugs/current/${one.name})`,
+      `[${one.project}](current/${one.name})`,
       Object.values(one.bad)[0]?.replace(/^v/, '') ?? '',
       `${Math.round((bad?.cpuSeconds ?? 0) / 60)} min`,
       ...[bad?.runs ?? 0, failedRuns, bad?.undecided?.runs ?? 0].map(String),

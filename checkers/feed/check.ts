@@ -1,6 +1,6 @@
 /**
  * The checker for change feeds. Responses carry positions, so it needs no search: it sorts the changes once, and makes a
- * few look-ups for each. docs/feeds.md lists its rules.
+ * few look-ups for each. docs/guides/feeds.md lists its rules.
  */
 
 import { formatValue } from '../../src/core/json.ts';

@@ -1,4 +1,4 @@
-/** Validates and reads the operations of the workload `feed`. docs/feeds.md specifies them. */
+/** Validates and reads the operations of the workload `feed`. docs/guides/feeds.md specifies them. */
 
 import { fieldsOf, formatValue, isFields, isList, listOf, textOf, type Json } from '../../src/core/json.ts';
 import type { Pair } from '../../src/history/pairs.ts';

@@ -281,7 +281,7 @@ const aliases: Readonly<Record<string, SpectrumModel>> = {
 
 /**
  * Known levels that Clew does not decide, each with the next stronger and next weaker level that it does.
- * docs/transactions.md says why.
+ * docs/guides/transactions.md says why.
  */
 const undecided: Readonly<Record<string, readonly [stronger: IsolationLevel, weaker: IsolationLevel]>> = {
   'update-serializable': ['serializable', 'consistent-view'],

@@ -78,7 +78,7 @@ export function exploreCommand(): Command {
     )
     .option('--budget <time>', 'stop after this much CPU time, such as 20s or 10m', '60s')
     .option('--store <dir>', 'directory for the failing run (default: store)')
-    .option('--write <file>', 'with --mutant all: write the result into a Markdown file, such as docs/TRACK-RECORD.md')
+    .option('--write <file>', 'with --mutant all: write the result into a Markdown file, such as mutants.md')
     .action(explore);
 }
 

@@ -132,7 +132,7 @@ export function fuzzCommand(): Command {
       'with --mutant all: minimum number of control runs of the correct system (default: 200)',
       parseCount,
     )
-    .option('--write <file>', 'with --mutant all: write the result into a Markdown file, such as docs/TRACK-RECORD.md')
+    .option('--write <file>', 'with --mutant all: write the result into a Markdown file, such as mutants.md')
     .option('--json', 'print the result as one JSON document; progress and errors go to stderr')
     .option('--store <dir>', 'directory for the files of campaigns (default: store)')
     .action(fuzz);

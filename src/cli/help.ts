@@ -1,4 +1,4 @@
-/** The layout of each command's `--help`, from which docs/options.md is generated too. */
+/** The layout of each command's `--help`, from which docs/reference/options.md is generated too. */
 
 import type { Command, Option } from 'commander';
 import { clewCommand } from '../core/shell.ts';

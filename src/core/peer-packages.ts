@@ -10,7 +10,7 @@ import { attempt, UsageError } from './errors.ts';
 /** An import would also load node:fs/promises, at every start of the command line. */
 const { existsSync, readFileSync } = process.getBuiltinModule('node:fs');
 
-/** The oldest version of each package that a feature works with. docs/install.md shows the same table. */
+/** The oldest version of each package that a feature works with. docs/start/install.md shows the same table. */
 export const peerPackages = {
   'drawing arguments': { 'fast-check': '3.0.0' },
   'clew/concurrency': { 'fast-check': '4.2.0' },

@@ -1,4 +1,4 @@
-/** Size limits for reading histories. docs/files.md lists them. */
+/** Size limits for reading histories. docs/reference/files.md lists them. */
 
 export const historyLimits = {
   /** For one line or operation. It is parsed in one go, which no budget or signal can interrupt. */

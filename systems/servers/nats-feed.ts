@@ -1,6 +1,6 @@
 /**
  * A key-value bucket of NATS, watched through its own library. Needs NATS 2.10 or later, the packages of `nats`, and
- * `@nats-io/kv`. Campaigns find two bugs of that library: docs/feeds.md.
+ * `@nats-io/kv`. Campaigns find two bugs of that library: docs/guides/feeds.md.
  */
 
 import type { KvEntry } from '@nats-io/kv';

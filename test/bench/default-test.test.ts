@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { measure, parseOptions, systemsOf } from '../../bench/default-test/measure.ts';
-import { readRows, trackRecord, trackRecordWith } from '../../bench/default-test/stored-rows.ts';
+import { readRows, resultsPage, resultsPageWith } from '../../bench/default-test/stored-rows.ts';
 
-it('the track record shows the stored rows, whose arguments are those of the benchmark', () => {
-  expect(readFileSync(trackRecord, 'utf8')).toBe(trackRecordWith(readRows()));
+it('RESULTS.md shows the stored rows, whose arguments are those of the benchmark', () => {
+  expect(readFileSync(resultsPage, 'utf8')).toBe(resultsPageWith(readRows()));
   for (const { args } of readRows()) expect(systemsOf(parseOptions(args.split(' ')))).not.toEqual([]);
 });
 

@@ -123,8 +123,8 @@ it('a current release shows its failed runs, and says so if they have no cause',
   const result = { date: '2026-12-01', commit: 'abc', processor: 'any', bad, failedRuns: 2 };
   const table = currentTable(cases, new Map(cases.map(({ name }) => [name, { ...result, name }])));
   expect(table.split('\n').slice(2)).toEqual([
-    '| [store](../bench/known-bugs/current/a) | 1.2.3 | 15 min | 40 | 2 | 0 | **not traced** |',
-    '| [store](../bench/known-bugs/current/b) | 1.2.3 | 15 min | 40 | 2 | 0 | a bug (2) |',
+    '| [store](current/a) | 1.2.3 | 15 min | 40 | 2 | 0 | **not traced** |',
+    '| [store](current/b) | 1.2.3 | 15 min | 40 | 2 | 0 | a bug (2) |',
   ]);
   expect(selectCases(cases, [])).toEqual([]);
 });

@@ -16,7 +16,7 @@ it('package.json lists exactly the packages of the table as peers, and accepts a
 });
 
 it('the manual names every needed version', () => {
-  const manual = readFileSync(`${packageRoot}docs/install.md`, 'utf8');
+  const manual = readFileSync(`${packageRoot}docs/start/install.md`, 'utf8');
   expect(needs.filter(([name, least]) => !manual.includes(`\`${name}\` ${least}`))).toEqual([]);
 });
 

@@ -1,16 +1,16 @@
-import { format, resolveConfig } from 'prettier';
-import { expect, it } from 'vitest';
+import { it } from 'vitest';
 import { abilitiesOf, type Abilities, type TestTarget } from '../../src/runner/abilities.ts';
 import { loadAnySystem } from '../../src/runner/extensions.ts';
 import { workloadOf, workloads } from '../../src/workloads/index.ts';
 import type { Definition } from '../../systems/definition.ts';
+import { expectGenerated } from './generated.ts';
 
 const columns: Partial<Record<keyof Abilities, string>> = {
-  failOver: '[failovers](replication.md#fault-scenarios)',
-  outlastTimeouts: '[long outages](replication.md#without-a-status)',
-  directLoad: '[directed load](sites.md#the-load)',
-  stopAtSites: '[sites](sites.md)',
-  holdCalls: '[held calls](faults.md#held-calls)',
+  failOver: '[failovers](claims.md#fault-scenarios)',
+  outlastTimeouts: '[long outages](claims.md#without-a-status)',
+  directLoad: '[directed load](#the-load)',
+  stopAtSites: '[sites](#faults-at-sites)',
+  holdCalls: '[held calls](#held-calls)',
 };
 
 async function row(title: string, name: string, target: Partial<TestTarget> = {}, fields = {}): Promise<string> {
@@ -24,15 +24,13 @@ async function row(title: string, name: string, target: Partial<TestTarget> = {}
   return `| ${title} | ${cells.join(' | ')} |`;
 }
 
-it('docs/what-works-where.md is up to date', async () => {
+it('docs/reference/faults.md says what works where', async () => {
   const model = './examples/services/seats.clew.ts';
   const compose = { status: undefined, workloads: ['test-commands'], compose: {} };
   const directed = workloads.filter(({ reads }) => reads !== undefined).map(({ name }) => `\`${name}\``);
-  const page = `# What works where
+  const text = `<!-- Generated from src/runner/abilities.ts: npx vitest run test/docs/abilities -u -->
 
-<!-- Generated from src/runner/abilities.ts: npx vitest run test/docs/abilities -u -->
-
-"Yes" holds in the simulator and on every real cluster that has [the faults](faults.md). "Simulator" means campaigns (\`clew fuzz\`). Sites need Linux on x86-64.
+"Yes" holds in the simulator and on every real cluster that has [the faults](#the-kinds-of-fault). "Simulator" means campaigns (\`clew fuzz\`). Sites need Linux on x86-64.
 
 | system | ${Object.values(columns).join(' | ')} |
 |-|-|-|-|-|-|
@@ -46,9 +44,8 @@ ${await row('a compose project with its own tests', 'etcd', {}, compose)}
 ${await row('a service with `needs` and no `status`', model, {}, { needs: {} })}
 ${await row('a service without a model', './test/runner/races/wallet.clew.ts')}
 
-A directed load also needs a model class, or a workload that [declares its reads](extending.md#a-workload-and-its-checker): ${directed.join(', ')}.
+A directed load also needs a model class, or a workload that [declares its reads](../guides/extending.md#a-workload-and-its-checker): ${directed.join(', ')}.
 Other workloads get the same scenarios and sites under a steady load.
 `;
-  const file = `${import.meta.dirname}/../../docs/what-works-where.md`;
-  await expect(await format(page, { ...(await resolveConfig(file)), filepath: file })).toMatchFileSnapshot(file);
+  await expectGenerated('docs/reference/faults.md', 'abilities', text);
 });

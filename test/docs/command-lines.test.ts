@@ -1,5 +1,5 @@
 /**
- * Each command line of the manual (docs/options.md has those of `--help`)
+ * Each command line of the manual (docs/reference/options.md has those of `--help`)
  * gets as far as starting its run: the real command loads the system,
  * checks the options, chooses a cluster and plans the run, and then finds that Ctrl-C was pressed.
  *
@@ -29,7 +29,9 @@ function linesOf(page: string): readonly string[] {
 }
 
 const lines = new Set(
-  globSync(['README.md', 'docs/*.md', 'docs/findings/*.md'], { cwd: packageRoot }).flatMap(linesOf),
+  globSync(['README.md', 'CHANGELOG.md', 'docs/*/*.md', 'bench/planted-bugs.md'], { cwd: packageRoot }).flatMap(
+    linesOf,
+  ),
 );
 
 /** Of these lines, only the options are parsed. */
@@ -88,7 +90,7 @@ function writeEdn(name: string, fields: string): void {
 }
 
 beforeAll(async () => {
-  for (const folder of ['docs', 'store']) mkdirSync(join(project, folder));
+  for (const folder of ['bench', 'store']) mkdirSync(join(project, folder));
   copyFileSync(inCheckout('examples/histories/register.jsonl'), join(project, 'history.jsonl'));
   writeEdn('history.edn', ':f :txn, :value [[:append 1 1]]');
   writeEdn('keys.edn', ':f :append, :value [1 1]');

@@ -1,4 +1,4 @@
-/** docs/options.md is generated from the commands. After a change of an option: `npx vitest run test/docs/options -u`. */
+/** docs/reference/options.md is generated from the commands. After a change of an option: `npx vitest run test/docs/options -u`. */
 
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
@@ -31,7 +31,7 @@ function section(command: Command, base?: Command): readonly string[] {
   ].filter((paragraph) => paragraph !== '');
 }
 
-it('docs/options.md is current; "npx vitest run test/docs/options -u" writes it', async () => {
+it('docs/reference/options.md is current; "npx vitest run test/docs/options -u" writes it', async () => {
   const commands = await Promise.all(commandNames.map(loadCommand));
   const test = await loadCommand('test');
   const paragraphs = [
@@ -41,5 +41,5 @@ it('docs/options.md is current; "npx vitest run test/docs/options -u" writes it'
     '[Commands](commands.md) explains verdicts, clusters and `clew.config.ts`.',
     ...commands.flatMap((command) => section(command, command.name() === 'test-all' ? test : undefined)),
   ];
-  await expect(`${paragraphs.join('\n\n')}\n`).toMatchFileSnapshot('../../docs/options.md');
+  await expect(`${paragraphs.join('\n\n')}\n`).toMatchFileSnapshot('../../docs/reference/options.md');
 });

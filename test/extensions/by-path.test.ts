@@ -1,4 +1,4 @@
-/** Runs the examples of docs/extending.md as documented, and checks the errors for malformed modules. */
+/** Runs the examples of docs/guides/extending.md as documented, and checks the errors for malformed modules. */
 
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -31,8 +31,8 @@ const run = (options: Partial<TestOptions> = {}) =>
     new AbortController().signal,
   );
 
-it.each(['take-tickets.ts', 'draw-tickets.ts'])('docs/extending.md shows %s as it is', async (name) => {
-  const page = await readFile(resolve(import.meta.dirname, '../../docs/extending.md'), 'utf8');
+it.each(['take-tickets.ts', 'draw-tickets.ts'])('docs/guides/extending.md shows %s as it is', async (name) => {
+  const page = await readFile(resolve(import.meta.dirname, '../../docs/guides/extending.md'), 'utf8');
   expect(page).toContain(`\`\`\`ts\n${await readFile(example(name), 'utf8')}\`\`\``);
 });
 

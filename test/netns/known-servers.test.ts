@@ -43,7 +43,7 @@ describe.skipIf(missingProgram(etcd) !== null).concurrent('etcd', () => {
     expect(members.findLast(Array.isArray)).toHaveLength(3);
   });
 
-  it('is tested by the definition of docs/first-cluster.md', async () => {
+  it('is tested by the definition of docs/start/first-cluster.md', async () => {
     const { results } = await run(resolve(import.meta.dirname, '../../examples/etcd.ts'), { faults: ['kill'] });
     expect(results?.reason).toBeUndefined();
     expect(results?.checkers['linearizable']?.valid).toBe(true);

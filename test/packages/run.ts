@@ -1,5 +1,5 @@
 /**
- * Writes which popular packages run in the simulator into docs/nodejs.md: `npm run docs:packages`, on Linux. The service for each has
+ * Writes which popular packages run in the simulator into docs/reference/nodejs.md: `npm run docs:packages`, on Linux. The service for each has
  * to answer there what it answers in Node.js. What is installed for that is no part of Clew.
  */
 
@@ -137,7 +137,7 @@ if (process.env['CLEW_PACKAGES'] === undefined) {
 } else {
   const rows = await table(asked);
   if (asked.length === 0) {
-    const page = join(packageRoot, 'docs/nodejs.md');
+    const page = join(packageRoot, 'docs/reference/nodejs.md');
     const written = ['| for | packages |', '| --- | --- |', ...rows].join('\n');
     const text = readFileSync(page, 'utf8');
     const changed = text.replace(/(<!-- packages -->\n)[^]*?(<!-- \/packages -->)/, `$1\n${written}\n\n$2`);

@@ -1,4 +1,4 @@
-/** The commands of docs/first-cluster.md, on the definition as the page prints it. They need `etcd`, and the cluster `netns`. */
+/** The commands of docs/start/first-cluster.md, on the definition as the page prints it. They need `etcd`, and the cluster `netns`. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { packageRoot } from '../../src/core/package.ts';
 import { main } from '../cli/clew.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
-const page = readFileSync(join(packageRoot, 'docs/first-cluster.md'), 'utf8');
+const page = readFileSync(join(packageRoot, 'docs/start/first-cluster.md'), 'utf8');
 const commands = page.match(/(?<=^npx clew )\w.*/gm) ?? [];
 const [doctor = '', correct = '', broken = '', simulated = ''] = commands;
 const project = temporaryFolder('first-cluster');

@@ -5,18 +5,18 @@ import { resolveOptions } from '../../src/runner/resolve-test.ts';
 
 const read = (path: string): Promise<string> => readFile(resolve(import.meta.dirname, '../..', path), 'utf8');
 
-it('docs/first-cluster.md shows examples/etcd.ts verbatim', async () => {
-  expect(await read('docs/first-cluster.md')).toContain(`\`\`\`ts\n${await read('examples/etcd.ts')}\`\`\``);
+it('docs/start/first-cluster.md shows examples/etcd.ts verbatim', async () => {
+  expect(await read('docs/start/first-cluster.md')).toContain(`\`\`\`ts\n${await read('examples/etcd.ts')}\`\`\``);
 });
 
 it.each([
-  ['first-cluster', 'examples/etcd.ts', 45],
-  ['containers', 'examples/redis-replicas/redis.ts', 30],
-  ['servers', 'examples/redis-stream.ts', 85],
-  ['servers', 'systems/servers/redis-feed.ts', 59],
-  ['servers', 'systems/servers/redis-sentinel.ts', 75],
+  ['start/first-cluster', 'examples/etcd.ts', 45],
+  ['guides/compose', 'examples/redis-replicas/redis.ts', 30],
+  ['start/your-server', 'examples/redis-stream.ts', 85],
+  ['start/your-server', 'systems/servers/redis-feed.ts', 59],
+  ['start/your-server', 'systems/servers/redis-sentinel.ts', 75],
 ])('docs/%s.md links to %s, which has at most %i lines', async (page, path, linesMax) => {
-  expect(await read(`docs/${page}.md`)).toContain(`](../${path})`);
+  expect(await read(`docs/${page}.md`)).toContain(`](../../${path})`);
   expect((await read(path)).trimEnd().split('\n').length).toBeLessThanOrEqual(linesMax);
 });
 

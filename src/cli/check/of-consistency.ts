@@ -29,7 +29,7 @@ export interface ConsistencyOptions extends PlaceOptions {
 const ofNodes: readonly SpectrumModel[] = ['convergence', 'strong-eventual'];
 
 const repeatableReads =
-  'REPEATABLE READ means snapshot-isolation in PostgreSQL and TiDB, and read-committed in MySQL: see docs/transactions.md for other databases.';
+  'REPEATABLE READ means snapshot-isolation in PostgreSQL and TiDB, and read-committed in MySQL: see docs/guides/transactions.md for other databases.';
 
 /** `place` runs the checkers; by default a long check moves to a worker thread. */
 export function ofConsistency(

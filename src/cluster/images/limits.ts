@@ -1,4 +1,4 @@
-/** The limits of images and compose projects. `docs/compose.md` states them. */
+/** The limits of images and compose projects. `docs/guides/compose.md` states them. */
 
 import { UsageError } from '../../core/errors.ts';
 
@@ -21,6 +21,6 @@ const limits = {
 export function checkLimit(subject: string, count: number, unit: keyof typeof limits): void {
   if (count > limits[unit])
     throw new UsageError(
-      `${subject} exceeds the limit of ${limits[unit].toLocaleString('en-US')} ${unit} (docs/compose.md#limits)`,
+      `${subject} exceeds the limit of ${limits[unit].toLocaleString('en-US')} ${unit} (docs/guides/compose.md#limits)`,
     );
 }

@@ -1,6 +1,6 @@
 /**
  * Clients in any language: one program serves all clients of a run, and speaks JSON lines on its standard input and
- * output. docs/workloads.md specifies the protocol.
+ * output. docs/reference/workloads.md specifies the protocol.
  */
 
 import type { FeedWatch } from '../../../systems/feed.ts';
@@ -129,7 +129,7 @@ async function start(program: ClientProgram): Promise<Running> {
     void starting.then((started) => started.kill());
   };
   const wrongLine = (line: string, expected: string): void =>
-    fail(`wrote ${JSON.stringify(line.slice(0, lineMax))}, expected ${expected} (docs/workloads.md)`);
+    fail(`wrote ${JSON.stringify(line.slice(0, lineMax))}, expected ${expected} (docs/reference/workloads.md)`);
   const take = (line: string): void => {
     const message = attempt(() => parseExact(line, String), null);
     const { methods = null, id, type, value = null, error = '' } = fieldsOf(message);

@@ -117,7 +117,7 @@ export function chooseReader(head: string, options: Reading): Chosen {
 
 const sqlProblem = {
   expected:
-    'a table with the columns session, op, key and value, and a row for each begin, read, write and commit (docs/transactions.md)',
+    'a table with the columns session, op, key and value, and a row for each begin, read, write and commit (docs/guides/transactions.md)',
   found: 'SQL, which Clew does not interpret',
 };
 

@@ -194,7 +194,7 @@ export function notUnderstood(unread: readonly Unread[] | undefined): string | n
   if (transaction !== undefined) {
     return (
       `${transaction.name} = ${formatValue(transaction.value)} ${transaction.place} seems to name a transaction, and single statements would hide its ` +
-      'anomalies: check an isolation level, such as --consistency serializable (docs/transactions.md)'
+      'anomalies: check an isolation level, such as --consistency serializable (docs/guides/transactions.md)'
     );
   }
   const others = more.length === 0 ? '' : ` (and ${more.map((one) => one.name).join(', ')})`;

@@ -1,4 +1,4 @@
-/** The `feed` workload, for servers: updates of a few keys, and watchers that must get each once and in order (docs/feeds.md). */
+/** The `feed` workload, for servers: updates of a few keys, and watchers that must get each once and in order (docs/guides/feeds.md). */
 
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { isChangeResult, isReadResult } from '../../../checkers/feed/operations.ts';

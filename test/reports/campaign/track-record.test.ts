@@ -213,9 +213,9 @@ describe('a document with a summary', () => {
     expect(existsSync(join(folder, 'long.jsonl'))).toBe(false);
   });
 
-  it('is docs/TRACK-RECORD.md, which matches its data', () => {
-    const read = (name: string): string => readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');
-    const data = parseMeasurements(read('TRACK-RECORD.jsonl'));
-    expect(withSummary(read('TRACK-RECORD.md'), data)).toBe(read('TRACK-RECORD.md'));
+  it('is bench/planted-bugs.md, which matches its data', () => {
+    const read = (name: string): string => readFileSync(new URL(`../../../bench/${name}`, import.meta.url), 'utf8');
+    const data = parseMeasurements(read('planted-bugs.jsonl'));
+    expect(withSummary(read('planted-bugs.md'), data)).toBe(read('planted-bugs.md'));
   });
 });

@@ -8,7 +8,7 @@ import { overlayFiles } from '../../../src/cluster/go/overlay.ts';
 import { nodeSqlite, standIns } from '../../../src/sim/nodejs/addons/index.ts';
 import { runners } from '../../../src/cluster/nodejs/command-lines.ts';
 
-const page = readFileSync(new URL('../../../docs/nodejs.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/reference/nodejs.md', import.meta.url), 'utf8');
 const section = page.split(/^## /m).find((one) => one.startsWith('Shims for packages')) ?? '';
 const firstColumn = section.match(/^\|[^|]*/gm)?.join('') ?? '';
 const listed = firstColumn.match(/(?<=[ |]`)[^`]+/g) ?? [];

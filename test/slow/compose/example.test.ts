@@ -1,4 +1,4 @@
-/** The steps of docs/compose.md. */
+/** The steps of docs/guides/compose.md. */
 
 import { globSync } from 'node:fs';
 import { join, resolve } from 'node:path';

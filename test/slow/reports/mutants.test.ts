@@ -28,7 +28,7 @@ interface Killed {
 
 /** The mutants that one seed shows by itself. */
 function alwaysKilled(): readonly Killed[] {
-  const record = readFileSync(new URL('../../../docs/TRACK-RECORD.jsonl', import.meta.url), 'utf8');
+  const record = readFileSync(new URL('../../../bench/planted-bugs.jsonl', import.meta.url), 'utf8');
   return ofKind(parseMeasurements(record), 'mutant')
     .filter(isAlwaysKilled)
     .flatMap(({ system, name, seed, firstSeed }) =>

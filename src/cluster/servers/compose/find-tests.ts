@@ -158,7 +158,7 @@ export async function findTests(source: ProjectSource): Promise<TestSuite> {
   const commands = [...ordinary, ...ofTemplates];
   if (commands.length === 0)
     throw new UsageError(
-      `the compose project has no test command. Name one in a service that keeps running, as in "labels: { clew.test: pytest }", or put test templates into ${templatesFolder} (docs/compose.md)`,
+      `the compose project has no test command. Name one in a service that keeps running, as in "labels: { clew.test: pytest }", or put test templates into ${templatesFolder} (docs/guides/compose.md)`,
     );
   const signals = services.flatMap((service) => flagOf(project, service, 'clew.signals-setup') ?? []);
   const maySignal = hosts.some(({ service, isIdle }) => !isIdle || project.services[service]?.depends_on === undefined);

@@ -59,7 +59,7 @@ async function findCompose(folder: string, env: Environment): Promise<Compose> {
     if (!result.failed) return result.stdout;
     const command = [program, ...first, args.at(-1)].join(' ');
     if (result.timedOut)
-      throw new RunError(`${command} exceeds the limit of ${configTimeoutS} s (docs/compose.md#limits)`);
+      throw new RunError(`${command} exceeds the limit of ${configTimeoutS} s (docs/guides/compose.md#limits)`);
     const lines = result.stderr.split(/[\r\n]+/).filter((line) => !progressLine.test(line));
     // The error comes last.
     const output = lines.join(' ').replaceAll(/\s+/g, ' ').trim().slice(-quotedMax);

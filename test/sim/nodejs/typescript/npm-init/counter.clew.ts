@@ -1,4 +1,4 @@
-/** The first example of docs/models.md, in a package created by `npm init`. */
+/** The first example of docs/guides/models.md, in a package created by `npm init`. */
 
 import { defineSystem } from 'clew/system';
 import { port } from './port';
