@@ -31,6 +31,7 @@ import type { Run } from './run.ts';
 import { playUnderSteadyLoad } from './scenarios/play.ts';
 import { unmeasured } from '../history/nemesis-record.ts';
 import { faultRecorder, faultValue } from './fault-records.ts';
+import { beginFinalPhase, finalRetries } from './final-phase.ts';
 
 const healTimeoutMs = 15_000;
 /** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
@@ -67,17 +68,19 @@ export function optionsOf(
     tests: cluster.tests.commands,
     isHealed: () => notes.log.history.some(beginsHealing),
   };
-  return { seed, concurrency, nodes, mix, hostile, ...promised, ...tests };
+  const failover = { isServer: can.runPrograms, recoversWithinS: system.recoversWithinS ?? 0 };
+  return { seed, concurrency, nodes, mix, hostile, ...promised, ...failover, ...tests };
 }
 
 /** The final reads. They are generated lazily, for the keys used by then. */
-const finalReads = ({ subject, notes }: Run, options: WorkloadOptions): Generator =>
+const finalReads = (run: Run, options: WorkloadOptions): Generator =>
   clients(
-    lift((_context, ordinal) =>
-      ordinal === 0
-        ? subject.workload.finalGenerator({ ...options, lost: lostNodes(notes.log.history) }, [...notes.watched.keys])
-        : null,
-    ),
+    lift(({ free, threads }, ordinal) => {
+      const { log, watched } = run.notes;
+      if (ordinal === 0) return beginFinalPhase(run, { ...options, lost: lostNodes(log.history) }, [...watched.keys]);
+      // While reads are in flight, each completion brings another call.
+      return ordinal === 1 && free.length === threads.length ? finalRetries(run, options) : null;
+    }),
   );
 
 const recoversWithinS = ({ subject: { system } }: Run): number => system.recoversWithinS ?? 0;

@@ -43,6 +43,7 @@ import { claimVerdicts } from './replication/verdicts.ts';
 import { checksOf } from './run-checks.ts';
 import { needsVersion5 } from '../../nemesis/target/troubles.ts';
 import { mayBeUnavailable, stoppedNodes, withLastHarm } from './bad-disk.ts';
+import { finalReadsVerdict } from './final-phase.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
@@ -344,6 +345,9 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   if (plan.progress !== null) verdicts['progress'] = progressVerdict(run, stuck, hasCrashedLate);
   errorCheckers(run).forEach(check);
   Object.assign(verdicts, claimVerdicts(run, verdicts['progress']));
+  // These say whether the checkers had enough to judge. If so, they are only listed among the checks.
+  const coverage = omitUndefined({ 'final-reads': finalReadsVerdict(run) ?? undefined });
+  for (const [name, verdict] of Object.entries(coverage)) if (verdict.valid !== true) verdicts[name] = verdict;
   if (hooks.signal?.aborted === true) verdicts['interrupted'] = interrupted;
   noteUnsupported(verdicts, cluster.native?.());
   const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
@@ -358,7 +362,7 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   return {
     /** Of the checkers that had something to judge. */
     verdicts: ordered,
-    checks: checksOf(run, verdicts),
+    checks: checksOf(run, { ...verdicts, ...coverage }),
     /** One for each class, the most informative first; empty if all checks passed. */
     failures: failures.map((one) => ({
       ...one,

@@ -6,6 +6,9 @@
 import type { Generator } from './generator/generator.ts';
 import type { Operation, Process } from '../history/operation.ts';
 import type { What } from './mix.ts';
+import { omitUndefined } from '../core/omit-undefined.ts';
+import { threadOf } from './generator/context.ts';
+import type { WorkloadOptions } from './workload.ts';
 
 export interface FinalWork<State> {
   /** The initial state of each key. */
@@ -22,6 +25,11 @@ export interface FinalWork<State> {
    * Many clients may overload a slow cluster, or evict each other's sessions.
    */
   readonly aloneTimeoutS?: number;
+  /**
+   * The number of nodes to which the threads are bound in turn. A key then avoids the nodes at which its operations have
+   * failed, until they have failed at all of them. Not for work with `isFor`.
+   */
+  readonly failoverNodes?: number | undefined;
 }
 
 export interface Outcome<State> {
@@ -37,12 +45,26 @@ const attemptsMin = 3;
 const restS = 0.1;
 
 interface Job<State> {
-  readonly key: string;
+  readonly key?: string;
   readonly state: State;
   /** The time of the last progress, in ns since the start, and the number of operations since. */
   readonly since: number;
   readonly attempts: number;
   readonly notBefore: number;
+  /** The positions of the nodes that it avoids. */
+  readonly failedAt: readonly number[];
+}
+
+const unstarted = { since: Infinity, attempts: 0, notBefore: 0, failedAt: [] } as const;
+
+/** For `failoverNodes`. The clients of a protocol fail over by themselves. */
+export const failoverNodesOf = ({ isServer = false, nodes, concurrency }: WorkloadOptions): number | undefined =>
+  isServer ? Math.min(nodes.length, concurrency) : undefined;
+
+/** Like `untilFinished`, with an initial state for each job. The operations name their own keys. */
+export function fromStates<State>(work: Omit<FinalWork<State>, 'first'>, states: readonly State[]): Generator {
+  const jobs = states.map((state) => ({ state, ...unstarted }));
+  return working(work, jobs, new Map(), { abandoned: [], after: () => null });
 }
 
 /**
@@ -50,10 +72,15 @@ interface Job<State> {
  * others, and is retried later. If a key is abandoned, its last operation shows that it is unfinished.
  */
 export function untilFinished<State>(work: FinalWork<State>, keys: readonly string[]): Generator {
-  const jobs = keys.map((key) => ({ key, state: work.first, since: Infinity, attempts: 0, notBefore: 0 }));
+  const jobs = keys.map((key) => ({ key, state: work.first, ...unstarted }));
   const { aloneTimeoutS } = work;
   if (aloneTimeoutS === undefined) return working(work, jobs, new Map(), { abandoned: [], after: () => null });
-  const alone: FinalWork<State> = { ...work, timeoutS: aloneTimeoutS, isFor: (_state, thread) => thread === 0 };
+  const alone: FinalWork<State> = {
+    ...work,
+    timeoutS: aloneTimeoutS,
+    failoverNodes: undefined,
+    isFor: (_state, thread) => thread === 0,
+  };
   const retry = ([job, ...others]: readonly Job<State>[]): Generator | null =>
     job === undefined
       ? null
@@ -71,16 +98,20 @@ interface Sequel<State> {
 }
 
 function working<State>(
-  work: FinalWork<State>,
+  work: Omit<FinalWork<State>, 'first'>,
   waiting: readonly Job<State>[],
   busy: ReadonlyMap<Process, Job<State>>,
   sequel: Sequel<State>,
 ): Generator {
+  const { failoverNodes = 1 } = work;
   const self: Generator = {
     next({ free, processOf, time }) {
       if (waiting.length + busy.size === 0) return { kind: 'done' };
-      const threadFor = ({ state }: Job<State>) =>
-        free.find((thread) => thread !== 'nemesis' && work.isFor?.(state, thread) !== false);
+      const threadFor = ({ state, failedAt }: Job<State>) =>
+        free.find(
+          (thread) =>
+            thread !== 'nemesis' && !failedAt.includes(thread % failoverNodes) && work.isFor?.(state, thread) !== false,
+        );
       const [soonest] = waiting.filter((job) => threadFor(job) !== undefined).sort((a, b) => a.notBefore - b.notBefore);
       const thread = soonest === undefined ? undefined : threadFor(soonest);
       if (soonest === undefined || thread === undefined) return { kind: 'pending', rest: self };
@@ -89,7 +120,13 @@ function working<State>(
       const begun = { ...soonest, since: Math.min(soonest.since, at) };
       return {
         kind: 'operation',
-        operation: { type: 'invoke', process, time: at, key: soonest.key, ...work.next(soonest.state, process) },
+        operation: {
+          type: 'invoke',
+          process,
+          time: at,
+          ...omitUndefined({ key: soonest.key }),
+          ...work.next(soonest.state, process),
+        },
         rest: working(
           work,
           waiting.filter((job) => job !== soonest),
@@ -98,7 +135,7 @@ function working<State>(
         ),
       };
     },
-    update(_context, event) {
+    update(context, event) {
       const job = busy.get(event.process);
       if (job === undefined || event.type === 'invoke') return self;
       const others = new Map([...busy].filter(([process]) => process !== event.process));
@@ -107,12 +144,15 @@ function working<State>(
       const { state, isProgress, restS: rest = isProgress ? 0 : restS } = outcome;
       const attempts = isProgress ? 0 : job.attempts + 1;
       const since = isProgress ? event.time : job.since;
-      const isGivenUp = attempts >= attemptsMin && event.time - since >= work.timeoutS * 1e9;
+      const isGivenUp = attempts >= Math.max(attemptsMin, failoverNodes) && event.time - since >= work.timeoutS * 1e9;
       if (isGivenUp) {
-        const abandoned = [...sequel.abandoned, { ...job, state, since: Infinity, attempts: 0 }];
+        const abandoned = [...sequel.abandoned, { ...job, state, since: Infinity, attempts: 0, failedAt: [] }];
         return working(work, waiting, others, { ...sequel, abandoned });
       }
-      const next = { key: job.key, state, since, attempts, notBefore: event.time + rest * 1e9 };
+      const node = Number(threadOf(context, event.process)) % failoverNodes;
+      const failed = event.type === 'ok' ? job.failedAt : [...job.failedAt, node];
+      const failedAt = failed.length < failoverNodes ? failed : [];
+      const next = { ...job, state, since, attempts, failedAt, notBefore: event.time + rest * 1e9 };
       return working(work, [...waiting, next], others, sequel);
     },
   };

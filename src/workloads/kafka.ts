@@ -28,6 +28,8 @@ function drawn(seed: number, ordinal: number): What {
 
 /** One consumer reads all that is left, until polls return nothing. */
 interface Draining {
+  /** After a failure, the client of the next node takes over. */
+  readonly consumer: number;
   readonly isAssigned: boolean;
   /** The number of polls in a row that returned nothing. */
   readonly empty: number;
@@ -45,21 +47,23 @@ export const kafka: Workload = {
   onRequest: true,
   needs: ['send', 'poll', 'assign'],
   generator: ({ seed }) => unfolded(1, (ordinal) => [drawn(seed, ordinal), ordinal + 1]),
-  finalGenerator: (_options, keys) =>
+  finalGenerator: ({ nodes, concurrency }, keys) =>
     untilFinished<Draining>(
       {
-        first: { isAssigned: false, empty: 0 },
+        first: { consumer: 0, isAssigned: false, empty: 0 },
         timeoutS: 10,
-        isFor: (_state, thread) => thread === 0,
+        isFor: ({ consumer }, thread) => thread === consumer,
         next: ({ isAssigned }) => (isAssigned ? { f: 'poll', value: [['poll']] } : { f: 'assign', value: logs }),
-        after({ isAssigned, empty }, { type, value }) {
+        after({ consumer, isAssigned, empty }, { type, value }) {
+          const other = (consumer + 1) % Math.min(nodes.length, concurrency);
           // A new client replaces the failed one, and needs a new assignment.
-          if (type !== 'ok') return { state: { isAssigned: false, empty: 0 }, isProgress: false };
-          if (!isAssigned) return { state: { isAssigned: true, empty: 0 }, isProgress: true };
-          if (hasMessages(value)) return { state: { isAssigned, empty: 0 }, isProgress: true };
+          if (type !== 'ok') return { state: { consumer: other, isAssigned: false, empty: 0 }, isProgress: false };
+          // An assignment is no progress, or polls that always fail would be repeated for ever.
+          if (!isAssigned) return { state: { consumer, isAssigned: true, empty: 0 }, isProgress: false, restS: 0 };
+          if (hasMessages(value)) return { state: { consumer, isAssigned, empty: 0 }, isProgress: true };
           return empty + 1 === emptyMax
             ? null
-            : { state: { isAssigned, empty: empty + 1 }, isProgress: true, restS: 0.5 };
+            : { state: { consumer, isAssigned, empty: empty + 1 }, isProgress: true, restS: 0.5 };
         },
       },
       keys,

@@ -22,6 +22,8 @@ import { isOk } from './source.ts';
 import { trialMaker, type TrialParts } from './trial.ts';
 import { isOfWorkload, workloadSource } from './workload-source.ts';
 import { exitedNodes } from '../bad-disk.ts';
+import { beginFinalPhase, finalRetries } from '../final-phase.ts';
+import type { Generator } from '../../workloads/generator/generator.ts';
 
 /** The time for leaders to be elected and pools to be filled. */
 const warmUpMs = 1000;
@@ -52,13 +54,10 @@ export async function runTrials(
   const promises = ownWorkload(system) === workload ? system.promises : undefined;
   // In some workloads each client reads each key, and trials at sites have many of both.
   const readers = trials.sites === undefined ? plan.concurrency : plan.nodes.length;
-  const finalReads = (keys: readonly string[]): Promise<void> =>
-    clients.follow(
-      onThreads(
-        (one) => one !== 'nemesis' && one < readers,
-        workload.finalGenerator({ ...workloadOptions, lost: exitedNodes(run) }, keys),
-      ),
-    );
+  const follow = (reads: Generator): Promise<void> =>
+    clients.follow(onThreads((one) => one !== 'nemesis' && one < readers, reads));
+  const finalOptions = () => ({ ...workloadOptions, lost: exitedNodes(run) });
+  const finalReads = (keys: readonly string[]): Promise<void> => follow(workload.finalGenerator(finalOptions(), keys));
   try {
     await clients.setUp();
     const source =
@@ -74,7 +73,9 @@ export async function runTrials(
     await checkProgress(parts, end.failing);
     // Each trial has had its own reads, and a service that is stuck would only fail the final ones thousands of times.
     if (promises !== undefined && (notes.progress?.failure(run.time.nowMs()) ?? null) !== null) return;
-    await finalReads(source.unread([...notes.watched.keys]));
+    await follow(beginFinalPhase(run, finalOptions(), source.unread([...notes.watched.keys])));
+    const retries = finalRetries(run, workloadOptions);
+    if (retries !== null) await follow(retries);
   } finally {
     clients.close();
   }

@@ -44,6 +44,7 @@ const decisionOn = ({ name, description, value: valueOf }: Decided): Workload =>
   generator: (options) => proposals(options, valueOf),
   /** After a decision, further proposals are answered with the decided value. */
   finalGenerator: (_options, used) => lift(used.map((key) => ({ f: 'propose', key, value: 0 }))),
+  isFinalRead: ({ f }) => f === 'propose',
   open(cluster, home) {
     const client =
       cluster.runsServers === true

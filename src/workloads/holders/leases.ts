@@ -8,7 +8,7 @@ import { family, uniform } from '../../core/random.ts';
 import type { Generator, Invocation, Thread } from '../generator/generator.ts';
 import type { Json, Process } from '../../history/operation.ts';
 import type { Doing } from '../typed-client.ts';
-import { untilFinished } from '../final-work.ts';
+import { failoverNodesOf, untilFinished } from '../final-work.ts';
 import { keyOf, mixedKeys, unfolded, useSlot, type KeyOptions, type Progress, type What } from '../mix.ts';
 import { aNumber, refusesWith, type ExpectedResults } from '../results.ts';
 import type { WorkloadOptions } from '../workload.ts';
@@ -140,13 +140,14 @@ const timeoutS = 10;
  */
 export const takenInTheEnd = (
   thing: Holdable,
-  { settlesWithinS = timeoutS }: WorkloadOptions,
+  { settlesWithinS = timeoutS, ...options }: WorkloadOptions,
   used: readonly string[],
 ): Generator =>
   untilFinished<'asking' | 'waiting' | 'looking'>(
     {
       first: 'asking',
       timeoutS: settlesWithinS,
+      failoverNodes: failoverNodesOf(options),
       next(state, process) {
         if (state === 'waiting') return { f: 'observe', value: null };
         return (state === 'looking' ? thing.look?.(0) : null) ?? { f: 'acquire', value: thing.lastWish(process) };

@@ -6,7 +6,7 @@
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
 import { canonical } from '../../core/json.ts';
-import { untilFinished } from '../final-work.ts';
+import { failoverNodesOf, untilFinished } from '../final-work.ts';
 import { mixesOfKeys, readsAndUpdates, type ReadsAndUpdates } from '../mix.ts';
 import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
@@ -33,11 +33,12 @@ const againS = 0.5;
  */
 const emptied =
   (mayComeBack: boolean): Workload['finalGenerator'] =>
-  ({ settlesWithinS }, used) =>
+  ({ settlesWithinS, ...options }, used) =>
     untilFinished<ReadonlySet<string>>(
       {
         first: new Set(),
         timeoutS: settlesWithinS ?? timeoutS,
+        failoverNodes: failoverNodesOf(options),
         next: () => ({ f: 'dequeue', value: null }),
         after(taken, { type, value }) {
           if (type !== 'ok') return { state: taken, isProgress: false };

@@ -12,10 +12,11 @@ import { callingClient } from './calling.ts';
 import { parseInvocation, userOf } from './calls.ts';
 import { modelChecker } from './checker.ts';
 import { callDrawer } from './random-calls.ts';
-import { lastQuestions, modelReads } from './questions.ts';
+import { certainObserversOf, lastQuestions, modelReads } from './questions.ts';
 import { rateLimited } from './rate-limits.ts';
 import { withResets } from './resets.ts';
 import { statementsChecker } from './statements.ts';
+import { fieldsOf } from '../../core/json.ts';
 
 /** The number of active keys, and the calls on each before it is replaced. */
 const defaults = { active: 2, operations: 25 } as const;
@@ -62,6 +63,11 @@ export function serviceWorkload(promises: AnyPromises): Workload {
     },
     ...(!isModelFree(promises) && { reads: modelReads(promises) }),
     finalGenerator: (options, keys) => lastQuestions(promises, options, keys),
+    // A call whose argument refers to a missing result is never sent.
+    isFinalRead: ({ f, value }) =>
+      certainObserversOf(promises).includes(f) &&
+      promises.operations[f]?.mayFail !== true &&
+      fieldsOf(value)['isOpen'] !== true,
     settledFor(check, kind) {
       const { inTheEnd = {}, holds } = promises;
       const isOfEnd =

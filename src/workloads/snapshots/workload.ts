@@ -15,6 +15,7 @@ export const snapshots: Workload = {
   needs: ['snapshot'],
   generator: () => unfolded<null>(null, () => [snapshot, null]),
   finalGenerator: () => lift([snapshot, snapshot]),
+  isFinalRead: ({ f }) => f === 'snapshot',
   open: nodeClient,
   promise: notRefuted(checker()),
   checkers: () => [checker()],

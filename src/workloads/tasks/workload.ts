@@ -8,7 +8,7 @@ import { family, uniform } from '../../core/random.ts';
 import type { Generator, Thread } from '../generator/generator.ts';
 import type { Json, Process } from '../../history/operation.ts';
 import type { Json as PlainJson } from '../../../systems/protocol.ts';
-import { untilFinished } from '../final-work.ts';
+import { failoverNodesOf, untilFinished } from '../final-work.ts';
 import { typedClient, type Doing } from '../typed-client.ts';
 import { keyOf, mixedKeys, unfolded, useSlot, type KeyOptions, type Progress, type What } from '../mix.ts';
 import { passes } from '../promises.ts';
@@ -95,12 +95,13 @@ interface Emptying {
 }
 
 /** Takes and does tasks until each queue is empty. */
-const emptied = ({ settlesWithinS = timeoutS }: WorkloadOptions, used: readonly string[]): Generator =>
+const emptied = ({ settlesWithinS = timeoutS, ...options }: WorkloadOptions, used: readonly string[]): Generator =>
   untilFinished<Emptying>(
     {
       first: { next: 'take', done: new Set(), leaseMs: leasesMs[0] },
       timeoutS: settlesWithinS,
       aloneTimeoutS: 3 * settlesWithinS,
+      failoverNodes: failoverNodesOf(options),
       next({ next, leaseMs }) {
         if (next === 'take') return { f: 'take', value: { leaseMs } };
         return next === 'count' ? { f: 'count', value: null } : { f: 'done', value: next };

@@ -171,6 +171,7 @@ export const watch: Workload = {
       clients(lift([{ f: 'put', key: used[0] ?? 'k0', value: lastChange }])),
       clients(eachThread(lift([{ f: 'watch', value: '' }]))),
     ),
+  isFinalRead: ({ f }) => f === 'get',
   open,
   promise: passes(checker),
   checkers: () => [checker],
