@@ -6,7 +6,7 @@ import { exitCodes, unknownName, UsageError } from '../core/errors.ts';
 import { packageRoot, packageVersion } from '../core/package.ts';
 import { followLatest } from '../store/latest.ts';
 import { clewCommand } from '../core/shell.ts';
-import { listNames, listText, rowsOf, tableText } from './catalogue.ts';
+import { listNames, listText, rowsOf } from './catalogue.ts';
 import { printError } from './error-line.ts';
 import { Interrupted } from './interrupt.ts';
 import { stderr, stdout } from './terminal.ts';
@@ -17,85 +17,95 @@ interface Entry {
   readonly load: () => Promise<Command>;
 }
 
-/** In the order in which help lists them. */
-const commands: Readonly<Record<string, Entry>> = {
-  test: {
-    about: 'run a system, inject faults, and check the history of its clients',
-    load: async () => (await import('./test.ts')).testCommand(),
+/** The commands under the headings of the help, in its order. */
+const groups: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
+  'Find failures': {
+    test: {
+      about: 'run a system, inject faults, and check the history of its clients',
+      load: async () => (await import('./test.ts')).testCommand(),
+    },
+    fuzz: {
+      about: 'simulate a system with many seeds and mixes of faults, and shrink each failure',
+      load: async () => (await import('./fuzz.ts')).fuzzCommand(),
+    },
+    check: {
+      about: 'check a history for linearizability or another consistency model, and explain violations',
+      load: async () => (await import('./check.ts')).checkCommand(),
+    },
+    'test-all': {
+      about: 'run a test for each combination of workloads, faults and settings',
+      load: async () => (await import('./test-all.ts')).testAllCommand(),
+    },
   },
-  'test-all': {
-    about: 'run a test for each combination of workloads, faults and settings',
-    load: async () => (await import('./test-all.ts')).testAllCommand(),
+  'Understand and fix a failure': {
+    replay: {
+      about: 'repeat an earlier run: exactly in the simulator, with the same seed and faults elsewhere',
+      load: async () => (await import('./replay.ts')).replayCommand(),
+    },
+    explain: {
+      about: 'find the event that caused the failure of a simulated run',
+      load: async () => (await import('./explain.ts')).explainCommand(),
+    },
+    debug: {
+      about: "stop a simulated run at one moment: for gdb, Delve or Node's inspector, or to get stacks and files",
+      load: async () => (await import('./debug.ts')).debugCommand(),
+    },
+    keep: {
+      about: 'before a fix: measure a failure, and write a regression file that fuzz runs first',
+      load: async () => (await import('./keep.ts')).keepCommand(),
+    },
+    pack: {
+      about: 'write one file with a simulated run and all that it read, to replay it on another machine',
+      load: async () => (await import('./pack.ts')).packCommand(),
+    },
+    reproduce: {
+      about: 'write a script that shows the failure of a library on real processes, without Clew',
+      load: async () => (await import('./reproduce.ts')).reproduceCommand(),
+    },
+    report: {
+      about: 'render the report of a run again, from the files in its directory',
+      load: async () => (await import('./report.ts')).reportCommand(),
+    },
+    ui: {
+      about: 'show all runs of a store in the browser',
+      load: async () => (await import('./ui.ts')).uiCommand(),
+    },
   },
-  fuzz: {
-    about: 'simulate a system with many seeds and mixes of faults, and shrink each failure',
-    load: async () => (await import('./fuzz.ts')).fuzzCommand(),
+  'Set up': {
+    init: {
+      about: 'write a definition for an existing service, or create a sample project',
+      load: async () => (await import('./init.ts')).initCommand(),
+    },
+    doctor: {
+      about: 'show which clusters and tools work on this machine, and how to get the others',
+      load: async () => (await import('./doctor.ts')).doctorCommand(),
+    },
+    list: {
+      about: `list ${listNames.join(', ')}`,
+      load: async () => (await import('./list.ts')).listCommand(),
+    },
+    record: {
+      about: 'record the HTTP requests of a test command in a HAR file, for fromHar',
+      load: async () => (await import('./record.ts')).recordCommand(),
+    },
   },
-  maelstrom: {
-    about: 'test a Maelstrom node, with the options of Maelstrom',
-    load: async () => (await import('./maelstrom.ts')).maelstromCommand(),
-  },
-  explore: {
-    about: 'model-check a protocol: try every order of events, up to a bound',
-    load: async () => (await import('./explore.ts')).exploreCommand(),
-  },
-  work: {
-    about: 'execute runs that other machines submit with --queue',
-    load: async () => (await import('./work.ts')).workCommand(),
-  },
-  explain: {
-    about: 'find the event that caused the failure of a simulated run',
-    load: async () => (await import('./explain.ts')).explainCommand(),
-  },
-  reproduce: {
-    about: 'write a script that shows the failure of a library on real processes, without Clew',
-    load: async () => (await import('./reproduce.ts')).reproduceCommand(),
-  },
-  check: {
-    about: 'check a history for linearizability or another consistency model, and explain violations',
-    load: async () => (await import('./check.ts')).checkCommand(),
-  },
-  replay: {
-    about: 'repeat an earlier run: exactly in the simulator, with the same seed and faults elsewhere',
-    load: async () => (await import('./replay.ts')).replayCommand(),
-  },
-  pack: {
-    about: 'write one file with a simulated run and all that it read, to replay it on another machine',
-    load: async () => (await import('./pack.ts')).packCommand(),
-  },
-  debug: {
-    about: "stop a simulated run at one moment: for gdb, Delve or Node's inspector, or to get stacks and files",
-    load: async () => (await import('./debug.ts')).debugCommand(),
-  },
-  keep: {
-    about: 'before a fix: measure a failure, and write a regression file that fuzz runs first',
-    load: async () => (await import('./keep.ts')).keepCommand(),
-  },
-  report: {
-    about: 'render the report of a run again, from the files in its directory',
-    load: async () => (await import('./report.ts')).reportCommand(),
-  },
-  ui: {
-    about: 'show all runs of a store in the browser',
-    load: async () => (await import('./ui.ts')).uiCommand(),
-  },
-  init: {
-    about: 'write a definition for an existing service, or create a sample project',
-    load: async () => (await import('./init.ts')).initCommand(),
-  },
-  record: {
-    about: 'record the HTTP requests of a test command in a HAR file, for fromHar',
-    load: async () => (await import('./record.ts')).recordCommand(),
-  },
-  list: {
-    about: `list ${listNames.join(', ')}`,
-    load: async () => (await import('./list.ts')).listCommand(),
-  },
-  doctor: {
-    about: 'show which clusters and tools work on this machine, and how to get the others',
-    load: async () => (await import('./doctor.ts')).doctorCommand(),
+  'Other ways to run': {
+    maelstrom: {
+      about: 'test a Maelstrom node, with the options of Maelstrom',
+      load: async () => (await import('./maelstrom.ts')).maelstromCommand(),
+    },
+    explore: {
+      about: 'model-check a protocol: try every order of events, up to a bound',
+      load: async () => (await import('./explore.ts')).exploreCommand(),
+    },
+    work: {
+      about: 'execute runs that other machines submit with --queue',
+      load: async () => (await import('./work.ts')).workCommand(),
+    },
   },
 };
+
+const commands = Object.fromEntries(Object.values(groups).flatMap((group) => Object.entries(group)));
 
 /**
  * The commands that share `clew.config.ts`, and whether they search for it. Only those that run the project's code do.
@@ -105,12 +115,20 @@ const searchesConfig: Readonly<Record<string, boolean>> = { test: true, 'test-al
 const sharingConfig = (): Promise<readonly Command[]> =>
   Promise.all(Object.keys(searchesConfig).flatMap((name) => commands[name]?.load() ?? []));
 
+function commandList(): string {
+  const width = Math.max(...commandNames.map((name) => name.length));
+  const sections = Object.entries(groups).map(([heading, group]) => {
+    const rows = Object.entries(group).map(([name, { about }]) => `  ${name.padEnd(width)}  ${about}`);
+    return [`${heading}:`, ...rows].join('\n');
+  });
+  return sections.join('\n\n');
+}
+
 const help = (): string => `Usage: clew <command> [options]
 
 Runs a distributed system, injects faults, and checks whether it kept its guarantees.
 
-Commands:
-${tableText(Object.entries(commands).map(([name, { about }]) => ({ name: `  ${name}`, description: about })))}
+${commandList()}
 
 Options of a command: ${clewCommand()} <command> --help
 Exit codes: 0 valid, 1 invalid, 2 unknown, 254 wrong arguments, 255 the run broke.

@@ -24,7 +24,7 @@ export function reproduceCommand(): Command {
   return withExtensions(new Command('reproduce'))
     .argument('<failure>', 'the directory of a failure of a campaign, or its schedule file')
     .option('--out <file>', 'path of the script to write', 'reproduce.mjs')
-    .option('--shrink-budget <time>', 'time to shrink the failure first', parseSeconds, 60)
+    .option('--shrink-budget <time>', 'CPU time to shrink the failure first', parseSeconds, 60)
     .action(async (failure: string, flags: Flags) => {
       try {
         const verdict = await interruptible((signal) => reproduce(failure, flags, signal), say);

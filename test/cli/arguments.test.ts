@@ -26,6 +26,7 @@ describe('clew --help', () => {
     expect(stderr).toBe('');
     for (const command of ['test', 'check', 'replay', 'report', 'list', 'doctor'])
       expect(stdout).toContain(`  ${command} `);
+    expect(stdout).toMatch(/^Find failures:\n {2}test .*\n {2}fuzz .*\n {2}check /m);
     expect(stdout).toContain('0 valid, 1 invalid, 2 unknown, 254 wrong arguments, 255');
   });
 

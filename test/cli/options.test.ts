@@ -37,6 +37,13 @@ describe('--help', () => {
     expect(text).toMatch(new RegExp(`\nExamples:\n(  npx clew ${name}.*\n){2}$`));
   });
 
+  it('says of each budget of time whether it is wall-clock or CPU time', async () => {
+    const options = (await Promise.all(commandNames.map(loadCommand))).flatMap((command) => command.options);
+    const budgets = options.filter(({ flags }) => flags.endsWith('budget <time>'));
+    expect(budgets).not.toEqual([]);
+    for (const { flags, description } of budgets) expect(description, flags).toMatch(/(wall-clock|CPU) time/);
+  });
+
   it.each(commandNames)('of %s groups only options that exist', async (name) => {
     const { options } = await loadCommand(name === 'test-all' ? 'test' : name);
     const grouped = Object.values(layouts[name]?.groups ?? {}).flatMap((names) => names.split(' '));
