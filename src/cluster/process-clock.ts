@@ -6,7 +6,7 @@
 
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, writeSync } from 'node:fs';
-import { arch, platform } from 'node:os';
+import { arch, constants, platform } from 'node:os';
 
 import { attempt, messageOf } from '../core/errors.ts';
 import type { Skew } from './faults.ts';
@@ -19,13 +19,18 @@ const driftEveryMs = 20;
 const newcomersEveryMs = 100;
 /** How often to retry for a process that is in the middle of an exec. */
 const startingTries = 1000;
+const measuresWithinMs = 3000;
 
 /** One clock for all processes that `pids` lists. `skewMs` measures the first. */
 export function processClock(pids: () => readonly number[]) {
   let timer: NodeJS.Timeout | undefined;
   let apply: () => void = () => undefined;
   let isSkewed = false;
-  const stop = (): void => clearInterval(timer);
+  const stop = (): void => {
+    clearInterval(timer);
+    apply = () => undefined;
+    isSkewed = false;
+  };
   return {
     /**
      * Applies the skew from `since` (a `Date.now()` value) until another is set, also to processes that start later.
@@ -45,13 +50,13 @@ export function processClock(pids: () => readonly number[]) {
     },
     /** The current skew of the first process. */
     skewMs(): number {
-      for (let i = 0; ; i++) {
+      for (const deadline = performance.now() + measuresWithinMs; ;) {
         // On a busy machine, a drifting clock may not have been updated for a while.
         apply();
         const [first] = pids();
         if (first === undefined) return 0;
         const found = unlessGone(first, () => skewOf(first));
-        if (found !== undefined || !isSkewed || !isAlive(first) || i === startingTries) return found ?? 0;
+        if (found !== undefined || !isSkewed || !isAlive(first) || performance.now() > deadline) return found ?? 0;
         // The process is in an exec, and gets a new vDSO.
         wait(1);
       }
@@ -126,15 +131,16 @@ const skewOf = (pid: number): number | undefined =>
     return patches.length === 0 ? Number(image.readBigInt64LE(skewAt)) / 1e6 : undefined;
   });
 
-/** Offsets the process's wall clock by `skewMs`. */
+/** Offsets the process's wall clock by `skewMs`. A process that can't be stopped now is left to the next call. */
 function skewProcess(pid: number, skewMs: number): void {
   withVdso(pid, ({ memory, start, image }) => {
     const { skewAt, patches } = skewedClock(image);
     const write = ({ at, bytes }: Patch): number => writeSync(memory, bytes, 0, bytes.length, start + at);
     if (patches.length > 0) {
       if (skewMs === 0) return;
-      const wasStopped = stopOutside(pid, start, start + image.length);
+      const wasStopped = isStopping(pid);
       try {
+        if (!stopOutside(pid, start, start + image.length, wasStopped ? 1 : stopTries)) return;
         patches.forEach(write);
       } finally {
         if (!wasStopped) process.kill(pid, 'SIGCONT');
@@ -147,49 +153,64 @@ function skewProcess(pid: number, skewMs: number): void {
 }
 
 const stopTries = 100;
-const stopsWithinMs = 3000;
+const stopsWithinMs = 1000;
+/** The wait for a process none of whose threads can run: it is frozen, or waits for a disk. */
+const blockedWaitMs = 10;
 
 /** Sleeps synchronously, so that nothing else runs in this thread. */
 const wait = (ms: number): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 
-/**
- * Stops the process at a moment when no thread is executing the code to be patched. Returns whether it was already
- * stopped.
- */
-function stopOutside(pid: number, start: number, end: number): boolean {
-  const hasStopped = (status: string): boolean => /^State:\s+[Tt]/m.test(readFileSync(status, 'utf8'));
-  /** Whether `holds` is true for every thread that still exists. */
-  const everyThread = (holds: (directory: string) => boolean): boolean =>
-    readdirSync(`/proc/${pid}/task`).every((thread) => {
-      const directory = `/proc/${pid}/task/${thread}`;
-      try {
-        return holds(directory);
-      } catch (thrown) {
-        if (!existsSync(directory)) return true;
-        throw thrown;
-      }
-    });
-  const isOutside = (directory: string): boolean => {
-    const counter = Number(readFileSync(`${directory}/syscall`, 'utf8').trim().split(' ').at(-1));
-    return !(counter >= start && counter < end);
-  };
-  const wasStopped = hasStopped(`/proc/${pid}/status`);
-  for (let i = 0; i < stopTries; i++) {
-    process.kill(pid, 'SIGSTOP');
-    const deadline = performance.now() + stopsWithinMs;
-    while (!everyThread((directory) => hasStopped(`${directory}/status`))) {
-      if (performance.now() >= deadline) {
-        process.kill(pid, 'SIGCONT');
-        throw new Error(`process ${pid} can't be stopped: it is frozen, or waits for a disk`);
-      }
-      wait(1);
+/** Reads a file of each thread that still exists. */
+const ofThreads = (pid: number, file: string): readonly string[] =>
+  readdirSync(`/proc/${pid}/task`).flatMap((thread) => {
+    const directory = `/proc/${pid}/task/${thread}`;
+    try {
+      return readFileSync(`${directory}/${file}`, 'utf8');
+    } catch (thrown) {
+      if (!existsSync(directory)) return [];
+      throw thrown;
     }
-    if (everyThread(isOutside)) return wasStopped;
+  });
+
+/** The states of the threads that have not exited, as one letter each. */
+const threadStates = (pid: number): string =>
+  ofThreads(pid, 'status')
+    .map((status) => /^State:\s+([^\sZX])/m.exec(status)?.[1] ?? '')
+    .join('');
+
+/** Whether the process is stopped, or has a SIGSTOP pending. A SIGCONT would then end its pause. */
+function isStopping(pid: number): boolean {
+  const pending = /^ShdPnd:\s+(\w+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? '0';
+  return (BigInt(`0x${pending}`) >> BigInt(constants.signals.SIGSTOP - 1)) % 2n === 1n || /T/i.test(threadStates(pid));
+}
+
+/** Sends SIGSTOP, and returns whether the process can no longer execute its own code. */
+function stopProcess(pid: number): boolean {
+  process.kill(pid, 'SIGSTOP');
+  for (const began = performance.now(); ;) {
+    const states = threadStates(pid);
+    // A thread in state D stops as it leaves the kernel, if it is the only one or another has taken the signal.
+    if (states === 'D' || /^D*T[TD]*$/i.test(states)) return true;
+    if (states === '' || performance.now() - began > (states.includes('R') ? stopsWithinMs : blockedWaitMs))
+      return false;
+    wait(1);
+  }
+}
+
+/** Stops the process at a moment when no thread is executing the code to be patched. False if it found no such moment. */
+function stopOutside(pid: number, start: number, end: number, tries: number): boolean {
+  const isOutside = (call: string): boolean => {
+    const counter = Number(call.trim().split(' ').at(-1));
+    return counter < start || counter >= end;
+  };
+  for (let i = 1; stopProcess(pid); i++) {
+    if (ofThreads(pid, 'syscall').every(isOutside)) return true;
+    if (i === tries) break;
     process.kill(pid, 'SIGCONT');
     // On a busy machine, a thread makes no progress between two signals in quick succession.
     wait(1 + i / 10);
   }
-  throw new Error(`process ${pid} was reading its clock at every attempt to stop it`);
+  return false;
 }
 
 let known: true | string | null = null;

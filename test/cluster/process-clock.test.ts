@@ -23,7 +23,7 @@ async function teller(program: readonly string[]) {
     return Number(String(answer)) - Date.now();
   };
   await off();
-  const clock = processClock(() => treeOf(child.pid ?? 0).map(({ pid }) => pid));
+  const clock = processClock(() => treeOf([child.pid as number]));
   found.push(clock);
   return { off, clock };
 }

@@ -5,13 +5,13 @@
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
 import type { Duplex } from 'node:stream';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Program } from '../../../systems/server.ts';
-import { RunError } from '../../core/errors.ts';
+import { attempt, RunError } from '../../core/errors.ts';
 import { assertionFiles } from '../assertion-files.ts';
 import { realClock } from '../clock.ts';
 import { localCluster, type ServerOptions } from '../cluster.ts';
@@ -20,7 +20,8 @@ import { realProcesses, type Capabilities } from '../faults.ts';
 import type { Listener, Platform, ProgramListener, ServerMachine, ServerMachines } from '../machines/platform.ts';
 import { lineReader } from '../node-log.ts';
 import { keptLines } from '../../core/printed.ts';
-import { signalTree, stateOfTree, statOf, type ProcessSignal } from '../process-tree.ts';
+import { nodeProcesses, type NodeProcesses, type ProcessRole } from '../node-processes.ts';
+import { statOf } from '../process-tree.ts';
 import { startDriver } from '../servers/driver-client.ts';
 import { makeWorkspace, removeWorkspace } from '../workspace.ts';
 import { makeRouter, type Router } from './router.ts';
@@ -40,51 +41,49 @@ const capabilities: Capabilities = {
   bandwidth: 'messages have no size',
 };
 
-/** Starts programs, and kills those that are still running at the end. */
+/**
+ * Marks the processes of a node. Clew can't adopt their orphans here, so a daemon that also replaces its environment is
+ * not found.
+ */
+const nodeVariable = 'CLEW_NODE_DIRECTORY';
+
+/** The processes that belong to one directory: a node's, or that of the clients. */
 class Programs {
-  readonly #living = new Set<ChildProcess>();
+  readonly processes: NodeProcesses;
+  readonly #directory: string;
+  constructor(directory: string) {
+    const since = statOf(process.pid)?.startTime ?? 0;
+    const isMarked = (pid: number): boolean =>
+      attempt(() => readFileSync(`/proc/${pid}/environ`).includes(`${nodeVariable}=${directory}\0`), false);
+    this.#directory = directory;
+    this.processes = nodeProcesses(
+      ({ pid, parent, startTime }) => startTime >= since && parent !== process.pid && isMarked(pid),
+    );
+  }
   /**
    * `channel` is the kind of the program's file descriptor 3. Either kind closes when this process ends, which the
    * program notices.
    */
   async start(
-    { command: [name = '', ...args], env }: Program,
-    cwd: string,
+    { command: [name = '', ...args], env, cwd = '' }: Program,
+    role: ProcessRole,
     { line, exit }: ProgramListener,
     channel: 'pipe' | 'ipc' = 'pipe',
   ): Promise<ChildProcess> {
     const child = spawn(name, args, {
-      cwd,
+      cwd: resolve(this.#directory, cwd),
       stdio: ['ignore', 'pipe', 'pipe', channel],
-      env: { ...process.env, ...env, CLEW_WIRE: '3' },
+      env: { ...process.env, ...env, CLEW_WIRE: '3', [nodeVariable]: this.#directory },
     });
     await once(child, 'spawn');
-    this.#living.add(child);
+    this.processes.add(child, role, exit);
     for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', lineReader(line));
-    child.once('close', (code, signal) => {
-      this.#living.delete(child);
-      exit(signal ?? `code ${String(code)}`);
-    });
     return child;
   }
-  async end(): Promise<void> {
-    await kill(this.#living);
-  }
-}
-
-function signalAll(children: Iterable<ChildProcess>, signal: Exclude<ProcessSignal, 'SIGTERM'>): void {
-  for (const { pid } of children) if (pid !== undefined) signalTree(pid, signal);
-}
-
-async function kill(children: Iterable<ChildProcess>): Promise<void> {
-  const ended = Array.from(children, (child) => once(child, 'close'));
-  signalAll(children, 'SIGKILL');
-  await Promise.all(ended);
 }
 
 interface Site {
   readonly home: string;
-  readonly programs: Programs;
   readonly router: Router;
   readonly listener: Listener;
 }
@@ -94,12 +93,13 @@ type LocalMachine = ServerMachine & { readonly isAwake: () => boolean };
 /** According to the kernel, the process exists and is not stopped. */
 const isAwake = ({ pid }: ChildProcess): boolean => pid !== undefined && statOf(pid)?.isStopped === false;
 
-function localMachine(name: NodeId, host: string, { home, programs, router, listener }: Site): LocalMachine {
+function localMachine(name: NodeId, host: string, { home, router, listener }: Site): LocalMachine {
   const directory = join(home, name);
   mkdirSync(directory);
   const own = new Set<ChildProcess>();
   const onLine = (text: string): void => listener.line(name, text);
-  const cwdOf = ({ cwd }: Program): string => resolve(directory, cwd ?? '');
+  const programs = new Programs(directory);
+  const { processes } = programs;
   return {
     name,
     host,
@@ -108,9 +108,9 @@ function localMachine(name: NodeId, host: string, { home, programs, router, list
     assertions: assertionFiles(`${directory}-assertions`),
     runs: () => own.size > 0,
     isAwake: () => [...own].some(isAwake),
-    kill: () => kill(own),
-    pause: async () => signalAll(own, 'SIGSTOP'),
-    resume: async () => signalAll(own, 'SIGCONT'),
+    kill: () => processes.signal('SIGKILL'),
+    pause: () => processes.signal('SIGSTOP'),
+    resume: () => processes.signal('SIGCONT'),
     async empty() {
       rmSync(directory, { recursive: true, force: true });
       mkdirSync(directory);
@@ -124,7 +124,7 @@ function localMachine(name: NodeId, host: string, { home, programs, router, list
           own.delete(child);
           listener.exit(name, program.command[0] ?? '', how);
         };
-        const child: ChildProcess = await programs.start(program, cwdOf(program), { line: onLine, exit });
+        const child: ChildProcess = await programs.start(program, 'program', { line: onLine, exit });
         own.add(child);
         router.plug(name, child.stdio[3] as Duplex);
       }
@@ -132,15 +132,13 @@ function localMachine(name: NodeId, host: string, { home, programs, router, list
     async execute(program) {
       const printed = keptLines(onLine);
       const ended = Promise.withResolvers<string>();
-      await programs.start(program, cwdOf(program), { line: printed.line, exit: ended.resolve });
+      await programs.start(program, 'command', { line: printed.line, exit: ended.resolve });
       const how = await ended.promise;
       if (how !== 'code 0') throw new RunError(`${program.command.join(' ')} ended with ${how}`);
       return printed.text();
     },
     hears: async () =>
-      [...own].some(({ pid }) => stateOfTree(pid) === 'running')
-        ? { incarnation: '', skewMs: 0, ...router.connectivityOf(name), probes: {} }
-        : null,
+      processes.isAwake() ? { incarnation: '', skewMs: 0, ...router.connectivityOf(name), probes: {} } : null,
     skew: () => Promise.resolve(),
     skewMs: () => Promise.resolve(0),
   };
@@ -151,8 +149,8 @@ export function localPlatform({ runId, nodes, seed, deployment }: ServerOptions)
   const open = async (listener: Listener): Promise<ServerMachines> => {
     const net = await ownNetwork();
     const home = makeWorkspace(runId);
-    const programs = new Programs();
-    const site = { home, programs, router, listener };
+    const clients = new Programs(home);
+    const site = { home, router, listener };
     const all = nodes.map((name, index) => localMachine(name, `${net.prefix}.${index + 1}`, site));
     router.start(() => all.map((machine) => machine.isAwake()));
     return {
@@ -161,12 +159,12 @@ export function localPlatform({ runId, nodes, seed, deployment }: ServerOptions)
       startClients: startDriver({
         home,
         async runClients(command, clientListener) {
-          await programs.start({ command }, home, clientListener, 'ipc');
+          await clients.start({ command }, 'program', clientListener, 'ipc');
         },
       }),
       async stop() {
         router.stop();
-        await programs.end();
+        await Promise.allSettled([clients.processes.signal('SIGKILL'), ...all.map((machine) => machine.kill())]);
         net.release();
         removeWorkspace(home);
       },
@@ -181,8 +179,8 @@ const attemptsMax = 50;
 
 /** A range of loopback addresses that no other run uses until it is released. */
 async function ownNetwork(): Promise<{ readonly prefix: string; readonly release: () => void }> {
-  for (let attempt = 0; attempt < attemptsMax; attempt++) {
-    const prefix = `127.${1 + ((process.pid + attempt) % 250)}.${1 + Math.floor((process.pid / 250) % 250)}`;
+  for (let i = 0; i < attemptsMax; i++) {
+    const prefix = `127.${1 + ((process.pid + i) % 250)}.${1 + Math.floor((process.pid / 250) % 250)}`;
     const lock = createServer();
     lock.listen(lockPort, `${prefix}.254`);
     const isOwn = await once(lock, 'listening').then(

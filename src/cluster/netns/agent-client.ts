@@ -25,7 +25,8 @@ export type AgentClient = Awaited<ReturnType<typeof startAgent>>;
  * Node.js script, and it removes `directory` when it exits.
  */
 export async function startAgent(program: string, directory: string) {
-  const script = 'mount -t proc proc /proc 2>/dev/null; exec "$@"';
+  // No `exec`: a shell that waits for a command also reaps orphans, which Node.js does not.
+  const script = 'mount -t proc proc /proc 2>/dev/null; "$@"; exit $?';
   const [command, ...args] = insideNamespaces(script, process.execPath, program, directory);
   // Detached, or a Ctrl-C in the terminal would kill the nodes before this process could stop them.
   const child = spawn(command, args, { env: toolEnvironment(), stdio: ['pipe', 'pipe', 'pipe'], detached: true });
@@ -61,9 +62,9 @@ export async function startAgent(program: string, directory: string) {
     /** A process in the agent's network and mount namespaces. */
     pid: child.pid ?? 0,
     /** Starts a long-lived process, and registers the listener for its output and exit. */
-    spawn(programListener: ProgramListener, ...order: Parameters<AgentOrders['spawn']>): Promise<void> {
+    async spawn(programListener: ProgramListener, ...order: Parameters<AgentOrders['spawn']>): Promise<void> {
       programs.set(order[0], programListener);
-      return orders.spawn(...order);
+      await orders.spawn(...order);
     },
     /** Ends the agent and everything inside, and removes its directory. Resolves when it is gone. */
     async end(): Promise<void> {

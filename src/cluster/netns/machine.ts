@@ -10,14 +10,13 @@ import { assertionFiles } from '../assertion-files.ts';
 import { keptLines } from '../../core/printed.ts';
 import { makeDisk, noDisk } from '../disks.ts';
 import { CommandFailed } from '../faults.ts';
-import { observeHost } from '../host-client.ts';
 import type { HostMachine, Listener, ServerMachine } from '../machines/platform.ts';
-import type { ProcessSignal } from '../process-tree.ts';
 import type { CompanionPlace } from '../servers/companions.ts';
 import type { Devices } from '../storage/devices.ts';
 import { localFiles } from '../storage/node-files.ts';
 import type { AgentClient } from './agent-client.ts';
 import { namespaceOf } from './network.ts';
+import { processFaults } from './process-faults.ts';
 
 export interface NetnsMachine extends HostMachine, ServerMachine {
   /** Runs the machine's companion, which is paused with its programs but not killed with them. */
@@ -48,11 +47,10 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
   const folder = power === true ? `/proc/${agent.pid}/root${directory}` : directory;
   const socket = { socketPath: join(home, `api-${index}`) };
   const door = { inside: socket, outside: socket };
+  const group = `${name} processes`;
   const companion = `${name} companion`;
   /** The names of the programs that are running. */
   const own = new Set<string>();
-  /** The names of the commands that are running. */
-  const steps = new Set<string>();
   let executed = 0;
 
   const inNetwork = [
@@ -63,10 +61,8 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
   const onLine = (text: string): void => listener.line(name, text);
   const spawn = (id: string, program: Program, exit: (how: string) => void, line = onLine): Promise<void> => {
     const { argv, folder: cwd } = started(program, directory);
-    return agent.spawn({ line, exit }, id, [...inNetwork, ...argv], program.env, cwd);
-  };
-  const signal = async (names: Iterable<string>, what: ProcessSignal): Promise<void> => {
-    await Promise.all([...names].map((program) => orders.signal(program, what)));
+    const role = own.has(id) ? 'program' : 'command';
+    return agent.spawn({ line, exit }, id, [...inNetwork, ...argv], { env: program.env, cwd, group, role });
   };
   const run = async (started: readonly Program[]): Promise<void> => {
     const named = started.map((program, i) => [`${name} program ${i}`, program] as const);
@@ -79,13 +75,14 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
         });
       }
     } catch (thrown) {
-      await signal(own, 'SIGKILL').catch(() => undefined);
+      await orders.signal(group, 'SIGKILL').catch(() => undefined);
       own.clear();
       throw thrown;
     }
   };
 
   mkdirSync(directory);
+  await orders.addNode(group, namespaceOf(name));
   const disk = power === true ? await makeDisk(directory, orders.run, options.devices) : noDisk(power);
   return {
     name,
@@ -102,9 +99,8 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
       const ended = Promise.withResolvers<string>();
       const printed = keptLines(onLine);
       const id = `${name} step ${executed++}`;
-      steps.add(id);
       await spawn(id, program, ended.resolve, printed.line);
-      const how = await ended.promise.finally(() => steps.delete(id));
+      const how = await ended.promise;
       if (how !== 'code 0') throw new CommandFailed(`${program.command.join(' ')} ended with ${how}`, printed.text());
       return printed.text();
     },
@@ -116,35 +112,15 @@ export async function netnsMachine(name: NodeId, index: number, options: Machine
       async runScript(script, env, scriptListener) {
         mkdirSync(`${directory}-companion`);
         // Not in the machine's directory: a disk that is in use can't be unmounted for a power cut.
-        await agent.spawn(scriptListener, companion, [...inNetwork, process.execPath, script], env);
+        await agent.spawn(scriptListener, companion, [...inNetwork, process.execPath, script], { env });
       },
     },
     runs: () => own.size > 0,
-    async hears() {
-      // Whether the programs live is read from the kernel.
-      const found = await Promise.all([...own].map((program) => orders.stateOf(program)));
-      return found.includes('running') ? observeHost(socket) : null;
-    },
-    async kill() {
-      // The companion keeps running, so resume it in case the node was paused.
-      await signal([companion], 'SIGCONT');
-      await signal([...own, ...steps], 'SIGKILL');
-    },
-    terminate: () => signal(own, 'SIGTERM'),
-    // Pause the companion too, so that peers receive nothing from the node.
-    pause: () => signal([...own, companion], 'SIGSTOP'),
-    resume: () => signal([...own, companion], 'SIGCONT'),
-    async skew(skew) {
-      const since = Date.now();
-      await Promise.all([...own].map((program) => orders.skew(program, skew, since)));
-    },
-    async skewMs() {
-      const [first] = own;
-      return first === undefined ? 0 : orders.skewMs(first);
-    },
+    ...processFaults(orders, { node: group, companion }, socket),
+    skew: (skew) => orders.skew(group, skew, Date.now()),
     ...disk,
     // A command that was started on the dead node would keep its disk in use.
-    losePower: () => signal(steps, 'SIGKILL').then(disk.losePower),
+    losePower: () => orders.signal(group, 'SIGKILL').then(disk.losePower),
   };
 }
 

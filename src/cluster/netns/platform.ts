@@ -39,6 +39,9 @@ export interface NetnsOptions extends Pick<ClusterOptions, 'runId' | 'nodes' | '
   readonly deployment?: { readonly system: SystemFace };
 }
 
+const noProcNotice =
+  "the namespaces can't have their own /proc here, so faults reach only a node's first processes, and not those that they start";
+
 /** `can` returns what the kernel and the tools support, probed on first use. A test may restrict it. */
 export function netnsPlatform(
   { runId, nodes, losesPower, faultNeeds, runsServers = false, deployment }: NetnsOptions,
@@ -94,6 +97,7 @@ export function netnsPlatform(
         return {
           all,
           network,
+          notices: (await started.orders.seesProcesses()) ? [] : [noProcNotice],
           bridge: () => Promise.resolve({ enter: [...enter, '--net'], name: bridgeName }),
           access: `a shell beside them: ${enter.join(' ')} --net --mount; "ip netns exec ${nodes[0]} sh" there enters a node`,
           startClients: startDriver({

@@ -29,7 +29,7 @@ import { CommandFailed, damageCapability } from '../faults.ts';
 import { observeHost } from '../host-client.ts';
 import { lineReader } from '../node-log.ts';
 import { clockSupport, processClock, type ProcessClock } from '../process-clock.ts';
-import { treeOf } from '../process-tree.ts';
+import { isInNamespace, statOf, treeOf } from '../process-tree.ts';
 import { diskFaultsOf, isUnused, powerOf, type Disk } from '../disks.ts';
 import { projectOf, RunningProject } from './compose/running.ts';
 import { companionProgram, startCompanions } from './companions.ts';
@@ -170,6 +170,13 @@ async function whyDiskUnused(disk: Disk, sharedMounts: readonly string[] = []): 
     : `shared ${sharedMounts.join(', ')} with another running service`;
 }
 
+/** Those of `docker exec` and of health checks don't descend from the container's `first` process. */
+function containerProcesses(first: number): readonly number[] {
+  const parent = statOf(first)?.parent;
+  // With `pid: host`, the pid namespace alone would include the whole machine.
+  return treeOf([first], (stat) => stat.parent === parent && isInNamespace(stat.pid, 'pid', `/proc/${first}/ns/pid`));
+}
+
 /** A machine that consists of a node's containers. */
 function serverMachine({
   machines,
@@ -258,7 +265,7 @@ function serverMachine({
         });
         // It has just exited. Its next start gets the skew.
         if (pid === null) return;
-        server.clock ??= processClock(() => treeOf(pid).map((process) => process.pid));
+        server.clock ??= processClock(() => containerProcesses(pid));
         server.clock.set(skew, since);
       });
     },

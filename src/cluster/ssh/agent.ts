@@ -11,8 +11,8 @@ import { delimiter, dirname, join } from 'node:path';
 import { callsByLine } from '../calls-by-line.ts';
 import { realClock } from '../clock.ts';
 import type { Skew } from '../faults.ts';
-import { ordersOn, type AgentListener, type Running } from '../netns/agent.ts';
-import { signalTree } from '../process-tree.ts';
+import { ordersOn, type AgentListener } from '../netns/agent.ts';
+import type { NodeProcesses } from '../node-processes.ts';
 import { entriesOf, type LocalEntry } from '../storage/node-files.ts';
 import { guardFiles } from './guard.ts';
 
@@ -36,24 +36,28 @@ function replaceFile(name: string, text: string): void {
   renameSync(`${name}.new`, name);
 }
 
-function hostOrders(processes: Map<string, Running>, control: () => HostListener, onBeat: () => void) {
-  const noteGroups = (): void =>
-    replaceFile(guardFiles.groups, [...processes.values()].map(({ child }) => child.pid).join(' '));
+function hostOrders(processes: Map<string, NodeProcesses>, control: () => HostListener, onBeat: () => void) {
+  const pids = new Map<string, number>();
+  const noteGroups = (): void => replaceFile(guardFiles.groups, [...pids.values()].join(' '));
   const listener = (): AgentListener => ({
     ready: () => undefined,
     line: (name, text) => control().line(name, text),
     exit(name, how) {
+      pids.delete(name);
       noteGroups();
       control().exit(name, how);
     },
   });
-  const { run, serve, spawn, signal, stateOf, skew, skewMs } = ordersOn(processes, listener, { detached: true });
+  const { run, serve, spawn, signal, addNode, isAwake, skew, skewMs } = ordersOn(processes, listener, {
+    detached: true,
+  });
   const sockets = new Map<number, Socket>();
   return {
     run,
     serve,
     signal,
-    stateOf,
+    addNode,
+    isAwake,
     skewMs,
     beat: onBeat,
     about: () => ({
@@ -70,7 +74,7 @@ function hostOrders(processes: Map<string, Running>, control: () => HostListener
           .listen('\0clew-agent', () => resolve(true));
       }),
     async spawn(...order: Parameters<typeof spawn>): Promise<void> {
-      await spawn(...order);
+      pids.set(order[0], await spawn(...order));
       noteGroups();
     },
     /** The hosts' clocks may differ, so a drift counts from now on this one. */
@@ -122,9 +126,9 @@ function hostOrders(processes: Map<string, Running>, control: () => HostListener
 }
 
 export function runHostAgent(): void {
-  const processes = new Map<string, Running>();
+  const processes = new Map<string, NodeProcesses>();
   const end = (): never => {
-    for (const { child } of processes.values()) if (child.pid !== undefined) signalTree(child.pid, 'SIGKILL');
+    for (const group of processes.values()) group.killNow();
     process.exit(0);
   };
   const silence = setTimeout(() => {

@@ -4,6 +4,7 @@ import type { Program } from '../../../systems/server.ts';
 import { RunError } from '../../core/errors.ts';
 import { CommandFailed } from '../faults.ts';
 import type { ProgramListener } from '../machines/platform.ts';
+import type { SpawnOptions } from '../netns/agent.ts';
 import { keptLines } from '../../core/printed.ts';
 import type { Session } from './session.ts';
 
@@ -18,9 +19,10 @@ export async function spawnOn(
   id: string,
   { command, cwd, env }: PlacedProgram,
   listener: ProgramListener,
+  membership: Pick<SpawnOptions, 'group' | 'role'> = {},
 ): Promise<void> {
   try {
-    await session.spawn(listener, id, command, env, cwd);
+    await session.spawn(listener, id, command, { env, cwd, ...membership });
   } catch (thrown) {
     if ((thrown as NodeJS.ErrnoException).code !== 'ENOENT') throw thrown;
     if (await session.orders.exists(cwd))
@@ -31,23 +33,18 @@ export async function spawnOn(
 
 let executed = 0;
 
-/** Runs a program to its end, and resolves to its output. `running` has its name meanwhile. */
+/** Runs a program to its end, and resolves to its output. A kill of `group` ends it. */
 export async function executeOn(
   session: Session,
   program: PlacedProgram,
   onLine: (text: string) => void,
-  running = new Set<string>(),
+  group = 'commands',
 ): Promise<string> {
   const id = `command ${executed++}`;
   const ended = Promise.withResolvers<string>();
   const printed = keptLines(onLine);
-  running.add(id);
-  try {
-    await spawnOn(session, id, program, { line: printed.line, exit: ended.resolve });
-    const how = await ended.promise;
-    if (how !== 'code 0') throw new CommandFailed(`${program.command.join(' ')} ended with ${how}`, printed.text());
-    return printed.text();
-  } finally {
-    running.delete(id);
-  }
+  await spawnOn(session, id, program, { line: printed.line, exit: ended.resolve }, { group, role: 'command' });
+  const how = await ended.promise;
+  if (how !== 'code 0') throw new CommandFailed(`${program.command.join(' ')} ended with ${how}`, printed.text());
+  return printed.text();
 }

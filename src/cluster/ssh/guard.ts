@@ -21,6 +21,16 @@ export const runVariable = 'CLEW_RUN_DIRECTORY';
 export const nextLine = 'clew: next';
 
 /**
+ * Defines the shell function `as_reaper`, which runs a command as a subreaper (PR_SET_CHILD_SUBREAPER): the kernel
+ * makes it the parent of its orphaned descendants. That needs no privileges, but neither a shell nor Node.js has the call.
+ */
+export const reaperFunction = `as_reaper() {
+  case $(uname -sm) in 'Linux x86_64') prctl=157;; 'Linux aarch64') prctl=167;; Linux*) prctl=;; *) return 1;; esac
+  if [ -n "$prctl" ] && command -v perl >/dev/null; then PERL_BADLANG=0 perl -e 'syscall(0 + shift, 36, 1, 0, 0, 0) == 0 or die "$!"; exec @ARGV' $prctl "$@"
+  else python3 -c 'import ctypes, os, sys; sys.exit(1) if ctypes.CDLL(None).prctl(36, 1, 0, 0, 0) else os.execvp(sys.argv[1], sys.argv[1:])' "$@"; fi
+}`;
+
+/**
  * `sizes` has the size of each file to receive, by name; one is `agent.cjs`. `node` is the path of Node.js, or null if
  * it is among the files. The shell reads the script from the same input as the files, so it is one compound command,
  * and each file is sent only when the script asks for it.
@@ -34,8 +44,10 @@ trap '' HUP INT TERM PIPE
 PATH="$PATH:/usr/sbin:/sbin"
 run=$(mktemp -d "\${TMPDIR:-/var/tmp}/clew-run-XXXXXX") && cd "$run" || exit 1
 : > ${guardFiles.groups}; : > ${guardFiles.undo}
+${reaperFunction}
+if as_reaper true </dev/null 2>/dev/null; then reaper=as_reaper; else reaper=; fi
 ${receive.join('\n')}
-${node === null ? 'chmod +x node && ' : ''}echo && echo '${nextLine}' && ${node === null ? '"$run/node"' : quote(node)} agent.cjs
+${node === null ? 'chmod +x node && ' : ''}echo && echo '${nextLine}' && $reaper sh -c '"$0" agent.cjs; exit $?' ${node === null ? '"$run/node"' : quote(node)}
 code=$?
 exec </dev/null >/dev/null 2>&1
 for group in $(cat ${guardFiles.groups}); do kill -9 "-$group"; done

@@ -7,9 +7,8 @@ import type { Program } from '../../../systems/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import { realClock } from '../clock.ts';
 import { noDisk } from '../disks.ts';
-import { observeHost } from '../host-client.ts';
 import { pathsVariable, type HostMachine, type Listener, type ServerMachine } from '../machines/platform.ts';
-import type { ProcessSignal } from '../process-tree.ts';
+import { processFaults } from '../netns/process-faults.ts';
 import type { CompanionPlace } from '../servers/companions.ts';
 import type { NodeFiles } from '../storage/node-files.ts';
 import { executeOn, MissingProgram, spawnOn, type PlacedProgram } from './commands.ts';
@@ -96,6 +95,9 @@ async function placed(session: Session, directory: string, program: Program): Pr
   };
 }
 
+/** The agent's name for the processes of its host's node. */
+const group = 'node';
+
 export async function sshMachine(options: SshMachineOptions): Promise<SshMachine> {
   const { name, facts, session, socketPath, listener, install } = options;
   const { orders } = session;
@@ -104,14 +106,12 @@ export async function sshMachine(options: SshMachineOptions): Promise<SshMachine
   const [offsetMs] = await Promise.all([
     clockOffset(session),
     orders.write(directory, {}),
+    orders.addNode(group),
     session.forward(socketPath, door.inside.socketPath),
   ]);
-  /** The names of the programs, and of the commands, that are running. */
-  const [own, steps] = [new Set<string>(), new Set<string>()];
+  /** The names of the programs that are running. */
+  const own = new Set<string>();
   const onLine = (text: string): void => listener.line(name, text);
-  const signal = async (ids: Iterable<string>, what: ProcessSignal): Promise<void> => {
-    await Promise.all([...ids].map((id) => orders.signal(id, what)));
-  };
   const run = async (programs: readonly Program[], line = onLine): Promise<void> => {
     const named = programs.map((program, i) => [`program ${i}`, program] as const);
     for (const [id] of named) own.add(id);
@@ -121,10 +121,10 @@ export async function sshMachine(options: SshMachineOptions): Promise<SshMachine
           own.delete(id);
           listener.exit(name, program.command[0] ?? '', how);
         };
-        await spawnOn(session, id, await placed(session, directory, program), { line, exit });
+        await spawnOn(session, id, await placed(session, directory, program), { line, exit }, { group });
       }
     } catch (thrown) {
-      await signal(own, 'SIGKILL').catch(() => undefined);
+      await orders.signal(group, 'SIGKILL').catch(() => undefined);
       own.clear();
       if (!(thrown instanceof MissingProgram)) throw thrown;
       throw new UsageError(`${thrown.message}${install === undefined ? '' : `; to install it there: ${install}`}`);
@@ -145,7 +145,7 @@ export async function sshMachine(options: SshMachineOptions): Promise<SshMachine
     write: (files) => orders.write(directory, files),
     run: (programs) => run(programs),
     runScript: async (path, env) => run([await script(path, env)], (text) => onLine(onOwnClock(text, offsetMs))),
-    execute: async (program) => executeOn(session, await placed(session, directory, program), onLine, steps),
+    execute: async (program) => executeOn(session, await placed(session, directory, program), onLine, group),
     async atEnd(program) {
       const { command, cwd, env } = await placed(session, directory, program);
       return session.atEnd(command, cwd, env['PATH']);
@@ -162,24 +162,7 @@ export async function sshMachine(options: SshMachineOptions): Promise<SshMachine
       },
     },
     runs: () => own.size > 0,
-    async hears() {
-      const found = await Promise.all([...own].map((id) => orders.stateOf(id)));
-      return found.includes('running') ? observeHost(door.outside) : null;
-    },
-    async kill() {
-      // The companion keeps running, so resume it in case the node was paused.
-      await signal(['companion'], 'SIGCONT');
-      await signal([...own, ...steps], 'SIGKILL');
-    },
-    terminate: () => signal(own, 'SIGTERM'),
-    pause: () => signal([...own, 'companion'], 'SIGSTOP'),
-    resume: () => signal([...own, 'companion'], 'SIGCONT'),
-    async skew(skew) {
-      await Promise.all([...own].map((id) => orders.skew(id, skew)));
-    },
-    async skewMs() {
-      const [first] = own;
-      return first === undefined ? 0 : orders.skewMs(first);
-    },
+    ...processFaults(orders, { node: group, companion: 'companion' }, door.outside),
+    skew: (skew) => orders.skew(group, skew),
   };
 }

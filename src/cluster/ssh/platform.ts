@@ -42,6 +42,9 @@ export async function sshPlatform(
   const install = isServerSystem(system) ? system.install : undefined;
   // Clew's protocol host skews its own clock.
   const clock = isServerSystem(system) ? (probed.find((host) => host.clock !== true)?.clock ?? true) : true;
+  const notices = probed
+    .filter(({ adoptsOrphans }) => !adoptsOrphans)
+    .map(({ host }) => `faults don't reach daemons that detach on ${host.destination}: install perl or python3 there`);
   const machines = new Map<NodeId, SshMachine>();
   let lost: RunError | null = null;
   return {
@@ -93,7 +96,7 @@ export async function sshPlatform(
             all.map(({ companion }) => companion),
             await companionProgram(),
           );
-        return { all, network: sshNetwork(hosts), startClients: clients.startClients, accompany, stop };
+        return { all, notices, network: sshNetwork(hosts), startClients: clients.startClients, accompany, stop };
       } catch (thrown) {
         await stop();
         throw thrown;

@@ -4,6 +4,7 @@ import { isIPv4 } from 'node:net';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { queueScript } from '../delay-queue.ts';
 import { findTool, runCommand } from '../tools.ts';
+import { reaperFunction } from './guard.ts';
 import type { SshHost } from './hosts.ts';
 
 /** Each ability is true, or the reason why the host lacks it. */
@@ -15,6 +16,8 @@ export interface HostFacts extends Readonly<Record<'filter' | 'duplicate' | 'del
   readonly sshPort: number;
   /** What to put before a command that needs root. */
   readonly asRoot: readonly string[];
+  /** Whether its agent can find processes that have left their parent and their session. */
+  readonly adoptsOrphans: boolean;
   /** The path of a Node.js that is new enough; null: Clew sends its own. */
   readonly node: string | null;
 }
@@ -30,6 +33,8 @@ try() { name=$1; shift; if said=$("$@" 2>&1); then say "$name" ok; else say "$na
 say system "$(uname -sm)"
 say connection "$SSH_CONNECTION"
 say node "$(node -p 'parseInt(process.versions.node) + " " + process.execPath' 2>/dev/null)"
+${reaperFunction}
+try reaper as_reaper true
 say ptrace "$(cat /proc/sys/kernel/yama/ptrace_scope 2>/dev/null)"
 if [ "$(id -u)" = 0 ]; then root=; say root itself; elif sudo -n true 2>/dev/null; then root='sudo -n'; say root sudo; else exit 0; fi
 table='add table ip clew; add chain ip clew hold { type filter hook prerouting priority 0; }'
@@ -74,6 +79,7 @@ async function factsOf(host: SshHost): Promise<HostFacts> {
     host,
     address,
     node,
+    adoptsOrphans: facts.get('reaper') === 'ok',
     sshPort: Number(port) || 22,
     asRoot: root === 'sudo' ? ['sudo', '-n'] : [],
     filter: able('filter', 'nftables'),

@@ -111,7 +111,7 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
       '--rate',
       '5',
     );
-    const killAgent = `[ -e /var/tmp/flag ] && p=$(grep -ls 'agent[.]cjs' /proc/[0-9]*/cmdline) && kill -9 $(echo $p | cut -d/ -f3)`;
+    const killAgent = `[ -e /var/tmp/flag ] && p=$(grep -lszx 'agent[.]cjs' /proc/[0-9]*/cmdline) && kill -9 $(echo $p | cut -d/ -f3)`;
     await expect.poll(async () => (await hosts.on('h2', killAgent)).exitCode, patiently).toBe(0);
     const { exitCode, stderr } = await run;
     expect([exitCode, stderr]).toEqual([255, expect.stringContaining('lost the connection to h2')]);
