@@ -11,6 +11,7 @@ export { system as mongodb } from './mongodb.ts';
 export { system as nats } from './nats.ts';
 export { system as natsFeed } from './nats-feed.ts';
 export { system as natsLists } from './nats-lists.ts';
+export { system as patroni } from './patroni.ts';
 export { system as postgres } from './postgres.ts';
 export { system as rabbitmq } from './rabbitmq.ts';
 export { system as redisFeed } from './redis-feed.ts';

@@ -11,11 +11,11 @@
 
 import type { Client } from 'pg';
 import { UsageError } from '../../src/core/errors.ts';
-import { requirePeers } from '../../src/core/peer-packages.ts';
 import type { Json } from '../protocol.ts';
 import { defineSystem } from '../define.ts';
 import { Refused, type MicroOperation, type RowOperation, type ServerNode } from '../server.ts';
 import { keptConnections } from './kept-connections.ts';
+import { connect, queryRow } from './postgres-connection.ts';
 import { choiceOf } from './settings.ts';
 import { isMicroOperation, onItems, rowTables, type Query } from './sql-rows.ts';
 
@@ -44,23 +44,6 @@ const standby = `[ -d "$0" ] || { echo "error: a standby copies the files of the
 until [ -e "$0/made" ]; do sleep 0.1; done
 cp -r "$0/new" data
 touch data/standby.signal`;
-
-async function connect({ host }: Pick<ServerNode, 'host'>): Promise<Client> {
-  requirePeers('the system postgres');
-  const { default: pg } = await import('pg');
-  const client = new pg.Client({ host, user: 'postgres', connectionTimeoutMillis: 500 });
-  client.on('error', () => undefined);
-  await client.connect();
-  return client;
-}
-
-async function ask<Row>(node: ServerNode, question: string): Promise<Row | undefined> {
-  const client = await connect(node);
-  return client
-    .query(question)
-    .then(({ rows }) => rows[0] as Row | undefined, undefined)
-    .finally(() => client.end());
-}
 
 const monitor = keptConnections(connect, (client) => void client.end().catch(() => undefined));
 
@@ -114,12 +97,12 @@ export const system = defineSystem({
   badDisk: { survives: ['errors', 'hangs'], onRequest: true },
   // A standby reports every 10 s, which is when it notices a dead connection at the latest, and reconnects every 5 s.
   recoversWithinS: 15,
-  ready: (node) => ask(node, 'select 1'),
+  ready: (node) => queryRow(node, 'select 1'),
   // With room for new versions in the same page, updates leave the index alone, where transactions on other keys would conflict.
   setup: ([primary]) =>
-    ask(primary as ServerNode, 'create table kv (k text primary key, v jsonb) with (fillfactor = 50)').then(
+    queryRow(primary as ServerNode, 'create table kv (k text primary key, v jsonb) with (fillfactor = 50)').then(
       async () => {
-        for (const statement of rowTables) await ask(primary as ServerNode, statement);
+        for (const statement of rowTables) await queryRow(primary as ServerNode, statement);
       },
     ),
   async client(node) {
@@ -179,11 +162,11 @@ export const system = defineSystem({
     };
   },
   faultCommands: {
-    checkpoint: { description: 'makes a node write a checkpoint', request: (node) => ask(node, 'checkpoint') },
+    checkpoint: { description: 'makes a node write a checkpoint', request: (node) => queryRow(node, 'checkpoint') },
   },
   async replicaDigest(node) {
     const digestOf = (table: string) => `(select md5(string_agg(t::text, '' order by k)) from ${table} t) as ${table}`;
-    return (await ask<Json>(node, `select ${digestOf('kv')}, ${digestOf('items')}`)) ?? null;
+    return (await queryRow<Json>(node, `select ${digestOf('kv')}, ${digestOf('items')}`)) ?? null;
   },
   async status(node) {
     const { rows } = await monitor(node, (client) =>

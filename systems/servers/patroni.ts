@@ -1,0 +1,143 @@
+/**
+ * PostgreSQL under Patroni, which elects the primary through etcd. Each client stays with its node, and standbys refuse
+ * it. Needs `patroni`, `etcd`, PostgreSQL and the package `pg`.
+ *
+ * | setting | values |
+ * |---|---|
+ * | `replication` | `sync` (the default): strict synchronous mode. `async`: Patroni's own default, where a failover loses commits |
+ * | `ttl` | the primary's lease in seconds: 20 (the default, and Patroni's minimum) or 30 (Patroni's default) |
+ * | `etcds` | the number of etcd servers: 1 (the default), 3 or 5 |
+ *
+ * Runs are checked against the guarantee of `sync`, so a run with `async` shows what it gives up.
+ */
+
+import { defineSystem } from '../define.ts';
+import type { Json } from '../protocol.ts';
+import { Refused, type Program, type ServerClient, type ServerNode } from '../server.ts';
+import { connect, queryRow } from './postgres-connection.ts';
+import { choiceOf } from './settings.ts';
+import { untilSuccess } from './until.ts';
+
+const etcdPort = 2379;
+const etcdPeerPort = 2380;
+const apiPort = 8008;
+/** `read_only_sql_transaction`, which a standby returns for any write. */
+const readOnly = '25006';
+
+const url = ({ host }: ServerNode, port: number): string => `http://${host}:${port}`;
+const etcdsOf = ({ nodes }: ServerNode) => nodes.filter(({ role }) => role === 'etcd');
+const isSynchronous = ({ settings }: ServerNode) => choiceOf(settings, 'replication', ['sync', 'async']) === 'sync';
+
+function etcd(node: ServerNode): Program {
+  const members = etcdsOf(node).map((member) => `${member.name}=${url(member, etcdPeerPort)}`);
+  return {
+    command: [
+      'etcd',
+      `--name=${node.name}`,
+      `--initial-cluster=${members.join()}`,
+      `--listen-client-urls=${url(node, etcdPort)}`,
+      `--advertise-client-urls=${url(node, etcdPort)}`,
+      `--listen-peer-urls=${url(node, etcdPeerPort)}`,
+      `--initial-advertise-peer-urls=${url(node, etcdPeerPort)}`,
+    ],
+  };
+}
+
+const configuration = (node: ServerNode): Json => ({
+  scope: 'clew',
+  name: node.name,
+  etcd3: { hosts: etcdsOf(node).map(({ host }) => `${host}:${etcdPort}`) },
+  restapi: { listen: `${node.host}:${apiPort}`, connect_address: `${node.host}:${apiPort}` },
+  // The watchdog would reset the machine that all nodes share.
+  watchdog: { mode: 'off' },
+  bootstrap: {
+    initdb: ['no-locale', 'data-checksums', { encoding: 'UTF8' }, { 'wal-segsize': '1' }],
+    dcs: {
+      ttl: choiceOf(node.settings, 'ttl', [20, 30]),
+      loop_wait: 2,
+      retry_timeout: 5,
+      synchronous_mode: isSynchronous(node),
+      synchronous_mode_strict: isSynchronous(node),
+      postgresql: { use_pg_rewind: true },
+    },
+  },
+  postgresql: {
+    listen: '0.0.0.0:5432',
+    connect_address: `${node.host}:5432`,
+    data_dir: `${node.directory}/data`,
+    pgpass: `${node.directory}/pgpass`,
+    authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator' } },
+    pg_hba: ['host all all all trust', 'host replication all all trust'],
+    basebackup: { checkpoint: 'fast' },
+    parameters: { unix_socket_directories: '', shared_buffers: '16MB' },
+  },
+});
+
+async function status(node: ServerNode) {
+  // The response's status says whether this node runs as the primary and holds the lease.
+  const response = await fetch(`${url(node, apiPort)}/primary`);
+  const { timeline } = (await response.json()) as { readonly timeline?: number };
+  return { role: response.ok ? 'leader' : 'follower', ...(timeline === undefined ? {} : { term: timeline }) };
+}
+
+/** Waits for a node that passes this health check of Patroni. */
+const nodeThatIs = (check: 'primary' | 'synchronous', nodes: readonly ServerNode[]): Promise<ServerNode> =>
+  untilSuccess(async () => {
+    for (const node of nodes.filter(({ role }) => role === 'pg')) {
+      if ((await fetch(`${url(node, apiPort)}/${check}`, { method: 'OPTIONS' })).ok) return node;
+    }
+    throw new Error(`no node passes Patroni's health check /${check}`);
+  });
+
+async function client(node: ServerNode): Promise<ServerClient> {
+  const connection = await connect(node);
+  async function extend(key: string, elements: readonly Json[]) {
+    const sql = 'insert into lists values ($1, $2) on conflict (k) do update set v = lists.v || excluded.v returning v';
+    try {
+      return (await connection.query<{ v: Json }>(sql, [key, JSON.stringify(elements)])).rows[0]?.v;
+    } catch (thrown) {
+      throw (thrown as { readonly code?: string }).code === readOnly ? new Refused('standby') : thrown;
+    }
+  }
+  return {
+    // Only commits wait for the standby. A plain `select` at a deposed primary may be stale in either mode.
+    read: (key) => extend(key, []),
+    append: (key, element) => extend(key, [element]),
+    close: () => connection.end(),
+  };
+}
+
+export const system = defineSystem({
+  name: 'patroni',
+  description: 'PostgreSQL with automatic failover by Patroni and etcd; one row for each key',
+  promise: 'in synchronous mode, no failover loses an acknowledged commit',
+  paper: 'Patroni documentation, Replication modes',
+  workloads: ['append'],
+  // No `majority-progress`: in synchronous mode, only one of the standbys may take over.
+  claims: ['replicas-agree'],
+  settingNames: ['replication', 'ttl', 'etcds'],
+  sizes: [3],
+  paths: ['/usr/lib/postgresql/*/bin'],
+  install: 'apt-get install patroni python3-etcd etcd-server postgresql',
+  // The lease has to expire, and in synchronous mode the new primary then needs a standby.
+  recoversWithinS: 60,
+  roles: {
+    etcd: { count: (settings) => choiceOf(settings, 'etcds', [1, 3, 5]), hasClients: false, port: etcdPort, run: etcd },
+    pg: {
+      files: (node) => ({ 'patroni.yml': JSON.stringify(configuration(node)) }),
+      run: () => ({ unprivileged: true, command: ['patroni', 'patroni.yml'] }),
+      ready: (node) => queryRow(node, 'select 1'),
+      status,
+    },
+  },
+  async setup(nodes) {
+    const primary = await nodeThatIs('primary', nodes);
+    if (isSynchronous(primary)) await nodeThatIs('synchronous', nodes);
+    await queryRow(primary, 'create table lists (k text primary key, v jsonb)');
+  },
+  client,
+  async replicaDigest(node) {
+    if (node.role === 'etcd') return null;
+    return (await queryRow<Json>(node, "select md5(string_agg(t::text, '' order by k)) from lists t")) ?? null;
+  },
+});
