@@ -61,8 +61,8 @@ export interface DataKind<Counted extends string = string, Own extends Options =
    * is not called for a history with a malformed operation. Default: values of any shape are accepted.
    */
   objection?(operation: Pair): string | null;
-  /** `healthyFromNs`: see `healthyFrom`. */
-  examine(operations: readonly Pair[], options: Own, healthyFromNs: number): Examined<Counted>;
+  /** `healthyFromNs`: see `healthyFrom`. `history` also has the operations of the nemesis. */
+  examine(operations: readonly Pair[], options: Own, healthyFromNs: number, history: History): Examined<Counted>;
   /** If this count is 0 for the whole history, nothing was tested. */
   readonly tested: Counted;
   /** The reason of the verdict in that case, in one sentence. */
@@ -223,7 +223,7 @@ function examineKeys<Counted extends string, Own extends Options>(
   const healthyFromNs = healthyFrom(history);
   const byKey = Map.groupBy(pairs(history), ({ invocation }) => (isWhole ? undefined : invocation.key));
   for (const [key, operations] of byKey) {
-    const examined = examine(operations, options, healthyFromNs);
+    const examined = examine(operations, options, healthyFromNs, history);
     const where = key === undefined ? '' : `${key}: `;
     for (const finding of examined.findings) findings.push({ ...finding, reason: `${where}${finding.reason}` });
     for (const [name, counted] of Object.entries<number>(examined.counts)) {
