@@ -1,6 +1,7 @@
 /**
  * The CPU time from `clew fuzz --fail-fast` to a minimal failure of six example services, and of `clew explain` on
  * that failure, side by side with an earlier commit. Both run from source, each with its own packages.
+ * `--write` publishes only the figures of this checkout.
  *
  * `npm run bench -- first-failure [--against COMMIT] [--only seats,tours] [--limit SECONDS] [--at-once COUNT] [--write]`
  */
@@ -158,7 +159,7 @@ try {
         return [shown(old[command]), shown(fresh[command]), times(ratio)];
       };
       const row = [example, ...cells('fuzz'), old.size, fresh.size, ...cells('explain')];
-      rows[place] = row;
+      rows[place] = [example, shown(fresh.fuzz), fresh.size, shown(fresh.explain)];
       console.log(line(row));
     }
   };
@@ -170,7 +171,8 @@ try {
   console.log(line(mean));
   const options = process.argv.slice(2).filter((word) => word !== '--write');
   const command = ['npm run bench -- first-failure', ...options].join(' ');
-  if (asked.write) writeSection('first-failure', command, { columns, rows: [...rows, mean] });
+  if (asked.write)
+    writeSection('first-failure', command, { columns: ['service', 'fuzz', 'calls + faults left', 'explain'], rows });
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }

@@ -13,7 +13,7 @@
  * this commit, so it continues after an interrupt.
  */
 
-import { packageRoot, packageVersion } from '../../src/core/package.ts';
+import { packageRoot } from '../../src/core/package.ts';
 import { originOf } from '../lib/origin.ts';
 import { markdown } from '../lib/performance-page.ts';
 import { measure, parseOptions, systemsOf, type Counts } from './measure.ts';
@@ -30,7 +30,7 @@ else {
 }
 
 async function measureTrackRecord(names: readonly string[]): Promise<void> {
-  const origin = { release: packageVersion(), ...(await originOf(packageRoot)) };
+  const origin = await originOf(packageRoot);
   for (const row of readRows()) {
     const own = parseOptions(row.args.split(' '));
     const isWanted = names.length === 0 || systemsOf(own).some((name) => names.includes(name));

@@ -7,8 +7,9 @@ import { isTraced, type Case } from './cases.ts';
 /** A line of `results.jsonl`. A later line for a case replaces an earlier one. */
 export interface Result {
   readonly name: string;
-  /** The day of the measurement, and Clew's commit. */
+  /** The day of the measurement, and Clew's version and commit. */
   readonly date: string;
+  readonly release: string;
   readonly commit: string;
   readonly processor: string;
   /** Why the case could not be installed. */

@@ -102,7 +102,7 @@ const cases = readCases(import.meta.dirname);
 const selected = selectCases(cases, command.args);
 const traced = selected.filter(isTraced);
 const scored = selected.filter((one) => !isTraced(one));
-const { commit, processor } = await originOf(flags.clew);
+const { release, commit, processor } = await originOf(flags.clew);
 const variant = [commit, flags.without && `without-${flags.without}`, flags.firstSeed > 1 && `from-${flags.firstSeed}`];
 const directory = flags.results ?? join(flags.cache, 'results', variant.filter(Boolean).join('-'));
 const resultsFile = join(directory, 'results.jsonl');
@@ -158,7 +158,7 @@ async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outco
 
 async function measure(one: Case): Promise<Result> {
   const date = new Date().toISOString().slice(0, 10);
-  let result: Result = { name: one.name, date, commit, processor };
+  let result: Result = { name: one.name, date, release, commit, processor };
   try {
     // A measurement without the fixed version can be completed later.
     const earlier = flags.again ? undefined : readResults().get(one.name);

@@ -72,7 +72,7 @@ export function resultTable(cases: readonly Case[], results: Results): string {
     `${share(measured.length - misses.length, cases)} ` +
       `Budget of CPU time: ${budgets('bad')} s for the bad version, ${budgets('fixed')} s for the fixed one. ` +
       `Measured on ${distinct(measured.map(({ result }) => result.date))}, ` +
-      `at ${distinct(measured.map(({ result }) => result.commit))}, on ${distinct(measured.map(({ result }) => result.processor))}.`,
+      `with Clew ${distinct(measured.map(({ result }) => result.release))}, on ${distinct(measured.map(({ result }) => result.processor))}.`,
     [row(header), row(header.map((_, column) => (column < 5 ? '---' : '---:'))), ...rows].join('\n'),
     ...omissions,
     ...(causes.length === 0 ? [] : ['Why bugs were not found:', causes.join('\n')]),
@@ -91,10 +91,10 @@ export function summaryTable(cases: readonly Case[], results: Results): string {
     return row([
       `[${section}](../../bench/known-bugs/RESULTS.md#${anchorOf(section)})`,
       `${found} of ${members.length}`,
-      distinct(measured.map(({ result }) => result.processor)),
+      distinct(measured.map(({ result }) => result.release)),
     ]);
   });
-  const header = ['cases', 'found', 'processor'];
+  const header = ['cases', 'found', 'release'];
   return [row(header), row(['---', '---:', '---']), ...rows].join('\n');
 }
 

@@ -48,6 +48,7 @@ const failed: Outcome = { ...passed, bug: { ...theBug, seed: 5 }, cpuSeconds: 9 
 const result = (name: string, more: Partial<Result>): Result => ({
   name,
   date: '2026-01-01',
+  release: '1.0.0',
   commit: 'abc',
   processor: 'Z80',
   ...more,
@@ -120,7 +121,7 @@ it('a current release shows its failed runs, and says so if they have no cause',
   };
   const cases = readCases(folderWith(files));
   const bad = { budgetSeconds: 900, cpuSeconds: 900, runs: 40, undecided: null, bug: null, others: [] };
-  const result = { date: '2026-12-01', commit: 'abc', processor: 'any', bad, failedRuns: 2 };
+  const result = { date: '2026-12-01', release: '1.0.0', commit: 'abc', processor: 'any', bad, failedRuns: 2 };
   const table = currentTable(cases, new Map(cases.map(({ name }) => [name, { ...result, name }])));
   expect(table.split('\n').slice(2)).toEqual([
     '| [store](current/a) | 1.2.3 | 15 min | 40 | 2 | 0 | **not traced** |',
@@ -312,7 +313,7 @@ describe('the table of known bugs', () => {
     const cases = [caseCalled('a'), caseCalled('b', { doubt: 'It has a twin.' })];
     const results = new Map(['a', 'b'].map((name) => [name, stored(result(name, { bad: failed, fixed: passed }))]));
     expect(resultTable(cases, results)).toMatch(/^Found: 1 of 2 bugs.*\*\*not confirmed\*\*.*- b: It has a twin/s);
-    expect(summaryTable(cases, results)).toContain('#libraries) | 1 of 2 | Z80 |');
+    expect(summaryTable(cases, results)).toContain('#libraries) | 1 of 2 | 1.0.0 |');
   });
 
   it('is in the published pages as the stored results give it', () => {
