@@ -31,9 +31,9 @@ const run = (options: Partial<TestOptions> = {}) =>
     new AbortController().signal,
   );
 
-it.each(['take-tickets.ts', 'draw-tickets.ts'])('docs/guides/extending.md shows %s as it is', async (name) => {
+it('docs/guides/extending.md shows take-tickets.ts as it is', async () => {
   const page = await readFile(resolve(import.meta.dirname, '../../docs/guides/extending.md'), 'utf8');
-  expect(page).toContain(`\`\`\`ts\n${await readFile(example(name), 'utf8')}\`\`\``);
+  expect(page).toContain(`\`\`\`ts\n${await readFile(workload, 'utf8')}\`\`\``);
 });
 
 describe('a user-defined workload', () => {

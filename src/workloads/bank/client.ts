@@ -34,7 +34,7 @@ export class Transactions {
   /**
    * Runs `program` as one transaction, and resolves with its result. It may run several times, so it should do nothing
    * but read, write and compute. If it throws, nothing is written. Rejects with `Refused` if every attempt conflicted,
-   * or the store can't execute it.
+   * or the store can't execute it. After `InDoubt`, either all writes have happened or none.
    */
   async run<Result>(program: (scope: Scope) => Promise<Result>): Promise<Result> {
     for (let left = this.#attempts; ; left--) {

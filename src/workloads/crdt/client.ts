@@ -6,7 +6,13 @@
 import type { Json } from '../../../systems/protocol.ts';
 import { Face, type ServiceClient } from '../service-client.ts';
 
-/** The base of these clients. `type` is the system's name for the data type, and `State` is what a program reads. */
+/**
+ * The base of these clients. `type` is the system's name for the data type, and `State` is what a program reads.
+ *
+ * `protocolClient` switches to another node if its own does not respond, and that node may lack the program's updates.
+ * After `InDoubt`, a retry of `increment` or `insert` may count twice. Other updates are safe to retry, unless another
+ * client has changed the same thing meanwhile.
+ */
 abstract class Replicated<State extends Json> extends Face {
   readonly #key: string;
 

@@ -91,7 +91,13 @@ export interface GuardedValue {
   readonly value: Json;
 }
 
-/** A client of the lock `name`. */
+/**
+ * A client of the lock `name`.
+ *
+ * A holder may lose the lock without knowing, if it is paused or its renewal is lost, so don't rely on `isHeld` alone. Send
+ * the token with whatever you do under the lock, and let the other side refuse a token below one that it has seen.
+ * `write` does that for the value that the lock protects.
+ */
 export class Lock extends Leased {
   /**
    * Waits for the lock and returns its token, which is larger than that of every earlier holder. `holder()` returns
@@ -117,7 +123,12 @@ export class Lock extends Leased {
   }
 }
 
-/** A client of the semaphore `name`, which has `size` permits. All programs have to name the same size. */
+/**
+ * A client of the semaphore `name`, which has `size` permits. All programs have to name the same size.
+ *
+ * Permits have leases, so a program that was paused may continue without one. A semaphore therefore prevents overload,
+ * but does not guarantee exclusion. For that, use a lock and its tokens.
+ */
 export class Semaphore extends Leased {
   readonly size: number;
 

@@ -17,7 +17,13 @@ export interface Task {
   readonly value: Json;
 }
 
-/** A client of the queue `name`. */
+/**
+ * A client of the queue `name`.
+ *
+ * The task of a dead or slow worker goes to another one, so it may be worked on twice. Make the work idempotent, or pass
+ * the task's `id` along. A task that crashes its workers keeps coming back: after a few attempts, enqueue it elsewhere and
+ * call `done`.
+ */
 export class TaskQueue extends Face {
   readonly #leaseMs: number;
 

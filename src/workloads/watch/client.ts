@@ -64,7 +64,11 @@ export class ConfigStore extends Face {
   }
 }
 
-/** Follows all keys that begin with a prefix. */
+/**
+ * Follows all keys that begin with a prefix.
+ *
+ * Any node serves watchers, even one that lags, so changes may be late. But none is missed silently.
+ */
 export class ConfigWatcher extends Face {
   #from: number | null;
 
