@@ -23,9 +23,9 @@ const survey = { settleMs: 300, idleMs: 600, rounds: 6 } as const;
 const sparse = 4;
 
 /** Sorts the functions by what leads to them: each breakpoint reports only its first call. */
-export async function surveyFunctions({ view: { nodes }, sites, load, wait }: SiteStage): Promise<void> {
+export async function surveyFunctions({ view: { nodes }, groups, sites, load, wait }: SiteStage): Promise<void> {
   await wait.sleep(survey.settleMs);
-  for (const node of nodes) sites.coverFunctions(node);
+  for (const node of new Set(groups.flatMap(({ view }) => view.nodes))) sites.coverFunctions(node);
   if (load.kind === 'directed') {
     await wait.sleep(survey.idleMs);
     sites.catalog.activity = 'read';
@@ -41,7 +41,8 @@ export async function surveyFunctions({ view: { nodes }, sites, load, wait }: Si
 
 function drawReplicated(stage: SiteStage): SeenSite | undefined {
   const { view, sites, random } = stage;
-  const isReplicated = (site: SeenSite): boolean => site.activity === 'update' && site.nodes.size >= view.nodes.length;
+  const isReplicated = (site: SeenSite): boolean =>
+    site.activity === 'update' && view.nodes.every((node) => site.nodes.has(node));
   const afterSync = sites.catalog.drawFunction(random, (site) => isReplicated(site) && site.isAfterSync);
   return afterSync !== undefined && chance(stage, odds.afterSync)
     ? afterSync
@@ -52,8 +53,9 @@ function drawReplicated(stage: SiteStage): SeenSite | undefined {
 export async function faultAtFunction(stage: SiteStage): Promise<boolean> {
   const { view, sites, load, wait, random } = stage;
   const replicated = chance(stage, odds.replicatedFunction) ? drawReplicated(stage) : undefined;
-  const site =
-    replicated ?? sites.catalog.drawFunction(random, ({ activity }) => ['idle', 'read', 'update'].includes(activity));
+  const isRoutine = ({ activity, nodes }: SeenSite): boolean =>
+    ['idle', 'read', 'update'].includes(activity) && view.nodes.some((node) => nodes.has(node));
+  const site = replicated ?? sites.catalog.drawFunction(random, isRoutine);
   if (site === undefined) return false;
   // What this update leaves to be flushed is flushed in the middle of the next one.
   await load.call('update');

@@ -1,6 +1,6 @@
 /**
- * Plays fault scenarios on a stage: those of the opening, then each kind of fault that has had no effect yet, and then
- * random scenarios with extra steps, some of them under a fault of the schedule.
+ * Plays fault scenarios on the groups of a stage: those of the opening, then each kind of fault that has had no effect
+ * yet, and then random scenarios with extra steps, some of them under a fault of the schedule.
  */
 
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
@@ -12,6 +12,7 @@ import { surveyFunctions } from './at-sites.ts';
 import { playComposed, type Choice } from './compose.ts';
 import { conditions, openingConditions, type Condition } from './conditions.ts';
 import {
+  essentials,
   isPossible,
   openingWithConditions,
   scenarios,
@@ -23,12 +24,21 @@ import {
 import { restoreMembers } from './maintenance.ts';
 import { composition, durationsMs, scenarioCosts } from './odds.ts';
 import { hasSites, isRemoval, type Stage } from './stage.ts';
+import { drawAtGroup } from './tiers.ts';
 
 export interface DriverOptions {
   readonly nowMs: () => number;
   /** All faults have ended by then. */
   readonly untilMs: number;
+  /** The essential scenarios and faults are played to their end, and postpone `untilMs` if they leave too little time. */
+  readonly mayOverrun: boolean;
+  /** How long the system may take to serve again. */
+  readonly recoveryMs: number;
+  /** Whether the opening begins with `essentials`, and with each kind of fault at each role. */
+  readonly hasEssentials?: boolean;
   readonly opening: readonly ScenarioName[];
+  /** The kinds of fault that a role has yet to meet. */
+  readonly missingKinds: (role: string) => readonly string[];
   /** Called once the sites are known. */
   readonly weights: () => Weights;
   /** That a situation in a scenario after the opening leads to an extra step. Default: 0. */
@@ -59,7 +69,12 @@ const hasSteps = (kind: string): boolean => isRemoval(kind) || kind === 'packet'
 
 export class ScenarioDriver {
   readonly #stage: Stage;
+  /** The stage of each group. */
+  readonly #stages: readonly Stage[];
   readonly #options: DriverOptions;
+  #untilMs: number;
+  /** The essentials that were played, which the rest of the opening does not repeat. */
+  readonly #played: (readonly [ScenarioName, Stage])[] = [];
   readonly #unused: ScheduledFault[];
   #extraSteps: readonly Choice[] = [];
   #conditions: Readonly<Record<string, Condition>> = {};
@@ -69,23 +84,26 @@ export class ScenarioDriver {
 
   constructor(stage: Stage, options: DriverOptions) {
     this.#stage = stage;
+    this.#stages = stage.groups.map((group) => ({ ...stage, ...group }));
     this.#options = options;
+    this.#untilMs = options.untilMs;
     this.#unused = [...options.schedule];
   }
 
   /** Resolves when all of its faults have ended. */
   async run(): Promise<void> {
     const stage = this.#stage;
-    const { view, load, wait, random } = stage;
+    const { view, load, random } = stage;
     const { untilMs, schedule, weights } = this.#options;
-    wait.deadlineMs = untilMs / 4;
+    this.#setDeadline(untilMs / 4);
     // Some faults have to meet the first requests.
     if (schedule[0]?.atMs === 0) await this.#scheduled(this.#unused.shift());
     await load.untilServed(view.nodes);
     if (hasSites(stage) && stage.disk === undefined) await surveyFunctions(stage);
+    if (this.#options.hasEssentials === true) await this.#playEssentials();
     await this.#open();
     this.#options.afterOpening();
-    wait.deadlineMs = untilMs;
+    this.#setDeadline(this.#untilMs);
     const rows = this.#choices(weights());
     // Bugs hide behind each other, and a step may prevent what another needs. So each run of a campaign leaves some out.
     const isEnabled = (): boolean => this.#options.untried !== null || random.next() < composition.enabled;
@@ -109,8 +127,9 @@ export class ScenarioDriver {
     const { cost } = this.#options;
     const { turn, playsMax } = scenarioCosts;
     const before = cost?.() ?? 0;
+    const stage = this.#drawStage(row.name);
     for (let plays = 1; plays <= playsMax; plays++) {
-      if (!(await this.#play(row.name, false, plays === 1 ? releaseOther : undefined)))
+      if (!(await this.#play(stage, row.name, false, plays === 1 ? releaseOther : undefined)))
         row.weight *= (scenarios[row.name] as Scenario).decay ?? 1;
       if (cost === undefined || !this.#goesOn()) return;
       const spent = cost() - before;
@@ -120,20 +139,65 @@ export class ScenarioDriver {
     }
   }
 
-  async #open(): Promise<void> {
-    const { wait, isOpening } = this.#stage;
-    const { nowMs, untilMs, opening, untried } = this.#options;
-    wait.deadlineMs = untilMs - reserveMs * (untried?.() ?? []).filter((kind) => !isRemoval(kind)).length;
-    for (const name of opening) {
-      // A campaign leaves the second half of its run to scenarios that overlap other faults.
-      if (!this.#goesOn() || (untried === null && nowMs() >= untilMs / 2)) break;
-      if (this.#mayPlay(name)) await this.#play(name, isOpening);
+  #setDeadline(atMs: number): void {
+    for (const { wait } of this.#stages) wait.deadlineMs = atMs;
+  }
+
+  #openingDeadlineMs(): number {
+    return this.#untilMs - reserveMs * (this.#options.untried?.() ?? []).filter((kind) => !isRemoval(kind)).length;
+  }
+
+  /** A campaign leaves the second half of its run to scenarios that overlap other faults. */
+  #openingGoesOn(): boolean {
+    const { untried, nowMs } = this.#options;
+    return this.#goesOn() && (untried !== null || nowMs() < this.#untilMs / 2);
+  }
+
+  /** Yields each step only when the one before has ended, since that decides whether it is needed. */
+  *#essentialSteps(): Generator<() => Promise<unknown>> {
+    const { mayOverrun, missingKinds } = this.#options;
+    for (const [name, isNeeded] of essentials)
+      for (const stage of this.#stagesFor(name)) {
+        if (!isNeeded(stage, mayOverrun)) continue;
+        this.#played.push([name, stage]);
+        yield () => this.#play(stage, name, true);
+      }
+    for (const stage of this.#stages)
+      for (const kind of missingKinds(stage.name)) {
+        const plan = drawAtGroup(stage, kind);
+        if (plan !== undefined) yield () => this.#scheduled({ kind, plan, forMs: shortestMs }, reserveMs);
+      }
+  }
+
+  async #playEssentials(): Promise<void> {
+    const { nowMs, untilMs, mayOverrun, recoveryMs } = this.#options;
+    const { view } = this.#stage;
+    this.#setDeadline(this.#openingDeadlineMs());
+    for (const step of this.#essentialSteps()) {
+      if (!(mayOverrun ? this.#goesOn() : this.#openingGoesOn())) return;
+      // A step may wait for a lease, for the successor to serve, and for the recovery afterwards.
+      if (mayOverrun) this.#setDeadline(Math.max(untilMs, nowMs() + durationsMs.beyondLease + 3 * recoveryMs));
+      await step();
+      // On a system that stays down, each further step would only wait for as long.
+      if (mayOverrun && nowMs() > untilMs && !view.isServing(nowMs() - recoveryMs)) return;
     }
+    if (mayOverrun && this.#goesOn()) this.#untilMs = Math.max(untilMs, nowMs() + untilMs / 2);
+  }
+
+  async #open(): Promise<void> {
+    const { nowMs, opening, untried } = this.#options;
+    const untilMs = this.#untilMs;
+    this.#setDeadline(this.#openingDeadlineMs());
+    for (const name of opening)
+      for (const stage of this.#stagesFor(name)) {
+        const wasPlayed = this.#played.some((one) => one[0] === name && one[1] === stage);
+        if (!wasPlayed && this.#openingGoesOn()) await this.#play(stage, name, stage.isOpening);
+      }
     // A verdict needs an effect of each kind, so these run even if time is up: alone, and again if none was measurable.
     for (let attempt = 0; attempt < 2; attempt++) {
       const kinds = untried?.() ?? [];
       for (const [i, kind] of kinds.entries()) {
-        wait.deadlineMs = nowMs() + Math.max(shortestMs, (untilMs - nowMs()) / (kinds.length - i));
+        this.#setDeadline(nowMs() + Math.max(shortestMs, (untilMs - nowMs()) / (kinds.length - i)));
         const fault = this.#take((one) => one.kind === kind);
         await this.#scheduled(fault && attempt === 0 ? { ...fault, forMs: this.#aloneMs(fault) } : fault);
       }
@@ -147,8 +211,17 @@ export class ScenarioDriver {
     return repeating?.includes(plan.shape) === true ? durationsMs.repeatingAlone : forMs;
   }
 
-  #mayPlay(name: ScenarioName): boolean {
-    return !this.#options.avoid.includes(name) && isPossible(this.#stage, scenarios[name]);
+  /** The stages on which the scenario may be played. Those with a leader come first, since a short run has time for few. */
+  #stagesFor(name: ScenarioName): readonly Stage[] {
+    if (this.#options.avoid.includes(name)) return [];
+    return this.#stages
+      .filter((stage) => isPossible(stage, scenarios[name]))
+      .sort((a, b) => Number(b.view.hasLeaders) - Number(a.view.hasLeaders));
+  }
+
+  #drawStage(name: ScenarioName): Stage {
+    const stages = this.#stagesFor(name);
+    return stages.length > 1 ? this.#stage.random.pick(stages) : (stages[0] ?? this.#stage);
   }
 
   #allowed(all: Readonly<Record<string, Condition>>, isEnabled = () => true): Readonly<Record<string, Condition>> {
@@ -160,7 +233,7 @@ export class ScenarioDriver {
   #choices(weights: Weights): readonly Choice[] {
     return Object.entries(weights)
       .map(([name, weight]) => ({ name: name as ScenarioName, weight }))
-      .filter(({ name, weight }) => weight > 0 && this.#mayPlay(name));
+      .filter(({ name, weight }) => weight > 0 && this.#stagesFor(name).length > 0);
   }
 
   #hasTime(): boolean {
@@ -190,28 +263,32 @@ export class ScenarioDriver {
     return release;
   }
 
-  /** A fault that takes the leader out lasts until its successor serves. Others last at least as long as that takes. */
-  async #scheduled(fault: ScheduledFault | undefined): Promise<undefined> {
+  /** A fault that takes the leader out lasts until its successor serves. Others last at least as long as that takes, up to `maxMs`. */
+  async #scheduled(
+    fault: Pick<ScheduledFault, 'kind' | 'plan' | 'forMs'> | undefined,
+    maxMs = Infinity,
+  ): Promise<undefined> {
     if (fault === undefined) return;
-    const { view, load, wait } = this.#stage;
-    const leaders = view.leaders();
+    const leaders = this.#stages.flatMap(({ view }) => view.leaders());
     const { done, release } = await this.#options.inject(fault.kind, fault.plan);
     const hit = listOf(fieldsOf(done)['nodes']);
+    const { view, load, wait } =
+      this.#stages.find((stage) => stage.view.nodes.some((node) => hit.includes(node))) ?? this.#stage;
     const victims = view.unavailable();
     const isFailover = victims.some((node) => hit.includes(node) && (!view.hasLeaders || leaders.includes(node)));
     if (isFailover && victims.length < majorityOf(view.nodes.length)) await load.untilReplaced(victims);
-    else await wait.sleep(Math.max(fault.forMs, wait.failoverMs()));
+    else await wait.sleep(Math.max(fault.forMs, Math.min(maxMs, wait.failoverMs())));
     await release();
     await wait.recovery();
   }
 
   /** Resolves to false if the scenario has found no site. `releaseOther` ends a fault that overlaps it. */
-  async #play(name: ScenarioName, isOpening: boolean, releaseOther?: Release): Promise<boolean> {
+  async #play(base: Stage, name: ScenarioName, isOpening: boolean, releaseOther?: Release): Promise<boolean> {
     const { nowMs, beforeScenario, afterScenario, onPlay, extraStepOdds = 0 } = this.#options;
-    const extraSteps = this.#extraSteps;
+    const extraSteps = this.#extraSteps.filter((step) => isPossible(base, scenarios[step.name]));
     const odds = extraSteps.length === 0 ? 0 : extraStepOdds;
-    const toleratesMinority = this.#stage.toleratesMinority && releaseOther === undefined && odds === 0;
-    const stage: Stage = { ...this.#stage, isOpening, toleratesMinority, struck: new Set() };
+    const toleratesMinority = base.toleratesMinority && releaseOther === undefined && odds === 0;
+    const stage: Stage = { ...base, isOpening, toleratesMinority, struck: new Set() };
     const inOpening = isOpening && openingWithConditions.includes(name) ? this.#allowed(openingConditions) : {};
     const possible = odds === 0 ? inOpening : this.#conditions;
     const options = { extraSteps, odds, onPlay, conditions: possible, hasTime: () => this.#hasTime() };
@@ -220,7 +297,7 @@ export class ScenarioDriver {
     const hasMissed = !this.#isOver && (await playComposed(stage, name, options)) === false;
     if (hasMissed) this.#missedMs += nowMs() - startMs;
     await releaseOther?.();
-    this.#isOver ||= !(await restoreMembers(stage)) || !(await afterScenario(stage));
+    this.#isOver ||= !(await restoreMembers(this.#stage)) || !(await afterScenario(stage));
     return !hasMissed;
   }
 }

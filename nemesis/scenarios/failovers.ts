@@ -22,7 +22,6 @@ import {
   remove,
   runCommand,
   stopAt,
-  waysToRemove,
 } from './steps.ts';
 
 /** Concurrent calls, which also make these clients connect. */
@@ -38,7 +37,8 @@ const untilSteppedDown = ({ view, wait }: Stage, node: NodeId) =>
 /** Stops a thread on the way of a request through the leader. Its own functions are those that no other node has entered. */
 function holdRequest(stage: SiteStage, leader: NodeId) {
   const { sites, load, wait, random } = stage;
-  const isOwn = ({ activity, nodes }: SeenSite): boolean => ['read', 'update'].includes(activity) && nodes.size === 1;
+  const isOwn = ({ activity, nodes }: SeenSite): boolean =>
+    ['read', 'update'].includes(activity) && nodes.size === 1 && stage.view.nodes.some((node) => nodes.has(node));
   const entry = chance(stage, failoverOdds.leaderFunction) ? sites.catalog.drawFunction(random, isOwn) : undefined;
   const target = entry ? atFunction(entry, leader) : anyCall(stage, odds.take, (_site, node) => node === leader);
   return holdDuring(stage, target, 'thread', async (isHeld) => {
@@ -321,20 +321,4 @@ export async function interruptedCommand(stage: Stage): Promise<void> {
   await bringBack();
   await untilSteppedDown(stage, leader);
   await promote(stage, leader);
-}
-
-/** Without a status nothing shows when a failover begins, so each node in turn is out for longer than most timeouts. */
-export async function longOutages(stage: Stage): Promise<void> {
-  const { faults, wait, random, outageMs } = stage;
-  const ways = waysToRemove(stage, 'any').map(({ kind }) => kind);
-  for (const node of othersThan(stage)) {
-    // A partition leaves the node connected to services that faults may not hit.
-    const kind = (stage.isOpening ? ways.find((way) => way !== 'partition') : undefined) ?? random.pick(ways);
-    const bringBack = await faults.takeOut(kind, [node]);
-    await wait.sleep(outageMs);
-    await bringBack();
-    // TCP and the peers' retries have backed off for as long.
-    if (kind === 'partition' || kind === 'power') await wait.sleep(outageMs);
-    await wait.updates(1, outageMs);
-  }
 }

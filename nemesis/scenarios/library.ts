@@ -10,6 +10,9 @@ import * as maintenance from './maintenance.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
 import { waysToRemove } from './steps.ts';
 import type { DiskFaultClass } from '../../systems/bad-disk.ts';
+import { longOutages, outlastLease } from './long-outages.ts';
+import { durationsMs } from './odds.ts';
+import * as tiers from './tiers.ts';
 
 const survives =
   (name: DiskFaultClass) =>
@@ -50,6 +53,9 @@ const capabilities = {
   loss: survives('loss'),
   functions: ({ sites }) => sites?.catalog.hasFunctions === true,
   unknownTimeouts: ({ outageMs }) => outageMs > 0,
+  roles: ({ groups }) => groups.length > 1,
+  tiers: (stage) => tiers.otherTiers(stage).length > 0,
+  proxies: ({ hasClients }) => !hasClients,
 } satisfies Record<string, (stage: Stage) => boolean>;
 
 export interface Scenario {
@@ -83,7 +89,11 @@ export const scenarios = {
   crashInRecovery: { run: failovers.crashInRecovery, needs: ['crash'], minNodes: 2 },
   lateMessages: { run: failovers.lateMessages, needs: ['pause', 'clog'], minNodes: 3 },
   interruptedCommand: { run: failovers.interruptedCommand, needs: ['pause', 'leaderCommand'], minNodes: 3 },
-  longOutages: { run: failovers.longOutages, needs: ['remove', 'unknownTimeouts'], minNodes: 1 },
+  longOutages: { run: longOutages, needs: ['remove', 'unknownTimeouts'], minNodes: 1 },
+  outlastLease: { run: outlastLease, needs: ['partition'], minNodes: 2 },
+  tierCut: { run: tiers.tierCut, needs: ['partition', 'tiers'], minNodes: 1 },
+  leaderBehindProxies: { run: tiers.leaderBehindProxies, needs: ['partition', 'proxies'], minNodes: 2 },
+  crashOfAllRoles: { run: tiers.crashOfAllRoles, needs: ['crash', 'roles'], minNodes: 1 },
   deafLeader: { run: failovers.deafLeader, needs: ['partition', 'clog'], minNodes: 3 },
   muteNode: { run: failovers.muteNode, needs: ['partition'], minNodes: 3 },
   farBehind: { run: catchUp.farBehind, needs: ['partition'], minNodes: 3 },
@@ -134,7 +144,24 @@ export const isPossible = (stage: Stage, { needs, minNodes }: Scenario): boolean
 
 export type Weights = Readonly<Partial<Record<ScenarioName, number>>>;
 
-/** A test begins with these in this order, since a slow system has time for only the first few. */
+/**
+ * The least that a test has to play, in this order, each with the groups that need it. However slow the system is, a run
+ * that may overrun its time plays all of them.
+ */
+export const essentials: readonly (readonly [ScenarioName, (stage: Stage, mayOverrun: boolean) => boolean])[] = [
+  ['leaderBehindProxies', () => true],
+  ['deposedLeader', ({ hasClients }) => hasClients],
+  [
+    'outlastLease',
+    ({ view, wait, outageMs }, mayOverrun) =>
+      mayOverrun && (view.hasLeaders || outageMs > 0) && wait.mayFailOverAfter(durationsMs.beyondLease),
+  ],
+  ['majorityCrash', ({ groups }) => groups.length === 1],
+  ['crashOfAllRoles', ({ view, groups }) => view === groups[0].view],
+  ['tierCut', ({ view }) => view.hasLeaders],
+];
+
+/** A test goes on with these in this order, since a slow system has time for only the first few. */
 export const opening: readonly ScenarioName[] = [
   'deposedLeader',
   'majorityCrash',
@@ -204,7 +231,9 @@ const rare = {
   rollingRestart: 0.4,
   crashAfterCommand: 0.7,
 };
+const ofTiers = { tierCut: 3, leaderBehindProxies: 3, crashOfAllRoles: 1 };
 const common = {
+  ...ofTiers,
   changeMembers: 1.5,
   minorityShrinks: 0.5,
   minorityGrows: 0.3,
@@ -220,6 +249,7 @@ const common = {
 export const weights = {
   failovers: {
     ...Object.fromEntries(opening.map((name) => [name, 2])),
+    ...ofTiers,
     leaderLeaves: 1,
     minorityShrinks: 1,
     minorityGrows: 0.5,

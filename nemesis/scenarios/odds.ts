@@ -169,6 +169,8 @@ export const durationsMs = {
   repeatingAlone: 6000,
   /** A long outage in a test, which has time for no more. */
   outageInTests: 12_000,
+  /** A lease or failure detector of 30 s is a common default, and an election follows it. */
+  beyondLease: 45_000,
   /** No scenario with a failover begins after this time. */
   failovers: 120_000,
   /** How long a node misses updates before a scenario in its recovery. */

@@ -9,6 +9,7 @@ import type { Catalog } from './catalog.ts';
 import type { ClusterView } from './view.ts';
 import type { Waits } from './waits.ts';
 import type { DiskFaultClass } from '../../systems/bad-disk.ts';
+import type { Capabilities } from '../../src/cluster/faults.ts';
 
 /** The faults that take a node out of its cluster. */
 export const removalKinds = ['partition', 'kill', 'power', 'pause'] as const;
@@ -25,6 +26,7 @@ export interface TransientFault {
 export interface Injector {
   /** The nodes, and the other machines from which they may be cut off. */
   readonly machines: readonly NodeId[];
+  readonly capabilities: Capabilities;
   /** `kind` is a fault, or a variant that not every cluster has: `clog`, `shutdown`, `slowSync`, `slowNode`, `packet.delay`, `clock.jump` and so on. */
   readonly allows: (kind: string) => boolean;
   /** The administrator's actions that may hit any one node, or the leader. */
@@ -99,12 +101,24 @@ export interface Load {
   nextKey(): void;
 }
 
-export interface Stage {
+/** The nodes of one role, which have their own leader and timeouts. */
+export interface Group {
+  readonly name: string;
+  /** Without clients, calls that a scenario directs at its nodes go to any node that has some. */
+  readonly hasClients: boolean;
   readonly view: ClusterView;
   readonly wait: Waits;
-  readonly random: Random;
   readonly load: Load;
   readonly faults: Injector;
+  /** Whether the system should serve without a minority of these nodes. */
+  readonly toleratesMinority: boolean;
+}
+
+/** A scenario is played on one group. */
+export interface Stage extends Group {
+  /** The first has all nodes with clients. */
+  readonly groups: readonly [Group, ...Group[]];
+  readonly random: Random;
   /** Null where programs can't be stopped at a place in their code. */
   readonly sites: Sites | null;
   /** Present in runs with a bad disk, which play only the scenarios of `bad-disk.ts`. */
@@ -112,9 +126,7 @@ export interface Stage {
   readonly untilListens: (node: NodeId, isDone?: () => boolean) => Promise<unknown>;
   /** The nodes that the scenario's faults have hit. */
   readonly struck: Set<NodeId>;
-  /** Whether the system should serve without a minority of its nodes. */
-  readonly toleratesMinority: boolean;
-  /** And also if one of them can only send, or only receive. */
+  /** Whether the system should also serve if a node can only send, or only receive. */
   readonly toleratesOneWayCuts: boolean;
   /** A slow system has time for only the first scenarios, so those take the hardest fault and no optional step. */
   readonly isOpening: boolean;

@@ -19,11 +19,13 @@ const statusProbes: ReadonlySet<string> = new Set(['role', 'term', 'leads']);
 
 /** Times are ms since the test started. */
 export class ClusterView {
-  /** The nodes that replicate the data. */
+  /** The nodes of one group. Updates count at whichever node they succeed. */
   readonly nodes: readonly NodeId[];
   readonly isUpdate: (invocation: Operation) => boolean;
   /** Whether any node has ever reported that it leads. */
   hasLeaders = false;
+  /** Whether `watchSuccessor` has ever found one. */
+  hasFailedOver = false;
   /** How many updates have succeeded. */
   updates = 0;
   /** When the most recent of them was invoked. */
@@ -129,6 +131,17 @@ export class ClusterView {
   leaders(): readonly NodeId[] {
     const up = this.nodes.filter((node) => this.isUp(node));
     return leadersIn(up.map((node) => ({ node, probes: this.#probes.get(node) })));
+  }
+
+  /** Returns a function that finds the node which has taken over from `victims` since this call. */
+  watchSuccessor(victims: readonly NodeId[]): () => NodeId | undefined {
+    // The leaders of other shards, and a deposed leader that has yet to notice, are no successors.
+    const before = new Map(this.leaders().map((node) => [node, this.statusOf(node)]));
+    return () => {
+      const found = this.leaders().find((node) => !victims.includes(node) && before.get(node) !== this.statusOf(node));
+      this.hasFailedOver ||= found !== undefined;
+      return found;
+    };
   }
 
   /** False also while the node has no status, as just after a pause. */

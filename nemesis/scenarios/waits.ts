@@ -32,6 +32,8 @@ export class Waits {
   readonly #failoversMs: number[] = [];
   /** How many failovers in a row have not come. */
   #missedFailovers = 0;
+  /** The longest wait for a failover that did not come. */
+  #longestMissMs = 0;
   #isStopped = false;
 
   constructor(options: WaitOptions) {
@@ -49,6 +51,11 @@ export class Waits {
     const recent = this.#failoversMs.slice(-15).sort((a, b) => a - b);
     // Leaders that take turns succeed each other without any timeout.
     return Math.max(shortestFailoverMs, recent[recent.length >> 1] ?? (mayFailOver ? initialFailoverMs : 0));
+  }
+
+  /** Whether no failover has been seen, and none was given this much time. */
+  mayFailOverAfter(ms: number): boolean {
+    return !this.#options.view.hasFailedOver && this.#failoversMs.length === 0 && this.#longestMissMs < ms;
   }
 
   /** Long enough for any node to notice that it has lost its peers. */
@@ -91,18 +98,18 @@ export class Waits {
    * Waits until another node has taken over from `victims`, and returns it. Where nodes report no roles, waits for the
    * end of the outage that clients see, and returns null.
    */
-  async failover(victims: readonly NodeId[]): Promise<NodeId | null> {
+  async failover(victims: readonly NodeId[], timeoutMs?: number): Promise<NodeId | null> {
     const { view, nowMs } = this.#options;
     if (!view.hasLeaders) return this.#outage();
     const sinceMs = nowMs();
-    // The leaders of other shards, and a deposed leader that has yet to notice, are no successors.
-    const before = new Map(view.leaders().map((node) => [node, view.statusOf(node)]));
-    const successor = () =>
-      view.leaders().find((node) => !victims.includes(node) && before.get(node) !== view.statusOf(node));
-    if (await this.until(() => successor() !== undefined)) {
+    const successor = view.watchSuccessor(victims);
+    if (await this.until(() => successor() !== undefined, timeoutMs)) {
       this.#failoversMs.push(nowMs() - sinceMs);
       this.#missedFailovers = 0;
-    } else this.#missedFailovers++;
+    } else {
+      this.#missedFailovers++;
+      this.#longestMissMs = Math.max(this.#longestMissMs, nowMs() - sinceMs);
+    }
     return successor() ?? null;
   }
 

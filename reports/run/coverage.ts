@@ -1,8 +1,9 @@
-/** Says which situations a run has put its cluster in, and which it has not. */
+/** Says which situations a run has put its cluster in, and which faults each role has met. */
 
-import { situations, type Coverage, type Situation } from '../../src/store/coverage.ts';
+import { situations, type Coverage, type RoleFaults, type Situation } from '../../src/store/coverage.ts';
 import { number } from '../format/values.ts';
 import { html, type Html } from '../html/html.ts';
+import { overNumbers, wideTable } from '../html/wide-table.ts';
 
 function rowsOf(coverage: Coverage) {
   return Object.entries(situations).map(([name, [label, meaning]]) => {
@@ -46,4 +47,22 @@ export function coverageTable(coverage: Coverage): Html {
         ${rows}
       </tbody>
     </table> `;
+}
+
+export function rolesTable(roles: readonly RoleFaults[]): Html {
+  const kinds = Object.keys(roles[0]?.faults ?? {});
+  const cell = (times = 0): Html =>
+    html`<td class="number">${times === 0 ? html`<strong>never</strong>` : number(times)}</td>`;
+  const rows = roles.map(
+    ({ role, nodes, faults }) =>
+      html`<tr>
+        <td>${role}</td>
+        <td>${nodes.join(', ')}</td>
+        ${kinds.map((kind) => cell(faults[kind]))}
+      </tr>`,
+  );
+  return html`<p class="note">
+      How often each kind of fault hit a node of each role. A test counts only those whose effect it saw.
+    </p>
+    ${wideTable(['Role', 'Nodes', ...kinds.map(overNumbers)], rows)}`;
 }

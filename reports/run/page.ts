@@ -48,7 +48,7 @@ import { sideBySideView } from '../transactions/view.ts';
 import { count, duration, inLines, listed, moment, number, shorten } from '../format/values.ts';
 import { wentWrong } from './violations.ts';
 import { runFiles, type TraceRecord } from '../../src/store/run.ts';
-import { coverageTable } from './coverage.ts';
+import { coverageTable, rolesTable } from './coverage.ts';
 import { sequenceOf } from '../sequence/sequence.ts';
 import { sequenceView } from '../sequence/view.ts';
 import { crashStack } from '../stacks/crash.ts';
@@ -263,6 +263,11 @@ function transcript({ subject: { explanation } }: View): Section | null {
 function checkers({ subject, summary }: View): Section | null {
   if (summary.checkers.length === 0) return null;
   return { id: 'checkers', title: 'Verdict of each checker', body: checkersTable(summary.checkers, subject.lineOf) };
+}
+
+function faultsByRole({ summary: { roles }, faults }: View): Section | null {
+  if (roles.length === 0 || faults.length === 0) return null;
+  return { id: 'faults-by-role', title: 'Faults by role', body: rolesTable(roles) };
 }
 
 function covered({ summary: { coverage } }: View): Section | null {
@@ -607,6 +612,7 @@ function render(subject: ReportSubject): string {
     transcript(view),
     checksSection(view.summary.otherChecks),
     covered(view),
+    faultsByRole(view),
     consistency(view),
     checkers(view),
     ...(isOfStream ? [] : pictures(view)),

@@ -142,7 +142,7 @@ export function subjectOfRun(run: RunData & { readonly place?: string }): Report
       ['Nodes', `${number(test.nodes.length)} in ${test.cluster}`],
       ...(traitors === '' ? [] : [['Byzantine nodes', traitors] as const]),
       ['Clients', number(test.concurrency)],
-      cut === null ? ['Ran for', ran] : ['Ran to the first violation', `${ran} of ${duration(test.timeLimitS * 1e9)}`],
+      cut === null ? ['Ran for', ran] : ['Ran to the first violation', partOfLimit(test, endOf(run))],
       // A shrunk run has its own PRNG seed. Used as a campaign seed, that number would give a different run.
       ...(test.command.includes(' replay ') ? [] : [['Seed', String(test.seed)] as const]),
       ...promiseFacts(test),
@@ -167,11 +167,15 @@ function promiseFacts({ promise, consistency }: RunData['test']): readonly (read
   return [asked === null ? ['Guarantees', promise.model] : ['Checked against', asked]];
 }
 
+/** A slow system may have overrun the default limit. */
+const partOfLimit = ({ timeLimitS }: RunData['test'], ns: number): string =>
+  ns > timeLimitS * 1e9 ? duration(ns) : `${duration(ns)} of ${duration(timeLimitS * 1e9)}`;
+
 /** Describes a run that `--fail-fast` ended. A run interrupted by Ctrl-C has its own verdict. */
 function describeCut({ test, history, results }: RunData): string | null {
   if (test.failFast !== true || results?.valid !== false || healingOf(history) !== undefined) return null;
   const endNs = history.at(-1)?.time ?? 0;
-  return `The run ended with its first violation (--fail-fast), after ${duration(endNs)} of ${duration(test.timeLimitS * 1e9)}.`;
+  return `The run ended with its first violation (--fail-fast), after ${partOfLimit(test, endNs)}.`;
 }
 
 /** The `clew explain` command for the run in `place`, an already quoted path. */

@@ -16,7 +16,7 @@ import { spectrumIn } from './spectrum.ts';
 import { standings } from '../protocols/members.ts';
 import { answeredBy, nodeStories, type NodeStory } from '../protocols/timeline.ts';
 import { count, inLines, labelledField, number, operation, sentence } from '../format/values.ts';
-import type { Coverage } from '../../src/store/coverage.ts';
+import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
 import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
 
@@ -53,6 +53,7 @@ export interface Summary {
   readonly remarks: readonly string[];
   /** The situations that the cluster has been in; null if they were not counted. */
   readonly coverage: Coverage | null;
+  readonly roles: readonly RoleFaults[];
   /** Failing checkers first. */
   readonly checkers: readonly CheckerLine[];
   /** The checks that have no line among the `checkers`. */
@@ -76,7 +77,13 @@ export interface Summary {
 export interface Summarised {
   readonly history: History;
   /** Null when there is no verdict. */
-  readonly results: (Composed & { readonly coverage?: Coverage; readonly checks?: readonly Check[] }) | null;
+  readonly results:
+    | (Composed & {
+        readonly coverage?: Coverage;
+        readonly roles?: readonly RoleFaults[];
+        readonly checks?: readonly Check[];
+      })
+    | null;
   readonly nodes: readonly string[];
   readonly trace: readonly TraceRecord[];
   /** What the system calls a term: `view`, `ballot`. */
@@ -267,6 +274,7 @@ export function summarise(run: Summarised): Summary {
     remarks: remarks.filter((remark) => remark !== null),
     checkers,
     coverage: run.results?.coverage ?? null,
+    roles: run.results?.roles ?? [],
     counts: tally(all),
     calls: all,
     byIndex,

@@ -10,6 +10,7 @@ import { testsWorkload } from '../core/tests-workload.ts';
 import { plannedFaults, type RunPlan } from '../store/plan.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { isRemoval } from '../../nemesis/scenarios/stage.ts';
+import { definitionsOf, rolesOf } from '../../systems/roles.ts';
 
 export interface TestTarget {
   readonly system: Definition;
@@ -35,7 +36,7 @@ export function abilitiesOfSystem(system: Definition) {
     /** Invariants and feedback read the memory of the nodes. */
     inspectState: !runPrograms,
     /** The nodes report their roles. */
-    readStatus: !runPrograms || system.status !== undefined,
+    readStatus: !runPrograms || definitionsOf(system).some(({ status }) => status !== undefined),
     /** A compose project names its nodes. */
     chooseSize: system.compose === undefined,
     /** A restart loses what a kill loses. If the system does not claim to survive that, later results mean nothing. */
@@ -53,7 +54,9 @@ export function abilitiesOf({ system, workload, nodes, cluster, isNative, faults
   const hasTests = workload.name === testsWorkload;
   // The nodes of a service with `needs` keep their state elsewhere. A share of successes holds only with pauses between faults.
   const playScenarios = judgeLongRuns && (system.needs === undefined || hasStatus) && system.availability === undefined;
-  const failOver = playScenarios && nodes > 1;
+  // One proxy may stand before a cluster. A service with one database is none.
+  const hasTiers = Object.keys(rolesOf(system)).length > 1 || (system.compose?.others?.length ?? 0) > 1;
+  const failOver = playScenarios && (nodes > 1 || hasTiers);
   const holdCalls = cluster === 'sim' && runPrograms && !hasTests;
   return {
     ...ofSystem,

@@ -44,6 +44,7 @@ import { checksOf } from './run-checks.ts';
 import { needsVersion5 } from '../../nemesis/target/troubles.ts';
 import { mayBeUnavailable, stoppedNodes, withLastHarm } from './bad-disk.ts';
 import { finalReadsVerdict } from './final-phase.ts';
+import { faultsByRole } from './role-faults.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
@@ -242,8 +243,8 @@ function listedPlan({ plan, faults, notes, time }: Run): RunPlan {
     healed.length === 0 && progress === null && (isTimed(plan.course) || notes.replication.hasMajorityStalled());
   const healMs = endsEarly ? [Math.floor(time.nowMs()) + 1] : healed;
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
-  const isVersion5 = plan.startFault !== undefined || all.some(needsVersion5);
-  const version = isVersion5 ? 5 : plan.version === 5 && plan.badDisk === undefined ? 4 : plan.version;
+  const isVersion5 = (plan.startFault ?? plan.badDisk) !== undefined || all.some(needsVersion5);
+  const version = isVersion5 ? 5 : plan.version >= 5 ? 4 : plan.version;
   // Otherwise the list would end at the first violation, and the run did not.
   const goesOn = isTimed(plan.course) && plan.failFast === undefined && { failFast: false };
   return { ...plan, ...goesOn, version, progress, course };
@@ -285,6 +286,7 @@ function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | nu
     coverage: Object.fromEntries([...notes.coverage, ...satisfiedSometimes(run)].sort(([a], [b]) => (a < b ? -1 : 1))),
     /** The situations that the cluster has been in; null if they were not counted. */
     situations: notes.replication.coverage(),
+    roles: faultsByRole(run),
     /** The numeric probe values, for the system's figures. */
     figures: notes.figures,
   };

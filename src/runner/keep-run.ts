@@ -150,7 +150,7 @@ export async function keepRun(
     tookMs,
     hash,
     ...(accepted.failures.length === 0 ? {} : { accepted }),
-    ...omitUndefined({ kept, coverage: outcome?.situations ?? undefined }),
+    ...omitUndefined({ kept, coverage: outcome?.situations ?? undefined, roles: outcome?.roles }),
     ...(pictures.length === 0 ? {} : { pictures }),
     ...(agreement.measured.length === 0 ? {} : { agreement: agreement.measured }),
   };

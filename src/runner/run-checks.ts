@@ -8,6 +8,7 @@ import { isClaimed } from './claims.ts';
 import { faultChecks } from './fault-checks.ts';
 import { isModulePath } from './modules.ts';
 import type { Run } from './run.ts';
+import { roleChecks } from './role-faults.ts';
 
 const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResult =>
   valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
@@ -29,7 +30,11 @@ export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>):
     ];
   });
   // A verdict may have an entry for itself, which then replaces the derived one.
-  return [...new Map([...ofVerdicts, ...faultChecks(run)].map((check) => [checkId(check), check])).values()];
+  return [
+    ...new Map(
+      [...ofVerdicts, ...roleChecks(run), ...faultChecks(run)].map((check) => [checkId(check), check]),
+    ).values(),
+  ];
 }
 
 /** `checks` are those of all runs of a test. Null if each required one ran in some run. */

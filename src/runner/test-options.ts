@@ -165,6 +165,8 @@ interface Parts {
     readonly isDefaultWorld: boolean;
     /** Null unless the user has chosen timed faults. */
     readonly faultIntervalS: number | null;
+    /** The user has set one. */
+    readonly hasTimeLimit: boolean;
     readonly hints: boolean;
     readonly runs: number;
     readonly logs: boolean;
@@ -174,7 +176,7 @@ interface Parts {
 }
 
 /** What is needed to print the command that repeats a run. */
-interface Repeatable extends Pick<Parts['around'], 'world' | 'faultIntervalS' | 'hints'> {
+interface Repeatable extends Pick<Parts['around'], 'world' | 'faultIntervalS' | 'hasTimeLimit' | 'hints'> {
   readonly plan: CommonPlan;
   readonly system: SystemFace;
   readonly faults: readonly FaultKind[];
@@ -295,10 +297,11 @@ export const testOptions = {
   },
   timeLimitS: {
     flag: '--time-limit <time>',
-    help: `how long clients and faults run (default: ${defaults.timeLimitS}s)`,
+    help: `how long clients and faults run (default: ${defaults.timeLimitS}s, and longer for servers with slow failovers or several roles)`,
     takes: 'seconds',
     course: (asked = defaults.timeLimitS) => ({ timeLimitS: within('time limit', asked, 1, limits.timeLimitS, false) }),
-    again: ({ plan }) => unless<number>(defaults.timeLimitS, plan.course.timeLimitS),
+    around: (asked) => ({ hasTimeLimit: asked !== undefined }),
+    again: ({ plan, hasTimeLimit }) => (hasTimeLimit ? plan.course.timeLimitS : null),
   },
   seed: {
     flag: '--seed <number>',

@@ -14,7 +14,14 @@ import { simulatorDefaults, type SimulatorKnobs } from '../sim/engine/knobs.ts';
 import { knobsOf, traitsOf } from '../sim/engine/draw-knobs.ts';
 import { random } from '../core/random.ts';
 import { mixedKind } from '../core/roles.ts';
-import { machinesOf, plannedFaults, withReactiveFaults, type RunPlan } from '../store/plan.ts';
+import {
+  versionWith,
+  machinesOf,
+  plannedFaults,
+  withReactiveFaults,
+  type ReactiveFaults,
+  type RunPlan,
+} from '../store/plan.ts';
 import { recoveryMs } from './course.ts';
 import { judgedBy, systemUnder, type Subject } from './extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from './fault-selection.ts';
@@ -135,6 +142,12 @@ function withinTimeLimit(asked: ResolvedOptions, system: Subject['system'], targ
   return { ...target, capabilities: { ...target.capabilities, disk: 'the run is too short; raise --time-limit' } };
 }
 
+/** No default suits both a failover of a second and one of a minute. A limit that the user has set holds. */
+const scenarioTime = ({ plan, system, hasTimeLimit }: ResolvedOptions): ReactiveFaults => ({
+  untilMs: untilHealedMs(plan.course.timeLimitS),
+  ...(!hasTimeLimit && abilitiesOfSystem(system).runPrograms && { mayOverrun: true }),
+});
+
 /** One run: its plan, its loaded system and workload, and metadata for its record. */
 export interface PlannedRun {
   readonly plan: RunPlan;
@@ -184,13 +197,18 @@ export function planTest(
       schedule: drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS),
     },
   };
-  const reacting = isReactive ? withReactiveFaults(timed, { untilMs: untilHealedMs(common.course.timeLimitS) }) : timed;
+  const reacting = isReactive ? withReactiveFaults(timed, scenarioTime(asked)) : timed;
   const varied = mayReact ? withVariety(reacting, options, capabilities) : reacting;
   const drawn = kind === 'sim' && isReactive ? withLateCopies(varied, system) : varied;
   const plan: RunPlan =
     badDisk.length === 0
       ? drawn
-      : { ...drawn, version: 5, badDisk, settings: { ...system.badDisk?.settings, ...drawn.settings } };
+      : {
+          ...drawn,
+          version: versionWith(drawn, 5),
+          badDisk,
+          settings: { ...system.badDisk?.settings, ...drawn.settings },
+        };
   const about: AboutPlan = {
     clusterReason: reason,
     omittedFaults: asked.faultSource === 'all' ? omittedFaults(system, target) : [],

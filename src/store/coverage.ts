@@ -27,3 +27,10 @@ export type Situation = keyof typeof situations;
 
 /** How often each occurred. One is absent if the nodes report too little to tell. */
 export type Coverage = Readonly<Partial<Record<Situation, number>>>;
+
+/** How many faults of each kind took effect at the nodes of one role. */
+export interface RoleFaults {
+  readonly role: string;
+  readonly nodes: readonly string[];
+  readonly faults: Readonly<Record<string, number>>;
+}

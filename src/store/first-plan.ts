@@ -44,7 +44,7 @@ export interface LaterPlan extends RunPlan {
 }
 
 /**
- * The fields of `test.json` that hold the plan. Versions 3 to 5 have the shape of version 1, so released programs can read
+ * The fields of `test.json` that hold the plan. Versions 3 to 6 have the shape of version 1, so released programs can read
  * them as that. The real version, which only a replay needs, is stored beside the plan, with the type that 0.4.0 gave it.
  */
 export function planFields({ pack: _pack, ...plan }: RunPlan): {

@@ -6,7 +6,7 @@
 
 import { UsageError } from '../core/errors.ts';
 import { isObject } from '../core/json.ts';
-import { extensionsOf, type RunPlan } from './plan.ts';
+import { versionWith, extensionsOf, type RunPlan } from './plan.ts';
 import { planFrom } from './read-plan.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 
@@ -32,7 +32,7 @@ export function completePlan(proposed: unknown, draw: (seed: number) => RunPlan,
   }
   const drawn = draw(seed);
   const plan = planFrom(
-    { ...drawn, simulator, progress, course, ...(avoid !== undefined && { version: 5, avoid }) },
+    { ...drawn, simulator, progress, course, ...(avoid !== undefined && { version: versionWith(drawn, 5), avoid }) },
     where,
   );
   return { ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) };

@@ -131,7 +131,7 @@ const listings = object({}, (found, place) => {
 const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew' | 'modules'>, Check>> = {
   format: oneOf(['clew-schedule']),
   version: (found) =>
-    [1, 2, 3, 4, 5].includes(found as number) || '1, 2, 3, 4 or 5, which is what this version of Clew reads',
+    [1, 2, 3, 4, 5, 6].includes(found as number) || '1, 2, 3, 4, 5 or 6, which is what this version of Clew reads',
   system: text,
   workload: text,
   mutant: nullable(text),
@@ -216,6 +216,7 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     reactive: optional(
       object({
         untilMs: moment,
+        mayOverrun: optional(oneOf([true])),
         isShuffled: optional(oneOf([true, false])),
         sites: siteSearch,
         outageMs: optional(moment),

@@ -12,7 +12,7 @@ import type { WorkloadMix } from '../workloads/workload.ts';
 import type { AcceptedFailures } from './acceptance.ts';
 import type { FirstPlan, LaterPlan } from './first-plan.ts';
 import type { DrawnCourse, RunPlan } from './plan.ts';
-import type { Coverage } from './coverage.ts';
+import type { Coverage, RoleFaults } from './coverage.ts';
 import type { Check } from '../../checkers/checks.ts';
 
 /** The names of the files in a run directory. */
@@ -135,6 +135,8 @@ export interface ResultsRecord extends Composed {
   readonly agreement?: readonly Measured[];
   /** The situations that the cluster has been in. Absent for a single node, and in runs of earlier versions. */
   readonly coverage?: Coverage;
+  /** Absent for a system with one role, and in runs of earlier versions. */
+  readonly roles?: readonly RoleFaults[];
   /** The run's failures that the project accepts. Absent if there are none. `valid` does not depend on them. */
   readonly accepted?: AcceptedFailures;
   /** The files of real nodes, and their packets, in the run's directory. Absent if there are none. */

@@ -1,7 +1,7 @@
 /** @module-tag long */
 
 import { expect, it } from 'vitest';
-import { basic, opening, scenarios, weights } from '../../nemesis/scenarios/library.ts';
+import { basic, essentials, opening, scenarios, weights } from '../../nemesis/scenarios/library.ts';
 import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/campaign-options.ts';
 import { drawSetup } from '../../src/search/fuzz/draw-setup.ts';
 import { planOfSeed, profiles, type ProfileName } from '../../src/search/fuzz/profiles.ts';
@@ -24,9 +24,9 @@ async function planOf(profile: ProfileName, options: FuzzOptions, course: object
 }
 
 it('some kind of run plays each scenario', () => {
-  expect(new Set([...opening, ...Object.values(weights).flatMap(Object.keys)])).toEqual(
-    new Set(Object.keys(scenarios)),
-  );
+  expect(
+    new Set([...essentials.map(([name]) => name), ...opening, ...Object.values(weights).flatMap(Object.keys)]),
+  ).toEqual(new Set(Object.keys(scenarios)));
 });
 
 const sites = { tried: [], failovers: true };
@@ -77,12 +77,15 @@ it('a plain run has only basic scenarios, and needs version 5', async () => {
   expect(basic).toEqual(expect.arrayContaining(played.map(({ name }) => name)));
 });
 
-it('a long outage takes each node out in turn, and is listed in a schedule of version 4', async () => {
+it('a long outage cuts off and then pauses each node in turn, and is listed in a schedule of version 4', async () => {
   const plan = await planOf('longOutages', ids, { reactive: { untilMs: 120_000, outageMs: 10_000 } });
   const outcome = await run(plan);
   const outages = outcome.injected().filter(({ atMs, untilMs }) => Math.round((untilMs ?? 0) - atMs) >= 10_000);
-  expect(outages.map((fault) => 'node' in fault && fault.node).sort()).toEqual(plan.nodes);
-  expect(outcome.lastedMs).toBeLessThan(60_000);
+  expect(outages.map((fault) => ('node' in fault ? fault.node : fault.kind))).toEqual([
+    ...plan.nodes.map(() => 'partition'),
+    ...plan.nodes,
+  ]);
+  expect(outcome.lastedMs).toBeLessThan(100_000);
   expect([plan.version, outcome.listed().version]).toEqual([5, 4]);
 });
 

@@ -26,8 +26,29 @@ interface LostLeader {
   isReplaced: boolean;
 }
 
-export class CoverageWatch {
+/** Adds up the situations of all tiers. */
+export function coverageWatch(tiers: readonly ClusterView[], reportsSnapshots: boolean) {
+  const allNodes = tiers.flatMap(({ nodes }) => nodes);
+  const watches = tiers.map((view) => new TierCoverage(view, allNodes, reportsSnapshots));
+  return {
+    onNodeEvent(event: NodeEvent, atMs: number): void {
+      for (const watch of watches) watch.onNodeEvent(event, atMs);
+    },
+    onOperation(operation: Operation, update: Operation | null): void {
+      for (const watch of watches) watch.onOperation(operation, update);
+    },
+    coverage(): Coverage {
+      const sums: Record<string, number> = {};
+      for (const [name, times] of watches.flatMap((watch) => Object.entries(watch.coverage())))
+        sums[name] = (sums[name] ?? 0) + times;
+      return sums;
+    },
+  };
+}
+
+class TierCoverage {
   readonly #view: ClusterView;
+  readonly #allNodes: readonly NodeId[];
   readonly #counts = new Map<Situation, number>();
   /** Situations that count once an update succeeds that was invoked after `sinceMs`. */
   #unconfirmed: { readonly situation: Situation; readonly sinceMs: number }[] = [];
@@ -44,7 +65,8 @@ export class CoverageWatch {
   #lastFaultMs = 0;
   #isMajorityCounted = false;
 
-  constructor(view: ClusterView, reportsSnapshots: boolean) {
+  constructor(view: ClusterView, allNodes: readonly NodeId[], reportsSnapshots: boolean) {
+    this.#allNodes = allNodes;
     this.#view = view;
     this.#reportsSnapshots = reportsSnapshots;
   }
@@ -70,7 +92,7 @@ export class CoverageWatch {
     const lost = this.#lost.at(-1);
     if (lost?.isReplaced === false && lost.node !== node && lost.faults < this.#faults) this.#count('electionCrashes');
     this.#exited.add(node);
-    if (this.#exited.size === this.#view.nodes.length)
+    if (!this.#allNodes.some((one) => this.#view.isUp(one)))
       this.#unconfirmed.push({ situation: 'fullRestarts', sinceMs: atMs });
   }
 
@@ -104,7 +126,9 @@ export class CoverageWatch {
       this.#lost.push({ node: leader, faults: this.#faults, hadClients: false, hadWrites: false, isReplaced: false });
     const lost = this.#lost.at(-1);
     if (lost === undefined || !view.isUp(lost.node)) return;
-    lost.hadClients ||= operation.node === lost.node;
+    const { node = '' } = operation;
+    const isProxy = this.#allNodes.includes(node) && !view.nodes.includes(node);
+    lost.hadClients ||= node === lost.node || (isProxy && view.areConnected(node, lost.node));
     if (lost.hadWrites || lost.node !== leader || operation.type !== 'invoke' || !view.isUpdate(operation)) return;
     lost.hadWrites = true;
     if (this.#lost.at(-2)?.hadWrites === true)

@@ -1,4 +1,4 @@
-/** Checks that updates succeed while at most a minority of the nodes is down or cut off, and nothing else is wrong. */
+/** Checks that updates succeed while at most a minority of each tier is down or cut off, and nothing else is wrong. */
 
 import { OutageWatch } from '../../../checkers/outage.ts';
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
@@ -16,6 +16,7 @@ import { tcpBackoff } from './tcp-backoff.ts';
 import { abilitiesOfSystem } from '../abilities.ts';
 import { stateByLeaders } from '../liveness.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
+import { definitionsOf } from '../../../systems/roles.ts';
 
 type Recovering = SystemFace & { readonly recoversWithinS?: number };
 
@@ -26,7 +27,7 @@ export function toleratesMinority(system: SystemFace, nodes: number): boolean {
   const { budget } = system;
   if (nodes < 3 || !isChecked(system, 'majority-progress')) return false;
   if (isClaimed(system, 'majority-progress')) return true;
-  if (budget === undefined) return 'status' in system;
+  if (budget === undefined) return definitionsOf(system).some((one) => 'status' in one);
   return budget.amnesia === undefined && budget.power === undefined && budget.progress(nodes) >= minorityOf(nodes);
 }
 
@@ -46,6 +47,8 @@ interface Period {
 }
 
 interface ProgressOptions {
+  /** The tiers without clients. Each needs its own majority. */
+  readonly backends?: readonly ClusterView[];
   readonly faults?: readonly FaultKind[];
   readonly areAllMembers?: () => boolean;
   /** TCP backs off only on such links, and not where messages are queued. */
@@ -66,13 +69,15 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
     areAllMembers = () => false,
     losesPackets = (a: NodeId, b: NodeId) => !view.areConnected(a, b),
   } = options;
+  const tiers = [view, ...(options.backends ?? [])];
+  const nodes = tiers.flatMap((tier) => tier.nodes);
   const isDemanded = isClaimed(system, 'majority-progress');
   // The transport of protocols reconnects by itself, and a mere warning is not worth the longer waits.
-  const backoff = abilitiesOfSystem(system).runPrograms && isDemanded ? tcpBackoff(view.nodes, losesPackets) : null;
+  const backoff = abilitiesOfSystem(system).runPrograms && isDemanded ? tcpBackoff(nodes, losesPackets) : null;
   const judgesWholeCluster = isDemanded && options.hasLivenessPhase !== true;
   const excuses = excusingFaults(faults, areAllMembers, options.hasBadDisk);
   const limitMs = recoveryTimeoutMs(system);
-  const results = periodResults(system, view);
+  const results = periodResults(system, view, nodes.length);
   /** A listed fault is recorded before it takes effect, so the links are read later, and dated back to this time. */
   let lastFaultMs = 0;
   /** Undefined until the first operation after a fault; null if there is nothing to check until the next. */
@@ -80,13 +85,14 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
 
   const backoffMs = (nowMs: number): number => {
     backoff?.update(lastFaultMs);
-    return backoff?.remainingMs(connectedMajority(system, view), nowMs) ?? 0;
+    return backoff?.remainingMs(connectedMajority(system, tiers), nowMs) ?? 0;
   };
   const begin = (nowMs: number): Period | null => {
-    const majority = connectedMajority(system, view).filter((node) => !excuses.isHarmed(node));
-    if (majority.length < majorityOf(view.nodes.length) || excuses.isAnyActive() || excuses.lastingKind() !== undefined)
-      return null;
-    if (majority.length === view.nodes.length && !judgesWholeCluster) return null;
+    const majority = connectedMajority(system, tiers).filter((node) => !excuses.isHarmed(node));
+    const hasQuorum = (tier: ClusterView): boolean =>
+      tier.nodes.filter((node) => majority.includes(node)).length >= majorityOf(tier.nodes.length);
+    if (!tiers.every(hasQuorum) || excuses.isAnyActive() || excuses.lastingKind() !== undefined) return null;
+    if (majority.length === nodes.length && !judgesWholeCluster) return null;
     const seen = new OutageWatch({ fromMs: nowMs, limitMs });
     const counted = new OutageWatch({ fromMs: nowMs + backoffMs(nowMs), limitMs });
     return { majority, sinceMs: nowMs, hasServed: false, seen, counted };
@@ -120,17 +126,18 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
 }
 
 /** Empty unless the other nodes are out: a leader that can still send may keep its followers from electing another. */
-function connectedMajority(system: SystemFace, view: ClusterView): readonly NodeId[] {
-  const majority = view.nodes.filter((node) => view.isAvailable(node));
-  const fits = (node: NodeId): boolean =>
+function connectedMajority(system: SystemFace, tiers: readonly ClusterView[]): readonly NodeId[] {
+  const majority = tiers.flatMap((view) => view.nodes.filter((node) => view.isAvailable(node)));
+  const fits = (view: ClusterView, node: NodeId): boolean =>
     majority.includes(node)
       ? majority.every((other) => view.areConnected(node, other))
       : !view.isUp(node) || view.directionsCut(node, majority) >= (toleratesOneWayCuts(system) ? 1 : 2);
-  return view.nodes.every(fits) ? majority : [];
+  return tiers.every((view) => view.nodes.every((node) => fits(view, node))) ? majority : [];
 }
 
 /** Sums up the periods of a run. */
-function periodResults(system: Definition, view: ClusterView) {
+function periodResults(system: Definition, view: ClusterView, nodeCount: number) {
+  const withClients = (nodes: readonly NodeId[]) => nodes.filter((node) => view.nodes.includes(node));
   // The client of a protocol goes from node to node by itself.
   const { runPrograms } = abilitiesOfSystem(system);
   let served = 0;
@@ -143,7 +150,7 @@ function periodResults(system: Definition, view: ClusterView) {
     const { majority, counted, sinceMs } = period;
     // The verdict is about the first outage, in its whole length.
     if (stall !== null && (stall.period !== period || stall.sinceMs !== sinceMs)) return;
-    const lateAttempts = counted.evidence(nowMs, runPrograms ? majority : []).length;
+    const lateAttempts = counted.evidence(nowMs, runPrograms ? withClients(majority) : []).length;
     if (lateAttempts === 0 || !majority.every((node) => view.isUp(node))) return;
     const leaders = view.leaders().filter((node) => majority.includes(node));
     // The state counts at the moment when the outage became too long: it may end with an election.
@@ -164,7 +171,7 @@ function periodResults(system: Definition, view: ClusterView) {
     },
     onSuccess(period: Period, nowMs: number): void {
       if (stall !== null) record(period, nowMs);
-      if (!period.hasServed && period.majority.length < view.nodes.length) served++;
+      if (!period.hasServed && period.majority.length < nodeCount) served++;
       if (!period.hasServed) undecided.set(period.majority.join(), null);
       period.hasServed = true;
       period.sinceMs = nowMs;
@@ -175,7 +182,7 @@ function periodResults(system: Definition, view: ClusterView) {
       record(period, nowMs);
       const { seen, majority } = period;
       const isLong = seen.attempts.length > 0 && seen.lengthMs(nowMs) >= recoveryTimeoutMs(system) / 2;
-      if (seen.evidence(nowMs, majority).length > 0 || (isLong && !undecided.has(majority.join())))
+      if (seen.evidence(nowMs, withClients(majority)).length > 0 || (isLong && !undecided.has(majority.join())))
         undecided.set(majority.join(), describe(period, nowMs));
     },
     verdict(lastingKind: string | undefined): Verdict {

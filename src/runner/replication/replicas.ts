@@ -117,8 +117,8 @@ async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: 
 export function statusAgreement(run: Run): () => boolean {
   if (!isClaimed(run.subject.system, claim)) return () => true;
   const compare = replicaComparison();
-  return () =>
-    compare(run.plan.nodes.flatMap((node) => [...lastPositions(run, node), ...lastMembers(run, node)])).length === 0;
+  const nodes = run.cluster.nodes.filter((node) => !neededBy(run.subject.system).includes(node));
+  return () => compare(nodes.flatMap((node) => [...lastPositions(run, node), ...lastMembers(run, node)])).length === 0;
 }
 
 /** Null if the run has ended with all faults healed, and with no failure that would explain a lagging node. */

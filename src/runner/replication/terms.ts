@@ -20,11 +20,12 @@ const counters = {
 
 /**
  * A node reports a term before it has stored it, and many systems never store their commit index. So both may be lower
- * after a restart; but no node can win a term below one that it has led.
+ * after a restart; but no node can win a term below one that it has led. Each group has its own terms.
  */
-export function termsWatch(system: SystemFace, nodes: readonly NodeId[]) {
+export function termsWatch(system: SystemFace, ...groups: readonly (readonly NodeId[])[]) {
+  const nodes = groups.flat();
   const processes = new Map<NodeId, Process>();
-  const leaders = new Map<number, NodeId>();
+  const leaders = new Map<string, NodeId>();
   const problems = new Map<Claim, { readonly text: string; readonly atMs: number }>();
   const reported = new Set<Claim>();
   const lastLed = new Map<NodeId, number>();
@@ -38,12 +39,13 @@ export function termsWatch(system: SystemFace, nodes: readonly NodeId[]) {
   const onLeader = (node: NodeId, { term }: Process, atMs: number): void => {
     if (term === undefined) return;
     reported.add('one-leader-per-term');
-    const other = leaders.get(term) ?? node;
+    const key = `${groups.findIndex((group) => group.includes(node))} ${term}`;
+    const other = leaders.get(key) ?? node;
     if (other !== node)
       fail('one-leader-per-term', `${node} became leader of term ${term}, which ${other} had led`, atMs);
     const ledBefore = lastLed.get(node) ?? term;
     if (term < ledBefore) fail('monotonic-terms', `${node} led term ${ledBefore}, and later term ${term}`, atMs);
-    leaders.set(term, node);
+    leaders.set(key, node);
     lastLed.set(node, term);
   };
   const verdictOf = (claim: Claim, summary: string, needs: string): Verdict => {

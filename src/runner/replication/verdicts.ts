@@ -24,7 +24,8 @@ export function claimVerdicts(run: Run, liveness: Verdict | undefined): Readonly
 function majorityVerdict({ plan, notes, subject }: Run, liveness: Verdict | undefined): Verdict {
   const verdict = notes.replication.progressVerdict();
   if (verdict !== null && verdict.isChecked !== false) return verdict;
-  if (plan.nodes.length < 3) return notApplicable('it needs at least three nodes');
+  if (notes.replication.groups.every(({ nodes }) => nodes.length < 3))
+    return notApplicable('it needs at least three nodes');
   const quorum = plan.progress?.quorum ?? plan.nodes;
   if (quorum.length < plan.nodes.length && isClaimed(subject.system, 'majority-progress')) {
     if (liveness?.valid !== true)

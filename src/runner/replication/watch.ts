@@ -11,10 +11,11 @@ import type { Coverage } from '../../store/coverage.ts';
 import { isTimed, reactiveOf, siteSearchOf, type RunPlan } from '../../store/plan.ts';
 import type { Subject } from '../extensions.ts';
 import { isAmong } from '../liveness.ts';
-import { CoverageWatch, snapshotProbe } from './coverage.ts';
+import { coverageWatch, snapshotProbe } from './coverage.ts';
 import { majorityProgress, toleratesMinority } from './majority-progress.ts';
 import { termsWatch } from './terms.ts';
 import type { Abilities } from '../abilities.ts';
+import { scenarioGroups, type NodeGroup } from '../../../systems/groups.ts';
 
 /** A node has reported that it leads. */
 export interface Election {
@@ -29,7 +30,6 @@ export function replicationWatch(
   target: NemesisTarget,
   can: Pick<Abilities, 'runPrograms' | 'readStatus' | 'observeService'>,
 ) {
-  const { nodes } = plan;
   /** In a workload that only reads, reads have to show that the system serves. */
   let onlyReads = true;
   const isUpdate = (operation: Operation): boolean => {
@@ -38,20 +38,28 @@ export function replicationWatch(
     onlyReads &&= isRead;
     return onlyReads || !isRead;
   };
-  const view = new ClusterView(nodes, target, isUpdate);
-  const terms = termsWatch(system, nodes);
+  const withView = (group: NodeGroup) => ({ ...group, view: new ClusterView(group.nodes, target, isUpdate) });
+  const [first, ...others] = scenarioGroups(system, plan);
+  const groups = [withView(first), ...others.map(withView)] as const;
+  const [{ view }] = groups;
+  const backends = groups.filter(({ hasClients }) => !hasClients).map((group) => group.view);
+  /** Each node is in one of these. */
+  const tiers = [view, ...backends];
+  const nodes = tiers.flatMap((tier) => tier.nodes);
+  const terms = termsWatch(system, ...tiers.map((tier) => tier.nodes));
   // A campaign of servers has few runs, so its summary would deny what happened in those that don't count.
   const alwaysCounts = can.runPrograms && can.readStatus && plan.course.kind === 'drawn';
   const isCovered = nodes.length > 1 && (alwaysCounts || isTimed(plan.course) || reactiveOf(plan) !== undefined);
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
-  const coverage = isCovered && can.observeService ? new CoverageWatch(view, reportsSnapshots) : null;
+  const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots) : null;
   // Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again.
   const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
   const hasBadDisk = plan.badDisk !== undefined;
   const checksProgress = hasBadDisk || isTimed(plan.course) || isListedTest || siteSearchOf(plan)?.failovers === true;
   const progress =
-    checksProgress && can.observeService && toleratesMinority(system, nodes.length)
+    checksProgress && can.observeService && tiers.some((tier) => toleratesMinority(system, tier.nodes.length))
       ? majorityProgress(system, view, {
+          backends,
           faults,
           hasBadDisk,
           hasLivenessPhase: plan.progress !== null,
@@ -66,7 +74,9 @@ export function replicationWatch(
   /** The exits of the cluster's shutdown are no faults. */
   let isOver = false;
   return {
+    /** Of the nodes with clients. */
     view,
+    groups,
     elections,
     /** A server's last status. */
     probesOf: (node: NodeId): Fields => probes.get(node) ?? {},
@@ -76,15 +86,16 @@ export function replicationWatch(
       if (can.runPrograms && isStatus)
         probes.set(event.node, { ...probes.get(event.node), [event.name]: event.detail ?? null });
       if (isOver) return;
-      if (event.kind === 'probe' && event.name === 'role' && isLeading(event.detail) && nodes.includes(event.node))
+      if (event.kind === 'probe' && event.name === 'role' && isLeading(event.detail) && plan.nodes.includes(event.node))
         elections.push({ atMs, node: event.node });
       terms.onNodeEvent(event, atMs);
-      if (needsView) view.onNodeEvent(event);
+      if (needsView) for (const group of groups) group.view.onNodeEvent(event);
       coverage?.onNodeEvent(event, atMs);
     },
     onOperation(operation: Operation): void {
       if (!needsView) return;
-      const update = view.onOperation(can.observeService ? operation : { ...operation, node: '' });
+      const seen = can.observeService ? operation : { ...operation, node: '' };
+      const [update = null] = groups.map((group) => group.view.onOperation(seen));
       coverage?.onOperation(operation, update);
       progress?.onOperation(operation);
     },

@@ -26,14 +26,15 @@ export interface Directed extends TrialParts {
 const pausesMs = [1, 200, 800, 3000];
 
 /** Under a steady load, no scenario begins while replicas lag or differ. The run's final checks then see that state. */
-export async function settle(run: Run, { view, wait, struck, untilListens }: Stage): Promise<boolean> {
+export async function settle(run: Run, { groups, wait, struck, untilListens }: Stage): Promise<boolean> {
   await wait.sleep(10);
   if (struck.size === 0) return true;
   for (const node of struck) await untilListens(node);
   await wait.recovery();
   await wait.until(statusAgreement(run), Infinity);
   // After a failover the old leader may still report its role, and a new one may not yet.
-  await wait.until(() => !view.hasLeaders || view.leaders().length === 1, wait.failoverMs());
+  for (const { view, wait: own } of groups)
+    await own.until(() => !view.hasLeaders || view.leaders().length === 1, own.failoverMs());
   return true;
 }
 

@@ -38,8 +38,9 @@ function caller({ run, clients, prng }: TrialParts, source: WorkloadSource) {
     mix === 'update'
       ? source.drawChange(thread)
       : ((mix === 'read' ? source.read(state.key) : null) ?? source.draw(thread));
-  /** Starts no call if all clients of the node are busy. */
-  const start = (mix: Mix | What, node = nodeFor(mix)): readonly Call[] => {
+  /** Starts no call if all clients of the node are busy. A node without clients is reached through any other. */
+  const start = (mix: Mix | What, wanted?: NodeId): readonly Call[] => {
+    const node = wanted !== undefined && nodes.includes(wanted) ? wanted : nodeFor(mix);
     const thread = clients.threadAt(nodes.indexOf(node));
     if (thread === undefined || nodes[thread % nodes.length] !== node || run.cluster.listens?.(node) === false)
       return [];
@@ -133,7 +134,8 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
     untilReplaced: (victims) => untilServed(prng.shuffle(plan.nodes.filter((node) => !victims.includes(node)))),
     /** A success is not enough, since the client or the node may have passed the update on. Some followers refuse all. */
     async untilCaughtUp(node, isDone) {
-      const wanted = Math.max(...plan.nodes.map(appliedAt));
+      const peers = replication.groups.find(({ nodes }) => nodes.includes(node))?.nodes ?? [];
+      const wanted = Math.max(...peers.map(appliedAt));
       const earliestMs = time.nowMs() + durationsMs.wait.recovery;
       const hasApplied = (): boolean => time.nowMs() >= earliestMs && appliedAt(node) >= wanted;
       const follows = (): boolean => refuses(node) && replication.view.follows(node) && hasApplied();

@@ -74,13 +74,18 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   };
   const planFor = (kind: RemovalKind, victims: readonly NodeId[]): FaultPlan => {
     const nodes = machines.filter((node) => victims.includes(node));
-    const shape = nodes.length === 1 ? 'one' : nodes.length === plan.nodes.length ? 'all' : 'minority';
+    const isWholeGroup =
+      kind !== 'partition' &&
+      kind !== 'pause' &&
+      run.notes.replication.groups.some((group) => group.nodes.every((node) => nodes.includes(node)));
+    const shape = nodes.length === 1 ? 'one' : isWholeGroup ? 'all' : 'minority';
     return kind === 'partition'
       ? { shape, groups: [nodes, machines.filter((node) => !nodes.includes(node))] }
       : { shape, nodes };
   };
   return {
     machines,
+    capabilities: faults.target.capabilities,
     inject: injectAll,
     start,
     transient: isPrimitive ? [] : transientKinds(run, kinds),

@@ -13,7 +13,7 @@ import {
   restartBudget,
   scenarioCosts,
 } from '../../../nemesis/scenarios/odds.ts';
-import type { Stage } from '../../../nemesis/scenarios/stage.ts';
+import type { Group, Injector, Stage } from '../../../nemesis/scenarios/stage.ts';
 import { steadyLoad } from '../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../nemesis/scenarios/waits.ts';
 import { random } from '../../core/random.ts';
@@ -26,6 +26,7 @@ import { inspect, settle, type Directed } from './after-scenario.ts';
 import { directedLoad } from './directed-load.ts';
 import { injectorOf, nemesisOperations } from './injector.ts';
 import { badDiskSelection, harmedDisk, hasGivenUp } from './harmed-disk.ts';
+import { missingKinds } from '../role-faults.ts';
 
 const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */
@@ -85,8 +86,7 @@ type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario' | 'cost'> &
 
 async function play(run: Run, { schedule, pause, primitives, load, ...forDriver }: PlayOptions): Promise<void> {
   const { plan, subject, cluster, time, notes, can } = run;
-  const { view } = notes.replication;
-  const { untilMs = Infinity, isShuffled = false, outageMs } = reactiveOf(plan) ?? {};
+  const { untilMs = Infinity, isShuffled = false, mayOverrun = false, outageMs } = reactiveOf(plan) ?? {};
   const search = siteSearchOf(plan);
   const nemesis = nemesisOperations(run);
   const isInitial = ({ kind }: ScheduledFault): boolean =>
@@ -95,22 +95,14 @@ async function play(run: Run, { schedule, pause, primitives, load, ...forDriver 
   // With a Byzantine node, one more fault may rightly stop the system. Waiting for it would use up the run.
   const mayStall = later.length < schedule.length;
   const recoveryMs = can.observeService && !mayStall ? recoveryTimeoutMs(subject.system) : blindWaitMs;
-  const wait = new Waits({
-    view,
-    pause,
-    recoveryMs,
-    mayHideLeader: can.runPrograms,
-    nowMs: time.nowMs,
-    backoffMs: () => notes.replication.backoffMs(time.nowMs()),
-  });
+  const groups = groupsOf(run, { pause, load, recoveryMs, mayStall, faults: injectorOf(run, primitives, nemesis) });
+  const [{ wait }] = groups;
   const catalog = new Catalog(search?.tried ?? []);
   const watch = search !== undefined && (cluster.native?.() ?? null) !== null ? cluster.faults.sites : undefined;
   const stage: Stage = {
-    view,
-    wait,
+    ...groups[0],
+    groups,
     random: random(plan.seed, 'scenarios'),
-    load: load ?? steadyLoad(wait),
-    faults: injectorOf(run, primitives, nemesis),
     sites:
       watch === undefined
         ? null
@@ -128,7 +120,6 @@ async function play(run: Run, { schedule, pause, primitives, load, ...forDriver 
       ),
     struck: new Set(),
     disk: harmedDisk(run, primitives, nemesis),
-    toleratesMinority: !mayStall && toleratesMinority(subject.system, view.nodes.length),
     toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
     isOpening: !isShuffled && search === undefined,
     outageMs: outageMs ?? (can.outlastTimeouts && isTimed(plan.course) ? durationsMs.outageInTests : 0),
@@ -141,6 +132,9 @@ async function play(run: Run, { schedule, pause, primitives, load, ...forDriver 
     ...(stage.disk === undefined ? selection(run, stage) : badDiskSelection(stage)),
     ...forDriver,
     untilMs,
+    mayOverrun,
+    recoveryMs,
+    missingKinds: (role) => missingKinds(run, role),
     nowMs: time.nowMs,
     schedule: later.filter(({ kind }) => plan.avoid?.includes(kind) !== true),
     avoid: plan.avoid ?? [],
@@ -155,18 +149,62 @@ async function play(run: Run, { schedule, pause, primitives, load, ...forDriver 
   if (search !== undefined) notes.trials.sites = catalog.coverage();
 }
 
+interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
+  readonly load: Group['load'] | undefined;
+  readonly faults: Injector;
+  readonly mayStall: boolean;
+}
+
+function groupsOf(run: Run, { load, faults, mayStall, ...forWaits }: GroupOptions): Stage['groups'] {
+  const { plan, subject, time, can } = run;
+  const { groups, backoffMs } = run.notes.replication;
+  const [first, ...others] = groups;
+  const groupOf = ({ name, hasClients, view }: typeof first): Group => {
+    const wait = new Waits({
+      ...forWaits,
+      view,
+      mayHideLeader: can.runPrograms,
+      nowMs: time.nowMs,
+      backoffMs: () => backoffMs(time.nowMs()),
+    });
+    return {
+      name,
+      hasClients,
+      view,
+      wait,
+      load: load ?? steadyLoad(wait),
+      // A change of the members names all nodes with clients.
+      faults: view === first.view ? faults : withoutMembership(faults),
+      toleratesMinority: !mayStall && toleratesMinority(subject.system, view.nodes.length),
+    };
+  };
+  // The checks of a run with a bad disk excuse only a node with clients.
+  return [groupOf(first), ...(plan.badDisk === undefined ? others.map(groupOf) : [])];
+}
+
+const withoutMembership = (faults: Injector): Injector => ({
+  ...faults,
+  allows: (kind) => kind !== 'membership' && faults.allows(kind),
+  transient: faults.transient.filter(({ kind }) => kind.name !== 'membership'),
+});
+
 /** Which scenarios the plan asks for. */
 function selection(
   { plan }: Run,
   { random: prng, sites, isOpening }: Stage,
-): Pick<DriverOptions, 'opening' | 'weights' | 'extraStepOdds'> {
+): Pick<DriverOptions, 'hasEssentials' | 'opening' | 'weights' | 'extraStepOdds'> {
   const search = siteSearchOf(plan);
   if (reactiveOf(plan)?.outageMs !== undefined) return { opening: ['longOutages'], weights: () => ({}) };
   const named = plan.opening?.filter(isScenarioName);
   // A test is a single run, so it can't leave the extra steps to another.
   const extraStepOdds = isTimed(plan.course) ? composition.oddsInTests : prng.pick(composition.odds);
   if (search === undefined)
-    return { extraStepOdds, opening: named ?? (isOpening ? opening : []), weights: () => weights.failovers };
+    return {
+      extraStepOdds,
+      hasEssentials: isOpening && named === undefined,
+      opening: named ?? (isOpening ? opening : []),
+      weights: () => weights.failovers,
+    };
   if (search.failovers !== true) return { opening: named ?? [], weights: () => weights.sites };
   const { isPlain = false } = search;
   return {

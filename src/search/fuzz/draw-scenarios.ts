@@ -4,12 +4,19 @@ import type { FaultKind } from '../../../nemesis/fault.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { runsGo } from '../../../systems/server.ts';
 import { isClaimed } from '../../runner/claims.ts';
-import { withReactiveFaults, type ReactiveFaults, type RunPlan, type SiteSearch } from '../../store/plan.ts';
+import {
+  versionWith,
+  withReactiveFaults,
+  type ReactiveFaults,
+  type RunPlan,
+  type SiteSearch,
+} from '../../store/plan.ts';
 import { drawPlan, type Choices } from './draw-plan.ts';
-import type { Setup } from './draw-setup.ts';
+import { groupsOf, type Setup } from './draw-setup.ts';
 import { drawTests } from './draw-tests.ts';
 import { drawTrials } from './draw-trials.ts';
 import { swarm } from './swarm.ts';
+import { faultKinds } from '../../../nemesis/index.ts';
 
 const { rates, lengthsMs, outagesMs } = swarm.scenarios;
 
@@ -26,13 +33,23 @@ function drawSteady(setup: Setup, choices: Choices, pace: keyof typeof rates.cal
 /** Many failovers for one start of the cluster, with few operations. Each other kind of fault has these odds. */
 export function drawFailovers(setup: Setup, odds: number, isShuffled: boolean): RunPlan {
   const prng = setup.draw('failovers');
-  const isWanted = (name: string): boolean => isRemoval(name) || setup.hintedKinds.includes(name);
+  const mayOverrun = !isShuffled && setup.can.runPrograms;
+  // Timed faults choose their nodes at random, so only this run is sure to give each role each kind.
+  const ofRoles = mayOverrun && groupsOf(setup).length > 1 ? faultKinds.map(({ name }) => name) : [];
+  const isWanted = (name: string): boolean =>
+    isRemoval(name) || ofRoles.includes(name) || setup.hintedKinds.includes(name);
   const kinds = setup.kinds.filter((kind) => mayOverlap(kind) && (isWanted(kind.name) || prng.next() < odds));
-  const lengthMs = setup.can.runPrograms ? lengthsMs.programs : lengthsMs.protocols;
+  // A run has to be longer than one failover.
+  const ofProgramsMs = Math.max(lengthsMs.programs, 1500 * (setup.system.recoversWithinS ?? 0));
+  const lengthMs = setup.can.runPrograms ? ofProgramsMs : lengthsMs.protocols;
   // So that the first run of a campaign checks this claim.
   const hasBareQuorum = !isShuffled && isClaimed(setup.system, 'majority-progress');
   const plan = drawSteady(setup, { kinds, hasBareQuorum, lengthMs, intervalMs: 1500 }, 'usual');
-  return withReactiveFaults(plan, { untilMs: plan.progress?.fromMs ?? lengthMs, isShuffled });
+  return withReactiveFaults(plan, {
+    untilMs: plan.progress?.fromMs ?? lengthMs,
+    isShuffled,
+    ...(mayOverrun && { mayOverrun }),
+  });
 }
 
 /** A run with no faults but those of its scenarios. Random delays would blur them, as they would trials. */
@@ -47,8 +64,8 @@ function drawOnlyScenarios(setup: Setup, reactive: ReactiveFaults, pace: keyof t
 /** The opening has the longest outage, since a timeout fires in every outage that is longer. */
 export function drawLongOutages(setup: Setup, isOpening: boolean): RunPlan {
   const outageMs = isOpening ? Math.max(...outagesMs) : setup.draw('outage').pick(outagesMs);
-  // Each outage may be followed by as long a backoff, and as long a recovery.
-  const untilMs = 4 * outageMs * setup.nodes.length;
+  // Only an upper bound: two rounds, with a backoff and a recovery after each outage, must fit into its first half.
+  const untilMs = 12 * outageMs * groupsOf(setup).flatMap(({ nodes }) => nodes).length;
   return drawOnlyScenarios(setup, { untilMs, outageMs, isShuffled: !isOpening }, 'sparse');
 }
 
@@ -83,5 +100,9 @@ export function withStartFault(plan: RunPlan, { can, system, draw }: Setup, isOp
   const applies = can.runPrograms && can.failOver && can.readStatus && can.chooseSize && system.needs === undefined;
   if (!applies || kinds.length === 0 || (!isOpening && prng.next() >= odds)) return plan;
   const times = { atMs: prng.pick(afterMs), forMs: prng.pick(forMs) };
-  return { ...plan, version: 5, startFault: { kind: prng.pick(kinds), node: prng.pick(plan.nodes), ...times } };
+  return {
+    ...plan,
+    version: versionWith(plan, 5),
+    startFault: { kind: prng.pick(kinds), node: prng.pick(plan.nodes), ...times },
+  };
 }

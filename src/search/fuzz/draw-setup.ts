@@ -16,6 +16,7 @@ import type { Workload } from '../../workloads/workload.ts';
 import { swarm } from './swarm.ts';
 import { abilitiesOf, type Abilities } from '../../runner/abilities.ts';
 import { baseName } from '../../history/nemesis-record.ts';
+import { scenarioGroups } from '../../../systems/groups.ts';
 
 interface ChosenWorkload {
   /** As the user named it: a name or a path. */
@@ -126,6 +127,9 @@ export function withFewestNodes(setup: Setup, least = 1): Setup {
   const sizes = (system.sizes ?? swarm.sizes).filter((size) => size >= least);
   return sizes.length === 0 ? setup : drawSetup({ ...options, nodes: options.nodes ?? Math.min(...sizes) }, seed);
 }
+
+export const groupsOf = ({ system, nodes, machines }: Setup) =>
+  scenarioGroups(system, { nodes, needs: machines.slice(nodes.length) });
 
 export const kindsNamed = ({ kinds }: Setup, ...names: readonly string[]): readonly FaultKind[] =>
   kinds.filter(({ name }) => names.includes(name));

@@ -4,10 +4,10 @@
  */
 
 import { neededBy } from '../../../systems/server.ts';
-import type { RunPlan } from '../../store/plan.ts';
+import { versionWith, type RunPlan } from '../../store/plan.ts';
 import type { WorkloadMix } from '../../workloads/workload.ts';
 import { drawPlan, withShapes, type Choices } from './draw-plan.ts';
-import { drawSetup, kindsNamed, withFewestNodes, type Setup, type SwarmOptions } from './draw-setup.ts';
+import { drawSetup, groupsOf, kindsNamed, withFewestNodes, type Setup, type SwarmOptions } from './draw-setup.ts';
 import { connectionMoves, drawTrials, faultMoves, raceMoves, someOf } from './draw-trials.ts';
 import { withStartFault, drawEveryFault, drawFailovers, drawLongOutages, drawSiteSearch } from './draw-scenarios.ts';
 import { swarm } from './swarm.ts';
@@ -49,7 +49,7 @@ const isNativeCluster = ({ can, system }: Setup): boolean =>
 
 function allowsDirectedFailovers(setup: Setup): boolean {
   const { failOver, checkByKey, stopAtSites, directLoad, readStatus } = setup.can;
-  const isCluster = failOver && checkByKey && setup.nodes.length >= 3;
+  const isCluster = failOver && checkByKey && groupsOf(setup).some(({ nodes }) => nodes.length >= 3);
   return isCluster && allowsSiteSearch(setup) && (stopAtSites || (directLoad && readStatus));
 }
 
@@ -315,7 +315,7 @@ export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
     options.isNativeGo === true
       ? {
           ...drawn,
-          version: drawn.version === 5 ? 5 : 4,
+          version: versionWith(drawn, 4),
           simulator: { ...simulator, os: { ...simulator.os, nativeGo: true } },
         }
       : drawn;
@@ -323,7 +323,7 @@ export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
   const isNative = options.hasLinuxPrograms === true || plan.simulator.os?.nativeGo === true;
   if (seed % ownEvery === 0) return withStartFault(plan, setup, isOpening);
   if (!isNative) return plan;
-  return { ...plan, version: plan.version === 5 ? 5 : 4, startSeed: Math.ceil(seed / groupSize) };
+  return { ...plan, version: versionWith(plan, 4), startSeed: Math.ceil(seed / groupSize) };
 }
 
 /** Clients with uncommon behaviour, and long transactions. */

@@ -5,7 +5,7 @@
 
 import { listOf } from '../../core/json.ts';
 import { pickWeighted, random, type Random } from '../../core/random.ts';
-import { reactiveOf, siteSearchOf, plannedFaults, type RunPlan } from '../../store/plan.ts';
+import { versionWith, reactiveOf, siteSearchOf, plannedFaults, type RunPlan } from '../../store/plan.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 
 interface KnownClass {
@@ -66,7 +66,8 @@ export function steering(
 
 /** Scenarios read `avoid` themselves. Timed faults and trials lose those kinds here; null if that removes none, or all. */
 function avoiding(plan: RunPlan, names: readonly string[]): RunPlan | null {
-  if ((reactiveOf(plan) ?? siteSearchOf(plan)) !== undefined) return { ...plan, version: 5, avoid: names };
+  if ((reactiveOf(plan) ?? siteSearchOf(plan)) !== undefined)
+    return { ...plan, version: versionWith(plan, 5), avoid: names };
   const { course } = plan;
   const planned = new Set(plannedFaults(plan));
   const avoid = names.filter((name) => planned.has(name));
@@ -77,7 +78,7 @@ function avoiding(plan: RunPlan, names: readonly string[]): RunPlan | null {
     ([node, kinds]) => [node, kinds.filter(isKept)] as const,
   );
   const trials = course.trials && { trials: { ...course.trials, faults: Object.fromEntries(byMachine) } };
-  return { ...plan, version: 5, avoid, course: { ...course, schedule, ...trials } };
+  return { ...plan, version: versionWith(plan, 5), avoid, course: { ...course, schedule, ...trials } };
 }
 
 /** Adds names until each sample has one. It prefers those that many samples share, and that have not been avoided in vain. */

@@ -6,7 +6,7 @@ import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import type { Subject } from '../../../runner/extensions.ts';
 import { isOfClass, nameNow } from '../../../runner/failures.ts';
 import { scenarioPlan, withScenario } from '../../../store/plan-scenario.ts';
-import { reactiveOf, siteSearchOf, type FailureRate, type RunPlan } from '../../../store/plan.ts';
+import { versionWith, reactiveOf, siteSearchOf, type FailureRate, type RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
 import { seedFailures } from '../seed-failures.ts';
 import { threadCpuMs, withOpenEnd } from '../shrink-listed.ts';
@@ -146,5 +146,10 @@ function narrowed(plan: RunPlan, names: readonly string[]): RunPlan | null {
   const first = names.find(isScenarioName);
   if (first === undefined) return null;
   const others = [...Object.keys(scenarios), ...Object.keys(conditions)].filter((name) => !names.includes(name));
-  return { ...plan, version: 5, opening: [first], avoid: [...new Set([...(plan.avoid ?? []), ...others])] };
+  return {
+    ...plan,
+    version: versionWith(plan, 5),
+    opening: [first],
+    avoid: [...new Set([...(plan.avoid ?? []), ...others])],
+  };
 }

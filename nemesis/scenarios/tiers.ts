@@ -1,0 +1,87 @@
+/** Scenarios for systems of several tiers, such as proxies, replicas and a coordinator. No cut separates a node from its own clients. */
+
+import type { NodeId } from '../../systems/protocol.ts';
+import type { FaultPlan } from '../fault.ts';
+import { atRole } from '../selection/role.ts';
+import { split } from '../topology.ts';
+import { durationsMs } from './odds.ts';
+import type { Stage } from './stage.ts';
+import { keepCalling, leaderOf, remove } from './steps.ts';
+
+const clientNodes = ({ groups }: Stage): readonly NodeId[] => groups[0].view.nodes;
+
+/** The other roles, and each dependency. */
+export function otherTiers({ view, groups, faults }: Stage): readonly (readonly NodeId[])[] {
+  const roles = groups.map((group) => group.view.nodes);
+  const dependencies = faults.machines.filter((machine) => !roles.flat().includes(machine));
+  return [...roles, ...dependencies.map((machine) => [machine])].filter((tier) =>
+    tier.every((node) => !view.nodes.includes(node)),
+  );
+}
+
+/** Cuts these links, and waits until another node takes over, or for longer than earlier failovers took. */
+async function cutFrom(stage: Stage, node: NodeId, others: readonly NodeId[]) {
+  const successor = stage.view.watchSuccessor([node]);
+  const heal = await stage.faults.start('partition', { shape: 'random', edges: split([[node], others]) });
+  stage.struck.add(node);
+  stage.load.start('update', node);
+  const timeoutMs = Math.max(durationsMs.crashDetection, 1.5 * stage.wait.failoverMs());
+  await keepCalling(stage, timeoutMs, () => successor() !== undefined);
+  return { heal, isReplaced: successor() !== undefined };
+}
+
+/** Leaves the node only the nodes that have clients. */
+export function cutFromBackends(stage: Stage, node: NodeId) {
+  const others = stage.faults.machines.filter((other) => other !== node && !clientNodes(stage).includes(other));
+  return cutFrom(stage, node, others);
+}
+
+/** Where no node reports that it leads, the first one usually does at the start. */
+export const likelyLeader = (stage: Stage): NodeId =>
+  (stage.isOpening && !stage.view.hasLeaders ? stage.view.nodes[0] : undefined) ?? leaderOf(stage);
+
+/** The leader loses another tier, such as its coordinator, and still reaches its replicas. */
+export async function tierCut(stage: Stage): Promise<void> {
+  const { load, random, isOpening } = stage;
+  const leader = leaderOf(stage);
+  const tiers = otherTiers(stage);
+  const backends = tiers.flat().filter((node) => !clientNodes(stage).includes(node));
+  const lost = isOpening && backends.length > 0 ? backends : random.pick(tiers);
+  if (!(await cutFrom(stage, leader, lost)).isReplaced) return;
+  await load.untilServed(stage.view.nodes.filter((node) => node !== leader));
+  load.start('read', leader);
+  await keepCalling(stage, durationsMs.afterFault);
+}
+
+/**
+ * A leader behind proxies keeps only those, and so gets updates that it can't replicate. If that starts no failover, it
+ * loses the proxies too, since they may be what detects a failure.
+ */
+export async function leaderBehindProxies(stage: Stage): Promise<void> {
+  const { view, faults, load } = stage;
+  const leader = likelyLeader(stage);
+  const { isReplaced } = await cutFromBackends(stage, leader);
+  load.nextKey();
+  if (isReplaced) await keepCalling(stage, durationsMs.crashDetection);
+  await faults.takeOut('partition', [leader]);
+  await (isReplaced ? load.untilServed(view.nodes) : load.untilReplaced([leader]));
+}
+
+/** The nodes of all roles crash at once, so that no tier can hide what another has lost. */
+export async function crashOfAllRoles(stage: Stage): Promise<void> {
+  await stage.load.call('update', leaderOf(stage));
+  await remove(stage, 'crash', [...new Set(stage.groups.flatMap(({ view }) => view.nodes))]);
+}
+
+/** A simple fault of this kind at the stage's group, whose effect can be measured. Undefined if there is none. */
+export function drawAtGroup({ name, view, faults, random }: Stage, kindName: string): FaultPlan | undefined {
+  const fault = faults.transient.find(({ kind }) => kind.name === kindName);
+  if (fault === undefined) return undefined;
+  const { aimed = [], repeating = [], notFirst = [] } = fault.kind;
+  const limited = atRole(fault.kind, name, (node) => view.nodes.includes(node));
+  const shapes = limited
+    .shapes(faults.machines, faults.capabilities)
+    .filter((shape) => fault.shapes.includes(shape) && ![...aimed, ...repeating, ...notFirst].includes(shape));
+  if (shapes.length === 0) return undefined;
+  return limited.draw(random, faults.machines, shapes.includes('one') ? 'one' : random.pick(shapes));
+}

@@ -1,0 +1,54 @@
+/**
+ * The verdicts on a system with a proxy, servers that hold a lease of 30 s, and a store.
+ * @module-tag long
+ */
+
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { ResultsRecord } from '../../src/store/run.ts';
+import { clew } from '../cli/clew.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+const folder = temporaryFolder('tiers');
+const system = './test/verdicts/tiers.clew.mjs';
+const test = `test ${system} --cluster sim --seed 1 --rate 3`;
+
+async function run(line: string) {
+  const store = mkdtempSync(join(folder, 'store-'));
+  const result = await clew([...line.split(' '), '--store', store]);
+  return { ...result, file: (name: string) => readFileSync(join(store, 'latest', name), 'utf8') };
+}
+
+it('a default test outlasts the lease, and gives each role each fault', async () => {
+  const { code, stdout, file } = await run(test);
+  expect(code, stdout).toBe(0);
+  expect(stdout).not.toContain('not checked');
+  const { roles = [], coverage } = JSON.parse(file('results.json')) as ResultsRecord;
+  expect(roles.map(({ role }) => role)).toEqual(['proxy', 'store', 'server']);
+  for (const { role, faults } of roles)
+    for (const kind of ['partition', 'kill', 'pause', 'power']) expect(faults[kind], role + kind).toBeGreaterThan(0);
+  expect(coverage?.deposedLeaders).toBeGreaterThan(0);
+  expect(file('report.html')).toContain('Faults by role');
+  expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 6 });
+  expect(JSON.parse(file('listed.json')).version).toBeLessThan(6);
+});
+
+it('a test keeps a given time limit, and names the roles that it had no time for', async () => {
+  const { stdout, file } = await run(`${test} --faults partition --time-limit 6`);
+  expect(stdout).toContain('not checked: fault partition:store');
+  expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 4 });
+});
+
+it('a default test cuts a leader from its coordinator while the proxy still reaches it', async () => {
+  const { code, stdout } = await run(`${test} --set bug=reads-after-lease --fail-fast`);
+  expect(stdout).toContain('✗ linearizable');
+  expect(code).toBe(1);
+});
+
+it('a campaign cuts the power of a role without clients', async () => {
+  const options = '--set bug=no-sync --faults power --seeds 1..5 --jobs 1 --no-shrink --fail-fast';
+  const { code, stdout } = await run(`fuzz ${system} ${options}`);
+  expect(stdout).toMatch(/not linearizable|lost/);
+  expect(code).toBe(1);
+});
