@@ -3,7 +3,7 @@
 import { systems } from '../systems/index.ts';
 
 const systemsPerNight = 3;
-export const groups = ['published', 'slow', 'services', 'linux', 'clusters'] as const;
+export const groups = ['published', 'slow', 'services', 'linux', 'clusters', 'products'] as const;
 
 export function planNight(night: number) {
   // A system without mutants, such as the canary, is there to test Clew itself.

@@ -186,15 +186,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
-      # The runner's image has Go and Maven. Its MySQL conflicts with MariaDB.
-      - name: Install the servers
-        run: |
-          sudo apt-get update
-          sudo apt-get purge -y 'mysql-server*' 'mysql-client*'
-          sudo rm -rf /var/lib/mysql /etc/mysql
-          curl --fail --location https://conda.anaconda.org/conda-forge/linux-64/micromamba-2.9.0-0.tar.bz2 |
-            sudo tar -xj -C /usr/local bin/micromamba
-          sudo env "PATH=$PATH" bench/published/install.sh /opt/servers
+      - uses: ./.github/actions/servers
       - name: Reproduce each result, and run its safe setting five times
         run: >-
           sudo env "PATH=$PATH:/opt/servers/bin" KAFKA_HOME=/opt/servers/kafka
@@ -211,6 +203,27 @@ jobs:
         with:
           name: published
           path: published/
+          retention-days: 14
+  # The default test on products with an unsafe and a safe setting: bench/published/products.ts.
+  products:
+    needs: plan
+    if: needs.plan.outputs.group == 'products'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 210
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - uses: ./.github/actions/servers
+      - run: >-
+          sudo env "PATH=$PATH:/opt/servers/bin" KAFKA_HOME=/opt/servers/kafka
+          npm run --silent bench -- published --products 3 --results products >> "$GITHUB_STEP_SUMMARY"
+      - if: always()
+        run: sudo chown -R "$USER" products
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: products
+          path: products/
           retention-days: 14
   # The test suites of CPython and Go, on Linux and in the simulator: test/linux-suites/RESULTS.md.
   linux-conformance:

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the servers of the published results on Debian 12 or Ubuntu 24.04: packages, and the rest into the folder $1.
+# Installs the servers of the published results and of products.ts on Debian 12 or Ubuntu 24.04: packages, and the rest into the folder $1.
 # Needs root, Go, Maven and micromamba. Afterwards, add $1/bin to PATH, and set KAFKA_HOME to $1/kafka.
 set -eu
 mkdir -p "$1/bin" "$1/kafka"
@@ -12,11 +12,18 @@ if [ ! -e /usr/sbin/policy-rc.d ]; then
   trap 'rm /usr/sbin/policy-rc.d' EXIT
 fi
 DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-  mariadb-server galera-4 rsync lsof rabbitmq-server etcd-server postgresql default-jre-headless nftables
+  mariadb-server galera-4 rsync lsof rabbitmq-server etcd-server postgresql default-jre-headless nftables \
+  haproxy python3-venv
 
 micromamba create -y -p "$PWD/mongodb" -c conda-forge mongodb=8.3.7
 micromamba create -y -p "$PWD/valkey" -c conda-forge valkey-server=9.1.0
 ln -sf "$PWD/mongodb/bin/mongod" "$PWD/valkey/bin/valkey-server" bin/
+
+micromamba create -y -p "$PWD/consul" -c conda-forge consul=1.7.3
+micromamba create -y -p "$PWD/garage" -c conda-forge garage=2.2.0
+/usr/bin/python3 -m venv patroni
+patroni/bin/pip install 'patroni[etcd3,psycopg2-binary]==4.1.6'
+ln -sf "$PWD/consul/bin/consul" "$PWD/garage/bin/garage" "$PWD/mongodb/bin/mongos" "$PWD/patroni/bin/patroni" bin/
 
 GOBIN="$PWD/bin" CGO_ENABLED=0 go install github.com/nats-io/nats-server/v2@v2.12.1
 

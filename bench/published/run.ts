@@ -1,19 +1,22 @@
 /**
  * `npm run bench -- published`: does Clew reproduce the anomalies that others have published, and are the safe settings
  * valid? It needs root, and the servers that install.sh installs. The n-th run of a command has the seed n.
+ * With `--products`, it measures the default test on the list of products.ts instead.
  */
 
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { jsonLines } from '../known-bugs/campaign.ts';
 import { cases, type Case } from './cases.ts';
-import { tableOf, withTable } from './table.ts';
-import { runTrial, tally, type Trial } from './trials.ts';
+import { products } from './products.ts';
+import { productTable, tableOf, withTable } from './table.ts';
+import { hasRightVerdicts, runTrial, tally, type Trial } from './trials.ts';
 
 interface Flags {
   readonly attempts: number;
   readonly safeRuns: number;
+  readonly products?: number;
   readonly results: string;
   readonly write?: string;
 }
@@ -23,19 +26,28 @@ function whole(text: string): number {
   return Number(text);
 }
 
+const namesOf = (list: readonly Case[]): string => list.map(({ name }) => name).join(', ');
+
 const command = new Command('npm run bench -- published')
-  .argument('[cases...]', `default: all of ${cases.map(({ name }) => name).join(', ')}`)
+  .argument('[cases...]', `default: all of ${namesOf(cases)}; with --products, all of ${namesOf(products)}`)
   .option('--attempts <count>', 'the most runs for an anomaly to show in', whole, 5)
   .option('--safe-runs <count>', 'valid runs that the safe setting needs', whole, 5)
+  .addOption(
+    new Option('--products <count>', 'run this many default tests of each product, unsafe and safe')
+      .argParser(whole)
+      .conflicts(['attempts', 'safeRuns', 'write']),
+  )
   .option('--results <dir>', 'where runs are kept; those that are there already count', 'store/published')
   .option('--write <file>', 'put the table of all cases into a Markdown file, such as bench/published/RESULTS.md')
   .parse();
 const flags = command.opts<Flags>();
+if (flags.products === 0) command.error('--products needs at least 1 test.');
+const known = flags.products === undefined ? cases : products;
 const selected =
   command.args.length === 0
-    ? cases
+    ? known
     : command.args.map(
-        (name) => cases.find((one) => one.name === name) ?? command.error(`There is no case ${name}: see --help.`),
+        (name) => known.find((one) => one.name === name) ?? command.error(`There is no case ${name}: see --help.`),
       );
 const directory = resolve(flags.results);
 const file = join(directory, 'trials.jsonl');
@@ -51,16 +63,32 @@ async function run(one: Case, side: 'unsafe' | 'safe'): Promise<void> {
   console.error(`${one.name}, ${side}, seed ${trial.seed}: ${verdict}`);
 }
 
-await mkdir(directory, { recursive: true });
-for (const one of selected) {
-  while (counts(one).shown.length === 0 && counts(one).unsafe.length < flags.attempts) await run(one, 'unsafe');
-  // A run without a verdict shows nothing, so another takes its place.
-  while (lacksSafeRuns(one) && counts(one).safe.length < 2 * flags.safeRuns) await run(one, 'safe');
+/** Resolves to whether each anomaly has shown, and each safe setting was valid. */
+async function reproduceAnomalies(): Promise<boolean> {
+  for (const one of selected) {
+    while (counts(one).shown.length === 0 && counts(one).unsafe.length < flags.attempts) await run(one, 'unsafe');
+    // A run without a verdict shows nothing, so another takes its place.
+    while (lacksSafeRuns(one) && counts(one).safe.length < 2 * flags.safeRuns) await run(one, 'safe');
+  }
+  const trials = jsonLines<Trial>(file);
+  console.log(tableOf(selected, trials));
+  if (flags.write !== undefined)
+    await writeFile(flags.write, withTable(await readFile(flags.write, 'utf8'), tableOf(cases, trials)));
+  const hasFailed = (one: Case): boolean =>
+    counts(one).shown.length === 0 || lacksSafeRuns(one) || counts(one).safe.some(({ valid }) => valid === false);
+  return !selected.some(hasFailed);
 }
-const trials = jsonLines<Trial>(file);
-console.log(tableOf(selected, trials));
-if (flags.write !== undefined)
-  await writeFile(flags.write, withTable(await readFile(flags.write, 'utf8'), tableOf(cases, trials)));
-const hasFailed = (one: Case): boolean =>
-  counts(one).shown.length === 0 || lacksSafeRuns(one) || counts(one).safe.some(({ valid }) => valid === false);
-if (selected.some(hasFailed)) process.exitCode = 1;
+
+/** No run is replaced here: a user who gets no verdict has not got the right one. */
+async function testProducts(count: number): Promise<boolean> {
+  for (const one of selected) {
+    for (const side of ['unsafe', 'safe'] as const) while (counts(one)[side].length < count) await run(one, side);
+  }
+  const trials = jsonLines<Trial>(file);
+  console.log(productTable(selected, trials));
+  return selected.every((one) => hasRightVerdicts(one, trials));
+}
+
+await mkdir(directory, { recursive: true });
+const hasPassed = await (flags.products === undefined ? reproduceAnomalies() : testProducts(flags.products));
+if (!hasPassed) process.exitCode = 1;

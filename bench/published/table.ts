@@ -1,8 +1,8 @@
-/** The table of published results in the track record. */
+/** The tables of published results, and of default tests on products. */
 
 import { quote } from '../../src/core/shell.ts';
 import type { Case } from './cases.ts';
-import { commandOf, tally, type Trial } from './trials.ts';
+import { commandOf, hasRightVerdicts, tally, type Trial } from './trials.ts';
 
 const opening = '<!-- published results -->';
 const closing = '<!-- end of published results -->';
@@ -27,18 +27,28 @@ function row(one: Case, trials: readonly Trial[]): readonly string[] {
   ];
 }
 
+function markdown(subject: string, cases: readonly Case[], trials: readonly Trial[]): string {
+  const head = [subject, 'tested', 'command', 'unsafe with', 'runs that show it', 'safe with', 'valid runs'];
+  const rows = [head, head.map(() => '---'), ...cases.map((one) => row(one, trials))];
+  return rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+export function productTable(products: readonly Case[], trials: readonly Trial[]): string {
+  const right = products.filter((one) => hasRightVerdicts(one, trials)).length;
+  const summary = `The default test gave the right verdicts on ${right} of these ${products.length} products.`;
+  return `${summary}\n\n${markdown('product', products, trials)}`;
+}
+
 export function tableOf(cases: readonly Case[], trials: readonly Trial[]): string {
   const tallies = cases.map((one) => tally(one, trials));
   const reproduced = tallies.filter(({ shown }) => shown.length > 0).length;
   const dates = [
     ...new Set(tallies.flatMap(({ unsafe, safe }) => [...unsafe, ...safe].map(({ date }) => date))),
   ].toSorted();
-  const head = ['published result', 'tested', 'command', 'unsafe with', 'runs that show it', 'safe with', 'valid runs'];
-  const rows = [head, head.map(() => '---'), ...cases.map((one) => row(one, trials))];
   return [
     `Clew reproduced ${reproduced} of these ${cases.length} results${dates.length === 0 ? '' : ` (${dates.join(', ')})`}.`,
     '',
-    ...rows.map((cells) => `| ${cells.join(' | ')} |`),
+    markdown('published result', cases, trials),
   ].join('\n');
 }
 

@@ -1,7 +1,7 @@
 /** Runs the commands of cases, and counts their outcomes. */
 
 import { readFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { quote } from '../../src/core/shell.ts';
 import type { Case } from './cases.ts';
@@ -30,6 +30,12 @@ export function tally(one: Case, trials: readonly Trial[]) {
   return { unsafe, shown, safe, valid: safe.filter(({ valid }) => valid === true) };
 }
 
+/** Whether at least two in three unsafe runs have shown the anomaly, and every safe run was valid. */
+export function hasRightVerdicts(one: Case, trials: readonly Trial[]): boolean {
+  const { unsafe, shown, safe, valid } = tally(one, trials);
+  return shown.length > 0 && 3 * shown.length >= 2 * unsafe.length && valid.length > 0 && valid.length === safe.length;
+}
+
 /** By system: the server's name, and a shell command that prints its version first. */
 const servers: Readonly<Record<string, readonly [string, string]>> = {
   mariadb: ['MariaDB', '/usr/sbin/mariadbd --version'],
@@ -41,6 +47,11 @@ const servers: Readonly<Record<string, readonly [string, string]>> = {
   kafka: ['Kafka', 'ls "$KAFKA_HOME/libs" | grep ^kafka-clients'],
   'nats-lists': ['NATS', 'nats-server --version'],
   'etcd-locks': ['etcd', 'etcd --version'],
+  patroni: ['Patroni', 'patroni --version'],
+  'mariadb-proxy': ['MariaDB', '/usr/sbin/mariadbd --version'],
+  consul: ['Consul', 'consul version'],
+  garage: ['Garage', 'garage --version'],
+  'mongodb-sharded': ['MongoDB', 'mongod --version'],
 };
 
 async function serverOf(system: string): Promise<string> {
@@ -72,7 +83,7 @@ export async function runTrial(one: Case, more: readonly string[], seed: number,
     command: commandOf(one, more),
     seed,
     date: new Date().toISOString().slice(0, 10),
-    server: await serverOf(one.common[0] ?? ''),
+    server: await serverOf(basename(one.common[0] ?? '', '.ts')),
   };
   try {
     const [{ directory }] = (JSON.parse(stdout) as { readonly runs: readonly [{ readonly directory: string }] }).runs;

@@ -118,7 +118,7 @@ export const system = defineSystem({
   settingNames: ['replication', 'ttl', 'etcds'],
   sizes: [3],
   paths: ['/usr/lib/postgresql/*/bin'],
-  install: 'apt-get install patroni python3-etcd etcd-server postgresql',
+  install: "apt-get install etcd-server postgresql pipx && pipx install 'patroni[etcd3,psycopg2-binary]'",
   // The lease has to expire, and in synchronous mode the new primary then needs a standby.
   recoversWithinS: 60,
   roles: {

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { cases, type Case } from '../../bench/published/cases.ts';
-import { tableOf, withTable } from '../../bench/published/table.ts';
+import { products } from '../../bench/published/products.ts';
+import { productTable, tableOf, withTable } from '../../bench/published/table.ts';
 import { commandOf, type Trial } from '../../bench/published/trials.ts';
 import { packageRoot } from '../../src/core/package.ts';
 
@@ -37,6 +38,18 @@ it('only the expected anomaly counts as reproduced, and only a valid run as safe
   expect(tableOf([one], [...others, trial(one.unsafe, false, ['lost'])])).toMatch(
     /reproduced 1 of .*\| 1 of 2: lost \|/s,
   );
+});
+
+it('a product needs the anomaly in two of three unsafe runs, and a valid verdict in every safe run', () => {
+  const [shown, missed, valid] = [trial(one.unsafe, false, ['lost']), trial(one.unsafe, true), trial([], true)];
+  expect(productTable([one], [shown, shown, missed, valid])).toContain('on 1 of these 1');
+  for (const trials of [[shown, missed, missed, valid], [shown, valid, trial([], 'unknown')], [shown], [valid]])
+    expect(productTable([one], trials)).toContain('on 0 of these 1');
+});
+
+it('the commands of products leave the faults and the load to Clew', () => {
+  const words = products.flatMap(({ common, unsafe, safe = [] }) => [...common, ...unsafe, ...safe]);
+  expect(new Set(words.filter((word) => word.startsWith('--')))).toEqual(new Set(['--set']));
 });
 
 it('RESULTS.md has the command of each case, and a place for a new table', () => {

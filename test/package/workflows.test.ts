@@ -51,6 +51,7 @@ it('all actions use supported versions, in the docs too', () => {
   const files = [
     ...workflows,
     '.github/actions/setup/action.yml',
+    '.github/actions/servers/action.yml',
     ...globSync(`${root}/{docs/**/*.md,*.md}`, { exclude: ['**/node_modules'] }).map((path) => relative(root, path)),
   ];
   const used = files.flatMap((file) =>
