@@ -31,7 +31,7 @@ it('a default test outlasts the lease, and gives each role each fault', async ()
   expect(coverage?.deposedLeaders).toBeGreaterThan(0);
   expect(file('report.html')).toContain('Faults by role');
   expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 6 });
-  expect(JSON.parse(file('listed.json')).version).toBeLessThan(6);
+  expect((JSON.parse(file('listed.json')) as { version: number }).version).toBeLessThan(6);
 });
 
 it('a test keeps a given time limit, and names the roles that it had no time for', async () => {
