@@ -1,7 +1,7 @@
 /** The lint rules. Those for `systems/` keep clocks, randomness, timers and promises out of protocols. */
 
 import { defineConfig, type OxlintConfig } from 'oxlint';
-import { typescriptRules } from './.ci/lint-rules.ts';
+import { javascriptRules, typescriptRules } from './.ci/lint-rules.ts';
 
 const byName = (names: readonly string[], message: string) => names.map((name) => ({ name, message }));
 
@@ -112,11 +112,10 @@ export default defineConfig<OxlintConfig>({
     'test/sim/nodejs/typescript/',
     'test/packages/cases/supplied/',
     'test/compat/released/',
-    'bench/known-bugs/node/',
-    'bench/known-bugs/go/',
-    '**/*.js',
-    '**/*.cjs',
-    '**/*.mjs',
+    // These assign undeclared variables on purpose.
+    'test/sim/nodejs/guards/{careless,strays}.cjs',
+    // The packages that these import are not installed here, so they have no types.
+    'bench/known-bugs/{node,go}/**/*.ts',
   ],
   rules: {
     ...typescriptRules,
@@ -131,6 +130,12 @@ export default defineConfig<OxlintConfig>({
     'typescript/consistent-type-definitions': 'off',
   },
   overrides: [
+    {
+      // Scripts, and the programs that tests and benchmarks run. tsconfig.json names those whose types are checked too.
+      files: ['**/*.{js,cjs,mjs}'],
+      env: { node: true, es2026: true },
+      rules: { ...javascriptRules, 'no-console': 'off', 'clew/no-restricted-syntax': 'off' },
+    },
     {
       files: ['{src,checkers,reports,systems,nemesis}/**/*.ts'],
       rules: { 'max-lines-per-function': ['error', { max: 100, skipBlankLines: true, skipComments: true }] },

@@ -1,7 +1,8 @@
-/** The strict and stylistic rule sets of typescript-eslint, for oxlint.config.ts. */
+/** The rule sets of oxlint.config.ts. */
 
 import type { DummyRuleMap } from 'oxlint';
 
+/** The strict and stylistic rules of typescript-eslint. */
 export const typescriptRules: DummyRuleMap = {
   'no-var': 'error',
   'prefer-rest-params': 'error',
@@ -106,4 +107,53 @@ export const typescriptRules: DummyRuleMap = {
   'typescript/require-await': 'off',
   // Objects here are records of closures; in classes protocols call each other's methods by name.
   'typescript/unbound-method': 'off',
+};
+
+/** JavaScript has no compiler to find these mistakes, and no types for the rules above. */
+export const javascriptRules: DummyRuleMap = {
+  ...Object.fromEntries(Object.keys(typescriptRules).map((name) => [name, 'off'])),
+  'constructor-super': 'error',
+  'for-direction': 'error',
+  'getter-return': 'error',
+  'no-async-promise-executor': 'error',
+  'no-class-assign': 'error',
+  'no-compare-neg-zero': 'error',
+  'no-cond-assign': 'error',
+  'no-const-assign': 'error',
+  'no-constant-binary-expression': 'error',
+  'no-constant-condition': 'error',
+  'no-debugger': 'error',
+  'no-dupe-class-members': 'error',
+  'no-dupe-else-if': 'error',
+  'no-dupe-keys': 'error',
+  'no-duplicate-case': 'error',
+  'no-empty-character-class': 'error',
+  'no-empty-pattern': 'error',
+  'no-ex-assign': 'error',
+  'no-fallthrough': 'error',
+  'no-func-assign': 'error',
+  'no-global-assign': 'error',
+  'no-import-assign': 'error',
+  'no-invalid-regexp': 'error',
+  'no-loss-of-precision': 'error',
+  'no-new-native-nonconstructor': 'error',
+  'no-obj-calls': 'error',
+  'no-self-assign': 'error',
+  'no-setter-return': 'error',
+  'no-shadow-restricted-names': 'error',
+  'no-sparse-arrays': 'error',
+  'no-this-before-super': 'error',
+  'no-undef': 'error',
+  'no-unreachable': 'error',
+  'no-unsafe-finally': 'error',
+  'no-unsafe-negation': 'error',
+  'no-unsafe-optional-chaining': 'error',
+  'no-unused-expressions': 'error',
+  'no-unused-labels': 'error',
+  'no-unused-private-class-members': 'error',
+  'no-useless-catch': 'error',
+  'no-useless-escape': 'error',
+  'no-var': 'error',
+  'use-isnan': 'error',
+  'valid-typeof': 'error',
 };

@@ -4,7 +4,11 @@ const { execSync } = require('node:child_process');
 const { writeFileSync } = require('node:fs');
 const { relative } = require('node:path');
 
-/** npm hides what scripts print, so this goes to the terminal itself. */
+/**
+ * npm hides what scripts print, so this goes to the terminal itself.
+ *
+ * @param {string} line
+ */
 function say(line) {
   try {
     if (process.platform !== 'win32') writeFileSync('/dev/tty', `\r${line}\n`, { flag: 'r+' });
@@ -13,7 +17,7 @@ function say(line) {
   }
 }
 
-const calledIn = process.env.INIT_CWD ?? process.cwd();
+const calledIn = process.env['INIT_CWD'] ?? process.cwd();
 if (relative(process.cwd(), calledIn).startsWith('..')) {
   say('clew: building from git, which takes some seconds; the packages of a release are built already');
   execSync('npm run build', { stdio: 'inherit' });

@@ -48,11 +48,12 @@ function pinnedPackage() {
   const { optionalDependencies } = require('../../packaging/node/package.json');
   const specifier = Object.entries(optionalDependencies)
     .map(([name, version]) => (version.startsWith('npm:') ? version.slice('npm:'.length) : `${name}@${version}`))
-    .find((one) => packageNames.includes(one.split('@')[0]));
+    .find((one) => packageNames.some((name) => one.startsWith(`${name}@`)));
   if (specifier === undefined) throw new Error(`npm has none for ${platform}`);
   return specifier;
 }
 
+/** @param {string} folder */
 function fetchNode(folder) {
   const specifier = pinnedPackage();
   process.stderr.write(`clew: fetching ${specifier} for Clew alone; your project stays on Node ${process.version}\n`);
@@ -60,7 +61,7 @@ function fetchNode(folder) {
   try {
     // npm verifies and caches the download. It runs in the project, whose .npmrc may name a registry.
     execSync(`npm pack ${specifier} --prefer-offline --loglevel=error`, {
-      cwd: process.env.INIT_CWD ?? process.cwd(),
+      cwd: process.env['INIT_CWD'] ?? process.cwd(),
       env: { ...process.env, npm_config_pack_destination: temporary },
       stdio: ['ignore', 'ignore', 'inherit'],
     });

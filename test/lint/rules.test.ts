@@ -136,6 +136,13 @@ describe('code anywhere', { tags: ['long'] }, () => {
   });
 });
 
+describe('JavaScript', { tags: ['long'] }, () => {
+  it.each(['js', 'cjs', 'mjs'])('in a .%s file may use the globals of Node, but no undefined name', async (ending) => {
+    expect(await reported(`test/server.${ending}`, 'console.log(process.pid, Buffer.alloc(1));')).toEqual([]);
+    expect(await reported(`test/server.${ending}`, 'console.log(proces.pid);')).toEqual(['no-undef']);
+  });
+});
+
 describe('the rules with types', { tags: ['long'] }, () => {
   it('report a floating promise, a switch that forgets a case, and a type error', async () => {
     const text = "export const f = (a: 'b' | 'c', g: () => Promise<void>): void => { switch (a) { case 'b': g(1); } };";

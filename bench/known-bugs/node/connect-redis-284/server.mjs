@@ -17,5 +17,5 @@ app.get('/session', (request, response) => response.json(request.session.name ??
 app.delete('/session', (request, response, next) => {
   request.session.destroy((error) => (error ? next(error) : response.end()));
 });
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

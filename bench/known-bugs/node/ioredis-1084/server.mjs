@@ -13,5 +13,5 @@ app.put('/articles/:id/tags/:tag', async ({ params: { id, tag } }, response) => 
 app.get('/articles/:id/tags', async ({ params: { id } }, response) =>
   response.json(await redis.smembers(`tags:${id}`)),
 );
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

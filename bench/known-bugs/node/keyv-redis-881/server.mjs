@@ -30,5 +30,5 @@ app.delete('/teams/:team{/:key}', async ({ params: { team, key } }, response) =>
   await (key === undefined ? preferences(team).clear() : preferences(team).delete(key));
   response.end();
 });
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

@@ -13,5 +13,5 @@ app.get('/articles/:id/tags', async ({ params: { id } }, response) => {
   const path = `/articles/${id}`;
   response.json((await db.exists(path)) ? Object.keys(await db.getData(path)) : []);
 });
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

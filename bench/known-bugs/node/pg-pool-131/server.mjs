@@ -16,5 +16,5 @@ app.get('/products/:id/stock', async ({ params }, response) => {
   const { rows } = await pool.query('select pieces from stock where product = $1', [params.id]);
   response.json(rows[0]?.pieces ?? 0);
 });
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

@@ -18,5 +18,5 @@ app.get('/products/:id/stock', async ({ params: { id } }, response) => {
   const [stock] = await sql`select pieces from stock where product = ${id}`;
   response.json(stock?.pieces ?? 0);
 });
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

@@ -16,5 +16,5 @@ const quota = rateLimit({
 
 express()
   .post('/downloads/:token', quota, (request, response) => response.json(true))
-  .use((error, request, response, next) => response.status(500).json({ error: error.message }))
+  .use((error, request, response, _next) => response.status(500).json({ error: error.message }))
   .listen(3000);

@@ -12,5 +12,5 @@ app.post('/session', (request, response, next) => {
   request.session.save((error) => (error ? next(error) : response.end()));
 });
 app.get('/session', (request, response) => response.json(request.session.name ?? null));
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

@@ -18,5 +18,5 @@ app.get('/products/:id/stock', async ({ params }, response) => {
   const [stock] = await db.query('select pieces from stock where product = $1', [params.id]);
   response.json(stock?.pieces ?? 0);
 });
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

@@ -15,5 +15,5 @@ app.put('/articles/:id/tags/:tag', async ({ params: { id, tag } }, response) => 
   response.end();
 });
 app.get('/articles/:id/tags', ({ params: { id } }, response) => response.json(saved()[id] ?? []));
-app.use((error, request, response, next) => response.status(500).json({ error: error.message }));
+app.use((error, request, response, _next) => response.status(500).json({ error: error.message }));
 app.listen(3000);

@@ -14,7 +14,7 @@ app.post('/', (request, response) => {
   response.end();
 });
 app.get('/', (request, response) => response.json(request.session.name ?? null));
-app.use((error, request, response, next) => response.headersSent || response.sendStatus(500));
+app.use((error, request, response, _next) => response.headersSent || response.sendStatus(500));
 const server = app.listen(0, host);
 await once(server, 'listening');
 
