@@ -40,6 +40,21 @@ it('etcd is valid, with every claim checked', async ({ signal }) => {
     expect(stdout).toContain(`✓ ${claim}`);
 });
 
+it('the definition works with the additions of docs/start/your-server.md', async ({ signal }) => {
+  const sections = readFileSync(join(packageRoot, 'docs/start/your-server.md'), 'utf8').split(/^## /m);
+  const section = sections.find((one) => one.startsWith('Reach the rare code')) ?? '';
+  const fields = section.match(/(?<=```ts\n)[^]*?(?=```)/g) ?? [];
+  const flag = /--snapshot-count [^`]+/.exec(section)?.[0] ?? '';
+  const definition = readFileSync(join(project, 'etcd.ts'), 'utf8')
+    .replace('  run:', `${fields.join('')}  run:`)
+    .replace('etcd --name', `etcd ${flag} --name`);
+  writeFileSync(join(project, 'extended.ts'), definition);
+  const line = 'test ./extended.ts --faults compact --set snapshotCount=10 --time-limit 10 --logs';
+  const { exitCode, stdout, stderr } = await clew(line, signal);
+  expect(exitCode, stdout).toBe(exitCodes.valid);
+  expect(stdout + stderr).toContain('saved snapshot');
+});
+
 it('local reads are not linearizable', async ({ signal }) => {
   const { exitCode, stdout } = await clew(broken, signal);
   expect(exitCode, stdout).toBe(exitCodes.invalid);
