@@ -12,9 +12,10 @@ import { messageOf, RunError } from '../src/core/errors.ts';
 import { omitUndefined } from '../src/core/omit-undefined.ts';
 import { messageWithPlace } from '../src/core/user-code.ts';
 import { scheduled } from '../src/workloads/generator/time.ts';
-import { faultStep } from '../src/history/nemesis-record.ts';
+import { baseName, faultStep } from '../src/history/nemesis-record.ts';
 import type { Generator, Invocation } from '../src/workloads/generator/generator.ts';
 import { downNodes, missed } from './effects/alive.ts';
+import type { Sampler, Sampling } from './effects/sampler.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, ScheduledFault } from './fault.ts';
 
 export interface NemesisCompletion {
@@ -46,7 +47,10 @@ export type Healed = {
 export interface Nemesis {
   /** The operations of the schedule at their times; ends by itself, and does not heal. */
   generator(): Generator;
-  /** Adds a fault that is in no schedule, and returns the id with which operations start and stop it. */
+  /**
+   * Adds a fault that is in no schedule, and returns the id with which operations start and stop it. Without `isMeasured`
+   * its end does not wait for an effect, and only samples can show one.
+   */
   add(kind: string, plan: FaultPlan, isMeasured?: boolean): number;
   /** Never rejects. One at a time. */
   invoke(operation: Pick<Invocation, 'f' | 'value'>): Promise<NemesisCompletion>;
@@ -58,6 +62,7 @@ type Fault = Pick<ScheduledFault, 'id' | 'kind' | 'plan'> & { readonly isMeasure
 
 interface Active {
   readonly applied: ActiveFault;
+  readonly sampling: Sampling | undefined;
   /** The evidence, if all of its targets were already down. */
   readonly miss: Evidence | null;
   /**
@@ -66,6 +71,11 @@ interface Active {
    */
   readonly first: Promise<Evidence | null> | null;
 }
+
+/** These have taken effect if one of their troubles has. Others do more: a power cut is not shown by its kill. */
+const isShownBySamples = (kind: string, { shape }: FaultPlan): boolean =>
+  ['partition', 'packet', 'pause', 'clock', 'kill'].includes(baseName(kind)) ||
+  (baseName(kind) === 'disk' && ['slow', 'stall'].includes(shape));
 
 /** How long healing waits for nodes to respond. */
 const healTimeoutMs = 15_000;
@@ -78,7 +88,7 @@ export function makeNemesis(
   target: NemesisTarget,
   kinds: readonly FaultKind[],
   schedule: readonly ScheduledFault[],
-  { measures = true }: { readonly measures?: boolean } = {},
+  { measures = true, sampler }: { readonly measures?: boolean; readonly sampler?: Sampler | undefined } = {},
 ): Nemesis {
   const byId = new Map<number, Fault>(schedule.map((fault) => [fault.id, fault]));
   const active = new Map<number, Active>();
@@ -93,10 +103,11 @@ export function makeNemesis(
       // A fault that nodes start with has affected them, whether or not they are up now.
       const mayMiss = measures && isMeasured && known.isInborn !== true;
       const down = mayMiss ? await downNodes(target) : new Set<NodeId>();
-      const applied = await known.apply(plan, target);
+      const sampling = sampler?.();
+      const applied = await known.apply(plan, sampling?.target ?? target);
       const miss = missed(applied.done, down, target.nodes);
       const first = measures && known.isInborn === true ? applied.observe().catch(() => null) : null;
-      active.set(id, { applied, miss, first });
+      active.set(id, { applied, sampling, miss, first });
       return { type: 'info', value: { ...identity, done: applied.done } };
     } catch (thrown) {
       const error = messageWithPlace(thrown);
@@ -126,6 +137,7 @@ export function makeNemesis(
     } catch (thrown) {
       errors.push(`measuring it: ${messageOf(thrown)}`);
     }
+    const sampled = current.sampling && isShownBySamples(kind, plan) ? await current.sampling.evidence() : null;
     try {
       const last = await applied.undo();
       evidence = miss ?? last ?? evidence;
@@ -134,6 +146,7 @@ export function makeNemesis(
       // The fault stays active, and healing tries again.
       errors.push(`ending it: ${messageOf(thrown)}`);
     }
+    if (sampled && evidence.effect === 'unknown' && (sampled.effect === 'observed' || !isMeasured)) evidence = sampled;
     const { effect, detail, isMissed, isRefused, reachedNoData } = evidence;
     const measured = { effect, detail, ...omitUndefined({ isMissed, isRefused, reachedNoData }) };
     return { ...identity, evidence: measured, ...(errors.length > 0 ? { error: errors.join('; ') } : {}) };

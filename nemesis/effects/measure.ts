@@ -20,7 +20,9 @@ export function weigh(findings: readonly { readonly subject: string; readonly fi
     byDetail.set(finding.detail, subjects);
   }
   const detail = [...byDetail]
-    .map(([text, subjects]) => `${subjects.join(', ')} ${subjects.length > 1 ? text.replace(/^was /, 'were ') : text}`)
+    .map(([text, subjects]) =>
+      `${subjects.join(', ')} ${subjects.length > 1 ? text.replace(/^was /, 'were ') : text}`.trimStart(),
+    )
     .join('; ');
   return { effect, detail: detail === '' ? 'nothing happened that could be measured' : detail };
 }

@@ -6,7 +6,7 @@ import type { Evidence, NemesisTarget } from '../fault.ts';
 import { allEdges, edgeKey } from '../topology.ts';
 
 /** Hosts ping idle links about every 100 ms; a link counts as silent after this long without a message. */
-const silenceMs = 250;
+export const silenceMs = 250;
 
 /**
  * The message wording for a fault that silences links, and how long in-flight messages may still arrive, on top of the
@@ -36,7 +36,16 @@ export async function observeSilence(
   const settledAt = Math.max(cutAt, ...running.map((node) => target.state(node).since));
   const delayMs = Math.max(0, ...edges.map((edge) => totalDelay(target, edge)));
   await waitUntil(target, settledAt + 2 * (silenceMs + delayMs + underWayMs));
+  return silenceNow(target, edges, cutAt, { past, event });
+}
 
+/** The same without waiting. It is `unknown` if too little time has passed. */
+export async function silenceNow(
+  target: NemesisTarget,
+  edges: readonly Edge[],
+  cutAt: number,
+  { past, event }: Omit<SilenceLabels, 'underWayMs'>,
+): Promise<Evidence> {
   const at = target.clock.now();
   const observations = new Map(
     await Promise.all(

@@ -126,7 +126,7 @@ async function transferLeadership(
       await work.stop();
       return evidence();
     },
-    undo: () => work.stop().then(() => undefined),
+    undo: () => work.stop().then(evidence),
   };
 }
 

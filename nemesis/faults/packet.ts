@@ -17,6 +17,7 @@ import { background } from '../background.ts';
 import { durationText } from '../effects/measure.ts';
 import type { Evidence, FaultKind, FaultPlan, NemesisTarget, Shaping, ActiveFault, Release } from '../fault.ts';
 import { someNodes } from '../selection/group.ts';
+import { isLinkUp, roundTrips } from '../effects/round-trips.ts';
 import { observeSilence } from '../effects/silence.ts';
 import { planEdges, planNode, planNumber, unknownShape, planNodes } from '../fault-plan.ts';
 import { allEdges, edgesOf, someEdges } from '../topology.ts';
@@ -181,11 +182,6 @@ const noLink: Evidence = {
   detail: 'every affected link was already cut, or one of its nodes was down',
 };
 
-/** Both ends run, and no fault cuts this edge. */
-function isLinkUp(target: NemesisTarget, edge: Edge): boolean {
-  return edge.every((node) => target.state(node).status === 'running') && !target.isCut(edge);
-}
-
 /** Whether both ends of any uncut edge respond. A node may have exited by itself, so `state` alone is not enough. */
 async function anyLinkResponds(target: NemesisTarget, edges: readonly Edge[]): Promise<boolean> {
   const candidates = edges.filter((edge) => isLinkUp(target, edge));
@@ -195,36 +191,10 @@ async function anyLinkResponds(target: NemesisTarget, edges: readonly Edge[]): P
   return candidates.some((edge) => edge.every((node) => answers.has(node)));
 }
 
-/** Round trips must take as long as the delays of both directions together, less a tenth for timers that round. */
 async function observeDelay(target: NemesisTarget, edges: readonly Edge[]): Promise<Evidence> {
   const deadline = target.clock.now() + effectTimeoutMs;
-  // Each edge is part of two round trips: its receiver's and its sender's.
-  const trips = edges.flatMap(([from, to]): readonly Edge[] => [
-    [from, to],
-    [to, from],
-  ]);
   for (;;) {
-    const observations = new Map(
-      await Promise.all(
-        [...new Set(edges.flat())].map(async (node) => {
-          const observation = target.state(node).status === 'running' ? await target.observe(node) : null;
-          return [node, observation] as const;
-        }),
-      ),
-    );
-    const measured = trips.flatMap(([at, peer]) => {
-      const rttMs = observations.get(at)?.rttMs[peer];
-      // A round trip measured before the peer ended says nothing about the present delay.
-      if (
-        rttMs === undefined ||
-        (observations.get(peer) ?? null) === null ||
-        !isLinkUp(target, [at, peer]) ||
-        !isLinkUp(target, [peer, at])
-      )
-        return [];
-      const askedMs = target.delayOf([at, peer]).delayMs + target.delayOf([peer, at]).delayMs;
-      return [{ rttMs, askedMs, late: rttMs >= 0.9 * askedMs }];
-    });
+    const measured = await roundTrips(target, edges);
     const late = measured.filter((trip) => trip.late);
     const over = target.clock.now() >= deadline;
     if (measured.length > 0 && (over || late.length === measured.length)) {

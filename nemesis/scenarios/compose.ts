@@ -63,7 +63,8 @@ async function playAlone(
       if (onSituation?.(nodes[0], 'beforeRemoval') === true) await stage.load.run('update', composition.leadMs);
       return tracked(() => stage.faults.takeOut(kind, nodes), nodes[0]);
     },
-    inject: (trouble) => tracked(() => stage.faults.inject(trouble), 'node' in trouble ? trouble.node : undefined),
+    inject: (...troubles) =>
+      tracked(() => stage.faults.inject(...troubles), troubles.find((one) => 'node' in one)?.node),
     start: (kind, plan) => tracked(() => stage.faults.start(kind, plan)),
   };
   onPlay(name);

@@ -5,6 +5,7 @@
 
 import type { Release } from '../fault.ts';
 import type { Stage } from './stage.ts';
+import { slowDisks } from './steps.ts';
 
 export interface Condition {
   /** For `Injector.allows`. */
@@ -32,12 +33,7 @@ export const conditions = {
   slowDisks: {
     needs: 'slowSync',
     odds: 0.5,
-    begin: ({ faults, random, view }) =>
-      Promise.all(
-        view.nodes.map((node) =>
-          faults.inject({ kind: 'disk', node, trouble: { kind: 'slow', syncMs: random.pick([3, 15, 50]) } }),
-        ),
-      ),
+    begin: async (stage) => [await slowDisks(stage, stage.view.nodes, () => stage.random.pick([3, 15, 50]))],
   },
   /** The order of timestamps then differs from that of events. */
   skewedClocks: {

@@ -17,6 +17,7 @@ import {
   remove,
   runCommand,
   shutDown,
+  slowDisks,
   waysToRemove,
 } from './steps.ts';
 
@@ -32,7 +33,7 @@ const linger = (stage: Stage) => keepCalling(stage, lengthMs(stage));
 export async function restart(stage: Stage, node: NodeId): Promise<void> {
   // Otherwise a crash seldom meets a write that is not synced.
   if (stage.faults.allows('slowSync') && stage.random.next() < 0.5) {
-    await stage.faults.inject({ kind: 'disk', node, trouble: { kind: 'slow', syncMs: 2 * composition.leadMs } });
+    await slowDisks(stage, [node], () => 2 * composition.leadMs);
     await stage.load.run('update', composition.leadMs);
   }
   await remove(stage, 'crash', [node]);
@@ -48,11 +49,10 @@ export async function suspend(stage: Stage, node: NodeId): Promise<void> {
 
 /** The longer syncs outlast an election. With the shorter ones, writes pile up behind the disk. */
 export async function slowSync(stage: Stage, node: NodeId): Promise<void> {
-  const { faults, load, random, view } = stage;
+  const { load, random, view } = stage;
   const ms = lengthMs(stage);
-  const trouble = { kind: 'slow', syncMs: Math.ceil(ms * random.pick([0.03, 0.2, 1, 1])) } as const;
-  for (const slow of random.pick([[node], [node], othersThan(stage, node), view.nodes]))
-    await faults.inject({ kind: 'disk', node: slow, trouble });
+  const syncMs = Math.ceil(ms * random.pick([0.03, 0.2, 1, 1]));
+  await slowDisks(stage, random.pick([[node], [node], othersThan(stage, node), view.nodes]), () => syncMs);
   load.start('update');
   await keepCalling(stage, ms);
 }

@@ -21,6 +21,7 @@ import {
   rejoin,
   remove,
   runCommand,
+  slowDisks,
   stopAt,
 } from './steps.ts';
 
@@ -212,9 +213,9 @@ export async function sharedVoter(stage: Stage): Promise<void> {
   const [second, voters, first] = [nodes.slice(0, size), nodes.slice(size, -size), nodes.slice(-size)];
   const cut = async (edges: readonly Edge[]) =>
     edges.length === 0 ? noRelease : faults.start('partition', { shape: 'random', edges });
-  const trouble = { kind: 'slow', syncMs: Math.ceil(wait.failoverMs() / 5) } as const;
-  const slowed = faults.allows('slowSync') ? voters : [];
-  const speedUps = await Promise.all(slowed.map((node) => faults.inject({ kind: 'disk', node, trouble })));
+  const speedUp = await slowDisks(stage, faults.allows('slowSync') ? voters : [], () =>
+    Math.ceil(wait.failoverMs() / 5),
+  );
   const statuses = () => voters.map((node) => view.statusOf(node)).join();
   const before = statuses();
   // Only one node of each side reaches the voters, or several would stand at once and split the vote.
@@ -227,7 +228,7 @@ export async function sharedVoter(stage: Stage): Promise<void> {
   const restarts: Release[] = [];
   for (const voter of voters) restarts.push(await remove(stage, 'crash', [voter]));
   await cut(voters.flatMap((voter) => first.slice(0, 1).map((node) => [voter, node] as const)));
-  for (const end of [heal, ...speedUps, ...restarts]) await end();
+  for (const end of [heal, speedUp, ...restarts]) await end();
   await load.untilServed([leader]);
 }
 

@@ -33,7 +33,8 @@ export interface Injector {
   readonly commands: (shape: 'one' | 'leader') => readonly string[];
   readonly mayUpgrade: (node: NodeId) => boolean;
   readonly takeOut: (kind: RemovalKind | 'shutdown', nodes: readonly NodeId[]) => Promise<Release>;
-  readonly inject: (trouble: AnyTrouble) => Promise<Release>;
+  /** Several troubles have to be of one kind, and count as one fault. */
+  readonly inject: (...troubles: readonly AnyTrouble[]) => Promise<Release>;
   /** Starts a fault as a schedule would. */
   readonly start: (kind: string, plan: FaultPlan) => Promise<Release>;
   /** The run's kinds of fault that may begin at any time, with their shapes that leave no damage. */

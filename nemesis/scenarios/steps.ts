@@ -39,6 +39,14 @@ export const waysToRemove = ({ load, faults }: Stage, how: Removal) =>
 export const clog = ({ faults }: Stage, clogged: readonly Edge[]): Promise<Release> =>
   faults.inject({ kind: 'packet', clogged });
 
+/** Makes each sync on these nodes take `syncMs()` longer. */
+export const slowDisks = ({ faults }: Stage, nodes: readonly NodeId[], syncMs: () => number): Promise<Release> =>
+  nodes.length === 0
+    ? Promise.resolve(noRelease)
+    : faults.inject(
+        ...nodes.map((node) => ({ kind: 'disk', node, trouble: { kind: 'slow', syncMs: syncMs() } }) as const),
+      );
+
 /** If the node has a new version, its next start uses that. */
 export async function upgrade({ faults }: Stage, node: NodeId): Promise<void> {
   if (!faults.mayUpgrade(node)) return;

@@ -47,8 +47,9 @@ export function downForLong(
 /** Names the calls that a bad disk has failed, and the bytes that were damaged. */
 export function diskFaultsIn(history: History): readonly string[] {
   return nemesisRecord(history).faults.flatMap(({ kind, shape, done, effect, detail, fromNs }) => {
-    const { node } = fieldsOf(done);
-    const isExact = shape === 'listed' && effect === 'observed' && (kind === 'disk' || kind === 'damage');
+    const { node, trouble } = fieldsOf(done);
+    const isExact =
+      trouble === undefined && shape === 'listed' && effect === 'observed' && (kind === 'disk' || kind === 'damage');
     return isExact && typeof node === 'string' ? [`${node}’s disk at ${moment(fromNs)}: ${detail ?? ''}.`] : [];
   });
 }

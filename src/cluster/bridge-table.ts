@@ -6,7 +6,7 @@
 
 import type { NodeId } from '../../systems/protocol.ts';
 import { RunError, UsageError } from '../core/errors.ts';
-import type { Edge, PacketRule } from './faults.ts';
+import type { Edge, PacketCause, PacketRule } from './faults.ts';
 
 export interface BridgeTableOptions {
   /** The table's name, unique within the network namespace. `[a-zA-Z0-9_]+`. */
@@ -28,13 +28,27 @@ export function someOf(share: number): string {
   return drawn < steps ? `numgen random mod ${steps} < ${drawn} ` : '';
 }
 
+export const bridgeCauses: readonly PacketCause[] = ['cut', 'loss', 'bandwidth'];
+
+/** Declares a table's counters. */
+export const countersOf = (causes: readonly PacketCause[]): string =>
+  causes.map((cause) => `counter by_${cause} { }`).join('\n  ');
+
+/** The packets of one cause, or of all, in the output of `list counters`. Null if it has no such counter. */
+export function packetsIn(listing: string, cause?: PacketCause): number | null {
+  const counters = [...listing.matchAll(/counter by_(\w+) \{\s*packets (\d+)/g)].filter(
+    ([, name]) => name === (cause ?? name),
+  );
+  return counters.length === 0 ? null : counters.reduce((sum, [, , packets]) => sum + Number(packets), 0);
+}
+
 /** The table without any faults. */
 export const newTable = (name: string): string => `table ${name} {
-  counter dropped { }
+  ${countersOf(bridgeCauses)}
   set cut { type ipv4_addr . ipv4_addr; }
   chain forward {
     type filter hook forward priority -200; policy accept;
-    ip saddr . ip daddr @cut counter name dropped drop
+    ip saddr . ip daddr @cut counter name by_cut drop
     jump lose
   }
   chain lose { }
@@ -56,7 +70,7 @@ export function bridgeTable({ name, family = 'bridge', addresses, run }: BridgeT
     if (!(loss >= 0 && loss <= 1)) throw new UsageError(`a loss of ${loss} is not a fraction between 0 and 1`);
     if (loss === 0 || rule.edges.length === 0) return [];
     return [
-      `add rule ${table} lose ip saddr . ip daddr { ${elements(rule.edges)} } ${someOf(loss)}counter name dropped drop`,
+      `add rule ${table} lose ip saddr . ip daddr { ${elements(rule.edges)} } ${someOf(loss)}counter name by_loss drop`,
     ];
   };
   /** One rule for each edge, because edges in the same rule would share the limit. */
@@ -66,7 +80,7 @@ export function bridgeTable({ name, family = 'bridge', addresses, run }: BridgeT
     const limit = `limit rate over ${Math.ceil(bandwidthKbps * 125)} bytes/second`;
     return edges.map(
       ([from, to]) =>
-        `add rule ${table} lose ip saddr ${addressOf(from)} ip daddr ${addressOf(to)} ${limit} counter name dropped drop`,
+        `add rule ${table} lose ip saddr ${addressOf(from)} ip daddr ${addressOf(to)} ${limit} counter name by_bandwidth drop`,
     );
   };
 
@@ -88,11 +102,11 @@ export function bridgeTable({ name, family = 'bridge', addresses, run }: BridgeT
       );
     },
     /** Packets dropped since `install`. */
-    async dropped(): Promise<number> {
-      const listing = await run(`list counter ${table} dropped\n`);
-      const packets = /packets (\d+)/.exec(listing)?.[1];
-      if (packets === undefined) throw new RunError(`nft listed no counter of table ${table}: ${listing.trim()}`);
-      return Number(packets);
+    async dropped(cause?: PacketCause): Promise<number> {
+      const listing = await run(`list counters table ${table}\n`);
+      const packets = packetsIn(listing, cause);
+      if (packets === null) throw new RunError(`nft listed no counter of table ${table}: ${listing.trim()}`);
+      return packets;
     },
   };
 }

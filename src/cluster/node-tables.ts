@@ -8,7 +8,7 @@ import type { NodeId } from '../../systems/protocol.ts';
 import { UsageError } from '../core/errors.ts';
 import { modulePath } from '../core/package.ts';
 import { bundleCall } from './protocol-host/bundle.ts';
-import { someOf, type bridgeTable } from './bridge-table.ts';
+import { bridgeCauses, countersOf, packetsIn, someOf, type bridgeTable } from './bridge-table.ts';
 import { delayCommand, markFor, markOfOurs, queueScript } from './delay-queue.ts';
 import {
   checkRules,
@@ -17,6 +17,7 @@ import {
   type Edge,
   type NetworkFaults,
   type PacketCapability,
+  type PacketCause,
   type PacketEffect,
   type PacketRule,
 } from './faults.ts';
@@ -61,7 +62,10 @@ export const faultsOf = (
     checkRules(rules, can);
     await Promise.all([table.shape(rules), inNodes.shape(rules)]);
   },
-  dropped: async () => (await table.dropped()) + (await inNodes.hits()),
+  async dropped(cause) {
+    if (cause === undefined) return (await table.dropped()) + (await inNodes.hits());
+    return bridgeCauses.includes(cause) ? table.dropped(cause) : inNodes.hits(cause);
+  },
 });
 
 /**
@@ -75,7 +79,7 @@ const hooks = {
 
 /** Only packets without our mark go through `shape`, so that a duplicate, which has the mark, is not shaped again. */
 const table = (hook: string): string => `table ip clew {
-  counter hits { }
+  ${countersOf(['duplicate', 'reorder'])}
   chain shape { }
   chain pass {
     type filter hook ${hook} priority mangle - 10; policy accept;
@@ -90,8 +94,8 @@ const table = (hook: string): string => `table ip clew {
 /** One node's network namespace, with a table in it. */
 interface Network {
   readonly path: string;
-  /** The counter's value when it was last read. */
-  hits: number;
+  /** The last listing of its counters. */
+  counters: string;
   /** Whether the current rules count packets. */
   isCounting: boolean;
   hasNetem: boolean;
@@ -108,8 +112,8 @@ export function nodeTables(options: NodeTablesOptions) {
   const { addresses, delayedBy, namespaceOf, run, serve } = options;
   const networks = new Map<NodeId, Network>();
   let wanted: Wanted = new Map();
-  /** Packets counted in namespaces that no longer exist. */
-  let pastHits = 0;
+  /** The counters of namespaces that no longer exist. */
+  let pastCounters = '';
 
   const inside = ({ path }: Network, argv: Command['argv'], input = ''): Command => ({
     argv: ['nsenter', `--net=${path}`, ...argv],
@@ -117,8 +121,8 @@ export function nodeTables(options: NodeTablesOptions) {
   });
   const nft = (network: Network, script: string): Command => inside(network, ['nft', '-f', '-'], script);
 
-  const forget = (node: NodeId, { hits, queue }: Network): void => {
-    pastHits += hits;
+  const forget = (node: NodeId, { counters, queue }: Network): void => {
+    pastCounters += counters;
     networks.delete(node);
     if (queue !== null && --queue.networks === 0) queue.end();
   };
@@ -129,7 +133,7 @@ export function nodeTables(options: NodeTablesOptions) {
     if (known?.path === path) return known;
     if (known !== undefined) forget(node, known);
     if (path === null || !wanted.has(node)) return null;
-    const made = { path, hits: 0, isCounting: false, hasNetem: false, queue: null };
+    const made = { path, counters: '', isCounting: false, hasNetem: false, queue: null };
     await run(nft(made, table(hooks[delayedBy].hook)));
     networks.set(node, made);
     return made;
@@ -187,16 +191,16 @@ export function nodeTables(options: NodeTablesOptions) {
     /** Call this when a node has a new network namespace, to apply the current rules there. */
     renew: (node: NodeId): Promise<void> => update([node]),
     /** Packets duplicated or reordered since the start. */
-    async hits(): Promise<number> {
+    async hits(cause?: PacketCause): Promise<number> {
       await Promise.all(
         [...networks.values()].map(async (network) => {
           if (!network.isCounting) return;
           // A node that has just exited keeps its last count.
-          const listing = await run(nft(network, 'list counter ip clew hits\n')).catch(() => '');
-          network.hits = Number(/packets (\d+)/.exec(listing)?.[1] ?? network.hits);
+          const listing = await run(nft(network, 'list counters table ip clew\n')).catch(() => '');
+          if (packetsIn(listing) !== null) network.counters = listing;
         }),
       );
-      return [...networks.values()].reduce((sum, { hits }) => sum + hits, pastHits);
+      return packetsIn(pastCounters + [...networks.values()].map(({ counters }) => counters).join(''), cause) ?? 0;
     },
     /** Kills the queue programs. */
     close(): void {
@@ -257,12 +261,12 @@ function shapingOf(
   const rules = [...mine].flatMap(([other, { delayMs, jitterMs, reorder, duplicate }]) => {
     const add = (what: string): string =>
       `add rule ip clew shape ip ${hooks[delayedBy].other} ${addresses[other]} ${what}`;
-    const some = (share: number, what: string): readonly string[] =>
-      share > 0 ? [add(`${someOf(share)}counter name hits ${what}`)] : [];
+    const some = (cause: PacketCause, share: number, what: string): readonly string[] =>
+      share > 0 ? [add(`${someOf(share)}counter name by_${cause} ${what}`)] : [];
     return [
       add(late(delayMs, jitterMs)),
-      ...(reorder > 0 ? some(reorder, late(delayMs + heldBackMs, jitterMs)) : []),
-      ...some(duplicate, 'dup to ip daddr'),
+      ...(reorder > 0 ? some('reorder', reorder, late(delayMs + heldBackMs, jitterMs)) : []),
+      ...some('duplicate', duplicate, 'dup to ip daddr'),
     ];
   });
   if (bands.length > delaysMax) {

@@ -23,6 +23,12 @@ function evidenceOf({ faults }: Run, trouble: AnyTrouble): Json {
   return { effect: 'unknown', detail: `${trouble.node} had no file that could be damaged`, reachedNoData: true };
 }
 
+/** What several troubles of one kind have done as one fault. */
+export const combinedDone = (troubles: readonly AnyTrouble[]): Json => ({
+  nodes: [...new Set(troubles.flatMap((trouble) => ('node' in trouble ? [trouble.node] : [])))],
+  parts: troubles.map(({ kind: _kind, ...what }) => what as Json),
+});
+
 export function faultValue(run: Run, record: FaultRecord, id: number, begins: boolean): Json {
   const { kind, atMs: _atMs, untilMs: _untilMs, ...what } = record;
   const nodes = 'node' in what ? { nodes: [what.node] } : {};

@@ -4,6 +4,7 @@
  * from a list.
  */
 
+import { effectSampler } from '../../nemesis/effects/sampler.ts';
 import { traitorsIn } from '../../nemesis/faults/byzantine.ts';
 import type { FaultKind } from '../../nemesis/fault.ts';
 import { memoryBudget } from '../../nemesis/selection/memory.ts';
@@ -58,7 +59,13 @@ export function runFaults(
       return recorded.clear(timeoutMs);
     },
   };
-  const nemesis = makeNemesis(target, kinds, reactiveOf(plan) === undefined ? schedule : [], { measures: isMeasured });
+  // Only scenarios have faults that can't wait for a measurement.
+  const isSampled = isMeasured && reactiveOf(plan) !== undefined;
+  const sampler = isSampled ? effectSampler(target, cluster.faults, () => healMs.length > 0) : undefined;
+  const nemesis = makeNemesis(target, kinds, reactiveOf(plan) === undefined ? schedule : [], {
+    measures: isMeasured,
+    sampler,
+  });
   let heals = 0;
   const invoke: Nemesis['invoke'] = async (operation) => {
     if (operation.f !== 'heal') return nemesis.invoke(operation);
@@ -69,6 +76,7 @@ export function runFaults(
   };
   return {
     target,
+    sampler,
     mortals,
     memory,
     effects,

@@ -40,8 +40,8 @@ test('loss is drawn per packet; total loss needs no draw, and zero loss no rule'
   ]);
   expect(scripts[0]?.trim().split('\n')).toEqual([
     'flush chain bridge clew_run_7 lose',
-    'add rule bridge clew_run_7 lose ip saddr . ip daddr { 10.0.0.2 . 10.0.0.3 } numgen random mod 1000000 < 300000 counter name dropped drop',
-    'add rule bridge clew_run_7 lose ip saddr . ip daddr { 10.0.0.3 . 10.0.0.2, 10.0.0.3 . 10.0.0.4 } counter name dropped drop',
+    'add rule bridge clew_run_7 lose ip saddr . ip daddr { 10.0.0.2 . 10.0.0.3 } numgen random mod 1000000 < 300000 counter name by_loss drop',
+    'add rule bridge clew_run_7 lose ip saddr . ip daddr { 10.0.0.3 . 10.0.0.2, 10.0.0.3 . 10.0.0.4 } counter name by_loss drop',
   ]);
 });
 
@@ -54,7 +54,9 @@ test('invalid rules are refused before anything changes', async () => {
 });
 
 test('the count of dropped packets is read from the table', async () => {
-  const listing = 'table bridge clew_run_7 {\n\tcounter dropped {\n\t\tpackets 42 bytes 4711\n\t}\n}\n';
-  expect(await scripted(listing).table.dropped()).toBe(42);
+  const listing =
+    'table bridge clew_run_7 {\n\tcounter by_cut {\n\t\tpackets 42 bytes 4711\n\t}\n\tcounter by_loss {\n\t\tpackets 3 bytes 9\n\t}\n}\n';
+  expect(await scripted(listing).table.dropped()).toBe(45);
+  expect(await scripted(listing).table.dropped('loss')).toBe(3);
   await expect(scripted('').table.dropped()).rejects.toThrow('no counter');
 });

@@ -14,7 +14,7 @@ function recorded(delayedBy: NodeTablesOptions['delayedBy'], paths: Record<strin
     namespaceOf: (node) => Promise.resolve(paths[node] === undefined ? `/net/${node}` : paths[node]),
     run({ argv, input }) {
       ran.push(`${argv.join(' ')}\n${input}`);
-      return Promise.resolve(`packets ${counted} bytes 1`);
+      return Promise.resolve(`counter by_duplicate { packets ${counted} bytes 1 }`);
     },
     serve(argv) {
       const served = argv.filter((word) => word.startsWith('--net=')).join(' ');
@@ -46,7 +46,7 @@ describe('with netem', () => {
       flush chain ip clew shape
       add rule ip clew shape ip daddr 10.0.0.3 meta mark set 2147483648 meta priority set 1:2
       add rule ip clew shape ip daddr 10.0.0.4 meta mark set 2147483648 meta priority set 1:3
-      add rule ip clew shape ip daddr 10.0.0.4 numgen random mod 1000000 < 250000 counter name hits meta mark set 2147483648 meta priority set 1:4
+      add rule ip clew shape ip daddr 10.0.0.4 numgen random mod 1000000 < 250000 counter name by_reorder meta mark set 2147483648 meta priority set 1:4
       nsenter --net=/net/n1 tc -batch -
       qdisc add dev eth0 root handle 1: prio bands 4 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0
       qdisc add dev eth0 parent 1:2 netem delay 35ms 5ms rate 10gbit limit 10000
@@ -55,7 +55,7 @@ describe('with netem', () => {
       nsenter --net=/net/n2 nft -f -
       flush chain ip clew shape
       add rule ip clew shape ip daddr 10.0.0.2 meta mark set 2147483648
-      add rule ip clew shape ip daddr 10.0.0.2 numgen random mod 1000000 < 100000 counter name hits dup to ip daddr
+      add rule ip clew shape ip daddr 10.0.0.2 numgen random mod 1000000 < 100000 counter name by_duplicate dup to ip daddr
       nsenter --net=/net/n1 nft -f -
       flush chain ip clew shape
       nsenter --net=/net/n1 tc -batch -
@@ -86,7 +86,7 @@ describe('with the queue', () => {
       nsenter --net=/net/n2 nft -f -
       flush chain ip clew shape
       add rule ip clew shape ip saddr 10.0.0.2 meta mark set 2149449738
-      add rule ip clew shape ip saddr 10.0.0.2 numgen random mod 1000000 < 500000 counter name hits meta mark set 2152726538
+      add rule ip clew shape ip saddr 10.0.0.2 numgen random mod 1000000 < 500000 counter name by_reorder meta mark set 2152726538
 
       nsenter --net=/net/n2 nft -f -
       flush chain ip clew shape

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { realProcesses } from '../../src/cluster/faults.ts';
 import { lateCopiesUs } from '../../src/cluster/network-model/network.ts';
-import { nemesisRecord } from '../../src/history/nemesis-record.ts';
+import { nemesisRecord, nodesHit } from '../../src/history/nemesis-record.ts';
 import { loadAnySystem } from '../../src/runner/extensions.ts';
 import { resolveOptions } from '../../src/runner/resolve-test.ts';
 import { planTest } from '../../src/runner/test-plan.ts';
@@ -31,10 +31,14 @@ async function failedAfter(opening: readonly string[], options: Partial<TestOpti
 }
 
 it('a default run of a correct system is valid, and has every situation', async () => {
-  const { failures, unknown, situations: covered } = await run({});
+  const { failures, unknown, situations: covered, faults } = await run({});
   expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
   expect(Object.keys(covered ?? {})).toEqual(Object.keys(situations));
   expect(Object.values(covered ?? {})).not.toContain(0);
+  // Some faults of any run meet nothing, such as a slow disk without a sync.
+  expect(faults.filter(({ effect }) => effect === 'observed').length / faults.length).toBeGreaterThan(0.85);
+  const slowDisks = faults.filter(({ kind, shape }) => kind === 'disk' && shape === 'listed');
+  expect(slowDisks.map((fault) => nodesHit(fault).length)).toContain(5);
 });
 
 it.each([3, 4, 6])('each scenario of the opening can inject its faults on %i nodes', async (nodes) => {

@@ -255,7 +255,7 @@ function faultControl<Own extends Machines>(cluster: Breakable<Own>): FaultContr
     },
     cut: async (edges) => (await network()).cut(edges),
     shape: async (rules) => (await network()).shape(rules),
-    dropped: async () => (await network()).dropped(),
+    dropped: async (cause) => (await network()).dropped(cause),
     kill: async (node) => kill(stateOf(node)),
     shutDown: async (node, graceMs) => shutDown(stateOf(node), clock, graceMs),
     start: launch,

@@ -4,6 +4,7 @@
  */
 
 import type { NodeId } from '../../../systems/protocol.ts';
+import type { Observation } from '../faults.ts';
 import type { Link, SimulatedNetwork } from './network.ts';
 
 export type PingEvent =
@@ -27,6 +28,7 @@ export interface LastReceived {
   perform(event: PingEvent): false;
   /** For each peer, the ms since `node` last received from it, or since the start if it never has. */
   heardMs(node: Peer): Readonly<Record<NodeId, number>>;
+  blocked(node: Peer): NonNullable<Observation['blocked']>;
   /** For each peer that has replied to a ping, the last round-trip time in ms. */
   rttMs(node: Peer): Readonly<Record<NodeId, number>>;
 }
@@ -81,6 +83,11 @@ export function lastReceived(
       receivedUs[link.to * count + link.from] = time.nowUs();
     },
     start: round,
+    blocked(node) {
+      const by = (fault: 'cut' | 'clog') =>
+        ofPeers(node, (index) => net.link(index % count, node.position).blocked[fault]);
+      return { cut: by('cut'), clog: by('clog') };
+    },
     perform(event) {
       if (event.kind === 'ping') pinged(event.link, event.sentUs, event.reply);
       else round();

@@ -6,7 +6,7 @@
  */
 
 import type { Json } from '../../../systems/protocol.ts';
-import { packetEffects, type Edge, type PacketEffect, type PacketRule } from '../faults.ts';
+import { packetEffects, type Edge, type PacketCause, type PacketEffect, type PacketRule } from '../faults.ts';
 import { choose, type Prng } from '../../core/prng.ts';
 
 /** How messages travel between nodes without faults. */
@@ -69,6 +69,8 @@ export interface Link {
   /** Pings have their own PRNG stream, so that they do not affect messages. */
   readonly pingFamily: number;
   pings: number;
+  /** The messages and pings that its present cut or clog has stopped. Lanes share this object. */
+  readonly blocked: { cut: number; clog: number };
 }
 
 export interface SimulatedNetwork {
@@ -93,7 +95,7 @@ export interface SimulatedNetwork {
   clog(edges: readonly Edge[]): readonly Link[];
   shape(rules: readonly PacketRule[]): void;
   /** The number of messages that cuts, clogs and packet rules have dropped, delayed, duplicated or held back. */
-  troubled(): number;
+  troubled(cause?: PacketCause): number;
   /** Adds to `troubled` a message that was dropped in flight or is held. */
   count(): void;
 }
@@ -150,6 +152,7 @@ function linksBetween(nodes: readonly string[], rng: Prng): readonly (readonly L
         lastUs: 0,
         pingFamily: rng.family('ping', from, to),
         pings: 0,
+        blocked: { cut: 0, clog: 0 },
       };
     }),
   );
@@ -164,11 +167,13 @@ function linkFaults(
     cut(edges) {
       for (const link of all) link.cut = false;
       for (const edge of edges) ofEdge(edge).cut = true;
+      for (const link of all) if (!link.cut) link.blocked.cut = 0;
     },
     clog(edges) {
       const before = all.filter((link) => link.clogged);
       for (const link of all) link.clogged = false;
       for (const edge of edges) ofEdge(edge).clogged = true;
+      for (const link of before) if (!link.clogged) link.blocked.clog = 0;
       return before.filter((link) => !link.clogged);
     },
     shape(rules) {
@@ -186,7 +191,7 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
   const index = new Map(nodes.map((node, position) => [node, position]));
   const links = linksBetween(nodes, rng);
   const lanes = new Map<Link, Link>();
-  let troubled = 0;
+  const troubled = { cut: 0, loss: 0, bandwidth: 0, duplicate: 0, reorder: 0, other: 0 };
   const at = (from: number, to: number): Link => {
     const link = links[from]?.[to];
     if (link === undefined) throw new RangeError(`no link from node ${from} to node ${to}`);
@@ -209,7 +214,7 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
   const heldBack = (link: Link): number => {
     const drawn = draw(link, purpose.reorder);
     const held = drawn < link.reorder;
-    if (held) troubled++;
+    if (held) troubled.reorder++;
     else if (drawn >= either(link.reorder, reorderPerMille / 1000)) return 0;
     return choose(heldBackUs, draw(link, purpose.held));
   };
@@ -229,16 +234,17 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
       const admitted = Math.min(bytes, Math.floor(room));
       link.room = room - admitted;
       link.roomUs = nowUs;
-      if (admitted < bytes) troubled++;
+      if (admitted < bytes) troubled.bandwidth++;
       return admitted;
     },
     next(link, nowUs) {
       link.ordinal++;
       if (link.cut || (link.loss > 0 && draw(link, purpose.loss) < link.loss)) {
-        troubled++;
+        troubled[link.cut ? 'cut' : 'loss']++;
+        if (link.cut) link.blocked.cut++;
         return -1;
       }
-      if (link.delayUs > 0) troubled++;
+      if (link.delayUs > 0) troubled.other++;
       const heldUs = link.reorder > 0 || reorderPerMille > 0 ? heldBack(link) : 0;
       const us = latency(link, purpose.latency);
       if (heldUs > 0) return us + heldUs;
@@ -249,30 +255,31 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
     duplicate(link) {
       if (link.duplicate === 0 && duplicatePerMille === 0) return -1;
       const drawn = draw(link, purpose.duplicate);
-      if (drawn < link.duplicate) troubled++;
+      if (drawn < link.duplicate) troubled.duplicate++;
       else if (drawn >= either(link.duplicate, duplicatePerMille / 1000)) return -1;
       return latency(link, purpose.copy) + choose(copyDelayUs, draw(link, purpose.held));
     },
     ping(link) {
       link.pings++;
       if (link.cut || link.clogged || (link.loss > 0 && drawForPing(link, purpose.loss) < link.loss)) {
-        troubled++;
+        troubled[link.cut ? 'cut' : link.clogged ? 'other' : 'loss']++;
+        if (link.cut || link.clogged) link.blocked[link.cut ? 'cut' : 'clog']++;
         return -1;
       }
       const isHeld = link.reorder > 0 && drawForPing(link, purpose.reorder) < link.reorder;
-      if (link.delayUs > 0 || isHeld) troubled++;
+      if (link.delayUs > 0 || isHeld) troubled[isHeld ? 'reorder' : 'other']++;
       const heldUs = isHeld ? choose(heldBackUs, drawForPing(link, purpose.held)) : 0;
       return choose(options.latencyUs, drawForPing(link, purpose.latency)) + link.delayUs + heldUs;
     },
     duplicatePing(link) {
       if (link.duplicate === 0 || drawForPing(link, purpose.duplicate) >= link.duplicate) return -1;
-      troubled++;
+      troubled.duplicate++;
       return choose(options.latencyUs, drawForPing(link, purpose.copy)) + link.delayUs;
     },
     ...linkFaults(links.flat(), ofEdge),
-    troubled: () => troubled,
+    troubled: (cause) => (cause === undefined ? Object.values(troubled).reduce((sum, n) => sum + n) : troubled[cause]),
     count() {
-      troubled++;
+      troubled.other++;
     },
   };
 }

@@ -11,7 +11,7 @@ import { isGauge, type HostConfig } from './config.ts';
 import { creatorOf } from './creator.ts';
 import { openDisk } from './disk.ts';
 import { signatures } from './keys.ts';
-import { openTransport } from './transport.ts';
+import { openTransport, type Transport } from './transport.ts';
 import { writesOf } from './disk-image.ts';
 import { protocolProcess, type Input } from './process.ts';
 import type { ClockReading, Recorder } from './recorder.ts';
@@ -128,9 +128,7 @@ export async function startHost(options: HostOptions): Promise<Host> {
       pid: process.pid,
       uptimeMs: Math.round(monotonicNow()),
       skewMs: wall.skewMs(),
-      heardMs: transport.heardMs(),
-      rttMs: transport.rttMs(),
-      queueDrops: transport.dropped(),
+      ...linkStatus(transport),
       inputs: recorder.count(),
       disk: opened.observe(),
       probes: { ...probes, ...replicaProbes(protocol.inspect()) },
@@ -155,6 +153,13 @@ export async function startHost(options: HostOptions): Promise<Host> {
     },
   };
 }
+
+const linkStatus = (transport: Transport) => ({
+  heardMs: transport.heardMs(),
+  rttMs: transport.rttMs(),
+  blocked: { clog: transport.queued() },
+  queueDrops: transport.dropped(),
+});
 
 /** The requests whose clients still wait for a response. */
 function pendingRequests() {

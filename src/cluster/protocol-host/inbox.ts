@@ -51,6 +51,10 @@ export function openInbox(onMessage: Receive) {
 
   return {
     isClogged,
+    /** How many messages of each peer wait for the end of a clog. */
+    queued(): Record<NodeId, number> {
+      return Object.fromEntries([...Map.groupBy(queued, ([from]) => from)].map(([from, all]) => [from, all.length]));
+    },
     receive(from: NodeId, id: string, message: Json): void {
       deliverLater(faults[from]?.duplicate, from, id, message);
       if (!deliverLater(faults[from]?.reorder, from, id, message)) deliver(from, id, message);

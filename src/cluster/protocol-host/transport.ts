@@ -24,6 +24,8 @@ export interface Transport {
   rttMs(): Record<NodeId, number>;
   /** Applies exactly these faults to the messages of peers. */
   setFaults(faults: IncomingFaults): void;
+  /** How many messages of each peer wait for the end of a clog. */
+  queued(): Record<NodeId, number>;
   /** Messages dropped because a queue was full. */
   dropped(): number;
   close(): void;
@@ -124,6 +126,7 @@ export async function openTransport(options: TransportOptions): Promise<Transpor
         }),
       ),
     setFaults: inbox.setFaults,
+    queued: inbox.queued,
     dropped: () => [...links.values()].reduce((sum, link) => sum + link.dropped(), 0),
     close() {
       clearInterval(ticking);

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from '../../../systems/protocol.ts';
-import { bridgeTable } from '../bridge-table.ts';
+import { bridgeCauses, bridgeTable, countersOf } from '../bridge-table.ts';
 import { iptablesQueueRule } from '../delay-queue.ts';
 import type { Capabilities, NetworkFaults, PacketCapability } from '../faults.ts';
 import { faultsOf, nodeTables } from '../node-tables.ts';
@@ -35,13 +35,13 @@ const name = 'clew_ssh';
 const table = (sshPorts: readonly number[]): string => `add table ip ${name}
 delete table ip ${name}
 table ip ${name} {
-  counter dropped { }
+  ${countersOf(bridgeCauses)}
   set cut { type ipv4_addr . ipv4_addr; }
   chain input {
     type filter hook input priority -200; policy accept;
     tcp dport { ${sshPorts.join(', ')} } accept
     tcp sport { ${sshPorts.join(', ')} } accept
-    ip saddr . ip daddr @cut counter name dropped drop
+    ip saddr . ip daddr @cut counter name by_cut drop
     jump lose
   }
   chain lose { }
@@ -88,7 +88,7 @@ function hostFaults(
   return {
     cut: async (edges) => ((await isNeeded(edges)) ? faults.cut(edges) : undefined),
     shape: async (rules) => ((await isNeeded(rules)) ? faults.shape(rules) : undefined),
-    dropped: async () => ((await isNeeded([])) ? faults.dropped() : 0),
+    dropped: async (cause) => ((await isNeeded([])) ? faults.dropped(cause) : 0),
   };
 }
 
@@ -102,7 +102,7 @@ export function sshNetwork(hosts: readonly NetworkHost[]): NetworkFaults {
     async shape(rules) {
       await Promise.all(all.map((host) => host.shape(rules)));
     },
-    dropped: async () =>
-      (await Promise.all(all.map((host) => host.dropped()))).reduce<number>((sum, own) => sum + (own ?? 0), 0),
+    dropped: async (cause) =>
+      (await Promise.all(all.map((host) => host.dropped(cause)))).reduce<number>((sum, own) => sum + (own ?? 0), 0),
   };
 }

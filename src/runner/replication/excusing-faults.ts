@@ -43,7 +43,8 @@ export function excusingFaults(kinds: readonly FaultKind[], areAllMembers: () =>
       }
       if (!onlyRemoves(kind, shape, fieldsOf(done))) active.add(id);
       // A disk that was only slow has stopped no node.
-      if (fieldsOf(fieldsOf(done)['trouble'])['kind'] === 'slow') return;
+      const parts = listOf(fieldsOf(done)['parts'] ?? [done ?? null]);
+      if (parts.every((part) => fieldsOf(fieldsOf(part)['trouble'])['kind'] === 'slow')) return;
       if (kinds.some(({ name, changesQuorum }) => changesQuorum === true && baseName(name) === kind)) lasting.add(kind);
     },
     isHarmed: (node: string): boolean => harmed.has(node),

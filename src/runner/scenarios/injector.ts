@@ -67,7 +67,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   const isPrimitive = siteSearchOf(plan) !== undefined;
   const start: Injector['start'] = async (kind, faultPlan) => (await nemesis.inject(kind, faultPlan)).release;
   const injectAll = async (...troubles: readonly AnyTrouble[]): Promise<Release> => {
-    const ends = await nemesis.enqueue(() => Promise.all(troubles.map(inject)));
+    const ends = await nemesis.enqueue(() => Promise.all(troubles.map((trouble) => inject(trouble))));
     return async () => {
       await nemesis.enqueue(() => Promise.all(ends.map((end) => end())));
     };
@@ -86,7 +86,10 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   return {
     machines,
     capabilities: faults.target.capabilities,
-    inject: injectAll,
+    async inject(...troubles) {
+      const end = await nemesis.enqueue(() => inject(...troubles));
+      return () => nemesis.enqueue(end);
+    },
     start,
     transient: isPrimitive ? [] : transientKinds(run, kinds),
     areAllMembers: () => !run.can.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
@@ -114,7 +117,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
   };
 }
 
-/** Under other faults, a measurement of these waits for seconds and proves little. Once one has had an effect, it is skipped there. */
+/** Under other faults, a measurement of these waits for seconds and proves little. Once one has had an effect, they are only sampled there. */
 const slowToMeasure = ['partition', 'packet', 'pause', 'clock', 'membership'];
 
 export type NemesisOperations = ReturnType<typeof nemesisOperations>;

@@ -10,7 +10,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import type { CallStep, HeldStep } from '../../cluster/faults.ts';
 import type { HeldSite, OpenSiteHold } from '../../cluster/sites.ts';
 import type { Trials } from '../../store/plan.ts';
-import { faultRecorder, faultValue } from '../fault-records.ts';
+import { combinedDone, faultRecorder, faultValue } from '../fault-records.ts';
 import type { Run } from '../run.ts';
 
 export type End = () => Promise<void>;
@@ -33,33 +33,40 @@ const evidenceOf = (held: HeldStep | null): Evidence =>
     : { effect: 'observed', detail: `held before ${held.before}` };
 
 export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: number) => Promise<unknown>, firstId = 0) {
-  const { target, effects } = run.faults;
+  const { target, effects, sampler } = run.faults;
   const record = faultRecorder(run);
+  const isEnding = (): boolean => run.ending.signal.aborted;
   let count = firstId;
   let injected = 0;
   const of = (machine: NodeId): readonly string[] => (Object.hasOwn(faults, machine) ? faults[machine] : null) ?? [];
   const machinesOf = ({ node, peer }: CallStep): readonly NodeId[] => (peer === undefined ? [node] : [node, peer]);
 
   const recorded = async (
-    trouble: AnyTrouble,
+    [trouble, ...others]: readonly AnyTrouble[],
     start: () => Promise<() => Promise<unknown>>,
-    evidence?: () => Evidence,
+    evidence?: () => Evidence | Promise<Evidence | null>,
   ): Promise<End> => {
-    if (run.ending.signal.aborted) return () => Promise.resolve();
+    if (trouble === undefined || isEnding()) return () => Promise.resolve();
     const id = count++;
     const listed = { ...(trouble as Trouble), atMs: 0, untilMs: null };
-    record(`start-${trouble.kind}`, faultValue(run, listed, id, true));
+    const head = { id, kind: trouble.kind, shape: 'listed' };
+    record(
+      `start-${trouble.kind}`,
+      others.length === 0 ? faultValue(run, listed, id, true) : { ...head, done: combinedDone([trouble, ...others]) },
+    );
     const release = await start();
     await sleep(afterFaultMs);
     let isOver = false;
     return async () => {
-      if (isOver || run.ending.signal.aborted) return;
+      if (isOver || isEnding()) return;
       isOver = true;
+      const pending = evidence?.() ?? null;
+      // Without samples, the end is recorded in the turn that asks for it.
+      const seen = pending instanceof Promise ? await pending : pending;
+      if (isEnding()) return;
       record(
         `stop-${trouble.kind}`,
-        evidence === undefined
-          ? faultValue(run, listed, id, false)
-          : { id, kind: trouble.kind, shape: 'listed', evidence: { ...evidence() } },
+        seen === null ? faultValue(run, listed, id, false) : { ...head, evidence: { ...seen } },
       );
       await release();
       await sleep(afterFaultMs);
@@ -81,12 +88,16 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
     noteLongHold(step: CallStep): void {
       for (const kind of slowness[step.kind]) effects.set(kind, { status: 'passed' });
     },
-    inject: (trouble: AnyTrouble): Promise<End> => {
+    /** Several troubles have to be of one kind, and are one fault of the history. */
+    inject: (...troubles: readonly AnyTrouble[]): Promise<End> => {
       injected++;
-      return recorded(trouble, async () => {
-        if (trouble.kind === 'power') await notePowerCut(trouble.node);
-        return begin(trouble as Trouble, target);
-      });
+      const sampling = sampler?.();
+      const start = async (): Promise<() => Promise<unknown>> => {
+        for (const trouble of troubles) if (trouble.kind === 'power') await notePowerCut(trouble.node);
+        const releases = await Promise.all(troubles.map((one) => begin(one as Trouble, sampling?.target ?? target)));
+        return () => Promise.all(releases.map((release) => release()));
+      };
+      return recorded(troubles, start, sampling?.evidence);
     },
     /** How many faults other than holds there have been. */
     injected: (): number => injected,
@@ -109,7 +120,7 @@ export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: numb
       const trouble = { kind: 'hold', step } as const;
       let held = (): HeldStep | null => null;
       const end = await recorded(
-        trouble,
+        [trouble],
         async () => {
           const holding = await holdOf(target)(trouble);
           held = () => holding.held?.() ?? null;

@@ -1,7 +1,13 @@
 /** The nemesis's interface to a simulated cluster of protocols: injects faults, and observes their effect. */
 
 import type { Json, NodeId } from '../../../systems/protocol.ts';
-import { checkRules, RefusedToStart, type Capabilities, type FaultControl } from '../../cluster/faults.ts';
+import {
+  checkRules,
+  RefusedToStart,
+  type Capabilities,
+  type FaultControl,
+  type Observation,
+} from '../../cluster/faults.ts';
 import { choose, type Prng } from '../../core/prng.ts';
 import type { RollingHash } from './hash.ts';
 import type { LastReceived } from '../../cluster/network-model/last-received.ts';
@@ -56,6 +62,12 @@ export function faultControl(options: FaultControlOptions): FaultControl {
   const startFamilies = new Map(nodes.map((node) => [node, rng.family('start', node.id)]));
   const starts = new Map<SimulatedNode, number>();
   const kills = new Map<SimulatedNode, number>();
+
+  const observationOf = (id: NodeId): Observation | null => {
+    const node = nodeOf(id);
+    if (!node.running() || node.paused()) return null;
+    return { ...node.observation(), heardMs: lastSeen.heardMs(node), rttMs: lastSeen.rttMs(node) };
+  };
 
   /** Applies a fault at once and adds it to the run's hash. The promise resolves in a control-side event. */
   const act = (name: string, detail: Json, action: () => void): Promise<void> => {
@@ -125,15 +137,17 @@ export function faultControl(options: FaultControlOptions): FaultControl {
       return adversary.delayed();
     },
     isUp: (id) => nodeOf(id).running(),
+    peek(id) {
+      const observation = observationOf(id);
+      return observation && { ...observation, blocked: lastSeen.blocked(nodeOf(id)) };
+    },
     async observe(id) {
       await time.sleep(observeUs);
-      const node = nodeOf(id);
-      if (!node.running() || node.paused()) return null;
-      return { ...node.observation(), heardMs: lastSeen.heardMs(node), rttMs: lastSeen.rttMs(node) };
+      return observationOf(id);
     },
-    async dropped() {
-      await time.sleep(0);
-      return net.troubled();
+    async dropped(cause) {
+      if (cause === undefined) await time.sleep(0);
+      return net.troubled(cause);
     },
   };
 }

@@ -53,6 +53,7 @@ export function messageTraffic({ time, net, ids, adversary: wanted, onTrace }: T
       if (onTrace !== null) note('send', link, message);
       if (link.clogged) {
         link.waiting.push(message);
+        link.blocked.clog++;
         net.count();
       } else if (!adversary.takes(link, message)) send(link, message, 0);
     },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Program } from '../../../systems/server.ts';
 import { UsageError } from '../../core/errors.ts';
 import type { Origin } from '../../cluster/cluster.ts';
-import { CommandFailed } from '../../cluster/faults.ts';
+import { CommandFailed, type Observation } from '../../cluster/faults.ts';
 import type { AssertionSource, Listener, ServerMachine } from '../../cluster/machines/platform.ts';
 import { keptLines } from '../../core/printed.ts';
 import { choose } from '../../core/prng.ts';
@@ -51,13 +51,20 @@ function processCounts(host: SimulatedHost) {
   };
 }
 
+/** Null unless the machine runs. */
+export function observationOf({ receipts }: Simulation, host: SimulatedHost): Observation | null {
+  if (!host.running() || host.paused()) return null;
+  const [heardMs, rttMs] = [receipts.heardMs(host), receipts.rttMs(host)];
+  return { incarnation: '', ...host.observation(), heardMs, rttMs, blocked: receipts.blocked(host), probes: {} };
+}
+
 export function serverMachine(
   simulation: Simulation,
   act: Act,
   host: SimulatedHost,
   listener: Listener,
 ): ServerMachine & { readonly end: () => void } {
-  const { world, receipts, module, knobs, pathsAt } = simulation;
+  const { world, module, knobs, pathsAt } = simulation;
   const { time, rng, causes } = world;
   const { name, address, disk } = host;
   const directory = `/nodes/${name}`;
@@ -147,9 +154,7 @@ export function serverMachine(
     },
     async hears() {
       await time.sleep(1000);
-      if (!runs() || host.paused()) return null;
-      const [heardMs, rttMs] = [receipts.heardMs(host), receipts.rttMs(host)];
-      return { incarnation: '', ...host.observation(), heardMs, rttMs, probes: {} };
+      return runs() ? observationOf(simulation, host) : null;
     },
     skew: (skew) => act('skew', [name, skew.offsetMs, skew.rate], () => host.skew(skew)),
     skewMs: async () => host.observation().skewMs,

@@ -10,7 +10,7 @@ import { compileClients, startClients } from './clients.ts';
 import { replaceGlobals } from '../nodejs/globals.ts';
 import { whyNoCommands } from './kinds.ts';
 import { compiled } from './launch.ts';
-import { serverMachine, type Act } from './machine.ts';
+import { observationOf, serverMachine, type Act } from './machine.ts';
 import { checkPlatform } from './scripts.ts';
 import { makeSimulation, type ServicePlatformOptions, type Simulation } from './simulation.ts';
 import { ownGlobals } from '../nodejs/start.ts';
@@ -94,9 +94,9 @@ export function servicePlatform(options: ServicePlatformOptions): ServicePlatfor
           checkRules(rules, capabilities);
           await act('shape', rules, () => net.shape(rules));
         },
-        async dropped() {
-          await time.sleep(0);
-          return net.troubled();
+        async dropped(cause) {
+          if (cause === undefined) await time.sleep(0);
+          return net.troubled(cause);
         },
       },
       startClients: (config, control) =>
@@ -133,6 +133,7 @@ export function servicePlatform(options: ServicePlatformOptions): ServicePlatfor
         await time.sleep(0);
       },
       calls: world.holds,
+      peek: (node) => observationOf(simulation, hostOf(node)),
       unsynced: async (node) => hostOf(node).disk.unsynced(),
       slow: (node, perEventMs) => act('slow', [node, perEventMs], () => hostOf(node).slow(perEventMs)),
       disk: (node, troubles) => act('disk', [node, troubles], () => hostOf(node).trouble(troubles)),

@@ -59,7 +59,7 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
     );
     await expect
       .poll(async () => (await hosts.on('h2', 'nft list ruleset')).stdout, patiently)
-      .toMatch(/counter dropped \{\s*packets [1-9]/);
+      .toMatch(/counter by_cut \{\s*packets [1-9]/);
     return { run };
   }
 
