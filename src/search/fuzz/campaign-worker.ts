@@ -42,6 +42,8 @@ export type CampaignMessage =
       readonly tookMs: number;
       readonly left?: readonly number[];
     }
+  /** The results so far, which count if the campaign stops before `ran`. */
+  | { readonly kind: 'provisional'; readonly results: readonly SeedResult[]; readonly tookMs: number }
   | { readonly kind: 'shrinking'; readonly progress: ShrinkProgress }
   /** The smallest schedule so far. It is the result if the next run ends this thread, or after an interrupt. */
   | { readonly kind: 'smaller'; readonly shrunk: ShrunkSeed }
@@ -114,11 +116,14 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
     const onActivity = (activity: Activity): void => post({ kind: 'activity', seed, ...activity });
     const stopsAtFirstRace = isFirst ? ('always' as const) : ('if-costly' as const);
     const first = { checksExactness: isFirst, ...(assignment.acceptsNothing === true && { stopsAtFirstRace }) };
-    const result = await runSeed(draw, seed, { ...options, ...first, onActivity }).catch((thrown: unknown) =>
-      brokenRun(seed, thrown),
-    );
     // A result that waits in a queue for a resumed campaign must bring its plan along.
-    results.push({ ...result, ...omitUndefined({ plan: assignment.plans?.[seed] }) });
+    const withPlan = (result: SeedResult) => ({ ...result, ...omitUndefined({ plan: assignment.plans?.[seed] }) });
+    const onProvisional = (result: SeedResult): void =>
+      post({ kind: 'provisional', results: [...results, withPlan(result)], tookMs: performance.now() - began });
+    const result = await runSeed(draw, seed, { ...options, ...first, onActivity, onProvisional }).catch(
+      (thrown: unknown) => brokenRun(seed, thrown),
+    );
+    results.push(withPlan(result));
     if (sliceMs !== undefined && (result.failures.length > 0 || performance.now() - began >= sliceMs)) break;
     thread.onProgress();
   }

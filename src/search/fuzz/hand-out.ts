@@ -20,7 +20,7 @@ interface HandOutOptions {
   readonly sliceMs?: number;
   /** Asked before seeds are handed out. */
   readonly mayGoOn: () => boolean;
-  /** Once it aborts, assignments in progress are no longer awaited. */
+  /** Once it aborts, assignments in progress are no longer awaited, and their provisional results count. */
   readonly hurry?: AbortSignal;
 }
 
@@ -56,16 +56,20 @@ export async function handOut(
   const late = new Promise<void>((resolve) => hurry?.addEventListener('abort', () => resolve(), { once: true }));
   const isLate = (): boolean => hurry?.aborted === true;
   const underWay = new Set<Promise<void>>();
+  const provisional = new Map<readonly number[], Ran>();
+  const deliver = (ran: Ran): void | Promise<void> =>
+    onRan({ ...ran, results: ran.results.map((result) => proposals?.finished(result) ?? result) });
   const begin = (some: readonly number[]): void => {
     const run = async (): Promise<void> => {
-      const ran = await resultsOf(workers, some, isLate, sliceMs);
+      const ran = await resultsOf(workers, some, isLate, sliceMs, (report) => {
+        if (report.kind === 'provisional') provisional.set(some, { ...report, kind: 'ran' });
+      });
+      if (!isLate()) provisional.delete(some);
       if (ran !== null && sliceMs !== undefined) {
         returned.push(...(ran.left ?? []));
         fitting = Math.max(1, Math.floor((sliceMs * ran.results.length) / Math.max(1, ran.tookMs)));
       }
-      if (ran !== null && !isLate()) {
-        await onRan({ ...ran, results: ran.results.map((result) => proposals?.finished(result) ?? result) });
-      }
+      if (ran !== null && !isLate()) await deliver(ran);
       underWay.delete(running);
     };
     const running = run();
@@ -79,9 +83,10 @@ export async function handOut(
       if (some.length === 0) break;
       begin(some);
     }
-    if (underWay.size === 0 || isLate()) return;
+    if (underWay.size === 0 || isLate()) break;
     await Promise.race([late, ...underWay]);
   }
+  for (const ran of provisional.values()) await deliver(ran);
 }
 
 /** The same workers, whose assignments carry the proposed plans of their seeds. */
@@ -103,10 +108,14 @@ async function resultsOf(
   seeds: readonly number[],
   isLate: () => boolean,
   sliceMs?: number,
+  onReport?: Parameters<Pool['assign']>[1],
 ): Promise<Ran | null> {
   const began = performance.now();
   try {
-    const report = await workers.assign({ kind: 'seeds', seeds, ...(sliceMs === undefined ? {} : { sliceMs }) });
+    const report = await workers.assign(
+      { kind: 'seeds', seeds, ...(sliceMs === undefined ? {} : { sliceMs }) },
+      onReport,
+    );
     return report.kind === 'ran' ? report : null;
   } catch (thrown) {
     if (isLate()) return null;

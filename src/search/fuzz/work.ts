@@ -7,7 +7,7 @@ import { figuresIn } from '../../store/figures.ts';
 import type { Outcome } from '../../runner/execute-plan.ts';
 import { subjectOf } from '../../runner/extensions.ts';
 import { checkOf, isOfClass } from '../../runner/failures.ts';
-import type { RunHooks } from '../../runner/run-events.ts';
+import type { Activity, RunHooks } from '../../runner/run-events.ts';
 import { shrinkListed } from './shrink-listed.ts';
 import { prefixCheck } from './determinism.ts';
 import { DoesNotFail, type ShrinkProgress, type ShrunkPlan } from '../shrink/shrinker.ts';
@@ -33,6 +33,31 @@ interface SeedOptions extends Pick<RunHooks, 'onActivity' | 'stopsAtFirstRace'> 
   /** The beginning of a run with native programs is repeated, because they may not be deterministic. */
   readonly checksExactness?: boolean;
   readonly measuresFunctions?: boolean;
+  /** Gets the result before that repetition, which takes as long as the start of the programs. */
+  readonly onProvisional?: (result: SeedResult) => void;
+}
+
+/** The real clock, also while a run has replaced the global one. */
+const realNow = performance.now.bind(performance);
+const silentMaxMs = 2000;
+
+/** Reports how far a slow run has come, unless it reports activities of its own. */
+function progressHooks(report: RunHooks['onActivity']): Required<Pick<RunHooks, 'onActivity' | 'onOperation'>> {
+  let reportedAt = realNow();
+  let reportedS = -1;
+  const onActivity = (activity: Activity): void => {
+    reportedAt = realNow();
+    report?.(activity);
+  };
+  return {
+    onActivity,
+    onOperation({ time }) {
+      const timeS = Math.floor(time / 1e9);
+      if (timeS === reportedS) return;
+      reportedS = timeS;
+      if (realNow() - reportedAt >= silentMaxMs) onActivity({ text: `${timeS} s simulated` });
+    },
+  };
 }
 
 export async function runSeed(
@@ -43,6 +68,7 @@ export async function runSeed(
     checksExactness = false,
     measuresFunctions = false,
     onActivity,
+    onProvisional,
     stopsAtFirstRace,
   }: SeedOptions = {},
 ): Promise<SeedResult> {
@@ -54,34 +80,35 @@ export async function runSeed(
   const newCoverage = (): FunctionCoverage | undefined =>
     measuresFunctions ? { nodes, programs: new Map() } : undefined;
   const functions = newCoverage();
+  const progress = progressHooks(onActivity);
+  if (checksExactness) onActivity?.({ text: 'starting the nodes' });
   const outcome = await simulate(plan, subject, {
     functions,
     ...prefix?.hooks,
+    onActivity: progress.onActivity,
+    onOperation(operation) {
+      prefix?.hooks.onOperation?.(operation);
+      progress.onOperation(operation);
+    },
     talliesSuspects: true,
-    ...omitUndefined({ onEvent: reached?.onEvent, onActivity, stopsAtFirstRace }),
+    ...omitUndefined({ onEvent: reached?.onEvent, stopsAtFirstRace }),
   });
   const { failures, unknown, hash, events, lastedMs, coverage, history, native } = outcome;
-  if (prefix !== null && native !== null) onActivity?.({ text: 'checking that the run repeats' });
-  const differs = prefix !== null && native !== null && !(await prefix.isRepeatable({ functions: newCoverage() }));
-  const inexact = differs
-    ? `two runs of seed ${seed} differ, so failures may not replay: ${native.whyInexact()}`
-    : null;
   const advice = unknown === null ? undefined : outcome.verdicts['races']?.advice;
   if (failures.length > 0) lastFailed = { plan: JSON.stringify(plan), outcome };
   const mayNeedStrictDisk =
     failures.length > 0 &&
     plan.simulator.os?.syncScope === 'file' &&
     outcome.injected().some(({ kind }) => kind === 'power');
-  return {
+  const result: SeedResult = {
     seed,
     ...(mayNeedStrictDisk ? { syncScope: 'file' } : {}),
     failures: seedFailures(plan, subject.system, outcome).map(({ after, ...failure }) => ({
       ...failure,
       // Later runs avoid these actions, which pays only if the failure has ended this run.
       ...(after && subject.workload.nonFatalChecks?.includes(checkOf(failure.failure)) !== true && { after }),
-      reason: inexact === null ? failure.reason : `${failure.reason} (${inexact})`,
     })),
-    unknown: failures.length === 0 ? (inexact ?? unknown) : unknown,
+    unknown,
     hash,
     events,
     operations: history.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis').length,
@@ -92,6 +119,17 @@ export async function runSeed(
     ...observationsOf({ ...outcome, checks: [...outcome.checks, ...workloadChecks(subject)] }),
     ...figuresIn(outcome.figures, subject.system.figures, plan.settings),
     ...omitUndefined({ milestones: reached?.all(), compared: outcome.compared, advice }),
+  };
+  if (prefix === null || native === null) return result;
+  const repeatable = 'the campaign stopped before it had checked that this run repeats, so failures may not replay';
+  onProvisional?.({ ...result, warnings: { ...result.warnings, repeatable } });
+  onActivity?.({ text: 'finished; checking that the run repeats' });
+  if (await prefix.isRepeatable({ functions: newCoverage() })) return result;
+  const inexact = `two runs of seed ${seed} differ, so failures may not replay: ${native.whyInexact()}`;
+  return {
+    ...result,
+    failures: result.failures.map((one) => ({ ...one, reason: `${one.reason} (${inexact})` })),
+    unknown: failures.length === 0 ? inexact : unknown,
   };
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { handOut } from '../../../src/search/fuzz/hand-out.ts';
 import type { Pool } from '../../../src/search/fuzz/pool.ts';
 import { seedsOf } from '../../../src/store/campaign.ts';
-import type { SeedResult } from '../../../src/store/seed-results.ts';
+import { brokenRun, type SeedResult } from '../../../src/store/seed-results.ts';
 
 /** Workers that run nothing; each assignment takes a turn of the event loop. */
 function idle(jobs: number) {
@@ -26,6 +26,25 @@ function idle(jobs: number) {
 }
 
 const always = (): boolean => true;
+
+it.each([
+  ['counts if the campaign stops before the final one', true, ['provisional']],
+  ['is replaced by the final one', false, ['final']],
+])('a provisional result %s', async (_title, stops, expected) => {
+  const hurry = new AbortController();
+  const ran = (hash: string) => ({ results: [{ ...brokenRun(1, ''), hash }], tookMs: 1 });
+  const assign: Pool['assign'] = (_assignment, onReport) => {
+    onReport?.({ kind: 'provisional', ...ran('provisional') });
+    if (stops) hurry.abort();
+    return stops ? new Promise(() => undefined) : Promise.resolve({ kind: 'ran', ...ran('final') });
+  };
+  const hashes: unknown[] = [];
+  const workers = { ...idle(1).workers, assign };
+  await handOut({ workers, seeds: [1], mayGoOn: always, hurry: hurry.signal }, ({ results }) => {
+    hashes.push(...results.map(({ hash }) => hash));
+  });
+  expect(hashes).toEqual(expected);
+});
 
 describe('seeds are handed out', () => {
   it('in order, some at a time, to all workers at once', async () => {
