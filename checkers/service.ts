@@ -60,7 +60,7 @@ export function untested(history: History): Required<Pick<Verdict, 'reason' | 'a
   return {
     reason: `most of the run tested nothing: for ${duration(idleNs)} of the ${duration(testedNs)} under faults no operation succeeded, though the fault that had stopped the system was over`,
     advice:
-      'Give the system time to recover between faults: a --fault-interval well above the time that it needs, and a longer --time-limit. If it never recovers by itself, look at the last log lines of its nodes.',
+      'Give the system time to recover between faults: "recoversWithinS" in the definition of a server, or a --fault-interval well above the time that it needs, and a longer --time-limit. If it never recovers by itself, look at the last log lines of its nodes.',
   };
 }
 

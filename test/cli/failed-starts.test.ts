@@ -25,7 +25,8 @@ function project(source: string, command = ['node', 'server.js'], path = '/'): s
   return cwd;
 }
 
-const progress = /^(?:cluster:|starting|writing the report|clew: logs and data so far:|\d+ of 1,000 runs)/;
+const progress =
+  /^(?:cluster:|starting|n\d is not ready yet|clew: to check the definition|writing the report|clew: logs and data so far:|\d+ of 1,000 runs)/;
 const linesOf = ({ stdout, stderr }: { stdout: string; stderr: string }) =>
   `${stdout}${stderr}`.split('\n').filter((line) => line !== '' && !progress.test(line));
 
@@ -35,6 +36,7 @@ it.each([
     'throw Object.assign(new Error("no URL"), { code: 1 })',
     /^clew: n\d exited with Error: no URL at .*server\.js:1:\d+\)$/,
   ],
+  ['console.error("cannot be run as root"); process.exit(1)', /^clew: n\d exited; .* add "unprivileged: true"/],
   ['require("net").connect(6379, "localhost")', /^clew: n\d .* no server at localhost:6379: .* needs: \{ localhost/],
   ['require("http").createServer().listen(3000)', /^clew: n\d was not ready .* nothing listens on its port 8080/],
 ])('a test of %s', async (source, line) => {

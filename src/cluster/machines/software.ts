@@ -19,6 +19,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'clients'
     | 'inputs'
     | 'settle'
+    | 'callDefinition'
     | 'replicaDigest'
     | 'restart'
     | 'reset'

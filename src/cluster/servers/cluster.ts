@@ -111,6 +111,19 @@ const outsideFaults = (system: ServerSystem, driver: () => Driver): Partial<Faul
           Number(await driver().call({ what: 'disturb', service, troubles }, disturbMs)),
       };
 
+const definitionCalls = (
+  system: ServerSystem,
+  driver: () => Driver,
+): Pick<Cluster, 'callDefinition' | 'replicaDigest'> => ({
+  callDefinition: (what, node) => driver().call({ what, node }, 1000 * connectsWithinS(system)),
+  replicaDigest: (node) =>
+    driver()
+      .call({ what: 'replicaDigest', node }, 1000 * answersWithinS(system))
+      .catch((thrown: unknown) => {
+        throw new NoAnswer(`"replicaDigest" failed at ${node}: ${messageOf(thrown)}`, true);
+      }),
+});
+
 /** The clients of a definition: how to connect one, and the bugs that their results show. */
 function clientsOf(
   { system, module }: ServerOptions['deployment'],
@@ -132,12 +145,6 @@ function clientsOf(
         stalling: () => errorOf(answers.stallingProblem()),
       },
     },
-    replicaDigest: (node: string) =>
-      driver()
-        .call({ what: 'replicaDigest', node }, 1000 * answersWithinS(system))
-        .catch((thrown: unknown) => {
-          throw new NoAnswer(`"replicaDigest" failed at ${node}: ${messageOf(thrown)}`, true);
-        }),
     mistake: () => errorOf(answers.problem()),
     connect: ({ name }: ServerMachine, client = 'client') =>
       connectClient(
@@ -204,7 +211,7 @@ function servers(
       containerDigests: () => site?.machines.digests,
       restart: (node, delayMs) => supervisor.crashed(node, delayMs),
       ...resets,
-      replicaDigest: clients.replicaDigest,
+      ...definitionCalls(system, called),
       async settle() {
         const error = refusal ?? clients.mistake();
         if (error !== null) throw error;

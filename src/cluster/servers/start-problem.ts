@@ -3,9 +3,23 @@
  * server's output.
  */
 
-import { missingPackageIn } from '../../core/errors.ts';
+import { missingPackageIn, RunError } from '../../core/errors.ts';
 import { peerProblemIn } from '../../core/peer-packages.ts';
 import { quoted, type Printed } from '../../core/printed.ts';
+
+/** The field of the definition at which a start has failed, and the node, unless the field is for all nodes. */
+export interface StartStep {
+  readonly field: 'files' | 'prepare' | 'run' | 'ready' | 'afterStart' | 'setup' | 'client';
+  readonly node?: string;
+}
+
+export class StartFailed extends RunError {
+  readonly step: StartStep;
+  constructor(message: string, step: StartStep) {
+    super(message);
+    this.step = step;
+  }
+}
 
 const inOwnDirectory = (file: string): string =>
   `did not find ${file}. Without "cwd", a program starts in its node's empty directory: for the folder of the definition, add cwd: '.' beside "command"`;
@@ -54,15 +68,27 @@ function adviceOn(name: string, { uncaught, error, last }: Printed): string | nu
 
 export const isCommonMistake = (printed: Printed): boolean => adviceOn('', printed) !== null;
 
+const refusesRoot =
+  /(?:not|n't|refus\w+|how)\b[^\n]{0,40}\b(?:run|start|execut)[^\n]{0,40}\b(?:as|by) (?:the )?(?:user )?["']?(?:root|superuser)|"root" execution/i;
+
+/** Quotes a program that has exited. Programs run as root in their namespaces, whoever has started Clew. */
+export function quotedWithAdvice(printed: Printed): string {
+  const { uncaught, error, last } = printed;
+  const advice = refusesRoot.test([uncaught, error, ...last].join('\n'))
+    ? '; it refuses to run as root: add "unprivileged: true" beside its "command"'
+    : '';
+  return `${quoted(printed)}${advice}${refusalsIn(printed)}`;
+}
+
 /** Lists refused features, as the end of a sentence. Without an uncaught error, it is unknown whether they mattered. */
-export const refusalsIn = ({ refusals = [] }: Printed): string =>
+const refusalsIn = ({ refusals = [] }: Printed): string =>
   refusals.length === 0 ? '' : `; it also got an error, which may be harmless, for ${refusals.join('; and for ')}`;
 
 export function endedAtStart(name: string, printed: Printed): string {
   const advice = adviceOn(name, printed);
   if (advice !== null) return advice;
   if (printed.uncaught !== undefined) return `${name} exited with ${printed.uncaught}`;
-  return `${name} exited; ${quoted(printed)}${refusalsIn(printed)}`;
+  return `${name} exited; ${quotedWithAdvice(printed)}`;
 }
 
 /** `problem` is the error of the last readiness check. */

@@ -5,14 +5,21 @@ import type { ServerSystem } from '../../../systems/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { ServiceFailed, type ServerMachine, type ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
-import { quoted } from '../../core/printed.ts';
 import type { Driver, Inspected } from './calls.ts';
 import type { Parts } from './parts.ts';
-import { endedAtStart, isCommonMistake, needsPackage, notReady, refusalsIn } from './start-problem.ts';
+import {
+  endedAtStart,
+  isCommonMistake,
+  needsPackage,
+  notReady,
+  quotedWithAdvice,
+  StartFailed,
+  type StartStep,
+} from './start-problem.ts';
 import { describeStartFault, injectStartFault } from './start-fault.ts';
 
 const askEveryMs = 50;
-/** After this long, the user is shown why a node is not ready yet. */
+/** After this long, the user is shown why a node is not ready yet, and again whenever the time has doubled. */
 const slowStartMs = 10_000;
 /**
  * This many TypeErrors from `client` are a bug in the definition: the servers are ready, and waiting would not help.
@@ -47,7 +54,7 @@ export async function startServers(options: StartOptions): Promise<ReadonlySet<s
   const driver = await options.driver;
   await driver.call({ what: 'setup' }, startsWithinMs).catch((thrown: unknown) => {
     checkPackages(system, thrown);
-    throw new RunError(`the setup of ${system.name} failed: ${messageOf(thrown)}`);
+    throw new StartFailed(`the setup of ${system.name} failed: ${messageOf(thrown)}`, { field: 'setup' });
   });
   return findMethods(options, driver, clock.now() + startsWithinMs);
 }
@@ -60,22 +67,20 @@ async function startNodes(options: StartOptions, deadline: number): Promise<void
   let faultEnd: Promise<void> | undefined;
 
   const rethrowerFor =
-    ({ name }: ServerMachine) =>
+    ({ name }: ServerMachine, field: StartStep['field']) =>
     (thrown: unknown): never => {
       if (thrown instanceof UsageError) throw thrown;
       const { printed } = site.look(name);
-      throw new RunError(`${name}: ${messageOf(thrown)}; ${quoted(printed)}${refusalsIn(printed)}`);
+      throw new StartFailed(`${name}: ${messageOf(thrown)}; ${quotedWithAdvice(printed)}`, { field, node: name });
     };
   const prepareNode = async (machine: ServerMachine): Promise<void> => {
     const { server, runs } = parts.of(machine);
-    const rethrow = rethrowerFor(machine);
-    await machine.write(runs.files?.(server) ?? {}).catch(rethrow);
-    await parts.executeAll(machine, runs.prepare?.(server)).catch(rethrow);
+    await machine.write(runs.files?.(server) ?? {}).catch(rethrowerFor(machine, 'files'));
+    await parts.executeAll(machine, runs.prepare?.(server)).catch(rethrowerFor(machine, 'prepare'));
   };
   const startNode = async (machine: ServerMachine, isPrepared = false): Promise<void> => {
     const { name } = machine;
     const { server, runs } = parts.of(machine);
-    const rethrow = rethrowerFor(machine);
     if (!isPrepared) await prepareNode(machine);
     await site.launch(name);
     if (fault !== undefined) await (faultEnd ??= injectStartFault(site, fault));
@@ -83,7 +88,7 @@ async function startNodes(options: StartOptions, deadline: number): Promise<void
     serving.add(name);
     await setUpNeeded(options, name);
     const after = runs.afterStart?.(server) ?? [];
-    await parts.executeAll(machine, after).catch(rethrow);
+    await parts.executeAll(machine, after).catch(rethrowerFor(machine, 'afterStart'));
     if (after.length > 0) await untilReady(options, machine, deadline);
   };
   /** The errors of the other nodes that are not ready, which may contain the real cause. */
@@ -121,7 +126,8 @@ async function startNodes(options: StartOptions, deadline: number): Promise<void
   await Promise.all([options.driver, startAll()]).catch((thrown: unknown) => {
     if (!(thrown instanceof RunError) || thrown instanceof ServiceFailed) throw thrown;
     const context = fault === undefined ? [] : [`in this run, ${describeStartFault(fault)}`];
-    throw new RunError([thrown.message, ...otherErrors(thrown.message), ...context].join('; '));
+    const message = [thrown.message, ...otherErrors(thrown.message), ...context].join('; ');
+    throw thrown instanceof StartFailed ? new StartFailed(message, thrown.step) : new RunError(message);
   });
 }
 
@@ -169,24 +175,46 @@ async function untilReady(
   const { name } = machine;
   const connected = await driver;
   const isReady = (): Promise<unknown> => connected.call({ what: 'ready', node: name }, connectsWithinMs);
-  let hintMs = site.clock.now() + slowStartMs;
+  const beganMs = site.clock.now();
+  const isHopeless = errorWatch(site, `${name} is not ready yet`, startsWithinMs);
   await retried(system, site, isReady, (thrown) => {
-    if (site.clock.now() > hintMs) {
-      hintMs = Infinity;
-      site.waiting.say?.(
-        `${name} is not ready yet (timeout: ${startsWithinMs / 1000} s); the last check failed with: ${messageOf(thrown)}`,
-      );
-    }
-    const { isRestarting, starts } = site.look(name);
-    if (!machine.runs() && !(isRestarting && starts < startsMax)) return endedAtStart(name, site.look(name).printed);
-    if (site.clock.now() <= deadline) return null;
-    return notReady(name, site.look(name).printed, messageOf(thrown), startsWithinMs);
+    const { isRestarting, starts, printed } = site.look(name);
+    if (!machine.runs() && !(isRestarting && starts < startsMax))
+      return new StartFailed(endedAtStart(name, printed), { field: 'run', node: name });
+    const isLate = site.clock.now() > deadline;
+    if (!isLate && !isHopeless(thrown)) return null;
+    const waitedMs = isLate ? startsWithinMs : 1000 * Math.floor((site.clock.now() - beganMs) / 1000);
+    return new StartFailed(notReady(name, printed, messageOf(thrown), waitedMs), { field: 'ready', node: name });
   });
+}
+
+/**
+ * Returns a function that takes each error of a check that is retried, shows some to the user, and says whether to give up.
+ * A slow server also gives the same error for long, so only the caller of `start` can set a limit on that.
+ */
+function errorWatch({ clock, waiting }: Site<ServerMachines>, state: string, timeoutMs: number) {
+  const beganMs = clock.now();
+  let hintAfterMs = slowStartMs;
+  let last = { pattern: '', sinceMs: beganMs };
+  return (thrown: unknown): boolean => {
+    const nowMs = clock.now();
+    // Addresses, times and request numbers vary between attempts.
+    const pattern = messageOf(thrown).replaceAll(/\d+/g, '0');
+    if (pattern !== last.pattern) last = { pattern, sinceMs: nowMs };
+    const sameMs = nowMs - last.sinceMs;
+    if (nowMs - beganMs > hintAfterMs) {
+      hintAfterMs *= 2;
+      const checks =
+        sameMs < slowStartMs / 2 ? 'the last check' : `for ${Math.round(sameMs / 1000)} s, every check has`;
+      waiting.say?.(`${state} (startsWithinS: ${timeoutMs / 1000}); ${checks} failed with: ${messageOf(thrown)}`);
+    }
+    return sameMs >= (waiting.sameErrorTimeoutMs ?? Infinity);
+  };
 }
 
 /** Returns the client's method names, as soon as a client can be opened at any node. */
 async function findMethods(
-  { system, site, parts, connectsWithinMs }: StartOptions,
+  { system, site, parts, startsWithinMs, connectsWithinMs }: StartOptions,
   driver: Driver,
   deadline: number,
 ): Promise<ReadonlySet<string>> {
@@ -200,8 +228,11 @@ async function findMethods(
     if ('bug' in inspected && ++bugs < bugsMax) throw new Error(inspected.bug);
     return inspected;
   };
+  const isHopeless = errorWatch(site, 'no client can connect yet', startsWithinMs);
   const found = await retried(system, site, ask, (thrown) =>
-    site.clock.now() > deadline ? `no client can connect: ${node}: ${messageOf(thrown)}` : null,
+    isHopeless(thrown) || site.clock.now() > deadline
+      ? new StartFailed(`no client can connect: ${node}: ${messageOf(thrown)}`, { field: 'client' })
+      : null,
   );
   if ('bug' in found) throw new UsageError(`"client" of ${system.name} did not create a client: ${found.bug}`);
   return new Set(found.methods);
@@ -212,7 +243,7 @@ async function retried<Value>(
   system: ServerSystem,
   site: Site<ServerMachines>,
   work: () => Promise<Value>,
-  problem: (thrown: unknown) => string | null,
+  problem: (thrown: unknown) => StartFailed | null,
 ): Promise<Value> {
   for (;;) {
     try {
@@ -222,7 +253,7 @@ async function retried<Value>(
         throw new RunError('the cluster was stopped while it started');
       checkPackages(system, thrown);
       const why = problem(thrown);
-      if (why !== null) throw new RunError(why);
+      if (why !== null) throw why;
       await site.clock.sleep(askEveryMs);
     }
   }
