@@ -51,6 +51,7 @@ export type Call =
   /** The `request` of this entry of `faultCommands`. Returns a `RequestResult`. */
   | { readonly what: 'request'; readonly node: string; readonly name: string }
   | { readonly what: 'setup'; readonly resets?: true }
+  | { readonly what: 'role-setup'; readonly role: string }
   /** For a needed server: its `initialize`; saving its data; restoring what was saved last; its `tables`. */
   | { readonly what: 'load' | 'snapshot' | 'restore' | 'tables'; readonly node: string }
   | { readonly what: 'advance-counters'; readonly node: string; readonly count: number }
@@ -147,6 +148,8 @@ export function answering(
       case 'setup':
         if (call.resets === true) await system.reset?.(nodes);
         return (await system.setup?.(nodes), null);
+      case 'role-setup':
+        return (await system.roles?.[call.role]?.setup?.(nodes.filter(({ role }) => role === call.role)), null);
       case 'load':
         return (await neededOf(call.node).initialize?.(nodeOf(call.node), dirname(module)), null);
       case 'snapshot':

@@ -41,7 +41,7 @@ export interface StartOptions {
 
 /** Resolves to the names of the methods that clients have. */
 export async function startServers(options: StartOptions): Promise<ReadonlySet<string>> {
-  const { system, site, startsWithinMs } = options;
+  const { site, startsWithinMs } = options;
   const { clock } = site;
   for (const notice of site.machines.notices ?? []) site.waiting.say?.(notice);
   // Its error is thrown below, where it is awaited.
@@ -51,12 +51,8 @@ export async function startServers(options: StartOptions): Promise<ReadonlySet<s
   const { atMs = 0, forMs = 0 } = site.waiting.fault ?? {};
   // TCP may back off for as long as the fault has lasted.
   await startNodes(options, clock.now() + startsWithinMs + atMs + 2 * forMs);
-  const driver = await options.driver;
-  await driver.call({ what: 'setup' }, startsWithinMs).catch((thrown: unknown) => {
-    checkPackages(system, thrown);
-    throw new StartFailed(`the setup of ${system.name} failed: ${messageOf(thrown)}`, { field: 'setup' });
-  });
-  return findMethods(options, driver, clock.now() + startsWithinMs);
+  await setUp(options);
+  return findMethods(options, await options.driver, clock.now() + startsWithinMs);
 }
 
 async function startNodes(options: StartOptions, deadline: number): Promise<void> {
@@ -120,14 +116,28 @@ async function startNodes(options: StartOptions, deadline: number): Promise<void
     if (isPrepared) for (const one of nodes) await prepareNode(one);
     const start = (one: ServerMachine): Promise<void> => startNode(one, isPrepared);
     const byIndex = nodes.toSorted((a, b) => parts.of(a).server.index - parts.of(b).server.index);
-    for (const role of Map.groupBy(byIndex, (one) => parts.of(one).server.role).values())
-      await Promise.all(role.map((one) => (before = inOrder ? before.then(() => start(one)) : start(one))));
+    for (const [role, members] of Map.groupBy(byIndex, (one) => parts.of(one).server.role)) {
+      await Promise.all(members.map((one) => (before = inOrder ? before.then(() => start(one)) : start(one))));
+      if (role !== undefined && system.roles?.[role]?.setup !== undefined) await setUp(options, role);
+    }
   };
   await Promise.all([options.driver, startAll()]).catch((thrown: unknown) => {
     if (!(thrown instanceof RunError) || thrown instanceof ServiceFailed) throw thrown;
     const context = fault === undefined ? [] : [`in this run, ${describeStartFault(fault)}`];
     const message = [thrown.message, ...otherErrors(thrown.message), ...context].join('; ');
     throw thrown instanceof StartFailed ? new StartFailed(message, thrown.step) : new RunError(message);
+  });
+}
+
+/** Calls the `setup` of a role, or else that of the definition. */
+async function setUp(options: StartOptions, role?: string): Promise<void> {
+  const { system, startsWithinMs } = options;
+  const owner = role === undefined ? system.name : `the role ${role}`;
+  const call = role === undefined ? ({ what: 'setup' } as const) : ({ what: 'role-setup', role } as const);
+  const driver = await options.driver;
+  await driver.call(call, startsWithinMs).catch((thrown: unknown) => {
+    checkPackages(system, thrown);
+    throw new StartFailed(`the setup of ${owner} failed: ${messageOf(thrown)}`, { field: 'setup' });
   });
 }
 

@@ -104,10 +104,14 @@ export function existingPlatform(
         network: { cut: onlyHeals, shape: onlyHeals, dropped: () => Promise.resolve(null) },
         async startClients(...given) {
           const driver = await clients.startClients(...given);
-          // What earlier runs have left would look like values that nobody wrote.
           return {
             ...driver,
-            call: (call, timeoutMs) => driver.call(call.what === 'setup' ? { ...call, resets: true } : call, timeoutMs),
+            call(call, timeoutMs) {
+              // The cluster has been formed already.
+              if (call.what === 'role-setup') return Promise.resolve(null);
+              // What earlier runs have left would look like values that nobody wrote.
+              return driver.call(call.what === 'setup' ? { ...call, resets: true } : call, timeoutMs);
+            },
           };
         },
         async stop() {
