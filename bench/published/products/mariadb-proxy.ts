@@ -31,7 +31,10 @@ function serverOptions({ index, directory, settings }: ServerNode): string {
     log_bin: 'binlog',
     read_only: index === 0 ? 0 : 1,
     slave_net_timeout: 5,
+    // Without these three, a replica may not resume replication after a power cut.
     sync_master_info: 1,
+    sync_relay_log_info: 1,
+    relay_log_recovery: 1,
     innodb_flush_log_at_trx_commit: 1,
     sync_binlog: 1,
     ...settings,
