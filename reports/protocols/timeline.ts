@@ -101,6 +101,11 @@ export function roleKey(
 const isLeader = (stretch: RolePeriod): boolean => roleClass(stretch) === 'leader';
 const ofTerm = ({ term: its }: RolePeriod, term: string): string => (its === null ? '' : ` of ${term} ${String(its)}`);
 
+/** The nodes of one role differ only in their number, and each role counts its own terms. */
+const arePeers = (a: string, b: string): boolean => a.replace(/\d+$/, '') === b.replace(/\d+$/, '');
+/** A server's role is polled, so it may have changed this long before it was reported. */
+const pollLagNs = 300e6;
+
 /**
  * Describes the node that responded, its role at the time, and any leader of a later term: `n4, leader of term 15,
  * while n3 led term 16`. Null without a response. `term` is the system's word for a term.
@@ -109,14 +114,16 @@ export function answeredBy(call: Call, stories: readonly NodeStory[], term = 'te
   const node = answeringNode(call);
   const { invocation, completion } = call;
   if (node === null || completion === null) return null;
+  const periods = stories.find((story) => story.node === node)?.stretches ?? [];
   // The node responded between invocation and completion, and may have lost its role before the response arrived.
-  const then = (stories.find((story) => story.node === node)?.stretches ?? []).filter(
+  const then = periods.filter(
     ({ role, fromNs, toNs }) => role !== null && fromNs <= completion.time && toNs >= invocation.time,
   );
   const own = then.findLast(isLeader) ?? then.at(-1);
   if (own === undefined) return node;
   const atNs = Math.min(completion.time, own.toNs);
   const [newest] = stories
+    .filter((story) => arePeers(story.node, node))
     .flatMap((story) => story.stretches.map((stretch) => ({ ...stretch, node: story.node })))
     .filter((stretch) => stretch.node !== node && isLeader(stretch) && stretch.fromNs <= atNs && stretch.toNs >= atNs)
     .filter((stretch) => (stretch.term ?? 0) > (own.term ?? 0) || !isLeader(own))
@@ -125,7 +132,11 @@ export function answeredBy(call: Call, stories: readonly NodeStory[], term = 'te
     newest === undefined
       ? ''
       : `, while ${newest.node} led${newest.term === null ? '' : ` ${term} ${String(newest.term)}`}`;
-  return `${node}, ${own.role ?? ''}${ofTerm(own, term)}${others}`;
+  const next = periods.find((period) => isLeader(period) && period.fromNs > completion.time);
+  const lagNs = (next?.fromNs ?? Infinity) - completion.time;
+  const promotion =
+    isLeader(own) || lagNs > pollLagNs ? '' : `; ${node} reported that it leads ${Math.ceil(lagNs / 1e6)} ms later`;
+  return `${node}, ${own.role ?? ''}${ofTerm(own, term)}${others}${promotion}`;
 }
 
 const isSame = (a: RolePeriod, b: RolePeriod): boolean =>

@@ -89,10 +89,21 @@ describe('the responding node', () => {
     ],
     ['the new leader, beside the old one', read(12, 13, 'n2'), 'n2, leader of term 16'],
     ['a follower', read(30, 31, 'n1'), 'n1, follower of term 16, while n2 led term 16'],
+    [
+      'a follower that may have been promoted since the last poll',
+      read(9, 9.875, 'n2'),
+      'n2, follower of term 15, while n1 led term 15; n2 reported that it leads 125 ms later',
+    ],
     ['a node without roles', read(30, 31, 'n3'), 'n3'],
     ['nobody', read(12, 13, 'n1', 'info'), null],
   ])('%s', (_who, call, expected) => {
     expect(answeredBy(call, stories)).toBe(expected);
+  });
+
+  it('is not compared with the leader of another role', () => {
+    const controller = [probe(1, 'controller1', 'term', 99), probe(1, 'controller1', 'role', 'leader')];
+    const all = [...stories, ...nodeStories(['controller1'], controller, [], endNs)];
+    expect(answeredBy(read(5, 6, 'n1'), all)).toBe('n1, leader of term 15');
   });
 
   it('is described with the system’s word for a term', () => {
