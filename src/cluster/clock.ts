@@ -16,10 +16,11 @@ export interface Clock {
 export const realClock: Clock = {
   now: () => performance.timeOrigin + performance.now(),
   after(ms, action) {
-    const timer = setTimeout(action, ms);
+    // Node prints a warning for a time that has passed.
+    const timer = setTimeout(action, Math.max(0, ms));
     return () => {
       clearTimeout(timer);
     };
   },
-  sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+  sleep: (ms) => new Promise((resolve) => realClock.after(ms, resolve)),
 };
