@@ -108,6 +108,13 @@ const failureRate = object({ of: oneOf(['schedule', 'scenario']), runs: whole(1,
   object({ failures: whole(1, Number((found as Fields)['runs'])) })(found, place),
 );
 
+const expectedCall = object({
+  succeeded: oneOf([true, false]),
+  overlapsNext: optional(oneOf([true])),
+  endedBefore: optional(whole(0)),
+  gapMs: optional(number(1000 * planLimits.timeLimitS)),
+});
+
 /** On real clusters they become names of folders, hosts and containers. */
 const nodeName = /^[A-Za-z0-9_][\w.-]{0,99}$/;
 
@@ -164,7 +171,9 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   containers: optional(object({})),
   found: optional(object({ failure: text, reason: text })),
   scenario: optional(object({ settings: object({}) })),
-  measured: optional(object({ digest: text, rates: objects('rate', failureRate) })),
+  measured: optional(
+    object({ digest: text, rates: objects('rate', failureRate), calls: optional(objects('call', expectedCall)) }),
+  ),
   without: optional(list('["invariants"]', (omitted) => omitted === 'invariants')),
 };
 

@@ -1,4 +1,7 @@
-/** Decides whether a stored failure is gone: its plan has to pass, and so do enough variations for its measured rate. */
+/**
+ * Decides whether a stored failure is gone. Its plan has to pass, and so do enough variations for its measured rate, each
+ * in the situation of the failure. So does the run that it was shrunk from, and a cluster of that size.
+ */
 
 import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
@@ -15,8 +18,10 @@ import { simulate } from '../simulate.ts';
 import { gatherEvidence, type Evidence } from './evidence.ts';
 import { ratesOf, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';
+import { addedNodeRoles, onAllNodes } from './original-size.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
-import { holdsIn, randomVariations, varyHolds, type MovedHold } from './variations.ts';
+import { Situation } from './situation.ts';
+import { holdsIn, perturbations, randomVariations, varyHolds, type MovedHold } from './variations.ts';
 
 export interface CheckFixOptions {
   /** The least number of variations of seed and timing. The default is 200 for a protocol, and 20 for programs. */
@@ -44,11 +49,22 @@ export interface FixCheck {
   readonly isOutOfTime: boolean;
   /** Why variations had no verdict. */
   readonly undecided: readonly string[];
+  /** Why variations did not get to the situation of the failure. */
+  readonly misses: readonly string[];
+  /** The operations whose calls succeeded with the bug, and are now refused during a fault or after a conflicting call. */
+  readonly refused: readonly string[];
+  /** The runs on a cluster of the original size that count as evidence. Null unless shrinking has removed nodes. */
+  readonly originalSize: { readonly nodes: number; readonly passed: number } | null;
   readonly holds: readonly MovedHold[];
   readonly sites: readonly MovedSite[];
   /** The variation that fails, with its failure as `found`. */
   readonly failing: RunPlan | null;
 }
+
+/** For each role of the nodes that shrinking has removed. */
+const originalSizeVariations = 4;
+/** Where the schedule gives too little evidence, they may still find the bug. */
+const scenarioVariations = 3;
 
 /** A list of steps has no seed or timing, and a real cluster varies by itself. */
 export const hasVariations = ({ cluster = 'sim', course }: RunPlan): boolean =>
@@ -110,6 +126,9 @@ export async function checkFix(
       ? []
       : (await simulate(variation, subject, { onSite, replicas: 'skip' })).injected();
 
+  const situation = new Situation(plan, isMeasured ? stored.measured?.calls : undefined, subject, execute);
+  const attempt = (variation: RunPlan) => situation.attempt(variation);
+
   const vary = async () => {
     // The variations of holds include the plan itself.
     if (!hasHolds && !hasSites) await execute(plan);
@@ -124,24 +143,29 @@ export async function checkFix(
       schedule: sites.length === 0 ? moved.placements : [],
       scenario: scenario === null ? [] : [scenario],
     };
-    const rate = rates.find(({ of }) => plans[of].length > 0);
     const triedBefore = state.tried;
-    const evidence =
-      rate === undefined
-        ? null
-        : await gatherEvidence(rate, plans[rate.of], { execute, usedS, budgetS, variations, suite });
-    state.isOutOfTime ||= state.failing === null && evidence?.neededS !== undefined;
+    let evidence: Evidence | null = null;
+    for (const rate of rates.filter(({ of }) => plans[of].length > 0)) {
+      evidence = await gatherEvidence(rate, plans[rate.of], { attempt, usedS, budgetS, variations, suite });
+      state.isOutOfTime ||= state.failing === null && evidence.neededS !== undefined;
+      if (isSufficient(evidence) || state.isOutOfTime) break;
+    }
     const left = hasVariations(plan) ? Math.max(0, variations - (state.tried - triedBefore)) : 0;
     for (const variation of randomVariations(moved.plan, left, suite)) {
       if ((await execute(variation)) === null) break;
     }
-    return { holds: moved.holds, sites, evidence };
+    // On more nodes, a call may go to one that is down on purpose.
+    const refused = [...situation.refused];
+    const originalSize = scenario && (await checkUnshrunk(moved.plan, scenario, subject, situation));
+    if (scenario !== null && isMeasured && !isSufficient(evidence))
+      for (const variation of randomVariations(scenario, scenarioVariations, suite)) await execute(variation);
+    return { holds: moved.holds, sites, evidence, refused, originalSize };
   };
-  const { holds, sites, evidence } = await vary().finally(judge.stop);
+  const { evidence, originalSize, ...changes } = await vary().finally(judge.stop);
   const { failing, isOutOfTime, passed, tried } = state;
-  const isEnough = isMeasured
-    ? evidence !== null && evidence.passed >= evidence.needed
-    : !isOutOfTime && passed >= tried / 2;
+  const hasOriginalSize =
+    originalSize === null || evidence?.rate.of === 'scenario' || (originalSize.passed > 0 && !isOutOfTime);
+  const isEnough = isMeasured ? isSufficient(evidence) && hasOriginalSize : !isOutOfTime && passed >= tried / 2;
   return {
     ...state,
     valid: failing !== null ? false : isEnough && signal?.aborted !== true ? true : 'unknown',
@@ -149,8 +173,33 @@ export async function checkFix(
     isMeasured,
     evidence,
     undecided: [...undecided],
-    holds,
-    sites,
+    misses: [...situation.misses],
+    originalSize,
+    ...changes,
     failing: failing !== null && isListed(failing) ? await withNamedHolds(failing, subject) : failing,
   };
+}
+
+const isSufficient = (evidence: Evidence | null): boolean => evidence !== null && evidence.passed >= evidence.needed;
+
+/** Runs the schedule with the nodes that shrinking has removed, and then the scenario that found the failure. */
+async function checkUnshrunk(
+  plan: RunPlan,
+  scenario: RunPlan,
+  subject: Subject,
+  situation: Situation,
+): Promise<FixCheck['originalSize']> {
+  const { nodes } = scenario;
+  const isSmaller = plan.nodes.length < nodes.length && plan.nodes.every((node) => nodes.includes(node));
+  // The quorum of a liveness phase may be none of the larger cluster.
+  const count = isSmaller && plan.progress === null ? originalSizeVariations : 0;
+  const larger = [...perturbations(plan, 'check', count)]
+    .filter(isListed)
+    .flatMap((variation) => addedNodeRoles.map((role) => onAllNodes(variation, nodes, role, subject)));
+  let passed = 0;
+  for (const variation of [...larger, scenario]) if ((await situation.attempt(variation)) === true) passed++;
+  if (!isSmaller) return null;
+  for (const variation of randomVariations(scenario, scenarioVariations))
+    if (passed < scenarioVariations && (await situation.attempt(variation)) === true) passed++;
+  return { nodes: nodes.length, passed };
 }

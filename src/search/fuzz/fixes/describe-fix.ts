@@ -40,7 +40,7 @@ export function describeMeasurement(
 
 /** The conclusion, its details, and what to do without a verdict. `run` is the checked run or file. */
 export function describeFix(check: FixCheck, run: string, named: NamedExtensions = {}): readonly string[] {
-  const { undecided, holds, sites, failing } = check;
+  const { valid, undecided, misses, refused, holds, sites, failing } = check;
   return [
     conclusionOf(check),
     ...holds
@@ -53,7 +53,13 @@ export function describeFix(check: FixCheck, run: string, named: NamedExtensions
     ...sites.map(({ was, is }) =>
       is === null ? `the held node no longer gets to ${was}` : `the hold before ${was} has moved to ${is}`,
     ),
-    ...undecided.slice(0, 3).map((reason) => `a variation has no verdict: ${reason}`),
+    ...(valid === 'unknown' ? misses : [])
+      .slice(0, 3)
+      .map((reason) => `a variation does not get to the failure's situation: ${reason}`),
+    ...(failing === null ? undecided : []).slice(0, 3).map((reason) => `a variation has no verdict: ${reason}`),
+    ...(valid === true && refused.length > 0
+      ? [`some calls of ${refused.join(', ')} are now refused, during a fault or after a conflicting call`]
+      : []),
     ...(failing === null ? evidenceOf(check, run, named) : []),
   ];
 }
@@ -70,7 +76,11 @@ function conclusionOf({ valid, failure, tried, passed, isOutOfTime, isMeasured, 
   return `"${failure}" may still be there: ${tally}${isOutOfTime ? ', and there was no time for the others' : ''}`;
 }
 
-function evidenceOf({ valid, isMeasured, evidence, isOutOfTime }: FixCheck, run: string, named: NamedExtensions) {
+function evidenceOf(
+  { valid, isMeasured, evidence, isOutOfTime, originalSize }: FixCheck,
+  run: string,
+  named: NamedExtensions,
+) {
   const [keep, replay] = [commandOn('keep', run, named), commandOn('replay', run, named)];
   if (!isMeasured) {
     return [
@@ -87,11 +97,16 @@ function evidenceOf({ valid, isMeasured, evidence, isOutOfTime }: FixCheck, run:
   }
   const { rate, needed, passed, neededS } = evidence;
   const measured = `with the bug, ${describeRate(rate)}`;
-  if (valid === true) return [`${measured}, so ${needed} had to pass`];
+  const size =
+    originalSize === null
+      ? []
+      : [`${count(originalSize.passed, 'run')} passed on the original ${originalSize.nodes} nodes`];
+  if (valid === true) return [`${measured}, so ${needed} had to pass`, ...size];
   return [
-    `${measured}, so ${needed} have to pass, and ${passed} did`,
+    `${measured}, so ${needed} have to pass in that situation, and ${passed} did`,
+    ...size,
     isOutOfTime
       ? `to try them all: ${replay} --budget ${neededS === undefined ? '30m' : duration(1.5 * neededS)}`
-      : 'the others had no verdict or an accepted failure, which may hide this one: fix that first',
+      : 'the others did not get there, or had no verdict or an accepted failure, which may hide this one: fix that first',
   ];
 }

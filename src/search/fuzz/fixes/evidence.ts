@@ -8,15 +8,15 @@ import { perturbations } from './variations.ts';
 export interface Evidence {
   readonly rate: FailureRate;
   readonly needed: number;
-  /** Those with a verdict and without any failure: even an accepted one may have hidden the bug. */
+  /** Those that got to the failure's situation, with a verdict and without any failure. */
   readonly passed: number;
   /** An estimate of the CPU seconds for the whole check, if it has ended early. */
   readonly neededS?: number;
 }
 
 interface EvidenceOptions {
-  /** Null if there is no more time, or a variation has failed. */
-  readonly execute: (plan: RunPlan) => Promise<{ readonly isClean: boolean } | null>;
+  /** Whether the variation is evidence. Null if there is no more time, or a variation has failed. */
+  readonly attempt: (plan: RunPlan) => Promise<boolean | null>;
   /** The CPU time of the check so far. */
   readonly usedS: () => number;
   readonly budgetS: number;
@@ -34,7 +34,7 @@ const runsForEstimate = 10;
 export async function gatherEvidence(
   rate: FailureRate,
   plans: readonly RunPlan[],
-  { execute, usedS, budgetS, variations, suite }: EvidenceOptions,
+  { attempt, usedS, budgetS, variations, suite }: EvidenceOptions,
 ): Promise<Evidence> {
   const each = runsNeeded(rate);
   const needed = each * plans.length;
@@ -43,8 +43,8 @@ export async function gatherEvidence(
   for (const [index, plan] of plans.entries()) {
     const goal = (index + 1) * each;
     for (const variation of perturbations(plan, 'check', attemptsPerPass * each + variations, suite)) {
-      const result = await execute(variation);
-      if (result?.isClean === true) passed++;
+      const result = await attempt(variation);
+      if (result === true) passed++;
       if (passed === goal) break;
       const neededS = fromS + ((usedS() - fromS) * needed) / Math.max(1, passed);
       // There is no point in using up a budget that is far too small.

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { canonical, type Json } from '../../../core/json.ts';
-import type { FailureRate, RunPlan } from '../../../store/plan.ts';
+import type { ExpectedCall, FailureRate, RunPlan } from '../../../store/plan.ts';
 
 /** That the true rate is below its lower bound. */
 const boundRisk = 0.05;
@@ -42,8 +42,12 @@ function digestOf({ nodes, concurrency, simulator, progress, course, scenario }:
   return createHash('sha256').update(text).digest('hex').slice(0, 8);
 }
 
-export function withRates({ measured: _, ...plan }: RunPlan, rates: readonly FailureRate[]): RunPlan {
-  return rates.length === 0 ? plan : { ...plan, measured: { digest: digestOf(plan), rates } };
+export function withRates(
+  { measured: _, ...plan }: RunPlan,
+  rates: readonly FailureRate[],
+  calls?: readonly ExpectedCall[],
+): RunPlan {
+  return rates.length === 0 ? plan : { ...plan, measured: { digest: digestOf(plan), rates, ...(calls && { calls }) } };
 }
 
 /** None for a plan that was edited, shrunk or varied after its measurement. */

@@ -10,8 +10,10 @@ import { versionWith, reactiveOf, siteSearchOf, type FailureRate, type RunPlan }
 import { isListed } from '../../shrink/edits.ts';
 import { seedFailures } from '../seed-failures.ts';
 import { threadCpuMs, withOpenEnd } from '../shrink-listed.ts';
+import { expectedCalls, listedRun, type ListedRun } from './expected-calls.ts';
 import { runsNeeded, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';
+import { missesSite } from './situation.ts';
 import { holdsIn, perturbations } from './variations.ts';
 
 export interface MeasureOptions {
@@ -36,7 +38,7 @@ interface Candidate {
   readonly of: FailureRate['of'];
   readonly plan: RunPlan;
   readonly variations: Iterator<RunPlan>;
-  /** Includes the runs without a verdict, which neither a rate nor a check counts. */
+  /** Includes the runs without a verdict and those that missed a site, which neither a rate nor a check counts. */
   tried: number;
   runs: number;
   failures: number;
@@ -53,7 +55,7 @@ const headStart = 20;
 /** If the plan itself passes, the bug is probably fixed. Then the first failure has to come within this share of the budget. */
 const doubtfulShare = 0.25;
 
-const broken = { doubt: 'the run broke', fails: false };
+const broken = { counts: false, fails: false };
 const checkMsOf = (one: Candidate): number => (runsNeeded(one) * one.cpuMs) / one.runs;
 const msPerFailure = ({ cpuMs, failures }: Candidate): number => cpuMs / (1 + failures);
 
@@ -73,6 +75,7 @@ export async function measureFailure(
   const faults = isListed(schedule) ? schedule.course.faults : [];
   const hasSites = faults.some(isSiteHold);
   const candidates: Candidate[] = [];
+  const failingRuns: ListedRun[] = [];
   const total = (name: 'tried' | 'failures'): number => candidates.reduce((sum, one) => sum + one[name], 0);
   const isAborted = (): boolean => signal?.aborted === true;
 
@@ -84,15 +87,17 @@ export async function measureFailure(
   };
   const run = async (plan: RunPlan) => {
     const { outcome, doubt } = await judge.run(plan);
-    return { outcome, doubt, fails: outcome.failures.some((one) => isOfClass(one, nameNow(failure))) };
+    const fails = outcome.failures.some((one) => isOfClass(one, nameNow(failure)));
+    if (fails && isListed(plan)) failingRuns.push(listedRun(plan, outcome.history));
+    return { outcome, fails, counts: fails || (doubt === undefined && !missesSite(plan, outcome.injected())) };
   };
   const sample = async (candidate: Candidate): Promise<void> => {
     const beganMs = threadCpuMs();
-    const { doubt, fails } = await run(candidate.variations.next().value as RunPlan).catch(() => broken);
+    const { counts, fails } = await run(candidate.variations.next().value as RunPlan).catch(() => broken);
     if (isAborted()) return;
     candidate.cpuMs += threadCpuMs() - beganMs;
     candidate.tried++;
-    if (fails || doubt === undefined) candidate.runs++;
+    if (counts) candidate.runs++;
     if (fails) candidate.failures++;
     onProgress?.(total('tried'), total('failures'));
   };
@@ -134,6 +139,7 @@ export async function measureFailure(
     const plan = withRates(
       chosen === undefined ? stored : withScenario(stored, chosen.plan),
       best.map(({ of, failures, runs }) => ({ of, failures, runs })),
+      isListed(schedule) && failingRuns.length > 0 ? expectedCalls(schedule, failingRuns) : undefined,
     );
     return { plan, fails, runs: total('tried'), checkMs: best[0] === undefined ? 0 : checkMsOf(best[0]) };
   } finally {

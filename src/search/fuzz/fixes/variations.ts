@@ -43,7 +43,7 @@ function holdingAt(plan: ListedPlan, steps: readonly number[]): ListedPlan {
 }
 
 /** Longer pauses would make held calls time out. */
-const pauseMaxMs = 500;
+export const pauseMaxMs = 500;
 
 /**
  * Gives each call the time to reach its hold or its end before the next thing happens. The stored pauses were only long
@@ -174,10 +174,16 @@ function withShiftedTimes(plan: ListedPlan, prng: Random): ListedPlan {
     times.set(atMs, Math.round((atMs + shiftMs) * 1e6) / 1e6);
     previousMs = atMs;
   }
-  const timeOf = (atMs: number): number => times.get(atMs) ?? atMs;
+  return withTimes(plan, (atMs) => times.get(atMs) ?? atMs);
+}
+
+/** Like `moved`, and the liveness phase moves too. */
+export function withTimes(plan: ListedPlan, timeOf: (atMs: number) => number): ListedPlan {
+  const { progress, simulator } = plan;
+  const { untilMs = null } = simulator.buggify ?? {};
   return {
     ...moved(plan, timeOf),
-    progress: progress && { ...progress, fromMs: timeOf(fromMs) },
+    progress: progress && { ...progress, fromMs: Math.round(timeOf(progress.fromMs) * 1e6) / 1e6 },
     ...(untilMs !== null && {
       simulator: { ...simulator, buggify: { ...simulator.buggify, untilMs: timeOf(untilMs) } },
     }),
