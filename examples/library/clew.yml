@@ -10,7 +10,8 @@ permissions:
 jobs:
   campaign:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    # More than the limits of the steps together. A step that times out fails, so its runs are still uploaded.
+    timeout-minutes: 120
     env:
       BUDGET: ${{ github.event_name == 'schedule' && '60m' || '5m' }}
       NIGHT: ${{ github.event_name == 'schedule' && github.run_number || 0 }}
@@ -24,6 +25,8 @@ jobs:
           cache: npm
       - run: npm ci
       - name: Campaign
+        # Outside the budget, each regression file may take 10 minutes, and failures are shrunk.
+        timeout-minutes: 100
         run: |
           seeds=$((NIGHT * 100000 + 1))..$((NIGHT * 100000 + 100000))
           GITHUB_STEP_SUMMARY=clew.md npx clew fuzz ./test/library.clew.mjs --seeds "$seeds" --budget "$BUDGET"
@@ -32,8 +35,9 @@ jobs:
       # One file for each failure, which replays on another machine: clew replay run.clewpack --trust
       - run: npx clew pack store --refuse-secrets
         if: failure()
+        timeout-minutes: 10
       - uses: actions/upload-artifact@v7
-        if: failure()
+        if: failure() || cancelled()
         with:
           name: failures
           path: store

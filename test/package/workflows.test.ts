@@ -11,7 +11,7 @@ import { groups, planNight } from '../../.ci/night.ts';
 import { systems } from '../../systems/index.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const folders = ['.github/workflows', 'examples/project/.github/workflows', 'examples/library'];
+const folders = ['.github/workflows', 'examples/*/.github/workflows', 'examples/library'];
 const workflows = folders.flatMap((folder) => globSync(`${root}/${folder}/*.yml`)).map((path) => relative(root, path));
 const read = (path: string): string => readFileSync(resolve(root, path), 'utf8');
 
@@ -75,8 +75,24 @@ interface Job {
   readonly if?: string;
   readonly 'timeout-minutes'?: number;
   readonly strategy?: { readonly matrix: Readonly<Record<string, readonly unknown[] | string>> };
-  readonly steps: readonly { readonly run?: string }[];
+  readonly steps: readonly {
+    readonly run?: string;
+    readonly uses?: string;
+    readonly if?: string;
+    readonly 'timeout-minutes'?: number;
+  }[];
 }
+
+it.each(workflows.filter((path) => path.startsWith('examples')))('%s uploads its runs after a timeout', (path) => {
+  const { jobs } = parse(read(path)) as { readonly jobs: Readonly<Record<string, Job>> };
+  const setUpAndUploadMinutes = 10;
+  for (const { steps, 'timeout-minutes': jobMinutes } of Object.values(jobs)) {
+    const long = steps.filter(({ run = '' }) => /npx clew|npm test/.test(run));
+    const stepMinutes = long.reduce((sum, step) => sum + (step['timeout-minutes'] ?? Infinity), 0);
+    expect(jobMinutes).toBeGreaterThanOrEqual(stepMinutes + setUpAndUploadMinutes);
+    expect(steps.find(({ uses = '' }) => uses.includes('upload-artifact'))?.if).toBe('failure() || cancelled()');
+  }
+});
 
 const jobsOf = (workflow: string) =>
   (parse(read(`.github/workflows/${workflow}.yml`)) as { readonly jobs: Readonly<Record<string, Job>> }).jobs;

@@ -7,7 +7,8 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    # More than the limits of the steps together. A step that times out fails, so its runs are still uploaded.
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -17,13 +18,17 @@ jobs:
       - run: npm ci
       - run: npm run check
       - run: npm test
+        timeout-minutes: 25
       # Other seeds than those of the tests: each is another run.
       - run: npx clew fuzz --seeds 1001..2000 --budget 5m
+        # Outside the budget, each regression file may take 10 minutes, and failures are shrunk.
+        timeout-minutes: 45
       # One file for each failure, which replays on another machine: clew replay run.clewpack --trust
       - run: npx clew pack store --refuse-secrets
         if: failure()
+        timeout-minutes: 10
       - uses: actions/upload-artifact@v7
-        if: failure()
+        if: failure() || cancelled()
         with:
           name: runs
           path: store
