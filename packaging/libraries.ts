@@ -85,6 +85,13 @@ export async function licenceText(directory: string): Promise<string> {
   return section;
 }
 
+/** A package may itself bundle others, whose copyright is then only in comments that esbuild drops. */
+async function noticesIn(paths: readonly string[]): Promise<readonly string[]> {
+  const sources = await Promise.all(paths.map((path) => readFile(join(packageRoot, path), 'utf8')));
+  const comments = sources.flatMap((source) => source.match(/^\/\*[^]*?\*\//gm) ?? []);
+  return [...new Set(comments.filter((comment) => comment.includes('Copyright')))].map((text) => `~~~\n${text}\n~~~`);
+}
+
 /** Name, version and licence of each package that has code in a bundle. */
 async function licences({ inputs }: Metafile): Promise<string> {
   const roots = Object.keys(inputs).flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
@@ -93,7 +100,8 @@ async function licences({ inputs }: Metafile): Promise<string> {
     const { name, version, license } = JSON.parse(await readFile(join(directory, 'package.json'), 'utf8')) as Readonly<
       Record<string, string>
     >;
-    return `## ${name} ${version} (${license})\n\n${await licenceText(directory)}`.trim();
+    const notices = await noticesIn(Object.keys(inputs).filter((path) => path.startsWith(`${root}/`)));
+    return [`## ${name} ${version} (${license})`, await licenceText(directory), ...notices].join('\n\n').trim();
   });
   return `${['# Packages that are bundled in this folder', ...(await Promise.all(sections))].join('\n\n')}\n`;
 }

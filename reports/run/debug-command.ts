@@ -10,6 +10,11 @@ import type { Summary } from './summary.ts';
 
 type Run = Pick<RunData, 'test' | 'trace' | 'stacks'>;
 
+/** The arguments by which a command repeats the run in `place`, an already quoted path. Null if its code is gone. */
+export function runArguments({ pack }: Run['test'], place: string): string | null {
+  return pack === undefined ? place : typeof pack === 'string' ? `${quote(pack)} --trust` : null;
+}
+
 /** A program takes a while to print its error and exit, and a replay can't stop at its very end. */
 const marginNs = 10e6;
 
@@ -33,6 +38,7 @@ export function debugCommand(run: Run, summary: Summary, place: string): string 
   const { cluster, promise, nodes } = run.test;
   if (cluster !== 'sim' || promise === undefined || summary.answer === 'valid') return null;
   const { node = '', ns = -1 } = targetOf(run, summary) ?? {};
-  if (!nodes.includes(node) || !(ns >= 0)) return null;
-  return `${clewCommand()} debug ${place} --node ${quote(node)} --at ${Math.floor(ns / 1e6) / 1000}s`;
+  const source = runArguments(run.test, place);
+  if (source === null || !nodes.includes(node) || !(ns >= 0)) return null;
+  return `${clewCommand()} debug ${source} --node ${quote(node)} --at ${Math.floor(ns / 1e6) / 1000}s`;
 }

@@ -17,7 +17,7 @@ import {
   type TraceRecord,
   type World,
 } from '../../src/store/run.ts';
-import { debugCommand } from './debug-command.ts';
+import { debugCommand, runArguments } from './debug-command.ts';
 import type { Summary } from './summary.ts';
 import { failingHistory } from './evidence.ts';
 import { isMeasured } from './charts.ts';
@@ -181,7 +181,8 @@ function describeCut({ test, history, results }: RunData): string | null {
 /** The `clew explain` command for the run in `place`, an already quoted path. */
 export function explainCommand({ test, results, explanation }: RunData, place: string): string | null {
   const isOpen = test.cluster === 'sim' && results?.valid === false && explanation === null;
-  return isOpen ? `${clewCommand()} explain ${place}` : null;
+  const source = runArguments(test, place);
+  return isOpen && source !== null ? `${clewCommand()} explain ${source}` : null;
 }
 
 /** `plain`, or `drawn: wide network, slow disks`. */

@@ -7,7 +7,7 @@ import { count } from '../../reports/format/values.ts';
 import { parseDuration } from '../core/duration.ts';
 import { exitCodes, RunError } from '../core/errors.ts';
 import type { ShrinkProgress } from '../search/shrink/shrinker.ts';
-import { clewCommand } from '../core/shell.ts';
+import { clewCommand, quote } from '../core/shell.ts';
 import type { CampaignRecord } from '../store/campaign.ts';
 import { extensionsOf, type RunPlan } from '../store/plan.ts';
 import type { ExplanationRecord } from '../store/explanation.ts';
@@ -16,11 +16,11 @@ import { explanationText } from './explain-text.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { describeReport, shortPath, printLoss } from './run-output.ts';
-import type { NamedExtensions } from '../runner/modules.ts';
-import { parseCount, parseSeconds, withExtensions } from './option-values.ts';
+import type { OpenOptions } from '../runner/replay.ts';
+import { parseCount, parseSeconds, withOpenOptions } from './option-values.ts';
 import { stderr, stdout } from './terminal.ts';
 
-interface Flags extends NamedExtensions {
+interface Flags extends OpenOptions {
   readonly futures?: number;
   readonly budget: string;
   readonly shrinkBudget: number;
@@ -30,8 +30,8 @@ interface Flags extends NamedExtensions {
 }
 
 export function explainCommand(): Command {
-  return withExtensions(new Command('explain'))
-    .argument('<run>', 'the directory of a simulated run, e.g. store/latest, or a schedule file')
+  return withOpenOptions(new Command('explain'))
+    .argument('<run>', 'the directory of a simulated run, e.g. store/latest, a schedule file, or a pack')
     .option(
       '--futures <count>',
       'number of futures (random continuations) to simulate from each moment (default: 40; for services, 16)',
@@ -85,7 +85,7 @@ async function explainRun(run: string, flags: Flags): Promise<void> {
   const { directory, problem } = await keep(run, found, record, flags.store);
   const isInterrupted = interrupted.signal.aborted;
   if (isInterrupted && flags.json !== true) stdout.write('interrupted: the results are partial\n');
-  stdout.write(`${await textOf(record, found.plan, directory, flags)}\n`);
+  stdout.write(`${await textOf(run, record, found.plan, directory, flags)}\n`);
   if (problem !== null) printLoss(problem, directory, (line) => stderr.write(`${line}\n`));
   if (isInterrupted || problem !== null) process.exitCode = exitCodes.crash;
 }
@@ -129,7 +129,9 @@ async function keep(
   const runDirectory = directoryOf(run);
   const isThere = !isShrunk && existsSync(runFile(runDirectory, 'test'));
   const place = { store: resolve(store ?? defaults.storeDirectory) };
-  const kept = isThere ? null : await keepRun(plan, await subjectOf(plan), place, silentObserver);
+  const { aboutPack } = await import('../runner/replay.ts');
+  const about = plan.pack === undefined ? {} : { ...aboutPack(run), ...(isShrunk && { pack: null }) };
+  const kept = isThere ? null : await keepRun(plan, await subjectOf(plan), place, silentObserver, { about });
   const directory = kept?.directory ?? runDirectory;
   const lost = losses(kept?.lost?.problem);
   await lost.attempt(() => writeJson(runFile(directory, 'explanation'), record));
@@ -137,7 +139,13 @@ async function keep(
   return { directory, problem: lost.first() };
 }
 
-async function textOf(record: ExplanationRecord, plan: RunPlan, directory: string, flags: Flags): Promise<string> {
+async function textOf(
+  run: string,
+  record: ExplanationRecord,
+  plan: RunPlan,
+  directory: string,
+  flags: Flags,
+): Promise<string> {
   if (flags.json === true) return JSON.stringify({ ...record, directory: shortPath(directory) });
   const [{ extensionOptions }, { runFile }] = await Promise.all([
     import('../runner/modules.ts'),
@@ -153,7 +161,10 @@ async function textOf(record: ExplanationRecord, plan: RunPlan, directory: strin
   const subject = `${plan.system}${plan.mutant === null ? '' : ` (mutant ${plan.mutant})`}, ${size}${count(plan.nodes.length, 'node')}`;
   const where = {
     report: describeReport(directory),
-    schedule: `${shortPath(runFile(directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`,
+    schedule:
+      plan.pack !== undefined
+        ? `${quote(run)} --trust`
+        : `${shortPath(runFile(directory, 'schedule'))}${extensionOptions(extensionsOf(plan))}`,
   };
   return explanationText(record, { subject, ...where, isFull: flags.full === true }, coloursOf(process.stdout));
 }

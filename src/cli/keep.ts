@@ -16,12 +16,14 @@ import { joinLines, stdout } from './terminal.ts';
 
 interface Flags extends NamedExtensions {
   readonly shrinkBudget: number;
+  readonly trust?: boolean;
   readonly budget?: number;
 }
 
 export function keepCommand(): Command {
   return withExtensions(new Command('keep'))
     .argument('<run>', 'the directory of a simulated run that failed, or its schedule file')
+    .option('--trust', 'allow the settings in a pack to choose the programs of a bundled --system')
     .option('--shrink-budget <time>', 'CPU time to shrink a long run first', parseSeconds, 60)
     .option(
       '--budget <time>',
@@ -37,6 +39,8 @@ async function keep(run: string, flags: Flags): Promise<void> {
   const { checkScenario, regressionPath, saveRegression } = await import('../search/fuzz/fixes/regressions.ts');
   const { describeMeasurement } = await import('../search/fuzz/fixes/describe-fix.ts');
   const { ratesOf } = await import('../search/fuzz/fixes/failure-rate.ts');
+  if (flags.trust === true && flags.system === undefined)
+    throw new UsageError('--trust needs --system here: a regression file is for your own code');
   const plan = await planAt(run, flags);
   const { found, cluster = 'sim' } = plan;
   if (cluster !== 'sim')

@@ -4,12 +4,13 @@ import { existsSync, globSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { count } from '../../reports/format/values.ts';
+import type { Chunks } from '../cluster/images/store.ts';
 import { UsageError } from '../core/errors.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import type { NamedExtensions } from '../runner/modules.ts';
 import type { PackIndex } from '../runner/pack/format.ts';
 import { isPack, packExtension } from '../runner/pack/name.ts';
-import type { Secret } from '../runner/pack/pack-run.ts';
+import type { Secret } from '../runner/pack/secrets.ts';
 import { runFile } from '../store/layout.ts';
 import { runFiles } from '../store/run.ts';
 import { printError } from './error-line.ts';
@@ -91,12 +92,17 @@ async function packOne(run: string, flags: Flags, signal: AbortSignal): Promise<
   const codeOf = (modules: readonly string[]) => filesFor(modules, include);
   say(`packing ${run}: it runs once to find its files, and once more from the pack`);
   const options = { run, named, output, codeOf, refusesSecrets: refuseSecrets, signal };
-  const { path, index, secrets, outcome } = await packRun(options);
+  const { path, index, secrets, outcome, whyOnlyHere } = await packRun(options);
   const hasCode = Object.keys(index.files.entries).length > 0;
   print([
     `wrote ${path} (${sizeText(statSync(path).size)})`,
     ...summaryOf(index).map((line) => `  ${line}`),
     `  its replay gives ${outcome.sentence}`,
+    ...(whyOnlyHere === null
+      ? []
+      : [
+          `warning: it replays only in this folder (${whyOnlyHere}): begin the definition's paths with import.meta.dirname`,
+        ]),
     ...secrets.map(secretLine),
     `to list its files: ${clewCommand()} pack --list ${quote(path)}`,
     `to replay it: ${clewCommand()} replay ${quote(path)}${hasCode ? ' --trust' : ''}`,
@@ -141,18 +147,22 @@ function summaryOf(index: PackIndex): readonly string[] {
 }
 
 async function listPack(file: string, signal: AbortSignal): Promise<void> {
-  const [{ readPack, membersOf }, { secretIn }] = await Promise.all([
+  const [{ readPack, membersOf }, { secretFinder }] = await Promise.all([
     import('../runner/pack/format.ts'),
     import('../runner/pack/secrets.ts'),
   ]);
   const secrets: Secret[] = [];
-  let project = '/';
+  let secretIn = secretFinder({ project: '/', entries: {} });
   const pathOf = (member: string): string => member.replace(/^files/, '');
-  const onMember = (member: string, bytes: Buffer): void => {
-    const what = secretIn(pathOf(member), bytes, project);
+  const onMember = async (member: string, content: Chunks): Promise<void> => {
+    const what = await secretIn(pathOf(member), content);
     if (what !== null) secrets.push({ path: pathOf(member), what });
   };
-  const index = await readPack(file, { onIndex: ({ files }) => void (project = files.project), onMember }, signal);
+  const index = await readPack(
+    file,
+    { onIndex: ({ files }) => void (secretIn = secretFinder(files)), onMember },
+    signal,
+  );
   const others = Object.keys(index.files.entries).length - contentsOf(index).length;
   print([
     ...Array.from(membersOf(index), ([member, { size }]) => `${String(size).padStart(11)}  ${pathOf(member)}`),

@@ -18,7 +18,7 @@ import { testsWorkload } from '../core/tests-workload.ts';
 import type { Check } from '../../checkers/checks.ts';
 
 /** Facts about a run that its plan does not hold. Whatever the caller leaves out is derived from the plan. */
-export type AboutPlan = Partial<Pick<TestRecord, 'clusterReason' | 'command' | 'faultIntervalS' | 'world'>> & {
+export type AboutPlan = Partial<Pick<TestRecord, 'clusterReason' | 'command' | 'pack' | 'faultIntervalS' | 'world'>> & {
   /** The faults that the definition has and the run does not. They are stored with the results. */
   readonly omittedFaults?: readonly Check[];
 };

@@ -108,6 +108,8 @@ export interface TestRecord extends OfPlan, Pick<DrawnCourse, 'rate' | 'schedule
   readonly laterPlan?: LaterPlan;
   /** The plan's version where it is newer than `plan` and `laterPlan` can say. */
   readonly planVersion?: 3;
+  /** The pack that the run replayed, which alone has its code. Null if the run was shrunk from that of a pack. */
+  readonly pack?: string | null;
   /** The command line that repeats the run. */
   readonly command: string;
   readonly host: { readonly node: string; readonly platform: string; readonly cpus: number };

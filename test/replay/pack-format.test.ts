@@ -1,6 +1,7 @@
 // @module-tag posix
 /** A pack is untrusted input. */
 
+import { hash } from 'node:crypto';
 import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -8,8 +9,7 @@ import { zstdCompressSync } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { plainDirectory } from '../../src/cluster/real-files/source.ts';
-import { contentOf } from '../../src/runner/pack/format.ts';
-import { secretIn } from '../../src/runner/pack/secrets.ts';
+import { readPack, type PackVisitor } from '../../src/runner/pack/format.ts';
 import { unpack } from '../../src/runner/pack/unpack.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -32,7 +32,12 @@ const plan = {
   progress: null,
   course: { kind: 'listed', operations: [], faults: [], healMs: [] },
 };
-const fileWith = (text: string) => ({ ...plainDirectory, kind: 'file', ...contentOf(Buffer.from(text)) });
+const fileWith = (text: string) => ({
+  ...plainDirectory,
+  kind: 'file',
+  size: text.length,
+  sha256: hash('sha256', text),
+});
 const linkTo = (target: string) => ({ ...plainDirectory, kind: 'link', target });
 
 interface Changes {
@@ -77,6 +82,26 @@ describe('a pack', () => {
     expect(readlinkSync(join(files, 'p/out'))).toBe(join(files, 'outside'));
   });
 
+  it('needs consent without any file too, unless it runs a bundled protocol', async () => {
+    const index = { modules: {}, files: { project: '/p', isMoved: true, entries: {}, listings: {}, found: {} } };
+    const bare = (changed: object) => packWith({ index, plan: changed, members: { 'files/p/a.mjs': null } });
+    const maelstrom = { system: 'maelstrom', settings: { bin: './node.mjs' } };
+    for (const changed of [{}, maelstrom, { system: 'etcd' }, { system: 'raft', workload: './mine.mjs' }])
+      await expect(unpack(await bare(changed), {})).rejects.toThrow('replay it with --trust');
+    await expect(unpack(await bare(maelstrom), { system: 'maelstrom' })).rejects.toThrow('replay it with --trust');
+    expect((await unpack(await bare({ system: 'raft' }), {})).plan).toBeNull();
+  });
+
+  it('gives a large member in small parts, and checks what the reader leaves of it', async () => {
+    const text = 'x'.repeat(2 ** 22);
+    const file = await packWith({ entries: { '/big': fileWith(`${text}a`) }, members: { 'files/big': `${text}b` } });
+    const onMember: PackVisitor['onMember'] = async (_name, content) => {
+      const first = await content[Symbol.asyncIterator]().next();
+      expect((first.value as Buffer).length).toBeLessThan(2 ** 20);
+    };
+    await expect(readPack(file, { onMember })).rejects.toThrow('files/big is damaged');
+  });
+
   it.each<[string, Changes]>([
     ['1, which is what this version of Clew reads', { index: { version: 2 } }],
     ['an absolute path without', { entries: { '/p/../../x': fileWith('x') } }],
@@ -109,18 +134,4 @@ it('a schedule can neither name unpacked files nor list a path', () => {
   expect(() => planFrom({ ...plan, pack: { folder } }, 'it')).toThrow('"pack" should be absent');
   const installation = { processor: '', features: '', files: {}, listings: { '/project': ['../x'] } };
   expect(() => planFrom({ ...plan, installation }, 'it')).toThrow('lists of file names');
-});
-
-const key = `-----BEGIN PRIVATE KEY-----\n${'A'.repeat(64)}`;
-
-it.each([
-  ['/p/.env.local', '', 'environment variables'],
-  ['/p/.env.example', '', null],
-  ['/p/tls/server.pem', key, 'a private key'],
-  ['/p/node_modules/a/sample.pem', key, null],
-  ['/p/app.conf', 'url = postgres://app:sample@db.example.com/app', 'a URL with a password'],
-  ['/p/app.conf', 'url = postgres://app:sample@localhost/app', null],
-  ['schedule.json', `ghp_${'a'.repeat(36)}`, 'an access token'],
-])('the secret in %s is found', (path, text, what) => {
-  expect(secretIn(path, Buffer.from(text), '/p')).toBe(what);
 });

@@ -5,7 +5,7 @@
 
 import { hash, randomUUID } from 'node:crypto';
 import { realpathSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { attempt } from '../../core/errors.ts';
 import { packageRoot } from '../../core/package.ts';
 import type { Listings } from '../cluster.ts';
@@ -78,6 +78,7 @@ export class RealFiles {
   readonly #source: FileSource;
   readonly #isPortable: boolean;
   readonly #isMoved: boolean;
+  readonly #packFolder: string | undefined;
   /** The paths by which a definition or a compiled program may name the project. */
   readonly #roots: readonly string[];
   readonly #pattern: RegExp;
@@ -100,6 +101,7 @@ export class RealFiles {
     this.#isPortable = portable !== undefined;
     this.#isMoved = movesProject && canMove;
     this.#listings = listings;
+    this.#packFolder = pack?.folder;
     this.#roots = [...new Set([project, named, pack?.index.project ?? project])];
     const roots = this.#roots
       .toSorted((a, b) => b.length - a.length)
@@ -154,7 +156,15 @@ export class RealFiles {
   /** The file of this machine with the contents of the real `path`, for what Clew reads on behalf of a program. */
   read(path: string): string {
     const real = attempt(() => realpathSync(path), path);
-    for (const name of new Set([real, path])) for (let at = name; at !== dirname(at); at = dirname(at)) this.#entry(at);
+    // Each link on the way adds its target, so that a pack has the whole chain.
+    const names = new Set([real, path]);
+    for (const name of names) {
+      for (let at = name; at !== dirname(at); at = dirname(at)) {
+        const folder = attempt(() => realpathSync(dirname(at)), dirname(at));
+        const target = this.#entry(join(folder, basename(at)))?.target;
+        if (target !== undefined) names.add(resolve(folder, target));
+      }
+    }
     this.used.read.add(real);
     return this.contentOf(path);
   }
@@ -180,7 +190,9 @@ export class RealFiles {
   }
   /** The result that a pack has for a search of installed programs. Otherwise search, and pass the result to `noteFound`. */
   found(key: string): readonly string[] | undefined {
-    return this.#source.found(this.withoutProject(key));
+    // Files outside the project are below the pack's folder, too.
+    const original = this.#packFolder === undefined ? key : key.replaceAll(this.#packFolder, '');
+    return this.#source.found(this.withoutProject(key)) ?? this.#source.found(this.withoutProject(original));
   }
   noteFound(key: string, paths: readonly string[]): readonly string[] {
     this.used.found.set(this.withoutProject(key), paths);

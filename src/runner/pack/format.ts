@@ -4,14 +4,15 @@
  * the reader takes only what the index lists, with the listed sizes and digests.
  */
 
-import { hash } from 'node:crypto';
-import { createReadStream, createWriteStream, rmSync } from 'node:fs';
-import { rename, stat } from 'node:fs/promises';
-import { dirname, posix } from 'node:path';
+import { createHash } from 'node:crypto';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { dirname, posix, sep } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createZstdCompress } from 'node:zlib';
 import { pack } from 'tar-stream';
+import type { Chunks } from '../../cluster/images/store.ts';
 import { decompressed, readTar } from '../../cluster/images/streams.ts';
 import type { PackedFiles } from '../../cluster/real-files/packed.ts';
 import * as checks from '../../core/checks.ts';
@@ -33,6 +34,8 @@ export interface PackIndex {
   readonly run: Readonly<Record<string, Content>>;
   /** The original path of each module that the schedule names. */
   readonly modules: Readonly<Record<string, string>>;
+  /** The original path of the program that the setting `bin` of a Maelstrom run names. */
+  readonly program?: string;
   readonly files: PackedFiles;
 }
 
@@ -42,7 +45,22 @@ export const packedRunFiles: readonly string[] = [runFiles.schedule, runFiles.te
 const indexName = 'pack.json';
 export const packLimits = { indexBytes: 100e6, fileBytes: 2 ** 31 - 1, totalBytes: 8 * 2 ** 30 } as const;
 
-export const contentOf = (bytes: Buffer): Content => ({ size: bytes.length, sha256: hash('sha256', bytes) });
+/** Gives the chunks to `visit`, which may stop early, and reads the rest itself. */
+export async function contentOf(chunks: Chunks, visit: (chunks: Chunks) => Promise<void>): Promise<Content> {
+  const digest = createHash('sha256');
+  const iterator = chunks[Symbol.asyncIterator]();
+  let size = 0;
+  const next = async (): Promise<IteratorResult<Buffer>> => {
+    const result = await iterator.next();
+    if (result.done === true) return result;
+    digest.update(result.value);
+    size += result.value.length;
+    return result;
+  };
+  await visit({ [Symbol.asyncIterator]: () => ({ next }) });
+  while ((await next()).done !== true);
+  return { size, sha256: digest.digest('hex') };
+}
 
 /** By their names in the archive. */
 export function membersOf({ run, files }: PackIndex): ReadonlyMap<string, Content> {
@@ -54,38 +72,31 @@ export function membersOf({ run, files }: PackIndex): ReadonlyMap<string, Conten
   ]);
 }
 
-/** `read` gives the bytes of a member. `path` appears only when the pack is complete. */
+/** `read` gives the bytes of a member. `path` must not exist, and may be incomplete after an error. */
 export async function writePack(
   path: string,
   index: PackIndex,
-  read: (member: string) => Buffer,
+  read: (member: string) => Chunks,
   signal: AbortSignal,
 ): Promise<void> {
-  const draft = `${path}.${process.pid}.tmp`;
   const archive = pack();
-  const add = (name: string, bytes: Buffer): Promise<void> =>
-    new Promise((done, failed) =>
-      archive.entry({ name, mtime: new Date(0) }, bytes, (error) => (error ? failed(error) : done())),
-    );
+  const mtime = new Date(0);
   const fill = async (): Promise<void> => {
-    await add(indexName, Buffer.from(JSON.stringify(index)));
-    for (const [name, { sha256 }] of membersOf(index)) {
-      const bytes = read(name);
-      if (contentOf(bytes).sha256 !== sha256) throw new Error(`${name} has changed meanwhile`);
-      await add(name, bytes);
+    archive.entry({ name: indexName, mtime }, JSON.stringify(index));
+    for (const [name, { size, sha256 }] of membersOf(index)) {
+      const written = await contentOf(read(name), (chunks) => pipeline(chunks, archive.entry({ name, mtime, size })));
+      if (written.sha256 !== sha256) throw new Error(`${name} has changed meanwhile`);
     }
     archive.finalize();
   };
   // It may hold secrets, so only its owner can read it.
-  const written = pipeline(archive, createZstdCompress(), createWriteStream(draft, { flags: 'wx', mode: 0o600 }), {
+  const written = pipeline(archive, createZstdCompress(), createWriteStream(path, { flags: 'wx', mode: 0o600 }), {
     signal,
   });
   fill().catch((thrown: unknown) => archive.destroy(thrown as Error));
   try {
     await written;
-    await rename(draft, path);
   } catch (thrown) {
-    rmSync(draft, { force: true });
     signal.throwIfAborted();
     throw storeError('write', path, thrown);
   }
@@ -93,9 +104,12 @@ export async function writePack(
 
 const { object, list, oneOf, optional, text, whole, number } = checks;
 
-/** Absolute and normal, so that it stays below the folder into which it is unpacked. */
+/** Absolute and normal, so that it stays below the folder into which it is unpacked. On Windows, a backslash could lead out. */
 const isPath = (path: unknown): path is string =>
-  typeof path === 'string' && path === posix.resolve('/', path) && !/[\0\\]/.test(path);
+  typeof path === 'string' &&
+  path === posix.resolve('/', path) &&
+  !path.includes('\0') &&
+  (sep === '/' || !path.includes(sep));
 const path: checks.Check = (found) => isPath(found) || 'an absolute path without "." and ".."';
 const isName = (name: unknown): boolean => typeof name === 'string' && /^(?!\.\.?$)[^/\0]+$/.test(name);
 const sha256: checks.Check = (found) => (checks.isText(found) && /^[0-9a-f]{64}$/.test(found)) || 'a SHA-256 hash';
@@ -126,6 +140,7 @@ const indexCheck = object({
   clew: text,
   run: table(oneOf(packedRunFiles), object({ size: whole(0), sha256 })),
   modules: table(text, path),
+  program: optional(path),
   files: object({
     project: path,
     isMoved: oneOf([true, false]),
@@ -162,7 +177,8 @@ function indexFrom(bytes: Buffer, file: string): PackIndex {
 export interface PackVisitor {
   /** Called first. It may throw a UsageError, to read no further. */
   onIndex?(index: PackIndex): void;
-  onMember(name: string, bytes: Buffer): void;
+  /** The content is not yet checked against its digest. */
+  onMember(name: string, content: Chunks): Promise<void>;
 }
 
 /** Reads and validates the whole pack. Throws a UsageError that says what is wrong with it. */
@@ -173,7 +189,7 @@ export async function readPack(file: string, visitor: PackVisitor, signal?: Abor
   if (!stats.isFile()) throw new UsageError(`cannot read ${file}: expected a plain file`);
   const state = { index: null as PackIndex | null, missing: new Map<string, Content>() };
   try {
-    await readTar(await decompressed(createReadStream(file)), async ({ name, type, size }, chunks) => {
+    await readTar(await decompressed(createReadStream(file, { signal })), async ({ name, type, size }, chunks) => {
       signal?.throwIfAborted();
       if (type !== 'file') throw new Error(`${name} is not a regular file`);
       if (state.index === null) {
@@ -184,10 +200,9 @@ export async function readPack(file: string, visitor: PackVisitor, signal?: Abor
       }
       const listed = state.missing.get(name);
       if (listed?.size !== size) throw new Error(`its index does not list ${name} with ${size} bytes`);
-      const bytes = await buffer(chunks);
-      if (contentOf(bytes).sha256 !== listed.sha256) throw new Error(`${name} is damaged`);
+      const found = await contentOf(chunks, (content) => visitor.onMember(name, content));
+      if (found.sha256 !== listed.sha256) throw new Error(`${name} is damaged`);
       state.missing.delete(name);
-      visitor.onMember(name, bytes);
     });
     if (state.index === null) throw new Error('it is empty');
     if (state.missing.size > 0) throw new Error(`it ends before ${[...state.missing.keys()][0]}`);

@@ -1,14 +1,20 @@
 /** Makes the pack of a run: repeats the run to see which files it uses, and then replays the pack to check it. */
 
-import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import type { PackedEntry, PackedFiles } from '../../cluster/real-files/packed.ts';
+import { randomUUID } from 'node:crypto';
+import { createReadStream, existsSync, realpathSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { Readable } from 'node:stream';
+import { innerCommand, locate } from '../../../systems/servers/maelstrom-program.ts';
+import type { Chunks } from '../../cluster/images/store.ts';
+import type { PackedFiles } from '../../cluster/real-files/packed.ts';
 import { RealFiles } from '../../cluster/real-files/view.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { packageVersion } from '../../core/package.ts';
 import { clewCommand } from '../../core/shell.ts';
 import { realFilesFor } from '../../sim/programs/cluster.ts';
 import { scriptsOf } from '../../sim/programs/scripts.ts';
+import { storeError } from '../../store/layout.ts';
 import { extensionsOf, formatPlan, type RunPlan } from '../../store/plan.ts';
 import { readRun } from '../../store/read.ts';
 import { runFiles } from '../../store/run.ts';
@@ -19,8 +25,10 @@ import { isModulePath, type NamedExtensions } from '../modules.ts';
 import { outcomeOf, recordedOf, type ReplayOutcome } from '../replay-outcome.ts';
 import { openRun, toItsEnd } from '../replay.ts';
 import { exactCluster, simulatorOf } from '../select-cluster.ts';
-import { contentOf, packedRunFiles, writePack, type PackIndex } from './format.ts';
-import { secretIn } from './secrets.ts';
+import { contentOf, packedRunFiles, writePack, type Content, type PackIndex } from './format.ts';
+import { packExtension } from './name.ts';
+import { secretFinder, type Secret } from './secrets.ts';
+import { temporaryFolder } from './unpack.ts';
 
 export interface PackOptions {
   readonly run: string;
@@ -33,20 +41,17 @@ export interface PackOptions {
   readonly signal: AbortSignal;
 }
 
-export interface Secret {
-  readonly path: string;
-  readonly what: string;
-}
-
 export interface PackResult {
   readonly path: string;
   readonly index: PackIndex;
   readonly secrets: readonly Secret[];
   /** What a replay of the pack has given. */
   readonly outcome: ReplayOutcome;
+  /** Why it replays only in this working directory; null if it does so in any. */
+  readonly whyOnlyHere: string | null;
 }
 
-/** Throws a UsageError if the run can't be packed, and then leaves no file. */
+/** Throws a UsageError if the run can't be packed, and then changes no file. Changes the working directory meanwhile. */
 export async function packRun({
   run,
   named,
@@ -83,45 +88,67 @@ export async function packRun({
   const references = [plan.system, workload, ...faults].filter(isModulePath);
   const modules = Object.fromEntries(references.map((reference) => [reference, realpathSync(reference)]));
   const scripts = isServers ? scriptsOf(system, module, plan.settings).filter(existsSync) : [];
+  const { bin } = plan.settings;
+  const program = plan.system === 'maelstrom' && typeof bin === 'string' ? locate(bin) : null;
+  if (program !== null) realFiles.read(program);
+  if (program !== null && innerCommand(program) === null) scripts.push(program);
   for (const path of await codeOf([...Object.values(modules), ...scripts])) realFiles.read(path);
 
   // The processor stays that of the run, since its hash is what a replay compares.
   const installation = repeated.installation && { ...repeated.installation, ...processorOf(plan) };
   const schedule = Buffer.from(formatPlan({ ...plan, ...(installation && { installation }) }));
-  const readRunFile = (name: string): Buffer =>
-    name === runFiles.schedule ? schedule : readFileSync(join(directory, name));
-  const secrets: Secret[] = [];
-  const inspect = (path: string, bytes: Buffer) => {
-    const what = secretIn(path, bytes, realFiles.project);
-    if (what !== null) secrets.push({ path, what });
-    return contentOf(bytes);
+  const read = (member: string): Chunks => {
+    if (member === `run/${runFiles.schedule}`) return Readable.from([schedule]);
+    const isOfRun = member.startsWith('run/');
+    return createReadStream(isOfRun ? join(directory, member.slice('run/'.length)) : member.slice('files'.length));
   };
   const present = packedRunFiles.filter((name) => name === runFiles.schedule || existsSync(join(directory, name)));
+  const { secrets, ...contents } = await inspect(present, realFiles, read, signal);
   const index: PackIndex = {
     format: 'clew-pack',
     version: 1,
     clew: packageVersion(),
-    run: Object.fromEntries(present.map((name) => [name, inspect(name, readRunFile(name))])),
     modules,
-    files: packedFiles(realFiles, (path) => inspect(path, readFileSync(path))),
+    ...(program !== null && { program }),
+    ...contents,
   };
   if (refusesSecrets && secrets.length > 0)
     throw refusal(`it may have secrets: ${secrets.map(({ path, what }) => `${path} (${what})`).join(', ')}`);
 
   const path = output ?? join(directory, runFiles.pack);
-  const read = (member: string): Buffer =>
-    member.startsWith('run/') ? readRunFile(member.slice('run/'.length)) : readFileSync(member.slice('files'.length));
-  await writePack(path, index, read, signal);
+  const draft = resolve(dirname(path), `.${randomUUID()}${packExtension}`);
+  const whyNotRepeated = async (): Promise<string | null> => {
+    try {
+      const replayed = outcomeOf(recorded, await repeat((await openRun(draft, { trust: true }, signal)).plan, signal));
+      return replayed?.kind === outcome.kind ? null : (replayed?.sentence ?? 'no verdict');
+    } catch (thrown) {
+      signal.throwIfAborted();
+      return messageOf(thrown);
+    }
+  };
   try {
-    const replayed = outcomeOf(recorded, await repeat((await openRun(path, { trust: true }, signal)).plan, signal));
-    if (replayed?.kind !== outcome.kind) throw new Error(replayed?.sentence ?? 'no verdict');
-    return { path, index, secrets, outcome: replayed };
-  } catch (thrown) {
-    rmSync(path);
-    signal.throwIfAborted();
-    throw refusal(
-      `its pack does not give that run (${messageOf(thrown)}). If the definition reads files itself, add them with --include`,
-    );
+    await writePack(draft, index, read, signal);
+    const whyOnlyHere = await inEmptyFolder(whyNotRepeated);
+    const why = whyOnlyHere === null ? null : await whyNotRepeated();
+    if (why !== null)
+      throw refusal(
+        `its pack does not give that run (${why}). If the definition reads files itself, add them with --include`,
+      );
+    await rename(draft, path).catch((thrown: unknown) => Promise.reject(storeError('write', path, thrown)));
+    return { path, index, secrets, outcome, whyOnlyHere };
+  } finally {
+    if (existsSync(draft)) await rm(draft);
+  }
+}
+
+/** There, a relative path finds none of the files that the pack lacks. */
+async function inEmptyFolder<Result>(action: () => Promise<Result>): Promise<Result> {
+  const original = process.cwd();
+  process.chdir(temporaryFolder());
+  try {
+    return await action();
+  } finally {
+    process.chdir(original);
   }
 }
 
@@ -141,14 +168,33 @@ async function repeat(stored: RunPlan, signal: AbortSignal, realFiles?: RealFile
   return { hash, history: plain, failures: failures.map(classOf), valid: failures.length === 0, installation };
 }
 
-function packedFiles(
-  { used, project, isMoved }: RealFiles,
-  inspect: (path: string) => Partial<PackedEntry>,
-): PackedFiles {
-  const entries = Array.from(used.entries, ([path, entry]) => {
-    const isRead = entry.kind === 'file' && used.read.has(path);
-    return [path, isRead ? { ...entry, ...inspect(path) } : entry] as const;
-  });
+/** Reads each member once, for its digest and its secrets. */
+async function inspect(
+  runNames: readonly string[],
+  realFiles: RealFiles,
+  read: (member: string) => Chunks,
+  signal: AbortSignal,
+) {
+  const files = usedFiles(realFiles);
+  const secretIn = secretFinder(files);
+  const secrets: Secret[] = [];
+  const contentAt = (member: string, path: string): Promise<Content> =>
+    contentOf(read(member), async (chunks) => {
+      const what = await secretIn(path, chunks);
+      if (what !== null) secrets.push({ path, what });
+    });
+  const run: Record<string, Content> = {};
+  for (const name of runNames) run[name] = await contentAt(`run/${name}`, name);
+  const entries = { ...files.entries };
+  for (const [path, entry] of Object.entries(entries)) {
+    signal.throwIfAborted();
+    if (entry.kind === 'file' && realFiles.used.read.has(path))
+      entries[path] = { ...entry, ...(await contentAt(`files${path}`, path)) };
+  }
+  return { run, files: { ...files, entries }, secrets };
+}
+
+function usedFiles({ used, project, isMoved }: RealFiles): PackedFiles {
   // A folder above the project has names that no program has seen.
   const listings = Array.from(
     used.listings,
@@ -157,7 +203,7 @@ function packedFiles(
   return {
     project,
     isMoved,
-    entries: Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1))),
+    entries: Object.fromEntries([...used.entries].sort(([a], [b]) => (a < b ? -1 : 1))),
     listings: Object.fromEntries(listings),
     found: Object.fromEntries(used.found),
   };

@@ -19,8 +19,7 @@ import type { Line } from '../../../store/transcript/transcript.ts';
 import { demandsOf } from '../../../runner/demands.ts';
 import { classOf, isOfClass } from '../../../runner/failures.ts';
 import type { Subject } from '../../../runner/extensions.ts';
-import type { NamedExtensions } from '../../../runner/modules.ts';
-import { planAt } from '../../../runner/replay.ts';
+import { planAt, type OpenOptions } from '../../../runner/replay.ts';
 import { DoesNotFail, type ShrinkProgress } from '../../shrink/shrinker.ts';
 import { shrinkListed } from '../shrink-listed.ts';
 import { simulate } from '../simulate.ts';
@@ -40,7 +39,7 @@ const readable = { protocols: 40, services: 12 };
  * Reads the plan of the simulated run at `path`, a schedule file or a run's directory. `named` overrides its modules.
  * Throws a UsageError if there is no such run, or if it names a module that may not be loaded.
  */
-export async function planOfRun(path: string, named: NamedExtensions = {}): Promise<RunPlan> {
+export async function planOfRun(path: string, named: OpenOptions = {}): Promise<RunPlan> {
   const plan = await planAt(path, named);
   const { cluster = 'sim' } = plan;
   if (cluster === 'sim') return plan;
