@@ -20,21 +20,27 @@ async function shareOfCheap(hasCosts: boolean): Promise<number> {
     random: random(1, 'scenarios'),
     sites: null,
   } as unknown as Stage;
-  await new ScenarioDriver(stage, {
-    nowMs: () => 0,
-    untilMs: Infinity,
-    opening: [],
-    weights: () => ({ slowNode: 1, clockJump: 1 }),
-    ...(hasCosts && { cost: () => costOf(played) }),
-    schedule: [],
-    inject: () => Promise.reject(new Error('nothing is scheduled')),
-    untried: null,
-    avoid: [],
-    onPlay: (name) => void played.push(name),
-    afterOpening: () => undefined,
-    beforeScenario: () => played.length < 1000,
-    afterScenario: () => Promise.resolve(true),
-  }).run();
+  await new ScenarioDriver(
+    { ...stage, groups: [stage] },
+    {
+      mayOverrun: false,
+      recoveryMs: 0,
+      missingKinds: () => [],
+      nowMs: () => 0,
+      untilMs: Infinity,
+      opening: [],
+      weights: () => ({ slowNode: 1, clockJump: 1 }),
+      ...(hasCosts && { cost: () => costOf(played) }),
+      schedule: [],
+      inject: () => Promise.reject(new Error('nothing is scheduled')),
+      untried: null,
+      avoid: [],
+      onPlay: (name) => void played.push(name),
+      afterOpening: () => undefined,
+      beforeScenario: () => played.length < 1000,
+      afterScenario: () => Promise.resolve(true),
+    },
+  ).run();
   return costOf(played.filter((name) => name === 'slowNode')) / costOf(played);
 }
 
