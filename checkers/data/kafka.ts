@@ -126,8 +126,14 @@ export const kafka: DataKind<Counted, KafkaOptions> = {
     const confirmed = transactions.filter(({ pair }) => isOk(pair));
     const senders = new Map(confirmed.map(({ pair }) => [indexOf(pair), pair]));
     const missing = lostOf(confirmed).flatMap(({ operation, others }) => senders.get(others[0] ?? operation) ?? []);
+    const lostBySender = Map.groupBy(missing, (pair) => pair);
+    const unread = confirmed.flatMap(({ pair, sent }) => {
+      const unpolled = sent.filter((message) => !poller.has(textOf(message)));
+      return unpolled.slice(lostBySender.get(pair)?.length ?? 0).map(() => pair);
+    });
     return {
-      writes: { acknowledged: confirmed.flatMap(({ pair, sent }) => sent.map(() => pair)), missing },
+      writes: { acknowledged: confirmed.flatMap(({ pair, sent }) => sent.map(() => pair)), missing, unread },
+      unchecked: unread.length === 0 ? null : `no poll reached ${count(unread.length, 'acknowledged message')}`,
       findings: [
         ...contradictions(logs),
         ...lostOf(transactions.filter(isCommitted)),

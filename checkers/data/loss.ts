@@ -11,6 +11,8 @@ export interface Writes {
   readonly missing: readonly Pair[];
   /** So many of the missing ones, unknown which, may have been taken by an operation without a response. */
   readonly excused?: number;
+  /** Those of them whose fate no read has shown. Default: what `reads` don't cover. */
+  readonly unread?: readonly Pair[];
   /** The last reads, if the loss rests on them alone. */
   readonly reads?: readonly Pair[];
 }
@@ -19,6 +21,8 @@ export interface Writes {
 export interface Loss {
   readonly lost: number;
   readonly acknowledged: number;
+  /** So many others may be lost too, since no final read covers them. Absent: none. */
+  readonly unread?: number;
   /** Absent in runs of earlier versions. */
   readonly when?: LossTimes;
 }
@@ -32,6 +36,7 @@ export interface LossTimes {
   readonly windowNs: number;
   readonly acknowledged: readonly number[];
   readonly missing: readonly number[];
+  readonly unread?: readonly number[];
 }
 
 const windowsMax = 120;
@@ -47,7 +52,7 @@ function windowFor(endNs: number): number {
 
 /**
  * A run that ends at its first violation has no final reads, and its last read may just be stale. So reads show a loss
- * only after the healing, or if they cover all nodes.
+ * only after the healing, or if they cover all nodes. Likewise, a read before the healing can't show that a write survived.
  */
 function withoutStaleReads(keys: readonly Writes[], history: History): readonly Writes[] {
   if (keys.every(({ missing }) => missing.length === 0)) return keys;
@@ -56,7 +61,16 @@ function withoutStaleReads(keys: readonly Writes[], history: History): readonly 
   const areFinal = (reads: readonly Pair[]): boolean =>
     reads.some(({ invocation }) => invocation.index > healedAt) ||
     nodes.every((node) => reads.some(({ completion }) => completion?.node === node));
-  return keys.map((key) => (key.reads === undefined || areFinal(key.reads) ? key : { ...key, missing: [] }));
+  return keys.map((key) => {
+    const { reads, acknowledged } = key;
+    if (reads === undefined) return key;
+    if (!areFinal(reads)) return { ...key, missing: [], unread: acknowledged };
+    const readAt = reads.reduce((last, { invocation }) => Math.max(last, invocation.index), -1);
+    const coveredUntil = healedAt < Infinity && readAt < healedAt ? -1 : readAt;
+    const missing = new Set(key.missing);
+    const unread = acknowledged.filter((write) => !missing.has(write) && (write.completion?.index ?? 0) > coveredUntil);
+    return { ...key, unread };
+  });
 }
 
 /** The `loss` field of a verdict, from the writes of all keys; empty if no write was lost. */
@@ -75,5 +89,7 @@ export function lossEvidence(all: readonly Writes[], history: History): { readon
   };
   const span = { firstNs: missing[0] ?? 0, lastNs: missing.at(-1) ?? 0 };
   const when = { ...span, windowNs, acknowledged: counted(acknowledged), missing: counted(missing) };
-  return { loss: { lost, acknowledged: acknowledged.length, when } };
+  const loss = { lost, acknowledged: acknowledged.length, when };
+  const unread = keys.flatMap((writes) => writes.unread?.map(timeOf) ?? []);
+  return { loss: unread.length === 0 ? loss : { ...loss, unread: unread.length, when: { ...when, unread: counted(unread) } } };
 }

@@ -121,7 +121,7 @@ function missingFrom(key: KeyHistory, answers: readonly Update[]): readonly Upda
 export function lostAppends(operations: readonly Pair[]): readonly Writes[] {
   const lists = [...byKey(operations).values()].filter(({ appends }) => appends.length > 0);
   return lists.map((key) => {
-    const over = key.appends.reduce((last, { by }) => Math.max(last, (by.completion ?? by.invocation).index), -1);
+    const over = key.appends.filter(({ by }) => !hasFailed(by)).reduce((last, { by }) => Math.max(last, (by.completion ?? by.invocation).index), -1);
     const late = key.reads.filter((read) => beganAt(read) > over);
     const lastByNode = new Map(late.map((read) => [homeOf(read.by), read]));
     const missing = missingFrom(key, [...lastByNode.values()]).map(pairOf);
@@ -191,7 +191,7 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
     );
     const findings: Finding[] = [];
     const counts = { acknowledged: 0, missing: 0, replaced: 0, read: 0, unread: 0, differing: 0 };
-    const writes = { acknowledged: [] as Pair[], missing: [] as Pair[] };
+    const writes = { acknowledged: [] as Pair[], missing: [] as Pair[], unread: [] as Pair[] };
     let doubt: string | null = null;
     for (const [name, key] of byKey(operations)) {
       const where = name === '' ? '' : `${name}: `;
@@ -202,6 +202,7 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
       for (const finding of wrongElements(key)) findings.push({ ...finding, reason: `${where}${finding.reason}` });
       const answers = lastAnswers(key);
       if (acknowledged.length > 0) counts[answers.size === 0 ? 'unread' : 'read']++;
+      if (answers.size === 0) for (const write of acknowledged) writes.unread.push(write);
       if (differ(key, [...answers.values()])) counts.differing++;
       const missing = missingFrom(key, [...answers.values()]);
       counts.missing += missing.length;
@@ -209,6 +210,7 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
       const silent = [...nodes].find((node) => !answers.has(node));
       if (silent !== undefined) {
         doubt ??= `${where}${count(missing.length, 'acknowledged update')} may be lost: ${silent} did not respond to the final reads, and the other nodes lack ${missing.length === 1 ? 'it' : 'them'}`;
+        for (const { by } of missing) writes.unread.push(by);
         continue;
       }
       const [last] = [...answers.values()].slice(-1) as [Update];

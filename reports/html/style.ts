@@ -175,7 +175,7 @@ path.failure { stroke: var(--invalid); stroke-width: 1.5; stroke-dasharray: 4 3;
 .moment path { stroke: var(--info); stroke-width: 1.5; fill: none; } .lanes .moment text { fill: var(--info); font-weight: 700; font-size: 12px; }
 .bar.gone rect { fill: var(--soft); stroke: var(--fail); stroke-dasharray: 4 3; } .bar.gone text { fill: var(--muted); }
 .files { margin: 10px 0; } .files a { margin-left: 8px; font-weight: 600; color: var(--ok); }
-.chart.loss { margin-top: 8px; } .swatch.kept, .loss .kept { fill: var(--p95); } .swatch.missing, .loss .missing { fill: var(--invalid); } .loss .level { stroke: var(--rule); }
+.chart.loss { margin-top: 8px; } .swatch.kept, .loss .kept { fill: var(--p95); } .swatch.missing, .loss .missing { fill: var(--invalid); } .swatch.unread, .loss .unread { fill: var(--unknown); } .loss .level { stroke: var(--rule); }
 .cycle { position: relative; margin: 14px 0; padding-left: 30px; } .cycle ol { padding: 0; list-style: none; }
 .cycle::before { content: ''; position: absolute; left: 0; top: 17px; bottom: 0; width: 55px; border: 2px solid var(--muted); border-right: 0; border-radius: 10px 0 0 10px; }
 .cycle::after, .cycle .edge::after { content: ''; position: absolute; border: 6px solid transparent; } .cycle::after { left: 20px; top: 12px; border-left: 10px solid var(--muted); border-right: 0; }

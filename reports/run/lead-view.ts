@@ -16,7 +16,7 @@ const bottom = 130;
 const lostHeightMin = 4;
 
 function bars(
-  { windowNs, acknowledged, missing }: LossTimes,
+  { windowNs, acknowledged, missing, unread = [] }: LossTimes,
   faults: readonly Shade[],
   endNs: number,
   width: Width,
@@ -27,6 +27,8 @@ function bars(
   const drawn = acknowledged.map((all, i) => {
     if (all === 0) return null;
     const lost = missing[i] ?? 0;
+    const open = unread[i] ?? 0;
+    const lostHeight = lost === 0 ? 0 : Math.max(lostHeightMin, heightOf(lost));
     const x = axis.x(i * windowNs);
     const wide = Math.max(1, axis.x((i + 1) * windowNs) - x - 0.5).toFixed(1);
     const bar = (kind: string, height: number): Html =>
@@ -37,10 +39,10 @@ function bars(
         width="${wide}"
         height="${height.toFixed(1)}"
       />`;
-    const title = `from ${moment(i * windowNs, windowNs)}: ${number(lost)} of ${number(all)} lost`;
+    const title = `from ${moment(i * windowNs, windowNs)}: ${number(lost)} of ${number(all)} lost${open === 0 ? '' : `, ${number(open)} without a final read`}`;
     return html`<g
       ><title>${title}</title
-      >${bar('kept', heightOf(all))}${lost > 0 && bar('missing', Math.max(lostHeightMin, heightOf(lost)))}</g
+      >${bar('kept', heightOf(all))}${open > 0 && bar('unread', lostHeight + heightOf(open))}${lost > 0 && bar('missing', lostHeight)}</g
     >`;
   });
   const level = (writes: number, y: number): Html =>
@@ -59,7 +61,7 @@ function bars(
 
 /** Null if the verdict has no times. `faultsKey` is the legend of the faults. */
 export function lossPlot(
-  { lost, when }: Loss,
+  { lost, unread = 0, when }: Loss,
   faults: readonly Shade[],
   endNs: number,
   faultsKey: Html | null,
@@ -74,6 +76,7 @@ export function lossPlot(
     </p>
     ${legend([
       ['missing', 'lost'],
+      ...(unread > 0 ? [['unread', 'no final read'] as const] : []),
       ['kept', 'not lost'],
     ])}
     ${faultsKey} ${bothWidths((width) => bars(when, faults, endNs, width))}

@@ -36,14 +36,16 @@ function timesIn({ firstNs, lastNs, windowNs, ...lists }: Fields): LossTimes | n
   const [acknowledged, missing] = [listOf(lists['acknowledged']), listOf(lists['missing'])];
   if (!isAmount(firstNs) || !isAmount(lastNs) || !isAmount(windowNs) || windowNs === 0) return null;
   if (!acknowledged.every(isAmount) || !missing.every(isAmount) || missing.length !== acknowledged.length) return null;
-  return missing.length > windowsMax ? null : { firstNs, lastNs, windowNs, acknowledged, missing };
+  const unread = listOf(lists['unread']);
+  if (!unread.every(isAmount) || missing.length > windowsMax) return null;
+  return { firstNs, lastNs, windowNs, acknowledged, missing, unread };
 }
 
 function lossIn(verdict: Verdict): readonly Loss[] {
-  const { lost, acknowledged, when } = fieldsOf(fieldsIn(verdict)['loss']);
+  const { lost, acknowledged, unread, when } = fieldsOf(fieldsIn(verdict)['loss']);
   if (!isAmount(lost) || !isAmount(acknowledged)) return [];
   const times = timesIn(fieldsOf(when));
-  return [{ lost, acknowledged, ...(times === null ? {} : { when: times }) }];
+  return [{ lost, acknowledged, ...(isAmount(unread) && { unread }), ...(times === null ? {} : { when: times }) }];
 }
 
 const anomaliesMax = 30;
@@ -75,11 +77,12 @@ export function leadOf(verdicts: readonly Verdict[]): Lead {
   };
 }
 
-function describeLoss({ lost, acknowledged, when }: Loss, hasTimes: boolean): string {
+function describeLoss({ lost, acknowledged, unread = 0, when }: Loss, hasTimes: boolean): string {
   const sentence = `${number(lost)} of ${count(acknowledged, 'acknowledged write')} ${lost === 1 ? 'was' : 'were'} lost`;
-  if (when === undefined || !hasTimes) return `${sentence}.`;
+  const open = unread === 0 ? '' : ` ${number(unread)} more had no final read.`;
+  if (when === undefined || !hasTimes) return `${sentence}.${open}`;
   const [first, last] = [moment(when.firstNs, 1e8), moment(when.lastNs, 1e8)];
-  return `${sentence}, written ${first === last ? `at ${first}` : `between ${first} and ${last}`}.`;
+  return `${sentence}, written ${first === last ? `at ${first}` : `between ${first} and ${last}`}.${open}`;
 }
 
 function describeAnomalies(anomalies: readonly Anomaly[]): string {

@@ -9,7 +9,7 @@ import type { Lead } from '../run/lead.ts';
 const columnsMax = 60;
 const bars = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'] as const;
 
-/** One row for the lost writes, and one for the faults. A dot stands for writes that were all kept. */
+/** One row for the lost writes, and one for the faults. A dot stands for writes that were all kept, and `?` for unread ones. */
 function lossLines(when: LossTimes, faults: readonly FaultInterval[], endNs: number): readonly string[] {
   const windows = Math.max(when.missing.length, Math.ceil(endNs / when.windowNs));
   const perColumn = Math.max(1, Math.ceil(windows / columnsMax));
@@ -18,9 +18,10 @@ function lossLines(when: LossTimes, faults: readonly FaultInterval[], endNs: num
   const summed = (counts: readonly number[]): readonly number[] =>
     columns.map((i) => counts.slice(i * perColumn, (i + 1) * perColumn).reduce((a, b) => a + b, 0));
   const [missing, acknowledged] = [summed(when.missing), summed(when.acknowledged)];
+  const unread = summed(when.unread ?? []);
   const most = Math.max(1, ...missing);
   const lost = missing.map(
-    (some, i) => bars[Math.ceil((some / most) * bars.length) - 1] ?? (acknowledged[i] === 0 ? ' ' : '·'),
+    (some, i) => bars[Math.ceil((some / most) * bars.length) - 1] ?? (acknowledged[i] === 0 ? ' ' : unread[i] === 0 ? '·' : '?'),
   );
   const isFaulty = (i: number): boolean =>
     faults.some(({ fromNs, toNs }) => fromNs < (i + 1) * columnNs && toNs >= i * columnNs);
