@@ -4,6 +4,7 @@
  */
 
 import type { SubHistory } from './explanation/sub-history.ts';
+import { firstWithEveryKind } from '../src/core/arrays.ts';
 
 /** One contradiction. Operations are named by the indices of their invocations. */
 export interface Finding {
@@ -95,6 +96,15 @@ export interface Possible {
   /** `or one of 2 more`; empty where `values` are all. */
   readonly more: string;
 }
+
+/**
+ * Shortens a verdict's list to about `most` findings. It keeps one of every class, since `accept` and campaigns take the
+ * classes from that list.
+ */
+export const listedFindings = <Found extends Pick<Finding, 'kind' | 'about'>>(
+  findings: readonly Found[],
+  most: number,
+): readonly Found[] => firstWithEveryKind(findings, most, ({ kind, about = '' }) => `${kind}\n${about}`);
 
 /** The same finding with all history indices mapped through `at`. */
 export const renumbered = (finding: Finding, at: (index: number) => number): Finding => {

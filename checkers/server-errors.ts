@@ -7,7 +7,7 @@ import { count } from '../src/history/format.ts';
 import { nemesisRecord, type RecordedFault } from '../src/history/nemesis-record.ts';
 import type { History, Operation } from '../src/history/operation.ts';
 import { pairs } from '../src/history/pairs.ts';
-import type { Finding } from './finding.ts';
+import { listedFindings, type Finding } from './finding.ts';
 import { notChecked, type DescribedChecker, type Verdict } from './verdict.ts';
 
 export interface ServerErrorsOptions {
@@ -138,7 +138,7 @@ function verdictOf(history: History, options: ServerErrorsOptions): ServerErrors
   const operations = calls.length;
   if (operations === 0) return { ...notChecked('no call ended before the first fault'), findings: [], operations };
   if (first === undefined) return { valid: true, findings: [], operations };
-  return { valid: false, reason: first.reason, findings: [...findings.values()].slice(0, findingsMax), operations };
+  return { valid: false, reason: first.reason, findings: listedFindings([...findings.values()], findingsMax), operations };
 }
 
 const findingsMax = 10;

@@ -15,6 +15,7 @@ import { headline } from '../explanation/describe.ts';
 import type { Finding } from '../finding.ts';
 import { mergeValid, type Checker, type Valid, type Verdict } from '../verdict.ts';
 import { requireObservation } from '../observed.ts';
+import { firstWithEveryKind } from '../../src/core/arrays.ts';
 
 /** The input from which the causal models are decided. */
 export interface CausalAnalysis {
@@ -101,7 +102,7 @@ function findingsOf(verdict: ModelVerdict, columns: HistoryColumns): readonly Fi
   const related = verdict.valid === false ? relations(columns) : null;
   if (related === null || 'kind' in related) return [];
   const explained = explain(verdict, related).map(findingOf);
-  return verdict.violations.slice(0, findingsMax).map((violation, i): Finding => {
+  return firstWithEveryKind(verdict.violations, findingsMax, ({ pattern }) => pattern).map((violation, i): Finding => {
     const { pattern: kind, key, core } = violation;
     const at = core.map((row) => columns.invoked[row] ?? -1);
     const brief = { reason: headline(columns, violation), operation: at.at(-1) ?? -1, others: at.slice(0, -1), key };

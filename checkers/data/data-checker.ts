@@ -14,7 +14,7 @@ import type { History, Json } from '../../src/history/operation.ts';
 import { pairs, type Pair } from '../../src/history/pairs.ts';
 import { notUnderstood } from '../../src/history/readers/unread.ts';
 import { andMore, count } from '../../src/history/format.ts';
-import type { Finding } from '../finding.ts';
+import { listedFindings, type Finding } from '../finding.ts';
 import type { Picture } from '../picture.ts';
 import { notChecked, type DescribedChecker, type Verdict } from '../verdict.ts';
 import { lossEvidence, type Loss, type Writes } from './loss.ts';
@@ -87,7 +87,7 @@ export interface DataVerdict extends Verdict {
   readonly counts: Readonly<Record<string, number>>;
   /** The number of violations of each kind. */
   readonly violations: Readonly<Record<string, number>>;
-  /** The first 50 violations, in the order of their completions. */
+  /** The first 50 violations and the first of each other kind, in the order of their completions. */
   readonly findings: readonly Finding[];
   /** Absent where no acknowledged write was lost. */
   readonly loss?: Loss;
@@ -114,7 +114,11 @@ export function checkerOf<Counted extends string, Own extends Options>(
         ...options,
       });
       const evidence = { counts, ...overTime, ...lossEvidence(writes, history) };
-      if (doubt !== null) return verdictOn(findings, { valid: 'unknown', reason: doubt }, evidence);
+      if (doubt !== null) {
+        // The violations may be accepted ones, and must then not hide what is undecided.
+        const open = findings.length === 0 ? {} : { checks: verdictOnCoverage(name, {}, [doubt]).checks ?? [] };
+        return verdictOn(findings, { valid: 'unknown', reason: doubt }, { ...evidence, ...open });
+      }
       if ((counts[tested] ?? 0) > 0) return verdictOn(findings, verdictOnCoverage(name, kind, unchecked), evidence);
       const advice = `The checker ${name} looks at the operations ${operations.join(', ')}.`;
       return verdictOn(findings, { ...notChecked(untested), advice }, evidence);
@@ -161,7 +165,7 @@ export function verdictOn<Evidence extends object>(
   const [first] = findings;
   const verdict: Verdict =
     first === undefined ? otherwise : { valid: false, reason: `${first.reason}${andMore(findings.length)}` };
-  return { ...verdict, ...evidence, violations, findings: findings.slice(0, findingsMax) };
+  return { ...verdict, ...evidence, violations, findings: listedFindings(findings, findingsMax) };
 }
 
 /**

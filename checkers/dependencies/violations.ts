@@ -6,19 +6,22 @@ import { NEVER, type HistoryColumns } from '../../src/history/columns.ts';
 import { describeAmbiguity, violationSentence } from './describe.ts';
 import { violationsMax, type Violation, type ConsistencyModel, type ModelVerdict } from './patterns.ts';
 import type { Relations } from './relations.ts';
+import { firstWithEveryKind } from '../../src/core/arrays.ts';
 
 /** The occurrences of one cause. */
 export interface Occurrences {
   /** The position in the history at which the earliest occurrence shows: the completion of its last operation. */
   readonly at: number;
   readonly repeats: number;
+  /** The same for all causes that one search has found, which share their pattern. */
+  readonly source?: unknown;
   /** Describes the earliest one. */
   violation(): Omit<Violation, 'repeats'>;
 }
 
-/** At most `violationsMax` causes, the earliest first, and how many occurrences there were in all. */
+/** The earliest `violationsMax` causes with one of every other source, and how many occurrences there were in all. */
 export function reported(causes: readonly Occurrences[]): { violations: readonly Violation[]; found: number } {
-  const earliest = causes.toSorted((a, b) => a.at - b.at).slice(0, violationsMax);
+  const earliest = firstWithEveryKind(causes.toSorted((a, b) => a.at - b.at), violationsMax, ({ source }) => source);
   let found = 0;
   for (const { repeats } of causes) found += repeats;
   return { violations: earliest.map((cause) => ({ ...cause.violation(), repeats: cause.repeats })), found };
@@ -51,6 +54,7 @@ export function byCause(
   return Array.from(groups.values(), ({ finding, at: shows, repeats }) => ({
     at: shows,
     repeats,
+    source: groups,
     violation: () => violation(finding),
   }));
 }

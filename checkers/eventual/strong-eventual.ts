@@ -18,7 +18,7 @@ import { addTo } from '../../src/core/arrays.ts';
 import { canonical, isList, formatValue } from '../../src/core/json.ts';
 import type { History, Json } from '../../src/history/operation.ts';
 import { andMore, count as counted } from '../../src/history/format.ts';
-import type { Finding } from '../finding.ts';
+import { listedFindings, type Finding } from '../finding.ts';
 import type { Checker, Verdict } from '../verdict.ts';
 import { observations, type NodeRead, type Observations } from './quiescence.ts';
 
@@ -103,7 +103,7 @@ function check(history: History, settlesWithinS: number): StrongEventualVerdict 
   const findings = facts.map((fact) => withProof(fact, updates)).sort((a, b) => a.operation - b.operation);
   const counts = { diverged: 0, unexpected: 0, missing: 0, malformed: 0 };
   for (const { kind } of findings) counts[kind]++;
-  const evidence = { compared, counts, findings: findings.slice(0, findingsMax) };
+  const evidence = { compared, counts, findings: listedFindings(findings, findingsMax) };
   const violation = findings.find(({ kind }) => kind !== 'malformed');
   const [first] = findings;
   if (violation !== undefined)

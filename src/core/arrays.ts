@@ -44,3 +44,14 @@ export function addTo<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item):
   if (known === undefined) lists.set(key, [item]);
   else known.push(item);
 }
+
+/** The first `most` items, and after them the first of each kind that these lack. */
+export function firstWithEveryKind<T>(items: readonly T[], most: number, kindOf: (item: T) => unknown): readonly T[] {
+  const kinds = new Set<unknown>();
+  return items.filter((item, i) => {
+    const kind = kindOf(item);
+    const isNew = !kinds.has(kind);
+    kinds.add(kind);
+    return i < most || isNew;
+  });
+}

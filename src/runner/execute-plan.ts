@@ -357,8 +357,8 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   const failures = Object.entries(ordered).flatMap(([name, verdict]) => {
     if (verdict.valid !== false) return [];
     if (name === 'progress' && stuck !== null) return [{ ...failureOf(name, verdict), kind: stuck.kind }];
-    // The run of a protocol ends at its first violation, so the others of the same checker have the same cause.
-    return isServer ? failuresOf(name, verdict) : [failureOf(name, verdict)];
+    // If the run of a protocol ends at its first violation, the others of the same checker have the same cause.
+    return isServer || !run.failsFast ? failuresOf(name, verdict) : [failureOf(name, verdict)];
   });
   const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');
   return {

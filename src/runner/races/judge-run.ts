@@ -32,8 +32,8 @@ export interface Judged<Outcome> {
   readonly confirmed: ReadonlyMap<string, Outcome>;
 }
 
-/** The most classes that a run confirms, and the most runs that it spends on each. */
-const confirmMax = { classes: 5, runs: 6 };
+/** The most runs that are spent on confirming one class. */
+const confirmRunsMax = 6;
 
 /** Runs suspect trials by themselves, until one of each class has failed again. */
 async function confirm<Outcome extends { readonly failures: readonly RunFailure[] }>(
@@ -56,7 +56,6 @@ async function confirm<Outcome extends { readonly failures: readonly RunFailure[
     return outcome?.failures.some((one) => classOf(one) === classOfViolation(violation)) === true ? outcome : null;
   };
   for (const [failure, all] of classes) {
-    if (confirmed.size >= confirmMax.classes) break;
     /** These fail without their faults too, so they are races. Another trial of the class may still need its fault. */
     const races = new Set<Violation>();
     const tries = all
@@ -65,7 +64,7 @@ async function confirm<Outcome extends { readonly failures: readonly RunFailure[
         isolatedPlans(listed, violation.trial).map((alone, round) => ({ violation, alone, round })),
       )
       .toSorted((a, b) => a.round - b.round);
-    for (const { violation, alone } of tries.slice(0, confirmMax.runs)) {
+    for (const { violation, alone } of tries.slice(0, confirmRunsMax)) {
       if (hooks.signal?.aborted === true) break;
       if (races.has(violation)) continue;
       hooks.onActivity?.({ text: `confirming ${failure}` });

@@ -3,7 +3,7 @@
  * `promise`. By default this is linearizability; `views.ts` has the weaker guarantees.
  */
 
-import type { Finding } from '../../../checkers/finding.ts';
+import { listedFindings, type Finding } from '../../../checkers/finding.ts';
 import { notChecked, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
 import type { AnyPromises } from '../../../systems/operations/promises.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
@@ -75,12 +75,12 @@ function verdictOf(init: object, promises: AnyPromises, history: History, budget
   const { failed, isFull } = decideAll(pending, deadline);
   if (failed.length > 0) {
     const isUpdate = knownUpdates ?? updates();
-    const reported = failed.slice(0, findingsMax);
-    const msEach = Math.min(evidenceMsMax, budgetMs * shareOfEvidence) / reported.length;
-    const findings = reported.map(({ view, until }) =>
+    const msEach = Math.min(evidenceMsMax, budgetMs * shareOfEvidence) / Math.min(failed.length, findingsMax);
+    // Only its evidence gives a violation its class, so all of them are explained.
+    const findings = failed.map(({ view, until }) =>
       findingOf(view, until, evidenceSearches(modelTables(init, facts), facts, msEach), isUpdate),
     );
-    return { valid: false, reason: findings[0]?.reason ?? '', findings, operations };
+    return { valid: false, reason: findings[0]?.reason ?? '', findings: listedFindings(findings, findingsMax), operations };
   }
   const [undecided] = pending.keys();
   if (undecided === undefined) return { valid: true, findings: [], operations };
