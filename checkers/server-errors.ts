@@ -138,7 +138,12 @@ function verdictOf(history: History, options: ServerErrorsOptions): ServerErrors
   const operations = calls.length;
   if (operations === 0) return { ...notChecked('no call ended before the first fault'), findings: [], operations };
   if (first === undefined) return { valid: true, findings: [], operations };
-  return { valid: false, reason: first.reason, findings: listedFindings([...findings.values()], findingsMax), operations };
+  return {
+    valid: false,
+    reason: first.reason,
+    findings: listedFindings([...findings.values()], findingsMax),
+    operations,
+  };
 }
 
 const findingsMax = 10;

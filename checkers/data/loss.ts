@@ -91,5 +91,7 @@ export function lossEvidence(all: readonly Writes[], history: History): { readon
   const when = { ...span, windowNs, acknowledged: counted(acknowledged), missing: counted(missing) };
   const loss = { lost, acknowledged: acknowledged.length, when };
   const unread = keys.flatMap((writes) => writes.unread?.map(timeOf) ?? []);
-  return { loss: unread.length === 0 ? loss : { ...loss, unread: unread.length, when: { ...when, unread: counted(unread) } } };
+  return {
+    loss: unread.length === 0 ? loss : { ...loss, unread: unread.length, when: { ...when, unread: counted(unread) } },
+  };
 }

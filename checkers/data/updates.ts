@@ -121,7 +121,9 @@ function missingFrom(key: KeyHistory, answers: readonly Update[]): readonly Upda
 export function lostAppends(operations: readonly Pair[]): readonly Writes[] {
   const lists = [...byKey(operations).values()].filter(({ appends }) => appends.length > 0);
   return lists.map((key) => {
-    const over = key.appends.filter(({ by }) => !hasFailed(by)).reduce((last, { by }) => Math.max(last, (by.completion ?? by.invocation).index), -1);
+    const over = key.appends
+      .filter(({ by }) => !hasFailed(by))
+      .reduce((last, { by }) => Math.max(last, (by.completion ?? by.invocation).index), -1);
     const late = key.reads.filter((read) => beganAt(read) > over);
     const lastByNode = new Map(late.map((read) => [homeOf(read.by), read]));
     const missing = missingFrom(key, [...lastByNode.values()]).map(pairOf);

@@ -21,7 +21,11 @@ export interface Occurrences {
 
 /** The earliest `violationsMax` causes with one of every other source, and how many occurrences there were in all. */
 export function reported(causes: readonly Occurrences[]): { violations: readonly Violation[]; found: number } {
-  const earliest = firstWithEveryKind(causes.toSorted((a, b) => a.at - b.at), violationsMax, ({ source }) => source);
+  const earliest = firstWithEveryKind(
+    causes.toSorted((a, b) => a.at - b.at),
+    violationsMax,
+    ({ source }) => source,
+  );
   let found = 0;
   for (const { repeats } of causes) found += repeats;
   return { violations: earliest.map((cause) => ({ ...cause.violation(), repeats: cause.repeats })), found };

@@ -21,7 +21,8 @@ function lossLines(when: LossTimes, faults: readonly FaultInterval[], endNs: num
   const unread = summed(when.unread ?? []);
   const most = Math.max(1, ...missing);
   const lost = missing.map(
-    (some, i) => bars[Math.ceil((some / most) * bars.length) - 1] ?? (acknowledged[i] === 0 ? ' ' : unread[i] === 0 ? '·' : '?'),
+    (some, i) =>
+      bars[Math.ceil((some / most) * bars.length) - 1] ?? (acknowledged[i] === 0 ? ' ' : unread[i] === 0 ? '·' : '?'),
   );
   const isFaulty = (i: number): boolean =>
     faults.some(({ fromNs, toNs }) => fromNs < (i + 1) * columnNs && toNs >= i * columnNs);

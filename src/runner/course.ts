@@ -32,6 +32,7 @@ import { playUnderSteadyLoad } from './scenarios/play.ts';
 import { unmeasured } from '../history/nemesis-record.ts';
 import { faultRecorder, faultValue } from './fault-records.ts';
 import { beginFinalPhase, finalRetries } from './final-phase.ts';
+import { untilAllServed } from './stopped-operations.ts';
 
 const healTimeoutMs = 15_000;
 /** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
@@ -132,11 +133,13 @@ const sleepUntil = (isOver: () => boolean): Generator => lift(() => (isOver() ? 
 /** Clients run for the whole time limit, and longer if the system needs more time to recover. */
 function forTime(run: Run, { timeLimitS }: { readonly timeLimitS: number }, operations: Generator) {
   const healAtMs = timeLimitS * 1000 - recoveryMs(timeLimitS);
-  const isOver = recoveryPeriod(run);
-  return { healAtMs, calls: unless(() => run.time.nowMs() >= timeLimitS * 1000 && isOver(), operations) };
+  const hasRecovered = recoveryPeriod(run);
+  const isOver = untilAllServed(run, () => run.time.nowMs() >= timeLimitS * 1000 && hasRecovered());
+  return { healAtMs, calls: unless(isOver, operations) };
 }
 
-function untilProgress({ plan, notes, time, faults }: Run, { schedule, reactive }: DrawnCourse, operations: Generator) {
+function untilProgress(run: Run, { schedule, reactive }: DrawnCourse, operations: Generator) {
+  const { plan, notes, time, faults } = run;
   const { nowMs } = time;
   // Scenarios may end before their time, and healing follows at once.
   const healAtMs =
@@ -144,7 +147,7 @@ function untilProgress({ plan, notes, time, faults }: Run, { schedule, reactive 
     (reactive === undefined ? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs)) : 0);
   const isOver = (): boolean =>
     notes.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs;
-  return { healAtMs, calls: unless(isOver, operations) };
+  return { healAtMs, calls: unless(untilAllServed(run, isOver), operations) };
 }
 
 /** The generator's operations until `isOver` returns true. */

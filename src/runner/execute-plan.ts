@@ -348,7 +348,10 @@ function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
   errorCheckers(run).forEach(check);
   Object.assign(verdicts, claimVerdicts(run, verdicts['progress']));
   // These say whether the checkers had enough to judge. If so, they are only listed among the checks.
-  const coverage = omitUndefined({ 'final-reads': finalReadsVerdict(run) ?? undefined });
+  const coverage = omitUndefined({
+    'final-reads': finalReadsVerdict(run) ?? undefined,
+    'operations-served': notes.end.operations ?? undefined,
+  });
   for (const [name, verdict] of Object.entries(coverage)) if (verdict.valid !== true) verdicts[name] = verdict;
   if (hooks.signal?.aborted === true) verdicts['interrupted'] = interrupted;
   noteUnsupported(verdicts, cluster.native?.());

@@ -46,6 +46,8 @@ function history(read: number): string {
 }
 
 const server = `test ${ids} --faults kill --time-limit 8 --rate 20`;
+const standby = './test/verdicts/standby.clew.mjs';
+const standbyTest = `test ${standby} --faults none --time-limit 3 --rate 40 --mix activeKeys=1,operationsPerKey=20`;
 
 it.each([
   ['a protocol', 'test raft --faults partition --nodes 3 --time-limit 10', [], ['--mutant', 'stale-read']],
@@ -62,6 +64,7 @@ it.each([
     ['--set', 'mode=careful'],
     [],
   ],
+  ['a primary whose standbys refuse', standbyTest, [], ['--set', 'bug=drops-list']],
   ['a history', 'check --model cas-register', [history(1)], [history(2)]],
 ])('%s passes only if it is correct', async (_, line, correct, broken) => {
   expectPlainPass(await run(line, ...correct));
@@ -83,6 +86,15 @@ it.each([
   expect(stdout).toContain(text);
   expect(stdout.split('\n')[0]).toMatch(/^[✗?]|did not run/);
   expect(code).toBe(exitCode);
+});
+
+it.each([
+  ['unreadable-list', standbyTest, 'no final read succeeded for 1 key (k0)'],
+  ['reads-stop', `fuzz ${standby} --faults none --seeds 1`, /"read" is not served|no final read succeeded/],
+])('a primary with the bug %s has no verdict', async (bug, line, text) => {
+  const { code, stdout } = await run(`${line} --set bug=${bug}`);
+  expect(stdout).toMatch(text);
+  expect(code).toBe(2);
 });
 
 describe('a check that did not run', () => {

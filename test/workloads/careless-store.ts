@@ -10,10 +10,12 @@ import { type RowOperation, type ServerDefinition, type Transfer } from '../../s
 import { system as nobody } from '../../examples/one-copy.ts';
 import { normalize } from '../../systems/definition.ts';
 import { planOf } from '../search/fuzz/plans.ts';
+import type { RunPlan } from '../../src/store/plan.ts';
+import type { Workload } from '../../src/workloads/workload.ts';
 
 export type Manner = 'keeps' | 'forgets' | 'doubles';
 
-const methods = [
+const storeMethods = [
   ...['read', 'write', 'cas', 'append', 'add', 'increment', 'enqueue', 'dequeue', 'generate', 'transfer', 'txn'],
 ] as const;
 
@@ -93,13 +95,29 @@ export async function runOf(
 ): Promise<Outcome> {
   const workload = workloads.find(({ name }) => name === workloadName);
   if (workload === undefined) throw new Error(`no workload ${workloadName}`);
+  return runAgainst(workload, storeOf(manner), { promised });
+}
+
+interface StoreRun {
+  readonly promised?: Partial<ServerDefinition>;
+  readonly methods?: ReadonlySet<string>;
+  /** Replaces fields of the plan. */
+  readonly changes?: Partial<RunPlan>;
+}
+
+/** The same with three servers whose responses come from `answer`. */
+export async function runAgainst(
+  workload: Workload,
+  answer: (request: Request) => Response,
+  { promised, methods = new Set(storeMethods), changes }: StoreRun,
+): Promise<Outcome> {
   const system = defineSystem({
     name: 'careless',
-    workloads: [workloadName],
+    workloads: [workload.name],
     client: () => ({}),
     ...promised,
   });
-  const drawn = planOf('raft', null, 1, { workload: { argument: workloadName, workload }, faults: [] });
+  const drawn = planOf('raft', null, 1, { workload: { argument: workload.name, workload }, faults: [] });
   const plan = {
     ...drawn,
     nodes: ['n1', 'n2', 'n3'],
@@ -108,10 +126,10 @@ export async function runOf(
     settings: {},
     simulator: {},
     course: { kind: 'drawn', rate: 100, mix: {}, timeLimitS: 2, schedule: [], lasting: [] } as const,
+    ...changes,
   };
   const own = { runId: 'careless', directory: null, simulator: {} };
   const cluster = await exactCluster(plan, { system: normalize(nobody) }, own);
-  const answer = storeOf(manner);
   const connect = (node: string): Connection => ({
     node,
     async request(request) {
@@ -126,7 +144,7 @@ export async function runOf(
     ...cluster,
     runsServers: true,
     connect,
-    clients: { methods: new Set(methods), answersWithinMs: 1000 },
+    clients: { methods, answersWithinMs: 1000 },
   };
   return executePlan(plan, { system: normalize(system), workload, faults: [] }, servers);
 }

@@ -5,6 +5,7 @@ import type { What } from '../../workloads/mix.ts';
 import type { Call } from './clients.ts';
 import { isOk } from './source.ts';
 import type { TrialParts } from './trial.ts';
+import { untilAllServed } from '../stopped-operations.ts';
 
 /** Gives the next call of a thread; null if there is none. */
 export type Caller = (thread: number) => Promise<What | null> | What | null;
@@ -75,7 +76,8 @@ export async function checkProgress(parts: TrialParts, failing?: Caller): Promis
   if (failing === undefined) await parts.source.begin(0);
   progress.begin(Math.ceil(time.nowMs()));
   let caller = failing ?? anyCall(parts);
-  while (!progress.isOver(time.nowMs()) && !parts.run.ending.signal.aborted) {
+  const isOver = untilAllServed(parts.run, () => progress.isOver(time.nowMs()));
+  while (!isOver() && !parts.run.ending.signal.aborted) {
     await parts.clients.sleep(retryMs);
     const round = await callAll(parts, caller);
     // The service may refuse the same call for a good reason from now on.

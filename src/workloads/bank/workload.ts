@@ -67,6 +67,7 @@ const banking: Workload = {
   description: 'transfers between accounts and reads of all accounts; money only moves, and no account is overdrawn',
   onRequest: true,
   mixes: ['reads'],
+  refusals: ['not enough'],
   updates: ['transfer'],
   generator: ({ seed, mix }) =>
     lift((_context, ordinal) => {

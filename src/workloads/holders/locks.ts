@@ -67,6 +67,7 @@ export const locks: Workload = {
   description: 'locks that are acquired, renewed and released, and the values that they protect',
   needs: ['acquire', 'renew', 'release', 'observe', 'write', 'read'],
   mixes: ['reads', 'activeKeys', 'operationsPerKey'],
+  refusals: ['not held', 'old token'],
   updates: ['renew', 'release'],
   generator: (options) => holdings(lock, options),
   finalGenerator: (options, keys) => takenInTheEnd(lock, options, keys),

@@ -37,6 +37,7 @@ export const mutex: Workload = {
   needs: ['acquire', 'renew', 'release'],
   mixes: ['activeKeys', 'operationsPerKey'],
   generator: (options) => holdings(mutexes, options),
+  refusals: ['not held'],
   finalGenerator: (options, keys) => takenInTheEnd(mutexes, options, keys),
   open: (cluster, node, process) =>
     typedClient(cluster, node, process, byHolders(doing(() => cluster.clock.now())), leaseResults),

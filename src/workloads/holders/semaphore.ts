@@ -67,6 +67,7 @@ export const semaphore: Workload = {
   description: `semaphores of ${size} permits, which are acquired, renewed and released`,
   needs: ['acquire', 'renew', 'release', 'observe'],
   mixes: ['reads', 'activeKeys', 'operationsPerKey', 'unusual'],
+  refusals: ['not held'],
   updates: ['renew', 'release'],
   generator: (options) => holdings(permits(options), options),
   finalGenerator: (options, keys) => takenInTheEnd(permits(options), options, keys),

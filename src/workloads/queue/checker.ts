@@ -195,7 +195,10 @@ export const totalQueueKind: DataKind<TotalCounts, { once: boolean }> = {
         duplicates: duplicates.length,
         recovered,
       },
-      writes: { acknowledged, ...(isMissing && excuse === null ? { missing, excused: unanswered } : { missing: [], unread: missing }) },
+      writes: {
+        acknowledged,
+        ...(isMissing && excuse === null ? { missing, excused: unanswered } : { missing: [], unread: missing }),
+      },
       unchecked:
         missing.length === 0
           ? null

@@ -91,6 +91,7 @@ export const sagas: Workload = {
       },
       options,
     ),
+  refusals: ['sold out'],
   finalGenerator: settled,
   open: (cluster, node, process) => typedClient(cluster, node, process, doing),
   promise: passes(checker),

@@ -80,7 +80,12 @@ function verdictOf(init: object, promises: AnyPromises, history: History, budget
     const findings = failed.map(({ view, until }) =>
       findingOf(view, until, evidenceSearches(modelTables(init, facts), facts, msEach), isUpdate),
     );
-    return { valid: false, reason: findings[0]?.reason ?? '', findings: listedFindings(findings, findingsMax), operations };
+    return {
+      valid: false,
+      reason: findings[0]?.reason ?? '',
+      findings: listedFindings(findings, findingsMax),
+      operations,
+    };
   }
   const [undecided] = pending.keys();
   if (undecided === undefined) return { valid: true, findings: [], operations };

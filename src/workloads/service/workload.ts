@@ -9,7 +9,7 @@ import { keyOf, mixedKeys, unfolded, useSlot, type Progress, type What } from '.
 import { passes, type HistoryPromise } from '../promises.ts';
 import type { Workload } from '../workload.ts';
 import { callingClient } from './calling.ts';
-import { parseInvocation, userOf } from './calls.ts';
+import { parseInvocation, statusIn, userOf } from './calls.ts';
 import { modelChecker } from './checker.ts';
 import { callDrawer } from './random-calls.ts';
 import { certainObserversOf, lastQuestions, modelReads } from './questions.ts';
@@ -36,6 +36,9 @@ export function serviceWorkload(promises: AnyPromises): Workload {
     ...(isModelFree(promises) ? [] : [modelChecker(promises, budgetMs)]),
     statementsChecker(promises),
   ];
+  // A call whose argument refers to a missing result is never sent.
+  const mayFail = ({ f, value }: Pick<Operation, 'f' | 'value'>): boolean =>
+    promises.operations[f]?.mayFail === true || fieldsOf(value)['isOpen'] === true;
   return {
     name: 'promise',
     description: 'a service’s own operations, whose responses must match a model class',
@@ -63,11 +66,10 @@ export function serviceWorkload(promises: AnyPromises): Workload {
     },
     ...(!isModelFree(promises) && { reads: modelReads(promises) }),
     finalGenerator: (options, keys) => lastQuestions(promises, options, keys),
-    // A call whose argument refers to a missing result is never sent.
-    isFinalRead: ({ f, value }) =>
-      certainObserversOf(promises).includes(f) &&
-      promises.operations[f]?.mayFail !== true &&
-      fieldsOf(value)['isOpen'] !== true,
+    isFinalRead: (call) => certainObserversOf(promises).includes(call.f) && !mayFail(call),
+    // Without a model, errors are compared with those of sequential runs. Rate limits get a warning.
+    isExcused: (completion) =>
+      isModelFree(promises) || mayFail(completion) || statusIn(completion.error ?? '')?.status === 429,
     settledFor(check, kind) {
       const { inTheEnd = {}, holds } = promises;
       const isOfEnd =

@@ -157,6 +157,7 @@ export const tasks: Workload = {
   description: 'workers that take tasks out of queues and do them, or die; no task is lost, and none is done twice',
   needs: ['enqueue', 'take', 'done', 'count'],
   mixes: ['activeKeys', 'operationsPerKey'],
+  refusals: ['not held'],
   updates: ['enqueue', 'done'],
   generator: operations,
   finalGenerator: emptied,

@@ -43,6 +43,8 @@ export const testCommands: Workload = {
   name: testsWorkload,
   description: 'runs the tests of a compose project, and checks their exit codes',
   needs: [],
+  // The checker judges each command, and runs the tests again after healing.
+  isExcused: () => true,
   async beforeFaults(cluster, seed, startSeed) {
     await sessionOf(cluster).untilReady(seedFor(startSeed, 'first'));
     cluster.endStart?.();

@@ -117,6 +117,18 @@ describe('lost writes', () => {
     expect([...new Set(lost)]).toEqual([6, 10]);
   });
 
+  it('are told from writes that had no final read', () => {
+    const history = historyOf(appends, call('read', null, [1, 4, 5]), call('append', 6));
+    const run = runOf(
+      append(),
+      history.map((one) => (one.value === 6 ? { ...one, key: 'unread' } : one)),
+    );
+    const [, first, plot = ''] = terminalOf(run);
+    expect(first).toMatch(/^2 of 6 acknowledged writes were lost.* 1 more had no final read\.$/);
+    expect(/\|(.*)\|/.exec(plot)?.[1]?.replaceAll(' ', '')).toBe('·██··?');
+    expect(renderReport(run)).toMatch(/0 of 1 lost, 1 without a final read[^]*?class="unread"/);
+  });
+
   it('are stated without a plot if the times in a stored verdict are malformed', () => {
     const when = { firstNs: 0, lastNs: 1, windowNs: 0, acknowledged: [1], missing: ['<b>'] };
     const verdict = { valid: false, loss: { lost: 1, acknowledged: 2, when } };
