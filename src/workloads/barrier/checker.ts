@@ -3,6 +3,7 @@
  * the barrier's size. The operation is `enter`, with the size as its value; it returns the generation, counted from 1.
  */
 
+import { firstWhere } from '../../core/arrays.ts';
 import { formatValue } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count, listed } from '../../history/format.ts';
@@ -60,13 +61,11 @@ function* incomplete(
   size: number,
 ): Iterable<Finding> {
   let known = 0;
-  let doubtful = 0;
   for (const generation of generations) {
     const [first] = generation.toSorted((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
     if (first === undefined) continue;
     known += Math.min(size, generation.length);
-    const hadCome = (pair: Pair | undefined): boolean => pair !== undefined && indexOf(pair) < acknowledgedAt(first);
-    while (hadCome(unknown[doubtful])) doubtful++;
+    const doubtful = firstWhere(0, unknown.length, (i) => indexOf(unknown[i] as Pair) > acknowledgedAt(first));
     const number = generationOf(first);
     if (known + doubtful >= number * size) continue;
     const reason = `generation ${number} left when only ${count(known + doubtful, 'participant')} had arrived in total, expected at least ${number * size}`;

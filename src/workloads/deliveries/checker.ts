@@ -92,17 +92,29 @@ function agreement(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>, settled
   }
 }
 
+/** The last of those with the most messages. Among concurrent reads, it need not be the last one invoked. */
+const longestOf = (reads: readonly Read[]): Read | undefined =>
+  reads.reduce<Read | undefined>(
+    (best, read) => (read.delivered.length >= (best?.delivered.length ?? 0) ? read : best),
+    undefined,
+  );
+
 /** A node's delivered messages never change or move. */
 function permanence(reads: readonly Read[], add: Add): void {
   for (const own of Map.groupBy(reads, ({ node }) => node).values()) {
     const inTime = own.toSorted((a, b) => indexOf(a.pair) - indexOf(b.pair));
     for (const [i, read] of inTime.entries()) {
-      const before = inTime
-        .slice(0, i)
-        .findLast(({ pair }) => (pair.completion?.index ?? Infinity) < indexOf(read.pair));
-      const at =
-        before?.delivered.findIndex((message, place) => idOf(message) !== idOf(read.delivered[place] ?? null)) ?? -1;
-      if (at >= 0) add('changed', read, [before?.pair], `has a different message at position ${at + 1} than before`);
+      const earlier = inTime.slice(0, i);
+      const isOver = ({ pair }: Read): boolean => (pair.completion?.index ?? Infinity) < indexOf(read.pair);
+      for (const before of [longestOf(earlier.filter(isOver)), longestOf(earlier)]) {
+        if (before === undefined) continue;
+        // A concurrent read may have seen more.
+        const expected = isOver(before) ? before.delivered : before.delivered.slice(0, read.delivered.length);
+        const at = expected.findIndex((message, place) => idOf(message) !== idOf(read.delivered[place] ?? null));
+        if (at < 0) continue;
+        add('changed', read, [before.pair], `has a different message at position ${at + 1} than before`);
+        break;
+      }
     }
   }
 }
@@ -124,7 +136,7 @@ function causes(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>): ReadonlyM
       const isBefore = (pair: Pair): boolean =>
         isOk(pair) && readerOf(pair) === node && (pair.completion?.index ?? Infinity) < indexOf(send);
       const sent = all.flatMap(([other, pair]) => (isBefore(pair) ? [other] : []));
-      return [id, { sent, read: reads.findLast(({ pair, order }) => order !== 'fifo' && isBefore(pair)) }];
+      return [id, { sent, read: longestOf(reads.filter(({ pair, order }) => order !== 'fifo' && isBefore(pair))) }];
     }),
   );
 }

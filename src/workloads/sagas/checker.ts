@@ -58,6 +58,7 @@ export const sagasKind: DataKind<'sagas' | 'compensated' | 'reads' | 'partial'> 
       ...strangers(read, all),
       ...all.flatMap((saga) => misplaced(read, saga) ?? []),
       ...miscounted(read, reads[0]),
+      ...all.flatMap((saga) => wrongAmounts(read, saga)),
     ]);
     const isPartial = (read: Read): boolean => all.some((saga) => shareOf(saga, read) === 'some');
     const counts = {
@@ -140,6 +141,15 @@ function strangers(read: Read, all: readonly Saga[]): readonly Finding[] {
     const call = Object.keys(taken).find((each) => !known.has(`${service} ${each}`));
     const reason = `the call ${call ?? ''} took stock from ${service}, but it is not a step of any saga`;
     return call === undefined ? [] : [{ kind: 'unexpected', reason, operation: indexOf(read.call), others: [] }];
+  });
+}
+
+function wrongAmounts(read: Read, { name, steps, call }: Saga): readonly Finding[] {
+  return steps.flatMap(([service, amount], step) => {
+    const taken = read.stocks.get(service)?.taken[`${name}/${step}`] ?? amount;
+    if (taken === amount) return [];
+    const reason = `saga ${name} asked ${service} for ${amount}, and took ${taken}`;
+    return [{ kind: 'miscounted', reason, operation: indexOf(read.call), others: [indexOf(call)] }];
   });
 }
 

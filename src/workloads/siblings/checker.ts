@@ -1,7 +1,7 @@
 /**
  * The checker for multi-master stores, where a write replaces exactly the values that its client had read. A read at a
- * node must return every write that the node has acknowledged and that no write has replaced. It must not return a
- * value replaced by a write that the node has acknowledged.
+ * node must return every write that the node has acknowledged or a write that replaced it, directly or through others.
+ * It must not return a value replaced by another that it returns, or by a write that the node has acknowledged.
  *
  * If reads return a single value instead of a list, the store keeps only one of several concurrent writes. The others
  * are counted as lost.
@@ -115,6 +115,16 @@ function writesOf(operations: readonly Pair[]): readonly Write[] {
     });
 }
 
+/** The values that the `latest` writes have replaced, directly or through others, each with the write that did so directly. */
+function replacedBy(latest: readonly Write[], writes: readonly Write[]): ReadonlyMap<string, Write> {
+  const replaced = new Map<string, Write>();
+  const roots = new Set(latest);
+  // A write replaces only earlier ones.
+  for (const write of writes.toReversed())
+    if (roots.has(write) || replaced.has(write.value)) for (const value of write.over) replaced.set(value, write);
+  return replaced;
+}
+
 /** Finds the violations in one read. */
 function wrongIn(
   { invocation, completion }: Pair,
@@ -138,6 +148,15 @@ function wrongIn(
     operation.completion.node === node &&
     operation.completion.index < invocation.index;
 
+  const replaced = replacedBy(
+    writes.filter(({ value }) => values.includes(value)),
+    writes,
+  );
+  // A store with a single value may let an older write win.
+  const outdated = isList(completion.value)
+    ? new Map([...replaced, ...replacedBy(writes.filter(isThere), writes)])
+    : null;
+
   const found: Finding[] = [];
   const twice = values.find((value, i) => values.indexOf(value) < i);
   if (twice !== undefined) found.push(finding('twice', `where ${twice} was written once`, []));
@@ -147,7 +166,9 @@ function wrongIn(
       found.push(finding('from-nowhere', `and no client had written ${value}`, []));
       continue;
     }
-    const later = replacing.get(value)?.find(isThere);
+    if (write.operation.completion?.type === 'fail')
+      found.push(finding('from-nowhere', `though the write of ${value} had failed`, [write]));
+    const later = replacing.get(value)?.find(isThere) ?? outdated?.get(value);
     if (later !== undefined) {
       const who = `process ${later.operation.invocation.process}`;
       found.push(
@@ -156,9 +177,10 @@ function wrongIn(
     }
   }
   if (!isList(completion.value)) return found;
-  const gone = writes.find((write) => isThere(write) && !values.includes(write.value) && !replacing.has(write.value));
+  const gone = writes.find((write) => isThere(write) && !values.includes(write.value) && !replaced.has(write.value));
   if (gone !== undefined) {
-    found.push(finding('lost', `without ${gone.value}, which ${node} had acknowledged and no write replaced`, [gone]));
+    const others = replacing.has(gone.value) ? 'none of these values' : 'no write';
+    found.push(finding('lost', `without ${gone.value}, which ${node} had acknowledged and ${others} replaced`, [gone]));
   }
   return found;
 }

@@ -102,16 +102,11 @@ function* shared(takes: readonly Take[], dones: ReadonlyMap<number, readonly Pai
         yield finding('attempt', take.by, reason, before.by);
       }
     }
-    const next = all.find(
-      ({ lease, by }) => lease > leaseOf(done) && acknowledgedAt(by) < (done?.invocation.index ?? 0),
-    );
+    // If the two calls overlap, either the lease had passed on or the task was already done.
+    const next = all.find(({ lease, by }) => lease > leaseOf(done) && indexOf(by) < (done?.completion?.index ?? 0));
     if (done !== undefined && next !== undefined) {
-      yield finding(
-        'late',
-        done,
-        `completed ${what} successfully, though ${processOf(next.by)} had it by then`,
-        next.by,
-      );
+      const took = acknowledgedAt(next.by) < indexOf(done) ? 'had it by then' : 'took it at the same time';
+      yield finding('late', done, `completed ${what} successfully, though ${processOf(next.by)} ${took}`, next.by);
     }
     if (done !== undefined && again !== undefined) {
       yield finding('done-twice', again, `completed ${what} successfully, though ${processOf(done)} already had`, done);

@@ -57,6 +57,8 @@ export const trainingKind: DataKind<'reads' | 'steps'> = {
   },
   examine(operations, _options, healthyFromNs) {
     const shown = shownIn(operations).toSorted((a, b) => indexOf(a) - indexOf(b));
+    /** By node, so that only a read below it has to search the earlier ones. */
+    const highest = new Map<string, number>();
     const findings = shown.flatMap((one, i): readonly Finding[] => {
       const { read, node, step, isRight } = one;
       const operation = read.invocation.index;
@@ -64,10 +66,14 @@ export const trainingKind: DataKind<'reads' | 'steps'> = {
         const reason = `after step ${number(step)}, ${node} has different parameters from a single worker with all the data`;
         return [{ kind: 'differs', reason, operation, others: [] }];
       }
+      highest.set(node, Math.max(step, highest.get(node) ?? 0));
+      if (highest.get(node) === step) return [];
       const earlier = shown
         .slice(0, i)
-        .findLast((other) => other.node === node && (other.read.completion?.index ?? Infinity) < operation);
-      if (earlier === undefined || earlier.step <= step) return [];
+        .findLast(
+          (other) => other.node === node && other.step > step && (other.read.completion?.index ?? Infinity) < operation,
+        );
+      if (earlier === undefined) return [];
       const reason = `${node} is at step ${number(step)}, and had shown step ${number(earlier.step)} before`;
       return [{ kind: 'went-back', reason, operation, others: [earlier.read.invocation.index] }];
     });
