@@ -32,9 +32,10 @@ import type { Judged } from './races/judge-run.ts';
 import { checkReplicas } from './replication/replicas.ts';
 import { prepare, type Run } from './run.ts';
 import type { RunHooks } from './run-events.ts';
-import { isIdleHold, longestRemovalMs, traitorsOf } from './run-faults.ts';
+import { isIdleHold, longestRemovalMs } from './run-faults.ts';
 import { clusterOf } from './select-cluster.ts';
 import { serverInvariants } from './server-invariants.ts';
+import { startCluster } from './start-cluster.ts';
 import { runTrials } from './trials/run-trials.ts';
 import { checkInvariants } from './reexecution.ts';
 import { isAmong, type ProgressFailure } from './liveness.ts';
@@ -131,17 +132,7 @@ async function withoutModel(run: Run): Promise<Judged<Confirmation> | null> {
 /** From the start of the nodes to the last operation. */
 async function runPhases(run: Run): Promise<void> {
   const { plan, cluster, hooks, time, emit, ending, notes } = run;
-  emit({ kind: 'phase', phase: 'start', detail: count(plan.nodes.length, 'node') });
-  // Startup is instant in the simulator, so it needs no cancellation or progress messages.
-  await cluster.start(
-    traitorsOf(plan),
-    cluster.kind === 'sim'
-      ? omitUndefined({ fault: plan.startFault })
-      : omitUndefined({ signal: hooks.signal, say: run.say }),
-  );
-  if (run.subject.workload.beforeFaults !== undefined)
-    await run.subject.workload.beforeFaults(cluster, plan.seed, plan.startSeed ?? plan.seed);
-  cluster.endStart?.();
+  await startCluster(run);
   emit({ kind: 'phase', phase: 'run' });
   time.start();
   notes.start();

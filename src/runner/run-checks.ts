@@ -42,9 +42,10 @@ export function missingChecksVerdict(checks: readonly Check[]): Verdict | null {
   const missing = neverChecked(checks).filter(({ isRequired }) => isRequired);
   const [first] = missing;
   if (first === undefined) return null;
+  const ofClaims = first.kind === 'claim' ? ' If a failover takes longer than "recoversWithinS", raise that.' : '';
   return {
     valid: 'unknown',
     reason: `the ${first.kind} "${first.name}" was not checked: ${first.reason}${andMore(missing.length)}`,
-    advice: 'A check that did not run is no pass. Give it what it lacks, or more chances with --time-limit or --runs.',
+    advice: `A check that did not run is no pass. Give it what it lacks, or more chances with --time-limit or --runs.${ofClaims}`,
   };
 }
