@@ -120,7 +120,7 @@ const takesValue = (option: Option): boolean => option.required || option.option
 const shown = (value: unknown): string => (typeof value === 'function' ? 'a function' : JSON.stringify(value));
 
 /** The path relative to the working directory. It begins with a dot or a slash, so that it is not taken for a name. */
-function seenFromHere(path: string): string {
+export function seenFromHere(path: string): string {
   const short = relative(process.cwd(), path);
   return short.startsWith('..') || isAbsolute(short) ? short : `./${short}`;
 }

@@ -1,8 +1,9 @@
 /**
  * `clew init [folder]`: makes a project with a small system or service, its tests, and a workflow for CI. In an existing
- * project it writes a definition.
+ * project, and with `--cluster`, it writes only a definition.
  */
 
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
 import { Command } from 'commander';
@@ -10,6 +11,7 @@ import { execa } from 'execa';
 import { messageOf, RunError, UsageError } from '../core/errors.ts';
 import { isCheckout, leastNode, packageRoot, packageVersion } from '../core/package.ts';
 import { clewCommand, quote } from '../core/shell.ts';
+import { seenFromHere } from './config-defaults.ts';
 import { writeDefinition } from './init-existing/definition.ts';
 import { isProject } from './init-existing/find-service.ts';
 import { surroundingsOf, workflowFor, workflowPath } from './init-workflow.ts';
@@ -42,8 +44,14 @@ export function initCommand(): Command {
   return new Command('init')
     .argument('[folder]', 'the folder of an existing service, or a new or empty one', '.')
     .option('--service', 'create an example Node.js service instead of a protocol')
-    .action(async (folder: string, flags: { readonly service?: true }) => {
+    .option('--cluster', 'write a commented definition of replicated servers, to fill in')
+    .action(async (folder: string, flags: { readonly service?: true; readonly cluster?: true }) => {
       const directory = resolve(folder);
+      if (flags.cluster === true) {
+        if (flags.service === true) throw new UsageError('--cluster and --service do not go together');
+        stdout.write(`${(await writeClusterDefinition(directory)).join('\n')}\n`);
+        return;
+      }
       if (flags.service !== true && isProject(directory)) {
         stdout.write(`${(await writeDefinition(directory)).join('\n')}\n`);
         return;
@@ -53,6 +61,21 @@ export function initCommand(): Command {
       if ((await usersNode()) < leastNode) await addNode(directory);
       stdout.write(`${lines.join('\n')}\n`);
     });
+}
+
+/** Returns the lines to print. The definition needs no package.json, since Clew provides its own imports. */
+async function writeClusterDefinition(directory: string): Promise<readonly string[]> {
+  const path = join(directory, 'cluster.clew.ts');
+  const shown = quote(seenFromHere(path));
+  if (existsSync(path)) throw new UsageError(`${shown} exists already: rename it, or name another folder`);
+  await write(path, await textOf('cluster-template.ts', directory, ''));
+  return [
+    `wrote ${shown}`,
+    '',
+    'next: fill in its TODOs until the first command passes, then test it with faults:',
+    `  ${clewCommand()} doctor ${shown}`,
+    `  ${clewCommand()} test ${shown}`,
+  ];
 }
 
 /** Writes the project, and returns the lines to print. `clew` is the dependency specifier for package.json. */
