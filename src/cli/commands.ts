@@ -73,11 +73,11 @@ const groups: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   },
   'Set up': {
     init: {
-      about: 'write a definition for an existing service, or create a sample project',
+      about: 'write a definition for a cluster or an existing service, or create a sample project',
       load: async () => (await import('./init.ts')).initCommand(),
     },
     doctor: {
-      about: 'show which clusters and tools work on this machine, and how to get the others',
+      about: 'check a definition step by step, or show which clusters and tools work here',
       load: async () => (await import('./doctor.ts')).doctorCommand(),
     },
     list: {

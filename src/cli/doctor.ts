@@ -1,10 +1,12 @@
-/** `clew doctor`: shows which clusters and tools work on this machine, and removes leftovers of killed runs. */
+/** `clew doctor`: shows which clusters and tools work on this machine, and removes leftovers of killed runs. With a system, it checks that definition. */
 
 import { Command } from 'commander';
+import { UsageError } from '../core/errors.ts';
 import { clewCommand } from '../core/shell.ts';
 import { coloursOf, type Colours } from './colours.ts';
 import type { MachineFinding } from './machine.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';
+import { optionsOf, type TestFlags } from './test.ts';
 
 /** Formats each finding with its purpose and, if it is missing, how to get it. */
 export function describeFindings(findings: readonly MachineFinding[], colours: Colours): string {
@@ -41,14 +43,31 @@ async function clean(): Promise<void> {
   if (removed.length === 0) stdout.write('nothing was left behind\n');
 }
 
+/** The options of `test` that apply to the check of a definition. */
+const sharedOptions = ['workload', 'nodes', 'set', 'seed', 'logs', 'json'];
+
+type DoctorFlags = TestFlags & { readonly clean?: boolean; readonly remove?: string };
+
 export function doctorCommand(): Command {
-  return new Command('doctor')
+  const command = new Command('doctor')
+    .argument('[system]', 'the definition to check: the path of a module, a bundled server, or a compose file')
+    .option('--cluster <kind>', 'netns, docker or sim (default: real processes, as in a test)');
+  for (const [, option] of optionsOf()) if (sharedOptions.includes(option.name())) command.addOption(option);
+  return command
     .option(
       '--clean',
       'remove what killed runs left behind (containers, networks, volumes, images, files); nothing else',
     )
     .option('--remove <id>', 'remove a cluster that "test --keep" has left running')
-    .action(async ({ clean: cleans, remove }: { readonly clean?: boolean; readonly remove?: string }) => {
+    .action(async (system: string | undefined, { clean: cleans, remove, ...flags }: DoctorFlags) => {
+      if (system !== undefined) {
+        if (cleans === true || remove !== undefined) throw new UsageError('--clean and --remove take no system');
+        await (await import('./doctor-system.ts')).checkSystem(system, flags);
+        return;
+      }
+      const stray = Object.keys(flags).find((name) => command.getOptionValueSource(name) === 'cli');
+      if (stray !== undefined)
+        throw new UsageError(`--${stray} needs a system, as in "${clewCommand()} doctor ./system.ts"`);
       const { describeLeftRunning, removeCluster } = await import('./keep-cluster.ts');
       if (remove !== undefined) await removeCluster(remove);
       if (remove !== undefined && cleans !== true) return;

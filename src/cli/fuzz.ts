@@ -22,7 +22,7 @@ import { interruptible } from './interrupt.ts';
 import { printError } from './error-line.ts';
 import { onStderr } from './live-line.ts';
 import type { MatrixFlags } from './matrix.ts';
-import { shortPath, describeReport, printLoss, addToStepSummary } from './run-output.ts';
+import { shortPath, describeReport, pointToDoctor, printLoss, addToStepSummary } from './run-output.ts';
 import {
   parseCount,
   parseFaults,
@@ -285,6 +285,10 @@ async function search(
   const code = exitCodes[isWrong ? 'invalid' : answerOf(record)];
   const isBroken = isInterrupted || stray !== null || lost.first() !== null || (record.broke ?? 0) > 0;
   process.exitCode = isBroken ? exitCodes.crash : code;
+  if (isInterrupted || record.runs === 0 || answerOf(record) !== 'unknown') return;
+  const { doctorCommandFor } = await import('../runner/doctor/command.ts');
+  const { loadAnySystem } = await import('../runner/extensions.ts');
+  pointToDoctor(doctorCommandFor(options.asked, (await loadAnySystem(options.asked.system)).system));
 }
 
 /** Keeps the campaign's result even if a stray error follows, such as one from a leftover callback of a program. */

@@ -107,10 +107,10 @@ export const layouts: Readonly<Record<string, Layout>> = {
   },
   report: { examples: ['store/latest', 'store/latest --json'] },
   ui: { examples: ['--port 8000', '--export pages'] },
-  init: { examples: ['./backend', '--service ../my-service'] },
+  init: { examples: ['./backend', '--cluster'] },
   record: { examples: ['-- npm test', '--proxy 3000:8080 -- pytest'] },
   list: { examples: ['systems', 'workloads etcd'] },
-  doctor: { examples: ['', '--clean'] },
+  doctor: { examples: ['', './examples/etcd.ts'] },
 };
 
 /** Groups `options` by heading, in the order of the layout. Those that it does not name come last. */

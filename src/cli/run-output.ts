@@ -96,7 +96,7 @@ async function printText(
 }
 
 /** Prints to stderr why the runs stopped, and where their data is. */
-function printWhyEnded({ runs }: RunResult, interrupted: boolean): void {
+function printWhyEnded({ runs, doctor }: RunResult, interrupted: boolean): void {
   const writeError = (line: string): void => stderr.write(`${line}\n`);
   const last = runs.at(-1);
   const broken = runs.findLast(({ broke }) => broke !== null);
@@ -108,6 +108,11 @@ function printWhyEnded({ runs }: RunResult, interrupted: boolean): void {
     // A UsageError already says what to do; the logs add nothing.
     if (!(broken.broke instanceof UsageError)) writeError(`clew: logs and data so far: ${shortPath(broken.directory)}`);
   }
+  if (!interrupted && !(broken?.broke instanceof UsageError)) pointToDoctor(doctor);
+}
+
+export function pointToDoctor(command: string | undefined): void {
+  if (command !== undefined) stderr.write(`${joinLines([`clew: to check the definition step by step: ${command}`])}\n`);
 }
 
 /** Reports that some data could not be saved, why, and where the rest is. */

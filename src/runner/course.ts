@@ -74,7 +74,7 @@ export function optionsOf(
 }
 
 /** The final reads. They are generated lazily, for the keys used by then. */
-const finalReads = (run: Run, options: WorkloadOptions): Generator =>
+export const finalReads = (run: Run, options: WorkloadOptions): Generator =>
   clients(
     lift(({ free, threads }, ordinal) => {
       const { log, watched } = run.notes;
@@ -151,7 +151,8 @@ function untilProgress(run: Run, { schedule, reactive }: DrawnCourse, operations
 }
 
 /** The generator's operations until `isOver` returns true. */
-const unless = (isOver: () => boolean, inner: Generator): Generator => gated(() => (isOver() ? 'over' : 'open'), inner);
+export const unless = (isOver: () => boolean, inner: Generator): Generator =>
+  gated(() => (isOver() ? 'over' : 'open'), inner);
 
 /** The generator's operations while the gate is open. */
 function gated(gate: () => 'open' | 'shut' | 'over', inner: Generator): Generator {

@@ -160,7 +160,7 @@ function refusals() {
 }
 
 /** Whether the operation is one of these updates. Transactions count only if they write. */
-export const isAmong = (updates: readonly string[], { f, value }: Operation): boolean =>
+export const isAmong = (updates: readonly string[], { f, value }: Pick<Operation, 'f' | 'value'>): boolean =>
   updates.includes(f) && (f !== 'txn' || (isList(value) && value.some((step) => isList(step) && step[0] !== 'r')));
 
 /** The system has the first half of the phase to recover. An outage must not fill the second. */

@@ -7,6 +7,7 @@ import { omitUndefined } from '../core/omit-undefined.ts';
 import { messageWithPlace } from '../core/user-code.ts';
 import { unmatched, type Acceptance } from '../store/acceptance.ts';
 import { silentObserver, type RunObserver } from './run-events.ts';
+import { doctorCommandFor } from './doctor/command.ts';
 import { checkEvidence, type EvidenceOptions } from './evidence.ts';
 import { keepRun, type RunSummary } from './keep-run.ts';
 import { resolveOptions, type ResolvedOptions } from './resolve-test.ts';
@@ -23,6 +24,8 @@ export interface RunResult {
   readonly runs: readonly RunSummary[];
   /** The entries of `accept` that matched no failure. Absent if there are none. */
   readonly unmatched?: readonly Acceptance[];
+  /** If a run of the user's definition has no verdict: the command line that checks the definition. */
+  readonly doctor?: string;
 }
 
 /** Adds the programs of this machine that the system needs to the plan, so that a repeated run uses the same ones. */
@@ -113,6 +116,7 @@ export async function runAll(
   signal: AbortSignal,
 ): Promise<RunResult> {
   const runs: RunSummary[] = [];
+  let doctor: string | undefined;
   for (let i = 0; i < total && !signal.aborted; i++) {
     const number = i + 1;
     const { plan: drawn, subject, about } = next(i);
@@ -130,6 +134,7 @@ export async function runAll(
     });
     runs.push(summary);
     const { valid, reason, directory, broke } = summary;
+    if (valid === 'unknown') doctor ??= doctorCommandFor(plan, subject.system);
     observer.onEvent({ kind: 'done', number, total, valid, reason, directory });
     if (broke !== null) {
       observer.onEvent({ kind: 'message', level: 'warning', text: messageWithPlace(broke), isInResult: true });
@@ -138,7 +143,7 @@ export async function runAll(
     // If saving failed, the next run could not be saved either.
     if (summary.lost !== undefined || ((failFast || evidence.leave !== undefined) && valid === false)) break;
   }
-  return sumUp(runs, total, signal.aborted, accept);
+  return { ...sumUp(runs, total, signal.aborted, accept), ...omitUndefined({ doctor }) };
 }
 
 /** Combines the results of the completed runs, out of `asked` requested ones. */

@@ -1,0 +1,205 @@
+/**
+ * Shows that a test of this definition can fail. A history without faults has to be valid, and must become invalid with one
+ * dropped write, with one stale read, or when its final reads are made on empty disks.
+ */
+
+import { refusals } from '../../../checkers/exceptions.ts';
+import { consistency } from '../../../checkers/spectrum/spectrum.ts';
+import { judge, type Verdict } from '../../../checkers/verdict.ts';
+import { shorten } from '../../../reports/format/values.ts';
+import { canonical, isList, listOf } from '../../core/json.ts';
+import { count } from '../../history/format.ts';
+import type { History, Operation } from '../../history/operation.ts';
+import { keysOf } from '../../workloads/reads.ts';
+import type { Run } from '../run.ts';
+import { isOk, type Call, type CompletedCall, type Session } from './session.ts';
+import { failed, passed, skipped, warning, type Fix, type Step, type StepName } from './steps.ts';
+
+/** Two reads of a key by one client, with different results, around its own update. */
+interface ReadPair {
+  readonly read: Call;
+  readonly before: Operation;
+  readonly after: Operation;
+}
+
+/** A history without faults, and what the controls change in it. */
+export interface Baseline {
+  readonly run: Run;
+  readonly history: History;
+  readonly finalIndex: number;
+  readonly reads: ReadPair | null;
+  /** Updates that were never sent. One alone may happen to change nothing. */
+  readonly unsent: readonly (Call & Pick<Operation, 'process' | 'node'>)[];
+}
+
+const attempts = 10;
+/** For how long a client waits to read its own update. */
+const lagMs = 1000;
+/** These return nothing, so Clew can acknowledge them in the server's place. */
+const blindUpdates: readonly unknown[] = ['write', 'append', 'add', 'broadcast', 'increment', 'enqueue', 'w', 'insert'];
+
+/** A transaction is reduced to its blind updates. */
+function blindPartOf(call: Call | null): Call | null {
+  if (call?.f !== 'txn') return blindUpdates.includes(call?.f) ? call : null;
+  const value = listOf(call.value).filter((step) => isList(step) && blindUpdates.includes(step[0]));
+  return value.length === 0 ? null : { ...call, value };
+}
+
+export async function recordBaseline(session: Session): Promise<Baseline> {
+  const { run, system } = session;
+  const thread = session.servingThread();
+  const reads = await readAroundUpdate(session, thread);
+  const client = { process: session.processOf(thread), node: run.plan.nodes[thread % run.plan.nodes.length] ?? '' };
+  const drawn = system.promises === undefined ? Array.from({ length: attempts }, () => session.drawUpdate()) : [];
+  const unsent = drawn.flatMap((call) => blindPartOf(call) ?? []).map((call) => ({ ...call, ...client }));
+  for (const key of unsent.flatMap(keysOf)) run.notes.watched.keys.add(key);
+  const finalIndex = session.history.length;
+  await session.finalReads();
+  return { run, history: [...session.history], finalIndex, reads, unsent };
+}
+
+async function readAroundUpdate(session: Session, thread: number): Promise<ReadPair | null> {
+  for (let attempt = 0; attempt < attempts; attempt++) {
+    const update = session.drawUpdate();
+    if (update === null) return null;
+    const [key] = keysOf(blindPartOf(update) ?? update);
+    const read = key === undefined ? null : (session.run.subject.workload.reads?.of(key, attempt) ?? null);
+    if (read === null) return null;
+    const before = await session.call(thread, read);
+    if (!isOk(before) || !isOk(await session.call(thread, update))) continue;
+    const hasChanged = (call: CompletedCall): boolean => isOk(call) && !isSame(call.completion, before.completion);
+    const after = await session.poll(lagMs, () => session.call(thread, read), hasChanged);
+    if (hasChanged(after)) return { read, before: before.completion, after: after.completion };
+  }
+  return null;
+}
+
+const isSame = (a: Operation, b: Operation): boolean => canonical(a.value) === canonical(b.value);
+
+/** The verdicts that a test would give on the data in this history. */
+function verdictsOn({ demands }: Run, operations: History): readonly (Verdict & { readonly checker: string })[] {
+  const { checkers, atLeast, budgetMs, settling } = demands;
+  const history = operations.map((operation, index) => ({ ...operation, index }));
+  const model = atLeast === null ? [] : [consistency(atLeast, { timeBudgetMs: budgetMs, ...settling })];
+  return [...checkers, ...model].map((checker) => ({ ...judge(checker, history), checker: checker.name }));
+}
+
+const violationIn = (run: Run, history: History) => verdictsOn(run, history).find(({ valid }) => valid === false);
+
+export function checkHistory({ run, history }: Baseline): Step {
+  const refused = judge(refusals(), history);
+  if (refused.valid !== true) {
+    const advice = 'throw Refused only if the operation certainly did not happen';
+    return failed('history', refused.reason ?? '', { field: 'client', advice });
+  }
+  const verdicts = verdictsOn(run, history);
+  const violation = verdicts.find(({ valid }) => valid === false);
+  if (violation !== undefined)
+    return failed('history', `invalid without any fault: ${violation.reason ?? ''}`, guaranteeFix(run));
+  const open = verdicts.find(({ valid }) => valid === 'unknown');
+  if (open !== undefined) return skipped('history', `"${open.checker}" could not decide: ${open.reason ?? ''}`);
+  const checkers = verdicts.flatMap(({ checker, isChecked }) => (isChecked === false ? [] : checker));
+  return passed('history', `${count(history.length / 2, 'operation')} without faults passed ${checkers.join(', ')}`);
+}
+
+function guaranteeFix({ subject, demands }: Run): Fix {
+  const otherwise = 'If the definition is right, this is a bug of the system, and a test gives its report';
+  if (subject.system.promises !== undefined) return { field: 'promise', advice: `check the model. ${otherwise}` };
+  if (!demandsLinearizability(demands))
+    return { field: 'client', advice: `check its results, and that the nodes form one cluster. ${otherwise}` };
+  const advice = `if replicas may lag, read at the leader, or name a weaker model, as in "consistency: 'eventual'"`;
+  return { field: 'consistency', advice: `${advice}. ${otherwise}` };
+}
+
+const demandsLinearizability = ({ isLess, checkers }: Run['demands']): boolean =>
+  !isLess && checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
+
+const reasonMax = 100;
+
+const detected = (name: StepName, change: string, { reason = '' }: Verdict): Step =>
+  passed(name, `a test fails ${change}: ${shorten(reason, reasonMax)}`);
+
+const strongerWorkload: Fix = {
+  field: 'workloads',
+  advice: `write "workloads: ['append']", whose reads show every earlier update`,
+};
+
+/** A weak guarantee forbids losses too, but not every workload can tell one from a late update. */
+function undetectedLoss(name: StepName, change: string, { demands, subject }: Run): Step {
+  const detail = `no checker fails ${change}`;
+  if (demands.isLess && subject.system.mayLose === true) return skipped(name, `${detail}: "mayLose" allows that`);
+  if (subject.system.promises !== undefined)
+    return warning(name, detail, {
+      field: 'operations',
+      advice: 'add an operation that reads what the others have stored',
+    });
+  if (subject.workload.updates === undefined || subject.workload.reads === undefined)
+    return skipped(name, `${detail}: the workload ${subject.workload.name} does not read its data again`);
+  return (demands.isLess ? warning : failed)(name, detail, strongerWorkload);
+}
+
+export function droppedWrite({ run, history, finalIndex, unsent }: Baseline): Step {
+  if (unsent.length === 0)
+    return skipped(
+      'dropped-write',
+      `only a server can acknowledge an update of the workload ${run.subject.workload.name}`,
+    );
+  const change = 'when one update is acknowledged, but never sent';
+  const time = history[finalIndex - 1]?.time ?? 0;
+  for (const update of unsent) {
+    const pair = (['invoke', 'ok'] as const).map((type) => ({ ...update, type, time, index: finalIndex }));
+    const violation = violationIn(run, history.toSpliced(finalIndex, 0, ...pair));
+    if (violation !== undefined) return detected('dropped-write', change, violation);
+  }
+  return undetectedLoss('dropped-write', change, run);
+}
+
+export function staleRead({ run, history, reads }: Baseline): Step {
+  const { demands, subject } = run;
+  if (reads === null)
+    return skipped(
+      'stale-read',
+      `Clew found no read of the workload ${subject.workload.name} that shows a single update`,
+    );
+  const { before, after } = reads;
+  const change = "when one read returns the value from before its client's update";
+  const violation = violationIn(run, history.with(after.index, { ...after, value: before.value }));
+  if (violation !== undefined) return detected('stale-read', change, violation);
+  const detail = `no checker fails ${change}`;
+  if (demandsLinearizability(demands)) return failed('stale-read', detail, strongerWorkload);
+  return skipped('stale-read', `${detail}: ${demands.atLeast ?? `the workload ${subject.workload.name}`} allows that`);
+}
+
+/** `session` is a new cluster that no client has used. Its final reads take the place of the baseline's. */
+export async function wipedDisks({ run, history, finalIndex, reads }: Baseline, session: Session): Promise<Step> {
+  const { workload } = run.subject;
+  if (workload.background !== undefined)
+    return skipped('wiped-disks', `the streams of the workload ${workload.name} can't continue on new machines`);
+  for (const key of run.notes.watched.keys) session.run.notes.watched.keys.add(key);
+  const calls = await session.finalReads();
+  const served = calls.findLast(isOk);
+  if (served === undefined)
+    return skipped('wiped-disks', `the workload ${workload.name} made no successful final read`);
+  const earlier = history.slice(0, finalIndex);
+  const endTime = earlier.at(-1)?.time ?? 0;
+  // The clients are new, and a process number must keep its thread.
+  const offset = run.plan.concurrency * finalIndex;
+  const later = session.history.map((one) => ({
+    ...one,
+    process: Number(one.process) + offset,
+    time: one.time + endTime,
+  }));
+  const change = 'when all disks are empty before the final reads';
+  const violation = violationIn(run, [...earlier, ...later]);
+  if (violation !== undefined) return detected('wiped-disks', change, violation);
+  if (reads !== null) {
+    const again = await session.call(served.thread, reads.read);
+    if (isOk(again) && isSame(again.completion, reads.after))
+      return failed('wiped-disks', 'the data is still there, although every node got an empty disk', {
+        field: 'run',
+        advice:
+          'keep the data under node.directory. Elsewhere, no power cut or disk fault reaches it, and it outlives the run',
+      });
+  }
+  return undetectedLoss('wiped-disks', change, run);
+}

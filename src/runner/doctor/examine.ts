@@ -1,0 +1,205 @@
+/**
+ * Checks a definition step by step, on two clusters in turn. The first has no faults, and gives the history for the
+ * controls. The second stands for the first with wiped disks, which works on every platform, and then loses a node of each role.
+ */
+
+import { randomUUID } from 'node:crypto';
+import { isModelFree } from '../../../systems/operations/promises.ts';
+import { definitionAt, roleOf } from '../../../systems/roles.ts';
+import { sampleParts, type ServerSystem } from '../../../systems/server.ts';
+import { missingProgram } from '../../cluster/servers/programs.ts';
+import { StartFailed, type StartStep } from '../../cluster/servers/start-problem.ts';
+import { attempt, messageOf, RunError, UsageError } from '../../core/errors.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { clewCommand, quote } from '../../core/shell.ts';
+import { testsWorkload } from '../../core/tests-workload.ts';
+import { loadAnySystem } from '../extensions.ts';
+import { prepare } from '../run.ts';
+import type { RunHooks } from '../run-events.ts';
+import { prepareTest } from '../run-test.ts';
+import { clusterOf, disksFor } from '../select-cluster.ts';
+import { describeMachines, startCluster } from '../start-cluster.ts';
+import type { TestOptions } from '../test-options.ts';
+import type { PlannedRun } from '../test-plan.ts';
+import { checkErrors, checkMethods } from './clients.ts';
+import { checkHistory, droppedWrite, recordBaseline, staleRead, wipedDisks, type Baseline } from './controls.ts';
+import { checkGroup } from './failovers.ts';
+import { checkAgreement, checkFunctions, checkStatus } from './observers.ts';
+import { Session } from './session.ts';
+import { failed, passed, seconds, skipped, type Fix, type Step } from './steps.ts';
+
+export interface DoctorHooks extends Pick<RunHooks, 'observer' | 'onEvent'> {
+  readonly onStep: (step: Step) => void;
+  readonly signal: AbortSignal;
+}
+
+interface Examination extends PlannedRun {
+  readonly system: ServerSystem;
+  readonly hooks: DoctorHooks;
+  /** Returns false if one of the steps has failed. */
+  readonly report: (...steps: readonly Step[]) => boolean;
+}
+
+/** Only without `startsWithinS`. A definition that is being written is more often wrong than slow. */
+const sameErrorTimeoutMs = 60_000;
+const controls = ['dropped-write', 'stale-read', 'wiped-disks'] as const;
+
+/**
+ * Reports each step as it ends, and removes its clusters whatever happens. Rejects with a UsageError for wrong options, and
+ * with the signal's reason after an abort.
+ */
+export async function examine(options: TestOptions, hooks: DoctorHooks): Promise<void> {
+  const report: Examination['report'] = (...steps) => {
+    hooks.signal.throwIfAborted();
+    for (const step of steps) hooks.onStep(step);
+    return steps.every(({ status }) => status !== 'failed');
+  };
+  const loaded = await loadAnySystem(options.system).catch((thrown: unknown) => {
+    if (!(thrown instanceof UsageError)) throw thrown;
+    report({ name: 'definition', status: 'failed', detail: thrown.message });
+    return null;
+  });
+  if (loaded === null) return;
+  const { system } = loaded;
+  if (system.systemKind === 'protocol' || isModelFree(system.promises)) {
+    const reason =
+      system.systemKind === 'protocol'
+        ? 'a protocol has no commands or clients of its own to check, and its controls are its mutants'
+        : 'a service without a "promise" class is judged only by comparing trials';
+    const next = `${reason}: run "${clewCommand()} fuzz ${quote(options.system)}"`;
+    report(passed('definition', `${system.name} loads`), skipped('start', next));
+    return;
+  }
+  const planned = (await prepareTest({ ...options, faults: ['none'] })).next(0);
+  const { plan, subject } = planned;
+  report(
+    passed(
+      'definition',
+      `${system.name}, workload ${subject.workload.name}, cluster ${plan.cluster ?? 'sim'}, seed ${plan.seed}`,
+    ),
+  );
+  const examination = { ...planned, system, hooks, report };
+  if (subject.workload.name === testsWorkload) {
+    await onCluster(examination, 'start', async (session) => {
+      const reason = "the project's test commands make and judge their own calls";
+      report(...(['methods', ...controls] as const).map((name) => skipped(name, reason)));
+      await withFaults(examination, session);
+    });
+    return;
+  }
+  const baseline = await onCluster(examination, 'start', (session) => withoutFaults(examination, session));
+  if (baseline === null) return;
+  report(droppedWrite(baseline), staleRead(baseline));
+  await onCluster(examination, 'wiped-disks', async (session) => {
+    report(await wipedDisks(baseline, session));
+    await withFaults(examination, session);
+  });
+}
+
+/** Null if later steps would only repeat a failure. */
+async function withoutFaults({ report }: Examination, session: Session): Promise<Baseline | null> {
+  report(...(await checkStatus(session)));
+  const methods = await checkMethods(session);
+  if (!report(...checkExits(session), ...methods)) return null;
+  report(...(await checkFunctions(session)));
+  const baseline = await recordBaseline(session);
+  const isValid = report(checkHistory(baseline));
+  report(await checkAgreement(session));
+  const hasNoExits = report(...checkExits(session));
+  return report(await checkErrors(session)) && isValid && hasNoExits ? baseline : null;
+}
+
+async function withFaults({ report }: Examination, session: Session): Promise<void> {
+  for (const group of session.groups()) {
+    for await (const step of checkGroup(session, group)) {
+      if (report(step) || step.name !== 'restart') continue;
+      // The exit of a node of another group may be why clients are not served.
+      report(...checkExits(session, group.nodes));
+      return;
+    }
+    if (!report(...checkExits(session))) return;
+  }
+}
+
+function checkExits({ run, system }: Session, reported: readonly string[] = []): readonly Step[] {
+  const crash = run.notes.watched.crashes.find(({ node }) => !reported.includes(node));
+  if (crash === undefined) return [];
+  const advice =
+    'the server has to stay in the foreground. If it exits on purpose, for a supervisor to restart it, add "restarts: true"';
+  return [
+    failed('exits', `${crash.node}: ${crash.message}`, { field: 'run', group: roleOf(system, crash.node), advice }),
+  ];
+}
+
+/** Null if the cluster does not start, which fails the step `name`. */
+async function onCluster<Result>(
+  { plan, subject, system, hooks, report }: Examination,
+  name: 'start' | 'wiped-disks',
+  work: (session: Session) => Promise<Result>,
+): Promise<Result | null> {
+  const cluster = await clusterOf(plan, subject, {
+    runId: `doctor-${randomUUID().slice(0, 8)}`,
+    directory: null,
+    ...disksFor([]),
+  });
+  const run = prepare(plan, subject, cluster, hooks);
+  try {
+    return await cluster.drive(async () => {
+      const beganMs = cluster.clock.now();
+      try {
+        await startCluster(run, {
+          signal: hooks.signal,
+          ...(system.startsWithinS === undefined && { sameErrorTimeoutMs }),
+        });
+      } catch (thrown) {
+        const detail = `${name === 'start' ? '' : 'a second start failed, perhaps on files outside node.directory: '}${messageOf(thrown)}`;
+        if (thrown instanceof StartFailed) report(failed(name, detail, startFix(system, thrown.step)));
+        else if (thrown instanceof RunError || thrown instanceof UsageError)
+          report({
+            name,
+            status: 'failed',
+            detail,
+            ...omitUndefined({ fix: plan.cluster === 'netns' ? missingProgramFix(system, plan.settings) : undefined }),
+          });
+        else throw thrown;
+        return null;
+      }
+      const tookMs = Math.round(run.time.start() - beganMs);
+      run.notes.start();
+      if (name === 'start')
+        report({ ...passed(name, `${describeMachines(run)}: ready after ${seconds(tookMs)}`), tookMs });
+      return work(new Session(run, system));
+    });
+  } finally {
+    run.ending.end();
+    run.notes.replication.stop();
+    await cluster.stop();
+    run.notes.finish();
+  }
+}
+
+const startAdvice: Readonly<Record<StartStep['field'] | 'port', string>> = {
+  files: 'return the text of each file by its name, without folders',
+  prepare: 'each of these commands has to exit with 0; --logs shows their output',
+  run: 'this command has to start the server, and stay in the foreground; --logs shows its output',
+  port: 'name the port on which the server listens at node.host. If it is only slow, set "startsWithinS"',
+  ready: 'correct the address, path or credentials of this check. If the server is only slow, set "startsWithinS"',
+  afterStart: 'each of these commands has to exit with 0; --logs shows their output',
+  setup: 'it is called once, when all nodes are ready. If it needs a leader, let "ready" wait for one',
+  client: 'connect to node.host, at the port that serves clients',
+};
+
+function missingProgramFix(system: ServerSystem, settings: TestOptions['settings']): Fix | undefined {
+  const part = sampleParts(system, settings).find(
+    ({ runs, server }) => attempt(() => missingProgram(runs, server), null) !== null,
+  );
+  const advice = 'name the program of your server. If it is not on PATH, list its folder in "paths"';
+  return part && { field: 'run', group: part.server.role, advice };
+}
+
+function startFix(system: ServerSystem, { field: failing, node = '' }: StartStep): Fix {
+  const needed = system.needs?.[node];
+  const runs = typeof needed === 'object' ? needed : definitionAt(system, node);
+  const field = failing === 'ready' && runs.ready === undefined ? 'port' : failing;
+  return { field, group: needed === undefined ? roleOf(system, node) : node, advice: startAdvice[field] };
+}

@@ -1,0 +1,227 @@
+/** Takes one node of a group out, times the failover, and brings the node back. */
+
+import { survivedFaults } from '../../../nemesis/index.ts';
+import { edgesOf } from '../../../nemesis/topology.ts';
+import type { NodeId } from '../../../systems/protocol.ts';
+import { definitionAt } from '../../../systems/roles.ts';
+import type { Runs } from '../../../systems/server.ts';
+import { testsWorkload } from '../../core/tests-workload.ts';
+import { isChecked, isClaimed } from '../claims.ts';
+import { shardsLedBy } from './observers.ts';
+import { isOk, type CompletedCall, type NodeGroup, type Session } from './session.ts';
+import { failed, passed, seconds, skipped, warning, type Fix, type Step } from './steps.ts';
+
+/** Waits beyond the definition's limit, and beyond common leases, so that the advice can name a limit that works. */
+const patienceMs = ({ recoveryMs }: Session): number => Math.max(60_000, 2 * recoveryMs);
+/** The sockets of a killed process may close a moment after its exit. */
+const closesWithinMs = 2000;
+
+/** A new cluster may serve before it can fail over, since its monitors have yet to discover the replicas. */
+const warmUpMaxMs = 15_000;
+
+const longerLimit = (tookMs: number): Fix => ({
+  field: 'recoversWithinS',
+  advice: `write "recoversWithinS: ${5 * Math.ceil((2 * tookMs) / 5000)}"`,
+});
+
+interface Victim {
+  readonly group: NodeGroup;
+  readonly node: NodeId;
+  /** Empty unless its status says that it leads. */
+  readonly shards: readonly string[];
+}
+
+/** The caller has to stop at a failed restart, since the cluster then lacks a node. */
+export async function* checkGroup(session: Session, group: NodeGroup): AsyncGenerator<Step> {
+  const { faults } = session.cluster;
+  const hasPeers = group.nodes.length > 1;
+  const warmUpMs = hasPeers ? Math.min(session.recoveryMs, warmUpMaxMs) : 0;
+  await session.poll(warmUpMs, () => Promise.resolve(session.nowMs() >= warmUpMs), Boolean);
+  await untilServed(session);
+  const victim = await victimOf(session, group);
+  const { node } = victim;
+  const whyNoKill = whyNot(session, 'kill', node);
+  if (whyNoKill !== null) {
+    yield skipped('kill', `${node}: ${whyNoKill}`);
+    if (!hasPeers || whyNot(session, 'partition', node) !== null) return;
+    await faults.cut(edgesOf(node, session.cluster.nodes));
+    yield await failover(session, victim, 'cut off');
+    await faults.cut([]);
+    return;
+  }
+  await faults.kill(node);
+  const [killed, takeover] = await Promise.all([
+    checkKilled(session, victim),
+    hasPeers ? failover(session, victim, 'killed') : null,
+  ]);
+  yield killed;
+  if (takeover !== null) yield takeover;
+  yield await restart(session, victim);
+  // The first node often has a command of its own, which founds the cluster.
+  const [first = node] = group.nodes;
+  if (first === node) return;
+  await faults.kill(first);
+  yield await restart(session, { group, node: first, shards: [] });
+}
+
+function whyNot({ system, run, cluster }: Session, fault: 'kill' | 'partition', node: NodeId): string | null {
+  const needed = system.needs?.[node];
+  const isSpared = typeof needed === 'object' && needed.survives?.includes(fault) === false;
+  if (isSpared || !survivedFaults(run.subject.system).some(({ name }) => name === fault))
+    return `the definition does not claim to survive "${fault}"`;
+  const capability = cluster.faults.capabilities[fault === 'kill' ? 'kill' : 'cut'];
+  return capability === true ? null : capability;
+}
+
+/** The leader; without a status, a node that accepts updates. */
+async function victimOf(session: Session, group: NodeGroup): Promise<Victim> {
+  for (const node of group.isNeeded ? [] : group.nodes) {
+    const shards = await shardsLedBy(session, node);
+    if (shards.length > 0) return { group, node, shards };
+  }
+  const { nodes } = session.run.plan;
+  const serving = nodes[session.servingThread() % nodes.length];
+  return { group, node: group.nodes.find((node) => node === serving) ?? group.nodes[0] ?? '', shards: [] };
+}
+
+const hasClients = ({ run }: Session): boolean => run.subject.workload.name !== testsWorkload;
+
+/** Null for a compose service that Clew has no readiness check for. */
+function readinessOf(session: Session, { group, node }: Victim): Pick<Runs, 'ready' | 'port'> | null {
+  const needed = session.system.needs?.[node];
+  if (typeof needed === 'object') return needed;
+  return group.isNeeded || !hasClients(session) ? null : definitionAt(session.system, node);
+}
+
+/** Runs the workload until it succeeds at one of `nodes`. Returns the time of that, or null. */
+async function untilServed(session: Session, nodes = session.run.plan.nodes, timeoutMs = patienceMs(session)) {
+  if (!hasClients(session)) return { atMs: session.nowMs(), error: '' };
+  const { updates, needs = [] } = session.run.subject.workload;
+  const successOf = (calls: readonly CompletedCall[]): CompletedCall | undefined => {
+    // Where a workload names no updates, some of its methods may need no server.
+    const missing = new Set(updates === undefined ? needs : []);
+    return calls.find((call) => {
+      if (!isOk(call) || !nodes.includes(call.node)) return false;
+      missing.delete(call.invocation.f);
+      return updates === undefined ? missing.size === 0 : session.isUpdate(call.invocation);
+    });
+  };
+  const calls = await session.load(timeoutMs, (made) => successOf(made) !== undefined);
+  const success = successOf(calls);
+  const error = calls.findLast((call) => !isOk(call) && nodes.includes(call.node))?.completion.error ?? 'no response';
+  return { atMs: success === undefined ? null : success.completion.time / 1e6, error };
+}
+
+async function checkKilled(session: Session, victim: Victim): Promise<Step> {
+  const { node, group } = victim;
+  const readiness = readinessOf(session, victim);
+  if (readiness === null) return skipped('kill', `${node} was killed, but Clew knows no port of that service`);
+  const { ready, port = 0 } = readiness;
+  const result = await session.poll(
+    closesWithinMs,
+    () => session.callDefinition('ready', node),
+    (one) => 'error' in one,
+  );
+  if ('error' in result)
+    return passed(
+      'kill',
+      ready === undefined ? `port ${port} of ${node} has closed` : `"ready" fails at the killed ${node}`,
+    );
+  if (ready === undefined) {
+    const advice = 'start the server itself, in the foreground, and not through a service manager';
+    return failed('kill', `port ${port} of ${node} is still open`, { field: 'run', group: group.name, advice });
+  }
+  return failed('kill', `"ready" still succeeds at the killed ${node}`, {
+    field: 'ready',
+    group: group.name,
+    advice: 'await a request to node.host, and throw if it fails. A result of false counts as ready',
+  });
+}
+
+async function failover(session: Session, { group, node, shards }: Victim, how: string): Promise<Step> {
+  if (!hasClients(session)) return skipped('failover', 'test commands do not show which nodes serve');
+  const { system, recoveryMs, run } = session;
+  const beganMs = session.nowMs();
+  const timeoutMs = patienceMs(session);
+  const event = `${shards.length > 0 ? 'the leader ' : ''}${node} was ${how}`;
+  run.say(`${event}; waiting up to ${seconds(timeoutMs)} for the other nodes to serve`);
+  const isOther = (other: NodeId): boolean => other !== node;
+  const isReplaced = async (): Promise<boolean> => {
+    if (shards.length === 0) return true;
+    const led = await Promise.all(group.nodes.filter(isOther).map((other) => shardsLedBy(session, other)));
+    return shards.every((shard) => led.flat().includes(shard));
+  };
+  const [{ atMs, error }, electedMs] = await Promise.all([
+    untilServed(session, run.plan.nodes.filter(isOther)),
+    session.poll(timeoutMs, isReplaced, Boolean).then((isDone) => (isDone ? session.nowMs() : null)),
+  ]);
+  if (atMs === null) {
+    const detail = `no update succeeded within ${seconds(timeoutMs)} after ${event} (${error})`;
+    if (shards.length > 0 && electedMs !== null) {
+      const advice = 'connect to node.host, and not to a fixed node';
+      return failed('failover', `${detail}, although another node leads`, { field: 'client', advice });
+    }
+    if (!isChecked(system, 'majority-progress')) return skipped('failover', `${detail}; "claims" promises no failover`);
+    const isPromised = isClaimed(system, 'majority-progress') && group.nodes.length >= 3;
+    return (isPromised ? failed : warning)('failover', detail, {
+      field: 'recoversWithinS',
+      advice: `if a failover takes longer, ${longerLimit(timeoutMs).advice}. If there is none, list "claims" without 'majority-progress'`,
+    });
+  }
+  if (electedMs === null) {
+    const advice = 'ask the server for its current role';
+    const detail = `updates succeed after ${event}, but no other node says that it has taken over`;
+    return warning('failover', detail, { field: 'status', group: group.name, advice });
+  }
+  const tookMs = Math.round(Math.max(atMs, electedMs) - beganMs);
+  const caveat = shards.length > 0 ? '' : '. No status says that it was the leader';
+  const detail = `the others served ${seconds(tookMs)} after ${event}; the limit is ${seconds(recoveryMs)}${caveat}`;
+  if (tookMs <= recoveryMs) return { ...passed('failover', detail), tookMs };
+  // Clients that wait for a lost response notice the end of a failover only at their timeout.
+  const isCertain = tookMs > recoveryMs + (session.cluster.clients?.answersWithinMs ?? 0);
+  return { ...(isCertain ? failed : warning)('failover', detail, longerLimit(tookMs)), tookMs };
+}
+
+async function restart(session: Session, victim: Victim): Promise<Step> {
+  const { node, group } = victim;
+  const { crashes } = session.run.notes.watched;
+  const beganMs = session.nowMs();
+  const timeoutMs = patienceMs(session);
+  const crashOf = () => crashes.find((crash) => crash.node === node && crash.atMs >= beganMs);
+  const fix = {
+    field: 'run',
+    group: group.name,
+    advice:
+      'it has to start on the files that a kill leaves. Move one-time steps to "prepare", or use "run: (node, isRestart) => …"',
+  };
+  await session.cluster.faults.start(node);
+  const ready = await session.poll(
+    timeoutMs,
+    () => session.callDefinition('ready', node),
+    (result) => 'value' in result || crashOf() !== undefined,
+  );
+  const readyMs = session.nowMs();
+  const crash = crashOf();
+  if (crash !== undefined) return failed('restart', `${node} did not start again: ${crash.message}`, fix);
+  if (!hasClients(session))
+    return skipped('restart', `${node} was started again, but only its tests can tell whether it serves`);
+  if ('error' in ready) {
+    const detail = `${node} was not ready within ${seconds(timeoutMs)} after its restart: ${ready.error}`;
+    if ((await untilServed(session, [node], session.recoveryMs)).atMs === null) return failed('restart', detail, fix);
+    const advice = 'its clients are served, so let "ready" accept a node whose role has changed';
+    return warning('restart', detail, { ...fix, field: 'ready', advice });
+  }
+  const { atMs, error } = await untilServed(session);
+  if (atMs === null) {
+    const detail = `no update succeeded within ${seconds(timeoutMs)} after the restart of ${node}: ${error}`;
+    const advice = `the node must keep its data, and the others must reconnect. If that takes longer, ${longerLimit(timeoutMs).advice}`;
+    return failed('restart', detail, { ...fix, advice });
+  }
+  const tookMs = Math.round(atMs - beganMs);
+  const state = readinessOf(session, victim) === null ? 'started' : 'ready';
+  const detail = `${node} was ${state} again after ${seconds(readyMs - beganMs)}, and clients were served after ${seconds(tookMs)}`;
+  return {
+    ...(tookMs > session.recoveryMs ? warning('restart', detail, longerLimit(tookMs)) : passed('restart', detail)),
+    tookMs,
+  };
+}

@@ -1,0 +1,43 @@
+/** The results of `clew doctor SYSTEM`. */
+
+export type StepName =
+  | 'definition'
+  | 'start'
+  | 'status'
+  | 'methods'
+  | 'functions'
+  | 'history'
+  | 'replicas'
+  | 'errors'
+  | 'dropped-write'
+  | 'stale-read'
+  | 'wiped-disks'
+  | 'kill'
+  | 'failover'
+  | 'restart'
+  | 'exits';
+
+export interface Fix {
+  /** The field to add or change. A method of the clients is `client.read`. */
+  readonly field: string;
+  /** The role or needed server that the field applies to. */
+  readonly group?: string | undefined;
+  readonly advice: string;
+}
+
+export interface Step {
+  readonly name: StepName;
+  /** `warning`: tests work, but see less than they could, or Clew can't tell whether it is a mistake. */
+  readonly status: 'passed' | 'failed' | 'warning' | 'not-checked';
+  readonly detail: string;
+  readonly fix?: Fix;
+  /** The time that a start, failover or restart took, on the cluster's clock. */
+  readonly tookMs?: number;
+}
+
+export const passed = (name: StepName, detail: string): Step => ({ name, status: 'passed', detail });
+export const skipped = (name: StepName, detail: string): Step => ({ name, status: 'not-checked', detail });
+export const failed = (name: StepName, detail: string, fix: Fix): Step => ({ name, status: 'failed', detail, fix });
+export const warning = (name: StepName, detail: string, fix: Fix): Step => ({ name, status: 'warning', detail, fix });
+
+export const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
