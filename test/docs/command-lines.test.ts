@@ -126,7 +126,8 @@ it.for([...lines])('clew %s', async (line, { skip }) => {
   if (reason !== undefined) skip(`a command of the manual was only parsed: ${reason}`);
 
   // These have no run, and are quick.
-  const runsToEnd = ['check', 'report', 'list', 'doctor', 'init', 'ui'].includes(name) || args.includes('--list');
+  const runsToEnd =
+    ['check', 'report', 'list', 'init', 'ui'].includes(name) || line === 'doctor' || args.includes('--list');
   const { code, stderr } = await (runsToEnd
     ? clew(words, env, undefined, project)
     : clewInterrupted(words, env, project));

@@ -8,7 +8,7 @@ import type { Runs } from '../../../systems/server.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import { isChecked, isClaimed } from '../claims.ts';
 import { shardsLedBy } from './observers.ts';
-import { isOk, type CompletedCall, type NodeGroup, type Session } from './session.ts';
+import { isOk, type CompletedCall, type MachineGroup, type Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Fix, type Step } from './steps.ts';
 
 /** Waits beyond the definition's limit, and beyond common leases, so that the advice can name a limit that works. */
@@ -25,16 +25,16 @@ const longerLimit = (tookMs: number): Fix => ({
 });
 
 interface Victim {
-  readonly group: NodeGroup;
+  readonly group: MachineGroup;
   readonly node: NodeId;
   /** Empty unless its status says that it leads. */
   readonly shards: readonly string[];
 }
 
 /** The caller has to stop at a failed restart, since the cluster then lacks a node. */
-export async function* checkGroup(session: Session, group: NodeGroup): AsyncGenerator<Step> {
+export async function* checkGroup(session: Session, group: MachineGroup): AsyncGenerator<Step> {
   const { faults } = session.cluster;
-  const hasPeers = group.nodes.length > 1;
+  const hasPeers = peersOf(session, group).length > 1;
   const warmUpMs = hasPeers ? Math.min(session.recoveryMs, warmUpMaxMs) : 0;
   await session.poll(warmUpMs, () => Promise.resolve(session.nowMs() >= warmUpMs), Boolean);
   await untilServed(session);
@@ -64,6 +64,10 @@ export async function* checkGroup(session: Session, group: NodeGroup): AsyncGene
   yield await restart(session, { group, node: first, shards: [] });
 }
 
+/** The nodes that may take over from each other. A role with a single primary has its replicas in another role. */
+const peersOf = ({ run }: Session, group: MachineGroup): readonly NodeId[] =>
+  group.hasClients && group.nodes.length === 1 ? run.plan.nodes : group.nodes;
+
 function whyNot({ system, run, cluster }: Session, fault: 'kill' | 'partition', node: NodeId): string | null {
   const needed = system.needs?.[node];
   const isSpared = typeof needed === 'object' && needed.survives?.includes(fault) === false;
@@ -74,7 +78,7 @@ function whyNot({ system, run, cluster }: Session, fault: 'kill' | 'partition', 
 }
 
 /** The leader; without a status, a node that accepts updates. */
-async function victimOf(session: Session, group: NodeGroup): Promise<Victim> {
+async function victimOf(session: Session, group: MachineGroup): Promise<Victim> {
   for (const node of group.isNeeded ? [] : group.nodes) {
     const shards = await shardsLedBy(session, node);
     if (shards.length > 0) return { group, node, shards };
@@ -148,7 +152,11 @@ async function failover(session: Session, { group, node, shards }: Victim, how: 
   const isOther = (other: NodeId): boolean => other !== node;
   const isReplaced = async (): Promise<boolean> => {
     if (shards.length === 0) return true;
-    const led = await Promise.all(group.nodes.filter(isOther).map((other) => shardsLedBy(session, other)));
+    const led = await Promise.all(
+      peersOf(session, group)
+        .filter(isOther)
+        .map((other) => shardsLedBy(session, other)),
+    );
     return shards.every((shard) => led.flat().includes(shard));
   };
   const [{ atMs, error }, electedMs] = await Promise.all([
@@ -162,7 +170,7 @@ async function failover(session: Session, { group, node, shards }: Victim, how: 
       return failed('failover', `${detail}, although another node leads`, { field: 'client', advice });
     }
     if (!isChecked(system, 'majority-progress')) return skipped('failover', `${detail}; "claims" promises no failover`);
-    const isPromised = isClaimed(system, 'majority-progress') && group.nodes.length >= 3;
+    const isPromised = isClaimed(system, 'majority-progress') && peersOf(session, group).length >= 3;
     return (isPromised ? failed : warning)('failover', detail, {
       field: 'recoversWithinS',
       advice: `if a failover takes longer, ${longerLimit(timeoutMs).advice}. If there is none, list "claims" without 'majority-progress'`,

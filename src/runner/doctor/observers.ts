@@ -6,10 +6,10 @@ import { canonical, fieldsOf, formatValue, isList, isObject, type Fields } from 
 import { isLeading } from '../../core/roles.ts';
 import { isClaimed } from '../claims.ts';
 import { checkReplicas } from '../replication/replicas.ts';
-import type { CallResult, NodeGroup, Session } from './session.ts';
+import type { CallResult, MachineGroup, Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Step } from './steps.ts';
 
-const hasStatus = ({ system }: Session, { nodes: [node = ''], isNeeded }: NodeGroup): boolean =>
+const hasStatus = ({ system }: Session, { nodes: [node = ''], isNeeded }: MachineGroup): boolean =>
   !isNeeded && definitionAt(system, node).status !== undefined;
 
 const statusIn = (result: CallResult): Fields => ('value' in result ? fieldsOf(result.value) : {});
@@ -32,7 +32,7 @@ export async function checkStatus(session: Session): Promise<readonly Step[]> {
   );
 }
 
-async function statusStep(session: Session, { name: group, nodes }: NodeGroup): Promise<Step> {
+async function statusStep(session: Session, { name: group, nodes, hasClients }: MachineGroup): Promise<Step> {
   const fix = (advice: string) => ({ field: 'status', group, advice });
   const example = fix("return { role: 'leader' } at the node that leads, and { role: 'follower' } at the others");
   const statuses = new Map<NodeId, Fields>();
@@ -69,6 +69,9 @@ async function statusStep(session: Session, { name: group, nodes }: NodeGroup): 
       'check that the nodes form one cluster, and that each is asked at its own node.host. For shards, return "leads"';
     return warning('status', `${leaders.join(', ')} all say that they lead`, fix(advice));
   }
+  // A role of replicas has its leader in another role.
+  for (const other of hasClients ? session.run.plan.nodes.filter((node) => !nodes.includes(node)) : [])
+    if ((await shardsLedBy(session, other)).length > 0) return passed('status', `${other} leads ${nodes.join(', ')}`);
   // Equal roles may be those of a system without leaders.
   const roles = [...new Set(all.map(({ role = null }) => JSON.stringify(role)))];
   const detail = `no node reports the role "leader" or "primary", only ${roles.join(', ')}`;

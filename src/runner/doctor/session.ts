@@ -1,8 +1,9 @@
 /** A running cluster whose clients are driven one step at a time. All their calls go into the run's history. */
 
+import { roleGroups, type NodeGroup } from '../../../systems/groups.ts';
 import type { Json, NodeId } from '../../../systems/protocol.ts';
 import { roleOf } from '../../../systems/roles.ts';
-import { neededBy, serviceOf, type ServerSystem } from '../../../systems/server.ts';
+import { neededBy, type ServerSystem } from '../../../systems/server.ts';
 import { NoAnswer, type Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
@@ -28,9 +29,8 @@ export interface CompletedCall {
 }
 
 /** The nodes of one role or compose service, or a needed server. `name` is undefined without roles. */
-export interface NodeGroup {
+export interface MachineGroup extends Omit<NodeGroup, 'name'> {
   readonly name: string | undefined;
-  readonly nodes: readonly NodeId[];
   readonly isNeeded: boolean;
 }
 
@@ -98,19 +98,17 @@ export class Session {
   }
 
   /** Those with clients come first. Mocked services are no machines of the user. */
-  groups(): readonly NodeGroup[] {
+  groups(): readonly MachineGroup[] {
     const { system } = this;
     const needed = neededBy(system);
-    const nameOf = (node: NodeId): string | undefined => {
-      if (!needed.includes(node)) return roleOf(system, node);
-      return system.compose === undefined ? node : serviceOf(node);
-    };
-    const machines = this.cluster.nodes.filter((node) => typeof system.needs?.[node] !== 'function');
-    return [...Map.groupBy(machines, nameOf)].map(([name, nodes]) => ({
-      name,
+    const ofRoles = roleGroups(system, this.run.plan).map(({ nodes, hasClients }) => ({
+      name: roleOf(system, nodes[0] ?? ''),
       nodes,
+      hasClients,
       isNeeded: nodes.some((node) => needed.includes(node)),
     }));
+    const servers = Object.entries(system.needs ?? {}).filter(([, one]) => typeof one !== 'function');
+    return [...ofRoles, ...servers.map(([name]) => ({ name, nodes: [name], hasClients: false, isNeeded: true }))];
   }
 
   /** The time in the history. */
