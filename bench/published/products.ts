@@ -42,7 +42,7 @@ export const products: readonly Case[] = [
     source: 'https://garagehq.deuxfleurs.fr/documentation/reference-manual/configuration/',
     common: [definition('garage')],
     unsafe: set('consistency_mode=dangerous'),
-    expected: ['RYW'],
+    expected: ['stale-read', 'lost'],
     safe: set('consistency_mode=consistent'),
   },
   {

@@ -7,6 +7,8 @@
  * overwritten values (WriteCORead, WriteCOInitRead). There are no other implications: CM lets sessions disagree on the
  * version order (figure 2a), and PRAM constrains only what a session saw itself.
  *
+ * Read-after-write judges each read alone and by real time, so only linearizability implies it.
+ *
  * Convergence is about the final reads of nodes, which no model of operations covers. Strong eventual consistency is
  * about the states of nodes that have seen the same updates, and needs reads that report those. Isolation levels have
  * their own table below.
@@ -19,6 +21,7 @@ import type { Valid } from '../verdict.ts';
 export type SpectrumModel =
   | IsolationLevel
   | 'linearizable'
+  | 'read-after-write'
   | 'sequential'
   | 'CCv'
   | 'CM'
@@ -48,7 +51,10 @@ const entry = (
 
 /** The models for histories of single reads and writes. */
 export const lattice: readonly SpectrumEntry[] = [
-  entry('linearizable', 'linearizable', 'one order of all operations that agrees with real time', ['sequential']),
+  entry('linearizable', 'linearizable', 'one order of all operations that agrees with real time', [
+    'sequential',
+    'read-after-write',
+  ]),
   entry('sequential', 'sequential', 'one order of all operations that agrees with each session', ['CCv', 'CM']),
   entry('CCv', 'causal convergence (CCv)', 'causal, and all sessions agree on the order of writes', [
     'CC',
@@ -88,6 +94,11 @@ export const lattice: readonly SpectrumEntry[] = [
     'WFR-graded',
     'writes follow reads, graded',
     'a session that sees a write reads nothing causally older than the earlier reads of that writer',
+  ),
+  entry(
+    'read-after-write',
+    'read-after-write',
+    'a read sees each write that was acknowledged before it began, or a newer one',
   ),
   entry('convergence', 'eventual (convergence)', 'after the last update all nodes converge on the same value'),
   entry('strong-eventual', 'strong eventual', 'nodes that have seen the same updates are in the same state'),

@@ -63,6 +63,7 @@ import { isMisread, transactionAnalysis } from '../transactions/transactions.ts'
 import { watchLists } from '../transactions/watch-lists.ts';
 import { judge, type Checker, type DescribedChecker, type Valid, type Verdict } from '../verdict.ts';
 import { findingsOf } from './findings.ts';
+import { checkReadAfterWrite, type ReadAfterWriteVerdict } from './read-after-write.ts';
 import { describeOverBudget, verdictsBySources } from './place-by-sources.ts';
 import {
   implied,
@@ -96,8 +97,8 @@ export interface SpectrumResult {
   readonly followsTitle?: string;
   /** The first causes of a violation of a causal or weaker model. */
   readonly explanations?: readonly ViolationExplanation[];
-  /** What the checker found, for linearizability, convergence and strong eventual consistency. */
-  readonly evidence?: LinearizableVerdict | ConvergenceVerdict | StrongEventualVerdict;
+  /** What the checker found, for linearizability, read-after-write, convergence and strong eventual consistency. */
+  readonly evidence?: LinearizableVerdict | ReadAfterWriteVerdict | ConvergenceVerdict | StrongEventualVerdict;
 }
 
 export interface SpectrumVerdict extends Verdict {
@@ -143,7 +144,7 @@ export interface SpectrumOptions {
    * reads say which updates the node had seen.
    */
   readonly only?: readonly SpectrumModel[];
-  /** A level to add to the default. On registers, the default omits some weak levels, such as read uncommitted. */
+  /** A model to add to the default, which omits read-after-write and, on registers, weak levels such as read uncommitted. */
   readonly also?: SpectrumModel | null;
   /** Anomalies to tolerate in transactions on lists. */
   readonly allowed?: readonly ReadAnomaly[];
@@ -172,7 +173,8 @@ function defaultModels(
   also?: SpectrumModel | null,
 ): readonly SpectrumModel[] {
   const isOnRequest = (model: SpectrumModel): boolean =>
-    entries === registerLattice && model !== also && levelsOnRequest.includes(model);
+    model !== also &&
+    (model === 'read-after-write' || (entries === registerLattice && levelsOnRequest.includes(model)));
   const models = entries.map(({ model }) => model).filter((model) => !isOnRequest(model));
   return values.some((value) => reportedState(value) !== null)
     ? models
@@ -246,10 +248,15 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
 }
 
 /** Whether a model depends on real time. */
-const isOfTime = (model: SpectrumModel): boolean => /^(?:linearizable|strict-|strong-(?!session|eventual))/.test(model);
+const isOfTime = (model: SpectrumModel): boolean =>
+  /^(?:linearizable|read-after-write|strict-|strong-(?!session|eventual))/.test(model);
 
 function noTimes(model: SpectrumModel): string {
-  const untimed = model === 'linearizable' ? 'sequential' : model.replace(/^(?:strict|strong)-/, '');
+  const instead: Partial<Record<SpectrumModel, SpectrumModel>> = {
+    linearizable: 'sequential',
+    'read-after-write': 'RYW',
+  };
+  const untimed = instead[model] ?? model.replace(/^(?:strict|strong)-/, '');
   return `the history has no invocation and completion times: check for ${untimed} instead`;
 }
 
@@ -295,6 +302,10 @@ function placeOperations(given: HistoryColumns, options: Resolved, board: Board)
   if (board.isOpen('linearizable')) {
     first = realTime(firstShare);
     if (first.valid !== 'unknown') board.set('linearizable', first, { evidence: first });
+  }
+  if (board.isOpen('read-after-write')) {
+    const evidence = checkReadAfterWrite(columns, init);
+    board.set('read-after-write', evidence, { evidence });
   }
   placeCausal(columns, options, { deadline, bytesMax: memoryBudgetBytes, now }, board);
   // A weaker model may have refuted it by now. Otherwise it gets the remaining time.

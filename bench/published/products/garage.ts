@@ -74,8 +74,7 @@ export const system = defineSystem({
   name: 'garage',
   sizes: [2],
   workloads: ['register'],
-  // Garage guarantees read-after-write consistency, which implies this. Its objects are not linearizable.
-  consistency: 'RYW',
+  consistency: 'read-after-write',
   // Even with `metadata_fsync`, neither of its database engines syncs each commit.
   excludedFaults: ['power'],
   settingNames: ['consistency_mode'],
