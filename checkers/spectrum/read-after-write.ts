@@ -32,7 +32,7 @@ const findingsMax = 20;
 export function checkReadAfterWrite(columns: HistoryColumns, init: Init = null): ReadAfterWriteVerdict {
   const accesses = accessesOf(columns, init);
   if ('kind' in accesses) {
-    const reason = `read-after-write is checked only for registers, and ${operationSentence(columns, accesses.row)} is no operation of a register`;
+    const reason = `read-after-write is checked only for registers, and operation ${columns.invoked[accesses.row] ?? '?'} is no read, write, delete or cas of [from, to]`;
     return { valid: 'unknown', reason, findings: [] };
   }
   const findings = [...Map.groupBy(possibleAccesses(accesses), ({ key }) => key)]
