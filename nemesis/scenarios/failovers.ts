@@ -134,8 +134,8 @@ export async function majorityCrash(stage: Stage): Promise<void> {
   const { view, load, wait, random } = stage;
   await load.call('update', leaderOf(stage));
   if (!chance(stage, byLoad[load.kind].restartsInTurn)) {
-    await remove(stage, 'crash', view.nodes);
-    return;
+    const restart = await remove(stage, 'crash', view.nodes);
+    return load.readAfter?.(restart);
   }
   const restarts: Release[] = [];
   for (const node of othersThan(stage).slice(random.pick([0, minorityOf(view.nodes.length)])))

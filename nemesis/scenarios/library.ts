@@ -159,6 +159,8 @@ export const essentials: readonly (readonly [ScenarioName, (stage: Stage, mayOve
   ['majorityCrash', ({ groups }) => groups.length === 1],
   ['crashOfAllRoles', ({ view, groups }) => view === groups[0].view],
   ['tierCut', ({ view }) => view.hasLeaders],
+  // A simulated power cut may spare what was not synced.
+  ['crashOfAllRoles', ({ view, groups, faults }) => view === groups[0].view && faults.capabilities.real !== true],
 ];
 
 /** A test goes on with these in this order, since a slow system has time for only the first few. */
@@ -221,6 +223,8 @@ export const basic: readonly ScenarioName[] = [
   'majorityCrash',
   'lateMessages',
   'interruptedCommand',
+  'leaderBehindProxies',
+  'crashOfAllRoles',
 ];
 
 /** These mostly restart nodes, which is what costs most in a run with sites. */

@@ -98,6 +98,11 @@ export interface Load {
    * steady load.
    */
   readonly prepareMaintenance?: (node: NodeId) => Promise<PreparedMaintenance>;
+  /**
+   * Restarts nodes that have all crashed, and reads the latest updates before any can be overwritten. It may leave the
+   * restart to the end of the scenario. A directed load reads after each scenario instead.
+   */
+  readonly readAfter?: (restart: Release) => Promise<void>;
   /** Later updates go to another key. They would hide the loss of an earlier one by overwriting it. */
   nextKey(): void;
 }

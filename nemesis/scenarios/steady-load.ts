@@ -5,7 +5,10 @@ import type { Waits } from './waits.ts';
 
 const nothing = (): Promise<void> => Promise.resolve();
 
-export const steadyLoad = (wait: Waits): Load => ({
+/** Replaces the load by reads of the latest updates for as long as `during` takes, if the workload needs that. */
+type WithReads = (during: (isDone: () => boolean) => Promise<unknown>) => Promise<void>;
+
+export const steadyLoad = (wait: Waits, withReads: WithReads): Load => ({
   kind: 'steady',
   start: nothing,
   burst: nothing,
@@ -13,6 +16,7 @@ export const steadyLoad = (wait: Waits): Load => ({
   call: () => wait.updates(),
   write: (_at, count) => wait.updates(count, Math.max(2500, wait.failoverMs())),
   run: (_mix, ms, { isDone = () => false } = {}) => wait.until(isDone, ms),
+  readAfter: (restart) => withReads((isDone) => restart().then(() => wait.until(isDone, Infinity))),
   untilServed: () => wait.updates(3),
   untilRecovered: () => wait.recovery(),
   async untilReplaced(victims, isElectionEnough = false) {

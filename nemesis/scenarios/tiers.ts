@@ -70,7 +70,8 @@ export async function leaderBehindProxies(stage: Stage): Promise<void> {
 /** The nodes of all roles crash at once, so that no tier can hide what another has lost. */
 export async function crashOfAllRoles(stage: Stage): Promise<void> {
   await stage.load.call('update', leaderOf(stage));
-  await remove(stage, 'crash', [...new Set(stage.groups.flatMap(({ view }) => view.nodes))]);
+  const restart = await remove(stage, 'crash', [...new Set(stage.groups.flatMap(({ view }) => view.nodes))]);
+  await stage.load.readAfter?.(restart);
 }
 
 /** A simple fault of this kind at the stage's group, whose effect can be measured. Undefined if there is none. */

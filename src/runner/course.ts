@@ -33,6 +33,7 @@ import { unmeasured } from '../history/nemesis-record.ts';
 import { faultRecorder, faultValue } from './fault-records.ts';
 import { beginFinalPhase, finalRetries } from './final-phase.ts';
 import { untilAllServed } from './stopped-operations.ts';
+import { readBack } from './scenarios/read-back.ts';
 
 const healTimeoutMs = 15_000;
 /** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
@@ -97,14 +98,16 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   const options = reactive === undefined ? optionsOf(run, course.mix) : withReaders(run, course.mix);
   const all = workload.generator(options);
   const operations = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
-  const paced = course.rate > 0 ? stagger(1 / course.rate, operations) : operations;
+  const reads = readBack(run, options);
+  const load = reactive === undefined ? operations : reads.within(operations);
+  const paced = course.rate > 0 ? stagger(1 / course.rate, load) : load;
   const { healAtMs, calls } = isTimed(course) ? forTime(run, course, paced) : untilProgress(run, course, paced);
   // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
   const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
   const broken =
     reactive === undefined
       ? unless(() => mayBeLate && run.time.nowMs() >= healAtMs, faults.nemesis.generator())
-      : sleepUntil(playUnderSteadyLoad(run, course));
+      : sleepUntil(playUnderSteadyLoad(run, course, reads));
   const isEverQuiet = course.schedule.some(({ kind }) => kind === 'quiet');
   const gatedCalls = isEverQuiet ? gated(() => (faults.mortals.isQuiet() ? 'shut' : 'open'), calls) : calls;
   return phases(

@@ -26,7 +26,7 @@ export function failedReads({ reads, isFinalRead }: Workload, final: readonly Pa
 }
 
 /** Tries each read at one node after the other, until it succeeds or the system has had its time to recover. */
-export function retryReads(options: WorkloadOptions, reads: readonly Operation[]): Generator {
+export function retryReads(options: WorkloadOptions, reads: readonly What[]): Generator {
   const { nodes, concurrency, settlesWithinS = defaultTimeoutS, recoversWithinS = 0 } = options;
   const reachable = Math.min(nodes.length, concurrency);
   const timeoutS = Math.max(settlesWithinS, recoversWithinS);

@@ -8,7 +8,7 @@ async function call({ host }, ...words) {
 
 export const system = defineSystem({
   name: 'tiers',
-  workloads: ['append'],
+  workloads: ['append', 'register'],
   sizes: [1],
   port: 8080,
   survives: ['partition', 'kill', 'pause', 'power'],
@@ -26,7 +26,8 @@ export const system = defineSystem({
     proxy: {},
   },
   client: (node) => ({
-    read: (key) => call(node, 'read', key),
+    read: (key) => call(node, 'read', key).then((list) => (node.settings.registers ? (list.at(-1) ?? null) : list)),
+    write: (key, value) => call(node, 'append', key, value),
     append: (key, value) => call(node, 'append', key, value),
   }),
 });

@@ -47,8 +47,15 @@ it('a default test cuts a leader from its coordinator while the proxy still reac
 });
 
 it('a campaign cuts the power of a role without clients', async () => {
-  const options = '--set bug=no-sync --faults power --seeds 1..5 --jobs 1 --no-shrink --fail-fast';
+  const options = '--workload append --set bug=no-sync --faults power --seeds 1..5 --jobs 1 --no-shrink --fail-fast';
   const { code, stdout } = await run(`fuzz ${system} ${options}`);
   expect(stdout).toMatch(/not linearizable|lost/);
+  expect(code).toBe(1);
+});
+
+it('a register is read after a crash of all roles, before any client overwrites it', async () => {
+  const load = '--workload register --set registers=true --mix reads=0,activeKeys=1';
+  const { code, stdout } = await run(`${test} ${load} --set bug=no-sync --faults power --time-limit 15`);
+  expect(stdout).toMatch(/not linearizable: .* = absent/);
   expect(code).toBe(1);
 });

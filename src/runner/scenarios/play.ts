@@ -27,6 +27,7 @@ import { directedLoad } from './directed-load.ts';
 import { injectorOf, nemesisOperations } from './injector.ts';
 import { badDiskSelection, harmedDisk, hasGivenUp } from './harmed-disk.ts';
 import { missingKinds } from '../role-faults.ts';
+import type { ReadBack } from './read-back.ts';
 
 const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */
@@ -35,14 +36,17 @@ const blindWaitMs = 2000;
 const firstPrimitiveId = 100_000;
 
 /** Starts the scenarios beside the run's clients. Returns a function that says whether they are over. */
-export function playUnderSteadyLoad(run: Run, { schedule }: DrawnCourse): () => boolean {
+export function playUnderSteadyLoad(run: Run, { schedule }: DrawnCourse, readBack: ReadBack): () => boolean {
   const { cluster, ending } = run;
   // After an interrupt during the start, no event would ever stop them.
   if (ending.signal.aborted) return () => true;
   let isOver = false;
   const work = background(cluster.clock, async (pause) => {
     const primitives = trialFaults(run, {}, pause, firstPrimitiveId);
-    await play(run, { schedule, pause, primitives, afterScenario: (stage) => settle(run, stage) }).catch(ending.fail);
+    const loadOf = (wait: Waits) => steadyLoad(wait, readBack.run);
+    await play(run, { schedule, pause, loadOf, primitives, afterScenario: (stage) => settle(run, stage) }).catch(
+      ending.fail,
+    );
     isOver = true;
   });
   ending.signal.addEventListener('abort', () => void work.stop(), { once: true });
@@ -59,7 +63,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>): Prom
   const cost = (): number => load.started() + (second * run.time.nowMs()) / 1000 + restart * parts.faults.restarts();
   let health = 'healthy';
   await play(run, {
-    load,
+    loadOf: () => load,
     ...(hasFailovers && { cost }),
     schedule: [],
     primitives: parts.faults,
@@ -81,10 +85,9 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>): Prom
 }
 
 type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario' | 'cost'> &
-  Pick<WaitOptions, 'pause'> &
-  Partial<Pick<Stage, 'load'>> & { readonly primitives: TrialFaults };
+  Pick<GroupOptions, 'pause' | 'loadOf'> & { readonly primitives: TrialFaults };
 
-async function play(run: Run, { schedule, pause, primitives, load, ...forDriver }: PlayOptions): Promise<void> {
+async function play(run: Run, { schedule, pause, primitives, loadOf, ...forDriver }: PlayOptions): Promise<void> {
   const { plan, subject, cluster, time, notes, can } = run;
   const { untilMs = Infinity, isShuffled = false, mayOverrun = false, outageMs } = reactiveOf(plan) ?? {};
   const search = siteSearchOf(plan);
@@ -95,7 +98,7 @@ async function play(run: Run, { schedule, pause, primitives, load, ...forDriver 
   // With a Byzantine node, one more fault may rightly stop the system. Waiting for it would use up the run.
   const mayStall = later.length < schedule.length;
   const recoveryMs = can.observeService && !mayStall ? recoveryTimeoutMs(subject.system) : blindWaitMs;
-  const groups = groupsOf(run, { pause, load, recoveryMs, mayStall, faults: injectorOf(run, primitives, nemesis) });
+  const groups = groupsOf(run, { pause, loadOf, recoveryMs, mayStall, faults: injectorOf(run, primitives, nemesis) });
   const [{ wait }] = groups;
   const catalog = new Catalog(search?.tried ?? []);
   const watch = search !== undefined && (cluster.native?.() ?? null) !== null ? cluster.faults.sites : undefined;
@@ -150,12 +153,12 @@ async function play(run: Run, { schedule, pause, primitives, load, ...forDriver 
 }
 
 interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
-  readonly load: Group['load'] | undefined;
+  readonly loadOf: (wait: Waits) => Group['load'];
   readonly faults: Injector;
   readonly mayStall: boolean;
 }
 
-function groupsOf(run: Run, { load, faults, mayStall, ...forWaits }: GroupOptions): Stage['groups'] {
+function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOptions): Stage['groups'] {
   const { plan, subject, time, can } = run;
   const { groups, backoffMs } = run.notes.replication;
   const [first, ...others] = groups;
@@ -172,7 +175,7 @@ function groupsOf(run: Run, { load, faults, mayStall, ...forWaits }: GroupOption
       hasClients,
       view,
       wait,
-      load: load ?? steadyLoad(wait),
+      load: loadOf(wait),
       // A change of the members names all nodes with clients.
       faults: view === first.view ? faults : withoutMembership(faults),
       toleratesMinority: !mayStall && toleratesMinority(subject.system, view.nodes.length),
@@ -191,7 +194,7 @@ const withoutMembership = (faults: Injector): Injector => ({
 /** Which scenarios the plan asks for. */
 function selection(
   { plan }: Run,
-  { random: prng, sites, isOpening }: Stage,
+  { random: prng, groups, sites, isOpening }: Stage,
 ): Pick<DriverOptions, 'hasEssentials' | 'opening' | 'weights' | 'extraStepOdds'> {
   const search = siteSearchOf(plan);
   if (reactiveOf(plan)?.outageMs !== undefined) return { opening: ['longOutages'], weights: () => ({}) };
@@ -210,7 +213,9 @@ function selection(
   return {
     extraStepOdds: isPlain ? 0 : extraStepOdds,
     // What the set-up has just made may so far be only in the logs, and any election would settle it.
-    opening: named ?? (prng.next() < failoverOdds.crashesFirst ? ['majorityCrash'] : []),
+    opening:
+      named ??
+      (prng.next() < failoverOdds.crashesFirst ? [groups.length > 1 ? 'crashOfAllRoles' : 'majorityCrash'] : []),
     weights() {
       const all: Weights =
         sites?.catalog.hasFunctions === true ? weights.failoversAtFunctions : weights.failoversAtCalls;
