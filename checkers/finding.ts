@@ -48,6 +48,8 @@ export interface Finding {
   /** In a change feed: the stream, and the position of the change or marker that is wrong or missing. */
   readonly feedStream?: string;
   readonly feedPosition?: readonly number[];
+  /** Replaces `feedPosition` if numbers would round it. */
+  readonly feedPositionDigits?: readonly string[];
   /** What the literature calls it, in a sentence. */
   readonly known?: string;
   /** How often this violation occurs in the history, if more than once. This finding is the earliest. */

@@ -3,6 +3,9 @@
 /** A revision, offset or id: a whole number, or a tuple of them that is compared from the left. */
 export type FeedPosition = number | readonly number[];
 
+/** A number rounds from 2⁵³ on, so larger positions are strings of their digits. */
+export type WideFeedPosition = number | string | readonly (number | string)[];
+
 /** A null value deletes the key. */
 export type FeedChange<Position = FeedPosition> = readonly [position: Position, key: string, value: number | null];
 
@@ -39,12 +42,15 @@ export type FeedMessage<Position = FeedPosition> =
   /** Ends the stream. It is the oldest `after` that is still possible. */
   | { readonly compacted: Position };
 
-export interface FeedClient<Position extends FeedPosition = FeedPosition> {
+export interface FeedClient<Position extends WideFeedPosition = FeedPosition> {
   /** Makes the changes atomically. Returns those that the feed will have, or null if the server gives no position. */
   change(update: FeedUpdate): Promise<readonly FeedChange<Position>[] | null>;
   /** Returns the value; null if the key does not exist. */
   read(key: string): Promise<number | null | FeedRead<Position>>;
-  /** It may end or throw at any time. One client may have many watches at once. */
+  /**
+   * It may end or throw at any time, but has to work again after the faults. At a node that is not meant to serve
+   * watches, throw `Refused`. One client may have many watches at once.
+   */
   watch(options: FeedWatch<Position>): AsyncIterable<FeedMessage<Position>>;
   /** Discards the history before the position. */
   compact?(before: Position): Promise<unknown>;
@@ -65,6 +71,8 @@ export interface FeedOptions {
   readonly staleReads?: boolean;
   /** A stream may leave out what `compact` has discarded, without a message. */
   readonly trimsSilently?: boolean;
+  /** The server may discard its history without a call of `compact`, and then ends streams with `compacted`. */
+  readonly autoCompacts?: boolean;
   /** A watch may start after a position that does not exist yet. */
   readonly futureStarts?: boolean;
   /** The most watches that one client starts at once; 200 by default. Lower it if a watch is costly. */
@@ -77,5 +85,6 @@ export const feedFlags = [
   'atLeastOnce',
   'staleReads',
   'trimsSilently',
+  'autoCompacts',
   'futureStarts',
 ] as const satisfies readonly (keyof FeedOptions)[];

@@ -2,17 +2,17 @@
 
 import { formatValue, type Json } from '../../src/core/json.ts';
 import type { Pair } from '../../src/history/pairs.ts';
+import type { Finding } from '../finding.ts';
 
-/** Compared from the left. Positions need not be consecutive. */
-export type Position = readonly number[];
+/** Compared from the left. Positions need not be consecutive. A part is a bigint exactly if it is 2⁵³ or more. */
+export type Position = readonly (number | bigint)[];
 
 /** Before and after every position. */
 export const beginning: Position = [];
 export const unbounded: Position = [Infinity];
 
 export function compare(a: Position, b: Position): number {
-  for (let i = 0; i < a.length && i < b.length; i++)
-    if (a[i] !== b[i]) return (a[i] as number) < (b[i] as number) ? -1 : 1;
+  for (let i = 0; i < a.length && i < b.length; i++) if (a[i] !== b[i]) return (a[i] ?? 0) < (b[i] ?? 0) ? -1 : 1;
   return a.length - b.length;
 }
 
@@ -38,6 +38,12 @@ export interface Update {
   readonly reported: readonly Change[] | null;
 }
 
+export type Write = readonly [key: string, value: Json];
+
+/** What the update has changed, if it has happened. */
+export const changesOf = ({ requested, reported, isRefused }: Update): readonly Write[] =>
+  isRefused ? [] : (reported?.map(({ key, value }) => [key, value]) ?? [...requested]);
+
 /** What a successful operation shows of the log. */
 export interface Response {
   readonly by: Pair;
@@ -48,12 +54,17 @@ export interface Response {
   readonly mayLag?: boolean;
 }
 
+export const highestOf = ({ changes, upTo = beginning }: Response): Position =>
+  changes.reduce((most, { position }) => later(most, position), upTo);
+
 /** The state of one key. */
 export interface Read {
   readonly by: Pair;
   readonly key: string;
   /** The position of the state. Absent: any that was current during the operation. */
   readonly at?: Position | undefined;
+  /** The state may be older than the operation. */
+  readonly mayLag?: boolean;
   /** The key's last change; null if the key did not exist. */
   readonly found: Pick<Change, 'position'> | Pick<Change, 'value'> | null;
 }
@@ -66,8 +77,17 @@ export interface Message {
   readonly upTo?: Position | undefined;
   /** The stream ends, since no watch can start before this position any more. */
   readonly compacted?: Position | undefined;
-  /** No message: the watcher has waited long enough for the stream to get here. */
-  readonly mustReach?: Position | undefined;
+  /** No message: the watcher has waited long enough. */
+  readonly deadline?: Deadline;
+}
+
+export interface Deadline {
+  /** The stream had time to get here. */
+  readonly mustReach: Position;
+  /** It had time to deliver these writes, whose responses have no positions. */
+  readonly mustReceive: readonly Write[];
+  /** Why it ended, as did the watcher's earlier attempts. Empty if it stayed open. */
+  readonly ended: string;
 }
 
 /** One watch: the changes after a position, of the keys with a prefix. */
@@ -79,6 +99,22 @@ export interface Stream {
   readonly prefix: string;
   readonly messages: readonly Message[];
 }
+
+/** The values under all prefixes of the key. */
+export function* underPrefixes<Value>(byPrefix: ReadonlyMap<string, Value>, key: string): Iterable<Value> {
+  for (let length = 0; length <= key.length; length++) {
+    const value = byPrefix.get(key.slice(0, length));
+    if (value !== undefined) yield value;
+  }
+}
+
+/** The fields of a finding that say what the report should mark. */
+export const locationOf = ({ name }: Stream, position: Position): Partial<Finding> => ({
+  feedStream: name,
+  ...(position.every((part) => typeof part === 'number')
+    ? { feedPosition: position }
+    : { feedPositionDigits: position.map(String) }),
+});
 
 /** A request to discard the changes before a position, which may have succeeded. */
 export interface Compaction {
@@ -92,6 +128,8 @@ export interface Feed {
   readonly unit: 'position' | 'revision';
   readonly updates: readonly Update[];
   readonly compactions: readonly Compaction[];
+  /** From this index of the history on, the nemesis may have discarded changes too. */
+  readonly nemesisCompactsFrom?: number;
   readonly responses: readonly Response[];
   readonly reads: readonly Read[];
   readonly streams: readonly Stream[];
@@ -104,6 +142,7 @@ export const defaultGuarantees = {
   atLeastOnce: false,
   staleReads: false,
   trimsSilently: false,
+  autoCompacts: false,
 };
 export type Guarantees = Readonly<typeof defaultGuarantees>;
 

@@ -11,11 +11,11 @@ import {
   describeChange,
   describePosition,
   formatPosition,
+  highestOf,
   isAfter,
-  later,
   unbounded,
 } from './feed.ts';
-import type { Change, Feed, Guarantees, Position, Update } from './feed.ts';
+import type { Change, Feed, Guarantees, Position, Read, Update } from './feed.ts';
 
 export interface Entry extends Change {
   /** The first operation that showed it. */
@@ -54,15 +54,17 @@ export class Log {
   /** By position. */
   readonly entries: readonly Entry[];
   readonly findings: Finding[] = [];
+  /** The updates whose positions are known, each with the first of its changes that was seen. */
+  readonly placed = new Map<Update, Entry>();
+  /** Deletions that were requested in time, but by an unknown update. */
+  readonly anonymousDeletions: Entry[] = [];
   readonly #byId = new Map<string, Entry>();
   readonly #byKey: ReadonlyMap<string, readonly Entry[]>;
+  readonly #deletionsByKey: ReadonlyMap<string, readonly Entry[]>;
   readonly #writers = new Map<string, Update>();
   /** By position. Only its own response ties an update that only deletes to a position. */
   readonly #owners = new Map<string, Update>();
-  readonly #placed = new Map<Update, Entry>();
   readonly #seen = new HighWater();
-  /** For each update, the lowest position among it and those that were invoked later. */
-  readonly #lowestFrom: readonly Position[];
 
   constructor(feed: Feed, guarantees: Guarantees) {
     this.feed = feed;
@@ -72,7 +74,7 @@ export class Log {
         if (value !== null) this.#writers.set(canonical([key, value]), update);
     this.#addResponses();
     // If one write of an update has happened, so have its others.
-    for (const [{ requested }, { position, by }] of this.#placed)
+    for (const [{ requested }, { position, by }] of this.placed)
       for (const [key, value] of requested) {
         const entry = { position, key, value, by };
         if (value !== null && !this.#byId.has(this.#idOf(entry))) this.#byId.set(this.#idOf(entry), entry);
@@ -80,14 +82,10 @@ export class Log {
     this.#checkDeletions();
     this.entries = [...this.#byId.values()].sort((a, b) => compare(a.position, b.position));
     this.#byKey = Map.groupBy(this.entries, ({ key }) => key);
-    let lowest = unbounded;
-    this.#lowestFrom = feed.updates
-      .toReversed()
-      .map((update) => {
-        const position = this.positionOf(update) ?? unbounded;
-        return isAfter(lowest, position) ? (lowest = position) : lowest;
-      })
-      .reverse();
+    this.#deletionsByKey = Map.groupBy(
+      this.entries.filter(({ value }) => value === null),
+      ({ key }) => key,
+    );
   }
 
   writerOf(key: string, value: Json): Update | undefined {
@@ -95,19 +93,27 @@ export class Log {
   }
 
   positionOf(update: Update): Position | undefined {
-    return this.#placed.get(update)?.position;
+    return this.placed.get(update)?.position;
   }
 
   /** The highest position that a client had seen when the operation began. */
-  floorOf(operation: Pair): Position {
+  seenBefore(operation: Pair): Position {
     return this.#seen.before(indexOf(operation))?.position ?? beginning;
   }
 
-  /** The update's position, or else the lowest of those that were invoked after its acknowledgement. */
-  ceilingOf(update: Update): Position {
-    const { updates } = this.feed;
-    const next = firstWhere(0, updates.length, (i) => indexOf((updates[i] as Update).by) > acknowledgedAt(update.by));
-    return this.positionOf(update) ?? this.#lowestFrom[next] ?? unbounded;
+  /** The update that wrote what the read found, if one can have. */
+  sourceOf({ by, key, found }: Read): Update | undefined {
+    if (found === null) return undefined;
+    const change = 'value' in found ? found : this.#byId.get(this.#idOf({ ...found, key, value: null }));
+    const writer = this.writerOf(key, change?.value ?? null);
+    return writer?.isRefused === false && indexOf(writer.by) < acknowledgedAt(by) ? writer : undefined;
+  }
+
+  /** The position of the change that the read found. */
+  positionFound(read: Read): Position | undefined {
+    if (read.found !== null && 'position' in read.found) return read.found.position;
+    const source = this.sourceOf(read);
+    return source && this.positionOf(source);
   }
 
   /** The key's last known change up to the position. */
@@ -116,23 +122,26 @@ export class Log {
     return entries[firstAfter(entries, upTo) - 1];
   }
 
-  /** Whether there is no room for an unknown change after `from`, up to `to`. */
-  isComplete(from: Position, to: Position): boolean {
-    if (!this.guarantees.singleKey || from.length !== 1 || to.length !== 1) return false;
-    return firstAfter(this.entries, to) - firstAfter(this.entries, from) === Number(to[0]) - Number(from[0]);
+  /** The key's first known change after the position. */
+  next(key: string, after: Position): Entry | undefined {
+    const entries = this.#byKey.get(key) ?? [];
+    return entries[firstAfter(entries, after)];
   }
 
-  /** Returns a test whether a later change of an entry's key may have happened by the end of an operation. */
-  replacements(counts: (value: Json, update: Update) => boolean): (entry: Entry, operation: Pair) => boolean {
-    const byKey = new Map<string, HighWater>();
-    for (const update of this.feed.updates.filter(({ isRefused }) => !isRefused))
-      for (const [key, value] of update.reported?.map((one) => [one.key, one.value] as const) ?? update.requested) {
-        if (!counts(value, update)) continue;
-        const highest = byKey.get(key) ?? new HighWater();
-        byKey.set(key, highest);
-        highest.add(indexOf(update.by), this.ceilingOf(update), update.by);
-      }
-    return ({ key, position }, operation) => byKey.get(key)?.hasPassed(position, acknowledgedAt(operation)) === true;
+  /** The first position from this one on at which the known changes leave the key absent. */
+  absentFrom(key: string, position: Position): Position | undefined {
+    if ((this.last(key, position)?.value ?? null) === null) return position;
+    const deletions = this.#deletionsByKey.get(key) ?? [];
+    return deletions[firstAfter(deletions, position)]?.position;
+  }
+
+  /** Whether there is no room for an unknown change after `from`, up to `to`. */
+  isComplete(from: Position, to: Position): boolean {
+    if (!this.guarantees.singleKey || from.length !== 1 || to.length !== 1 || to === unbounded) return false;
+    return (
+      firstAfter(this.entries, to) - firstAfter(this.entries, from) ===
+      Number(BigInt(to[0] ?? 0) - BigInt(from[0] ?? 0))
+    );
   }
 
   #idOf(change: Change): string {
@@ -143,9 +152,10 @@ export class Log {
     const { updates, responses } = this.feed;
     const byOperation = new Map(updates.map((update) => [update.by, update]));
     const inOrder = responses.toSorted((a, b) => acknowledgedAt(a.by) - acknowledgedAt(b.by));
-    for (const { by, changes, upTo, mayLag = false } of inOrder) {
+    for (const response of inOrder) {
+      const { by, changes, upTo, mayLag = false } = response;
       const update = byOperation.get(by);
-      const highest = changes.reduce((most, { position }) => later(most, position), upTo ?? beginning);
+      const highest = highestOf(response);
       const floor = this.#seen.before(indexOf(by));
       const isNew = update !== undefined && changes.length > 0;
       if (floor && (isNew ? !isAfter(highest, floor.position) : upTo && !mayLag && isAfter(floor.position, upTo))) {
@@ -176,25 +186,25 @@ export class Log {
 
   #place(update: Update, entry: Entry): void {
     const { position, by } = entry;
-    const earlier = this.#placed.get(update);
+    const earlier = this.placed.get(update);
     if (earlier !== undefined) {
       if (compare(earlier.position, position) === 0) return;
       const clause = `but ${describePosition(this.feed, earlier.position)} had already made that change`;
       this.#report('duplicate', entry, clause, update.by);
       return;
     }
-    this.#placed.set(update, entry);
+    this.placed.set(update, entry);
     const owner = this.#owners.get(formatPosition(position));
-    if (owner !== undefined) this.#contradict(entry, this.#placed.get(owner) as Entry);
+    if (owner !== undefined) this.#contradict(entry, this.placed.get(owner) as Entry);
     else this.#owners.set(formatPosition(position), update);
-    if (by !== update.by && !isAfter(position, this.floorOf(update.by)))
+    if (by !== update.by && !isAfter(position, this.seenBefore(update.by)))
       this.#report('order', entry, `which was requested only after that ${this.feed.unit}`, update.by);
   }
 
   /** Deletions are not unique. Each one without a known update needs a request of its own, which was made in time. */
   #checkDeletions(): void {
     const requests = this.feed.updates
-      .filter((update) => !update.isRefused && update.reported === null && !this.#placed.has(update))
+      .filter((update) => !update.isRefused && update.reported === null && !this.placed.has(update))
       .flatMap(({ by, requested }) => [...requested].flatMap(([key, value]) => (value === null ? { by, key } : [])));
     const unused = Map.groupBy(requests.reverse(), ({ key }) => key);
     // Deletions were added in the order in which they were seen.
@@ -204,12 +214,14 @@ export class Log {
       if (owner !== undefined) {
         const isReported = owner.reported?.some(({ key }) => key === entry.key) ?? true;
         if (!isReported || owner.requested.get(entry.key) !== null)
-          this.#contradict(entry, this.#placed.get(owner) as Entry);
+          this.#contradict(entry, this.placed.get(owner) as Entry);
         continue;
       }
       const request = unused.get(entry.key)?.at(-1);
-      if (request && indexOf(request.by) < acknowledgedAt(entry.by)) unused.get(entry.key)?.pop();
-      else this.#report('unexpected', entry, 'which no client had requested');
+      if (request && indexOf(request.by) < acknowledgedAt(entry.by)) {
+        unused.get(entry.key)?.pop();
+        this.anonymousDeletions.push(entry);
+      } else this.#report('unexpected', entry, 'which no client had requested');
     }
   }
 

@@ -1,16 +1,33 @@
 /** Validates and reads the operations of the workload `feed`. docs/guides/feeds.md specifies them. */
 
-import { fieldsOf, formatValue, isFields, isList, listOf, textOf, type Json } from '../../src/core/json.ts';
+import {
+  fieldsOf,
+  formatValue,
+  isFields,
+  isList,
+  listOf,
+  textOf,
+  type Fields,
+  type Json,
+} from '../../src/core/json.ts';
+import { isMisspelling } from '../../src/history/misspelling.ts';
+import { baseName, nemesisRecord } from '../../src/history/nemesis-record.ts';
+import type { History } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
+import { plainName } from '../../src/history/readers/field-reader.ts';
 import { acknowledgedAt, hasFailed, isOk, isWhole, nameOf, resultObjection } from '../data/data-checker.ts';
 import { beginning, formatPosition } from './feed.ts';
-import type { Change, Feed, Guarantees, Message, Position, Read, Response, Stream, Update } from './feed.ts';
+import type { Change, Feed, Guarantees, Message, Position, Read, Response, Stream, Update, Write } from './feed.ts';
 
 const isListOf = (value: Json | undefined, fits: (item: Json) => boolean): boolean =>
   value !== undefined && isList(value) && value.every(fits);
 
-const isPosition = (value: Json | undefined): boolean =>
-  isWhole(value) || (isListOf(value, isWhole) && listOf(value).length > 0);
+/** Readers keep a large integer as a number only if it prints with the digits that the file has. */
+const isPart = (value: Json | undefined): boolean =>
+  isWhole(value) || (typeof value !== 'object' && /^\d{1,40}$/.test(String(value)));
+
+export const isPosition = (value: Json | undefined): boolean =>
+  isPart(value) || (isListOf(value, isPart) && listOf(value).length > 0);
 const areOptionalPositions = (...values: readonly (Json | undefined)[]): boolean =>
   values.every((value) => value === undefined || value === null || isPosition(value));
 
@@ -29,12 +46,72 @@ export function isMessage(message: Json): boolean {
 }
 
 function isBatch(batch: Json): boolean {
-  const { stream, after, prefix = '', messages, mustReach } = fieldsOf(batch);
+  const { stream, after, prefix = '', messages, mustReach, mustReceive = [] } = fieldsOf(batch);
   const isNamed = stream !== undefined && typeof prefix === 'string';
-  return isNamed && areOptionalPositions(after, mustReach) && isListOf(messages, isMessage);
+  return (
+    isNamed && areOptionalPositions(after, mustReach) && isListOf(mustReceive, isWrite) && isListOf(messages, isMessage)
+  );
 }
 
+/** The fields of each object, with what other systems call them. */
+const fieldNames = {
+  change: { changes: [] },
+  compact: { before: ['position', 'revision', 'rev', 'offset', 'upto', 'to'] },
+  read: { value: [], position: [], upTo: [] },
+  batch: {
+    stream: [],
+    after: [
+      'from',
+      'since',
+      'start',
+      'cursor',
+      'offset',
+      'position',
+      'revision',
+      'startrevision',
+      'startafter',
+      'resumeafter',
+      'resourceversion',
+    ],
+    prefix: ['key', 'keys', 'keyprefix', 'filter'],
+    messages: ['events'],
+    mustReach: [],
+    mustReceive: [],
+  },
+  message: { changes: ['events'], upTo: ['resolved', 'watermark', 'bookmark'], compacted: ['compactrevision'] },
+} as const;
+
+/** Names an unknown field that looks like a missing one, since its default would decide the verdict. Others are the user's own. */
+function misnamedField(value: Json, shape: keyof typeof fieldNames): string | null {
+  const known: Readonly<Record<string, readonly string[]>> = fieldNames[shape];
+  const fields = fieldsOf(value);
+  for (const written of Object.keys(fields).filter((name) => !Object.hasOwn(known, name)))
+    for (const [name, synonyms] of Object.entries(known))
+      if (!(name in fields) && (synonyms.includes(plainName(written)) || isMisspelling(written, name)))
+        return `unknown field "${written}"; did you mean "${name}"?`;
+  return null;
+}
+
+function misnamedFields(operation: Pair): readonly (string | null)[] {
+  const { f, value } = operation.invocation;
+  if (f === 'change' || f === 'compact') return [misnamedField(value, f)];
+  if (f === 'read') return [misnamedField(resultOf(operation), f)];
+  return listOf(resultOf(operation)).flatMap((batch) => [
+    misnamedField(batch, 'batch'),
+    ...listOf(fieldsOf(batch)['messages']).map((message) => misnamedField(message, 'message')),
+  ]);
+}
+
+const positionRule = 'a position is a whole number, a string of its digits, or a list of those';
+
 export function objection(operation: Pair): string | null {
+  const misnamed = misnamedFields(operation).find((problem) => problem !== null);
+  if (misnamed !== undefined) return `${operation.invocation.f} has the ${misnamed}`;
+  const malformed = shapeObjection(operation);
+  return malformed !== null && resultOf(operation) !== null ? `${malformed} (${positionRule})` : malformed;
+}
+
+function shapeObjection(operation: Pair): string | null {
   const { f, key, value } = operation.invocation;
   const { changes, before } = fieldsOf(value);
   switch (f) {
@@ -65,9 +142,11 @@ export function repeatedWrite({ updates }: Feed): string | null {
   return null;
 }
 
+const parsePart = (part: Json): number | bigint => (isWhole(Number(part)) ? Number(part) : BigInt(nameOf(part)));
+
 /** Null is the beginning of the log. */
-export const parsePosition = (value: Json | undefined): Position =>
-  typeof value === 'number' ? [value] : ((value ?? beginning) as Position);
+export const parsePosition = (value: Json = null): Position =>
+  value === null ? beginning : isList(value) ? value.map(parsePart) : [parsePart(value)];
 
 const parseOptional = (value: Json | undefined): Position | undefined =>
   isPosition(value) ? parsePosition(value) : undefined;
@@ -97,6 +176,22 @@ function parseRead(by: Pair, mayLag: boolean): Read & Response {
   return { ...read, found: value === null ? null : { value }, changes: [] };
 }
 
+/** A response that leaves out a requested delete says that the key did not exist. */
+function skippedDeletes({ by, requested, reported }: Update): readonly Read[] {
+  if (reported === null) return [];
+  const changed = new Set(reported.map(({ key }) => key));
+  const skipped = [...requested].filter(([key, value]) => value === null && !changed.has(key));
+  return skipped.map(([key]) => ({ by, key, at: reported[0]?.position, found: null }));
+}
+
+function parseDeadline(by: Pair, { mustReach = null, mustReceive, ended }: Fields): readonly Message[] {
+  if (mustReach === null && mustReceive === undefined) return [];
+  const writes = listOf(mustReceive) as readonly Write[];
+  return [
+    { by, changes: [], deadline: { mustReach: parsePosition(mustReach), mustReceive: writes, ended: textOf(ended) } },
+  ];
+}
+
 function parseStreams(watches: readonly Pair[]): readonly Stream[] {
   const batches = watches
     .toSorted((a, b) => acknowledgedAt(a) - acknowledgedAt(b))
@@ -107,8 +202,8 @@ function parseStreams(watches: readonly Pair[]): readonly Stream[] {
     const [after, prefix, node] = [parsePosition(first['after']), textOf(first['prefix']), textOf(first['node'])];
     const name = `stream ${id}${node && ` at ${node}`}`;
     const start = after === beginning ? 'from the beginning' : `after position ${formatPosition(after)}`;
-    const messages = own.flatMap(({ by, fields: { messages: received, mustReach } }): readonly Message[] => [
-      ...listOf(received)
+    const messages = own.flatMap(({ by, fields }): readonly Message[] => [
+      ...listOf(fields['messages'])
         .map(fieldsOf)
         .map(({ changes, upTo, compacted }) => ({
           by,
@@ -116,10 +211,24 @@ function parseStreams(watches: readonly Pair[]): readonly Stream[] {
           upTo: parseOptional(upTo),
           compacted: parseOptional(compacted),
         })),
-      ...(isPosition(mustReach) ? [{ by, changes: [], mustReach: parsePosition(mustReach) }] : []),
+      ...parseDeadline(by, fields),
     ]);
     return { name, description: `${name} watched ${prefix && `${prefix}* `}${start}`, after, prefix, messages };
   });
+}
+
+/** Any other fault may be an administrator's compaction, or may rebuild a node from a snapshot. */
+const faultsThatKeepHistory: ReadonlySet<string> = new Set(
+  'answer client clock connection disk hold http kill outlast packet partition pause power quiet reboot stall'.split(
+    ' ',
+  ),
+);
+
+/** See `Feed.nemesisCompactsFrom`. */
+export function nemesisCompactsFrom(history: History): number {
+  const { faults, others } = nemesisRecord(history);
+  const first = faults.find(({ kind }) => !faultsThatKeepHistory.has(baseName(kind)));
+  return Math.min(first?.start ?? Infinity, others.find(({ f }) => !faultsThatKeepHistory.has(f))?.index ?? Infinity);
 }
 
 /** The operations must have no `objection`. */
@@ -139,5 +248,12 @@ export function parseFeed(operations: readonly Pair[], { staleReads }: Guarantee
     // A marker may only repeat a start in the future, so it does not show how far the log has got.
     ...streams.flatMap(({ messages }) => messages.map(({ by, changes }) => ({ by, changes }))),
   ];
-  return { unit: 'position', updates, compactions, responses, reads, streams };
+  return {
+    unit: 'position',
+    updates,
+    compactions,
+    responses,
+    reads: [...reads, ...updates.flatMap(skippedDeletes)],
+    streams,
+  };
 }

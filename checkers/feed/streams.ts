@@ -3,10 +3,23 @@
 import { formatValue } from '../../src/core/json.ts';
 import { inRanges } from '../../src/history/format.ts';
 import type { Pair } from '../../src/history/pairs.ts';
-import { acknowledgedAt, findingOf, indexOf, isOk, processOf, type Finding } from '../data/data-checker.ts';
-import { changeId, compare, describeChange, describePosition, formatPosition, isAfter, later } from './feed.ts';
-import type { Change, Message, Position, Stream } from './feed.ts';
+import { acknowledgedAt, findingOf, indexOf, processOf, type Finding } from '../data/data-checker.ts';
+import type { Bounds } from './bounds.ts';
+import {
+  beginning,
+  changeId,
+  compare,
+  describeChange,
+  describePosition,
+  formatPosition,
+  isAfter,
+  later,
+  locationOf,
+  underPrefixes,
+} from './feed.ts';
+import type { Change, Deadline, Message, Position, Stream } from './feed.ts';
 import { firstAfter, HighWater, type Entry, type Log } from './log.ts';
+import type { Span } from './lost.ts';
 
 /** Whether the entry may be missing from what this operation has received. That then holds for all later operations. */
 type Excuse = (entry: Entry, operation: Pair) => boolean;
@@ -37,43 +50,95 @@ class Slice {
 
 const positionsShown = 3;
 
-/** Reports each kind of violation once. Markers do not advance the check of changes, so a wrong one hides nothing. */
+interface Context {
+  readonly log: Log;
+  readonly bounds: Bounds;
+  /** The changes before this position may have been discarded on request by the end of the operation. */
+  readonly compactedBefore: (operation: Pair) => Position;
+  /** The same if streams need not say so, and otherwise the beginning. */
+  readonly trimmedBefore: (operation: Pair) => Position;
+}
+
+/** Reports each class of violation once. Markers do not advance the check of changes, so a wrong one hides nothing. */
 class StreamCheck {
   readonly stream: Stream;
   readonly findings = new Map<string, Finding>();
+  readonly spans: Span[] = [];
   /** The position of the last change so far. */
   reached: Position;
   #marked: Position;
   readonly #log: Log;
+  readonly #context: Context;
   readonly #slice: Slice;
   readonly #received = new Set<string>();
   /** All that the stream ever delivers, which tells a late change from a missing one. */
   readonly #eventually: ReadonlySet<string>;
   readonly #end: Position;
 
-  constructor(stream: Stream, log: Log, slice: Slice) {
+  constructor(stream: Stream, context: Context, slice: Slice) {
     const changes = stream.messages.flatMap((message) => message.changes);
     this.stream = stream;
     this.reached = this.#marked = stream.after;
-    this.#log = log;
+    this.#log = context.log;
+    this.#context = context;
     this.#slice = slice;
     this.#eventually = new Set(changes.map(changeId));
     this.#end = changes.reduce((last, { position }) => later(last, position), stream.after);
   }
 
-  check(message: Message, isTrimmed: Excuse): void {
-    const { by, changes, upTo, compacted, mustReach } = message;
+  check(message: Message): void {
+    const { by, changes, upTo, compacted, deadline } = message;
+    const from = later(later(this.reached, this.#marked), this.#context.trimmedBefore(by));
     if (changes.length > 0) this.#checkChanges(message);
     else if (upTo !== undefined) this.#checkMarker(upTo, by);
-    if (compacted !== undefined && !isAfter(compacted, this.reached)) {
-      const clause = `was ended for a compaction up to ${this.#at(compacted)}, though it had reached ${this.#at(this.reached)}`;
-      this.#report('needless-compaction', compacted, clause, [by]);
+    const to = later(this.reached, this.#marked);
+    if (isAfter(to, from)) this.spans.push({ stream: this.stream, by, from, to });
+    if (compacted !== undefined) this.#checkCompaction(compacted, by);
+    if (deadline !== undefined) this.#checkDeadline(deadline, by);
+  }
+
+  #checkCompaction(compacted: Position, by: Pair): void {
+    const { entries, guarantees, feed } = this.#log;
+    const ended = `was ended for a compaction up to ${this.#at(compacted)}`;
+    if (!isAfter(compacted, this.reached)) {
+      this.#report('needless-compaction', compacted, `${ended}, though it had reached ${this.#at(this.reached)}`, [by]);
+      return;
     }
+    if (guarantees.autoCompacts || (feed.nemesisCompactsFrom ?? Infinity) < acknowledgedAt(by)) return;
+    // A log need not begin at 0, so only a change that is gone shows a compaction.
+    const last = entries[firstAfter(entries, compacted) - 1];
+    if (last === undefined || isAfter(this.#context.compactedBefore(by), last.position)) return;
+    const clause = `${ended}, though no client had asked to discard ${this.#at(last.position)} (if the server may do so by itself, set autoCompacts)`;
+    this.#report('unrequested-compaction', compacted, clause, [by, last.by]);
+  }
+
+  #checkDeadline(deadline: Deadline, by: Pair): void {
+    const [missing] = this.#overdue(deadline, this.#context.trimmedBefore(by));
+    if (missing === undefined) return;
+    const [kind, state] =
+      deadline.ended === ''
+        ? ['stalled', 'stayed open after the faults, but']
+        : ['unavailable', `ended (${deadline.ended}); its watcher kept trying after the faults, but`];
+    this.#report(kind, missing.position, `${state} was never notified that ${missing.text}`, [by, missing.by]);
+  }
+
+  *#overdue(
+    { mustReach, mustReceive }: Deadline,
+    trimmed: Position,
+  ): Iterable<{ readonly position: Position; readonly text: string; readonly by: Pair }> {
+    const { log, bounds } = this.#context;
     const { entries } = this.#slice;
-    const last = mustReach && entries[firstAfter(entries, mustReach) - 1];
-    if (last && isAfter(last.position, later(this.reached, this.#marked)) && !isTrimmed(last, by)) {
-      const clause = `stayed open after the faults, but was never notified that ${this.#text(last)}`;
-      this.#report('stalled', last.position, clause, [by, last.by]);
+    const writes = mustReceive.flatMap(([key, value]) => {
+      const update = key.startsWith(this.stream.prefix) ? log.writerOf(key, value) : undefined;
+      return update && bounds.proofOf(update) ? { key, value, update, floor: bounds.ofUpdate(update).floor } : [];
+    });
+    const last = entries[firstAfter(entries, writes.map(({ floor }) => floor).reduce(later, mustReach)) - 1];
+    if (last && isAfter(last.position, later(this.reached, this.#marked)) && !isAfter(trimmed, last.position))
+      yield { ...last, text: this.#text(last) };
+    for (const { key, value, update, floor } of writes) {
+      if (log.placed.has(update) || isAfter(later(this.stream.after, trimmed), floor)) continue;
+      if (log.guarantees.coalesces && log.next(key, floor) !== undefined) continue;
+      yield { position: floor, text: `${processOf(update.by)} had set ${key} to ${formatValue(value)}`, by: update.by };
     }
   }
 
@@ -86,7 +151,6 @@ class StreamCheck {
       this.reached = later(this.reached, change.position);
     }
     this.reached = later(this.reached, upTo ?? from);
-    if (this.findings.has('missed')) return;
     const missing = this.#gapAfter(from, by);
     const [first] = missing;
     if (first === undefined) return;
@@ -152,67 +216,47 @@ class StreamCheck {
     proof: [Pair, ...Pair[]],
     details: Partial<Finding> = {},
   ): void {
-    if (this.findings.has(kind)) return;
+    const id = `${kind} ${details.about ?? ''}`;
+    if (this.findings.has(id)) return;
     const finding = findingOf(kind, `${this.stream.description} and ${clause}`, ...proof);
-    this.findings.set(kind, { ...finding, ...details, feedStream: this.stream.name, feedPosition: position });
+    this.findings.set(id, { ...finding, ...details, ...locationOf(this.stream, position) });
   }
 }
 
 function positionsOf(changes: readonly Change[]): string {
   const all = [...new Set(changes.map(({ position }) => formatPosition(position)))];
-  const parts = changes.every(({ position }) => position.length === 1) ? inRanges(all.map(Number)).split(', ') : all;
+  const parts = changes.every(({ position }) => position.length === 1 && typeof position[0] === 'number')
+    ? inRanges(all.map(Number)).split(', ')
+    : all;
   return parts.length > positionsShown ? `${parts.slice(0, positionsShown).join(', ')} and more` : parts.join(', ');
 }
 
-/** The values under all prefixes of the key. */
-function* underPrefixes<Value>(byPrefix: ReadonlyMap<string, Value>, key: string): Iterable<Value> {
-  for (let length = 0; length <= key.length; length++) {
-    const value = byPrefix.get(key.slice(0, length));
-    if (value !== undefined) yield value;
-  }
-}
-
-export function checkStreams(log: Log): readonly Finding[] {
+export function checkStreams(
+  log: Log,
+  bounds: Bounds,
+): { readonly findings: readonly Finding[]; readonly spans: readonly Span[] } {
   const { streams, compactions } = log.feed;
   const { coalesces, trimsSilently } = log.guarantees;
-  const trimmed = new HighWater();
-  for (const { by, before } of trimsSilently ? compactions : []) trimmed.add(indexOf(by), before, by);
-  const isTrimmed: Excuse = ({ position }, by) => trimmed.hasPassed(position, acknowledgedAt(by));
-  const isCoalesced = log.replacements(() => coalesces);
-  const isExcused: Excuse = (entry, by) => isTrimmed(entry, by) || isCoalesced(entry, by);
+  const requested = new HighWater();
+  for (const { by, before } of compactions) requested.add(indexOf(by), before, by);
+  const compactedBefore = (by: Pair): Position => requested.before(acknowledgedAt(by))?.position ?? beginning;
+  const context: Context = {
+    log,
+    bounds,
+    compactedBefore,
+    trimmedBefore: trimsSilently ? compactedBefore : () => beginning,
+  };
+  const isCoalesced = bounds.replacements(() => coalesces);
+  const isExcused: Excuse = (entry, by) => isAfter(context.trimmedBefore(by), entry.position) || isCoalesced(entry, by);
   const slices = new Map(streams.map(({ prefix }) => [prefix, new Slice(isExcused)]));
   for (const entry of log.entries) for (const slice of underPrefixes(slices, entry.key)) slice.entries.push(entry);
 
-  const checks = streams.map((stream) => new StreamCheck(stream, log, slices.get(stream.prefix) as Slice));
+  const checks = streams.map((stream) => new StreamCheck(stream, context, slices.get(stream.prefix) as Slice));
   const deliveries = checks.flatMap((check) => check.stream.messages.map((message) => ({ check, message })));
   deliveries.sort((a, b) => acknowledgedAt(a.message.by) - acknowledgedAt(b.message.by));
-  for (const { check, message } of deliveries) check.check(message, isTrimmed);
-  return [...checks.flatMap(({ findings }) => [...findings.values()]), ...lostUpdates(log, checks, isExcused)];
-}
-
-/** Finds writes that were acknowledged without a position, and are in no stream, though one covers all that they can have. */
-function* lostUpdates(log: Log, checks: readonly StreamCheck[], isExcused: Excuse): Iterable<Finding> {
-  /** By prefix and start: the stream that gets furthest among those that start no later. */
-  const furthest = new Map<string, { readonly position: Position; readonly check: StreamCheck }[]>();
-  for (const check of checks.toSorted((a, b) => compare(a.stream.after, b.stream.after))) {
-    const { prefix, after } = check.stream;
-    const steps = furthest.get(prefix) ?? [];
-    furthest.set(prefix, steps);
-    if (isAfter(check.reached, steps.at(-1)?.check.reached ?? after)) steps.push({ position: after, check });
-  }
-  for (const update of log.feed.updates) {
-    const { by, requested, reported } = update;
-    if (!isOk(by) || reported !== null || log.positionOf(update) !== undefined) continue;
-    const [floor, position] = [log.floorOf(by), log.ceilingOf(update)];
-    for (const [key, value] of requested)
-      for (const steps of value === null ? [] : underPrefixes(furthest, key)) {
-        const check = steps[firstAfter(steps, floor) - 1]?.check;
-        const last = check?.stream.messages.at(-1)?.by;
-        if (!check || !last || isAfter(position, check.reached)) continue;
-        if (isExcused({ position: floor, key, value, by }, last)) continue;
-        const write = `${processOf(by)} had set ${key} to ${formatValue(value)} before ${describePosition(log.feed, position)}`;
-        const reason = `${check.stream.description} and was not notified that ${write}`;
-        yield { ...findingOf('lost', reason, last, by), feedStream: check.stream.name, feedPosition: position };
-      }
-  }
+  for (const { check, message } of deliveries) check.check(message);
+  return {
+    findings: checks.flatMap(({ findings }) => [...findings.values()]),
+    spans: checks.flatMap(({ spans }) => spans),
+  };
 }

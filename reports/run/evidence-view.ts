@@ -62,6 +62,7 @@ const drawn: ReadonlySet<string> = new Set([
   'misses',
   'feedStream',
   'feedPosition',
+  'feedPositionDigits',
   'unmet',
 ]);
 const withoutDrawn = (finding: Fields): Fields =>

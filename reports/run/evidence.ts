@@ -62,6 +62,7 @@ const usable: { readonly [Name in Exclude<keyof Finding, Needed>]-?: (value: unk
   known: only(isText),
   feedStream: only(isText),
   feedPosition: only((value) => isListOf(value, isIndex)),
+  feedPositionDigits: only((value) => isListOf(value, isText)),
   misses: only((value) => isListOf(value, isText)),
   repeats: only(isIndex),
   sideBySide: only(isSideBySide),

@@ -17,7 +17,11 @@ const schema = `syntax = "proto3";
   message Entry { string key = 1; int32 revision = 3; string value = 5; }
   message Event { bool isDelete = 1; Entry entry = 2; }
   message Header { int32 revision = 3; }
-  message Response { Header header = 1; int32 id = 2; bool created = 3; bool canceled = 4; int32 compacted = 5; repeated Event events = 11; }`;
+  message Response { Header header = 1; int32 id = 2; bool created = 3; bool canceled = 4; int32 compacted = 5; string reason = 6; repeated Event events = 11; }`;
+
+type WatchRequest =
+  | { readonly create: { id: number; key: string; end: string; start: number; notify: boolean } }
+  | { readonly progress: object };
 
 interface WatchResponse {
   readonly header: { readonly revision: number };
@@ -25,6 +29,7 @@ interface WatchResponse {
   readonly created: boolean;
   readonly canceled: boolean;
   readonly compacted: number;
+  readonly reason: string;
   readonly events: readonly {
     readonly isDelete: boolean;
     readonly entry: { readonly key: string; readonly revision: number; readonly value: string };
@@ -48,13 +53,20 @@ function openStream({ host }: ServerNode, types: Root) {
     te: 'trailers',
   };
   const stream = session.request(headers).on('error', () => undefined);
+  // gRPC ends a stream with its error in the trailers, or in the headers if it has sent no message.
+  let endReason = 'the server has closed the stream';
+  for (const event of ['response', 'trailers'])
+    stream.on(event, ({ 'grpc-message': message = '' }: Readonly<Record<string, string>>) => {
+      if (message !== '') endReason += `: ${message}`;
+    });
+  const unconfirmed: number[] = [];
   const chunks = (stream as AsyncIterable<Buffer>)[Symbol.asyncIterator]();
   const queues = new Map<number, WatchResponse[]>();
   let buffered = Buffer.alloc(0);
   let reading: Promise<void> | null = null;
   async function read(): Promise<void> {
     const chunk = await chunks.next();
-    if (chunk.done === true) throw new Error('the server has closed the stream');
+    if (chunk.done === true) throw new Error(endReason);
     buffered = Buffer.concat([buffered, chunk.value]);
     while (buffered.length >= headerBytes && buffered.length >= headerBytes + buffered.readUInt32BE(1)) {
       const end = headerBytes + buffered.readUInt32BE(1);
@@ -62,14 +74,16 @@ function openStream({ host }: ServerNode, types: Root) {
         .lookupType('Response')
         .decode(buffered.subarray(headerBytes, end)) as unknown as WatchResponse;
       buffered = buffered.subarray(end);
-      if (response.created) queues.set(response.id, response.canceled ? [response] : []);
+      // etcd confirms watches in order, and the response for one that it rejects lacks its id.
+      if (response.created) queues.set(unconfirmed.shift() ?? response.id, response.canceled ? [response] : []);
       else if (response.id === allWatches) for (const queue of queues.values()) queue.push(response);
       else queues.get(response.id)?.push(response);
     }
     reading = null;
   }
   return {
-    send(request: object): void {
+    send(request: WatchRequest): void {
+      if ('create' in request) unconfirmed.push(request.create.id);
       const body = types.lookupType('Request').encode(request).finish();
       const frame = Buffer.concat([Buffer.alloc(headerBytes), body]);
       frame.writeUInt32BE(body.length, 1);
@@ -101,9 +115,12 @@ export async function watchClient(
       stream ??= openStream(node, types);
       stream.send({ create: { id, key: prefix || 'a', end: `${prefix}~`, start: (after ?? 0) + 1, notify: markers } });
       for (;;) {
-        const { header, events, compacted, canceled } = await stream.next(id);
-        if (compacted > 0) yield { compacted: compacted - 1 };
-        if (canceled) return;
+        const { header, events, compacted, canceled, reason } = await stream.next(id);
+        if (compacted > 0) {
+          yield { compacted: compacted - 1 };
+          return;
+        }
+        if (canceled) throw new Error(`etcd has cancelled the watch: ${reason || 'it gave no reason'}`);
         const changes = events.map(
           ({ isDelete, entry }) => [entry.revision, entry.key, isDelete ? null : Number(entry.value)] as const,
         );

@@ -35,11 +35,12 @@ export function mistakeIn(f: string, answer: unknown): string | null {
   if (wanted !== null && (answer === undefined || answer === null || Number.isNaN(answer))) {
     return `"${f}" returned ${String(answer)}, expected ${wanted}: ${isMissing}`;
   }
-  const found = nonDataIn(answer, depthMax);
+  const found = nonDataIn(answer);
   return found === null ? null : `"${f}" returned ${found}`;
 }
 
-function nonDataIn(value: unknown, depth: number): string | null {
+/** The first part of the value that is no plain data, with advice; null if there is none. */
+export function nonDataIn(value: unknown, depth = depthMax): string | null {
   if (typeof value === 'function') return 'a function: are the parentheses of a call missing?';
   if (typeof value === 'bigint') return 'a BigInt: write "Number(value)" or "String(value)"';
   if (typeof value !== 'object' || value === null || 'toJSON' in value) return null;

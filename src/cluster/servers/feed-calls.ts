@@ -1,10 +1,12 @@
 /** The calls by which the workload `feed` uses a client's `watch`. `feed-streams.ts` serves them in the client process. */
 
-import type { FeedMessage, FeedWatch } from '../../../systems/feed.ts';
+import type { FeedMessage, FeedWatch, WideFeedPosition } from '../../../systems/feed.ts';
 
 export interface FeedCalls {
   /** Starts `copies` equal watches. A slow consumer reads from them only during a `take`. */
-  'feed:subscribe'(options: Omit<FeedWatch, 'signal'> & { readonly copies: number; readonly isSlow: boolean }): null;
+  'feed:subscribe'(
+    options: Omit<FeedWatch<WideFeedPosition>, 'signal'> & { readonly copies: number; readonly isSlow: boolean },
+  ): null;
   /** Waits for `ms`, and returns what has arrived since the last call. Copies that got the same have one entry. */
   'feed:take'(options: { readonly ms: number; readonly requestsMarker: boolean }): Promise<readonly Delivery[]>;
   /** The client's connections receive nothing for `ms`, and are then reset. Returns how many there are. */
@@ -12,7 +14,9 @@ export interface FeedCalls {
 }
 
 export interface Delivery {
-  readonly messages: readonly FeedMessage[];
+  readonly messages: readonly FeedMessage<WideFeedPosition>[];
   /** Why the stream has ended. */
   readonly ended?: string;
+  /** It ended by throwing `Refused`. */
+  readonly isRefused?: true;
 }

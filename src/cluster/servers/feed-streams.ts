@@ -5,18 +5,22 @@ import { subscribe } from 'node:diagnostics_channel';
 import { setMaxListeners } from 'node:events';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FeedClient, FeedMessage, FeedWatch } from '../../../systems/feed.ts';
+import type { FeedClient, FeedMessage, FeedWatch, WideFeedPosition } from '../../../systems/feed.ts';
 import type { ServerClient } from '../../../systems/server.ts';
 import { messageOf } from '../../core/errors.ts';
-import { ClientMistake, isBug, isMistake } from './answers.ts';
+import { isObject } from '../../core/json.ts';
+import { ClientMistake, isBug, isMistake, nonDataIn } from './answers.ts';
 import type { FeedCalls } from './feed-calls.ts';
 
 /** Each of many copies stops reading after this many messages, which bounds the history. */
 const crowdMessagesMax = 10;
 
+type Client = FeedClient<WideFeedPosition>;
+
 interface Inbox {
-  readonly messages: FeedMessage[];
+  readonly messages: FeedMessage<WideFeedPosition>[];
   ended?: string;
+  isRefused?: true;
 }
 
 /** The streams of all clients in this process. */
@@ -39,7 +43,7 @@ export class FeedStreams {
     const [sockets, stop] = [new Set<Socket>(), new AbortController()];
     const client = await this.#sockets.run(sockets, create);
     setMaxListeners(0, stop.signal);
-    this.#clients.set(client, { calls: this.#callsOf(client as FeedClient, sockets, stop.signal), stop });
+    this.#clients.set(client, { calls: this.#callsOf(client as Client, sockets, stop.signal), stop });
     return client;
   }
 
@@ -53,7 +57,7 @@ export class FeedStreams {
     if (client !== undefined) this.#clients.get(client)?.stop.abort();
   }
 
-  #callsOf(client: FeedClient, sockets: Set<Socket>, signal: AbortSignal): FeedCalls {
+  #callsOf(client: Client, sockets: Set<Socket>, signal: AbortSignal): FeedCalls {
     let inboxes: readonly Inbox[] = [];
     let pause: PromiseWithResolvers<void> | null = null;
     signal.addEventListener('abort', () => pause?.resolve());
@@ -86,14 +90,16 @@ export class FeedStreams {
   }
 
   async #consume(
-    client: FeedClient,
-    options: FeedWatch,
+    client: Client,
+    options: FeedWatch<WideFeedPosition>,
     inbox: Inbox,
     limit: number,
     untilRead: () => unknown,
   ): Promise<void> {
     try {
       for await (const message of client.watch(options)) {
+        const nonData = nonDataIn(message);
+        if (nonData !== null) throw new ClientMistake(`it yielded ${nonData}`);
         this.#hasDelivered = true;
         if (inbox.messages.push(message) >= limit || 'compacted' in message) break;
         await untilRead();
@@ -102,6 +108,7 @@ export class FeedStreams {
       inbox.ended = 'closed';
     } catch (thrown) {
       inbox.ended = messageOf(thrown);
+      if (isObject(thrown) && thrown['isRefused'] === true) inbox.isRefused = true;
       // Under faults, a library that works may throw a TypeError too.
       if (isMistake(thrown) || (isBug(thrown) && !this.#hasDelivered && !options.signal.aborted))
         this.#mistake ??= `"watch" threw an error: ${inbox.ended}`;

@@ -1,9 +1,10 @@
 /** The checker for change feeds, on the operations of the workload `feed`. */
 
-import { acknowledgedAt, indexOf, type DataKind, type Finding } from '../../../checkers/data/data-checker.ts';
+import { acknowledgedAt, indexOf, isOk, type DataKind, type Finding } from '../../../checkers/data/data-checker.ts';
 import { checkFeed } from '../../../checkers/feed/check.ts';
 import { defaultGuarantees, type Guarantees } from '../../../checkers/feed/feed.ts';
-import { objection, parseFeed, repeatedWrite } from '../../../checkers/feed/operations.ts';
+import { nemesisCompactsFrom, objection, parseFeed, repeatedWrite } from '../../../checkers/feed/operations.ts';
+import { fieldsOf, listOf, textOf } from '../../core/json.ts';
 import { count } from '../../history/format.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { feedPicture } from './picture.ts';
@@ -18,19 +19,32 @@ function firstOfEachKind(findings: readonly Finding[], operations: readonly Pair
   }));
 }
 
+/** Whether each watcher's last wait for the final changes has tested its stream. Recorded histories have no such waits. */
+function finalCoverage(operations: readonly Pair[]): { readonly unchecked?: string | null } {
+  const reasons = new Map<string, string>();
+  for (const pair of operations) {
+    const { watcher, drainsWithinS } = fieldsOf(pair.invocation.value);
+    if (drainsWithinS === undefined) continue;
+    const reason = textOf(fieldsOf(listOf(pair.completion?.value).at(-1))['unchecked']);
+    reasons.set(textOf(watcher), isOk(pair) ? reason : 'a watcher was interrupted before it had caught up');
+  }
+  return reasons.size === 0 ? {} : { unchecked: [...reasons.values()].find((reason) => reason !== '') ?? null };
+}
+
 export const feedKind: DataKind<'changes' | 'streams' | 'delivered', Guarantees> = {
   description: 'changes that a stream missed, repeated or reordered; wrong markers; positions that fall or conflict',
   operations: ['change', 'read', 'watch', 'compact'],
   options: defaultGuarantees,
   isWhole: true,
   objection,
-  examine(operations, guarantees) {
-    const feed = parseFeed(operations, guarantees);
+  examine(operations, guarantees, _healthyFromNs, history) {
+    const feed = { ...parseFeed(operations, guarantees), nemesisCompactsFrom: nemesisCompactsFrom(history) };
     const doubt = repeatedWrite(feed);
     const { log, findings } = checkFeed(feed, guarantees);
     const messages = feed.streams.flatMap((stream) => stream.messages);
     return {
       doubt,
+      ...finalCoverage(operations),
       findings: doubt === null ? firstOfEachKind(findings, operations) : [],
       counts: {
         changes: log.entries.length,

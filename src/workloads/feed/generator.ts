@@ -120,7 +120,7 @@ export function finalOperations(
     polls(featuresOf(seed).disconnect > 0 ? movingWatchers : [], { silenceMs: finalSilenceMs }),
     lift(['a0', 'b0'].map((key) => ({ f: 'change', key, value: { changes: [[key, 0]], bytes: 0, isFinal: true } }))),
     drain,
-    // For the watchers that had to resume.
+    // A node may serve only now, and a stream may have revealed a later change.
     drain,
   );
 }

@@ -13,7 +13,7 @@ import {
 } from '../../../checkers/feed/feed.ts';
 import type { Change, Feed, Position, Stream } from '../../../checkers/feed/feed.ts';
 import { firstAfter, Log, type Entry } from '../../../checkers/feed/log.ts';
-import { objection, parseFeed } from '../../../checkers/feed/operations.ts';
+import { isPosition, objection, parseFeed, parsePosition } from '../../../checkers/feed/operations.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import type { Mark, Picture } from '../../../checkers/picture.ts';
 import { formatValue } from '../../core/json.ts';
@@ -33,8 +33,9 @@ const columnsMax = 10;
 const streamsMax = 6;
 
 /** The kinds of finding whose position is that of a change which did not arrive, and that of a message without changes. */
-const gaps = ['missed', 'marker-over-gap', 'stalled'];
-const wrongNotices = ['marker-before-start', 'falling-marker', 'needless-compaction', 'lost'];
+const gaps = ['missed', 'marker-over-gap', 'stalled', 'unavailable'];
+const wrongCompactions = ['needless-compaction', 'unrequested-compaction'];
+const wrongNotices = ['marker-before-start', 'falling-marker', 'lost', ...wrongCompactions];
 const shortLabels: Readonly<Record<string, string>> = {
   'before-start': 'too old',
   'out-of-order': 'late',
@@ -49,6 +50,11 @@ interface Column extends Entry {
 
 const labelOf = ({ key, value }: Change): string => (value === null ? `delete ${key}` : `${key}=${formatValue(value)}`);
 
+function positionOf(finding: Finding | undefined): Position | undefined {
+  const position = finding?.feedPosition ?? finding?.feedPositionDigits;
+  return isPosition(position) ? parsePosition(position) : undefined;
+}
+
 function changeMarks(
   feed: Feed,
   stream: Stream,
@@ -58,7 +64,7 @@ function changeMarks(
   const received = stream.messages.flatMap(({ by, changes }) => changes.map((change) => ({ ...change, by })));
   const byId = Map.groupBy(received, changeId);
   const end = received.reduce((last, { position }) => later(last, position), stream.after);
-  const { kind = '', feedPosition: wrongAt = unbounded } = wrong ?? {};
+  const [kind, wrongAt] = [wrong?.kind ?? '', positionOf(wrong) ?? unbounded];
   return columns.flatMap((column): readonly Mark[] => {
     const { position, key, from, to } = column;
     const cell = { name: describeChange(feed, column), row: 'first', from, to };
@@ -101,9 +107,10 @@ function noticeMarks({ messages }: Stream, columns: readonly Column[], wrong: Fi
     ];
   };
   const markers = messages.flatMap(({ by, upTo }) => (upTo ? marks(upTo, 'marker', 'marker', indexOf(by)) : []));
-  if (wrong?.feedPosition === undefined || !wrongNotices.includes(wrong.kind)) return markers;
-  const label = wrong.kind === 'lost' ? 'after loss' : wrong.kind === 'needless-compaction' ? 'compacted' : 'marker';
-  return [...markers, ...marks(wrong.feedPosition, label, 'violation', wrong.operation)];
+  const wrongAt = positionOf(wrong);
+  if (wrong === undefined || wrongAt === undefined || !wrongNotices.includes(wrong.kind)) return markers;
+  const label = wrong.kind === 'lost' ? 'after loss' : wrongCompactions.includes(wrong.kind) ? 'compacted' : 'marker';
+  return [...markers, ...marks(wrongAt, label, 'violation', wrong.operation)];
 }
 
 export function feedPicture(
@@ -116,7 +123,7 @@ export function feedPicture(
   );
   const { entries } = new Log(feed, defaultGuarantees);
   const response = feed.responses.find(({ by }) => indexOf(by) === wrong?.operation);
-  const centre = wrong?.feedPosition ?? response?.upTo ?? response?.changes[0]?.position ?? unbounded;
+  const centre = positionOf(wrong) ?? response?.upTo ?? response?.changes[0]?.position ?? unbounded;
   const start = Math.max(0, Math.min(firstAfter(entries, centre) - columnsMax / 2, entries.length - columnsMax));
   const columns = entries
     .slice(start, start + columnsMax)

@@ -4,7 +4,7 @@
  */
 
 import { isMessage } from '../../../checkers/feed/operations.ts';
-import type { FeedMessage } from '../../../systems/feed.ts';
+import type { FeedMessage, WideFeedPosition } from '../../../systems/feed.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Delivery, FeedCalls } from '../../cluster/servers/feed-calls.ts';
@@ -12,7 +12,14 @@ import { formatValue, type Fields } from '../../core/json.ts';
 import type { ProtocolClient } from '../protocol-client.ts';
 import { serverServiceClient } from '../server-client.ts';
 import type { Completion } from '../workload.ts';
-import { furthest, isBeyond, type Cursor, type KnownPositions } from './positions.ts';
+import {
+  furthest,
+  hasRoundedPosition,
+  isBeyond,
+  positionAdvice,
+  type Cursor,
+  type KnownPositions,
+} from './positions.ts';
 
 const prefixes: Readonly<Record<string, string>> = { moving: '', 'moving-a': 'a', 'moving-b0': 'b0' };
 export const movingWatchers = Object.keys(prefixes);
@@ -32,7 +39,7 @@ export interface Poll {
   readonly markers?: true;
   /** The connection then falls silent for this long, and breaks. */
   readonly silenceMs?: number;
-  /** Waits until the stream has caught up or ended. */
+  /** Waits until the watcher has caught up, and resumes the streams that end meanwhile. */
   readonly drainsWithinS?: number;
   readonly isFinal?: true;
 }
@@ -41,8 +48,11 @@ const waitsMs = { usual: 5, backlog: 150, longest: 2000 } as const;
 /** A crowd starts at most this many positions back, or else it would fetch the whole log hundreds of times. */
 const crowdBacklogMax = 20;
 
+type Header = { readonly stream: string; readonly node: NodeId; readonly after: Cursor; readonly prefix: string };
+type Batch = Header & Fields;
+
 interface Subscription {
-  readonly header: { readonly stream: string; readonly node: NodeId; readonly after: Cursor; readonly prefix: string };
+  readonly header: Header;
   readonly client: ProtocolClient;
   readonly isCrowd: boolean;
 }
@@ -58,6 +68,8 @@ export class Watcher {
   #cursor: Cursor = null;
   /** The watcher then goes on at the boundary, as a real one would. */
   #wasCompacted = false;
+  /** The changes up to here were compacted before the watcher got them. */
+  #skippedTo: Cursor = null;
   #isBusy = false;
 
   constructor(name: string, known: KnownPositions, nextStream: () => number) {
@@ -73,6 +85,8 @@ export class Watcher {
     const node = this.#subscription?.header.node ?? home;
     try {
       const batches = await this.#receive(cluster, poll);
+      if (poll.drainsWithinS !== undefined)
+        return { type: 'ok', value: [...batches, ...(await this.#drain(cluster, home, poll.drainsWithinS))], node };
       if (poll.moves) this.close();
       // Before the first update, no position is known from which to count.
       const hasStart = typeof poll.from !== 'number' || poll.from <= 0 || this.#known.fromNewest(0) !== null;
@@ -94,7 +108,11 @@ export class Watcher {
     this.#subscription = null;
   }
 
-  async #subscribe(cluster: Cluster, home: NodeId, { from, copies = 1, markers }: Poll): Promise<Fields> {
+  async #subscribe(
+    cluster: Cluster,
+    home: NodeId,
+    { from, copies = 1, markers }: Omit<Poll, 'watcher'>,
+  ): Promise<Batch> {
     const known = this.#known;
     const named = { resume: this.#cursor, oldest: known.oldest, beginning: null };
     const isCrowd = copies > 1;
@@ -118,19 +136,58 @@ export class Watcher {
   async #receive(cluster: Cluster, { markers, drainsWithinS }: Poll): Promise<Fields[]> {
     const subscription = this.#subscription;
     if (subscription === null) return [];
-    const { header, isCrowd } = subscription;
+    const hasBacklog = subscription.isCrowd || this.#name === slowWatcher || drainsWithinS !== undefined;
+    return this.#take(cluster, subscription, hasBacklog ? waitsMs.backlog : waitsMs.usual, markers);
+  }
+
+  /** Unless the watcher catches up, the last batch says what it still lacks, or why that proves nothing. */
+  async #drain(cluster: Cluster, home: NodeId, withinS: number): Promise<Fields[]> {
     const { clock } = cluster;
-    const goal = this.#known.newestUnder(header.prefix);
-    const hasBacklog = isCrowd || this.#name === slowWatcher || drainsWithinS !== undefined;
-    const batches = await this.#take(cluster, subscription, hasBacklog ? waitsMs.backlog : waitsMs.usual, markers);
-    const lags = (): boolean => this.#subscription !== null && isBeyond(goal, this.#cursor);
-    if (drainsWithinS === undefined || !lags() || !(await serves(cluster, header.node))) return batches;
-    const endMs = clock.now() + 1000 * drainsWithinS;
-    for (let ms: number = waitsMs.backlog; lags() && clock.now() < endMs; ms = Math.min(2 * ms, waitsMs.longest))
-      batches.push(...(await this.#take(cluster, subscription, ms)));
-    if (!lags()) return batches;
+    const batches: Fields[] = [];
+    const resume = async (at: NodeId): Promise<Header> => {
+      const batch = await this.#subscribe(cluster, at, { from: 'resume' });
+      batches.push(batch);
+      return { stream: batch.stream, node: batch.node, after: batch.after, prefix: batch.prefix };
+    };
+    let header = this.#subscription?.header ?? (await resume(home));
+    const { node, prefix } = header;
+    const endWith = (fields: Fields): Fields[] => [...batches, { ...header, messages: [], ...fields }];
+    const notServing = {
+      unchecked: `${node} served no read after the faults, so its watchers did not have to catch up`,
+    };
+    if (this.#lags(prefix) && !(await serves(cluster, node))) return endWith(notServing);
+
+    const first = header;
+    let endMs = clock.now() + 1000 * withinS;
+    for (let ms: number = waitsMs.backlog; this.#lags(prefix); ms = Math.min(2 * ms, waitsMs.longest)) {
+      // The first stream may take long to notice a dead connection, and a server may end each stream after a few changes.
+      const hasAdvanced =
+        isBeyond(this.#cursor, header.after) && isBeyond(this.#known.newestUnder(prefix), header.after);
+      if (this.#subscription === null && (header === first || hasAdvanced))
+        [endMs, ms] = [clock.now() + 1000 * withinS, waitsMs.backlog];
+      if (clock.now() >= endMs) break;
+      if (this.#subscription === null) header = await resume(node);
+      if (this.#subscription === null) await clock.sleep(ms);
+      else batches.push(...(await this.#take(cluster, this.#subscription, ms)));
+    }
+    const { ended, isRefused } = batches.at(-1) ?? {};
+    const [mustReach, write] = [this.#known.newestUnder(prefix), this.#known.undeliveredUnder(prefix)];
+    const wasSkipped = this.#skippedTo !== null && !isBeyond(mustReach, this.#skippedTo);
+    const skipped = wasSkipped && { unchecked: `${node} compacted the last changes before a watcher got them` };
+    if (!this.#lags(prefix)) return skipped ? endWith(skipped) : batches;
     this.close();
-    return [...batches, { ...header, messages: [], mustReach: goal }];
+    if (isRefused === true) return endWith({ unchecked: `${node} refused watches after the faults` });
+    if (!(await serves(cluster, node))) return endWith(notServing);
+    return endWith({
+      mustReach,
+      ...(write !== null && { mustReceive: [write] }),
+      ...(ended !== undefined && { ended }),
+      ...skipped,
+    });
+  }
+
+  #lags(prefix: string): boolean {
+    return isBeyond(this.#known.newestUnder(prefix), this.#cursor) || this.#known.undeliveredUnder(prefix) !== null;
   }
 
   async #take(
@@ -145,11 +202,13 @@ export class Watcher {
     const deliveries =
       error === undefined ? (value as unknown as readonly Delivery[]) : [{ messages: [], ended: error }];
     const messages = deliveries.flatMap((delivery) => delivery.messages);
-    const malformed = messages.find((message) => !isMessage(message));
+    const malformed = messages.find((message) => !isMessage(message) || hasRoundedPosition(message));
     if (isCrowd || malformed !== undefined || deliveries.some(({ ended }) => ended !== undefined)) this.close();
     if (malformed !== undefined) {
       const expected = '{ changes: [[position, key, value], …] }, { upTo: position } or { compacted: position }';
-      clients?.mistakes?.report(`"watch" yielded ${formatValue(malformed)}, and has to yield ${expected}`);
+      clients?.mistakes?.report(
+        `"watch" yielded ${formatValue(malformed)}, and has to yield ${expected} (${positionAdvice})`,
+      );
       return [];
     }
     for (const message of messages) this.#advance(message);
@@ -158,11 +217,12 @@ export class Watcher {
       .map((delivery, i) => ({ ...header, ...(i > 0 && { stream: `${header.stream}.${i}` }), ...delivery }));
   }
 
-  #advance(message: FeedMessage): void {
+  #advance(message: FeedMessage<WideFeedPosition>): void {
     const { changes, upTo, compacted } = { changes: [], upTo: null, compacted: null, ...message };
     this.#known.add(changes);
     this.#known.onCompacted(compacted);
     this.#wasCompacted = compacted !== null;
+    this.#skippedTo = furthest(this.#skippedTo, compacted);
     this.#cursor = furthest(this.#cursor, compacted ?? upTo ?? changes.at(-1)?.[0] ?? null);
   }
 }

@@ -2,7 +2,7 @@
 
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { isChangeResult, isReadResult } from '../../../checkers/feed/operations.ts';
-import type { FeedChange, FeedOptions } from '../../../systems/feed.ts';
+import type { FeedChange, FeedOptions, FeedUpdate } from '../../../systems/feed.ts';
 import type { Json, NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { fieldsOf, isFields } from '../../core/json.ts';
@@ -13,15 +13,18 @@ import { serverServiceClient } from '../server-client.ts';
 import type { Client, Workload } from '../workload.ts';
 import { feedKind } from './checker.ts';
 import { compaction, feedOperations, finalOperations } from './generator.ts';
-import { KnownPositions, type Cursor } from './positions.ts';
+import { hasRoundedPosition, KnownPositions, positionAdvice, type Cursor } from './positions.ts';
 import { Watcher, type Poll } from './watchers.ts';
 
 const results: ExpectedResults = {
   change: {
-    expected: 'return [[position, key, value], …] with whole numbers in the positions, or nothing',
-    accepts: isChangeResult,
+    expected: `return [[position, key, value], …] or nothing (${positionAdvice})`,
+    accepts: (result) => isChangeResult(result) && !hasRoundedPosition({ changes: result }),
   },
-  read: { expected: 'return the value, or { value, position, upTo }', accepts: isReadResult },
+  read: {
+    expected: `return the value, or { value, position, upTo } (${positionAdvice})`,
+    accepts: (result) => isReadResult(result) && !hasRoundedPosition(result),
+  },
 };
 
 interface RunState {
@@ -65,7 +68,9 @@ function open(cluster: Cluster, home: NodeId): Client {
         return { ...response, value };
       }
       const response = await command({ f, value: value as Json });
-      if (response.type === 'ok') known.add((response.value ?? []) as readonly FeedChange[]);
+      if (response.type !== 'ok') return response;
+      if (response.value === null) known.addUnreported((value as unknown as FeedUpdate).changes);
+      else known.add(response.value as readonly FeedChange[]);
       return response;
     },
     close,
@@ -86,7 +91,9 @@ export function feedWorkload(options: FeedOptions = {}): Workload {
     generator: (run) => feedOperations(run, options),
     finalGenerator: (run, keys) => finalOperations(options, run, keys),
     settledFor: (check, kind) =>
-      check === 'feed' && kind === 'stalled' ? ({ value }) => fieldsOf(value)['isFinal'] === true : null,
+      check === 'feed' && ['stalled', 'unavailable'].includes(kind)
+        ? ({ value }) => fieldsOf(value)['isFinal'] === true
+        : null,
     open,
     promise: passes(checker),
     checkers: () => [checker],

@@ -51,7 +51,7 @@ const areTriples = (value: Json | undefined, fits: (triple: readonly Json[]) => 
   value !== undefined && isList(value) && value.every((one) => isList(one) && one.length === 3 && fits(one));
 
 const resultOf = ({ completion }: Pair): Fields => fieldsOf(completion?.value);
-const revisionOf = ({ upTo }: Response): number => upTo?.[0] ?? 0;
+const revisionOf = ({ upTo }: Response): number => Number(upTo?.[0] ?? 0);
 const changeAt = (revision: Json | undefined, key: string, value: Json): Change => ({
   position: [Number(revision)],
   key,
@@ -99,7 +99,7 @@ function readsOf(response: Response, keys: readonly string[]): readonly Read[] {
 }
 
 /** A key that does not exist was modified at revision 0. */
-const foundAt = (revision = 0): Read['found'] => (revision === 0 ? null : { position: [revision] });
+const foundAt = (revision: number | bigint = 0): Read['found'] => (revision === 0 ? null : { position: [revision] });
 
 const isPoll = ({ by, mayLag }: Response): boolean => mayLag === true && resultOf(by)['compacted'] === undefined;
 

@@ -26,7 +26,9 @@ export function client({ host, settings: { bug } }: Pick<ServerNode, 'host' | 's
     read: (key) => call('read', key),
     async *watch({ after, prefix, signal }) {
       if (bug === 'type-error') throw new TypeError('events is not iterable');
-      if (bug === 'text-position') yield { upTo: '1' as never };
+      if (bug === 'text-position') yield { upTo: '1-0' as never };
+      if (bug === 'rounded-position') yield { upTo: 2 ** 60 };
+      if (bug === 'bigint-position') yield { upTo: 1n as never };
       for (let last: number | 'now' = after ?? 0; ; await sleep(100, null, { signal })) {
         const messages: AsyncIterable<{ changes: FeedChange<number>[] }> = responses(['watch', last, prefix], signal);
         try {

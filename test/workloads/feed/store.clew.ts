@@ -1,6 +1,7 @@
 import { clientProgram } from '../../../src/cluster/servers/client-program.ts';
 import { defineSystem } from '../../../systems/define.ts';
 import { client } from './client.ts';
+import { withVariant } from './variants.ts';
 
 const program = clientProgram({ command: ['node', `${import.meta.dirname}/client-program.ts`] });
 
@@ -11,5 +12,5 @@ export const system = defineSystem({
   sizes: [1],
   port: 7000,
   run: ({ settings: { bug = 'none' } }) => ({ command: ['node', `${import.meta.dirname}/server.ts`, bug as string] }),
-  client: (node) => (node.settings['program'] === true ? program(node) : client(node)),
+  client: (node) => (node.settings['program'] === true ? program(node) : withVariant(client(node), node.settings)),
 });

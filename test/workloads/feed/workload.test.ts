@@ -17,6 +17,7 @@ import { runSeed } from '../../../src/search/fuzz/work.ts';
 import type { CampaignAsked } from '../../../src/store/campaign.ts';
 import { checkedInNoRun, sumOfChecks } from '../../../src/store/check-totals.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
+import { dataChecker } from '../../../src/workloads/index.ts';
 import { system as definition } from './store.clew.ts';
 
 const system = `${import.meta.dirname}/store.clew.ts`;
@@ -55,13 +56,31 @@ it.each([
   [{ bug: 'no-tombstones' }, 'feed: missed (delete)'],
   [{ bug: 'no-tombstones', program: true }, 'feed: missed (delete)'],
   [{ bug: 'resumes-from-now' }, 'feed: stalled'],
+  [{ bug: 'no-tombstones', positions: 'wide' }, 'feed: missed (delete)'],
+  [{ later: 'fails' }, 'feed: unavailable'],
+  [{ later: 'closes', positions: 'none' }, 'feed: unavailable'],
+  [{ later: 'hangs', positions: 'none' }, 'feed: stalled'],
+  [{ later: 'compacts' }, 'feed: unrequested-compaction'],
 ])('a run with %j fails as %s', async (settings, failure) => {
   expect((await run(settings)).failures.map(classOf)).toContain(failure);
 });
 
 it.each([
+  [{ positions: 'none' }, { status: 'passed' }],
+  [{ positions: 'wide' }, { status: 'passed' }],
+  [{ later: 'ends-after-each' }, { status: 'passed' }],
+  [{ later: 'refuses' }, { status: 'not-checked', reason: 'n1 refused watches after the faults' }],
+])('a run with %j has no failure, and its final state is %j', async (settings, check) => {
+  const { failures, history } = await run(settings);
+  expect(failures).toEqual([]);
+  expect(dataChecker('feed').check(history).checks).toMatchObject([check]);
+});
+
+it.each([
+  ['rounded-position', 'a position is a whole number below 2^53, a string of digits'],
+  ['bigint-position', 'it yielded a BigInt'],
   ['type-error', '"watch" threw an error: events is not iterable'],
-  ['text-position', '"watch" yielded {"upTo":"1"}, and has to yield'],
+  ['text-position', '"watch" yielded {"upTo":"1-0"}, and has to yield'],
 ])('the mistake %s in a client is a usage error', async (bug, message) => {
   await expect(run({ bug })).rejects.toThrow(message);
 });
