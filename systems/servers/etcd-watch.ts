@@ -42,8 +42,8 @@ const allWatches = -1;
 const headerBytes = 5;
 
 /** It reads from the connection only when a watch asks for more. */
-function openStream({ host }: ServerNode, types: Root) {
-  const session = connect(`http://${host}:2379`).on('error', () => undefined);
+function openStream(address: string, types: Root) {
+  const session = connect(`http://${address}`).on('error', () => undefined);
   // A machine that loses power closes no connection.
   session.on('connect', (_session, socket) => socket.setKeepAlive(true, 1000));
   const headers = {
@@ -103,7 +103,8 @@ function openStream({ host }: ServerNode, types: Root) {
 let parsed: Root | undefined;
 
 export async function watchClient(
-  node: ServerNode,
+  { host }: Pick<ServerNode, 'host'>,
+  port = 2379,
 ): Promise<Pick<FeedClient<number>, 'watch' | 'requestMarker' | 'close'>> {
   requirePeers('the system etcd-feed');
   const types = (parsed ??= (await import('protobufjs')).default.parse(schema).root);
@@ -112,7 +113,7 @@ export async function watchClient(
   return {
     async *watch({ after, prefix, markers }) {
       const id = ++watches;
-      stream ??= openStream(node, types);
+      stream ??= openStream(`${host}:${port}`, types);
       stream.send({ create: { id, key: prefix || 'a', end: `${prefix}~`, start: (after ?? 0) + 1, notify: markers } });
       for (;;) {
         const { header, events, compacted, canceled, reason } = await stream.next(id);
