@@ -3,7 +3,7 @@
  *
  * | operation | invocation | completion |
  * |---|---|---|
- * | `put-if-absent` | the value | `ok`: null or true if it was put; otherwise the existing value, or false |
+ * | `put-if-absent` | the value | `ok`: null, true or the value if it was put; otherwise the existing value, or false |
  * | `contains` | null | `ok`: true or false |
  * | `delete-if-there` | null | `ok`: whether the key existed |
  * | `get-and-put`, `get-and-delete` | the value; null | `ok`: the previous value |
@@ -18,7 +18,7 @@ import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { byKey, impossible, type Model, type ModelOperation, textHash } from './model.ts';
 import { emptyIsAbsent } from './emptied.ts';
-import { kvCalls, storeCalls } from './vocabulary.ts';
+import { changeDoubt, kvCalls, storeCalls } from './vocabulary.ts';
 import { changes, replyOf, REQUEST, requestOf, type Condition, type Request, type Step } from './requests.ts';
 import { evidenceOf, type Evidence } from './revisions.ts';
 import { neededInStore } from './store-needs.ts';
@@ -74,7 +74,9 @@ function storeOf(one: Model<Json>, traits: Traits): Model<Store> {
     init: { entries: new Map(), revision: 0, done: 0, hash: 0 },
     objection(operation) {
       if (operation.f !== REQUEST)
-        return storeCalls.of(operation.f) === undefined ? (one.objection?.(operation) ?? null) : null;
+        return storeCalls.of(operation.f) === undefined
+          ? (one.objection?.(operation) ?? null)
+          : resultObjection(operation);
       const request = requestOf(operation.input);
       if (request === null) return `not a valid store request: ${formatValue(operation.input)}`;
       const isOfMany = [...request.then, ...request.else].some(([what]) => what === 'range');
@@ -127,18 +129,32 @@ function storeOf(one: Model<Json>, traits: Traits): Model<Store> {
   };
 }
 
+/** Redis responds with 1 and 0 for true and false. Only its own name for a put says that a number is no existing value. */
+function resultOf({ f, output }: ModelOperation): Json {
+  if (output !== 0 && output !== 1) return output;
+  return ['contains', 'delete-if-there'].includes(storeCalls.known(f)) || /^set.?nx$/i.test(f) ? output === 1 : output;
+}
+
+/** An objection to a result that does not say whether the key existed, or null. */
+function resultObjection(operation: ModelOperation): string | null {
+  const { f, output, outcome } = operation;
+  if (outcome !== 'ok' || !['contains', 'delete-if-there'].includes(storeCalls.known(f))) return null;
+  return typeof resultOf(operation) === 'boolean' ? null : `${f} returns true or false, not ${formatValue(output)}`;
+}
+
 /**
  * The value of a key after one of `storeCalls`. If the value is `""` and `mayBeAbsent`, the result decides whether it
  * counts as absent.
  */
 function afterMore(value: Json, operation: ModelOperation, mayBeAbsent: boolean): Json | typeof impossible {
-  const { f, input, output, outcome } = operation;
+  const { f, input, outcome } = operation;
+  const output = resultOf(operation);
   const isKnown = outcome === 'ok';
   const saysWhether = !isKnown || output === (value !== null) || (mayBeAbsent && output === false);
   const saysWhat = !isKnown || equal(output, value) || (mayBeAbsent && output === null);
   switch (storeCalls.known(f)) {
     case 'put-if-absent':
-      if (mayBeAbsent && (saysWhat || output === true)) return input;
+      if (mayBeAbsent && (saysWhat || changeDoubt({ ...operation, output }) === null)) return input;
       return !isKnown || (value !== null && (output === false || equal(output, value))) ? value : impossible;
     case 'contains':
       return saysWhether ? value : impossible;
@@ -158,7 +174,7 @@ function describeMore({ f, key, input, output, outcome }: ModelOperation): strin
     case 'put-if-absent':
       return `wrote ${where} = ${formatValue(input)} if there was none${got}`;
     case 'contains':
-      return output === true ? `found ${where}` : `missed ${where}`;
+      return output === true || output === 1 ? `found ${where}` : `missed ${where}`;
     case 'get-and-put':
       return `wrote ${where} = ${formatValue(input)}${got}`;
     case 'delete-if-there':

@@ -4,6 +4,7 @@ import { jsonText } from '../../core/json.ts';
 import { MISMATCH, type Json } from '../operation.ts';
 import { FAIL, INFO, OK } from './history-builder.ts';
 import { isEmpty, plainName, type FieldReader } from './field-reader.ts';
+import { httpOutcome, httpStatusNames, type HttpOutcome } from './http-status.ts';
 import type { Success } from './unread.ts';
 import { errorNames, outcomeNamed } from './canonical-names.ts';
 
@@ -12,6 +13,8 @@ export interface CallEnd {
   readonly error?: string;
   /** The key does not exist. */
   readonly isMissing?: boolean;
+  /** It failed with an HTTP status that is a result for some operations. */
+  readonly refusal?: 'not-found' | 'precondition-failed';
   /** A dedicated success field. Programs that never set it write false. */
   readonly success?: Success;
 }
@@ -51,7 +54,17 @@ export function endOf(parts: readonly FieldReader[], isOpen: boolean, ignores: (
     else if (isMismatch(text)) end = { type: FAIL, error: MISMATCH };
     else end = { type: INFO, error: text };
   }
-  return isOpen ? { ...end, type: INFO, isMissing: false } : end;
+  const names = httpStatusNames.filter((name) => !ignores(name));
+  const status = parts.map((part) => part.known(httpOutcome, ...names)).find((one) => one !== undefined);
+  return isOpen ? { ...end, type: INFO, isMissing: false } : withStatus(end, status);
+}
+
+/** An error beside a status of failure only spells it out. Beside 200 it may say that the response was cut off. */
+function withStatus(end: CallEnd, status: HttpOutcome = 'ok'): CallEnd {
+  if (status === 'ok') return end;
+  if (status === 'unknown') return { type: INFO };
+  if (status === 'refused') return { type: FAIL, error: 'refused' };
+  return { type: FAIL, error: status, refusal: status };
 }
 
 /** Whether a response is a bare acknowledgement. */

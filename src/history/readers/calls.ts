@@ -58,13 +58,15 @@ interface Parts {
 }
 
 /** Translates a record for one kind of operation. */
-type Reading = (parts: Parts, end: CallEnd, key: string) => Omit<Call, 'key'>;
+type Reading = (parts: Parts, end: CallEnd, key: string, f: string) => Omit<Call, 'key'>;
 
 /** By operation name, without word separators. */
 const readings: Readonly<Record<string, Reading>> = {
   ...Object.fromEntries(readNames.map((name) => [name, readCall(name)])),
   ...Object.fromEntries(['cas', 'compareandset', 'compareandswap'].map((name) => [name, casCall])),
   ...Object.fromEntries(['delete', 'del', 'remove', 'erase'].map((name) => [name, deleteCall])),
+  ...Object.fromEntries(['putifabsent', 'insertifabsent', 'setnx'].map((name) => [name, createCall])),
+  ...Object.fromEntries(['getandput', 'getandset', 'getset'].map((name) => [name, swapCall])),
   rangequery: rangeCall,
 };
 
@@ -114,7 +116,7 @@ export function callOf(record: FieldReader, isOpen: boolean, at: number, ignores
   );
   const reading = versionedCall(f, parts) ?? readings[plainName(f)] ?? otherCall(f);
   const call = withRevision(
-    reading(parts, end, keyed ?? ''),
+    reading(parts, end, keyed ?? '', f),
     keyed ?? '',
     response ?? (request === record ? record : null),
   );
@@ -164,6 +166,8 @@ function answerOf({ record, request, response }: Parts): Json | undefined {
 const ending = ({ type, error }: CallEnd): Pick<Call, 'type' | 'error'> =>
   error === MISMATCH ? { type: INFO, error: NO_SUCCESS } : { type, ...(error === undefined ? {} : { error }) };
 
+const hasMismatch = ({ error, refusal }: CallEnd): boolean => error === MISMATCH || refusal === 'precondition-failed';
+
 function readCall(f: string): Reading {
   return (parts, end) => {
     const { request, response } = parts;
@@ -177,6 +181,7 @@ function readCall(f: string): Reading {
       response === null && (answer === undefined || (answer === 'ok' && !isEmpty(request.peek(...valueNames))));
     const value = isValue ? request.value(...valueNames) : answer;
     request.unused(value ?? null, ...valueNames);
+    if (end.refusal === 'not-found') return { f, input: null, output: null, type: OK };
     const ended = ending(end);
     const output = ended.type === OK && isFound ? (value ?? null) : null;
     const isZeroValue = output === '' && response !== null && !response.has(...foundNames);
@@ -192,7 +197,7 @@ function casCall({ record, request, response }: Parts, end: CallEnd): Omit<Call,
   response?.known(isBoolean, ...foundNames);
   response?.unused(input[1] ?? null, ...valueNames);
   const isDifferent =
-    answer === false || end.error === MISMATCH || (response ?? record).known(isBoolean, 'swapped') === false;
+    answer === false || hasMismatch(end) || (response ?? record).known(isBoolean, 'swapped') === false;
   const cas = { f: 'cas', input, output: input };
   if (isDifferent) return { ...cas, type: FAIL, error: MISMATCH };
   // An unrecognised result may be a rejection, even if the user ignores the field.
@@ -215,8 +220,23 @@ function deleteCall(parts: Parts, end: CallEnd): Omit<Call, 'key'> {
   const wasThere = parts.response?.known(count, ...foundNames, 'deleted', 'count');
   if (wasThere !== undefined && isKnown) return { f: 'delete-if-there', input: null, output: wasThere, ...ended };
   const answer = answerOf(parts);
+  if (end.refusal === 'not-found') return { f: 'delete-if-there', input: null, output: false, type: OK };
   if (answer === undefined || !isKnown || isDone(answer)) return { f: 'delete', input: null, output: null, ...ended };
   return { f: 'get-and-delete', input: null, output: answer, ...ended };
+}
+
+/** A put that succeeds only if the key is absent. Without a result, the outcome says whether it did. */
+function createCall(parts: Parts, end: CallEnd, key: string, f: string): Omit<Call, 'key'> {
+  const existed = parts.response?.known(isBoolean, ...foundNames) === true;
+  const call = otherCall(f)(parts, end, key, f);
+  if (end.refusal === 'precondition-failed') return { f, input: call.input, output: false, type: OK };
+  return answerOf(parts) === undefined ? { ...call, output: !existed } : call;
+}
+
+/** Without a result, it tells no more than a put. */
+function swapCall(parts: Parts, end: CallEnd, key: string, f: string): Omit<Call, 'key'> {
+  const call = otherCall(f)(parts, end, key, f);
+  return answerOf(parts) === undefined ? { ...call, f: 'put' } : call;
 }
 
 /** Counts the keys in a range. Some programs include the end of the range. */
@@ -260,7 +280,7 @@ function versionedCall(f: string, { record, request, response }: Parts): Reading
   if (response === null || request === record || !request.has('version')) return null;
   if (readNames.includes(f)) {
     return (parts, end, key) => {
-      const read = readCall(f)(parts, end, key);
+      const read = readCall(f)(parts, end, key, f);
       const version = response.known(isNumber, 'version');
       const result = { value: read.output, ...(version === undefined ? {} : { version }) };
       return { ...read, f: 'request', input: { then: [['get', key]] }, output: { results: [result] } };
@@ -272,7 +292,7 @@ function versionedCall(f: string, { record, request, response }: Parts): Reading
       if: [[key, 'version', request.value('version') ?? 0]],
       then: [['put', key, request.value(...valueNames) ?? null]],
     };
-    const isKnown = end.type === OK || end.error === MISMATCH;
+    const isKnown = end.type === OK || hasMismatch(end);
     return {
       f: 'request',
       input,

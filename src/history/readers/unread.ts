@@ -6,6 +6,7 @@
 import { canonical, formatValue } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
 import { plainName } from './field-reader.ts';
+import { isHttpSuccess } from './http-status.ts';
 import { isTimeName, lastingNs } from './canonical-names.ts';
 
 export interface Unread {
@@ -111,7 +112,7 @@ export class Account {
 
   /** Records an unrecognised field. `matters` is false if it can only be the reason for a failure. */
   add(name: string, value: Json, matters: boolean, place: () => string): void {
-    if (value === null) return;
+    if (value === null || isHttpSuccess(name, value)) return;
     const lastsNs = lastingNs(name, value);
     const isLasting = lastsNs !== undefined;
     if (isLasting && matters && !this.ignores(name)) this.lastsNs ??= lastsNs;
