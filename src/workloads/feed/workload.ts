@@ -85,6 +85,7 @@ export function feedWorkload(options: FeedOptions = {}): Workload {
     needs: ['change', 'read', 'watch'],
     updates: ['change'],
     background: ['watch', 'compact'],
+    isExcused: ({ f, value }) => f === 'compact' && fieldsOf(value)['before'] === null,
     nonFatalChecks: [checker.name],
     maintenance: { f: 'compact', draw: (key, prng) => compaction(key, prng, options) },
     reads: plainReads,

@@ -11,6 +11,7 @@ export const system = defineSystem({
   survives: ['pause'],
   sizes: [1],
   port: 7000,
+  settlesWithinS: 10,
   run: ({ settings: { bug = 'none' } }) => ({ command: ['node', `${import.meta.dirname}/server.ts`, bug as string] }),
   client: (node) => (node.settings['program'] === true ? program(node) : withVariant(client(node), node.settings)),
 });
