@@ -138,6 +138,7 @@ export const kafka: DataKind<Counted, KafkaOptions> = {
         ...contradictions(logs),
         ...lostOf(transactions.filter(isCommitted)),
         ...earlyPolls(transactions, sender),
+        ...unsentMessages(logs, sender),
         ...leaps(operations, transactions, logs),
         ...behind.filter(({ ns }) => lagMs !== null && ns > lagMs * 1e6).map(lagFinding),
         ...cycles(transactions, sender),
@@ -200,21 +201,24 @@ function lostWrites(
       if (by !== undefined && offset > (highest.get(key)?.offset ?? -1)) highest.set(key, { offset, by: by.pair });
     }
   }
-  return committed.flatMap(({ pair, sent }) =>
-    sent.flatMap((message): readonly Finding[] => {
+  return committed.flatMap(({ pair, sent: messages }) => {
+    const lastPolled = new Map(messages.flatMap((one, i) => (poller.has(textOf(one)) ? [[one.key, i] as const] : [])));
+    return messages.flatMap((message, i): readonly Finding[] => {
       const { key, value } = message;
       const last = Math.max(...(logs.get(key)?.offsetsOf.get(idOf(value)) ?? [Infinity]));
       const reached = highest.get(key);
       if (poller.has(textOf(message))) return [];
       const sent = `${processOf(pair)} sent ${formatValue(value)} to partition ${key}`;
-      if (reached === undefined || last > reached.offset) {
+      // Without an offset, it still precedes what its transaction sent later to the partition.
+      const isPassed = last === Infinity ? i < (lastPolled.get(key) ?? -1) : last <= (reached?.offset ?? -1);
+      if (reached === undefined || !isPassed) {
         const reason = `${sent}, and no consumer ever polled it`;
         return drained ? [{ kind: 'unseen', reason, operation: indexOf(pair), others: [] }] : [];
       }
-      const reason = `${sent} (offset ${last}), and no consumer polled it, though ${processOf(reached.by)} was at offset ${reached.offset}`;
+      const reason = `${sent}${last === Infinity ? '' : ` (offset ${last})`}, and no consumer polled it, though ${processOf(reached.by)} was at offset ${reached.offset}`;
       return [{ kind: 'lost-write', reason, operation: indexOf(reached.by), others: [indexOf(pair)] }];
-    }),
-  );
+    });
+  });
 }
 
 /** Polls of uncommitted messages: those of a failed transaction (G1a), or of the poller's own transaction. */
@@ -236,6 +240,24 @@ function earlyPolls(
       return [{ kind: 'G1a', reason, operation: indexOf(pair), others: [indexOf(by.pair)] }];
     });
   });
+}
+
+/** Polled messages that nobody sent. Those before a partition's first sent message may be older than the history. */
+function unsentMessages(logs: ReadonlyMap<string, Log>, sender: ReadonlyMap<string, Transaction>): readonly Finding[] {
+  const findings: Finding[] = [];
+  for (const { key, at, placeOf } of logs.values()) {
+    let hasBegun = false;
+    for (const offset of placeOf.keys())
+      for (const { value, by } of at.get(offset)?.values() ?? []) {
+        if (sender.has(textOf({ key, offset, value }))) hasBegun = true;
+        // An offset with two values has a finding already.
+        else if (hasBegun && at.get(offset)?.size === 1) {
+          const reason = `${processOf(by)} polled ${formatValue(value)} from partition ${key} (offset ${offset}), which no client had sent`;
+          findings.push(findingOf('unexpected', reason, by));
+        }
+      }
+  }
+  return findings;
 }
 
 interface Position {

@@ -20,6 +20,7 @@ import { isList, listOf, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { count } from '../../src/history/format.ts';
+import { isEmpty } from '../../src/history/readers/field-reader.ts';
 import type { Checker, LesserPromise } from '../verdict.ts';
 import {
   acknowledgedAt,
@@ -174,6 +175,21 @@ function wrongElements({ appends, reads, isErased }: KeyHistory): readonly Findi
   return [...findings.values()];
 }
 
+/**
+ * Values of a register that no client had asked to write. An empty one, such as 0, may be its initial value. The check of
+ * isolation judges the reads of transactions.
+ */
+function wrongValues({ appends, writes, reads, isErased }: KeyHistory): readonly Finding[] {
+  if (appends.length > 0 || writes.length === 0 || isErased) return [];
+  const requestedAt = new Map(writes.toReversed().map((write) => [idOf(write.value), beganAt(write)]));
+  return reads
+    .filter(({ value, by }) => !isEmpty(value) && by.invocation.f !== 'txn')
+    .filter(({ value, by }) => (requestedAt.get(idOf(value)) ?? Infinity) > acknowledgedAt(by))
+    .map(({ value, by }) =>
+      findingOf('unexpected', `${readerOf(by)} read ${formatValue(value)}, which nobody had written`, by),
+    );
+}
+
 type Counted = 'acknowledged' | 'missing' | 'replaced' | 'read' | 'unread' | 'differing';
 
 const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
@@ -201,7 +217,8 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
       for (const write of acknowledged) writes.acknowledged.push(write);
       counts.acknowledged += acknowledged.length;
       counts.replaced += Math.max(0, key.writes.filter(({ by }) => isOk(by)).length - 1);
-      for (const finding of wrongElements(key)) findings.push({ ...finding, reason: `${where}${finding.reason}` });
+      for (const finding of [...wrongElements(key), ...wrongValues(key)])
+        findings.push({ ...finding, reason: `${where}${finding.reason}` });
       const answers = lastAnswers(key);
       if (acknowledged.length > 0) counts[answers.size === 0 ? 'unread' : 'read']++;
       if (answers.size === 0) for (const write of acknowledged) writes.unread.push(write);

@@ -135,7 +135,7 @@ export function disordered(answers: readonly Json[]): number {
     return [...(behind.get(from) ?? [])].some((next) => leadsTo(next, to, looked));
   };
   return answers.findIndex((answer) => {
-    const pieces = isList(answer) ? answer.map(formatValue) : [];
+    const pieces = isList(answer) ? answer.map(canonical) : [];
     return pieces.some((piece, i) => {
       const next = pieces[i + 1];
       if (next === undefined || behind.get(piece)?.has(next) === true) return false;

@@ -96,7 +96,14 @@ function check(history: History, settlesWithinS: number): StrongEventualVerdict 
     else reads.push({ ...read, ...answer });
   }
   const { diverged, compared } = divergences(reads);
-  facts.push(...diverged, ...unexpected(observed, reads), ...undelivered(observed, reads, settlesWithinS));
+  const hasIds = history.some(
+    ({ process, type, value }) => process !== 'nemesis' && type === 'invoke' && idOf(value) !== null,
+  );
+  facts.push(
+    ...diverged,
+    ...(hasIds ? unexpected(observed, reads) : []),
+    ...undelivered(observed, reads, settlesWithinS),
+  );
   const updates = new Map(
     observed.updates.map(({ key, value, invoked }) => [canonical([key, idOf(value)]), invoked] as const),
   );
@@ -168,7 +175,7 @@ function unexpected({ updates }: Observations, reads: readonly StateRead[]): rea
   }
   const findings: Fact[] = [];
   const known = new Set<string>();
-  for (const { key, node, seen, invoked, completed } of made.size === 0 ? [] : reads) {
+  for (const { key, node, seen, invoked, completed } of reads) {
     for (const id of seen) {
       const text = canonical([key, id]);
       if ((made.get(text) ?? Infinity) < completed || known.has(text)) continue;

@@ -54,8 +54,8 @@ export const guardedRegister: Model<Guarded> = {
   describe: (state) =>
     state === null ? 'not written' : `${formatValue(state.value)}, written with token ${state.token}`,
   describeOperation({ f, key, input, output }) {
-    const { token, value } = (f === 'read' ? output : input) as unknown as NonNullable<Guarded>;
     if (f === 'read' && output === null) return `read ${keyValueText(key, 'nothing')}`;
+    const { token, value } = (f === 'read' ? output : input) as unknown as NonNullable<Guarded>;
     const what =
       f === 'read' ? `read ${keyValueText(key, formatValue(value))}` : `wrote ${keyValueText(key, formatValue(value))}`;
     return `${what} with token ${token}`;

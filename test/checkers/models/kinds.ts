@@ -20,6 +20,7 @@ export const kinds: readonly Kind[] = [
   kind('register from 0', plain.from(0, plain.register), withInit(models.register, 0)),
   kind('kv', plain.kv, models.kv),
   kind('kv from "a"', plain.from('a', plain.kv), withInit(models.kv, 'a')),
+  kind('guarded-register', plain.guardedRegister, models['guarded-register']),
   kind('append-list', plain.appendList, models['append-list']),
   kind('append-list from [0, 3]', plain.from([0, 3], plain.appendList), withInit(models['append-list'], [0, 3])),
   kind('counter', plain.counter, models.counter),

@@ -73,6 +73,46 @@ export const kv: Plain = {
   lie: (random) => random.pick([null, '', 'a', 'b', 'ab', 'ba', 'aab']),
 };
 
+/** The further operations of `kv`. Clients report the result of `put-if-absent` in several ways. */
+export const store: Plain = {
+  init: null,
+  call(random) {
+    const f = random.pick([
+      'get',
+      'put-if-absent',
+      'put-if-absent',
+      'contains',
+      'get-and-put',
+      'get-and-delete',
+      'delete-if-there',
+    ]);
+    return { f, input: f.includes('put') ? random.pick(['a', 'b']) : null };
+  },
+  results(state, { f, input }) {
+    if (f === 'put-if-absent')
+      return (state === null ? [null, true, input] : [false, state]).map((output) => ({
+        state: state ?? input,
+        output,
+      }));
+    const output = f.startsWith('get') ? state : state !== null;
+    return [{ state: f === 'get' || f === 'contains' ? state : input, output }];
+  },
+  lie: (random, _f, output) => (typeof output === 'boolean' ? !output : random.pick([null, 'a', 'b'])),
+};
+
+const guarded = (random: Random): Json => ({ token: random.int(3), value: random.int(2) });
+const guardOf = (value: Json): number => (value as { token: number } | null)?.token ?? 0;
+
+export const guardedRegister: Plain = {
+  init: null,
+  call: (random) => (random.int(2) === 0 ? { f: 'read', input: null } : { f: 'write', input: guarded(random) }),
+  results(state, { f, input }) {
+    if (f === 'read') return [{ state, output: state }];
+    return [guardOf(input) < guardOf(state) ? { state, outcome: 'refused' } : { state: input }];
+  },
+  lie: (random) => random.pick([null, guarded(random)]),
+};
+
 export const appendList: Plain = {
   init: [],
   call(random) {
