@@ -36,6 +36,8 @@ export class ClusterView {
   #lastAttemptMs = 0;
   readonly #target: Pick<NemesisTarget, 'isCut' | 'state'>;
   readonly #probes = new Map<NodeId, Record<string, unknown>>();
+  /** The shards that each node last reported, also while it does not respond. */
+  readonly #shards = new Map<NodeId, readonly string[]>();
   readonly #down = new Set<NodeId>();
   /** The calls in flight, with null for those that are no update. */
   readonly #pending = new Map<Operation['process'], Operation | null>();
@@ -60,6 +62,11 @@ export class ClusterView {
     } else if (kind === 'probe' && name === 'members' && typeof detail === 'string') this.members = detail;
     else if (kind === 'probe' && statusProbes.has(name)) {
       this.#probes.set(node, { ...this.#probes.get(node), [name]: detail });
+      if (name === 'leads' && Array.isArray(detail))
+        this.#shards.set(
+          node,
+          detail.map((shard) => JSON.stringify(shard)),
+        );
       this.hasLeaders ||= name === 'role' && isLeading(detail) && this.nodes.includes(node);
     }
   }
@@ -137,8 +144,13 @@ export class ClusterView {
   watchSuccessor(victims: readonly NodeId[]): () => NodeId | undefined {
     // The leaders of other shards, and a deposed leader that has yet to notice, are no successors.
     const before = new Map(this.leaders().map((node) => [node, this.statusOf(node)]));
+    const shardsOf = (node: NodeId) => this.#shards.get(node) ?? [];
+    const vacant = victims.flatMap(shardsOf);
+    const takesShard = (node: NodeId) => vacant.length === 0 || shardsOf(node).some((shard) => vacant.includes(shard));
     return () => {
-      const found = this.leaders().find((node) => !victims.includes(node) && before.get(node) !== this.statusOf(node));
+      const found = this.leaders()
+        .filter(takesShard)
+        .find((node) => !victims.includes(node) && before.get(node) !== this.statusOf(node));
       this.hasFailedOver ||= found !== undefined;
       return found;
     };
