@@ -18,7 +18,7 @@ function shortList(list: string, named: ReadonlySet<string>): string {
 
 /** Of a long quotation of a program's last output, it keeps the error that also names the failure's class. */
 export function shortCrash(sentence: string): string {
-  const ended = sentence.length > reasonMax ? whyEnded(sentence) : null;
+  const ended = sentence.length > reasonMax ? whyEnded(sentence, { withErrorField: true }) : null;
   return ended?.isError === true ? `${ended.how}: ${ended.line}` : sentence;
 }
 

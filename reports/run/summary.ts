@@ -116,6 +116,14 @@ const headlines: Readonly<Record<VerdictStatus, string>> = {
   placed: 'No model was required to hold',
 };
 
+/** How a checker's line is marked. A check that has failed gets no check mark, even if it is only a warning. */
+export function markOf({ answer, verdict }: CheckerLine): { symbol: string; word: string; colour: VerdictStatus } {
+  const isWarning = answer === 'valid' && verdict.checks?.some(({ status }) => status === 'failed') === true;
+  return isWarning
+    ? { symbol: '!', word: 'warning', colour: 'unknown' }
+    : { symbol: symbols[answer], word: answer, colour: answer };
+}
+
 const answerOf = (verdict: Verdict): VerdictStatus =>
   verdict.valid === true ? 'valid' : verdict.valid === false ? 'invalid' : 'unknown';
 
@@ -150,7 +158,8 @@ function reasonOf(
     const promised = spectrum?.promised ?? null;
     const title = spectrum?.models.find(({ model }) => model === promised)?.title ?? promised;
     const judged = title === null ? '' : ` The history was checked against the guarantee: ${title}.`;
-    return `${count(lines.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : `, and ${describeFaults(faults)}`}.${judged}`;
+    const passed = lines.filter((line) => markOf(line).colour === 'valid');
+    return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : `, and ${describeFaults(faults)}`}.${judged}`;
   }
   if (answer === 'placed') return lines[0]?.says ?? '';
   // Prefer the finding's explanation, which says the same without the anomaly names from the literature.

@@ -1,13 +1,12 @@
 /** The tables of a report: checkers, faults, operations, settings. */
 
-import { answerMark } from './banner.ts';
 import { isLinearizable } from './evidence.ts';
 import { evidenceView } from './evidence-view.ts';
 import { fateOf, type FaultInterval, targetsOf } from './fault-intervals.ts';
 import type { FaultFate } from '../../src/history/nemesis-record.ts';
 import { html, type Html } from '../html/html.ts';
 import { callOutcomes, type Row } from './operations.ts';
-import type { CheckerLine } from './summary.ts';
+import { markOf, type CheckerLine } from './summary.ts';
 import { duration, moment, number, shorten } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { truncateNames } from '../format/truncate.ts';
@@ -42,11 +41,13 @@ export function checkersTable(lines: readonly CheckerLine[], lineOf: (index: num
       </tr>
     </thead>
     <tbody>
-      ${lines.map(({ name, answer, says, verdict }) => {
+      ${lines.map((line) => {
+        const { name, says, verdict } = line;
+        const { symbol, word, colour } = markOf(line);
         const evidence = evidenceView(verdict, lineOf, isLinearizable(verdict) ? ['failures', 'findings'] : []);
         return html`<tr>
           <td class="nowrap">${name}</td>
-          <td>${answerMark(answer)}</td>
+          <td><span class="answer ${colour}">${symbol} ${word}</span></td>
           <td>
             ${says}${
               evidence !== null &&

@@ -4,7 +4,7 @@ import type { RunData } from '../../src/store/read.ts';
 import { leadSentences } from '../run/lead.ts';
 import { shareableRun } from '../run/shareable.ts';
 import { subjectOfRun } from '../run/subject.ts';
-import { summarise, symbols } from '../run/summary.ts';
+import { markOf, summarise, symbols } from '../run/summary.ts';
 import type { FaultFate } from '../../src/history/nemesis-record.ts';
 import { fateOf, targetsOf } from '../run/fault-intervals.ts';
 import { answerOf, describeOutcome, describeUnchecked, describeUndecided } from '../campaign/summary.ts';
@@ -59,9 +59,10 @@ export function renderGithub(data: RunData): string {
     '',
     row('Checker', 'Verdict', 'Why'),
     row('---', '---', '---'),
-    ...checkers.map(({ name, answer: one, says }) =>
-      row(plainMarkdown(name), `${symbols[one]} ${one}`, plainMarkdown(says)),
-    ),
+    ...checkers.map((line) => {
+      const { symbol, word } = markOf(line);
+      return row(plainMarkdown(line.name), `${symbol} ${word}`, plainMarkdown(line.says));
+    }),
     ...describeSkipped(summary.skipped).map((line) => row('', 'not checked', plainMarkdown(line))),
     '',
   ];

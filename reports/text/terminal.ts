@@ -11,7 +11,7 @@ import { debugCommand } from '../run/debug-command.ts';
 import { describeTraitors } from '../run/fault-intervals.ts';
 import { leadSentences } from '../run/lead.ts';
 import { explainCommand, subjectOfRun, describeWorld } from '../run/subject.ts';
-import { summarise, symbols, type VerdictStatus } from '../run/summary.ts';
+import { summarise, markOf, symbols, type VerdictStatus } from '../run/summary.ts';
 import { count, duration, number, shorten, visibleLine } from '../format/values.ts';
 import { stackLines } from '../stacks/text.ts';
 import { leadLines } from './lead.ts';
@@ -106,8 +106,10 @@ export function renderTerminal(
     ...(interrupted ? [] : remarks.map((remark) => yellow(`note: ${visibleLine(remark)}`))),
     ...(advice === null || interrupted ? [] : [`${bold('What to do:')} ${visibleLine(advice)}`]),
     '',
-    ...checkers.map(({ answer: one, says }, i) => {
-      return `  ${paint[one](symbols[one])} ${(names[i] ?? '').padEnd(nameWidth)}  ${says === reason ? 'see above' : visibleLine(shorten(says, saysMax))}`;
+    ...checkers.map((line, i) => {
+      const { says } = line;
+      const { symbol, colour } = markOf(line);
+      return `  ${paint[colour](symbol)} ${(names[i] ?? '').padEnd(nameWidth)}  ${says === reason ? 'see above' : visibleLine(shorten(says, saysMax))}`;
     }),
     ...(interrupted ? [] : describeSkipped(skipped)).map(
       (line) => `  ${yellow('– not checked:')} ${visibleLine(line)}`,

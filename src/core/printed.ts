@@ -1,6 +1,7 @@
 /** Summarizes a program's output, so that an error message can quote the lines that explain a crash. */
 
 import { attempt } from './errors.ts';
+import { fieldsOf, type Fields } from './json.ts';
 import { omitUndefined } from './omit-undefined.ts';
 
 export interface Printed {
@@ -40,12 +41,36 @@ export const jvmException = /^\S.* at [^\s()]+\((?:[\w$]+\.\w+(?::\d+)?|Native M
 const causedBy = /^Caused by: /;
 const omittedFrames = /^\s+\.\.\. \d+ (?:more|common frames omitted)$/;
 
+const fieldsIn = (line: string): Fields => (line.startsWith('{') ? attempt(() => JSON.parse(line) as Fields, {}) : {});
+
 /** The message in a JSON log line, as pino and winston write it. */
-export function messageIn(line: string): string {
-  if (!line.startsWith('{')) return line;
-  const found = attempt(() => JSON.parse(line) as Readonly<Record<string, unknown>> | null, null);
-  const text = found?.['msg'] ?? found?.['message'];
+export function messageIn(line: string, fields = fieldsIn(line)): string {
+  const text = fields['msg'] ?? fields['message'];
   return typeof text === 'string' && text !== '' ? text : line;
+}
+
+/** A logger's names for what is no error, for an error, and for a fatal one, with pino's numbers and MongoDB's letters. */
+const loggedLevels = [
+  [/^(?:trace|debug|info|notice|warn|warning|[1-4]0|[DIW]\d?)$/i, -1],
+  [/^(?:err|error|50|E)$/i, 1],
+  [/^(?:fatal|d?panic|crit|critical|alert|emerg|60|F)$/i, 2],
+] as const;
+/** A harmless level near the start of a line of text, with no word in capitals before it that could be the real one. */
+const harmlessLine = /^(?:(?![A-Z]{4}).){0,60}\b(?:(?:TRACE|DEBUG|INFO)\b|level=(?:trace|debug|info)\b)/;
+/** What `readLine` appends. It is no part of a failure's class, since it often has addresses and paths. */
+const errorField = / \(its error: .*\)$/;
+
+/** The text to quote, and its index in `levels`. A level that the logger has written counts more than the words. */
+function readLine(text: string): { readonly line: string; readonly level: number } {
+  const fields = fieldsIn(text);
+  const message = messageIn(text, fields);
+  const name = fields['level'] ?? fields['severity'] ?? fields['@level'] ?? fields['s'] ?? null;
+  const [, logged] = loggedLevels.find(([names]) => typeof name !== 'object' && names.test(String(name))) ?? [];
+  const level = logged ?? (harmlessLine.test(message) ? -1 : levelOf(message));
+  const error = fields['error'] ?? fields['err'];
+  const cause = fieldsOf(error)['message'] ?? error;
+  if (typeof cause !== 'string' || message === text || message.includes(cause)) return { line: message, level };
+  return { line: `${message} (its error: ${cause.replaceAll(/[\s|]+/g, ' ').slice(0, messageMax)})`, level };
 }
 
 /** Go prints a function, and its file on the next line. The first frame outside Go's runtime locates the panic. */
@@ -90,7 +115,7 @@ const redisCrash =
 
 export function withLine(printed: Printed, text: string): Printed {
   if (printed.isFinal === true) return printed;
-  const line = messageIn(text);
+  const { line, level } = readLine(text);
   const [, cause] = redisCrash.exec(line) ?? [];
   if (cause !== undefined) return { ...printed, uncaught: cause, isFinal: true };
   if (printed.goStack !== undefined) return withGoStack(printed, line);
@@ -108,7 +133,7 @@ export function withLine(printed: Printed, text: string): Printed {
     return { ...printed, ...omitUndefined({ uncaught: nonEmpty(printed.report) ?? lastErrorIn(printed.last) }) };
   }
   const opensFields = /^(?:\s+at |\[\w*Error\b).* \{$/.test(line);
-  const next = withEntry(printed, opensFields ? line.slice(0, -2) : line);
+  const next = withEntry(printed, opensFields ? line.slice(0, -2) : line, level);
   return { ...next, isInFields: opensFields, ...omitUndefined({ refusals: printed.refusals }) };
 }
 
@@ -125,7 +150,7 @@ const messageMax = 300;
 const continued = (first: string, line: string): string =>
   first.split('"').length % 2 === 0 && first.length < messageMax ? `${first} ${line}` : first;
 
-function withEntry(printed: Printed, line: string): Printed {
+function withEntry(printed: Printed, line: string, level: number): Printed {
   const { last, error, before, report } = printed;
   const { errorLevel = levelOf(error ?? '') } = printed;
   const previous = last.at(-1);
@@ -155,7 +180,7 @@ function withEntry(printed: Printed, line: string): Printed {
       return { last: last.slice(0, kept), error: before, before, isPlaced: false, report: reported };
     }
   }
-  const isWorse = levelOf(line) > errorLevel;
+  const isWorse = level > errorLevel;
   // The report ends after its stack.
   const reported =
     report === '' ? line : report === undefined || printed.isPlaced ? undefined : continued(report, line);
@@ -163,7 +188,7 @@ function withEntry(printed: Printed, line: string): Printed {
   return {
     last: all,
     error: isWorse ? line : error,
-    errorLevel: Math.max(errorLevel, levelOf(line)),
+    errorLevel: Math.max(errorLevel, level),
     before: error,
     isPlaced: false,
     ...omitUndefined({ report: reported }),
@@ -213,8 +238,8 @@ const staleMs = 1_000;
 const threadDeath = /^Exception in thread |^thread '.*panicked at /;
 
 export function withRecentOutput(recent: RecentOutput | null, text: string, atMs: number): RecentOutput {
-  const line = messageIn(text);
-  const isErrorLine = !refusal.test(line) && /^\S/.test(line) && (levelOf(line) >= 0 || named.test(line));
+  const { line, level } = readLine(text);
+  const isErrorLine = !refusal.test(line) && /^\S/.test(line) && (level >= 0 || named.test(line));
   const gapMs = atMs - (recent?.atMs ?? -Infinity);
   const isUncaught = threadDeath.test(line);
   if (recent?.isUncaught === true) {
@@ -245,15 +270,17 @@ export const placeAtEnd =
  * error, or else the first line of the highest severity. `isError` is false if no line looks like an error; `line` is
  * then just the last one. Null if the program printed nothing.
  */
-export function whyEnded(sentence: string) {
+export function whyEnded(sentence: string, { withErrorField = false } = {}) {
   const known = exact.exec(sentence)?.groups;
   if (known !== undefined) {
     const { how = '', uncaught } = known;
     return { how, line: uncaught ?? 'no error was printed', isError: uncaught !== undefined };
   }
-  const { how, first, last } = lastOutput.exec(sentence)?.groups ?? {};
+  const { how, first: firstError, last } = lastOutput.exec(sentence)?.groups ?? {};
   if (how === undefined || last === undefined) return null;
-  const lines = last.split(' | ');
+  const kept = (line: string): string => (withErrorField ? line : line.replace(errorField, ''));
+  const first = firstError && kept(firstError);
+  const lines = last.split(' | ').map(kept);
   // A JVM prints the root cause last, and may log its shutdown after that.
   const rootCause = [first ?? '', ...lines].findLast((line) => jvmException.test(line));
   if (rootCause !== undefined) return { how, line: rootCause.replace(causedBy, ''), isError: true };

@@ -34,6 +34,27 @@ test('a JSON log line is quoted by its message', () => {
   expect(said(line)).toBe('its last words: connect ECONNREFUSED 10.0.0.2:5432');
 });
 
+const shutdown = ['a', 'b', 'c', 'd'].join('\n');
+
+test.each([
+  '{"level":"info","msg":"error reporting is on"}',
+  '{"level":"warn","msg":"failed to reach a peer","error":"timeout"}',
+  '{"level":30,"msg":"failover is enabled"}',
+  '2026-01-01T10:00:00Z [INFO] failover is enabled',
+  'time=1 level=debug msg="no error"',
+])('%s is not the first error', (line) => {
+  expect(said(`${line}\n${shutdown}`)).toBe('its last words: a | b | c | d');
+});
+
+test.each([
+  '{"level":"fatal","msg":"opening the log","error":"crc mismatch"}',
+  '{"level":50,"msg":"opening the log","err":{"message":"crc mismatch"}}',
+])('the first error %s is quoted with its cause, which is no part of the class', (line) => {
+  const text = said(`could not connect\n${line}\n${shutdown}`);
+  expect(text).toContain('its first error: opening the log (its error: crc mismatch);');
+  for (const quote of [text, said(line)]) expect(whyEnded(`it ended: ${quote}`)?.line).toBe('opening the log');
+});
+
 test.each([
   [
     "Promise.reject(Object.assign(new Error('no way'), { severity: 'FATAL', a: 1, b: 2, c: 3, d: 4 }))",

@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest';
+import { markOf, type CheckerLine } from '../../../reports/run/summary.ts';
+import { failedClaim } from '../../../src/runner/claims.ts';
+
+it('a guarantee that did not hold gets no check mark, although it is not claimed', () => {
+  const line: CheckerLine = { name: 'replicas-agree', answer: 'valid', says: '', verdict: { valid: true } };
+  const verdict = failedClaim({}, 'replicas-agree', 'n2 has other data');
+  expect(markOf(line).symbol).toBe('✓');
+  expect(markOf({ ...line, verdict })).toMatchObject({ symbol: '!', word: 'warning' });
+});
