@@ -8,6 +8,9 @@ import { stoppedRegisters } from '../sites/stack.ts';
 import { AioContext, AioContexts, aioRequestsMax, eventBytes } from './context.ts';
 import { keyAt, submit } from './requests.ts';
 
+/** Linux refuses a ring above 256 MiB, with two events for each request, before it looks at the machine's limit. */
+const ringRequestsMax = 2 ** 28 / eventBytes / 2;
+
 /** A context belongs to an address space, so the child of a `fork` has none. */
 function contextOf({ kernel, memory }: Thread, id: number): AioContext {
   for (const context of kernel.subsystem(AioContexts).all)
@@ -39,7 +42,7 @@ export const aioCalls: Syscalls = {
   io_setup(thread, size, idAt) {
     const { kernel, memory, process } = thread;
     const { all, reserved } = kernel.subsystem(AioContexts);
-    if (memory.readLong(idAt) !== 0 || size <= 0) return E.EINVAL;
+    if (memory.readLong(idAt) !== 0 || size <= 0 || size > ringRequestsMax) return E.EINVAL;
     if (reserved + size > aioRequestsMax) return E.EAGAIN;
     // A read-only address must fail before there is a context.
     memory.write(idAt, longs(0));

@@ -23,6 +23,7 @@ static void on_aio_signal(int number) { puts("handler"); }
 CASE(aio_contexts) {
   NEEDS_AIO;
   aio_context_t other = 0;
+  RAW(io_setup, (1 << 22) + 1, &other), RAW(io_setup, 1 << 30, &other);
   RAW(io_setup, 8, &aio), RAW(io_setup, 0, &other), RAW(io_setup, 8, NULL), RAW(io_setup, 1, &other);
   RAW(io_getevents, aio, 0L, 1L, completed, NULL), RAW(io_getevents, aio, 1L, 1L, completed, &short_time);
   RAW(io_getevents, aio, 2L, 1L, completed, NULL), RAW(io_getevents, aio, -1L, 1L, completed, NULL);
