@@ -15,7 +15,7 @@ import { disk } from './faults/disk.ts';
 import type { FaultKind } from './fault.ts';
 import { hitting } from './selection/host.ts';
 import { http } from './faults/http.ts';
-import { kill } from './faults/kill.ts';
+import { kill, killBeside } from './faults/kill.ts';
 import { membership, membershipRequests, type Administered } from './faults/membership.ts';
 import { move } from './faults/move.ts';
 import { downtime, outage } from './faults/outage.ts';
@@ -68,7 +68,9 @@ export type FaultBearer = Pick<System, 'traitors' | 'moves' | 'budget' | 'advers
  */
 export const faultKindsOf = (system: FaultBearer): readonly FaultKind[] =>
   [
-    ...faultKinds,
+    ...faultKinds.map((kind) =>
+      kind === kill && system.needs !== undefined ? killBeside(Object.keys(system.needs)) : kind,
+    ),
     client,
     answer,
     quiet,

@@ -13,12 +13,12 @@ import { planNodes, planNumber, unknownShape } from '../fault-plan.ts';
 import { drawForgottenMessages, forgottenMessages } from './forgotten-messages.ts';
 import { drawLastWords, lastWords } from './last-words.ts';
 import { storm, unseat } from './repeated-kills.ts';
-import { both, findReturn, killNode, type Victim } from './victim.ts';
+import { both, findReturn, killNode, shutdownGraceMs, type Victim } from './victim.ts';
 
 /**
  * `bounce`: kills nodes and restarts them immediately. `storm`: kills and restarts nodes in quick succession, sometimes
  * several at once. `unseat`: kills each leader in turn, and voters during elections. In the other shapes, nodes stay
- * dead until the fault ends.
+ * dead until the fault ends. Servers also have `shutdown`, which sends SIGTERM first.
  */
 const shapesOf = (n: number): readonly string[] => [...groupShapes(n), 'bounce', 'storm', ...(n > 2 ? ['unseat'] : [])];
 
@@ -32,9 +32,14 @@ export const kill: FaultKind = {
   repeating: ['storm', 'unseat'],
   campaigns: { 'last-words': ['partition', 'packet'] },
   amnesiaCampaigns: { 'forgotten-messages': ['partition', 'packet', 'clock'] },
-  shapes: (nodes, capabilities) => (capabilities.kill === true ? shapesOf(nodes.length) : []),
+  // A server that ignores the signal delays the faults after it.
+  notFirst: ['shutdown'],
+  shapes: (nodes, { kill: able, shutdown }) =>
+    able === true ? [...shapesOf(nodes.length), ...(shutdown === true ? ['shutdown'] : [])] : [],
   draw(random, nodes, shape) {
-    if (shape === 'bounce') return { shape, nodes: someNodes(random, nodes, 1 + random.int(nodes.length)) };
+    const some = (): readonly NodeId[] => someNodes(random, nodes, 1 + random.int(nodes.length));
+    if (shape === 'bounce') return { shape, nodes: some() };
+    if (shape === 'shutdown') return { shape, nodes: some(), graceMs: shutdownGraceMs };
     if (shape === 'storm' || shape === 'unseat') return { shape, seed: random.int(2 ** 31) };
     if (shape === 'last-words') return drawLastWords(random);
     if (shape === 'forgotten-messages') return drawForgottenMessages(random);
@@ -43,6 +48,8 @@ export const kill: FaultKind = {
   async apply(plan, target) {
     if (plan.shape === 'last-words') return lastWords(plan, target);
     if (plan.shape === 'forgotten-messages') return forgottenMessages(plan, target);
+    if (plan.shape === 'shutdown')
+      return keepDead(target.mayKill(planNodes(plan, 'nodes', target.nodes)), target, planNumber(plan, 'graceMs'));
     if (!shapesOf(target.nodes.length).includes(plan.shape)) throw unknownShape('kill', plan, shapesOf(5));
     if (plan.shape === 'storm') return storm(plan, target);
     if (plan.shape === 'unseat') return unseat(plan, target);
@@ -51,6 +58,17 @@ export const kill: FaultKind = {
     return keepDead(target.mayKill(await resolveGroup(plan, target)), target, graceMs);
   },
 };
+
+/** `kill` for a system with dependencies. Those are only killed, since their stand-ins have no clean shutdown. */
+export function killBeside(needed: readonly NodeId[]): FaultKind {
+  const own = (nodes: readonly NodeId[]): readonly NodeId[] => nodes.filter((node) => !needed.includes(node));
+  return {
+    ...kill,
+    shapes: (nodes, capabilities) =>
+      kill.shapes(nodes, capabilities).filter((shape) => shape !== 'shutdown' || own(nodes).length > 0),
+    draw: (random, nodes, shape) => kill.draw(random, shape === 'shutdown' ? own(nodes) : nodes, shape),
+  };
+}
 
 /** Checks that a node which is still held dead does not respond. */
 async function findSilence(target: NemesisTarget, { node, before }: Victim): Promise<Finding> {

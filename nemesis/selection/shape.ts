@@ -20,7 +20,7 @@ const equivalents: Readonly<Record<string, (nodes: number) => string | null>> = 
 /** The names of a fault's shapes, on a cluster that is large enough and can do everything. */
 export function shapeNames(kind: FaultKind): readonly string[] {
   const nodes = Array.from({ length: 7 }, (_, i) => `n${i + 1}`);
-  const all = [...kind.needs, 'files', 'records'];
+  const all = [...kind.needs, 'files', 'records', 'shutdown'];
   const shapes = kind.shapes(nodes, Object.fromEntries(all.map((need) => [need, true])) as Capabilities);
   return shapes.includes('primaries') ? ['leader', ...shapes] : shapes;
 }

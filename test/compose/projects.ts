@@ -118,6 +118,16 @@ export const projectPairs = {
     code: 1,
     text: 'worker crashed: it still exits with code 4',
   },
+  'a shutdown that outlasts its stop_grace_period': {
+    project: (isBroken) =>
+      withWorker({
+        ...shell(`trap 'sleep 1; rmdir /lock; exit' TERM; mkdir /lock || exit 4; httpd -f -h /etc & wait`),
+        stop_grace_period: isBroken ? '100ms' : '1m',
+      }),
+    options: '--faults kill:shutdown:worker --fault-interval 3 --time-limit 6 --seed 1',
+    code: 1,
+    text: 'code 4',
+  },
   'a restart loop of a service that faults spare': {
     project: (isBroken) =>
       withWorker({ ...shell(`exit ${isBroken ? 4 : 0}`), restart: 'always', labels: { 'clew.faults': 'false' } }),

@@ -218,7 +218,7 @@ async function shutDown<Own extends Machines>(state: NodeState<Own>, clock: Cloc
   const { machine } = state;
   if (state.status !== 'up' || machine.terminate === undefined) return;
   state.isKilled = true;
-  const deadline = clock.now() + graceMs;
+  const deadline = clock.now() + (machine.stopGraceMs ?? graceMs);
   await machine.terminate();
   while (machine.runs() && clock.now() < deadline) await clock.sleep(exitPollMs);
 }

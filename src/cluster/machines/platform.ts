@@ -71,7 +71,7 @@ export interface Machines {
   stop(): Promise<void>;
 }
 
-/** A fault on a machine affects its programs and all their descendants. */
+/** A fault on a machine affects its programs and all that they have started, also daemons. */
 export interface Machine {
   readonly name: NodeId;
   /** Its address, for the other machines. */
@@ -84,6 +84,8 @@ export interface Machine {
   kill(): Promise<void>;
   /** Sends SIGTERM to its programs, or the stop signal of a container. Absent on the machines of protocols. */
   terminate?(): Promise<void>;
+  /** How long its programs may take to exit after that, if the user has set it. */
+  readonly stopGraceMs?: number | undefined;
   pause(): Promise<void>;
   resume(): Promise<void>;
   /** Makes everything written so far survive a power cut. Must be called once before `losePower`. */

@@ -58,7 +58,7 @@ export function netnsPlatform(
         ...machineCapabilities(can()),
         power: power(),
         disk: disk(),
-        ...(runsServers ? { anew: can().network, damage: can().network } : {}),
+        ...(runsServers ? { anew: can().network, damage: can().network, shutdown: can().network } : {}),
         ...clock,
       };
     },

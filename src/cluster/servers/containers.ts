@@ -55,6 +55,7 @@ export function containerPlatform(options: ServerOptions): Platform<ServerMachin
     capabilities: {
       ...dockerCapabilities(),
       clock: clocks(),
+      shutdown: true,
       ...diskCapabilities(options),
       ...(options.deployment.system.compose === undefined ? { anew: true } : {}),
     },
@@ -222,6 +223,7 @@ function serverMachine({
     ...(definition.volume === undefined && project === null
       ? {}
       : { whyDiskUnused: () => whyDiskUnused(machines.diskOf(node), project?.sharedMountsOf(node)) }),
+    stopGraceMs: project?.stopGraceMsOf(node),
     restartsAfter: (status, restarts) => project?.restartsAfter(node, status, restarts) ?? false,
     ...(mount === null ? {} : { assertions: assertionFiles(mount.source, mount.target) }),
     files: (root) => nodeFiles(servers?.[0]?.container.handle, volume, machines.diskOf(node).folder, root),

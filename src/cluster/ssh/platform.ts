@@ -54,6 +54,7 @@ export async function sshPlatform(
       ...realProcesses,
       ...networkCapabilities(probed),
       kill: true,
+      shutdown: isServerSystem(system) || realProcesses.shutdown,
       pause: true,
       anew: true,
       clock,

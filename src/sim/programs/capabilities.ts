@@ -31,6 +31,7 @@ export const capabilities: Capabilities = {
   power: true,
   anew: true,
   commands: true,
+  shutdown: true,
   damage: true,
   real: 'only on real clusters',
 };

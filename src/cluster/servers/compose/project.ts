@@ -23,6 +23,7 @@ export interface Service {
   readonly group_add?: readonly (string | number)[];
   readonly working_dir?: string;
   readonly stop_signal?: string;
+  readonly stop_grace_period?: string;
   readonly mem_limit?: string | number;
   readonly ulimits?: Readonly<Record<string, number | { readonly soft?: number; readonly hard?: number }>>;
   readonly healthcheck?: {
@@ -193,3 +194,15 @@ export function mapValues<From, To>(
 ): Record<string, To> {
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value, name)]));
 }
+
+const unitsUs: Readonly<Record<string, number>> = { ms: 1e3, s: 1e6, m: 60e6, h: 3600e6 };
+
+/** Reads a duration of a compose file, such as `1m30s`. */
+export const durationUs = (text = ''): number =>
+  [...text.matchAll(/([\d.]+)(ms|s|m|h)/g)].reduce(
+    (sum, [, count, unit = '']) => sum + Number(count) * (unitsUs[unit] ?? 0),
+    0,
+  );
+
+export const stopGraceMsOf = ({ stop_grace_period: period }: Service): number | undefined =>
+  period === undefined ? undefined : durationUs(period) / 1000;

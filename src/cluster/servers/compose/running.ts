@@ -21,7 +21,15 @@ import { assertionsMount, copies, realPathOf } from '../mounts.ts';
 import { adapted } from './adapt.ts';
 import { describeChanges } from './changes.ts';
 import { withScopedHosts } from './host-names.ts';
-import { identityOf, isIsolated, isOptionalJob, mapValues, restartsAfter, type Project } from './project.ts';
+import {
+  identityOf,
+  isIsolated,
+  isOptionalJob,
+  mapValues,
+  restartsAfter,
+  stopGraceMsOf,
+  type Project,
+} from './project.ts';
 import { loadProject } from './read.ts';
 import { checkServices, splitReplicas } from './replicas.ts';
 import { containersOf, exitFailures, keepLogs, startFailures, type ServiceContainer } from './services.ts';
@@ -74,6 +82,10 @@ export class RunningProject {
 
   restartsAfter(node: NodeId, status: string, restarts: number): boolean {
     return restartsAfter(this.#source.project.services[node] ?? {}, status, restarts);
+  }
+
+  stopGraceMsOf(node: NodeId): number | undefined {
+    return stopGraceMsOf(this.#source.project.services[node] ?? {});
   }
 
   /** The paths of the node's writable mounts that are not on its disk. */

@@ -16,10 +16,10 @@ const service: Support = {
   ...all(true, 'image build pull_policy platform profiles labels annotations expose attach'),
   ...all(
     true,
-    'command entrypoint environment env_file user group_add working_dir init stdin_open ulimits stop_signal',
+    'command entrypoint environment env_file user group_add working_dir init stdin_open ulimits stop_signal stop_grace_period',
   ),
   ...all(true, 'hostname container_name links extra_hosts depends_on healthcheck restart scale tmpfs read_only'),
-  ...all('unneeded', 'ports logging develop stop_grace_period shm_size oom_score_adj'),
+  ...all('unneeded', 'ports logging develop shm_size oom_score_adj'),
   ...all('unneeded', 'mem_limit mem_reservation memswap_limit cpus cpu_shares cpuset'),
   networks: { '*': { aliases: true } },
   deploy: {

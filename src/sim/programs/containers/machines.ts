@@ -4,7 +4,7 @@ import { defaultStartS } from '../../../../systems/server.ts';
 import { CommandFailed } from '../../../cluster/faults.ts';
 import type { Listener, ServerMachine, ServerMachines } from '../../../cluster/machines/platform.ts';
 import { keptLines } from '../../../core/printed.ts';
-import { restartsAfter } from '../../../cluster/servers/compose/project.ts';
+import { restartsAfter, stopGraceMsOf } from '../../../cluster/servers/compose/project.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { compiled } from '../launch.ts';
 import { assertionsAt } from '../machine.ts';
@@ -50,6 +50,7 @@ export async function containerMachines(
       dataFiles: () => containerDataFiles(hostOf(name).disk),
       write: () => Promise.resolve(),
       terminate: () => engine.stopGracefully(name, 0).then(() => undefined),
+      stopGraceMs: stopGraceMsOf(service),
       restartsAfter: (status, restarts) => restartsAfter(service, status, restarts),
       // Only a reset empties containers, and it does so with all of them. Jobs then run again.
       async empty() {

@@ -7,7 +7,13 @@ import { contentPath } from '../../../cluster/images/store.ts';
 import { nodeAt } from '../../../cluster/images/tree.ts';
 import { commandOf } from '../../../cluster/servers/compose/command.ts';
 import { scopedNames } from '../../../cluster/servers/compose/host-names.ts';
-import { identityOf, isOptionalJob, type Project, type Service } from '../../../cluster/servers/compose/project.ts';
+import {
+  durationUs,
+  identityOf,
+  isOptionalJob,
+  type Project,
+  type Service,
+} from '../../../cluster/servers/compose/project.ts';
 import { UsageError } from '../../../core/errors.ts';
 import { notSimulated } from './fields.ts';
 import type { ContainerSpec, HealthCheck } from './spec.ts';
@@ -16,13 +22,6 @@ const defaultPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 /** By their numbers in Linux. */
 const resources =
   'cpu fsize data stack core rss nproc nofile memlock as locks sigpending msgqueue nice rtprio rttime'.split(' ');
-const unitsUs: Readonly<Record<string, number>> = { ms: 1e3, s: 1e6, m: 60e6, h: 3600e6 };
-
-const durationUs = (text = ''): number =>
-  [...text.matchAll(/([\d.]+)(ms|s|m|h)/g)].reduce(
-    (sum, [, count, unit = '']) => sum + Number(count) * (unitsUs[unit] ?? 0),
-    0,
-  );
 
 function memoryBytesOf({ deploy, mem_limit: limit = deploy?.resources?.limits?.memory }: Service): number | null {
   const [, count, unit = 'b'] = /^([\d.]+) ?([kmg])?/.exec(String(limit).toLowerCase()) ?? [];
