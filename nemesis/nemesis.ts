@@ -58,7 +58,14 @@ export interface Nemesis {
   heal(): Promise<Healed>;
 }
 
-type Fault = Pick<ScheduledFault, 'id' | 'kind' | 'plan'> & { readonly isMeasured?: boolean };
+type Fault = Pick<ScheduledFault, 'id' | 'kind' | 'plan'> & Partial<ScheduledFault> & { readonly isMeasured?: boolean };
+
+interface NemesisOptions {
+  readonly measures?: boolean;
+  readonly sampler?: Sampler | undefined;
+  /** The time since the schedule's start. */
+  readonly nowMs?: () => number;
+}
 
 interface Active {
   readonly applied: ActiveFault;
@@ -88,7 +95,7 @@ export function makeNemesis(
   target: NemesisTarget,
   kinds: readonly FaultKind[],
   schedule: readonly ScheduledFault[],
-  { measures = true, sampler }: { readonly measures?: boolean; readonly sampler?: Sampler | undefined } = {},
+  { measures = true, sampler, nowMs }: NemesisOptions = {},
 ): Nemesis {
   const byId = new Map<number, Fault>(schedule.map((fault) => [fault.id, fault]));
   const active = new Map<number, Active>();
@@ -104,7 +111,7 @@ export function makeNemesis(
       const mayMiss = measures && isMeasured && known.isInborn !== true;
       const down = mayMiss ? await downNodes(target) : new Set<NodeId>();
       const sampling = sampler?.();
-      const applied = await known.apply(plan, sampling?.target ?? target);
+      const applied = await known.apply(measures ? plan : endingOnTime(fault, nowMs?.()), sampling?.target ?? target);
       const miss = missed(applied.done, down, target.nodes);
       const first = measures && known.isInborn === true ? applied.observe().catch(() => null) : null;
       active.set(id, { applied, sampling, miss, first });
@@ -191,6 +198,13 @@ export function makeNemesis(
     },
     heal,
   };
+}
+
+/** A slow shutdown is cut short at the fault's end. It would last into the time in which a campaign requires progress. */
+function endingOnTime({ plan, atMs = 0, forMs = Infinity }: Fault, nowMs = atMs): FaultPlan {
+  const { graceMs } = plan;
+  if (plan.shape !== 'shutdown' || typeof graceMs !== 'number') return plan;
+  return { ...plan, graceMs: Math.min(graceMs, Math.max(0, Math.floor(atMs + forMs - nowMs))) };
 }
 
 function completionOf(healed: Healed): NemesisCompletion {

@@ -14,8 +14,7 @@ export interface Victim {
   readonly release: Release;
 }
 
-/** How long a clean shutdown may take before the kill, as in `docker stop`. */
-export const shutdownGraceMs = 10_000;
+export { shutdownGraceMs } from '../../src/cluster/faults.ts';
 
 /** Kills the node and keeps it down until released. */
 export async function killNode(target: NemesisTarget, node: NodeId, graceMs?: number): Promise<Victim> {

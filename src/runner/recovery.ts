@@ -50,6 +50,8 @@ function recoveryWatch({ plan, subject, demands, notes }: Run): () => boolean {
   };
 }
 
+const firstCallWithinMs = 1000;
+
 /**
  * Returns whether the time to recover is over. It counts from the actual healing, since on a slow system faults outlast
  * their period. While updates fail, it lasts until that outage can be judged.
@@ -69,10 +71,13 @@ export function recoveryPeriod(run: Run): () => boolean {
     if (healing === undefined) return false;
     const nowMs = run.time.nowMs();
     const healedMs = healing.time / 1e6;
+    // After a healing beyond the time limit, as a slow shutdown causes, clients are not idle: they have had no turn yet.
+    const hasHadTime = nowMs >= healedMs + firstCallWithinMs;
     const waitMs = healedWithinMs(system) + replication.backoffMs(healedMs) + overrunMs;
     if (nowMs >= healedMs + waitMs || hasRecovered()) return true;
     return (
-      nowMs >= healedMs + 1000 * (system.recoversWithinS ?? 0) && (view.isServing(healedMs) || view.isIdle(healedMs))
+      nowMs >= healedMs + 1000 * (system.recoversWithinS ?? 0) &&
+      (view.isServing(healedMs) || (hasHadTime && view.isIdle(healedMs)))
     );
   };
 }

@@ -64,6 +64,7 @@ export function runFaults(
   const sampler = isSampled ? effectSampler(target, cluster.faults, () => healMs.length > 0) : undefined;
   const nemesis = makeNemesis(target, kinds, reactiveOf(plan) === undefined ? schedule : [], {
     measures: isMeasured,
+    nowMs,
     sampler,
   });
   let heals = 0;

@@ -21,7 +21,7 @@ if (stage === 'supervisor') {
   if (flags.includes('pid-file') && read('pid') !== '' && exists(Number(read('pid')))) throw new Error('it still runs');
   process.on('SIGTERM', () => {
     if (flags.includes('wipes-on-term')) fs.rmSync('count', { force: true });
-    process.exit(0);
+    if (!flags.includes('ignores-term')) process.exit(0);
   });
   start('launcher');
   setInterval(() => undefined, 60_000);

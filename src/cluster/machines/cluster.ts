@@ -10,7 +10,7 @@ import { newKeys } from '../protocol-host/keys.ts';
 import type { Clock } from '../clock.ts';
 import type { Cluster, ClusterOptions, Traitors, Waiting } from '../cluster.ts';
 import { clusterRemains } from '../evidence/remains.ts';
-import type { FaultControl, Skew } from '../faults.ts';
+import { shutdownGraceMs, type FaultControl, type Skew } from '../faults.ts';
 import { nodeEvents, wordsOf } from '../node-log.ts';
 import {
   errorLine,
@@ -218,7 +218,8 @@ async function shutDown<Own extends Machines>(state: NodeState<Own>, clock: Cloc
   const { machine } = state;
   if (state.status !== 'up' || machine.terminate === undefined) return;
   state.isKilled = true;
-  const deadline = clock.now() + (machine.stopGraceMs ?? graceMs);
+  const { stopGraceMs = graceMs } = machine;
+  const deadline = clock.now() + (graceMs === shutdownGraceMs ? stopGraceMs : Math.min(graceMs, stopGraceMs));
   await machine.terminate();
   while (machine.runs() && clock.now() < deadline) await clock.sleep(exitPollMs);
 }
