@@ -185,28 +185,26 @@ async function untilReady(
   const { name } = machine;
   const connected = await driver;
   const isReady = (): Promise<unknown> => connected.call({ what: 'ready', node: name }, connectsWithinMs);
-  const beganMs = site.clock.now();
-  const isHopeless = errorWatch(site, `${name} is not ready yet`, startsWithinMs);
+  const showError = errorWatch(site, `${name} is not ready yet`, startsWithinMs);
   await retried(system, site, isReady, (thrown) => {
     const { isRestarting, starts, printed } = site.look(name);
     if (!machine.runs() && !(isRestarting && starts < startsMax))
       return new StartFailed(endedAtStart(name, printed), { field: 'run', node: name });
-    const isLate = site.clock.now() > deadline;
-    if (!isLate && !isHopeless(thrown)) return null;
-    const waitedMs = isLate ? startsWithinMs : 1000 * Math.floor((site.clock.now() - beganMs) / 1000);
-    return new StartFailed(notReady(name, printed, messageOf(thrown), waitedMs), { field: 'ready', node: name });
+    showError(thrown);
+    if (site.clock.now() <= deadline) return null;
+    return new StartFailed(notReady(name, printed, messageOf(thrown), startsWithinMs), { field: 'ready', node: name });
   });
 }
 
 /**
- * Returns a function that takes each error of a check that is retried, shows some to the user, and says whether to give up.
- * A slow server also gives the same error for long, so only the caller of `start` can set a limit on that.
+ * Returns a function that takes each error of a check that is retried, and shows some to the user.
+ * A slow server also gives the same error for long, so that is no reason to give up.
  */
 function errorWatch({ clock, waiting }: Site<ServerMachines>, state: string, timeoutMs: number) {
   const beganMs = clock.now();
   let hintAfterMs = slowStartMs;
   let last = { pattern: '', sinceMs: beganMs };
-  return (thrown: unknown): boolean => {
+  return (thrown: unknown): void => {
     const nowMs = clock.now();
     // Addresses, times and request numbers vary between attempts.
     const pattern = messageOf(thrown).replaceAll(/\d+/g, '0');
@@ -218,7 +216,6 @@ function errorWatch({ clock, waiting }: Site<ServerMachines>, state: string, tim
         sameMs < slowStartMs / 2 ? 'the last check' : `for ${Math.round(sameMs / 1000)} s, every check has`;
       waiting.say?.(`${state} (startsWithinS: ${timeoutMs / 1000}); ${checks} failed with: ${messageOf(thrown)}`);
     }
-    return sameMs >= (waiting.sameErrorTimeoutMs ?? Infinity);
   };
 }
 
@@ -238,12 +235,13 @@ async function findMethods(
     if ('bug' in inspected && ++bugs < bugsMax) throw new Error(inspected.bug);
     return inspected;
   };
-  const isHopeless = errorWatch(site, 'no client can connect yet', startsWithinMs);
-  const found = await retried(system, site, ask, (thrown) =>
-    isHopeless(thrown) || site.clock.now() > deadline
+  const showError = errorWatch(site, 'no client can connect yet', startsWithinMs);
+  const found = await retried(system, site, ask, (thrown) => {
+    showError(thrown);
+    return site.clock.now() > deadline
       ? new StartFailed(`no client can connect: ${node}: ${messageOf(thrown)}`, { field: 'client' })
-      : null,
-  );
+      : null;
+  });
   if ('bug' in found) throw new UsageError(`"client" of ${system.name} did not create a client: ${found.bug}`);
   return new Set(found.methods);
 }

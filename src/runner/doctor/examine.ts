@@ -40,8 +40,6 @@ interface Examination extends PlannedRun {
   readonly report: (...steps: readonly Step[]) => boolean;
 }
 
-/** Only without `startsWithinS`. A definition that is being written is more often wrong than slow. */
-const sameErrorTimeoutMs = 60_000;
 const controls = ['dropped-write', 'stale-read', 'wiped-disks'] as const;
 
 /**
@@ -147,10 +145,7 @@ async function onCluster<Result>(
     return await cluster.drive(async () => {
       const beganMs = cluster.clock.now();
       try {
-        await startCluster(run, {
-          signal: hooks.signal,
-          ...(system.startsWithinS === undefined && { sameErrorTimeoutMs }),
-        });
+        await startCluster(run, { signal: hooks.signal });
       } catch (thrown) {
         const detail = `${name === 'start' ? '' : 'a second start failed, perhaps on files outside node.directory: '}${messageOf(thrown)}`;
         if (thrown instanceof StartFailed) report(failed(name, detail, startFix(system, thrown.step)));
@@ -185,7 +180,7 @@ const startAdvice: Readonly<Record<StartStep['field'] | 'port', string>> = {
   port: 'name the port on which the server listens at node.host. If it is only slow, set "startsWithinS"',
   ready: 'correct the address, path or credentials of this check. If the server is only slow, set "startsWithinS"',
   afterStart: 'each of these commands has to exit with 0; --logs shows their output',
-  setup: 'it is called once, when all nodes are ready. If it needs a leader, let "ready" wait for one',
+  setup: 'it is called once, when its nodes are ready. If it needs a leader, let "ready" wait for one',
   client: 'connect to node.host, at the port that serves clients',
 };
 
@@ -201,5 +196,11 @@ function startFix(system: ServerSystem, { field: failing, node = '' }: StartStep
   const needed = system.needs?.[node];
   const runs = typeof needed === 'object' ? needed : definitionAt(system, node);
   const field = failing === 'ready' && runs.ready === undefined ? 'port' : failing;
-  return { field, group: needed === undefined ? roleOf(system, node) : node, advice: startAdvice[field] };
+  const group = needed === undefined ? roleOf(system, node) : node;
+  const isLaterRole = Object.keys(system.roles ?? {}).indexOf(group ?? '') > 0;
+  const ofSetup =
+    failing === 'ready' && isLaterRole && system.setup !== undefined
+      ? '. If it waits for what "setup" does, move that into an earlier role'
+      : '';
+  return { field, group, advice: `${startAdvice[field]}${ofSetup}` };
 }

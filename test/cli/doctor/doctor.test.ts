@@ -127,6 +127,11 @@ it('doctor kills a node of each role, and each needed server', async () => {
   ]);
 });
 
+it('doctor reports a misspelt field', async () => {
+  const { problems } = await doctor(await project(parent, { 'recoversWithinS:': 'recoverWithinS:' }));
+  expect(problems.map(({ detail }) => detail)).toEqual([expect.stringContaining('did you mean "recoversWithinS"')]);
+});
+
 it('doctor does not pass a protocol, which it cannot check', async () => {
   const { names, exitCode } = await doctor(parent, 'sim', 'raft');
   expect([names('not-checked'), exitCode]).toEqual([['start'], 2]);
