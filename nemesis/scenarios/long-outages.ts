@@ -4,6 +4,8 @@ import { durationsMs } from './odds.ts';
 import type { Stage } from './stage.ts';
 import { othersThan, waysToRemove } from './steps.ts';
 import { cutFromBackends, likelyLeader } from './tiers.ts';
+import type { NodeId } from '../../systems/protocol.ts';
+import type { Release } from '../fault.ts';
 
 /** Shorter partitions have caused no failover, so the leader is cut off until a long lease would have expired. */
 export async function outlastLease(stage: Stage): Promise<void> {
@@ -17,24 +19,31 @@ export async function outlastLease(stage: Stage): Promise<void> {
     await load.untilServed(othersThan(stage, leader));
 }
 
+/** Partitions the node. Behind proxies, it first gets some updates that it can't replicate. */
+async function isolate(stage: Stage, node: NodeId): Promise<Release> {
+  const first = !stage.hasClients && stage.view.nodes.length > 1 ? await cutFromBackends(stage, node) : undefined;
+  const heal = await stage.faults.takeOut('partition', [node]);
+  return () => heal().then(first?.heal);
+}
+
 /** Without a status nothing shows when a failover begins, so each node in turn is out for longer than most timeouts. */
 export async function longOutages(stage: Stage): Promise<void> {
-  const { faults, wait, random, outageMs } = stage;
+  const { view, faults, wait, random, outageMs, isOpening } = stage;
   const ways = waysToRemove(stage, 'any').map(({ kind }) => kind);
-  // The opening has partitions, under which a node keeps its clients. But it also keeps services that faults may not
-  // hit, so a round with another fault follows.
-  const outages = stage.isOpening
-    ? ways.slice(0, ways[0] === 'partition' ? 2 : 1).flatMap((kind) => stage.view.nodes.map((node) => ({ kind, node })))
-    : othersThan(stage).map((node) => ({ kind: random.pick(ways), node }));
-  const isBehindProxies = !stage.hasClients && stage.view.nodes.length > 1;
-  for (const [i, { kind, node }] of outages.entries()) {
-    const firstCut = kind === 'partition' && isBehindProxies ? await cutFromBackends(stage, node) : undefined;
-    const bringBack = await faults.takeOut(kind, [node]);
-    await wait.sleep(outageMs);
-    await bringBack();
-    await firstCut?.heal();
+  const nodes = isOpening ? view.nodes : othersThan(stage);
+  for (const node of nodes) {
+    // The opening begins with a partition, under which the node keeps its clients. But it also keeps services that
+    // faults may not hit, so another fault follows.
+    const kinds = isOpening ? ways.slice(0, ways[0] === 'partition' ? 2 : 1) : [random.pick(ways)];
+    const releases: Release[] = [];
+    for (const kind of kinds) {
+      releases.unshift(await (kind === 'partition' ? isolate(stage, node) : faults.takeOut(kind, [node])));
+      await wait.sleep(kind === kinds.at(-1) ? outageMs : Math.min(outageMs, durationsMs.beyondLease));
+    }
+    for (const release of releases) await release();
     // TCP and the peers' retries have backed off for as long. Only the checks at the end need all of them back.
-    if (kind === 'partition' || kind === 'power') await wait.sleep(i === outages.length - 1 ? outageMs : outageMs / 4);
+    if (kinds.includes('partition') || kinds.includes('power'))
+      await wait.sleep(node === nodes.at(-1) ? outageMs : outageMs / 8);
     await wait.updates(1, outageMs);
   }
 }

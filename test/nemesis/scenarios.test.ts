@@ -81,10 +81,9 @@ it('a long outage cuts off and then pauses each node in turn, and is listed in a
   const plan = await planOf('longOutages', ids, { reactive: { untilMs: 120_000, outageMs: 10_000 } });
   const outcome = await run(plan);
   const outages = outcome.injected().filter(({ atMs, untilMs }) => Math.round((untilMs ?? 0) - atMs) >= 10_000);
-  expect(outages.map((fault) => ('node' in fault ? fault.node : fault.kind))).toEqual([
-    ...plan.nodes.map(() => 'partition'),
-    ...plan.nodes,
-  ]);
+  expect(outages.map((fault) => ('node' in fault ? fault.node : fault.kind))).toEqual(
+    plan.nodes.flatMap((node) => ['partition', node]),
+  );
   expect(outcome.lastedMs).toBeLessThan(100_000);
   expect([plan.version, outcome.listed().version]).toEqual([5, 4]);
 });

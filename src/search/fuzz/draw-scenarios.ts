@@ -64,8 +64,8 @@ function drawOnlyScenarios(setup: Setup, reactive: ReactiveFaults, pace: keyof t
 /** The opening has the longest outage, since a timeout fires in every outage that is longer. */
 export function drawLongOutages(setup: Setup, isOpening: boolean): RunPlan {
   const outageMs = isOpening ? Math.max(...outagesMs) : setup.draw('outage').pick(outagesMs);
-  // Only an upper bound: two rounds, with a backoff and a recovery after each outage, must fit into its first half.
-  const untilMs = 12 * outageMs * groupsOf(setup).flatMap(({ nodes }) => nodes).length;
+  // Only an upper bound: two faults, a backoff and a recovery for each node must fit into its first half.
+  const untilMs = 8 * outageMs * groupsOf(setup).flatMap(({ nodes }) => nodes).length;
   return drawOnlyScenarios(setup, { untilMs, outageMs, isShuffled: !isOpening }, 'sparse');
 }
 
