@@ -18,7 +18,7 @@ import { simulate } from '../simulate.ts';
 import { gatherEvidence, type Evidence } from './evidence.ts';
 import { ratesOf, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';
-import { addedNodeRoles, onAllNodes } from './original-size.ts';
+import { onAllNodes } from './original-size.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
 import { Situation } from './situation.ts';
 import { holdsIn, perturbations, randomVariations, varyHolds, type MovedHold } from './variations.ts';
@@ -61,8 +61,7 @@ export interface FixCheck {
   readonly failing: RunPlan | null;
 }
 
-/** For each role of the nodes that shrinking has removed. */
-const originalSizeVariations = 4;
+const originalSizeVariations = 12;
 /** Where the schedule gives too little evidence, they may still find the bug. */
 const scenarioVariations = 3;
 
@@ -154,18 +153,19 @@ export async function checkFix(
     for (const variation of randomVariations(moved.plan, left, suite)) {
       if ((await execute(variation)) === null) break;
     }
-    // On more nodes, a call may go to one that is down on purpose.
+    // These leave out the runs on more nodes, where a call may go to one that is down on purpose.
+    const hasMostlyPassed = !state.isOutOfTime && state.passed >= state.tried / 2;
     const refused = [...situation.refused];
     const originalSize = scenario && (await checkUnshrunk(moved.plan, scenario, subject, situation));
     if (scenario !== null && isMeasured && !isSufficient(evidence))
       for (const variation of randomVariations(scenario, scenarioVariations, suite)) await execute(variation);
-    return { holds: moved.holds, sites, evidence, refused, originalSize };
+    return { holds: moved.holds, sites, evidence, refused, originalSize, hasMostlyPassed };
   };
-  const { evidence, originalSize, ...changes } = await vary().finally(judge.stop);
-  const { failing, isOutOfTime, passed, tried } = state;
+  const { evidence, originalSize, hasMostlyPassed, ...changes } = await vary().finally(judge.stop);
+  const { failing, isOutOfTime } = state;
   const hasOriginalSize =
     originalSize === null || evidence?.rate.of === 'scenario' || (originalSize.passed > 0 && !isOutOfTime);
-  const isEnough = isMeasured ? isSufficient(evidence) && hasOriginalSize : !isOutOfTime && passed >= tried / 2;
+  const isEnough = isMeasured ? isSufficient(evidence) && hasOriginalSize : hasMostlyPassed;
   return {
     ...state,
     valid: failing !== null ? false : isEnough && signal?.aborted !== true ? true : 'unknown',
@@ -195,7 +195,7 @@ async function checkUnshrunk(
   const count = isSmaller && plan.progress === null ? originalSizeVariations : 0;
   const larger = [...perturbations(plan, 'check', count)]
     .filter(isListed)
-    .flatMap((variation) => addedNodeRoles.map((role) => onAllNodes(variation, nodes, role, subject)));
+    .map((variation, number) => onAllNodes(variation, nodes, number, subject));
   let passed = 0;
   for (const variation of [...larger, scenario]) if ((await situation.attempt(variation)) === true) passed++;
   if (!isSmaller) return null;
