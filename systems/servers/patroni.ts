@@ -128,6 +128,8 @@ export const system = defineSystem({
       run: () => ({ unprivileged: true, command: ['patroni', 'patroni.yml'] }),
       ready: (node) => queryRow(node, 'select 1'),
       status,
+      // Patroni exits if etcd goes down just as it asks for its first lease, and needs a supervisor then.
+      restarts: ({ output }) => output.includes('EtcdConnectionFailed'),
     },
   },
   async setup(nodes) {
