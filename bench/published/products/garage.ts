@@ -3,6 +3,7 @@
  * The setting `consistency_mode` is `consistent` (the default), `degraded` or `dangerous`.
  */
 
+import { createPrivateKey } from 'node:crypto';
 import { AwsClient } from 'aws4fetch';
 import { defineSystem, type ServerNode } from 'clew/system';
 import { untilSuccess } from '../../../systems/servers/until.ts';
@@ -11,7 +12,23 @@ const adminToken = 'clew';
 const accessKey = { accessKeyId: `GK${'0'.repeat(24)}`, secretAccessKey: '0'.repeat(64) };
 const s3 = new AwsClient({ ...accessKey, service: 's3', region: 'garage', retries: 0 });
 
-const configuration = ({ host, settings }: ServerNode): string => `replication_factor = 3
+/** What precedes the seed of an Ed25519 key in PKCS #8. */
+const keyHeader = Buffer.from('302e020100300506032b657004220420', 'hex');
+
+/**
+ * A node's id is its public key, and `bootstrap_peers` needs the ids before any node starts. Without that list, nodes
+ * that restart in their first minute have not saved their peers, and never find each other again.
+ */
+function identityOf({ index }: ServerNode) {
+  const seed = Buffer.alloc(32, index + 1);
+  const key = createPrivateKey({ key: Buffer.concat([keyHeader, seed]), format: 'der', type: 'pkcs8' });
+  const publicKey = Buffer.from(key.export({ format: 'jwk' }).x ?? '', 'base64url');
+  return { id: publicKey.toString('hex'), keyPair: Buffer.concat([seed, publicKey]).toString('base64') };
+}
+
+const addressOf = (node: ServerNode): string => `${identityOf(node).id}@${node.host}:3901`;
+
+const configuration = ({ host, nodes, settings }: ServerNode): string => `replication_factor = 3
 consistency_mode = ${JSON.stringify(settings['consistency_mode'] ?? 'consistent')}
 metadata_dir = "meta"
 data_dir = "data"
@@ -19,6 +36,7 @@ db_engine = "sqlite"
 rpc_bind_addr = "${host}:3901"
 rpc_public_addr = "${host}:3901"
 rpc_secret = "${'1'.repeat(64)}"
+bootstrap_peers = ${JSON.stringify(nodes.map(addressOf))}
 [s3_api]
 api_bind_addr = "${host}:3900"
 s3_region = "garage"
@@ -52,19 +70,12 @@ function client({ host }: ServerNode) {
 }
 
 async function formCluster(nodes: readonly ServerNode[]): Promise<void> {
-  const members = await Promise.all(
-    nodes.map(async (node) => {
-      const { success } = await administer<{ success: object }>(node, 'GetNodeInfo?node=self');
-      return { ...node, id: String(Object.keys(success)[0]) };
-    }),
-  );
-  const addresses = members.map(({ id, host }) => `${id}@${host}:3901`);
-  for (const node of nodes) await administer(node, 'ConnectClusterNodes', addresses);
-  const roles = members.map(({ id, name, role }) => ({
-    id,
-    zone: name,
+  for (const node of nodes) await administer(node, 'ConnectClusterNodes', nodes.map(addressOf));
+  const roles = nodes.map((node) => ({
+    id: identityOf(node).id,
+    zone: node.name,
     tags: [],
-    capacity: role === 'storage' ? 1e9 : null,
+    capacity: node.role === 'storage' ? 1e9 : null,
   }));
   await administer(nodes[0] as ServerNode, 'UpdateClusterLayout', { roles });
   await administer(nodes[0] as ServerNode, 'ApplyClusterLayout', { version: 1 });
@@ -80,7 +91,8 @@ export const system = defineSystem({
   settingNames: ['consistency_mode'],
   recoversWithinS: 60,
   port: 3903,
-  files: (node) => ({ 'garage.toml': configuration(node) }),
+  files: (node) => ({ 'garage.toml': configuration(node), 'key.txt': identityOf(node).keyPair }),
+  prepare: () => [{ command: ['sh', '-ec', 'umask 077; mkdir meta; base64 -d key.txt > meta/node_key'] }],
   run: () => ({ command: ['garage', '--config', 'garage.toml', 'server'] }),
   roles: { storage: { count: 3, hasClients: false }, gateway: {} },
   async setup(nodes) {
