@@ -50,7 +50,11 @@ const servers: Readonly<Record<string, readonly [string, string]>> = {
   patroni: ['Patroni', 'patroni --version'],
   'mariadb-proxy': ['MariaDB', '/usr/sbin/mariadbd --version'],
   consul: ['Consul', 'consul version'],
-  garage: ['Garage', 'garage --version'],
+  // The build of conda-forge prints a commit in place of its version.
+  garage: [
+    'Garage',
+    'garage --version; ls "$(dirname "$(realpath "$(command -v garage)")")/../conda-meta" | grep ^garage',
+  ],
   'mongodb-sharded': ['MongoDB', 'mongod --version'],
 };
 
