@@ -18,7 +18,7 @@ import { simulate } from '../simulate.ts';
 import { gatherEvidence, type Evidence } from './evidence.ts';
 import { ratesOf, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';
-import { onAllNodes } from './original-size.ts';
+import { addedNodeRoles, onAllNodes } from './original-size.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
 import { Situation } from './situation.ts';
 import { holdsIn, perturbations, randomVariations, varyHolds, type MovedHold } from './variations.ts';
@@ -61,7 +61,8 @@ export interface FixCheck {
   readonly failing: RunPlan | null;
 }
 
-const originalSizeVariations = 12;
+/** For each role of the nodes that shrinking has removed. */
+const originalSizeVariations = 4;
 /** Where the schedule gives too little evidence, they may still find the bug. */
 const scenarioVariations = 3;
 
@@ -195,7 +196,7 @@ async function checkUnshrunk(
   const count = isSmaller && plan.progress === null ? originalSizeVariations : 0;
   const larger = [...perturbations(plan, 'check', count)]
     .filter(isListed)
-    .map((variation, number) => onAllNodes(variation, nodes, number, subject));
+    .flatMap((variation) => addedNodeRoles.map((role) => onAllNodes(variation, nodes, role, subject)));
   let passed = 0;
   for (const variation of [...larger, scenario]) if ((await situation.attempt(variation)) === true) passed++;
   if (!isSmaller) return null;

@@ -9,13 +9,11 @@ import { isOwnCall } from '../../../workloads/service/calls.ts';
 import { calledNodes, calling, momentsOf, withCourse, type ListedPlan } from '../../shrink/edits.ts';
 
 /**
- * Variations take these in turn. A node may keep its data by chance, so the last kind comes more often.
- *
  * - `spared`: no kill or power cut hits the added nodes.
  * - `alike`: each of them goes down together with one of the schedule's nodes.
  * - `taking-over`: the same, and the node that went down last stays down, so the others serve without its data.
  */
-const addedNodeRoles = ['taking-over', 'alike', 'taking-over', 'spared'] as const;
+export const addedNodeRoles = ['taking-over', 'alike', 'spared'] as const;
 
 /** Long enough for the last call. */
 const staysDownMs = 5000;
@@ -26,10 +24,9 @@ const isOutage = (fault: FaultRecord) => fault.kind === 'kill' || fault.kind ===
 export function onAllNodes(
   plan: ListedPlan,
   nodes: readonly NodeId[],
-  variationNumber: number,
+  role: (typeof addedNodeRoles)[number],
   { workload }: Subject,
 ): ListedPlan {
-  const role = addedNodeRoles[variationNumber % addedNodeRoles.length];
   const prng = random(plan.seed, 'original size');
   const added = nodes.filter((node) => !plan.nodes.includes(node));
   const followers = Map.groupBy(added, () => prng.pick(plan.nodes));
