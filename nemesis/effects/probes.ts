@@ -29,6 +29,8 @@ export interface Instruments {
   readonly target: NemesisTarget;
   /** Each call of the result gives the packets that the caller's trouble alone has affected since the last call. */
   readonly packetCounter: (cause: PacketCause) => () => Promise<number>;
+  /** Since the cluster's start; null if it does not count. */
+  readonly droppedByCuts: (edges: readonly Edge[]) => Promise<number | null>;
 }
 
 const participles: Readonly<Record<PacketCause, string>> = {
@@ -40,7 +42,6 @@ const participles: Readonly<Record<PacketCause, string>> = {
 };
 
 export function packetCausesOf(trouble: AnyTrouble): readonly PacketCause[] {
-  if (trouble.kind === 'partition') return ['cut'];
   if (!('rules' in trouble)) return [];
   const effects = packetEffectNames.filter((effect) => trouble.rules.some((rule) => (rule[effect] ?? 0) > 0));
   return packetCauses.filter((cause) => effects.some((effect) => packetEffects[effect].capability === cause));
@@ -62,23 +63,38 @@ const isAlive = (target: NemesisTarget, node: NodeId): boolean =>
 const observeRunning = async (target: NemesisTarget, node: NodeId): Promise<Observation | null> =>
   target.state(node).status === 'running' ? target.observe(node) : null;
 
+function packetSample(
+  target: NemesisTarget,
+  packets: number,
+  cause: PacketCause,
+  edges: readonly Edge[],
+): Sample | null {
+  // Packets to a dead node would have been lost anyway.
+  if (packets <= 0 || !edges.some((edge) => edge.every((node) => isAlive(target, node)))) return null;
+  return { subject: `at least ${count(packets, 'packet')}`, detail: participles[cause] };
+}
+
 function counted({ target, packetCounter }: Instruments, cause: PacketCause, edges: readonly Edge[]): Probe {
   const read = packetCounter(cause);
+  return async () => packetSample(target, await read(), cause, edges);
+}
+
+function cutOff({ target, droppedByCuts }: Instruments, edges: readonly Edge[]): Probe {
+  let first: number | undefined;
   return async () => {
-    const packets = await read();
-    // Packets to a dead node would have been lost anyway.
-    if (packets <= 0 || !edges.some((edge) => edge.every((node) => isAlive(target, node)))) return null;
-    return { subject: `at least ${count(packets, 'packet')}`, detail: participles[cause] };
+    const total = (await droppedByCuts(edges)) ?? 0;
+    first ??= total;
+    return packetSample(target, total - first, 'cut', edges);
   };
 }
 
 /** The receivers count by link, so other faults of the same kind do no harm. */
-function blocked(target: NemesisTarget, edges: readonly Edge[], fault: 'cut' | 'clog'): Probe {
+function heldUp(target: NemesisTarget, edges: readonly Edge[]): Probe {
   let first: readonly number[] | undefined;
   return async () => {
     const counts = await Promise.all(
       [...Map.groupBy(edges, ([, to]) => to)].map(async ([to, incoming]) => {
-        const byPeer = (await observeRunning(target, to))?.blocked?.[fault];
+        const byPeer = (await observeRunning(target, to))?.heldUp;
         return incoming.map(([from]) => byPeer?.[from] ?? 0);
       }),
     );
@@ -87,7 +103,7 @@ function blocked(target: NemesisTarget, edges: readonly Edge[], fault: 'cut' | '
     if (grown === 0) return null;
     return {
       subject: `at least ${count(grown, 'message')}`,
-      detail: fault === 'cut' ? participles.cut : 'held up',
+      detail: 'held up',
     };
   };
 }
@@ -135,14 +151,9 @@ function atNode(target: NemesisTarget, node: NodeId, judge: (now: Reading, befor
 const probes: { readonly [Name in TroubleName]?: (trouble: Troubles[Name], instruments: Instruments) => Probe | null } =
   {
     partition: ({ edges }, instruments) =>
-      firstOf(
-        instruments.target.capabilities.real === true
-          ? counted(instruments, 'cut', edges)
-          : blocked(instruments.target, edges, 'cut'),
-        silent(instruments.target, edges, 'cut', 'cut'),
-      ),
+      firstOf(cutOff(instruments, edges), silent(instruments.target, edges, 'cut', 'cut')),
     'packet.clogged': ({ clogged }, { target }) =>
-      firstOf(blocked(target, clogged, 'clog'), silent(target, clogged, 'clogged', 'clog')),
+      firstOf(heldUp(target, clogged), silent(target, clogged, 'clogged', 'clog')),
     'packet.rules'(trouble, instruments) {
       const all = trouble.rules.flatMap(({ edges }) => edges);
       return firstOf(

@@ -36,6 +36,7 @@ export function effectSampler(target: NemesisTarget, control: FaultControl, isOv
   const instruments: Instruments = {
     target: { ...target, observe: async (node) => (control.peek ?? control.observe)(node) },
     packetCounter: counters.reader,
+    droppedByCuts: (edges) => control.dropped('cut', edges),
   };
 
   /** Samples until there is an effect, or the returned function is called. */

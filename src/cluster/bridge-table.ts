@@ -19,6 +19,9 @@ export interface BridgeTableOptions {
   readonly run: (script: string) => Promise<string>;
 }
 
+/** All links of nine nodes. A transaction with many more rules could exceed an ordinary user's netlink buffer. */
+const countedLinksMax = 72;
+
 /** The resolution of probabilities. */
 const steps = 1_000_000;
 
@@ -48,10 +51,12 @@ export const newTable = (name: string): string => `table ${name} {
   set cut { type ipv4_addr . ipv4_addr; }
   chain forward {
     type filter hook forward priority -200; policy accept;
+    ip saddr . ip daddr @cut jump links
     ip saddr . ip daddr @cut counter name by_cut drop
     jump lose
   }
   chain lose { }
+  chain links { }
 }
 `;
 
@@ -65,6 +70,11 @@ export function bridgeTable({ name, family = 'bridge', addresses, run }: BridgeT
     if (address === undefined) throw new UsageError(`no node "${node}" on this network`);
     return address;
   };
+  /** The links that have a counter of their own, which tells overlapping cuts apart. */
+  const counted = new Set<string>();
+  const counterOf = (edge: Edge): string => `link_${edge.map(addressOf).join('_').replaceAll('.', '_')}`;
+  const countingRule = ([counter, [from, to]]: readonly [string, Edge]): string =>
+    `add counter ${table} ${counter}\nadd rule ${table} links ip saddr ${addressOf(from)} ip daddr ${addressOf(to)} counter name ${counter}\n`;
   const lossRule = (rule: PacketRule): string[] => {
     const loss = rule.loss ?? 0;
     if (!(loss >= 0 && loss <= 1)) throw new UsageError(`a loss of ${loss} is not a fraction between 0 and 1`);
@@ -89,11 +99,16 @@ export function bridgeTable({ name, family = 'bridge', addresses, run }: BridgeT
     async install(): Promise<void> {
       // Deleting what does not exist would fail the transaction: add first.
       await run(`add table ${table}\ndelete table ${table}\n${newTable(table)}`);
+      counted.clear();
     },
     /** Drops all packets on exactly these edges. */
     async cut(edges: readonly Edge[]): Promise<void> {
       const add = edges.length > 0 ? `add element ${table} cut { ${elements(edges)} }\n` : '';
-      await run(`flush set ${table} cut\n${add}`);
+      const fresh = [...new Map(edges.map((edge) => [counterOf(edge), edge]))]
+        .filter(([counter]) => !counted.has(counter))
+        .slice(0, Math.max(0, countedLinksMax - counted.size));
+      await run(`flush set ${table} cut\n${add}${fresh.map(countingRule).join('')}`);
+      for (const [counter] of fresh) counted.add(counter);
     },
     /** Applies exactly the losses and bandwidth limits of these rules. `node-tables.ts` handles the other effects. */
     async shape(rules: readonly PacketRule[]): Promise<void> {
@@ -102,11 +117,14 @@ export function bridgeTable({ name, family = 'bridge', addresses, run }: BridgeT
       );
     },
     /** Packets dropped since `install`. */
-    async dropped(cause?: PacketCause): Promise<number> {
+    async dropped(cause?: PacketCause, edges?: readonly Edge[]): Promise<number> {
       const listing = await run(`list counters table ${table}\n`);
       const packets = packetsIn(listing, cause);
       if (packets === null) throw new RunError(`nft listed no counter of table ${table}: ${listing.trim()}`);
-      return packets;
+      if (edges === undefined) return packets;
+      const wanted = new Set(edges.map(counterOf));
+      const links = [...listing.matchAll(/counter (\w+) \{\s*packets (\d+)/g)];
+      return links.reduce((sum, [, counter = '', own]) => sum + (wanted.has(counter) ? Number(own) : 0), 0);
     },
   };
 }

@@ -62,9 +62,9 @@ export const faultsOf = (
     checkRules(rules, can);
     await Promise.all([table.shape(rules), inNodes.shape(rules)]);
   },
-  async dropped(cause) {
+  async dropped(cause, edges) {
     if (cause === undefined) return (await table.dropped()) + (await inNodes.hits());
-    return bridgeCauses.includes(cause) ? table.dropped(cause) : inNodes.hits(cause);
+    return bridgeCauses.includes(cause) ? table.dropped(cause, edges) : inNodes.hits(cause);
   },
 });
 

@@ -18,9 +18,11 @@ const scripted = (answer = '') => {
 test('a cut is one transaction that replaces the previous cuts', async () => {
   const { table, scripts } = scripted();
   await table.cut([['n1', 'n2'], ['n3', 'n1'], ['n1', 'n2']]); // prettier-ignore
-  expect(scripts).toEqual([
-    'flush set bridge clew_run_7 cut\nadd element bridge clew_run_7 cut { 10.0.0.2 . 10.0.0.3, 10.0.0.4 . 10.0.0.2 }\n',
-  ]);
+  await table.cut([['n1', 'n2'], ['n3', 'n1']]); // prettier-ignore
+  const cut =
+    'flush set bridge clew_run_7 cut\nadd element bridge clew_run_7 cut { 10.0.0.2 . 10.0.0.3, 10.0.0.4 . 10.0.0.2 }\n';
+  // The first cut of a link also adds its counter.
+  expect(scripts).toEqual([expect.stringContaining(`${cut}add counter`), cut]);
 });
 
 test('healing all cuts leaves the set empty', async () => {
@@ -59,4 +61,11 @@ test('the count of dropped packets is read from the table', async () => {
   expect(await scripted(listing).table.dropped()).toBe(45);
   expect(await scripted(listing).table.dropped('loss')).toBe(3);
   await expect(scripted('').table.dropped()).rejects.toThrow('no counter');
+});
+
+test('the packets that cuts drop are also counted for each link', async () => {
+  const counters = ['by_cut { packets 9', 'link_10_0_0_2_10_0_0_3 { packets 4', 'link_10_0_0_3_10_0_0_2 { packets 5'];
+  const { table } = scripted(counters.map((counter) => `counter ${counter} bytes 1 }\n`).join(''));
+  expect(await table.dropped()).toBe(9);
+  expect(await table.dropped('cut', [['n1', 'n2']])).toBe(4);
 });

@@ -256,7 +256,7 @@ function faultControl<Own extends Machines>(cluster: Breakable<Own>): FaultContr
     },
     cut: async (edges) => (await network()).cut(edges),
     shape: async (rules) => (await network()).shape(rules),
-    dropped: async (cause) => (await network()).dropped(cause),
+    dropped: async (cause, edges) => (await network()).dropped(cause, edges),
     kill: async (node) => kill(stateOf(node)),
     shutDown: async (node, graceMs) => shutDown(stateOf(node), clock, graceMs),
     start: launch,

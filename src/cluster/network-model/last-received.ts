@@ -4,7 +4,6 @@
  */
 
 import type { NodeId } from '../../../systems/protocol.ts';
-import type { Observation } from '../faults.ts';
 import type { Link, SimulatedNetwork } from './network.ts';
 
 export type PingEvent =
@@ -28,7 +27,8 @@ export interface LastReceived {
   perform(event: PingEvent): false;
   /** For each peer, the ms since `node` last received from it, or since the start if it never has. */
   heardMs(node: Peer): Readonly<Record<NodeId, number>>;
-  blocked(node: Peer): NonNullable<Observation['blocked']>;
+  /** For each peer, the messages and pings that the present clog has held up. */
+  heldUp(node: Peer): Readonly<Record<NodeId, number>>;
   /** For each peer that has replied to a ping, the last round-trip time in ms. */
   rttMs(node: Peer): Readonly<Record<NodeId, number>>;
 }
@@ -83,11 +83,7 @@ export function lastReceived(
       receivedUs[link.to * count + link.from] = time.nowUs();
     },
     start: round,
-    blocked(node) {
-      const by = (fault: 'cut' | 'clog') =>
-        ofPeers(node, (index) => net.link(index % count, node.position).blocked[fault]);
-      return { cut: by('cut'), clog: by('clog') };
-    },
+    heldUp: (node) => ofPeers(node, (index) => net.link(index % count, node.position).blocked.clog),
     perform(event) {
       if (event.kind === 'ping') pinged(event.link, event.sentUs, event.reply);
       else round();

@@ -69,7 +69,7 @@ export interface Link {
   /** Pings have their own PRNG stream, so that they do not affect messages. */
   readonly pingFamily: number;
   pings: number;
-  /** The messages and pings that its present cut or clog has stopped. Lanes share this object. */
+  /** The messages and pings that all its cuts, and its present clog, have stopped. Lanes share this object. */
   readonly blocked: { cut: number; clog: number };
 }
 
@@ -95,7 +95,7 @@ export interface SimulatedNetwork {
   clog(edges: readonly Edge[]): readonly Link[];
   shape(rules: readonly PacketRule[]): void;
   /** The number of messages that cuts, clogs and packet rules have dropped, delayed, duplicated or held back. */
-  troubled(cause?: PacketCause): number;
+  troubled(cause?: PacketCause, cutEdges?: readonly Edge[]): number;
   /** Adds to `troubled` a message that was dropped in flight or is held. */
   count(): void;
 }
@@ -167,7 +167,6 @@ function linkFaults(
     cut(edges) {
       for (const link of all) link.cut = false;
       for (const edge of edges) ofEdge(edge).cut = true;
-      for (const link of all) if (!link.cut) link.blocked.cut = 0;
     },
     clog(edges) {
       const before = all.filter((link) => link.clogged);
@@ -277,7 +276,10 @@ export function simulatedNetwork(rng: Prng, nodes: readonly string[], options: N
       return choose(options.latencyUs, drawForPing(link, purpose.copy)) + link.delayUs;
     },
     ...linkFaults(links.flat(), ofEdge),
-    troubled: (cause) => (cause === undefined ? Object.values(troubled).reduce((sum, n) => sum + n) : troubled[cause]),
+    troubled(cause, cutEdges) {
+      if (cutEdges !== undefined) return cutEdges.reduce((sum, edge) => sum + ofEdge(edge).blocked.cut, 0);
+      return cause === undefined ? Object.values(troubled).reduce((sum, n) => sum + n) : troubled[cause];
+    },
     count() {
       troubled.other++;
     },

@@ -157,7 +157,7 @@ export async function startHost(options: HostOptions): Promise<Host> {
 const linkStatus = (transport: Transport) => ({
   heardMs: transport.heardMs(),
   rttMs: transport.rttMs(),
-  blocked: { clog: transport.queued() },
+  heldUp: transport.queued(),
   queueDrops: transport.dropped(),
 });
 

@@ -41,10 +41,12 @@ table ip ${name} {
     type filter hook input priority -200; policy accept;
     tcp dport { ${sshPorts.join(', ')} } accept
     tcp sport { ${sshPorts.join(', ')} } accept
+    ip saddr . ip daddr @cut jump links
     ip saddr . ip daddr @cut counter name by_cut drop
     jump lose
   }
   chain lose { }
+  chain links { }
 }
 `;
 
@@ -88,7 +90,7 @@ function hostFaults(
   return {
     cut: async (edges) => ((await isNeeded(edges)) ? faults.cut(edges) : undefined),
     shape: async (rules) => ((await isNeeded(rules)) ? faults.shape(rules) : undefined),
-    dropped: async (cause) => ((await isNeeded([])) ? faults.dropped(cause) : 0),
+    dropped: async (cause, edges) => ((await isNeeded([])) ? faults.dropped(cause, edges) : 0),
   };
 }
 
@@ -102,7 +104,10 @@ export function sshNetwork(hosts: readonly NetworkHost[]): NetworkFaults {
     async shape(rules) {
       await Promise.all(all.map((host) => host.shape(rules)));
     },
-    dropped: async (cause) =>
-      (await Promise.all(all.map((host) => host.dropped(cause)))).reduce<number>((sum, own) => sum + (own ?? 0), 0),
+    dropped: async (cause, edges) =>
+      (await Promise.all(all.map((host) => host.dropped(cause, edges)))).reduce<number>(
+        (sum, own) => sum + (own ?? 0),
+        0,
+      ),
   };
 }

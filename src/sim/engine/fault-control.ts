@@ -139,15 +139,15 @@ export function faultControl(options: FaultControlOptions): FaultControl {
     isUp: (id) => nodeOf(id).running(),
     peek(id) {
       const observation = observationOf(id);
-      return observation && { ...observation, blocked: lastSeen.blocked(nodeOf(id)) };
+      return observation && { ...observation, heldUp: lastSeen.heldUp(nodeOf(id)) };
     },
     async observe(id) {
       await time.sleep(observeUs);
       return observationOf(id);
     },
-    async dropped(cause) {
+    async dropped(cause, edges) {
       if (cause === undefined) await time.sleep(0);
-      return net.troubled(cause);
+      return net.troubled(cause, edges);
     },
   };
 }

@@ -55,7 +55,7 @@ function processCounts(host: SimulatedHost) {
 export function observationOf({ receipts }: Simulation, host: SimulatedHost): Observation | null {
   if (!host.running() || host.paused()) return null;
   const [heardMs, rttMs] = [receipts.heardMs(host), receipts.rttMs(host)];
-  return { incarnation: '', ...host.observation(), heardMs, rttMs, blocked: receipts.blocked(host), probes: {} };
+  return { incarnation: '', ...host.observation(), heardMs, rttMs, heldUp: receipts.heldUp(host), probes: {} };
 }
 
 export function serverMachine(

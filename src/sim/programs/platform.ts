@@ -94,9 +94,9 @@ export function servicePlatform(options: ServicePlatformOptions): ServicePlatfor
           checkRules(rules, capabilities);
           await act('shape', rules, () => net.shape(rules));
         },
-        async dropped(cause) {
+        async dropped(cause, edges) {
           if (cause === undefined) await time.sleep(0);
-          return net.troubled(cause);
+          return net.troubled(cause, edges);
         },
       },
       startClients: (config, control) =>
