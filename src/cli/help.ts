@@ -110,7 +110,10 @@ export const layouts: Readonly<Record<string, Layout>> = {
   init: { examples: ['./backend', '--cluster'] },
   record: { examples: ['-- npm test', '--proxy 3000:8080 -- pytest'] },
   list: { examples: ['systems', 'workloads etcd'] },
-  doctor: { examples: ['', './examples/etcd.ts'] },
+  doctor: {
+    groups: { 'Usual options': 'cluster set workload nodes logs', 'Cleaning up': 'clean remove' },
+    examples: ['', './examples/etcd.ts'],
+  },
 };
 
 /** Groups `options` by heading, in the order of the layout. Those that it does not name come last. */

@@ -132,9 +132,12 @@ describe('the section "What went wrong"', () => {
   it('does not warn of a run that ended on purpose', async () => {
     const run = sampleRun({ stale: true });
     const cut = run.history.filter(({ f }) => f !== 'heal');
-    const page = renderReport({ ...run, history: cut, test: { ...run.test, failFast: true } });
-    expect(page).not.toContain('<div class="remarks">');
-    expect(wordsOf(page)).toMatch(/Ran to the first violation \d+ s of \d+ s/);
+    const page = (timeLimitS: number): string =>
+      renderReport({ ...run, history: cut, test: { ...run.test, failFast: true, timeLimitS } });
+    expect(page(90)).not.toContain('<div class="remarks">');
+    expect(wordsOf(page(90))).toMatch(/Ran to the first violation \d+ s of \d+ s/);
+    // A run may overrun the default limit.
+    expect(wordsOf(page(10))).toMatch(/Ran to the first violation \d+ s (?!of)/);
   });
 });
 
