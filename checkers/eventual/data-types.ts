@@ -33,14 +33,16 @@ const sum = (updates: MadeUpdates): number =>
 const fieldIn = (updates: MadeUpdates, f: string, field: string): ReadonlySet<Json> =>
   new Set([...updates.values()].flatMap((update) => (update.f === f ? [update.fields[field] ?? null] : [])));
 
-const without = (all: ReadonlySet<Json>, some: ReadonlySet<Json>): readonly Json[] =>
-  [...all].filter((one) => !some.has(one));
+function without(all: Iterable<Json>, some: Iterable<Json>): readonly Json[] {
+  const excluded = new Set(Array.from(some, canonical));
+  return [...all].filter((one) => !excluded.has(canonical(one)));
+}
 
 const exactly = (right: Json, state: Json): true | string => equal(right, state) || formatValue(right);
 
 /** Elements in any order. */
 const elements = (right: Iterable<Json>, state: Json): true | string => {
-  const all = [...new Set(right)];
+  const all = [...new Map(Array.from(right, (one) => [canonical(one), one])).values()];
   const isRight = isList(state) && equal([...state].map(canonical).sort(), all.map(canonical).sort());
   return isRight || `${formatValue(all)}, in any order`;
 };
@@ -50,7 +52,7 @@ function unreplaced(updates: MadeUpdates, f: string, subject: string | null): re
   const all = [...updates.values()];
   if (all.some(({ knew }) => knew === null)) return null;
   const isSame = (one: MadeUpdate, other: MadeUpdate): boolean =>
-    subject === null || one.fields[subject] === other.fields[subject];
+    subject === null || equal(one.fields[subject] ?? null, other.fields[subject] ?? null);
   return [...updates].flatMap(([id, update]) =>
     update.f === f && !all.some((other) => isSame(update, other) && other.knew?.has(id) === true) ? [update] : [],
   );
@@ -80,6 +82,28 @@ function deletedFrom(updates: MadeUpdates): ReadonlySet<Json> | null {
   return new Set([...byDelete.values()].flat());
 }
 
+/** The pieces of a text after these updates, in no particular order. Null if unknown. */
+function piecesAfter(updates: MadeUpdates): readonly Json[] | null {
+  const deleted = deletedFrom(updates);
+  return deleted === null ? null : without(fieldIn(updates, 'insert', 'text'), deleted);
+}
+
+/**
+ * The text just before a delete: its result, with the removed piece at the requested position. False if no text fits,
+ * and null if too little is known. A delete beyond the end removes nothing.
+ */
+export function textBefore(
+  { fields: { at }, knew, state }: MadeUpdate,
+  all: MadeUpdates,
+): readonly Json[] | false | null {
+  if (typeof at !== 'number' || knew === null || !isList(state)) return null;
+  const seen = new Map([...all].filter(([id]) => knew.has(id)));
+  const pieces = seen.size === knew.size ? piecesAfter(seen) : null;
+  if (pieces === null) return null;
+  const removed = without(pieces, state);
+  return removed.length === (at < pieces.length ? 1 : 0) && state.toSpliced(at, 0, ...removed);
+}
+
 export const definitions: Readonly<Record<string, Definition>> = {
   'g-counter': (updates, state) => exactly(sum(updates), state),
   'pn-counter': (updates, state) => exactly(sum(updates), state),
@@ -95,7 +119,7 @@ export const definitions: Readonly<Record<string, Definition>> = {
     if (writes === null) return null;
     if (updates.size === 0) return exactly(null, state);
     const last = valuesOf(writes, 'value');
-    return last.includes(state) || `one of ${formatValue(last)}`;
+    return last.some((value) => equal(value, state)) || `one of ${formatValue(last)}`;
   },
   'mv-register'(updates, state) {
     const writes = unreplaced(updates, 'write', null);
@@ -117,8 +141,8 @@ export const definitions: Readonly<Record<string, Definition>> = {
       : `one value for each field of ${formatValue(puts.map(({ fields: put }) => [put['field'] ?? null, put['value'] ?? null]))}`;
   },
   text(updates, state) {
-    const deleted = deletedFrom(updates);
-    return deleted === null ? null : elements(without(fieldIn(updates, 'insert', 'text'), deleted), state);
+    const pieces = piecesAfter(updates);
+    return pieces === null ? null : elements(pieces, state);
   },
 };
 

@@ -11,7 +11,7 @@
  */
 
 import { reportedState, type ReportedState } from '../../../checkers/eventual/strong-eventual.ts';
-import { definitions, disordered, type MadeUpdate } from '../../../checkers/eventual/data-types.ts';
+import { definitions, disordered, textBefore, type MadeUpdate } from '../../../checkers/eventual/data-types.ts';
 import {
   indexOf,
   isOk,
@@ -20,7 +20,7 @@ import {
   type DataKind,
   type Finding,
 } from '../../../checkers/data/data-checker.ts';
-import { canonical, fieldsOf, isList, formatValue, type Json } from '../../core/json.ts';
+import { canonical, fieldsOf, isList, listOf, formatValue, type Json } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import { crdtPicture } from './picture.ts';
@@ -62,6 +62,16 @@ function misplaced({ pair, state }: Answer): boolean {
   const { f, value } = pair.invocation;
   const { at, text } = fieldsOf(value);
   return f === 'insert' && isList(state) && state[Math.min(Number(at), state.length - 1)] !== text;
+}
+
+/** For each response, the text whose order it shows. That of a delete includes the removed piece; false if none fits. */
+function textsOf(operations: readonly Pair[], answers: readonly Answer[]): readonly Json[] {
+  const updates = updatesOf(operations, answers);
+  return answers.map(({ pair: { invocation }, state }) => {
+    const update =
+      invocation.f === 'delete' ? updates.get(canonical(fieldsOf(invocation.value)['id'] ?? null)) : undefined;
+    return (update && textBefore(update, updates)) ?? listOf(state);
+  });
 }
 
 /**
@@ -126,8 +136,16 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
       if (type === 'text' && misplaced(answer))
         add('place', answer, 'and the text that it inserted is at the wrong position');
     }
-    const torn = type === 'text' ? answers[disordered(answers.map(({ state }) => state))] : undefined;
-    if (torn !== undefined) add('order', torn, 'and earlier responses had its pieces in a different order');
+    if (type === 'text') {
+      const texts = textsOf(operations, answers);
+      const wrongDelete = answers[texts.indexOf(false)];
+      if (wrongDelete !== undefined) add('place', wrongDelete, 'and its delete removed too few or too many pieces');
+      const torn = answers[disordered(answers.map(({ state }) => state))];
+      const shifted = answers[disordered(texts)];
+      if (torn !== undefined) add('order', torn, 'and earlier responses had its pieces in a different order');
+      else if (shifted !== undefined)
+        add('place', shifted, 'which shows that a delete removed a piece at the wrong position');
+    }
     return { findings, counts: { answers: define === undefined ? 0 : answers.length - undecided, undecided } };
   },
   judgeOfReads(operations) {

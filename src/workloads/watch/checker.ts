@@ -157,10 +157,15 @@ function* needlessRefusals(log: Log): Iterable<Finding> {
   for (const { by, upTo = [] } of log.feed.responses) {
     const { f, key = '' } = by.invocation;
     const { isDone, expected } = resultOf(by);
-    const last = f === 'replace' && isDone !== true ? log.last(key, upTo) : undefined;
-    if (last === undefined || last.position[0] !== expected || !log.isComplete(last.position, upTo)) continue;
-    const change = describeChange(log.feed, last);
-    yield blame('refused', by, `could not replace ${key}, though its last change was that ${change}`, last.by);
+    if (f !== 'replace' || isDone === true) continue;
+    const last = log.last(key, upTo);
+    const modified = last?.value === null ? 0 : (last?.position[0] ?? 0);
+    if (modified !== expected || !log.isComplete(last?.position ?? [0], upTo)) continue;
+    if (last === undefined) yield blame('refused', by, `could not create ${key}, though it did not exist`);
+    else {
+      const change = describeChange(log.feed, last);
+      yield blame('refused', by, `could not replace ${key}, though its last change was that ${change}`, last.by);
+    }
   }
 }
 

@@ -46,6 +46,8 @@ it('the checker judges a text by the positions of its pieces, and by one order f
   expect(kinds(a, b, ['read', null, [1, 2], ['b', 'a']])).toEqual(['order']);
   expect(kinds(a, ['insert', { id: 2, at: 0, text: 'b' }, [1, 2], ['a', 'b']])).toEqual(['place']);
   expect(kinds(a, b, without, ['read', null, [1, 2, 3], ['a', 'b']])).toEqual(['state']);
+  for (const left of [[], ['a'], ['a', 'b']])
+    expect(kinds(a, b, ['delete', { id: 3, at: 0 }, [1, 2, 3], left])).toEqual(['place']);
 });
 
 it('the checker skips states that depend on an update whose context is unknown', () => {
