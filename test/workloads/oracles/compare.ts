@@ -29,6 +29,12 @@ export interface Oracle {
   result(draw: Random, call: Call, all: Calls): Json;
   /** The error of every `fail`. */
   readonly error?: string;
+  /** `x` by default; null for none. */
+  key?(call: Call): string | null;
+  /** The time from one index to the next; 1 by default. */
+  readonly stepMs?: number;
+  /** Operations of the nemesis, the same in every history. The indices of calls don't count them. */
+  readonly nemesis?: readonly (readonly [atMs: number, f: string, value: Json])[];
   /** The guarantee. */
   holds(calls: Calls): boolean;
   /** The violations that the checker may miss, as the manual states them. Each has to occur. */
@@ -68,7 +74,10 @@ export function hasOrder<State>(
 
 export const withoutFailed = (calls: Calls): Calls => calls.filter(({ type }) => type !== 'fail');
 
+export const isPrefix = (a: readonly Json[], b: readonly Json[]): boolean => a.every((one, i) => one === b[i]);
+
 const attemptsMax = 8;
+const historiesMax = 2400;
 
 /** Most results are drawn again until the oracle accepts them, so a history is valid or has few violations. */
 function drawHistory(draw: Random, oracle: Oracle): { readonly calls: Calls; readonly history: History } {
@@ -76,10 +85,13 @@ function drawHistory(draw: Random, oracle: Oracle): { readonly calls: Calls; rea
   const processes = Array.from({ length: threads }, (_, thread) => thread);
   const calls: Call[] = [];
   const history: Operation[] = [];
-  const record = ({ process, node, f }: Call, type: Operation['type'], value: Json): void => {
+  const record = (call: Call, type: Operation['type'], value: Json): void => {
+    const { process, node, f } = call;
+    const key = oracle.key === undefined ? 'x' : oracle.key(call);
     const index = history.length;
     const error = type === 'fail' && { error: oracle.error ?? 'refused' };
-    history.push({ index, time: index * 1e6, process, node, type, f, key: 'x', value, ...error });
+    const time = index * (oracle.stepMs ?? 1) * 1e6;
+    history.push({ index, time, process, node, type, f, ...(key !== null && { key }), value, ...error });
   };
   while (history.length < 2 * size) {
     const thread = draw.int(threads);
@@ -102,7 +114,9 @@ function drawHistory(draw: Random, oracle: Oracle): { readonly calls: Calls; rea
       record(call, 'invoke', input);
     }
   }
-  return { calls, history };
+  for (const [atMs, f, value] of oracle.nemesis ?? [])
+    history.push({ index: 0, time: atMs * 1e6, process: 'nemesis', type: 'info', f, value });
+  return { calls, history: history.sort((a, b) => a.time - b.time).map((one, index) => ({ ...one, index })) };
 }
 
 const describeCall = ({ start, end, process, node, f, input, type, output }: Call): string =>
@@ -114,8 +128,9 @@ export function agreesWithOracle(name: string, oracle: Oracle): void {
     const seen = new Set<string>();
     const wrong: string[] = [];
     const counts = { passed: 0, failed: 0 };
-    const histories = rounds(2400);
-    for (let seed = 1; seed <= histories; seed++) {
+    const histories = rounds(historiesMax);
+    // A short run goes on until it has seen each limit, since some are rare.
+    for (let seed = 1; seed <= histories || (seen.size < limits.length && seed <= historiesMax); seed++) {
       const { calls, history } = drawHistory(random(seed, name), oracle);
       const { valid, reason = 'passed', checks = [] } = oracle.checker.check(history);
       const isPass = valid === true && checks.every(({ status }) => status === 'passed');

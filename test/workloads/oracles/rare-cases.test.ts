@@ -1,6 +1,8 @@
-/** A violation that random histories show too rarely for the short rounds of the oracles. */
+/** Cases that random histories show too rarely for the short rounds of the oracles. */
 
 import { expect, it } from 'vitest';
+import { checkLinearizable } from '../../../checkers/linearizability/linearizable.ts';
+import { kv } from '../../../checkers/models/kv.ts';
 import { dataChecker } from '../../../src/workloads/index.ts';
 import { did, history } from '../../checkers/build.ts';
 import { begun, ended } from '../judges.ts';
@@ -14,4 +16,29 @@ it('participants that arrive after a generation has left do not count for it', (
     ended(0, 'enter', 1),
   ];
   expect(dataChecker('barrier').check(history(...lines)).violations).toEqual({ incomplete: 1 });
+});
+
+it('a replace of an absent key may be refused unless it expects revision 0', () => {
+  const deleted = [
+    ...did(0, 'put', 1, { isDone: true, revision: 1 }),
+    ...did(0, 'delete', null, { isDone: true, revision: 2 }),
+  ];
+  const kinds = (before: typeof deleted, revision: number, expected: number) =>
+    dataChecker('watch')
+      .check(history(...before, ...did(0, 'replace', 2, { isDone: false, revision, expected })))
+      .findings.map(({ kind }) => kind);
+  expect([kinds([], 0, 0), kinds(deleted, 2, 0), kinds(deleted, 2, 2)]).toEqual([['refused'], ['refused'], []]);
+});
+
+it('a known false alarm: kv never tries the `else` of an unanswered request that compares an unknown revision', () => {
+  const verdictAfter = (response: { readonly revision?: number }) =>
+    checkLinearizable(
+      history(
+        ...did(0, 'request', { then: [['put', 'x', 1]] }, response),
+        begun(1, 'request', { if: [['x', 'revision', 9]], then: [['put', 'x', 2]], else: [['put', 'x', 3]] }),
+        ...did(0, 'request', { then: [['get', 'x']] }, { results: [{ value: 3 }] }),
+      ),
+      kv,
+    ).valid;
+  expect([verdictAfter({ revision: 1 }), verdictAfter({})]).toEqual([true, false]);
 });

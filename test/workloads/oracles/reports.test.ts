@@ -4,12 +4,14 @@
  * @module-tag long
  */
 
-import { equal, fieldsOf, listOf, type Json } from '../../../src/core/json.ts';
+import { canonical, equal, fieldsOf, listOf, type Json } from '../../../src/core/json.ts';
 import { dataChecker } from '../../../src/workloads/index.ts';
+import { suspicions } from '../../../src/workloads/suspicions/checker.ts';
 import { sequentialTraining } from '../../../src/workloads/training/sequential.ts';
 import {
   agreesWithOracle,
   hasOrder,
+  isPrefix,
   mayHaveReached,
   named,
   precedes,
@@ -24,7 +26,6 @@ const readsByNode = (calls: Calls): readonly Calls[] => [
   ...Map.groupBy(succeeded(calls, 'read'), ({ node }) => node).values(),
 ];
 const delivered = ({ output }: Call): readonly Json[] => listOf(fieldsOf(output)['delivered']);
-const isPrefix = (a: readonly Json[], b: readonly Json[]): boolean => a.every((one, i) => one === b[i]);
 
 function isBroadcast(calls: Calls, order: string): boolean {
   const [sends, reads] = [named(calls, 'send'), succeeded(calls, 'read')];
@@ -122,3 +123,88 @@ agreesWithOracle('all-or-compensated', {
     return [8, 9].some((total) => reads.every((read) => isPossible(read, total)));
   },
 });
+
+/** Each node starts with 5 tokens. It sends to the next node of the ring, and then receives from the previous one. */
+const ring = [0, 1, 2];
+const sentBy = (node: number): number => node + 1;
+
+/** The snapshot in which each node has taken that many of its two steps. */
+function snapshotAt(steps: readonly number[], extra: readonly number[] = []) {
+  return ring.map((node) => {
+    const sender = (node + 2) % 3;
+    const taken = steps[node] ?? 0;
+    const held = 5 - (taken > 0 ? sentBy(node) : 0) + (taken === 2 ? sentBy(sender) : 0) + (extra[node] ?? 0);
+    const moving = { [`n${sender}`]: steps[sender] !== 0 && taken < 2 ? sentBy(sender) : 0 };
+    return [`n${node}`, { held, moving, clock: { [`n${node}`]: taken, [`n${sender}`]: Number(taken === 2) } }] as const;
+  });
+}
+
+/** The global states of all executions. */
+const statesFrom = (steps: readonly number[]): readonly (readonly number[])[] => [
+  steps,
+  ...steps.flatMap((taken, node) =>
+    taken === 0 || (taken === 1 && steps[(node + 2) % 3] !== 0) ? statesFrom(steps.with(node, taken + 1)) : [],
+  ),
+];
+const snapshotsWith = (extra: readonly number[]): ReadonlySet<string> =>
+  new Set(statesFrom([0, 0, 0]).map((steps) => canonical(Object.fromEntries(snapshotAt(steps, extra)))));
+const [reachable, misplaced] = [snapshotsWith([]), snapshotsWith([1, -1])];
+const unreachable = (calls: Calls): readonly Json[] =>
+  succeeded(calls, 'snapshot').flatMap(({ output }) => (reachable.has(canonical(output)) ? [] : [output]));
+const lacksNode = (snapshot: Json): boolean => Object.keys(fieldsOf(snapshot)).length < ring.length;
+
+agreesWithOracle('snapshots', {
+  checker: dataChecker('snapshots', { each: 5 }),
+  call: () => ['snapshot', null],
+  result(draw) {
+    const parts = snapshotAt(
+      ring.map(() => draw.int(3)),
+      [[1], [-1], [1, -1]][draw.int(8)],
+    );
+    return Object.fromEntries(parts.slice(draw.int(8) === 0 ? 1 : 0));
+  },
+  holds: (calls) => unreachable(calls).length === 0,
+  limits: {
+    'a missing node, if the others have as many tokens as at first': (calls) => unreachable(calls).every(lacksNode),
+    'tokens in the wrong place': (calls) =>
+      unreachable(calls).every((snapshot) => lacksNode(snapshot) || misplaced.has(canonical(snapshot))),
+  },
+});
+
+const [stepMs, killedMs, restartedMs] = [700, 100, 3600];
+const suspects = ({ output }: Call, node: string): boolean => listOf(output).includes(node);
+const isComplete = (calls: Calls): boolean =>
+  succeeded(calls, 'read').every(
+    (read) => read.start * stepMs < killedMs + 1200 || read.end * stepMs > restartedMs || suspects(read, 'n3'),
+  );
+const settled = (calls: Calls): Calls =>
+  succeeded(calls, 'read').filter(({ start }) => start * stepMs >= restartedMs + 1400);
+const hasLastingSuspicion = (calls: Calls): boolean =>
+  readsByNode(settled(calls)).some(
+    (own) => own.length > 1 && ['n3', 'n4'].some((node) => own.every((read) => suspects(read, node))),
+  );
+
+for (const hasPause of [false, true])
+  agreesWithOracle(`suspicions after a kill${hasPause ? ' and a pause' : ''}`, {
+    checker: suspicions(),
+    stepMs,
+    nemesis: [
+      [killedMs, 'start-kill', { id: 0, shape: 'one', done: { nodes: ['n3'] } }],
+      [restartedMs, 'stop-kill', { id: 0 }],
+      ...(hasPause
+        ? ([
+            [200, 'start-pause', { id: 1, done: { nodes: ['n4'] } }],
+            [300, 'stop-pause', { id: 1 }],
+          ] as const)
+        : []),
+    ],
+    call: () => ['read', null],
+    result: (draw) => ['n3', 'n4'].filter(() => draw.int(3) > 0),
+    holds: (calls) => isComplete(calls) && settled(calls).every(({ output }) => equal(output, [])),
+    limits: {
+      'a false suspicion that does not last': (calls) => isComplete(calls) && !hasLastingSuspicion(calls),
+      ...(hasPause && {
+        'an overlooked crash soon after another fault': (calls: Calls) => !hasLastingSuspicion(calls),
+      }),
+    },
+  });

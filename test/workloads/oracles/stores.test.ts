@@ -1,11 +1,14 @@
 /**
- * Oracles for the checkers of stored data. Those for counters, `queue`, `set-full` and `long-fork` are in
+ * Oracles for the checkers of stored data. Those for `counter`, `pn-counter`, `queue`, `set-full` and `long-fork` are in
  * test/checkers/data/definitions.test.ts.
  *
  * @module-tag long
  */
 
+import { isDeepStrictEqual } from 'node:util';
+import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { equal, fieldsOf, listOf, type Json } from '../../../src/core/json.ts';
+import { settledCounter } from '../../../src/workloads/counter/checker.ts';
 import { dataChecker } from '../../../src/workloads/index.ts';
 import { levels } from '../../../src/workloads/levels/checker.ts';
 import { syncedReads } from '../../../src/workloads/local-reads/checker.ts';
@@ -185,3 +188,37 @@ for (const [checker, weak, readLevels, writeLevels] of [
       );
     },
   });
+
+const sum = (amounts: readonly Json[]): number => amounts.reduce<number>((total, one) => total + Number(one), 0);
+const isSum = (calls: Calls, read: Call, isComplete: boolean): boolean =>
+  views(named(calls, 'add'), read, () => isComplete).some(
+    (view) => sum(view.map(({ input }) => input)) === read.output,
+  );
+
+for (const mayLose of [false, true]) {
+  /** Additions get 1.5 s to reach some node. */
+  const endsRight = (calls: Calls): boolean => {
+    const possible = withoutFailed(calls);
+    const late = lastReads(possible).filter(({ start }) =>
+      named(possible, 'add').every(({ end }) => end + 1.5 <= start),
+    );
+    return late.length === 0 || late.some((read) => isSum(calls, read, !mayLose));
+  };
+  agreesWithOracle(`a counter with stale reads and mayLose=${mayLose}`, {
+    checker: checkerOf('pn-counter', settledCounter({ mayLose })),
+    stepMs: 1000,
+    call: (draw, { length }) => (draw.int(4) < length ? ['read', null] : ['add', draw.pick([-2, 1, 1, 4])]),
+    result: (draw, { f, input }, all) => (f === 'add' ? input : sum(someInputs(draw, all, 'add')) + draw.int(2)),
+    holds: (calls) => endsRight(calls) && succeeded(calls, 'read').every((read) => isSum(calls, read, false)),
+    limits: { 'an impossible value, if the last read of some node is right': endsRight },
+  });
+}
+
+const similarValues: readonly Json[] = [null, 0, '0', [0, 1], [1, 0], { a: 0, b: 1 }, { b: 1, a: 0 }, { a: null }, {}];
+
+agreesWithOracle('echo', {
+  checker: dataChecker('echo'),
+  call: (draw) => ['echo', draw.pick(similarValues)],
+  result: (draw, { input }) => draw.pick([input, draw.pick(similarValues)]),
+  holds: (calls) => succeeded(calls, 'echo').every(({ input, output }) => isDeepStrictEqual(input, output)),
+});
