@@ -427,9 +427,9 @@ module.exports = {
     },
     {
       name: 'nothing-imports-public',
-      comment: 'What the package exports is for its users.',
+      comment: 'What the package exports is for its users. The products are defined as a user would.',
       severity: 'error',
-      from: { pathNot: ['^(test|examples)/', '^src/public/'] },
+      from: { pathNot: ['^(test|examples)/', '^bench/published/products/', '^src/public/'] },
       to: { path: '^src/public/' },
     },
   ],
