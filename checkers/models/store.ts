@@ -16,7 +16,8 @@
 import { canonical, equal, fieldsOf, formatValue, isFields, isList, listOf } from '../../src/core/json.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { byKey, impossible, type Model, type ModelOperation, textHash } from './model.ts';
+import { byKey, impossible, type Model, type ModelOperation, operationReader, textHash } from './model.ts';
+import { nondeterministic, type States } from './nondeterministic.ts';
 import { emptyIsAbsent } from './emptied.ts';
 import { changeDoubt, kvCalls, storeCalls } from './vocabulary.ts';
 import { changes, replyOf, REQUEST, requestOf, type Condition, type Request, type Step } from './requests.ts';
@@ -47,7 +48,37 @@ export function storeFor(one: Model<Json>, columns: HistoryColumns): Model<unkno
   const { names, f, key } = columns;
   const request = names.indexOf(REQUEST);
   const isWhole = f.some((name, row) => name === request && (key[row] as number) < 0);
-  return storeOf(one, { isWhole, isCounted: request >= 0, emptyIsAbsent: emptyIsAbsent(one.init, columns) });
+  const traits = { isWhole, isCounted: request >= 0, emptyIsAbsent: emptyIsAbsent(one.init, columns) };
+  const operationAt = operationReader(columns);
+  // Sets of states slow the search down, so only histories that need them get them.
+  return f.some((name, row) => name === request && mayTakeEitherBranch(operationAt(row)))
+    ? withEitherBranch(one, traits)
+    : storeOf(one, traits);
+}
+
+/** An `else` without changes is the same as a request that never happened, which the search tries anyway. */
+const mayTakeEitherBranch = ({ f, input, outcome }: ModelOperation): boolean =>
+  f === REQUEST &&
+  outcome === 'info' &&
+  stepsOf(input, false).some(changes) &&
+  requestOf(input)?.if.some(([, what]) => what === 'revision') === true;
+
+function withEitherBranch(one: Model<Json>, traits: Traits): Model<States<Store>> {
+  const [usual, otherwise] = [storeOf(one, traits), storeOf(one, { ...traits, takesElse: true })];
+  const { from: _from, ...rest } = usual;
+  return {
+    ...nondeterministic<Store>({
+      ...rest,
+      step: (store, operation) =>
+        (mayTakeEitherBranch(operation) ? [usual, otherwise] : [usual])
+          .map((model) => model.step(store, operation))
+          .filter((next) => next !== impossible),
+    }),
+    among(operations) {
+      const init = this.init.map((store) => ({ ...store, done: 0 }));
+      return { ...withEitherBranch(one, { ...traits, evidence: evidenceOf(operations) }), init };
+    },
+  };
 }
 
 interface Traits {
@@ -59,16 +90,23 @@ interface Traits {
   readonly emptyIsAbsent: boolean;
   /** The revision evidence of the part, once its operations are known. */
   readonly evidence?: Evidence;
+  /** Which branch a request takes if neither the state nor a response decides. */
+  readonly takesElse?: boolean;
 }
 
 /** The store in which each key behaves like the model `one`. */
 function storeOf(one: Model<Json>, traits: Traits): Model<Store> {
-  const { isWhole, isCounted, evidence } = traits;
+  const { isWhole, isCounted, evidence, takesElse = false } = traits;
   const absent: Entry = { value: one.init, version: 0, revision: 0 };
   const gone: Entry = { value: traits.emptyIsAbsent ? '' : null, version: 0, revision: 0 };
   const initial = (key: string): Entry =>
     one.ofKey === undefined ? absent : { ...absent, value: one.ofKey(key).init };
-  const context: Context = { entryOf: ({ entries }, key) => entries.get(key) ?? initial(key), gone, evidence };
+  const context: Context = {
+    entryOf: ({ entries }, key) => entries.get(key) ?? initial(key),
+    gone,
+    evidence,
+    takesElse,
+  };
   return {
     name: one.name,
     init: { entries: new Map(), revision: 0, done: 0, hash: 0 },
@@ -187,6 +225,7 @@ interface Context {
   /** The entry of a deleted key. */
   readonly gone: Entry;
   readonly evidence: Evidence | undefined;
+  readonly takesElse: boolean;
   entryOf(store: Store, key: string): Entry;
 }
 
@@ -239,7 +278,7 @@ function afterRequest(store: Store, operation: ModelOperation, context: Context)
   // A condition on an unknown revision may be true or false.
   const met = holds.includes(false) ? false : holds.includes(undefined) ? undefined : true;
   if (reply.ok !== undefined && met !== undefined && reply.ok !== met) return impossible;
-  const steps = (reply.ok ?? met ?? true) ? request.then : request.else;
+  const steps = (reply.ok ?? met ?? !context.takesElse) ? request.then : request.else;
   let next = store;
   for (const [i, step] of steps.entries()) {
     const result = reply.results[i] ?? null;

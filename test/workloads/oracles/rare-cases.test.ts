@@ -30,15 +30,16 @@ it('a replace of an absent key may be refused unless it expects revision 0', () 
   expect([kinds([], 0, 0), kinds(deleted, 2, 0), kinds(deleted, 2, 2)]).toEqual([['refused'], ['refused'], []]);
 });
 
-it('a known false alarm: kv never tries the `else` of an unanswered request that compares an unknown revision', () => {
-  const verdictAfter = (response: { readonly revision?: number }) =>
+it('an unanswered request of kv that compares an unknown revision takes either branch, but not both', () => {
+  const verdictAfter = (response: { readonly revision?: number }, ...values: number[]) =>
     checkLinearizable(
       history(
         ...did(0, 'request', { then: [['put', 'x', 1]] }, response),
         begun(1, 'request', { if: [['x', 'revision', 9]], then: [['put', 'x', 2]], else: [['put', 'x', 3]] }),
-        ...did(0, 'request', { then: [['get', 'x']] }, { results: [{ value: 3 }] }),
+        ...values.flatMap((value) => did(0, 'request', { then: [['get', 'x']] }, { results: [{ value }] })),
       ),
       kv,
     ).valid;
-  expect([verdictAfter({ revision: 1 }), verdictAfter({})]).toEqual([true, false]);
+  expect([verdictAfter({ revision: 1 }, 3), verdictAfter({ revision: 1 }, 2)]).toEqual([true, false]);
+  expect([verdictAfter({}, 2), verdictAfter({}, 3), verdictAfter({}, 2, 3)]).toEqual([true, true, false]);
 });
