@@ -27,7 +27,7 @@ async function run(options: Partial<TestOptions>) {
 async function failedAfter(opening: readonly string[], options: Partial<TestOptions>) {
   const { plan, subject } = await planned({ timeLimitS: 12, ...options, ...(options.mutant && { hints: false }) });
   const { failures } = await simulate({ ...plan, version: 5, opening }, subject);
-  return failures.map(({ check }) => check);
+  return [...new Set(failures.map(({ check }) => check))];
 }
 
 it('a default run of a correct system is valid, and has every situation', async () => {
