@@ -28,8 +28,7 @@ interface LostLeader {
 
 /** Adds up the situations of all tiers. */
 export function coverageWatch(tiers: readonly ClusterView[], reportsSnapshots: boolean) {
-  const allNodes = tiers.flatMap(({ nodes }) => nodes);
-  const watches = tiers.map((view) => new TierCoverage(view, allNodes, reportsSnapshots));
+  const watches = tiers.map((view) => new TierCoverage(view, tiers, reportsSnapshots));
   return {
     onNodeEvent(event: NodeEvent, atMs: number): void {
       for (const watch of watches) watch.onNodeEvent(event, atMs);
@@ -49,6 +48,8 @@ export function coverageWatch(tiers: readonly ClusterView[], reportsSnapshots: b
 class TierCoverage {
   readonly #view: ClusterView;
   readonly #allNodes: readonly NodeId[];
+  /** The other tiers, and this one if it is a pair: the view calls a node available that reaches none of them. */
+  readonly #partners: readonly ClusterView[];
   readonly #counts = new Map<Situation, number>();
   /** Situations that count once an update succeeds that was invoked after `sinceMs`. */
   #unconfirmed: { readonly situation: Situation; readonly sinceMs: number }[] = [];
@@ -65,8 +66,9 @@ class TierCoverage {
   #lastFaultMs = 0;
   #isMajorityCounted = false;
 
-  constructor(view: ClusterView, allNodes: readonly NodeId[], reportsSnapshots: boolean) {
-    this.#allNodes = allNodes;
+  constructor(view: ClusterView, tiers: readonly ClusterView[], reportsSnapshots: boolean) {
+    this.#allNodes = tiers.flatMap(({ nodes }) => nodes);
+    this.#partners = tiers.filter((tier) => tier !== view || tier.nodes.length === 2);
     this.#view = view;
     this.#reportsSnapshots = reportsSnapshots;
   }
@@ -118,11 +120,16 @@ class TierCoverage {
     if (update !== null && this.#view.isAvailable(node)) this.#onUpdate(update.time / 1e6);
   }
 
+  #isLost(leader: NodeId): boolean {
+    const reaches = (node: NodeId): boolean => node !== leader && this.#view.areConnected(leader, node);
+    return !this.#view.isAvailable(leader) || this.#partners.some(({ nodes }) => !nodes.some(reaches));
+  }
+
   #watchLeader(operation: Operation): void {
     const view = this.#view;
     const leader = this.#leader;
-    if (view.unavailable().length === 0) this.#lost = [];
-    else if (leader !== null && !view.isAvailable(leader) && this.#lost.at(-1)?.node !== leader)
+    if (view.unavailable().length === 0 && !this.#lost.some(({ node }) => this.#isLost(node))) this.#lost = [];
+    if (leader !== null && this.#isLost(leader) && this.#lost.at(-1)?.node !== leader)
       this.#lost.push({ node: leader, faults: this.#faults, hadClients: false, hadWrites: false, isReplaced: false });
     const lost = this.#lost.at(-1);
     if (lost === undefined || !view.isUp(lost.node)) return;
@@ -148,7 +155,7 @@ class TierCoverage {
     const lost = this.#lost.at(-1);
     if (lost === undefined || lost.isReplaced || lost.node === this.#leader) return;
     lost.isReplaced = true;
-    if (lost.hadClients && view.isUp(lost.node) && unavailable.includes(lost.node)) this.#count('deposedLeaders');
+    if (lost.hadClients && view.isUp(lost.node) && this.#isLost(lost.node)) this.#count('deposedLeaders');
   }
 
   coverage(): Coverage {
