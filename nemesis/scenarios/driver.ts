@@ -99,6 +99,8 @@ export class ScenarioDriver {
     // Some faults have to meet the first requests.
     if (schedule[0]?.atMs === 0) await this.#scheduled(this.#unused.shift());
     await load.untilServed(view.nodes);
+    // Clients that are slow to connect look idle.
+    if (this.#options.mayOverrun) await stage.wait.until(() => view.updates > 0);
     if (hasSites(stage) && stage.disk === undefined) await surveyFunctions(stage);
     if (this.#options.hasEssentials === true) await this.#playEssentials();
     await this.#open();
@@ -171,13 +173,15 @@ export class ScenarioDriver {
 
   async #playEssentials(): Promise<void> {
     const { nowMs, untilMs, mayOverrun, recoveryMs } = this.#options;
-    const { view } = this.#stage;
+    const { view, wait } = this.#stage;
     this.#setDeadline(this.#openingDeadlineMs());
     for (const step of this.#essentialSteps()) {
       if (!(mayOverrun ? this.#goesOn() : this.#openingGoesOn())) return;
       // A step may wait for a lease, for the successor to serve, and for the recovery afterwards.
       if (mayOverrun) this.#setDeadline(Math.max(untilMs, nowMs() + durationsMs.beyondLease + 3 * recoveryMs));
       await step();
+      // A restart of all nodes on one machine may take far longer than a failover, so it gets the rest of the step's time.
+      if (mayOverrun && !view.isServing(nowMs() - recoveryMs)) await wait.updates(1, Infinity);
       // On a system that stays down, each further step would only wait for as long.
       if (mayOverrun && nowMs() > untilMs && !view.isServing(nowMs() - recoveryMs)) return;
     }
