@@ -5,7 +5,7 @@
 
 import type { FaultRecord, Trouble } from '../../nemesis/target/troubles.ts';
 import type { DiskTrouble } from '../cluster/faults.ts';
-import type { DrawnCourse, ListedCourse, RunPlan } from './plan.ts';
+import type { DrawnCourse, ListedCourse, PlanScenario, RunPlan } from './plan.ts';
 
 const firstTroubles = ['partition', 'packet', 'kill', 'pause', 'clock', 'disk', 'client', 'move', 'byzantine'] as const;
 const laterDiskTroubles = ['write-error', 'full'] as const;
@@ -23,7 +23,7 @@ interface FirstListed extends ListedCourse {
   readonly faults: readonly (FirstTrouble & FaultRecord)[];
 }
 
-export interface FirstPlan extends RunPlan {
+export interface FirstPlan extends LaterPlan {
   readonly version: 1;
   readonly course: FirstDrawn | FirstListed;
 }
@@ -41,6 +41,8 @@ export function isFirstPlan(plan: RunPlan): plan is FirstPlan {
 /** A plan as programs for Clew 0.2.0 and 0.3.0 know it. */
 export interface LaterPlan extends RunPlan {
   readonly version: 1 | 2;
+  /** Like `planVersion`, its version keeps the type that was released, and may be higher. */
+  readonly scenario?: Omit<PlanScenario, 'version'> & { readonly version: 1 | 2 | 3 | 4 | 5 };
 }
 
 /**
@@ -52,7 +54,7 @@ export function planFields({ pack: _pack, ...plan }: RunPlan): {
   laterPlan?: LaterPlan;
   planVersion?: 3;
 } {
-  const readable: LaterPlan = { ...plan, version: plan.version === 2 ? 2 : 1 };
+  const readable = { ...plan, version: plan.version === 2 ? 2 : 1 } as LaterPlan;
   return {
     ...(isFirstPlan(readable) ? { plan: readable } : { laterPlan: readable }),
     ...(plan.version >= 3 ? { planVersion: plan.version as 3 } : {}),
