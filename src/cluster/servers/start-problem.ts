@@ -71,7 +71,7 @@ export const isCommonMistake = (printed: Printed): boolean => adviceOn('', print
 const refusesRoot =
   /(?:not|n't|refus\w+|how)\b[^\n]{0,40}\b(?:run|start|execut)[^\n]{0,40}\b(?:as|by) (?:the )?(?:user )?["']?(?:root|superuser)|"root" execution/i;
 
-/** Quotes a program that has exited. Programs run as root in their namespaces, whoever has started Clew. */
+/** Quotes a program that has exited. Programs run as root in their namespaces, even if Clew does not. */
 export function quotedWithAdvice(printed: Printed): string {
   const { uncaught, error, last } = printed;
   const advice = refusesRoot.test([uncaught, error, ...last].join('\n'))

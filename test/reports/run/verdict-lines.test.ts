@@ -117,7 +117,7 @@ describe('lost writes', () => {
     expect([...new Set(lost)]).toEqual([6, 10]);
   });
 
-  it('are told from writes that had no final read', () => {
+  it('are distinguished from writes that had no final read', () => {
     const history = historyOf(appends, call('read', null, [1, 4, 5]), call('append', 6));
     const run = runOf(
       append(),

@@ -62,7 +62,7 @@ describe('a write that a kill loses', () => {
     });
   });
 
-  it('is told from its fix by a file that has only a rate', async () => {
+  it('is distinguished from its fix by a file that has only a rate', async () => {
     const released = withRates(plan, ratesOf(plan));
     expect((await check(released, 'slow')).valid).toBe(false);
     expect((await check(released, 'fixed+slow-start')).valid).toBe(true);
