@@ -13,9 +13,9 @@ import type { Cluster, ClusterKind, Deployment } from '../src/cluster/cluster.ts
 import type { Edge } from '../src/cluster/faults.ts';
 import { readHistory } from '../src/history/reader.ts';
 import { pairs } from '../src/history/pairs.ts';
-import { silentObserver } from '../src/runner/run-events.ts';
+import { silentObserver } from '../src/runner/execute/run-events.ts';
 import { runTest } from '../src/runner/run-test.ts';
-import { clusterOf } from '../src/runner/select-cluster.ts';
+import { clusterOf } from '../src/runner/resolve/select-cluster.ts';
 import { normalize } from '../systems/definition.ts';
 import { system } from './lib/ticker.ts';
 

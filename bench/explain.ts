@@ -14,9 +14,9 @@
 import { readFileSync } from 'node:fs';
 import { ofKind, parseMeasurements } from '../reports/campaign/measurements.ts';
 import { explainFailure, toExplain } from '../src/search/fuzz/explain/explain.ts';
-import { simulate } from '../src/search/fuzz/simulate.ts';
-import { drawFor } from '../src/search/fuzz/work.ts';
-import { subjectOf } from '../src/runner/extensions.ts';
+import { simulate } from '../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../src/search/fuzz/execute/work.ts';
+import { subjectOf } from '../src/runner/resolve/extensions.ts';
 import type { WrongStep } from '../src/store/explanation.ts';
 import { plantedTurn, type Turn } from './lib/planted-turn.ts';
 

@@ -5,10 +5,10 @@
  * `npm run bench -- go [SYSTEM] [seeds]`
  */
 
-import { resolveFuzz } from '../src/search/fuzz/campaign-options.ts';
-import { simulate } from '../src/search/fuzz/simulate.ts';
-import { drawFor } from '../src/search/fuzz/work.ts';
-import { subjectOf } from '../src/runner/extensions.ts';
+import { resolveFuzz } from '../src/search/fuzz/resolve/campaign-options.ts';
+import { simulate } from '../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../src/search/fuzz/execute/work.ts';
+import { subjectOf } from '../src/runner/resolve/extensions.ts';
 
 const [system = './examples/go/raftkv/raftkv.clew.ts', count = '12'] = process.argv.slice(2);
 const draw = await drawFor((await resolveFuzz({ system })).asked);

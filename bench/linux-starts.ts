@@ -6,10 +6,10 @@
  */
 
 import type { RunPlan } from '../src/store/plan.ts';
-import { subjectOf } from '../src/runner/extensions.ts';
-import { resolveFuzz } from '../src/search/fuzz/campaign-options.ts';
-import { simulate } from '../src/search/fuzz/simulate.ts';
-import { drawFor } from '../src/search/fuzz/strategy.ts';
+import { subjectOf } from '../src/runner/resolve/extensions.ts';
+import { resolveFuzz } from '../src/search/fuzz/resolve/campaign-options.ts';
+import { simulate } from '../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../src/search/fuzz/plan/strategy.ts';
 import { forgetStarts } from '../src/sim/linux/warm-start.ts';
 import { median } from './lib/performance-page.ts';
 

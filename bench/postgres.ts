@@ -8,10 +8,10 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { drawPlan } from '../src/search/fuzz/draw-plan.ts';
-import { drawSetup } from '../src/search/fuzz/draw-setup.ts';
-import { simulate } from '../src/search/fuzz/simulate.ts';
-import { chooseFaults, loadSimulated, loadSubject } from '../src/runner/extensions.ts';
+import { drawPlan } from '../src/search/fuzz/plan/draw-plan.ts';
+import { drawSetup } from '../src/search/fuzz/plan/draw-setup.ts';
+import { simulate } from '../src/search/fuzz/execute/simulate.ts';
+import { chooseFaults, loadSimulated, loadSubject } from '../src/runner/resolve/extensions.ts';
 import type { Settings } from '../systems/protocol.ts';
 import { settingsHere } from '../systems/server.ts';
 import { median } from './lib/performance-page.ts';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pairs } from '../src/history/pairs.ts';
 import { runTest } from '../src/runner/run-test.ts';
-import { defaults, type TestOptions } from '../src/runner/test-options.ts';
+import { defaults, type TestOptions } from '../src/runner/resolve/test-options.ts';
 import { readRun } from '../src/store/read.ts';
 import { median } from './lib/performance-page.ts';
 

@@ -7,8 +7,8 @@
 
 import { resolve } from 'node:path';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { resourceLimits } from '../src/search/fuzz/pool.ts';
-import { importModule } from '../src/runner/load-module.ts';
+import { resourceLimits } from '../src/search/fuzz/execute/pool.ts';
+import { importModule } from '../src/runner/resolve/load-module.ts';
 import { play } from '../src/search/scenario/play.ts';
 import type { ServerSystem } from '../systems/server.ts';
 import { median } from './lib/performance-page.ts';

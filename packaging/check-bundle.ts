@@ -16,8 +16,8 @@ const bundle = 'src/cli/check-bundle.js';
 /** Modules that are loaded on demand, and only for command lines that the launcher keeps from the bundle. */
 const leftOut = [
   // --read and --config load the user's code, which may import Clew.
-  'src/runner/load-module.js',
-  'src/runner/exports.js',
+  'src/runner/resolve/load-module.js',
+  'src/runner/resolve/exports.js',
   // --consistency, --checker and --report need so much code that the bundle would load more slowly.
   'src/cli/check/of-consistency.js',
   'checkers/spectrum/lattice.js',

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import type { ResultsRecord } from '../../src/store/run.ts';
-import { loadSystem } from '../../src/runner/extensions.ts';
+import { loadSystem } from '../../src/runner/resolve/extensions.ts';
 import { systems } from '../../systems/index.ts';
 
 export function parseOptions(words: readonly string[]) {

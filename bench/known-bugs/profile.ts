@@ -5,9 +5,9 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { drawSetup } from '../../src/search/fuzz/draw-setup.ts';
-import { planOfSeed, profileOf } from '../../src/search/fuzz/profiles.ts';
-import { swarmOptionsOf } from '../../src/search/fuzz/strategy.ts';
+import { drawSetup } from '../../src/search/fuzz/plan/draw-setup.ts';
+import { planOfSeed, profileOf } from '../../src/search/fuzz/plan/profiles.ts';
+import { swarmOptionsOf } from '../../src/search/fuzz/plan/strategy.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import type { SeedResult } from '../../src/store/seed-results.ts';

@@ -6,10 +6,10 @@
 import { readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { resolveFuzz } from '../../src/search/fuzz/campaign-options.ts';
-import { keepSmallest } from '../../src/search/fuzz/keep-smallest.ts';
-import { withProposed } from '../../src/search/fuzz/strategy.ts';
-import { drawFor, shrinkSeed } from '../../src/search/fuzz/work.ts';
+import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
+import { keepSmallest } from '../../src/search/fuzz/store/keep-smallest.ts';
+import { withProposed } from '../../src/search/fuzz/plan/strategy.ts';
+import { drawFor, shrinkSeed } from '../../src/search/fuzz/execute/work.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 import type { SeedResult } from '../../src/store/seed-results.ts';
 import { jsonLines, type Shrunk } from './campaign.ts';

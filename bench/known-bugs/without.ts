@@ -5,8 +5,8 @@
 
 import { weights } from '../../nemesis/scenarios/library.ts';
 import { failoverOdds } from '../../nemesis/scenarios/odds.ts';
-import type { Setup } from '../../src/search/fuzz/draw-setup.ts';
-import { profiles } from '../../src/search/fuzz/profiles.ts';
+import type { Setup } from '../../src/search/fuzz/plan/draw-setup.ts';
+import { profiles } from '../../src/search/fuzz/plan/profiles.ts';
 import { trialMoves, type RunPlan } from '../../src/store/plan.ts';
 
 const names = process.env['CLEW_BENCH_WITHOUT']?.split(',') ?? [];

@@ -6,8 +6,8 @@
 
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
-import type * as extensions from '../../src/runner/extensions.ts';
-import type * as simulation from '../../src/search/fuzz/simulate.ts';
+import type * as extensions from '../../src/runner/resolve/extensions.ts';
+import type * as simulation from '../../src/search/fuzz/execute/simulate.ts';
 import type * as threads from '../../src/sim/os/isolation/thread.ts';
 import type { OperationRecord, RunPlan } from '../../src/store/plan.ts';
 import { cpuS } from './stubs-time.ts';
@@ -56,8 +56,8 @@ const planFor = (system: string): RunPlan => ({
 });
 
 async function measure(checkout: string, system: string, sharesStart = false): Promise<Measurement> {
-  const { subjectOf } = (await import(`${checkout}/src/runner/extensions.ts`)) as typeof extensions;
-  const { simulate } = (await import(`${checkout}/src/search/fuzz/simulate.ts`)) as typeof simulation;
+  const { subjectOf } = (await import(`${checkout}/src/runner/resolve/extensions.ts`)) as typeof extensions;
+  const { simulate } = (await import(`${checkout}/src/search/fuzz/execute/simulate.ts`)) as typeof simulation;
   const { thread } = (await import(`${checkout}/src/sim/os/isolation/thread.ts`)) as typeof threads;
   thread.isForRuns = true;
   const plan = { ...planFor(system), ...(sharesStart && { startSeed: 1 }) };

@@ -3,9 +3,9 @@
  * node after which it is too late for that is the one that was wrong: the run fails with it, and not without.
  */
 
-import { simulate } from '../../src/search/fuzz/simulate.ts';
-import { subjectOf } from '../../src/runner/extensions.ts';
-import { classOf } from '../../src/runner/failures.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
+import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { classOf } from '../../src/runner/check/failures.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import type { CreateProtocol, Protocol } from '../../systems/protocol.ts';
 

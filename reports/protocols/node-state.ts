@@ -65,7 +65,7 @@ const isNews = (one: Held, things: readonly Held[]): boolean =>
 /** The last this many rows are shown, and earlier ones only if the nodes disagree in them. */
 const lastMax = 12;
 const rowsMax = 30;
-/** Nodes report only this many trailing locations (src/runner/trace-record.ts), so earlier ones may be out of date. */
+/** Nodes report only this many trailing locations (src/runner/store/trace-record.ts), so earlier ones may be out of date. */
 const reportedMax = 24;
 
 /** Whether two nodes decided different values. Decisions are final, so this is never out of date. */

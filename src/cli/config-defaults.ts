@@ -7,7 +7,7 @@ import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import type { Command, Option } from 'commander';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
 import { isObject } from '../core/json.ts';
-import { findConfigFile } from '../runner/config-file.ts';
+import { findConfigFile } from '../runner/resolve/config-file.ts';
 import { quote, settingArg } from '../core/shell.ts';
 import { parseAcceptances } from '../store/acceptance.ts';
 import { isKeeper } from './keeper.ts';
@@ -62,8 +62,8 @@ async function takeDefaults(command: Command, file: string, all: readonly Comman
 async function load(file: string, name: string): Promise<Fields> {
   const [{ readFile }, { isExported }, { importModule }] = await Promise.all([
     import('node:fs/promises'),
-    import('../runner/exports.ts'),
-    import('../runner/load-module.ts'),
+    import('../runner/resolve/exports.ts'),
+    import('../runner/resolve/load-module.ts'),
   ]);
   // Check the exports first: importing any other program would run it.
   const isConfig = /\bexports?\b/.test(await readFile(file, 'utf8').catch(() => 'export'));

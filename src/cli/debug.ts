@@ -2,7 +2,7 @@
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { durationIn } from '../core/duration.ts';
-import type { Moment } from '../runner/stopped-replay.ts';
+import type { Moment } from '../runner/replay/stopped-replay.ts';
 import { debuggerNames, type DebugOptions } from './debug/options.ts';
 import { interruptible } from './interrupt.ts';
 import { withOpenOptions } from './option-values.ts';

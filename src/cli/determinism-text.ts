@@ -2,7 +2,7 @@
 
 import { count } from '../../reports/format/values.ts';
 import type { Leak } from '../sim/os/isolation/leaks.ts';
-import type { Divergence } from '../search/fuzz/determinism.ts';
+import type { Divergence } from '../search/fuzz/execute/determinism.ts';
 
 export const divergenceText = (seed: number, { after, before, first, second }: Divergence): readonly string[] => [
   `seed ${seed}: two runs of the same plan diverge after ${count(after, 'event')}`,

@@ -3,7 +3,7 @@
 import { count } from '../../reports/format/values.ts';
 import type { Leak } from '../sim/os/isolation/leaks.ts';
 import { exitCodes, messageOf } from '../core/errors.ts';
-import type { FuzzOptions } from '../search/fuzz/campaign-options.ts';
+import type { FuzzOptions } from '../search/fuzz/resolve/campaign-options.ts';
 import { interruptible } from './interrupt.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';
 import { divergenceText, leaksText } from './determinism-text.ts';
@@ -14,10 +14,10 @@ const brokenMost = 8;
 /** Runs each seed twice. Prints the first divergence, and every use of the real machine by a simulated program. */
 export async function twice(options: FuzzOptions): Promise<void> {
   const [{ runTwice }, { drawFor }, { resolveFuzz }, { subjectOf }, { seedsOf }] = await Promise.all([
-    import('../search/fuzz/determinism.ts'),
-    import('../search/fuzz/work.ts'),
-    import('../search/fuzz/campaign-options.ts'),
-    import('../runner/extensions.ts'),
+    import('../search/fuzz/execute/determinism.ts'),
+    import('../search/fuzz/execute/work.ts'),
+    import('../search/fuzz/resolve/campaign-options.ts'),
+    import('../runner/resolve/extensions.ts'),
     import('../store/campaign.ts'),
   ]);
   const { asked, budgetMs, warning } = await resolveFuzz(options);

@@ -34,7 +34,7 @@ async function clean(): Promise<void> {
   const [{ cleanDocker }, { cleanWorkspaces }, { clusterSupport }] = await Promise.all([
     import('../cluster/docker/clean.ts'),
     import('../cluster/workspace.ts'),
-    import('../runner/select-cluster.ts'),
+    import('../runner/resolve/select-cluster.ts'),
   ]);
   const removed = [...cleanWorkspaces(), ...(await cleanDocker({ images: true }))];
   const engine = await clusterSupport('docker');

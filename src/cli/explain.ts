@@ -16,7 +16,7 @@ import { explanationText } from './explain-text.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { describeReport, shortPath, printLoss } from './run-output.ts';
-import type { OpenOptions } from '../runner/replay.ts';
+import type { OpenOptions } from '../runner/replay/replay.ts';
 import { parseCount, parseSeconds, withOpenOptions } from './option-values.ts';
 import { stderr, stdout } from './terminal.ts';
 
@@ -48,11 +48,11 @@ export function explainCommand(): Command {
 async function explainRun(run: string, flags: Flags): Promise<void> {
   const [{ subjectOf }, { defaultFutures, explainFailure, planOfRun, toExplain }, { DoesNotFail }, { threadCpuMs }] =
     await Promise.all([
-      import('../runner/extensions.ts'),
+      import('../runner/resolve/extensions.ts'),
       import('../search/fuzz/explain/explain.ts'),
 
       import('../search/shrink/shrinker.ts'),
-      import('../search/fuzz/shrink-listed.ts'),
+      import('../search/fuzz/shrink/shrink-listed.ts'),
     ]);
   const budgetMs = parseDuration(flags.budget);
   const given = await planOfRun(run, flags);
@@ -119,17 +119,17 @@ async function keep(
     import('../store/layout.ts'),
     import('../store/write.ts'),
     import('../store/recording.ts'),
-    import('../runner/run-events.ts'),
+    import('../runner/execute/run-events.ts'),
   ]);
   const [{ keepRun, report }, { subjectOf }, { defaults }] = await Promise.all([
-    import('../runner/keep-run.ts'),
-    import('../runner/extensions.ts'),
-    import('../runner/test-options.ts'),
+    import('../runner/store/keep-run.ts'),
+    import('../runner/resolve/extensions.ts'),
+    import('../runner/resolve/test-options.ts'),
   ]);
   const runDirectory = directoryOf(run);
   const isThere = !isShrunk && existsSync(runFile(runDirectory, 'test'));
   const place = { store: resolve(store ?? defaults.storeDirectory) };
-  const { aboutPack } = await import('../runner/replay.ts');
+  const { aboutPack } = await import('../runner/replay/replay.ts');
   const about = plan.pack === undefined ? {} : { ...aboutPack(run), ...(isShrunk && { pack: null }) };
   const kept = isThere ? null : await keepRun(plan, await subjectOf(plan), place, silentObserver, { about });
   const directory = kept?.directory ?? runDirectory;
@@ -148,7 +148,7 @@ async function textOf(
 ): Promise<string> {
   if (flags.json === true) return JSON.stringify({ ...record, directory: shortPath(directory) });
   const [{ extensionOptions }, { runFile }] = await Promise.all([
-    import('../runner/modules.ts'),
+    import('../runner/resolve/modules.ts'),
     import('../store/layout.ts'),
   ]);
   const { course } = plan;

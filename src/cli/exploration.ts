@@ -7,8 +7,8 @@ import type { Bounds } from '../search/explore/bounds.ts';
 import { boundsFor, checkExplorable, spaceOf } from '../search/explore/prepare.ts';
 import { requestsOf } from '../search/explore/requests.ts';
 import type { Space } from '../search/explore/space.ts';
-import { demandsOf } from '../runner/demands.ts';
-import { loadSubject, subjectOf, type Subject } from '../runner/extensions.ts';
+import { demandsOf } from '../runner/resolve/demands.ts';
+import { loadSubject, subjectOf, type Subject } from '../runner/resolve/extensions.ts';
 import type { Omission, RunPlan } from '../store/plan.ts';
 
 export interface ExplorationAsked {

@@ -13,7 +13,7 @@ import { exitCodes } from '../core/errors.ts';
 import { runSearch } from '../search/explore/run-search.ts';
 import { defaultStartMs } from '../search/explore/start.ts';
 import { hostNow } from '../search/fuzz/matrix.ts';
-import { loadSystem } from '../runner/extensions.ts';
+import { loadSystem } from '../runner/resolve/extensions.ts';
 import { explorationOf, type ExplorationAsked } from './exploration.ts';
 import { confirmFinding, confirmSuspicion } from './explore-finding.ts';
 import { interruptible } from './interrupt.ts';

@@ -1,7 +1,7 @@
 /** Runs the regression files of a system before its campaign. */
 
 import { exitCodes } from '../core/errors.ts';
-import { subjectOf } from '../runner/extensions.ts';
+import { subjectOf } from '../runner/resolve/extensions.ts';
 import { runAll } from '../runner/run-test.ts';
 import {
   describeRegression,
@@ -9,7 +9,7 @@ import {
   regressionsOf,
   type Regression,
 } from '../search/fuzz/fixes/regressions.ts';
-import type { FuzzOptions } from '../search/fuzz/campaign-options.ts';
+import type { FuzzOptions } from '../search/fuzz/resolve/campaign-options.ts';
 import { interruptible } from './interrupt.ts';
 import { runAndReport } from './run-output.ts';
 import { say } from './terminal.ts';

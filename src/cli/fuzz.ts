@@ -8,9 +8,9 @@ import { omitUndefined } from '../core/omit-undefined.ts';
 import { parseQueue, type QueueAddress } from '../search/farm/address.ts';
 import type { Campaign } from '../search/fuzz/campaign.ts';
 import type { CampaignOptions } from '../search/fuzz/campaign-api.ts';
-import type { FuzzOptions, ResolvedFuzz } from '../search/fuzz/campaign-options.ts';
-import { withoutConfig } from '../runner/config-file.ts';
-import { nameNow } from '../runner/failures.ts';
+import type { FuzzOptions, ResolvedFuzz } from '../search/fuzz/resolve/campaign-options.ts';
+import { withoutConfig } from '../runner/resolve/config-file.ts';
+import { nameNow } from '../runner/check/failures.ts';
 import { clewCommand } from '../core/shell.ts';
 import type { ReadCampaign } from '../store/campaign.ts';
 import type { CampaignsRead } from '../store/merge.ts';
@@ -209,7 +209,7 @@ function optionsOf(system: string, flags: FuzzFlags): FuzzOptions {
 }
 
 async function campaign(system: string | undefined, flags: FuzzFlags): Promise<void> {
-  const { resolveFuzz } = await import('../search/fuzz/campaign-options.ts');
+  const { resolveFuzz } = await import('../search/fuzz/resolve/campaign-options.ts');
   const text = await import('./campaign-text.ts');
   const earlier = await earlierOf(flags);
   const chosen =
@@ -287,7 +287,7 @@ async function search(
   process.exitCode = isBroken ? exitCodes.crash : code;
   if (isInterrupted || record.runs === 0 || answerOf(record) !== 'unknown') return;
   const { doctorCommandFor } = await import('../runner/doctor/command.ts');
-  const { loadAnySystem } = await import('../runner/extensions.ts');
+  const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
   pointToDoctor(doctorCommandFor(options.asked, (await loadAnySystem(options.asked.system)).system));
 }
 
@@ -317,7 +317,7 @@ async function optionsToResume(
   named: string | undefined,
   flags: FuzzFlags,
 ): Promise<FuzzOptions> {
-  const { isModulePath, trustedExtensions } = await import('../runner/modules.ts');
+  const { isModulePath, trustedExtensions } = await import('../runner/resolve/modules.ts');
   if (named !== undefined && named !== asked.system && !(isModulePath(named) && isModulePath(asked.system))) {
     throw new UsageError(`the campaign in ${directory} tests ${asked.system}, not ${named}`);
   }
@@ -328,8 +328,8 @@ async function optionsToResume(
     ...(modules.length === 0 ? {} : { faults: modules }),
   });
   if (named === undefined) {
-    const { refuseChosenCommands } = await import('../runner/native-programs.ts');
-    const { loadAnySystem } = await import('../runner/extensions.ts');
+    const { refuseChosenCommands } = await import('../runner/replay/native-programs.ts');
+    const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
     await refuseChosenCommands(
       // Its runs of trials at sites start Go programs as machine code.
       { system, settings: asked.settings, simulator: { os: { nativeGo: true } } },
@@ -400,7 +400,7 @@ async function begin(
     return { ...how, asked, directory: resumed, earlier: timing, found, lost: losses() };
   }
 
-  const { loadAnySystem } = await import('../runner/extensions.ts');
+  const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
   const { createDirectory } = await import('../store/layout.ts');
   const { name } = (await loadAnySystem(system)).system;
   const { directory, problem } = await inStoreOrElsewhere(storeDirectory, (store) =>

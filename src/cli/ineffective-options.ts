@@ -4,7 +4,7 @@
  */
 
 import type { Command } from 'commander';
-import { isModulePath } from '../runner/module-path.ts';
+import { isModulePath } from '../runner/resolve/module-path.ts';
 import { stderr } from './terminal.ts';
 
 interface Rule {

@@ -9,7 +9,7 @@ import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { leftRunning, noteLeftRunning, removeLeftRunning } from '../cluster/evidence/left-running.ts';
 import { exitCodes, UsageError } from '../core/errors.ts';
-import type { LeftCluster } from '../runner/evidence.ts';
+import type { LeftCluster } from '../runner/execute/evidence.ts';
 import { clewCommand } from '../core/shell.ts';
 import { keeperVariable } from './keeper.ts';
 import { joinLines, stderr, stdout } from './terminal.ts';

@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { Command } from 'commander';
 import { count } from '../../reports/format/values.ts';
 import { UsageError } from '../core/errors.ts';
-import type { NamedExtensions } from '../runner/modules.ts';
+import type { NamedExtensions } from '../runner/resolve/modules.ts';
 import type { Measurement } from '../search/fuzz/fixes/measure.ts';
 import { withScenario } from '../store/plan-scenario.ts';
 import type { RunPlan } from '../store/plan.ts';
@@ -34,7 +34,7 @@ export function keepCommand(): Command {
 }
 
 async function keep(run: string, flags: Flags): Promise<void> {
-  const { planAt } = await import('../runner/replay.ts');
+  const { planAt } = await import('../runner/replay/replay.ts');
   const { readPlan } = await import('../store/read-plan.ts');
   const { checkScenario, regressionPath, saveRegression } = await import('../search/fuzz/fixes/regressions.ts');
   const { describeMeasurement } = await import('../search/fuzz/fixes/describe-fix.ts');
@@ -79,8 +79,8 @@ async function measure(
   signal: AbortSignal,
 ): Promise<Measurement | null> {
   if (plan.course.kind === 'steps') return null;
-  const { isServerCluster } = await import('../runner/abilities.ts');
-  const { subjectOf } = await import('../runner/extensions.ts');
+  const { isServerCluster } = await import('../runner/resolve/abilities.ts');
+  const { subjectOf } = await import('../runner/resolve/extensions.ts');
   const { measureFailure } = await import('../search/fuzz/fixes/measure.ts');
   const subject = await subjectOf(plan);
   const nodes = (plan.scenario ?? plan).nodes.length;
@@ -108,9 +108,9 @@ async function shortPlan(
     (course.kind === 'listed' && course.operations.length + course.faults.length <= recordsMax)
   )
     return plan;
-  const { subjectOf } = await import('../runner/extensions.ts');
-  const { simulate } = await import('../search/fuzz/simulate.ts');
-  const { shrinkListed } = await import('../search/fuzz/shrink-listed.ts');
+  const { subjectOf } = await import('../runner/resolve/extensions.ts');
+  const { simulate } = await import('../search/fuzz/execute/simulate.ts');
+  const { shrinkListed } = await import('../search/fuzz/shrink/shrink-listed.ts');
   const { DoesNotFail } = await import('../search/shrink/shrinker.ts');
   const subject = await subjectOf(plan);
   try {

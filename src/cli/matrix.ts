@@ -14,7 +14,7 @@ import { exitCodes } from '../core/errors.ts';
 import { trackRecord, withTrackRecord } from '../../reports/campaign/track-record.ts';
 import { matrixAnswer, isKilled, killFigures } from '../../reports/campaign/kill-figures.ts';
 import { resolveMatrix, runMatrix, type MatrixAsked, type MatrixProgress } from '../search/fuzz/matrix.ts';
-import { loadSystem } from '../runner/extensions.ts';
+import { loadSystem } from '../runner/resolve/extensions.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import { createDirectory } from '../store/layout.ts';
 import type { ControlRecord, MatrixRecord, MutantRecord } from '../store/matrix.ts';

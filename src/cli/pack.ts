@@ -7,7 +7,7 @@ import { count } from '../../reports/format/values.ts';
 import type { Chunks } from '../cluster/images/store.ts';
 import { UsageError } from '../core/errors.ts';
 import { clewCommand, quote } from '../core/shell.ts';
-import type { NamedExtensions } from '../runner/modules.ts';
+import type { NamedExtensions } from '../runner/resolve/modules.ts';
 import type { PackIndex } from '../runner/pack/format.ts';
 import { isPack, packExtension } from '../runner/pack/name.ts';
 import type { Secret } from '../runner/pack/secrets.ts';

@@ -3,7 +3,7 @@
 import { Command } from 'commander';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { isPack } from '../runner/pack/name.ts';
-import type { OpenOptions } from '../runner/replay.ts';
+import type { OpenOptions } from '../runner/replay/replay.ts';
 import type { ReplayedFix } from '../search/fuzz/fixes/replay-fix.ts';
 import { parseCount, parseList, parseNumber, parseSeconds, withOpenOptions } from './option-values.ts';
 import { runAndReport } from './run-output.ts';

@@ -12,9 +12,9 @@ export function reportCommand(): Command {
       const [{ readRun }, { runFile }, { report }] = await Promise.all([
         import('../store/read.ts'),
         import('../store/layout.ts'),
-        import('../runner/keep-run.ts'),
+        import('../runner/store/keep-run.ts'),
       ]);
-      const { silentObserver } = await import('../runner/run-events.ts');
+      const { silentObserver } = await import('../runner/execute/run-events.ts');
       const data = await readRun(run);
       const { directory, notes } = data;
       await report(directory, silentObserver);

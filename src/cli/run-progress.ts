@@ -1,7 +1,7 @@
 /** Shows the progress of a run: one line that is redrawn in a terminal, a plain line every five seconds elsewhere. */
 
 import type { Colours } from './colours.ts';
-import type { Phase, RunEvent, RunObserver, Tick } from '../runner/run-events.ts';
+import type { Phase, RunEvent, RunObserver, Tick } from '../runner/execute/run-events.ts';
 import { clearLine, joinLines, ownColour } from './terminal.ts';
 
 export interface ProgressOptions {

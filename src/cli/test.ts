@@ -11,7 +11,7 @@ import {
   type Reading,
   type TestOptions,
   type FlagOf,
-} from '../runner/test-options.ts';
+} from '../runner/resolve/test-options.ts';
 import { clewCommand } from '../core/shell.ts';
 import type { Acceptance } from '../store/acceptance.ts';
 import { isKeeper } from './keeper.ts';
@@ -111,7 +111,7 @@ export function testCommand(): Command {
     if (flags.watch === true) {
       const [{ watchSystem }, { systemModule }] = await Promise.all([
         import('./watch.ts'),
-        import('../runner/extensions.ts'),
+        import('../runner/resolve/extensions.ts'),
       ]);
       const again = process.argv.slice(2).filter((word) => word !== '--watch');
       if (flags.seed === undefined) again.push('--seed', String(randomSeed()));

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { count } from '../../reports/format/values.ts';
-import { defaults } from '../runner/test-options.ts';
+import { defaults } from '../runner/resolve/test-options.ts';
 import { liveLine, onStderr } from './live-line.ts';
 import { parseNumber } from './option-values.ts';
 import { shortPath } from './run-output.ts';

@@ -104,15 +104,15 @@ export type {
 } from '../workloads/generator/index.ts';
 export { lift, limit, mix, phases, repeat } from '../workloads/generator/index.ts';
 
-export type { RunEvent, RunObserver, Tick } from '../runner/run-events.ts';
-export { silentObserver } from '../runner/run-events.ts';
-export type { TestOptions } from '../runner/test-options.ts';
+export type { RunEvent, RunObserver, Tick } from '../runner/execute/run-events.ts';
+export { silentObserver } from '../runner/execute/run-events.ts';
+export type { TestOptions } from '../runner/resolve/test-options.ts';
 export type { Acceptance } from '../store/acceptance.ts';
-export type { RunSummary } from '../runner/keep-run.ts';
+export type { RunSummary } from '../runner/store/keep-run.ts';
 export type { RunResult } from '../runner/run-test.ts';
 export { runTest } from '../runner/run-test.ts';
-export type { ReplayOptions, ReplayResult } from '../runner/replay.ts';
-export { replay } from '../runner/replay.ts';
+export type { ReplayOptions, ReplayResult } from '../runner/replay/replay.ts';
+export { replay } from '../runner/replay/replay.ts';
 export type { RegressionOptions } from '../search/fuzz/fixes/regressions.ts';
 export { checkRegressions } from '../search/fuzz/fixes/regressions.ts';
 

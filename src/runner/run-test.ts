@@ -6,14 +6,14 @@ import { exitCodes } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { messageWithPlace } from '../core/user-code.ts';
 import { unmatched, type Acceptance } from '../store/acceptance.ts';
-import { silentObserver, type RunObserver } from './run-events.ts';
+import { silentObserver, type RunObserver } from './execute/run-events.ts';
 import { doctorCommandFor } from './doctor/command.ts';
-import { checkEvidence, type EvidenceOptions } from './evidence.ts';
-import { keepRun, type RunSummary } from './keep-run.ts';
-import { resolveOptions, type ResolvedOptions } from './resolve-test.ts';
-import { tooFewNodes, type TestOptions } from './test-options.ts';
-import { capabilitiesOn, selectCluster, type Selection } from './select-cluster.ts';
-import { planTest, type PlannedRun } from './test-plan.ts';
+import { checkEvidence, type EvidenceOptions } from './execute/evidence.ts';
+import { keepRun, type RunSummary } from './store/keep-run.ts';
+import { resolveOptions, type ResolvedOptions } from './resolve/resolve-test.ts';
+import { tooFewNodes, type TestOptions } from './resolve/test-options.ts';
+import { capabilitiesOn, selectCluster, type Selection } from './resolve/select-cluster.ts';
+import { planTest, type PlannedRun } from './plan/test-plan.ts';
 
 export interface RunResult {
   readonly valid: Valid;

@@ -8,9 +8,9 @@ import { parseFaults, parseNumber, parseSeconds } from '../../src/cli/option-val
 import { noFeatures } from '../../src/cluster/namespaces.ts';
 import { machineCapabilities } from '../../src/cluster/netns/platform.ts';
 import { UsageError } from '../../src/core/errors.ts';
-import { resolveOptions } from '../../src/runner/resolve-test.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
-import { faultsFor } from '../../src/runner/fault-selection.ts';
+import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
+import { faultsFor } from '../../src/runner/resolve/fault-selection.ts';
 import { clew } from './clew.ts';
 
 let folder: string;

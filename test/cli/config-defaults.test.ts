@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, expectTypeOf, it } from 'vitest';
 import { defineConfig } from '../../src/public/config.ts';
-import { findConfigFile } from '../../src/runner/config-file.ts';
+import { findConfigFile } from '../../src/runner/resolve/config-file.ts';
 import { followLatest } from '../../src/store/latest.ts';
 import type { MatrixRecord } from '../../src/store/matrix.ts';
 import type { TestRecord } from '../../src/store/run.ts';

@@ -3,9 +3,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { subjectOf } from '../../src/runner/extensions.ts';
-import { keepRun } from '../../src/runner/keep-run.ts';
-import { silentObserver } from '../../src/runner/run-events.ts';
+import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { keepRun } from '../../src/runner/store/keep-run.ts';
+import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 

@@ -8,8 +8,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { subjectOf } from '../../src/runner/extensions.ts';
-import { resolveFuzz } from '../../src/search/fuzz/campaign-options.ts';
+import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { runCampaign } from '../../src/search/fuzz/campaign.ts';
 import { toExplain } from '../../src/search/fuzz/explain/explain.ts';
 import { afterMicrotasks } from '../../src/sim/engine/timeline.ts';

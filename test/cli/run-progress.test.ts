@@ -2,7 +2,7 @@ import { createColors } from 'picocolors';
 import { describe, expect, it } from 'vitest';
 import { fit, runProgress, tickLine, type RunProgress } from '../../src/cli/run-progress.ts';
 import { forTerminal, ownSequence } from '../../src/cli/terminal.ts';
-import type { Tick } from '../../src/runner/run-events.ts';
+import type { Tick } from '../../src/runner/execute/run-events.ts';
 
 const plain = createColors(false);
 /** The line is empty, and the cursor at its beginning. */

@@ -10,7 +10,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { keptFilesView } from '../../reports/run/kept-files.ts';
 import { keepFiles } from '../../src/cluster/evidence/keep-files.ts';
 import { localFiles } from '../../src/cluster/storage/node-files.ts';
-import { checkEvidence } from '../../src/runner/evidence.ts';
+import { checkEvidence } from '../../src/runner/execute/evidence.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const home = temporaryFolder('kept');

@@ -9,10 +9,10 @@ import { executeOn, spawnOn } from '../../src/cluster/ssh/commands.ts';
 import { sshHosts } from '../../src/cluster/ssh/hosts.ts';
 import { onOwnClock } from '../../src/cluster/ssh/machine.ts';
 import { startSession } from '../../src/cluster/ssh/session.ts';
-import { checkDefinition } from '../../src/runner/definition.ts';
-import { replayPlan } from '../../src/runner/replay.ts';
-import { resolveOptions } from '../../src/runner/resolve-test.ts';
-import { silentObserver } from '../../src/runner/run-events.ts';
+import { checkDefinition } from '../../src/runner/resolve/definition.ts';
+import { replayPlan } from '../../src/runner/replay/replay.ts';
+import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
+import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { formatPlan } from '../../src/store/plan.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

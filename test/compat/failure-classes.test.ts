@@ -8,8 +8,8 @@
 import { expect, it } from 'vitest';
 import type { History } from '../../src/history/operation.ts';
 import { causeOfCrash } from '../../src/core/cause.ts';
-import { classOf, failuresOf } from '../../src/runner/failures.ts';
-import { ranking } from '../../src/runner/races/findings.ts';
+import { classOf, failuresOf } from '../../src/runner/check/failures.ts';
+import { ranking } from '../../src/runner/check/races/findings.ts';
 import { dataChecker, workloads } from '../../src/workloads/index.ts';
 import { run, trialPlan } from '../runner/races/runs.ts';
 

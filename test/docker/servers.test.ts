@@ -8,7 +8,7 @@ import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { nodeImage } from '../../src/cluster/docker/image.ts';
 import { powerSupport } from '../../src/cluster/disks.ts';
 import type { RunResult } from '../../src/runner/run-test.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../src/store/read.ts';
 import { decided, untilFound } from '../servers/decided.ts';
 

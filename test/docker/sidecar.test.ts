@@ -6,7 +6,7 @@ import { partition } from '../../nemesis/faults/partition.ts';
 import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { dockerCapabilities, setSidecarFailure } from '../../src/cluster/docker/features.ts';
 import { derivedImage, imageOf } from '../../src/cluster/docker/image.ts';
-import { selectCluster } from '../../src/runner/select-cluster.ts';
+import { selectCluster } from '../../src/runner/resolve/select-cluster.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { buildBusybox } from './busybox.ts';
 import { docker } from './inventory.ts';

@@ -1,6 +1,6 @@
 import { it } from 'vitest';
-import { abilitiesOf, type Abilities, type TestTarget } from '../../src/runner/abilities.ts';
-import { loadAnySystem } from '../../src/runner/extensions.ts';
+import { abilitiesOf, type Abilities, type TestTarget } from '../../src/runner/resolve/abilities.ts';
+import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
 import { workloadOf, workloads } from '../../src/workloads/index.ts';
 import type { Definition } from '../../systems/definition.ts';
 import { expectGenerated } from './generated.ts';
@@ -28,7 +28,7 @@ it('docs/reference/faults.md says what works where', async () => {
   const model = './examples/services/seats.clew.ts';
   const compose = { status: undefined, workloads: ['test-commands'], compose: {} };
   const directed = workloads.filter(({ reads }) => reads !== undefined).map(({ name }) => `\`${name}\``);
-  const text = `<!-- Generated from src/runner/abilities.ts: npx vitest run test/docs/abilities -u -->
+  const text = `<!-- Generated from src/runner/resolve/abilities.ts: npx vitest run test/docs/abilities -u -->
 
 "Yes" holds in the simulator and on every real cluster that has [the faults](#the-kinds-of-fault). "Simulator" means campaigns (\`clew fuzz\`). Sites need Linux on x86-64.
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/package.ts';
-import { testOptions, type TestOptions } from '../../src/runner/test-options.ts';
+import { testOptions, type TestOptions } from '../../src/runner/resolve/test-options.ts';
 
 const commandOnly = ['keep', 'watch', 'queue', 'json'] satisfies Exclude<keyof typeof testOptions, keyof TestOptions>[];
 

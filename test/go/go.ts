@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import { describe } from 'vitest';
-import { resolveFuzz } from '../../src/search/fuzz/campaign-options.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
-import { drawFor } from '../../src/search/fuzz/work.ts';
+import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../../src/search/fuzz/execute/work.ts';
 import { findGo } from '../../src/cluster/go/tool.ts';
-import { subjectOf } from '../../src/runner/extensions.ts';
+import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 
 const hasGo = findGo() !== null;
 

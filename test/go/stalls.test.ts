@@ -3,11 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { formatTrouble, type FaultRecord } from '../../nemesis/target/troubles.ts';
-import { chooseFaults, subjectOf } from '../../src/runner/extensions.ts';
-import { resolveFuzz } from '../../src/search/fuzz/campaign-options.ts';
+import { chooseFaults, subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { stalledLines, stallingOnly } from '../../src/search/shrink/stalls.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
-import { drawFor } from '../../src/search/fuzz/work.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../../src/search/fuzz/execute/work.ts';
 import type { ListedCourse, RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { inRepository, withGo } from './go.ts';

@@ -4,13 +4,13 @@
 
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { chooseFaults, loadSubject, subjectOf } from '../../src/runner/extensions.ts';
-import { drawPlan } from '../../src/search/fuzz/draw-plan.ts';
-import { drawSetup } from '../../src/search/fuzz/draw-setup.ts';
+import { chooseFaults, loadSubject, subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { drawPlan } from '../../src/search/fuzz/plan/draw-plan.ts';
+import { drawSetup } from '../../src/search/fuzz/plan/draw-setup.ts';
 import { isListed } from '../../src/search/shrink/edits.ts';
 import { removeFaults } from '../../src/search/shrink/passes.ts';
 import { repeated, shrinkPlan } from '../../src/search/shrink/shrinker.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { simulated } from '../runner/simulated.ts';
 
 const system = resolve(import.meta.dirname, '../servers/compacting/compacting.clew.ts');

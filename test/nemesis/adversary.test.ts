@@ -6,7 +6,7 @@ import { survivedFaults } from '../../nemesis/index.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { realProcesses } from '../../src/cluster/faults.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import type { System } from '../../systems/protocol.ts';
 import { system as benOr } from '../../systems/agreement/ben-or/system.ts';
 import { planOf, subjectOf } from '../search/fuzz/plans.ts';

@@ -5,7 +5,7 @@ import { damageMaxOf, membersLeast } from '../../nemesis/faults/membership.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
 import { simulatedCluster } from '../../src/sim/engine/cluster.ts';
 import { random } from '../../src/core/random.ts';
-import { chooseFaults } from '../../src/runner/extensions.ts';
+import { chooseFaults } from '../../src/runner/resolve/extensions.ts';
 import { administered, protocolClient } from '../../src/workloads/protocol-client.ts';
 import { system as paxos } from '../../systems/agreement/paxos/system.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';

@@ -4,13 +4,13 @@ import { expect, it } from 'vitest';
 import { realProcesses } from '../../src/cluster/faults.ts';
 import { lateCopiesUs } from '../../src/cluster/network-model/network.ts';
 import { nemesisRecord, nodesHit } from '../../src/history/nemesis-record.ts';
-import { loadAnySystem } from '../../src/runner/extensions.ts';
-import { resolveOptions } from '../../src/runner/resolve-test.ts';
-import { planTest } from '../../src/runner/test-plan.ts';
+import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
+import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
+import { planTest } from '../../src/runner/plan/test-plan.ts';
 import { simulatedCapabilities } from '../../src/sim/programs/capabilities.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { situations } from '../../src/store/coverage.ts';
 import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
 

@@ -7,9 +7,9 @@ import type { FaultKind } from '../../nemesis/fault.ts';
 import { leadersIn } from '../../nemesis/selection/leaders.ts';
 import type { Capabilities } from '../../src/cluster/faults.ts';
 import { random } from '../../src/core/random.ts';
-import { checkDefinition } from '../../src/runner/definition.ts';
-import { chooseFaults } from '../../src/runner/extensions.ts';
-import { resolveOptions } from '../../src/runner/resolve-test.ts';
+import { checkDefinition } from '../../src/runner/resolve/definition.ts';
+import { chooseFaults } from '../../src/runner/resolve/extensions.ts';
+import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
 import { askedCount } from '../../systems/roles.ts';
 import { system } from '../servers/versions/roles.ts';
 

@@ -2,15 +2,15 @@
 
 import { expect, it } from 'vitest';
 import { basic, essentials, opening, scenarios, weights } from '../../nemesis/scenarios/library.ts';
-import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/campaign-options.ts';
-import { drawSetup } from '../../src/search/fuzz/draw-setup.ts';
-import { planOfSeed, profiles, type ProfileName } from '../../src/search/fuzz/profiles.ts';
-import { swarmOptionsOf } from '../../src/search/fuzz/strategy.ts';
+import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/resolve/campaign-options.ts';
+import { drawSetup } from '../../src/search/fuzz/plan/draw-setup.ts';
+import { planOfSeed, profiles, type ProfileName } from '../../src/search/fuzz/plan/profiles.ts';
+import { swarmOptionsOf } from '../../src/search/fuzz/plan/strategy.ts';
 import { formatPlan, siteSearchOf, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { run } from '../runner/races/runs.ts';
-import { loadAnySystem, subjectOf } from '../../src/runner/extensions.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
+import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 
 const ids = {
   system: './test/verdicts/ids.clew.mjs',

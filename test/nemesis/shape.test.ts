@@ -1,7 +1,7 @@
 /** `--faults` with the name of a shape. */
 
 import { expect, it } from 'vitest';
-import { chooseFaults } from '../../src/runner/extensions.ts';
+import { chooseFaults } from '../../src/runner/resolve/extensions.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import { simulatedCapabilities } from '../../src/sim/programs/capabilities.ts';
 import { readRun } from '../../src/store/read.ts';

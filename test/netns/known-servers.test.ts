@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { missingProgram } from '../../src/cluster/servers/programs.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../src/store/read.ts';
 import { decided, untilFound } from '../servers/decided.ts';
 import { etcd, mariadb, postgres, redisSentinel } from '../../systems/servers/index.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runTest } from '../../src/runner/run-test.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../src/store/read.ts';
 
 const storeDirectory = await mkdtemp(join(tmpdir(), 'clew-reexecution-'));

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { packageVersion } from '../../src/core/package.ts';
 import type { History } from '../../src/history/operation.ts';
-import { outcomeOf, type Recorded, type Replayed } from '../../src/runner/replay-outcome.ts';
+import { outcomeOf, type Recorded, type Replayed } from '../../src/runner/replay/replay-outcome.ts';
 
 const history = (value: number, time = 0): History => [{ index: 0, process: 0, type: 'ok', f: 'read', value, time }];
 const recorded: Recorded = { hash: 'a', history: history(1), failure: 'set: lost', clew: packageVersion() };

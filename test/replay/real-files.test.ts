@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { fixedTimeMs } from '../../src/cluster/real-files/source.ts';
 import { RealFiles } from '../../src/cluster/real-files/view.ts';
 import { digestOf } from '../../src/cluster/real-files/digests.ts';
-import { withRecordedListings } from '../../src/runner/recorded-listings.ts';
+import { withRecordedListings } from '../../src/runner/replay/recorded-listings.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

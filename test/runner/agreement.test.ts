@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { agreementWatch } from '../../src/runner/agreement.ts';
+import { agreementWatch } from '../../src/runner/check/agreement.ts';
 import type { ClusterState, CopiesIdiom } from '../../systems/protocol.ts';
 
 type Held = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nothingPrinted, quoted, withLine } from '../../src/core/printed.ts';
 import { causeOfCrash, generalized } from '../../src/core/cause.ts';
-import { nameNow } from '../../src/runner/failures.ts';
+import { nameNow } from '../../src/runner/check/failures.ts';
 
 /** What is said of a program that has printed this, and has ended by itself. */
 const crashed = (text: string, code = 1): string =>

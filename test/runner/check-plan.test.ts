@@ -3,8 +3,8 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { replayPlan } from '../../src/runner/replay.ts';
-import { silentObserver } from '../../src/runner/run-events.ts';
+import { replayPlan } from '../../src/runner/replay/replay.ts';
+import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { formatPlan, type RunPlan } from '../../src/store/plan.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

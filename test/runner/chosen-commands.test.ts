@@ -1,8 +1,8 @@
 /** The settings of a run that was sent can't make a bundled server start other commands. */
 
 import { expect, it } from 'vitest';
-import { loadAnySystem } from '../../src/runner/extensions.ts';
-import { refuseChosenCommands } from '../../src/runner/native-programs.ts';
+import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
+import { refuseChosenCommands } from '../../src/runner/replay/native-programs.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import { system as postgres } from '../../systems/servers/postgres.ts';
 

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { defineSystem } from '../../systems/define.ts';
 import { resultOf } from '../../systems/operations/helpers.ts';
-import { checkDefinition } from '../../src/runner/definition.ts';
+import { checkDefinition } from '../../src/runner/resolve/definition.ts';
 import { mistakeIn, Answers } from '../../src/cluster/servers/answers.ts';
 import { servers } from '../../systems/index.ts';
 import { redis } from '../../src/sim/servers/redis.ts';

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
-import { isExported } from '../../src/runner/exports.ts';
-import { loadAnySystem } from '../../src/runner/extensions.ts';
+import { isExported } from '../../src/runner/resolve/exports.ts';
+import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const folder = temporaryFolder('exports');
@@ -62,7 +62,7 @@ it('a definition that is exported under another name gets an error with the righ
 
 it('definitions load from wherever they are exported', { tags: ['long'] }, async () => {
   const names = ['system.ts', 'star.ts', 'named.ts', 'renamed.ts', 'system.cjs', 'again.cjs', 'star-of-cjs.ts'];
-  const script = `const { loadAnySystem } = await import(${JSON.stringify(pathToFileURL('src/runner/extensions.ts').href)});
+  const script = `const { loadAnySystem } = await import(${JSON.stringify(pathToFileURL('src/runner/resolve/extensions.ts').href)});
     for (const name of ${JSON.stringify(names)}) console.log((await loadAnySystem(${JSON.stringify(folder)} + '/' + name)).system.name);`;
   const { stdout } = await execa(process.execPath, [
     '--conditions=clew-source',

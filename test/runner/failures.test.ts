@@ -3,8 +3,8 @@
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
-import { subjectOf } from '../../src/runner/extensions.ts';
-import { shrinkListed } from '../../src/search/fuzz/shrink-listed.ts';
+import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
 import type { ShrinkProgress } from '../../src/search/shrink/shrinker.ts';
 import { classesOf, planOf, runOf } from './several/plans.ts';
 

@@ -20,8 +20,8 @@ import { delay, log, onUpdate, untilOk } from '../workloads/generator/tools.ts';
 import type { Generator, Invocation } from '../../src/workloads/generator/generator.ts';
 import { simulate } from '../workloads/generator/simulate.ts';
 import type { Operation } from '../../src/history/operation.ts';
-import { interpret, MortalClients, type InterpretOptions } from '../../src/runner/interpreter.ts';
-import { recorder } from '../../src/runner/recorder.ts';
+import { interpret, MortalClients, type InterpretOptions } from '../../src/runner/execute/interpreter.ts';
+import { recorder } from '../../src/runner/execute/recorder.ts';
 import type { Client, Completion } from '../../src/workloads/workload.ts';
 import { numbered, show } from '../workloads/generator/show.ts';
 

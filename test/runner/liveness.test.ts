@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { progressWatch } from '../../src/runner/liveness.ts';
+import { progressWatch } from '../../src/runner/check/liveness.ts';
 
 const phase = { fromMs: 1000, settleMs: 10_000, quorum: ['n1', 'n2'] };
 

@@ -16,7 +16,7 @@ it('a syntax error is located even if the directory in which esbuild was loaded 
     await import('esbuild').then(({ transform }) => transform('1'));
     process.chdir(home);
     rmdirSync(gone);
-    const { importModule } = await import('./src/runner/load-module.ts');
+    const { importModule } = await import('./src/runner/resolve/load-module.ts');
     await importModule(${JSON.stringify(broken)}).catch(({ message }) => console.log(message));
     process.exit();`;
   try {

@@ -12,7 +12,7 @@ import {
   trustedReference,
   type ModuleKind,
   type Source,
-} from '../../src/runner/modules.ts';
+} from '../../src/runner/resolve/modules.ts';
 
 const before = process.cwd();
 let folder: string;

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { SpectrumModel } from '../../checkers/spectrum/lattice.ts';
 import { consistency, type SpectrumVerdict } from '../../checkers/spectrum/spectrum.ts';
 import { judge } from '../../checkers/verdict.ts';
-import { resolveOptions } from '../../src/runner/resolve-test.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
-import { demandsOf, type Demands } from '../../src/runner/demands.ts';
+import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
+import { demandsOf, type Demands } from '../../src/runner/resolve/demands.ts';
 import { did, history, type Line } from '../checkers/build.ts';
 
 const demands = async (asked: Partial<TestOptions>): Promise<Demands> => {

@@ -6,7 +6,7 @@ import { imageOf, type DiskWrite } from '../../src/cluster/protocol-host/disk-im
 import { newKeys, signatures } from '../../src/cluster/protocol-host/keys.ts';
 import { protocolProcess, type Input } from '../../src/cluster/protocol-host/process.ts';
 import { inputRecorder } from '../../src/cluster/protocol-host/recorder.ts';
-import { checkInvariants } from '../../src/runner/reexecution.ts';
+import { checkInvariants } from '../../src/runner/check/reexecution.ts';
 import { simulatedDisk } from '../../src/sim/engine/disk.ts';
 import { unchanged } from '../../src/sim/engine/events.ts';
 import { reexecute } from '../../src/sim/reexecution/reexecute.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DrawingChecker, Picture } from '../../checkers/picture.ts';
-import { picturesBy } from '../../src/runner/render-pictures.ts';
+import { picturesBy } from '../../src/runner/store/render-pictures.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import type { Workload } from '../../src/workloads/workload.ts';
 

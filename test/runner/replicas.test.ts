@@ -7,9 +7,9 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { subjectOf } from '../../src/runner/extensions.ts';
+import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { isListed, withCourse } from '../../src/search/shrink/edits.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import type { System } from '../../systems/protocol.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { simulated } from './simulated.ts';

@@ -9,9 +9,9 @@ import { checkLinearizable } from '../../checkers/linearizability/linearizable.t
 import { models } from '../../checkers/models/index.ts';
 import { firstWrongNs } from '../../reports/run/evidence.ts';
 import { readHistoryFile } from '../../src/history/reader.ts';
-import { silentObserver, type RunEvent } from '../../src/runner/run-events.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
-import { replay } from '../../src/runner/replay.ts';
+import { silentObserver, type RunEvent } from '../../src/runner/execute/run-events.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
+import { replay } from '../../src/runner/replay/replay.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import { readRun } from '../../src/store/read.ts';
 import { temporaryFolder } from '../temporary-folder.ts';

@@ -1,9 +1,9 @@
 import type { NodeEvent } from '../../src/cluster/cluster.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
-import { resolveOptions } from '../../src/runner/resolve-test.ts';
-import { capabilitiesOn, selectCluster } from '../../src/runner/select-cluster.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
-import { planTest } from '../../src/runner/test-plan.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
+import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
+import { capabilitiesOn, selectCluster } from '../../src/runner/resolve/select-cluster.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
+import { planTest } from '../../src/runner/plan/test-plan.ts';
 
 type Outcome = Awaited<ReturnType<typeof simulate>>;
 

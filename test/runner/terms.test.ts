@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { termsWatch } from '../../src/runner/replication/terms.ts';
+import { termsWatch } from '../../src/runner/check/replication/terms.ts';
 import type { Claim } from '../../systems/protocol.ts';
 
 const all: readonly Claim[] = ['monotonic-terms', 'monotonic-commits', 'one-leader-per-term'];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { tooFewNodes } from '../../src/runner/test-options.ts';
+import { tooFewNodes } from '../../src/runner/resolve/test-options.ts';
 import { systems } from '../../systems/index.ts';
 import { etcd } from '../../systems/servers/index.ts';
 

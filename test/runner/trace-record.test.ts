@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { system as canary } from '../../systems/stores/canary/system.ts';
 import type { Holding, System } from '../../systems/protocol.ts';
-import { traceRecords } from '../../src/runner/trace-record.ts';
+import { traceRecords } from '../../src/runner/store/trace-record.ts';
 
 interface Log {
   readonly first: number;

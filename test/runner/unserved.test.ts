@@ -8,7 +8,7 @@
 import { describe, expect, it } from 'vitest';
 import { testsWorkload } from '../../src/core/tests-workload.ts';
 import type { Json } from '../../src/history/operation.ts';
-import type { Outcome } from '../../src/runner/execute-plan.ts';
+import type { Outcome } from '../../src/runner/execute/execute-plan.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import type { Invocation } from '../../src/workloads/generator/generator.ts';
 import { workloads } from '../../src/workloads/index.ts';

@@ -1,6 +1,6 @@
-import { silentObserver } from '../../src/runner/run-events.ts';
+import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { runTest, type RunResult } from '../../src/runner/run-test.ts';
-import type { TestOptions } from '../../src/runner/test-options.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 
 const attempts = 3;
 

@@ -10,7 +10,7 @@ import { renderCampaignJunit } from '../../reports/text/junit.ts';
 import { campaignText } from '../../src/cli/campaign-text.ts';
 import { scenario } from '../../src/public/scenario.ts';
 import { runTest } from '../../src/runner/run-test.ts';
-import { tally } from '../../src/search/fuzz/tally.ts';
+import { tally } from '../../src/search/fuzz/check/tally.ts';
 import { acceptanceOf, acceptedFor, parseAcceptances } from '../../src/store/acceptance.ts';
 import type { CampaignAsked } from '../../src/store/campaign.ts';
 import { several } from '../runner/several/plans.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, mkdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { tally } from '../../src/search/fuzz/tally.ts';
+import { tally } from '../../src/search/fuzz/check/tally.ts';
 import { campaignFile, seedsOf, type CampaignAsked } from '../../src/store/campaign.ts';
 import { joinSeedResults, readToMerge } from '../../src/store/merge.ts';
 import { addSeedResults, sortSeedResults } from '../../src/store/seed-results.ts';

@@ -10,7 +10,7 @@ import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import type { ResultJson } from '../../src/cli/run-output.ts';
 import type { Operation, OperationType } from '../../src/history/operation.ts';
-import { silentObserver } from '../../src/runner/run-events.ts';
+import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import type { ResultsRecord } from '../../src/store/run.ts';
 import operationSchema from '../../src/store/schemas/operation.json' with { type: 'json' };

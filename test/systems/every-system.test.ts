@@ -1,7 +1,7 @@
 /** Checks that apply to every bundled system. They share a fixed number of seeds, so another system adds no time. */
 
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { systems } from '../../systems/index.ts';
 import { planOf, subjectOf } from '../search/fuzz/plans.ts';
 

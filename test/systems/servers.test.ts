@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { resolveOptions } from '../../src/runner/resolve-test.ts';
+import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
 
 const read = (path: string): Promise<string> => readFile(resolve(import.meta.dirname, '../..', path), 'utf8');
 

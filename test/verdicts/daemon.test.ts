@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { prepareTest } from '../../src/runner/run-test.ts';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { daemonModule, expectDaemonVerdict } from './daemon.ts';
 

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { TestOptions } from '../../src/runner/test-options.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { decided } from '../servers/decided.ts';
 
 export const daemonModule = join(import.meta.dirname, 'daemon.clew.mjs');

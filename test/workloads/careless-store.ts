@@ -1,8 +1,8 @@
 /** An in-memory server store that is correct, or loses some acknowledged updates, or applies some twice. */
 
 import type { Cluster, Connection } from '../../src/cluster/cluster.ts';
-import { executePlan, type Outcome } from '../../src/runner/execute-plan.ts';
-import { exactCluster } from '../../src/runner/select-cluster.ts';
+import { executePlan, type Outcome } from '../../src/runner/execute/execute-plan.ts';
+import { exactCluster } from '../../src/runner/resolve/select-cluster.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import type { Json, Request, Response } from '../../systems/protocol.ts';
 import { defineSystem } from '../../systems/define.ts';

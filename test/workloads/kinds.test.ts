@@ -3,7 +3,7 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { simulate } from '../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import { planOf, subjectOf } from '../search/fuzz/plans.ts';
 

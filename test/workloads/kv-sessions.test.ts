@@ -3,7 +3,7 @@ import type { Request, Response } from '../../systems/protocol.ts';
 import { NoAnswer, type Cluster } from '../../src/cluster/cluster.ts';
 import { atTime, initialContext, withBusy } from '../../src/workloads/generator/context.ts';
 import type { Context, Generator, Invocation } from '../../src/workloads/generator/generator.ts';
-import { recorder } from '../../src/runner/recorder.ts';
+import { recorder } from '../../src/runner/execute/recorder.ts';
 import { finalReadsEverywhere } from '../../src/workloads/final-reads.ts';
 import { kvFixedSessions, kvSessions } from '../../src/workloads/kv-sessions.ts';
 import { sessionClient } from '../../src/workloads/session-client.ts';

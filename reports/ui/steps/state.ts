@@ -13,7 +13,7 @@ export type NodeStates = ReadonlyMap<string, ReadonlyMap<string, TraceRecord>>;
 const stateProbes: ReadonlySet<string> = new Set([
   ...['role', 'term', 'view', 'epoch', 'ballot', 'leader', 'commit', 'applied', 'snapshot'],
 ]);
-/** The trace has this many log slots for each node (src/runner/trace-record.ts). */
+/** The trace has this many log slots for each node (src/runner/store/trace-record.ts). */
 const placesMax = 24;
 
 const ownName = (name: string): string => name.slice(name.lastIndexOf('/') + 1);

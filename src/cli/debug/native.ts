@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { findTool } from '../../cluster/tools.ts';
 import { attempt, RunError, unknownName, UsageError } from '../../core/errors.ts';
 import { quote } from '../../core/shell.ts';
-import { formatMoment, type StoppedRun } from '../../runner/stopped-replay.ts';
+import { formatMoment, type StoppedRun } from '../../runner/replay/stopped-replay.ts';
 import type { Connection } from '../../sim/linux/debug/connection.ts';
 import type { Executable } from '../../sim/linux/debug/programs.ts';
 import type { Kernel, Thread } from '../../sim/linux/kernel.ts';

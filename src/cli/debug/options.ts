@@ -1,7 +1,7 @@
 /** The options of `clew debug`. */
 
-import type { OpenOptions } from '../../runner/replay.ts';
-import type { Moment } from '../../runner/stopped-replay.ts';
+import type { OpenOptions } from '../../runner/replay/replay.ts';
+import type { Moment } from '../../runner/replay/stopped-replay.ts';
 
 export const debuggerNames = ['gdb', 'dlv', 'inspector'] as const;
 

@@ -8,18 +8,18 @@ import { exitCodes, messageOf, unknownName, UsageError } from '../../core/errors
 import type { NodeStacks } from '../../core/stacks.ts';
 import type { History } from '../../history/operation.ts';
 import { formatOperation } from '../../history/writer.ts';
-import type { Outcome } from '../../runner/execute-plan.ts';
-import { subjectOf } from '../../runner/extensions.ts';
-import { classOf } from '../../runner/failures.ts';
-import { openRun, toItsEnd } from '../../runner/replay.ts';
-import { outcomeOf, recordedOf, type Recorded } from '../../runner/replay-outcome.ts';
+import type { Outcome } from '../../runner/execute/execute-plan.ts';
+import { subjectOf } from '../../runner/resolve/extensions.ts';
+import { classOf } from '../../runner/check/failures.ts';
+import { openRun, toItsEnd } from '../../runner/replay/replay.ts';
+import { outcomeOf, recordedOf, type Recorded } from '../../runner/replay/replay-outcome.ts';
 import {
   formatMoment,
   replayWithStop,
   type Moment,
   type ReplayStop,
   type StoppedRun,
-} from '../../runner/stopped-replay.ts';
+} from '../../runner/replay/stopped-replay.ts';
 import { exportDisk } from '../../sim/os/fs/export.ts';
 import { Process } from '../../sim/os/process.ts';
 import type { ServiceCluster } from '../../sim/programs/cluster.ts';

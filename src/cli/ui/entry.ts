@@ -7,7 +7,7 @@ import { entryStates, type Cause, type Entry, type EntryState } from '../../../r
 import { attempt, messageOf } from '../../core/errors.ts';
 import { fieldsOf, isObject, type Fields, type Json } from '../../core/json.ts';
 import { generalized } from '../../core/cause.ts';
-import { classOf, failureOf, nameNow } from '../../runner/failures.ts';
+import { classOf, failureOf, nameNow } from '../../runner/check/failures.ts';
 import { campaignFile, seedCount, type CampaignAsked, type Suspect, type Undecided } from '../../store/campaign.ts';
 import { readIfThere, runFile } from '../../store/layout.ts';
 import type { Place } from './places.ts';

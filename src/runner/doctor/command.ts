@@ -5,8 +5,8 @@ import { isModelFree } from '../../../systems/operations/promises.ts';
 import { clewCommand, quote, settingArg } from '../../core/shell.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { isModulePath } from '../module-path.ts';
-import { isRemote } from '../remote-clusters.ts';
+import { isModulePath } from '../resolve/module-path.ts';
+import { isRemote } from '../resolve/remote-clusters.ts';
 
 type Target = Pick<RunPlan, 'system' | 'cluster' | 'settings'> & { readonly workload: string | null };
 

@@ -11,7 +11,7 @@ import { canonical, isList, listOf } from '../../core/json.ts';
 import { count } from '../../history/format.ts';
 import type { History, Operation } from '../../history/operation.ts';
 import { keysOf } from '../../workloads/reads.ts';
-import type { Run } from '../run.ts';
+import type { Run } from '../execute/run.ts';
 import { isOk, type Call, type CompletedCall, type Session } from './session.ts';
 import { failed, passed, skipped, warning, type Fix, type Step, type StepName } from './steps.ts';
 

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { definitionAt } from '../../../systems/roles.ts';
 import type { Runs } from '../../../systems/server.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
-import { isChecked, isClaimed } from '../claims.ts';
+import { isChecked, isClaimed } from '../resolve/claims.ts';
 import { shardsLedBy } from './observers.ts';
 import { isOk, type CompletedCall, type MachineGroup, type Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Fix, type Step } from './steps.ts';

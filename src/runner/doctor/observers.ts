@@ -4,8 +4,8 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { definitionAt } from '../../../systems/roles.ts';
 import { canonical, fieldsOf, formatValue, isList, isObject, type Fields } from '../../core/json.ts';
 import { isLeading } from '../../core/roles.ts';
-import { isClaimed } from '../claims.ts';
-import { checkReplicas } from '../replication/replicas.ts';
+import { isClaimed } from '../resolve/claims.ts';
+import { checkReplicas } from '../check/replication/replicas.ts';
 import type { CallResult, MachineGroup, Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Step } from './steps.ts';
 

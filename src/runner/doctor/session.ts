@@ -11,12 +11,12 @@ import type { History, Operation } from '../../history/operation.ts';
 import { initialContext } from '../../workloads/generator/context.ts';
 import { clients, lift, onThreads, stagger, type Context, type Generator } from '../../workloads/generator/index.ts';
 import { withMethods } from '../../workloads/methods.ts';
-import { finalReads, optionsOf, unless } from '../course.ts';
-import { follow, setUp, type InterpretOptions } from '../interpreter.ts';
-import { isAmong } from '../liveness.ts';
-import { recoveryTimeoutMs } from '../replication/majority-progress.ts';
-import type { Run } from '../run.ts';
-import { clientPool, type ClientPool } from '../threads.ts';
+import { finalReads, optionsOf, unless } from '../execute/course.ts';
+import { follow, setUp, type InterpretOptions } from '../execute/interpreter.ts';
+import { isAmong } from '../check/liveness.ts';
+import { recoveryTimeoutMs } from '../check/replication/majority-progress.ts';
+import type { Run } from '../execute/run.ts';
+import { clientPool, type ClientPool } from '../execute/threads.ts';
 
 export type Call = Pick<Operation, 'f' | 'key' | 'value'>;
 

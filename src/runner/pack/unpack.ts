@@ -12,9 +12,9 @@ import { runFile, storeError } from '../../store/layout.ts';
 import { scenarioPlan } from '../../store/plan-scenario.ts';
 import { extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { readPlan } from '../../store/read-plan.ts';
-import { loadAnySystem } from '../extensions.ts';
-import { isModulePath } from '../modules.ts';
-import { refuseChosenCommands } from '../native-programs.ts';
+import { loadAnySystem } from '../resolve/extensions.ts';
+import { isModulePath } from '../resolve/modules.ts';
+import { refuseChosenCommands } from '../replay/native-programs.ts';
 import { readPack, type PackIndex } from './format.ts';
 
 export interface Unpacked {

@@ -1,9 +1,9 @@
 /** Distributes the runs of a campaign to the machines that run `clew work`. Workers may join and leave at any time. */
 
 import { createHash } from 'node:crypto';
-import type { CampaignAssignment, CampaignMessage } from '../fuzz/campaign-worker.ts';
-import type { Farm, Outcome } from '../fuzz/pool.ts';
-import { isModulePath } from '../../runner/modules.ts';
+import type { CampaignAssignment, CampaignMessage } from '../fuzz/execute/campaign-worker.ts';
+import type { Farm, Outcome } from '../fuzz/execute/pool.ts';
+import { isModulePath } from '../../runner/resolve/modules.ts';
 import type { CampaignAsked, FarmRecord, MachineRecord } from '../../store/campaign.ts';
 import { plansOf } from '../../store/proposed-plan.ts';
 import type { SeedResult } from '../../store/seed-results.ts';

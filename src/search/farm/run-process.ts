@@ -2,10 +2,10 @@
 
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import type { RunSummary } from '../../runner/keep-run.ts';
-import { silentObserver } from '../../runner/run-events.ts';
+import type { RunSummary } from '../../runner/store/keep-run.ts';
+import { silentObserver } from '../../runner/execute/run-events.ts';
 import { runTest } from '../../runner/run-test.ts';
-import type { TestOptions } from '../../runner/test-options.ts';
+import type { TestOptions } from '../../runner/resolve/test-options.ts';
 import type { Valid } from '../../../checkers/verdict.ts';
 
 export type RunEnd =

@@ -2,8 +2,8 @@
 
 import { hostname } from 'node:os';
 import type { UsageError } from '../../core/errors.ts';
-import type { CampaignMessage } from '../fuzz/campaign-worker.ts';
-import { threads } from '../fuzz/pool.ts';
+import type { CampaignMessage } from '../fuzz/execute/campaign-worker.ts';
+import { threads } from '../fuzz/execute/pool.ts';
 import type { CampaignAsked } from '../../store/campaign.ts';
 import { clewCode } from '../../core/code.ts';
 import { moduleStore } from './code.ts';

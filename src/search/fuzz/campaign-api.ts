@@ -3,9 +3,9 @@
 import type { Acceptance } from '../../store/acceptance.ts';
 import type { CampaignAsked, CampaignTiming, FarmRecord, Smallest } from '../../store/campaign.ts';
 import type { Losses } from '../../store/recording.ts';
-import type { Farm } from './pool.ts';
+import type { Farm } from './execute/pool.ts';
 import type { ShrinkProgress } from '../shrink/shrinker.ts';
-import type { LearningStrategy } from './strategy.ts';
+import type { LearningStrategy } from './plan/strategy.ts';
 
 export interface CampaignOptions {
   readonly asked: CampaignAsked;

@@ -7,9 +7,9 @@ import type { Definition } from '../../../systems/definition.ts';
 import { clewCode } from '../../core/code.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
-import { loadSimulated } from '../../runner/extensions.ts';
-import { nameNow } from '../../runner/failures.ts';
-import { isExpectedRefusal } from '../../runner/races/evidence.ts';
+import { loadSimulated } from '../../runner/resolve/extensions.ts';
+import { nameNow } from '../../runner/check/failures.ts';
+import { isExpectedRefusal } from '../../runner/check/races/evidence.ts';
 import { acceptedFor } from '../../store/acceptance.ts';
 import {
   campaignFile,
@@ -23,22 +23,22 @@ import type { DeclaredOperation } from '../../store/exercised.ts';
 import { losses } from '../../store/recording.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../store/seed-results.ts';
 import { writeJson } from '../../store/write.ts';
-import { withActivities } from './activities.ts';
-import { learningStrategies } from './feedback.ts';
-import { handOut, withPlans } from './hand-out.ts';
-import { oneThreadFirst, pool, type Pool } from './pool.ts';
-import { proposals as proposalsOf } from './proposals.ts';
-import { withProposedSeeds, writeProposed } from './proposed-files.ts';
-import { minimalRuns } from './minimal-runs.ts';
+import { withActivities } from './execute/activities.ts';
+import { learningStrategies } from './plan/feedback.ts';
+import { handOut, withPlans } from './execute/hand-out.ts';
+import { oneThreadFirst, pool, type Pool } from './execute/pool.ts';
+import { proposals as proposalsOf } from './plan/proposals.ts';
+import { withProposedSeeds, writeProposed } from './store/proposed-files.ts';
+import { minimalRuns } from './shrink/minimal-runs.ts';
 import type { CampaignOptions, CampaignProgress, Shrunk } from './campaign-api.ts';
-import { drawFor, withProposed } from './strategy.ts';
-import { tally } from './tally.ts';
-import { expectedChecks, firstWarnings, optionalFaults } from './campaign-checks.ts';
-import { suspectList } from './suspects.ts';
+import { drawFor, withProposed } from './plan/strategy.ts';
+import { tally } from './check/tally.ts';
+import { expectedChecks, firstWarnings, optionalFaults } from './check/campaign-checks.ts';
+import { suspectList } from './check/suspects.ts';
 import { plansOf } from '../../store/proposed-plan.ts';
-import { storeFirstRuns } from './first-runs.ts';
+import { storeFirstRuns } from './store/first-runs.ts';
 import type { FunctionEntries } from '../../cluster/sites.ts';
-import { programCoverage } from './function-packages.ts';
+import { programCoverage } from './check/function-packages.ts';
 
 export type Campaign = Awaited<ReturnType<typeof runCampaign>>;
 

@@ -2,7 +2,7 @@
 
 import type { AnyPromises } from '../../../systems/operations/promises.ts';
 import { canonical, fieldsOf, isFields, isList, listOf, type Json } from '../../core/json.ts';
-import type { TrialCall } from '../../runner/races/calls.ts';
+import type { TrialCall } from '../../runner/check/races/calls.ts';
 import { drawArguments } from '../../workloads/service/random-calls.ts';
 
 /** A value and all its parts, with their paths as `resultOf` takes them. */

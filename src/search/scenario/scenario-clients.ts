@@ -9,7 +9,7 @@ import { unknownName, UsageError } from '../../core/errors.ts';
 import type { Cluster, Connection } from '../../cluster/cluster.ts';
 import type { History, Operation } from '../../history/operation.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import { recorder } from '../../runner/recorder.ts';
+import { recorder } from '../../runner/execute/recorder.ts';
 import { attempt, type Outcome } from './attempt.ts';
 import type { Asking, ScenarioClient } from './client-api.ts';
 import { callText } from '../../workloads/service/call-text.ts';

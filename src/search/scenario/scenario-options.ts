@@ -8,7 +8,7 @@ import { hasRoles } from '../../../systems/roles.ts';
 import { isServerSystem, neededBy, type ServerSystem } from '../../../systems/server.ts';
 import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { UsageError } from '../../core/errors.ts';
-import { checkersOfLess, demandsOf, promisedBy } from '../../runner/demands.ts';
+import { checkersOfLess, demandsOf, promisedBy } from '../../runner/resolve/demands.ts';
 import type { Acceptance } from '../../store/acceptance.ts';
 import { defaultWorkloads } from '../../workloads/index.ts';
 import { notRefuted, passes, type HistoryPromise } from '../../workloads/promises.ts';

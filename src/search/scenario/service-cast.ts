@@ -8,7 +8,7 @@ import { definedIn } from '../../../systems/define.ts';
 import { simulatedServices } from '../../sim/programs/cluster.ts';
 import { buildSimulated } from '../../sim/programs/kinds.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
-import { loadSimulated } from '../../runner/extensions.ts';
+import { loadSimulated } from '../../runner/resolve/extensions.ts';
 import type { MakeCast } from './cast.ts';
 import type { ScenarioSettings, ServiceScenarioOptions } from './scenario-options.ts';
 

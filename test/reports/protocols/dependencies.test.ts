@@ -10,7 +10,7 @@ import { pictureBody } from '../../../reports/run/picture.ts';
 import { canonical } from '../../../src/core/json.ts';
 import type { History, Json, Operation } from '../../../src/history/operation.ts';
 import { pairs } from '../../../src/history/pairs.ts';
-import { silentObserver } from '../../../src/runner/run-events.ts';
+import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { runTest } from '../../../src/runner/run-test.ts';
 import { readRun } from '../../../src/store/read.ts';
 import type { ActivitiesIdiom, TraceRecord } from '../../../src/store/run.ts';

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { silentObserver } from '../../../src/runner/run-events.ts';
+import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { runTest } from '../../../src/runner/run-test.ts';
 import { systems } from '../../../systems/index.ts';
 import { expectToTell } from '../first-screen.ts';

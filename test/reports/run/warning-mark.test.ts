@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { markOf, type CheckerLine } from '../../../reports/run/summary.ts';
-import { failedClaim } from '../../../src/runner/claims.ts';
+import { failedClaim } from '../../../src/runner/resolve/claims.ts';
 
 it('a guarantee that did not hold gets no check mark, although it is not claimed', () => {
   const line: CheckerLine = { name: 'replicas-agree', answer: 'valid', says: '', verdict: { valid: true } };

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/core/json.ts';
-import { Comparison, learn, type Noise } from '../../../src/runner/races/compare.ts';
-import { whereTheyDiffer } from '../../../src/runner/races/findings.ts';
+import { Comparison, learn, type Noise } from '../../../src/runner/check/races/compare.ts';
+import { whereTheyDiffer } from '../../../src/runner/check/races/findings.ts';
 
 const [a, b, c] = ['a', 'b', 'c'].map((digit) => `${digit.repeat(8)}-0000-4000-8000-000000000000`) as [
   string,

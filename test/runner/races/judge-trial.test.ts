@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest';
 import type { Json, Operation } from '../../../src/history/operation.ts';
-import { trialsIn, type Response, type Trial, type TrialCall } from '../../../src/runner/races/calls.ts';
-import { classOfViolation } from '../../../src/runner/races/findings.ts';
-import { judgeTrial } from '../../../src/runner/races/judge-trial.ts';
-import type { Reference } from '../../../src/runner/races/reference.ts';
+import { trialsIn, type Response, type Trial, type TrialCall } from '../../../src/runner/check/races/calls.ts';
+import { classOfViolation } from '../../../src/runner/check/races/findings.ts';
+import { judgeTrial } from '../../../src/runner/check/races/judge-trial.ts';
+import type { Reference } from '../../../src/runner/check/races/reference.ts';
 import type { AnyOperation, AnyPromises } from '../../../systems/operations/promises.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 

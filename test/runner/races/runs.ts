@@ -1,9 +1,9 @@
 /** Short runs of trials for the tests of services without a model. */
 
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/campaign-options.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { drawFor } from '../../../src/search/fuzz/work.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
 import type { RunPlan, Trials } from '../../../src/store/plan.ts';
 
 export async function trialPlan(options: FuzzOptions, trials: Partial<Trials> = {}, seed = 1): Promise<RunPlan> {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ClusterView } from '../../../nemesis/scenarios/view.ts';
 import type { Operation } from '../../../src/history/operation.ts';
-import { majorityProgress } from '../../../src/runner/replication/majority-progress.ts';
+import { majorityProgress } from '../../../src/runner/check/replication/majority-progress.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import { definedFaults } from '../../../nemesis/faults/defined.ts';
 import { membership } from '../../../nemesis/faults/membership.ts';

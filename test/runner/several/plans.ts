@@ -1,9 +1,9 @@
 /** Hand-written schedules for the service with several bugs. */
 
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { classOf } from '../../../src/runner/failures.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { classOf } from '../../../src/runner/check/failures.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 
 export const several = `${import.meta.dirname}/several.clew.ts`;

@@ -4,10 +4,10 @@
 
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/campaign-options.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { drawFor } from '../../../src/search/fuzz/work.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
 import { trialsOf, type RunPlan, type Trials } from '../../../src/store/plan.ts';
 
 const system = resolve(import.meta.dirname, 'greeter.clew.ts');

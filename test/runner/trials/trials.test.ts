@@ -4,13 +4,13 @@
 
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { classOf } from '../../../src/runner/failures.ts';
-import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/campaign-options.ts';
-import { describeHolds, withNamedHolds } from '../../../src/search/fuzz/name-holds.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { classOf } from '../../../src/runner/check/failures.ts';
+import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { describeHolds, withNamedHolds } from '../../../src/search/fuzz/shrink/name-holds.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { drawFor } from '../../../src/search/fuzz/work.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
 import { trialsOf, type RunPlan, type Trials } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { planOfProfile } from '../../search/fuzz/plans.ts';

@@ -12,7 +12,7 @@ import { answered, settled } from '../../../src/search/explore/start.ts';
 import { stuckStates } from '../../../src/search/explore/stuck.ts';
 import { randomWalks } from '../../../src/search/explore/walks.ts';
 import { scenario, ScenarioError } from '../../../src/public/scenario.ts';
-import { loadSubject } from '../../../src/runner/extensions.ts';
+import { loadSubject } from '../../../src/runner/resolve/extensions.ts';
 import type { Invariant, System } from '../../../systems/protocol.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

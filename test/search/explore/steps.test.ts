@@ -2,10 +2,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { scenario, type Step } from '../../../src/public/scenario.ts';
-import { planAt } from '../../../src/runner/replay.ts';
-import { subjectOf } from '../../../src/runner/extensions.ts';
+import { planAt } from '../../../src/runner/replay/replay.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { formatPlan, type RunPlan } from '../../../src/store/plan.ts';
 import { system as paxos } from '../../../systems/agreement/paxos/system.ts';
 

@@ -10,7 +10,7 @@ import { connect } from '../../../src/search/farm/queue.ts';
 import { parseQueue } from '../../../src/search/farm/address.ts';
 import { runCampaign } from '../../../src/search/fuzz/campaign.ts';
 import type { CampaignProgress } from '../../../src/search/fuzz/campaign-api.ts';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { main } from '../../cli/clew.ts';
 import { hasRedis, startRedis } from './redis.ts';
 

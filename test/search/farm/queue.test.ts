@@ -7,7 +7,7 @@ import { canary } from '../../../src/search/farm/farm.ts';
 import { connect } from '../../../src/search/farm/queue.ts';
 import { parseQueue } from '../../../src/search/farm/address.ts';
 import { unpackRun } from '../../../src/search/farm/run-files.ts';
-import { drawFor, runSeed } from '../../../src/search/fuzz/work.ts';
+import { drawFor, runSeed } from '../../../src/search/fuzz/execute/work.ts';
 
 describe('the address of a queue', () => {
   it('is shown without its password', () => {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { answerOf } from '../../../reports/campaign/summary.ts';
 import { campaignText } from '../../../src/cli/campaign-text.ts';
-import { withActivities } from '../../../src/search/fuzz/activities.ts';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import type { Pool } from '../../../src/search/fuzz/pool.ts';
-import { tally } from '../../../src/search/fuzz/tally.ts';
+import { withActivities } from '../../../src/search/fuzz/execute/activities.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import type { Pool } from '../../../src/search/fuzz/execute/pool.ts';
+import { tally } from '../../../src/search/fuzz/check/tally.ts';
 
 const suspect = { failure: 'races: wrong state (sell)', reason: 'sold twice' };
 

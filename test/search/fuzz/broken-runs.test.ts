@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runCampaign } from '../../../src/search/fuzz/campaign.ts';
 import type { CampaignProgress } from '../../../src/search/fuzz/campaign-api.ts';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 
 let directory: string;
 beforeEach(async () => {

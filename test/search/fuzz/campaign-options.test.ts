@@ -3,8 +3,8 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { faultKindsOf, survivedFaults } from '../../../nemesis/index.ts';
-import { loadAnySystem, systemUnder } from '../../../src/runner/extensions.ts';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
+import { loadAnySystem, systemUnder } from '../../../src/runner/resolve/extensions.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 
 it('a campaign warns of options that have no effect on its system', async () => {
   const system = resolve(import.meta.dirname, '../../runner/races/wallet.clew.ts');

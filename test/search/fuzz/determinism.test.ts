@@ -1,8 +1,8 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { runTwice } from '../../../src/search/fuzz/determinism.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { runTwice } from '../../../src/search/fuzz/execute/determinism.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { mixedPlanOf, planOf, subjectOf, systemNamed } from './plans.ts';
 
 it('two runs of one plan are identical', async () => {

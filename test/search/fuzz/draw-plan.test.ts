@@ -1,12 +1,12 @@
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
-import { checkOf } from '../../../src/runner/failures.ts';
+import { checkOf } from '../../../src/runner/check/failures.ts';
 import { survivedFaults } from '../../../nemesis/index.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { defaultWorkloads } from '../../../src/workloads/index.ts';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import { drawFor, runSeed } from '../../../src/search/fuzz/work.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { drawFor, runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import { readLevels } from '../../../src/workloads/read-levels/workload.ts';
 import { planOf, systemNamed } from './plans.ts';
 

@@ -3,10 +3,10 @@
 import { expect, it } from 'vitest';
 import { renderCampaign } from '../../../reports/campaign/page.ts';
 import { campaignText } from '../../../src/cli/campaign-text.ts';
-import { withoutRepeats } from '../../../src/runner/failures.ts';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import { tally } from '../../../src/search/fuzz/tally.ts';
-import { runSeed } from '../../../src/search/fuzz/work.ts';
+import { withoutRepeats } from '../../../src/runner/check/failures.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { tally } from '../../../src/search/fuzz/check/tally.ts';
+import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import { planOf, several } from '../../runner/several/plans.ts';
 
 it.each([

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/campaign-options.ts';
-import { feedback } from '../../../src/search/fuzz/feedback.ts';
-import { milestones } from '../../../src/search/fuzz/milestones.ts';
-import { drawFor, swarmOptionsOf } from '../../../src/search/fuzz/strategy.ts';
-import { runSeed } from '../../../src/search/fuzz/work.ts';
+import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { feedback } from '../../../src/search/fuzz/plan/feedback.ts';
+import { milestones } from '../../../src/search/fuzz/execute/milestones.ts';
+import { drawFor, swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
+import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
 import type { SeedResult } from '../../../src/store/seed-results.ts';

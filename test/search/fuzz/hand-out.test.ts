@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { handOut } from '../../../src/search/fuzz/hand-out.ts';
-import type { Pool } from '../../../src/search/fuzz/pool.ts';
+import { handOut } from '../../../src/search/fuzz/execute/hand-out.ts';
+import type { Pool } from '../../../src/search/fuzz/execute/pool.ts';
 import { seedsOf } from '../../../src/store/campaign.ts';
 import { brokenRun, type SeedResult } from '../../../src/store/seed-results.ts';
 

@@ -1,9 +1,9 @@
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
-import { checkOf } from '../../../src/runner/failures.ts';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import { drawFor, runSeed } from '../../../src/search/fuzz/work.ts';
+import { checkOf } from '../../../src/runner/check/failures.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { drawFor, runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import { workloads } from '../../../src/workloads/index.ts';
 import { systems } from '../../../systems/index.ts';
 import { planOfProfile } from './plans.ts';

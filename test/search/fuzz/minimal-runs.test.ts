@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { folderOf } from '../../../src/search/fuzz/minimal-runs.ts';
+import { folderOf } from '../../../src/search/fuzz/shrink/minimal-runs.ts';
 
 it('each failure class has its own folder, named after it if the name is unambiguous', () => {
   expect(folderOf('linearizable')).toBe('failures/linearizable');

@@ -1,13 +1,13 @@
 /** Plans for tests, and the system and workload that they name. */
 
 import { faultKinds, faultKindsOf } from '../../../nemesis/index.ts';
-import { drawSetup, type SwarmOptions } from '../../../src/search/fuzz/draw-setup.ts';
-import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/campaign-options.ts';
-import { planOfSeed, profiles, type ProfileName } from '../../../src/search/fuzz/profiles.ts';
-import { swarmOptionsOf } from '../../../src/search/fuzz/strategy.ts';
+import { drawSetup, type SwarmOptions } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { planOfSeed, profiles, type ProfileName } from '../../../src/search/fuzz/plan/profiles.ts';
+import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
-import type { Subject } from '../../../src/runner/extensions.ts';
-import { systemUnder } from '../../../src/runner/extensions.ts';
+import type { Subject } from '../../../src/runner/resolve/extensions.ts';
+import { systemUnder } from '../../../src/runner/resolve/extensions.ts';
 import { workloads } from '../../../src/workloads/index.ts';
 import { systems } from '../../../systems/index.ts';
 import type { System } from '../../../systems/protocol.ts';

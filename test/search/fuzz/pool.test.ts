@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import { oneThreadFirst, threads, type Pool } from '../../../src/search/fuzz/pool.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { oneThreadFirst, threads, type Pool } from '../../../src/search/fuzz/execute/pool.ts';
 
 it('if shrinking kills its thread, the smallest schedule so far is kept', { timeout: 240_000 }, async () => {
   const { asked } = await resolveFuzz({ system: './test/search/fuzz/short-lived.ts' });

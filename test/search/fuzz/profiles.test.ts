@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { drawSetup } from '../../../src/search/fuzz/draw-setup.ts';
-import { planOfSeed, profileOf, profiles } from '../../../src/search/fuzz/profiles.ts';
+import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { planOfSeed, profileOf, profiles } from '../../../src/search/fuzz/plan/profiles.ts';
 import { normalize } from '../../../systems/definition.ts';
 import { systemNamed } from './plans.ts';
 

@@ -1,11 +1,11 @@
 /** Runs whose plans come from a strategy that sees results: they must be as reproducible as those that seeds draw. */
 
 import { describe, expect, it } from 'vitest';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import { handOut, withPlans } from '../../../src/search/fuzz/hand-out.ts';
-import type { Pool } from '../../../src/search/fuzz/pool.ts';
-import { proposals } from '../../../src/search/fuzz/proposals.ts';
-import { drawFor, withProposed, type LearningStrategy } from '../../../src/search/fuzz/strategy.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { handOut, withPlans } from '../../../src/search/fuzz/execute/hand-out.ts';
+import type { Pool } from '../../../src/search/fuzz/execute/pool.ts';
+import { proposals } from '../../../src/search/fuzz/plan/proposals.ts';
+import { drawFor, withProposed, type LearningStrategy } from '../../../src/search/fuzz/plan/strategy.ts';
 import { seedsOf } from '../../../src/store/campaign.ts';
 import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
 import type { SeedResult } from '../../../src/store/seed-results.ts';

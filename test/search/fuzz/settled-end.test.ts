@@ -6,11 +6,11 @@
 
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
+import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { DoesNotFail } from '../../../src/search/shrink/shrinker.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { checkOf, classOf, kindOfClass } from '../../../src/runner/failures.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { checkOf, classOf, kindOfClass } from '../../../src/runner/check/failures.ts';
 import type { ListedCourse, RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { serviceWorkload } from '../../../src/workloads/service/workload.ts';

@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../../src/history/operation.ts';
-import { classOf } from '../../../src/runner/failures.ts';
+import { classOf } from '../../../src/runner/check/failures.ts';
 import type { ListedCourse, RunPlan } from '../../../src/store/plan.ts';
-import { drawPlan } from '../../../src/search/fuzz/draw-plan.ts';
-import { drawSetup } from '../../../src/search/fuzz/draw-setup.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
+import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { mixedPlanOf, planOf, subjectOf, swarmOptions, systemNamed } from './plans.ts';
 
 /** Everything that happens at nodes, and what clients saw, without the nemesis's own words. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { classOf } from '../../../src/runner/failures.ts';
-import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { classOf } from '../../../src/runner/check/failures.ts';
+import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { renumberedPlan, rounded, withNodes, type ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { protocolPasses, shortenPauses } from '../../../src/search/shrink/passes.ts';
 import { shrinkPlan } from '../../../src/search/shrink/shrinker.ts';

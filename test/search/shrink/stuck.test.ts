@@ -4,9 +4,9 @@
 
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { classOf } from '../../../src/runner/failures.ts';
-import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { classOf } from '../../../src/runner/check/failures.ts';
+import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
 import { run } from '../../runner/races/runs.ts';
 

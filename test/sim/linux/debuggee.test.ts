@@ -4,8 +4,8 @@
 
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { replayWithStop, type ReplayStop } from '../../../src/runner/stopped-replay.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { replayWithStop, type ReplayStop } from '../../../src/runner/replay/stopped-replay.ts';
 import { Debuggee, type Resumption, type Stop } from '../../../src/sim/linux/debug/debuggee.ts';
 import type { Thread } from '../../../src/sim/linux/kernel.ts';
 import { kernelOf } from '../../../src/sim/linux/start.ts';

@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem } from '../../../systems/define.ts';
 import type { Program, ServerSystem } from '../../../systems/server.ts';
-import { installationChange, noteUnsupported, refuseChosenCommands } from '../../../src/runner/native-programs.ts';
+import {
+  installationChange,
+  noteUnsupported,
+  refuseChosenCommands,
+} from '../../../src/runner/replay/native-programs.ts';
 import { whyNotSimulated } from '../../../src/sim/programs/kinds.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';

@@ -3,8 +3,8 @@
 import { globSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { installed } from '../../../src/sim/servers/postgres/installed.ts';
 import { trialPlan } from '../../runner/races/runs.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';

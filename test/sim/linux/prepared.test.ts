@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { drawPlan } from '../../../src/search/fuzz/draw-plan.ts';
-import { drawSetup } from '../../../src/search/fuzz/draw-setup.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
+import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { normalize } from '../../../systems/definition.ts';
 import { canSimulate } from './compile.ts';

@@ -3,8 +3,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { trialPlan } from '../../runner/races/runs.ts';
 import { canSimulate } from './compile.ts';
 

@@ -3,8 +3,8 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { readRun } from '../../../src/store/read.ts';
 import { clew } from '../../cli/clew.ts';

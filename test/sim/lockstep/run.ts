@@ -1,10 +1,10 @@
 /** One run of a campaign, with this machine's PostgreSQL. */
 
 import { resolve } from 'node:path';
-import { drawPlan } from '../../../src/search/fuzz/draw-plan.ts';
-import { drawSetup } from '../../../src/search/fuzz/draw-setup.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { chooseFaults, loadSubject, subjectOf } from '../../../src/runner/extensions.ts';
+import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
+import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { chooseFaults, loadSubject, subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { settingsHere } from '../../../systems/server.ts';
 
 interface Asked {

@@ -2,12 +2,12 @@
 
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import { runTwice, type Twice } from '../../../src/search/fuzz/determinism.ts';
-import { drawFor } from '../../../src/search/fuzz/work.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { runTwice, type Twice } from '../../../src/search/fuzz/execute/determinism.ts';
+import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
 import { watchLeaks, type Leak } from '../../../src/sim/os/isolation/leaks.ts';
 import { sharedCount } from '../../../src/sim/os/isolation/shared.ts';
-import { subjectOf } from '../../../src/runner/extensions.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { simulated } from './programs.ts';
 
 async function twice(module: string): Promise<Twice> {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { drawPlan } from '../../../src/search/fuzz/draw-plan.ts';
-import { drawSetup } from '../../../src/search/fuzz/draw-setup.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { subjectOf } from '../../../src/runner/extensions.ts';
+import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
+import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import type { ListedCourse } from '../../../src/store/plan.ts';
 import { normalize } from '../../../systems/definition.ts';
 import { module, system } from '../os/store/with-store.ts';

@@ -5,12 +5,12 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { loadAnySystem } from '../../../src/runner/extensions.ts';
-import { replay } from '../../../src/runner/replay.ts';
-import { silentObserver } from '../../../src/runner/run-events.ts';
+import { loadAnySystem } from '../../../src/runner/resolve/extensions.ts';
+import { replay } from '../../../src/runner/replay/replay.ts';
+import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { scenario } from '../../../src/public/scenario.ts';
 import { runTest } from '../../../src/runner/run-test.ts';
-import type { TestOptions } from '../../../src/runner/test-options.ts';
+import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { simulated } from '../nodejs/programs.ts';
 import { readRun } from '../../../src/store/read.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';

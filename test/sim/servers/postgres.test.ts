@@ -4,10 +4,10 @@
 
 import { resolve } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { drawPlan } from '../../../src/search/fuzz/draw-plan.ts';
-import { drawSetup } from '../../../src/search/fuzz/draw-setup.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { chooseFaults, loadSubject } from '../../../src/runner/extensions.ts';
+import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
+import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { chooseFaults, loadSubject } from '../../../src/runner/resolve/extensions.ts';
 import { postgres } from '../../../src/sim/servers/postgres.ts';
 import type { ServerNode } from '../../../systems/server.ts';
 import { simulated } from '../nodejs/programs.ts';

@@ -6,8 +6,8 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { capabilities } from '../../../src/sim/programs/capabilities.ts';
 import { random } from '../../../src/core/random.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/extensions.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import type { DrawnCourse, RunPlan } from '../../../src/store/plan.ts';
 
 const path = resolve(import.meta.dirname, 'careless.clew.ts');

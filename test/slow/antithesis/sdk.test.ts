@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { runTest } from '../../../src/runner/run-test.ts';
-import type { TestOptions } from '../../../src/runner/test-options.ts';
+import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { inRepository, withGo } from '../../go/go.ts';
 
 const system = inRepository('test/cluster/asserting/asserting.clew.ts');

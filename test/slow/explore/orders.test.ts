@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { runSearch } from '../../../src/search/explore/run-search.ts';
 import { spaceOf } from '../../../src/search/explore/prepare.ts';
 import { requestsOf } from '../../../src/search/explore/requests.ts';
-import { loadSubject } from '../../../src/runner/extensions.ts';
+import { loadSubject } from '../../../src/runner/resolve/extensions.ts';
 import type { System } from '../../../systems/protocol.ts';
 import { tell } from '../print.ts';
 

@@ -3,13 +3,13 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { fieldsOf } from '../../../src/core/json.ts';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { classOf } from '../../../src/runner/failures.ts';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import { drawSetup } from '../../../src/search/fuzz/draw-setup.ts';
-import { profiles } from '../../../src/search/fuzz/profiles.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { swarmOptionsOf } from '../../../src/search/fuzz/strategy.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { classOf } from '../../../src/runner/check/failures.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
+import { profiles } from '../../../src/search/fuzz/plan/profiles.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 
 const hasOldEtcd = String(spawnSync('etcd', ['--version']).stdout).includes('etcd Version: 3.4.');

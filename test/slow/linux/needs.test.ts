@@ -3,8 +3,8 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../systems/protocol.ts';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { findNative } from '../../../src/sim/servers/native.ts';
 import type { OperationRecord } from '../../../src/store/plan.ts';
 import { run, trialPlan } from '../../runner/races/runs.ts';

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { subjectOf } from '../../../src/runner/extensions.ts';
-import { classOf } from '../../../src/runner/failures.ts';
-import { shrinkListed } from '../../../src/search/fuzz/shrink-listed.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { classOf } from '../../../src/runner/check/failures.ts';
+import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { OperationRecord } from '../../../src/store/plan.ts';
 import { run, trialPlan } from '../../runner/races/runs.ts';
 

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { missingProgram } from '../../../src/cluster/servers/programs.ts';
 import { nemesisRecord } from '../../../src/history/nemesis-record.ts';
-import type { TestOptions } from '../../../src/runner/test-options.ts';
+import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../../src/store/read.ts';
 import { etcdLocks, valkeyCluster } from '../../../systems/servers/index.ts';
 import { decided } from '../../servers/decided.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { resolveFuzz } from '../../../src/search/fuzz/campaign-options.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
-import { drawFor } from '../../../src/search/fuzz/work.ts';
-import { subjectOf } from '../../../src/runner/extensions.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { drawFor } from '../../../src/search/fuzz/execute/work.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { inRepository, withGo } from '../../go/go.ts';
 import { tell } from '../print.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { KeyValue, keyValueWorkloads } from '../../../systems/machines/key-value.ts';
 import type { Command, Machine } from '../../../systems/machines/machine.ts';
 import { invariants } from '../../../systems/order/raft/invariants/index.ts';
@@ -18,7 +18,7 @@ import type {
   Response,
   System,
 } from '../../../systems/protocol.ts';
-import { planOfSeed } from '../../../src/search/fuzz/profiles.ts';
+import { planOfSeed } from '../../../src/search/fuzz/plan/profiles.ts';
 import { normalize } from '../../../systems/definition.ts';
 import { subjectOf } from '../../search/fuzz/plans.ts';
 

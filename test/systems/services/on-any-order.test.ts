@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { planOfSeed } from '../../../src/search/fuzz/profiles.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { planOfSeed } from '../../../src/search/fuzz/plan/profiles.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { UsageError } from '../../../src/core/errors.ts';
-import { systemUnder } from '../../../src/runner/extensions.ts';
+import { systemUnder } from '../../../src/runner/resolve/extensions.ts';
 import { KeyValue } from '../../../systems/machines/key-value.ts';
 import type { Command, Machine } from '../../../systems/machines/machine.ts';
 import type { Json, Response, System } from '../../../systems/protocol.ts';

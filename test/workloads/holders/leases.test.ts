@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { OperationRecord, RunPlan } from '../../../src/store/plan.ts';
 import { planOf, subjectOf } from '../../search/fuzz/plans.ts';
 

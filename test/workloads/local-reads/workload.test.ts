@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { checkSpectrum } from '../../../checkers/spectrum/spectrum.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { columnsWithLists } from '../../../src/history/columns-builder.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { workloads } from '../../../src/workloads/index.ts';

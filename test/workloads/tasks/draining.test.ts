@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { prepareTest } from '../../../src/runner/run-test.ts';
-import { simulate } from '../../../src/search/fuzz/simulate.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 
 it('the queues are drained although a request takes longer than the shortest lease', async () => {
   const test = await prepareTest({

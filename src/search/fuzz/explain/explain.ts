@@ -16,20 +16,20 @@ import { pairs } from '../../../history/pairs.ts';
 import { type ExplanationRecord, type Jump, shareOf } from '../../../store/explanation.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Line } from '../../../store/transcript/transcript.ts';
-import { demandsOf } from '../../../runner/demands.ts';
-import { classOf, isOfClass } from '../../../runner/failures.ts';
-import type { Subject } from '../../../runner/extensions.ts';
-import { planAt, type OpenOptions } from '../../../runner/replay.ts';
+import { demandsOf } from '../../../runner/resolve/demands.ts';
+import { classOf, isOfClass } from '../../../runner/check/failures.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
+import { planAt, type OpenOptions } from '../../../runner/replay/replay.ts';
 import { DoesNotFail, type ShrinkProgress } from '../../shrink/shrinker.ts';
-import { shrinkListed } from '../shrink-listed.ts';
-import { simulate } from '../simulate.ts';
+import { shrinkListed } from '../shrink/shrink-listed.ts';
+import { simulate } from '../execute/simulate.ts';
 import { sampleFutures } from './futures.ts';
 import { goodRun } from './good-run.ts';
 import { wrongStep } from './wrong-step.ts';
 import type { Likelihoods } from './likelihood.ts';
 import { outlineOf } from './outline.ts';
 import { runTranscript } from './run-transcript.ts';
-import { abilitiesOfSystem } from '../../../runner/abilities.ts';
+import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import { withoutSubclass } from '../../../core/subclass.ts';
 
 /** Runs with more operations and faults than this are shrunk first. For services, each one adds many messages. */

@@ -2,13 +2,13 @@
 
 import { formatTrouble } from '../../../../nemesis/target/troubles.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import type { Subject } from '../../../runner/extensions.ts';
-import { isOfClass } from '../../../runner/failures.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
+import { isOfClass } from '../../../runner/check/failures.ts';
 import type { RunPlan } from '../../../store/plan.ts';
-import { simulate } from '../simulate.ts';
+import { simulate } from '../execute/simulate.ts';
 import type { PlacedFault } from './good-run.ts';
 import { likelihoods, type LikelihoodOptions, type Likelihoods } from './likelihood.ts';
-import { abilitiesOfSystem } from '../../../runner/abilities.ts';
+import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 
 interface Sampling extends Pick<LikelihoodOptions, 'futures' | 'onProgress'> {
   readonly subject: Subject;

@@ -16,10 +16,10 @@ import { machinesOf, type RunPlan } from '../../../store/plan.ts';
 import { idiomOf, nothingSeen } from '../../../store/transcript/idiom.ts';
 import { observer, type Stamp } from '../../../store/transcript/observer.ts';
 import { transcript, type Kind, type Line, type Transcript } from '../../../store/transcript/transcript.ts';
-import type { Subject } from '../../../runner/extensions.ts';
-import { traceRecords } from '../../../runner/trace-record.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
+import { traceRecords } from '../../../runner/store/trace-record.ts';
 import type { TraceRecord } from '../../../store/run.ts';
-import { simulate, type SimulateOptions } from '../simulate.ts';
+import { simulate, type SimulateOptions } from '../execute/simulate.ts';
 
 /** Simulates the plan, which must be listed, and records its transcript. */
 export async function runTranscript(plan: RunPlan, subject: Subject, { anew }: Pick<SimulateOptions, 'anew'> = {}) {

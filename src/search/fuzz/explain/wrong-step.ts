@@ -12,7 +12,7 @@ import { fieldsOf } from '../../../core/json.ts';
 import { isTestCommand } from '../../../core/tests-workload.ts';
 import { pairs } from '../../../history/pairs.ts';
 import { generalized } from '../../../core/cause.ts';
-import type { RunFailure } from '../../../runner/failures.ts';
+import type { RunFailure } from '../../../runner/check/failures.ts';
 import type { WrongStep } from '../../../store/explanation.ts';
 import type { TraceRecord } from '../../../store/run.ts';
 import { turnsOf, type Turns } from './turns.ts';

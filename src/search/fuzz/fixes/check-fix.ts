@@ -5,16 +5,16 @@
 
 import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
-import { abilitiesOfSystem } from '../../../runner/abilities.ts';
-import type { Subject } from '../../../runner/extensions.ts';
-import { checkOf, classOf, nameNow, isOfClass } from '../../../runner/failures.ts';
+import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
+import { checkOf, classOf, nameNow, isOfClass } from '../../../runner/check/failures.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import { scenarioPlan } from '../../../store/plan-scenario.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
-import { withNamedHolds } from '../name-holds.ts';
-import { threadCpuMs, withOpenEnd } from '../shrink-listed.ts';
-import { simulate } from '../simulate.ts';
+import { withNamedHolds } from '../shrink/name-holds.ts';
+import { threadCpuMs, withOpenEnd } from '../shrink/shrink-listed.ts';
+import { simulate } from '../execute/simulate.ts';
 import { gatherEvidence, type Evidence } from './evidence.ts';
 import { ratesOf, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';

@@ -2,8 +2,8 @@
 
 import { count } from '../../../../reports/format/values.ts';
 import { clewCommand, quote } from '../../../core/shell.ts';
-import { checkOf } from '../../../runner/failures.ts';
-import { extensionOptions, type NamedExtensions } from '../../../runner/modules.ts';
+import { checkOf } from '../../../runner/check/failures.ts';
+import { extensionOptions, type NamedExtensions } from '../../../runner/resolve/modules.ts';
 import type { FixCheck } from './check-fix.ts';
 import { describeRate, ratesOf, runsNeeded } from './failure-rate.ts';
 import type { Measurement } from './measure.ts';

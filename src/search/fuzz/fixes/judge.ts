@@ -2,11 +2,11 @@
 
 import { neverChecked } from '../../../../checkers/checks.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import type { Subject } from '../../../runner/extensions.ts';
-import { checkOf } from '../../../runner/failures.ts';
-import { ReferenceInstance } from '../../../runner/races/instance.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
+import { checkOf } from '../../../runner/check/failures.ts';
+import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
 import type { RunPlan } from '../../../store/plan.ts';
-import { simulate } from '../simulate.ts';
+import { simulate } from '../execute/simulate.ts';
 
 export function variationJudge(subject: Subject, failure: string, signal?: AbortSignal) {
   const reference = new ReferenceInstance();

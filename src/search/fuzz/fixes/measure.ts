@@ -3,13 +3,13 @@
 import { conditions } from '../../../../nemesis/scenarios/conditions.ts';
 import { isScenarioName, scenarios } from '../../../../nemesis/scenarios/library.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
-import type { Subject } from '../../../runner/extensions.ts';
-import { isOfClass, nameNow } from '../../../runner/failures.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
+import { isOfClass, nameNow } from '../../../runner/check/failures.ts';
 import { scenarioPlan, withScenario } from '../../../store/plan-scenario.ts';
 import { versionWith, reactiveOf, siteSearchOf, type FailureRate, type RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
-import { seedFailures } from '../seed-failures.ts';
-import { threadCpuMs, withOpenEnd } from '../shrink-listed.ts';
+import { seedFailures } from '../check/seed-failures.ts';
+import { threadCpuMs, withOpenEnd } from '../shrink/shrink-listed.ts';
 import { expectedCalls, listedRun, type ListedRun } from './expected-calls.ts';
 import { runsNeeded, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';

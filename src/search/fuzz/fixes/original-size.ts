@@ -3,7 +3,7 @@
 import type { FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { random } from '../../../core/random.ts';
-import type { Subject } from '../../../runner/extensions.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { plainReads } from '../../../workloads/reads.ts';
 import { isOwnCall } from '../../../workloads/service/calls.ts';
 import { calledNodes, calling, momentsOf, withCourse, type ListedPlan } from '../../shrink/edits.ts';

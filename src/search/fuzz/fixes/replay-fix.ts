@@ -3,12 +3,12 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { exitCodes, messageOf, UsageError } from '../../../core/errors.ts';
-import { subjectOf, type Subject } from '../../../runner/extensions.ts';
-import { keepRun } from '../../../runner/keep-run.ts';
-import { replayPlan, type ReplayOptions } from '../../../runner/replay.ts';
-import type { RunObserver } from '../../../runner/run-events.ts';
+import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
+import { keepRun } from '../../../runner/store/keep-run.ts';
+import { replayPlan, type ReplayOptions } from '../../../runner/replay/replay.ts';
+import type { RunObserver } from '../../../runner/execute/run-events.ts';
 import { sumUp } from '../../../runner/run-test.ts';
-import { defaults } from '../../../runner/test-options.ts';
+import { defaults } from '../../../runner/resolve/test-options.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { checkFix, hasVariations, type CheckFixOptions, type FixCheck } from './check-fix.ts';
 import { ratesOf } from './failure-rate.ts';

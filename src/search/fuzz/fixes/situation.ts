@@ -5,7 +5,7 @@
 
 import { siteHoldsIn, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { History } from '../../../history/operation.ts';
-import type { Subject } from '../../../runner/extensions.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
 import type { ExpectedCall, RunPlan } from '../../../store/plan.ts';
 import { isListed, withCourse, type ListedPlan } from '../../shrink/edits.ts';
 import {

@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { explainFailure, planOfRun, toExplain } from '../../../../src/search/fuzz/explain/explain.ts';
 import { runTranscript } from '../../../../src/search/fuzz/explain/run-transcript.ts';
-import { classOf } from '../../../../src/runner/failures.ts';
-import { simulate } from '../../../../src/search/fuzz/simulate.ts';
+import { classOf } from '../../../../src/runner/check/failures.ts';
+import { simulate } from '../../../../src/search/fuzz/execute/simulate.ts';
 import type { History } from '../../../../src/history/operation.ts';
-import type { RunObserver } from '../../../../src/runner/run-events.ts';
-import type { TestOptions } from '../../../../src/runner/test-options.ts';
+import type { RunObserver } from '../../../../src/runner/execute/run-events.ts';
+import type { TestOptions } from '../../../../src/runner/resolve/test-options.ts';
 import { runTest } from '../../../../src/runner/run-test.ts';
 import { shareOf } from '../../../../src/store/explanation.ts';
 import type { RunPlan } from '../../../../src/store/plan.ts';

@@ -4,7 +4,7 @@
 
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { subjectOf } from '../../../../src/runner/extensions.ts';
+import { subjectOf } from '../../../../src/runner/resolve/extensions.ts';
 import { checkFix } from '../../../../src/search/fuzz/fixes/check-fix.ts';
 import { ratesOf, withRates } from '../../../../src/search/fuzz/fixes/failure-rate.ts';
 import { measureFailure } from '../../../../src/search/fuzz/fixes/measure.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hunt, type HuntOptions, controlSeeds } from '../../../../src/search/fuzz/matrix.ts';
-import type { Pool } from '../../../../src/search/fuzz/pool.ts';
+import type { Pool } from '../../../../src/search/fuzz/execute/pool.ts';
 import type { SeedResult } from '../../../../src/store/seed-results.ts';
 
 let spentMs = 0;

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runCampaign, type Campaign } from '../../../../src/search/fuzz/campaign.ts';
-import { resolveFuzz } from '../../../../src/search/fuzz/campaign-options.ts';
+import { resolveFuzz } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 
 async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Campaign> {
   const shrink = forgetfulPerMille === undefined;

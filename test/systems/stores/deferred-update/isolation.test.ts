@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { isolation, type IsolationVerdict } from '../../../../checkers/spectrum/isolation.ts';
 import type { AnomalyName, IsolationLevel } from '../../../../checkers/transactions/levels.ts';
-import type { TestOptions } from '../../../../src/runner/test-options.ts';
+import type { TestOptions } from '../../../../src/runner/resolve/test-options.ts';
 import { system } from '../../../../systems/stores/deferred-update/system.ts';
 import { simulated } from '../../../runner/simulated.ts';
 

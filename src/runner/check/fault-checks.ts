@@ -1,0 +1,49 @@
+/** Says for each kind of fault of a run whether it took effect. */
+
+import type { Check, CheckResult } from '../../../checkers/checks.ts';
+import { faultActionsOf } from '../../../systems/fault-commands.ts';
+import { fieldsOf, isList } from '../../core/json.ts';
+import { baseName, idleFate, nemesisRecord, type RecordedFault } from '../../history/nemesis-record.ts';
+import { isTimed, plannedFaults } from '../../store/plan.ts';
+import type { Run } from '../execute/run.ts';
+import { faultsOfClasses } from '../../../systems/bad-disk.ts';
+
+/** These may do nothing although they were injected. They know that without a measurement. */
+const selfReporting = ['membership', 'power'];
+
+/** Whether a fault is required is left to the checker `faults` in a test, and to the options in a campaign. */
+export function faultChecks({ plan, subject: { system }, notes, faults }: Run): readonly Check[] {
+  if (plan.course.kind !== 'drawn') return [];
+  const isScheduled = isTimed(plan.course) || plan.course.schedule.length > 0;
+  const isMeasured = isTimed(plan.course);
+  const byKind = Map.groupBy(nemesisRecord(notes.log.history).faults, ({ kind }) => kind);
+  const actions = faultActionsOf(system);
+  const resultOf = (name: string): CheckResult | null => {
+    const recorded = byKind.get(name) ?? [];
+    const isAction = Object.hasOwn(actions, baseName(name));
+    const noted = isMeasured ? undefined : faults.effects.get(isAction ? baseName(name) : name);
+    if (noted !== undefined) return noted;
+    if (recorded.some((fault) => fault.effect === 'observed' || (!isMeasured && !isAction && wasInjected(fault))))
+      return { status: 'passed' };
+    const last = recorded.findLast(({ isMissed }) => isMissed !== true) ?? recorded.at(-1);
+    if (last !== undefined)
+      return {
+        status: 'not-checked',
+        reason: `it had no known effect: ${last.errors[0] ?? last.detail ?? 'the run ended first'}`,
+      };
+    // Trials and scenarios may use the faults of their plan, and don't have to.
+    return isScheduled ? { status: 'not-checked', reason: 'it never began' } : null;
+  };
+  return [...new Set([...plannedFaults(plan), ...faultsOfClasses(plan.badDisk)])].flatMap((name): readonly Check[] => {
+    const result = resultOf(name);
+    return result === null ? [] : [{ kind: 'fault', name, isRequired: false, ...result }];
+  });
+}
+
+/** Campaigns don't measure effects, which would change the timing of their faults. */
+function wasInjected(fault: RecordedFault): boolean {
+  const { kind, done, errors, effect, reachedNoData } = fault;
+  const { nodes = null } = fieldsOf(done);
+  const isIdle = idleFate(fault) !== undefined || reachedNoData === true || (isList(nodes) && nodes.length === 0);
+  return errors.length === 0 && effect !== 'absent' && !isIdle && !selfReporting.includes(baseName(kind));
+}

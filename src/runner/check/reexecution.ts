@@ -1,0 +1,68 @@
+/** Gives a real run of a protocol its verdict on the invariants, and its full trace, by executing its inputs again. */
+
+import { rm } from 'node:fs/promises';
+import { invariants } from '../../../checkers/crashes.ts';
+import type { Verdict } from '../../../checkers/verdict.ts';
+import type { Definition } from '../../../systems/definition.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { count } from '../../history/format.ts';
+import type { EarlyEnd } from '../../sim/reexecution/reexecute.ts';
+import { runFile } from '../../store/layout.ts';
+import { openTrace } from '../../store/trace.ts';
+import { traceRecords } from '../store/trace-record.ts';
+
+/** `startMs` is the start of the test on the cluster's clock. */
+export interface RecordedRun {
+  readonly system: Definition;
+  readonly cluster: Pick<Cluster, 'inputs'>;
+  readonly startMs: number;
+}
+
+const skip = '--without invariants checks the history alone.';
+const advice: Readonly<Record<Exclude<EarlyEnd['cause'], 'limit'>, string>> = {
+  gap: `Run the test again. ${skip}`,
+  divergence: `Take time and randomness from Env only, and keep no state in modules. ${skip}`,
+  error: `Correct the protocol's "inspect" or its invariants. ${skip}`,
+};
+
+/** Null if the system has no invariants, or the cluster has recorded no inputs. */
+export async function checkInvariants({ system, cluster, startMs }: RecordedRun): Promise<Verdict | null> {
+  if (cluster.inputs === undefined || system.systemKind !== 'protocol' || system.invariants.length === 0) return null;
+  const { reexecute } = await import('../../sim/reexecution/reexecute.ts');
+  const { inputs, until, violations, earlyEnd } = await reexecute(system, cluster.inputs());
+  const broken = violations.map(({ at, ...violation }) => ({ ...violation, atMs: at - startMs }));
+  const verdict = { ...invariants(broken).check([]), inputs };
+  const summary = `Every invariant held after each of the ${count(inputs, 'input')} that the nodes recorded.`;
+  const checked = verdict.valid === true ? { ...verdict, summary } : verdict;
+  if (earlyEnd === null) return checked;
+  const extent = `checked for the first ${(Math.max(0, until - startMs) / 1000).toFixed(1)} s only: ${earlyEnd.reason}`;
+  if (earlyEnd.cause === 'limit' || verdict.valid === false)
+    return { ...checked, warning: `The invariants were ${extent}.` };
+  return { ...verdict, valid: 'unknown', reason: `the invariants were ${extent}`, advice: advice[earlyEnd.cause] };
+}
+
+/** Replaces the trace in `directory` by one with messages and node states, if the cluster has recorded inputs. */
+export async function writeFullTrace(
+  { system, cluster, startMs }: RecordedRun,
+  verdict: Verdict | undefined,
+  directory: string,
+  warn: (text: string) => void,
+): Promise<void> {
+  if (cluster.inputs === undefined || system.systemKind !== 'protocol') return;
+  const { reexecute } = await import('../../sim/reexecution/reexecute.ts');
+  await rm(runFile(directory, 'trace'), { force: true });
+  const trace = openTrace(directory);
+  try {
+    // Invariants are checked again only to mark their violations.
+    const traced = verdict?.valid === false ? system : { ...system, invariants: [] };
+    const { earlyEnd } = await reexecute(traced, cluster.inputs(), (state) => {
+      const recordsOf = traceRecords(system, () => state);
+      return (event) => {
+        for (const record of recordsOf(event, event.at - startMs)) trace.write(record);
+      };
+    });
+    if (earlyEnd !== null) warn(`the trace lacks the later messages of this run: ${earlyEnd.reason}`);
+  } finally {
+    trace.close();
+  }
+}

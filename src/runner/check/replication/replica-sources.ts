@@ -1,0 +1,130 @@
+/** The ways to learn what a node holds: the positions that it reports, a server's digest, or reads of each key. */
+
+import type { Replica } from '../../../../checkers/replicas.ts';
+import type { Definition } from '../../../../systems/definition.ts';
+import type { NodeId } from '../../../../systems/protocol.ts';
+import { roleOf } from '../../../../systems/roles.ts';
+import { NoAnswer } from '../../../cluster/cluster.ts';
+import { canonical, fieldsOf, isList, type Fields, type Json } from '../../../core/json.ts';
+import { replicaProbes } from '../../../cluster/protocol-host/replica-probes.ts';
+import { isClaimed } from '../../resolve/claims.ts';
+import type { Run } from '../../execute/run.ts';
+import { recoveryTimeoutMs } from './majority-progress.ts';
+
+/** Reads a node's replicas, except those of the `agreed` groups if that saves work. Rejects with a NoAnswer. */
+export type ReplicaSource = (node: NodeId, agreed: ReadonlySet<string>) => Promise<readonly Replica[]>;
+
+/** Where a history has only these operations, a read of a key returns its whole state, and changes nothing. */
+const plainOperations: ReadonlySet<string> = new Set(['read', 'write', 'cas', 'append', 'add', 'increment']);
+const retryPauseMs = 200;
+
+/** Empty if the run's own final reads have compared the nodes, or if the nodes are no replicas. */
+export function replicaSources(run: Run, keysMax = Infinity): readonly ReplicaSource[] {
+  const { system, workload } = run.subject;
+  const isCompared = run.demands.isConvergence || workload.comparesNodes === true;
+  if (system.systemKind === 'protocol') return isCompared ? [] : [positions(run)];
+  const reported = system.status === undefined && system.roles === undefined ? [] : [positions(run)];
+  if (system.replicaDigest !== undefined) return [digests(run), ...reported];
+  // The nodes of a service keep their data in the servers that it needs.
+  const isService = system.needs !== undefined || system.promises !== undefined;
+  if (isCompared || (isService && !isClaimed(system, 'replicas-agree'))) return [];
+  return [reads(run, keysMax), ...reported];
+}
+
+/** The probe `applied`, or else `commit`, of the node and of each of its parts, with the probe `digest` beside it. */
+function positionsIn(probes: Fields, system: Definition, node: NodeId): readonly Replica[] {
+  const parts = new Set(Object.keys(probes).map((name) => name.slice(0, name.lastIndexOf('/') + 1)));
+  return [...parts].flatMap((part) => {
+    const applied = probes[`${part}applied`] ?? probes[`${part}commit`];
+    // The positions of different shards have nothing in common.
+    if (typeof applied !== 'number' || 'leads' in probes) return [];
+    const owner = part === '' ? roleOf(system, node) : part.slice(0, -1);
+    const group = owner === undefined ? 'the log' : `the log of ${owner}`;
+    return [{ node, group, applied, value: probes[`${part}digest`] ?? null }];
+  });
+}
+
+/** The positions in the status that a server has last reported. It sends nothing. */
+export const lastPositions = ({ notes, subject }: Run, node: NodeId): readonly Replica[] =>
+  positionsIn(notes.replication.probesOf(node), subject.system, node);
+
+/**
+ * The `members` in the status that a server has last reported, in any order. Nothing while a node leaves, is out or joins:
+ * a node that was removed may never learn of that.
+ */
+export function lastMembers({ notes, subject, cluster }: Run, node: NodeId): readonly Replica[] {
+  const { members = null } = notes.replication.probesOf(node);
+  if (!isList(members) || cluster.faults.areAllMembers?.() === false) return [];
+  const role = roleOf(subject.system, node);
+  return [{ node, group: role === undefined ? 'the members' : `the members of ${role}`, value: sorted(members) }];
+}
+
+const sorted = (values: readonly Json[]): Json => values.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
+
+function positions({ cluster, subject: { system } }: Run): ReplicaSource {
+  return async (node) => {
+    const observation = await cluster.faults.observe(node);
+    if (observation === null) throw new NoAnswer(`${node} does not respond`, false);
+    const probes = fieldsOf({ ...observation.probes, ...replicaProbes(cluster.state?.node(node)) } as Json);
+    return positionsIn(probes, system, node);
+  };
+}
+
+function digests({ cluster, subject: { system } }: Run): ReplicaSource {
+  return async (node) => {
+    const value = (await cluster.replicaDigest?.(node)) ?? null;
+    if (value === null) return [];
+    const { shard } = fieldsOf(value);
+    const owner = shard === undefined ? roleOf(system, node) : `the shard ${canonical(shard)}`;
+    return [{ node, group: owner === undefined ? 'the data' : `the data of ${owner}`, value }];
+  };
+}
+
+/** These reads stay out of the history: a follower's own copy may be stale without breaking linearizability. */
+function reads({ cluster, plan, notes, ending, subject: { system } }: Run, keysMax: number): ReplicaSource {
+  const used = new Set(notes.log.history.flatMap(({ process, f }) => (process === 'nemesis' ? [] : f)));
+  const keys = used.has('read') && [...used].every((f) => plainOperations.has(f)) ? [...notes.watched.keys] : [];
+  // Without `final` or the claim, a follower may well refuse to read.
+  const mustAnswer = isClaimed(system, 'replicas-agree') || cluster.clients?.methods.has('final') === true;
+  const normalized = (value: Json): Json => {
+    if (!isList(value)) return value;
+    if (value.length === 0) return null;
+    return used.has('add') ? sorted(value) : value;
+  };
+  return async (node, agreed) => {
+    if (!plan.nodes.includes(node)) return [];
+    let connection = cluster.connect(node, `replica ${node}`);
+    // On a slow network some reads fail. Without retries, no round would get through many keys.
+    const read = async (key: (typeof keys)[number]) => {
+      const deadline = cluster.clock.now() + (mustAnswer ? recoveryTimeoutMs(system) : 0);
+      for (;;) {
+        try {
+          const response = await connection.request({ f: 'final', key }, cluster.clients?.answersWithinMs ?? 0);
+          if (response.type !== 'ok') throw new NoAnswer(`${node} refused to read ${key}`, false);
+          return response;
+        } catch (thrown) {
+          if (!(thrown instanceof NoAnswer) || cluster.clock.now() >= deadline || ending.signal.aborted) throw thrown;
+        }
+        await cluster.clock.sleep(retryPauseMs);
+        connection.close();
+        connection = cluster.connect(node, `replica ${node}`);
+      }
+    };
+    const replicas: Replica[] = [];
+    try {
+      for (const key of keys.slice(0, keysMax)) {
+        const group = `the key ${key}`;
+        if (agreed.has(group)) continue;
+        const response = await read(key);
+        // A client that went to another node has learnt nothing about this one.
+        if ((response.node ?? node) !== node) break;
+        replicas.push({ node, group, value: normalized(response.value ?? null) });
+      }
+    } catch (thrown) {
+      if (mustAnswer || !(thrown instanceof NoAnswer)) throw thrown;
+    } finally {
+      connection.close();
+    }
+    return replicas;
+  };
+}

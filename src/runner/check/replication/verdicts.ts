@@ -1,0 +1,38 @@
+/** The verdicts on a definition's claims. The types demand one for each claim, also where it could not be checked. */
+
+import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
+import { isRemoval, removalKinds } from '../../../../nemesis/scenarios/stage.ts';
+import type { Claim } from '../../../../systems/protocol.ts';
+import { baseName } from '../../../history/nemesis-record.ts';
+import { isClaimed } from '../../resolve/claims.ts';
+import { plannedFaults } from '../../../store/plan.ts';
+import type { Run } from '../../execute/run.ts';
+
+/** `liveness` is the verdict of the run's liveness phase. A guarantee that is not claimed is listed only if it was checked. */
+export function claimVerdicts(run: Run, liveness: Verdict | undefined): Readonly<Record<string, Verdict>> {
+  const { system } = run.subject;
+  const all: Record<Claim, Verdict> = {
+    ...run.notes.replication.termVerdicts(),
+    'majority-progress': majorityVerdict(run, liveness),
+    'replicas-agree': run.notes.end.replicas,
+  };
+  const isListed = ([claim, verdict]: [Claim, Verdict]): boolean =>
+    isClaimed(system, claim) || verdict.isChecked !== false;
+  return Object.fromEntries((Object.entries(all) as [Claim, Verdict][]).filter(isListed));
+}
+
+function majorityVerdict({ plan, notes, subject }: Run, liveness: Verdict | undefined): Verdict {
+  const verdict = notes.replication.progressVerdict();
+  if (verdict !== null && verdict.isChecked !== false) return verdict;
+  if (notes.replication.groups.every(({ nodes }) => nodes.length < 3))
+    return notApplicable('it needs at least three nodes');
+  const quorum = plan.progress?.quorum ?? plan.nodes;
+  if (quorum.length < plan.nodes.length && isClaimed(subject.system, 'majority-progress')) {
+    if (liveness?.valid !== true)
+      return notChecked('the check of progress, which decides it in this run, did not pass');
+    return { valid: true, summary: `${quorum.join(', ')} served while the other nodes stayed out.` };
+  }
+  const kinds = plannedFaults(plan).map(baseName);
+  if (!kinds.some(isRemoval)) return notApplicable(`it needs one of the faults ${removalKinds.join(', ')}`);
+  return verdict ?? notChecked('no node stayed out while progress was checked');
+}

@@ -1,0 +1,111 @@
+/** Observes the replication of a cluster during a run: for the fault scenarios, for the claims, and for coverage. */
+
+import type { NemesisTarget } from '../../../../nemesis/fault.ts';
+import { ClusterView } from '../../../../nemesis/scenarios/view.ts';
+import type { NodeId } from '../../../../systems/protocol.ts';
+import type { Cluster, NodeEvent } from '../../../cluster/cluster.ts';
+import type { Fields } from '../../../core/json.ts';
+import { isLeading } from '../../../core/roles.ts';
+import type { Operation } from '../../../history/operation.ts';
+import type { Coverage } from '../../../store/coverage.ts';
+import { isTimed, reactiveOf, siteSearchOf, type RunPlan } from '../../../store/plan.ts';
+import type { Subject } from '../../resolve/extensions.ts';
+import { isAmong } from '../liveness.ts';
+import { coverageWatch, snapshotProbe } from './coverage.ts';
+import { majorityProgress, toleratesMinority } from './majority-progress.ts';
+import { termsWatch } from './terms.ts';
+import type { Abilities } from '../../resolve/abilities.ts';
+import { scenarioGroups, type NodeGroup } from '../../../../systems/groups.ts';
+
+/** A node has reported that it leads. */
+export interface Election {
+  readonly atMs: number;
+  readonly node: NodeId;
+}
+
+export function replicationWatch(
+  plan: RunPlan,
+  { system, workload: { updates, reads }, faults }: Subject,
+  cluster: Cluster,
+  target: NemesisTarget,
+  can: Pick<Abilities, 'runPrograms' | 'readStatus' | 'observeService'>,
+) {
+  /** In a workload that only reads, reads have to show that the system serves. */
+  let onlyReads = true;
+  const isUpdate = (operation: Operation): boolean => {
+    if (updates !== undefined) return isAmong(updates, operation);
+    const isRead = reads?.isRead(operation) ?? operation.f === 'read';
+    onlyReads &&= isRead;
+    return onlyReads || !isRead;
+  };
+  const withView = (group: NodeGroup) => ({ ...group, view: new ClusterView(group.nodes, target, isUpdate) });
+  const [first, ...others] = scenarioGroups(system, plan);
+  const groups = [withView(first), ...others.map(withView)] as const;
+  const [{ view }] = groups;
+  const backends = groups.filter(({ hasClients }) => !hasClients).map((group) => group.view);
+  /** Each node is in one of these. */
+  const tiers = [view, ...backends];
+  const nodes = tiers.flatMap((tier) => tier.nodes);
+  const terms = termsWatch(system, ...tiers.map((tier) => tier.nodes));
+  // A campaign of servers has few runs, so its summary would deny what happened in those that don't count.
+  const alwaysCounts = can.runPrograms && can.readStatus && plan.course.kind === 'drawn';
+  const isCovered = nodes.length > 1 && (alwaysCounts || isTimed(plan.course) || reactiveOf(plan) !== undefined);
+  const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
+  const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots) : null;
+  // Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again.
+  const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
+  const hasBadDisk = plan.badDisk !== undefined;
+  const checksProgress = hasBadDisk || isTimed(plan.course) || isListedTest || siteSearchOf(plan)?.failovers === true;
+  const progress =
+    checksProgress && can.observeService && tiers.some((tier) => toleratesMinority(system, tier.nodes.length))
+      ? majorityProgress(system, view, {
+          backends,
+          faults,
+          hasBadDisk,
+          hasLivenessPhase: plan.progress !== null,
+          areAllMembers: () => cluster.faults.areAllMembers?.() === true,
+          losesPackets: (a, b) => target.isPartitioned?.([a, b]) === true || target.isPartitioned?.([b, a]) === true,
+        })
+      : null;
+  const hasScenarios = (siteSearchOf(plan) ?? reactiveOf(plan)) !== undefined;
+  const probes = new Map<NodeId, Fields>();
+  const elections: Election[] = [];
+  const needsView = coverage !== null || progress !== null || hasScenarios || isTimed(plan.course);
+  /** The exits of the cluster's shutdown are no faults. */
+  let isOver = false;
+  return {
+    /** Of the nodes with clients. */
+    view,
+    groups,
+    elections,
+    /** A server's last status. */
+    probesOf: (node: NodeId): Fields => probes.get(node) ?? {},
+    onNodeEvent(event: NodeEvent, atMs: number): void {
+      // As a text, `members` comes from Clew's own changes of membership, and not from the server.
+      const isStatus = event.kind === 'probe' && !(event.name === 'members' && typeof event.detail === 'string');
+      if (can.runPrograms && isStatus)
+        probes.set(event.node, { ...probes.get(event.node), [event.name]: event.detail ?? null });
+      if (isOver) return;
+      if (event.kind === 'probe' && event.name === 'role' && isLeading(event.detail) && plan.nodes.includes(event.node))
+        elections.push({ atMs, node: event.node });
+      terms.onNodeEvent(event, atMs);
+      if (needsView) for (const group of groups) group.view.onNodeEvent(event);
+      coverage?.onNodeEvent(event, atMs);
+    },
+    onOperation(operation: Operation): void {
+      if (!needsView) return;
+      const seen = can.observeService ? operation : { ...operation, node: '' };
+      const [update = null] = groups.map((group) => group.view.onOperation(seen));
+      coverage?.onOperation(operation, update);
+      progress?.onOperation(operation);
+    },
+    backoffMs: (nowMs: number): number => progress?.backoffMs(nowMs) ?? 0,
+    hasMajorityStalled: (): boolean => progress?.verdict().valid === false,
+    stop: (): void => void (isOver = true),
+    termVerdicts: terms.verdicts,
+    /** Null if outages under faults are not judged in this run. */
+    progressVerdict: () => progress?.verdict() ?? null,
+    /** Null for a single node, and for the runs of a campaign that have timed faults, unless servers report their status. */
+    coverage: (): Coverage | null => coverage?.coverage() ?? null,
+  };
+}

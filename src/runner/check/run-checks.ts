@@ -1,0 +1,51 @@
+/** Lists all checks of a run with their results, and withholds the verdict of a test whose required checks never ran. */
+
+import { checkId, neverChecked, type Check, type CheckResult } from '../../../checkers/checks.ts';
+import type { Verdict } from '../../../checkers/verdict.ts';
+import { claimNames } from '../../../systems/protocol.ts';
+import { andMore } from '../../history/format.ts';
+import { isClaimed } from '../resolve/claims.ts';
+import { faultChecks } from './fault-checks.ts';
+import { isModulePath } from '../resolve/modules.ts';
+import type { Run } from '../execute/run.ts';
+import { roleChecks } from './role-faults.ts';
+
+const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResult =>
+  valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
+
+export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>): readonly Check[] {
+  const { plan, subject, demands } = run;
+  const demanded = ['consistency', 'invariants', ...demands.checkers.map(({ name }) => name)];
+  const ofVerdicts = Object.entries(verdicts).flatMap(([name, verdict]): readonly Check[] => {
+    const claim = claimNames.find((one) => one === name);
+    // The user has not asked for the claims of a bundled system.
+    const isNamed =
+      claim === undefined ? demanded.includes(name) : isClaimed(subject.system, claim) && isModulePath(plan.system);
+    // Only the final reads of servers wait for as long as this checker needs.
+    const isIncidental = name === 'updates' && !run.can.runPrograms;
+    const isRequired = isNamed && !isIncidental && verdict.isApplicable !== false;
+    return [
+      { kind: claim === undefined ? 'checker' : 'claim', name, isRequired, ...resultOf(verdict) },
+      ...(verdict.checks ?? []),
+    ];
+  });
+  // A verdict may have an entry for itself, which then replaces the derived one.
+  return [
+    ...new Map(
+      [...ofVerdicts, ...roleChecks(run), ...faultChecks(run)].map((check) => [checkId(check), check]),
+    ).values(),
+  ];
+}
+
+/** `checks` are those of all runs of a test. Null if each required one ran in some run. */
+export function missingChecksVerdict(checks: readonly Check[]): Verdict | null {
+  const missing = neverChecked(checks).filter(({ isRequired }) => isRequired);
+  const [first] = missing;
+  if (first === undefined) return null;
+  const ofClaims = first.kind === 'claim' ? ' If a failover takes longer than "recoversWithinS", raise that.' : '';
+  return {
+    valid: 'unknown',
+    reason: `the ${first.kind} "${first.name}" was not checked: ${first.reason}${andMore(missing.length)}`,
+    advice: `A check that did not run is no pass. Give it what it lacks, or more chances with --time-limit or --runs.${ofClaims}`,
+  };
+}

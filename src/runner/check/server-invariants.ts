@@ -1,0 +1,23 @@
+/** Collects what a run knows of the definition's `invariant`, and of the assertions inside its programs. */
+
+import { assertionChecks } from '../../../checkers/assertions.ts';
+import type { ServerInvariants } from '../../../checkers/crashes.ts';
+import { possiblyLostNodes } from '../../history/nemesis-record.ts';
+import { isTimed } from '../../store/plan.ts';
+import type { Run } from '../execute/run.ts';
+
+export function serverInvariants({ plan, subject: { system }, cluster, notes }: Run): ServerInvariants {
+  const { tests } = cluster;
+  const results = cluster.assertions?.();
+  const options = {
+    isIgnored: plan.without?.includes('invariants') === true,
+    // The runs of a campaign take turns, so together they have all commands.
+    isPartial: isTimed(plan.course) && tests !== undefined && tests.commands.length < tests.suite.commands.length,
+  };
+  const assertions = results === undefined ? [] : assertionChecks(results, options);
+  if (system.invariant === undefined) return { polled: null, assertions };
+  const responding = [...notes.watched.asked];
+  const lost = possiblyLostNodes(notes.log.history);
+  const silent = plan.nodes.filter((node) => !responding.includes(node) && !lost.includes(node));
+  return { polled: { responding, silent }, assertions };
+}

@@ -1,0 +1,283 @@
+/** Turns the course of a plan (its schedule of operations and faults) into a generator. */
+
+import { perform } from '../../../nemesis/target/records.ts';
+import { shareOf } from '../../../nemesis/selection/shares.ts';
+import { isSiteHold } from '../../../nemesis/target/troubles.ts';
+import { NoAnswer } from '../../cluster/cluster.ts';
+import { stepMs, type RequestStep } from '../../cluster/steps.ts';
+import { RunError } from '../../core/errors.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import {
+  any,
+  clients,
+  lift,
+  nemesis as onNemesis,
+  phases,
+  scheduled,
+  sleep,
+  stagger,
+} from '../../workloads/generator/index.ts';
+import type { Generator } from '../../workloads/generator/generator.ts';
+import { beginsHealing, lostNodes } from '../../history/nemesis-record.ts';
+import type { Operation } from '../../history/operation.ts';
+import {
+  isTimed,
+  type DrawnCourse,
+  type ListedCourse,
+  type OperationRecord,
+  type StepsCourse,
+} from '../../store/plan.ts';
+import { completionOf } from '../../workloads/completion.ts';
+import { withMethods } from '../../workloads/methods.ts';
+import type { WorkloadOptions } from '../../workloads/workload.ts';
+import { progressEndMs } from '../check/liveness.ts';
+import { recoveryPeriod } from './recovery.ts';
+import { traitorsOf } from './run-faults.ts';
+import type { Run } from './run.ts';
+import { playUnderSteadyLoad } from './scenarios/play.ts';
+import { unmeasured } from '../../history/nemesis-record.ts';
+import { faultRecorder, faultValue } from './fault-records.ts';
+import { beginFinalPhase, finalRetries } from './final-phase.ts';
+import { untilAllServed } from '../check/stopped-operations.ts';
+import { readBack } from './scenarios/read-back.ts';
+
+const healTimeoutMs = 15_000;
+/** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
+const afterwardsMs = 1500;
+/** The share of reads of the other clients, when some only read. */
+const readsOfWriters = 0.2;
+
+/** The length of the last part of a timed run, in which all faults are healed and clients continue. */
+export const recoveryMs = (timeLimitS: number): number => Math.min(5000, timeLimitS * 250);
+
+export function courseOf(run: Run): Generator {
+  const { course } = run.plan;
+  switch (course.kind) {
+    case 'drawn':
+      return drawnCourse(run, course);
+    case 'listed':
+      return listedCourse(run, course);
+    case 'steps':
+      return stepsCourse(run, course);
+  }
+}
+
+const heal = { f: 'heal', value: null };
+
+export function optionsOf(
+  { plan, subject: { system }, cluster, can, demands, notes }: Run,
+  mix: DrawnCourse['mix'],
+): WorkloadOptions {
+  const { isConvergence, isLess, settling } = demands;
+  const { seed, concurrency, nodes } = plan;
+  const hostile = shareOf(Object.keys(traitorsOf(plan)), nodes, system.budget?.power?.(nodes.length));
+  const promised = { isConvergence, isLess: isLess && can.runPrograms, ...settling };
+  const tests = cluster.tests && {
+    tests: cluster.tests.commands,
+    isHealed: () => notes.log.history.some(beginsHealing),
+  };
+  const failover = { isServer: can.runPrograms, recoversWithinS: system.recoversWithinS ?? 0 };
+  return { seed, concurrency, nodes, mix, hostile, ...promised, ...failover, ...tests };
+}
+
+/** The final reads. They are generated lazily, for the keys used by then. */
+export const finalReads = (run: Run, options: WorkloadOptions): Generator =>
+  clients(
+    lift(({ free, threads }, ordinal) => {
+      const { log, watched } = run.notes;
+      if (ordinal === 0) return beginFinalPhase(run, { ...options, lost: lostNodes(log.history) }, [...watched.keys]);
+      // While reads are in flight, each completion brings another call.
+      return ordinal === 1 && free.length === threads.length ? finalRetries(run, options) : null;
+    }),
+  );
+
+const recoversWithinS = ({ subject: { system } }: Run): number => system.recoversWithinS ?? 0;
+
+/**
+ * A random run: clients and faults; healing, first of all but the lasting faults, then of those too; finally one read
+ * of every key used.
+ */
+function drawnCourse(run: Run, course: DrawnCourse): Generator {
+  const { plan, cluster, faults } = run;
+  const { workload } = run.subject;
+  const { reactive } = course;
+  const options = reactive === undefined ? optionsOf(run, course.mix) : withReaders(run, course.mix);
+  const all = workload.generator(options);
+  const operations = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
+  const reads = readBack(run, options);
+  const load = reactive === undefined ? operations : reads.within(operations);
+  const paced = course.rate > 0 ? stagger(1 / course.rate, load) : load;
+  const { healAtMs, calls } = isTimed(course) ? forTime(run, course, paced) : untilProgress(run, course, paced);
+  // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
+  const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
+  const broken =
+    reactive === undefined
+      ? unless(() => mayBeLate && run.time.nowMs() >= healAtMs, faults.nemesis.generator())
+      : sleepUntil(playUnderSteadyLoad(run, course, reads));
+  const isEverQuiet = course.schedule.some(({ kind }) => kind === 'quiet');
+  const gatedCalls = isEverQuiet ? gated(() => (faults.mortals.isQuiet() ? 'shut' : 'open'), calls) : calls;
+  return phases(
+    any(clients(gatedCalls), onNemesis(phases(broken, scheduled([{ atMs: healAtMs, template: heal }])))),
+    ...(isTimed(course) ? [] : [onNemesis(lift([heal]))]),
+    finalReads(run, options),
+  );
+}
+
+/**
+ * Gives each node a client that only reads, unless the mix says otherwise. A client that writes soon blocks at a deposed
+ * leader, or leaves it, and so never sees its stale data.
+ */
+function withReaders(run: Run, mix: DrawnCourse['mix']): WorkloadOptions {
+  const { concurrency, nodes } = run.plan;
+  const options = optionsOf(run, mix);
+  const isMixed = options.mix?.readers !== undefined || options.mix?.reads !== undefined;
+  if (isMixed || concurrency < 2 * nodes.length || run.subject.workload.mixes?.includes('readers') !== true)
+    return options;
+  return { ...options, mix: { ...mix, reads: readsOfWriters }, firstReader: concurrency - nodes.length };
+}
+
+/** Keeps a thread busy until `isOver` returns true. */
+const sleepUntil = (isOver: () => boolean): Generator => lift(() => (isOver() ? null : sleep(0.05)));
+
+/** Clients run for the whole time limit, and longer if the system needs more time to recover. */
+function forTime(run: Run, { timeLimitS }: { readonly timeLimitS: number }, operations: Generator) {
+  const healAtMs = timeLimitS * 1000 - recoveryMs(timeLimitS);
+  const hasRecovered = recoveryPeriod(run);
+  const isOver = untilAllServed(run, () => run.time.nowMs() >= timeLimitS * 1000 && hasRecovered());
+  return { healAtMs, calls: unless(isOver, operations) };
+}
+
+function untilProgress(run: Run, { schedule, reactive }: DrawnCourse, operations: Generator) {
+  const { plan, notes, time, faults } = run;
+  const { nowMs } = time;
+  // Scenarios may end before their time, and healing follows at once.
+  const healAtMs =
+    plan.progress?.fromMs ??
+    (reactive === undefined ? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs)) : 0);
+  const isOver = (): boolean =>
+    notes.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs;
+  return { healAtMs, calls: unless(untilAllServed(run, isOver), operations) };
+}
+
+/** The generator's operations until `isOver` returns true. */
+export const unless = (isOver: () => boolean, inner: Generator): Generator =>
+  gated(() => (isOver() ? 'over' : 'open'), inner);
+
+/** The generator's operations while the gate is open. */
+function gated(gate: () => 'open' | 'shut' | 'over', inner: Generator): Generator {
+  const self: Generator = {
+    next(context) {
+      const state = gate();
+      if (state !== 'open') return state === 'over' ? { kind: 'done' } : { kind: 'pending', rest: self };
+      const step = inner.next(context);
+      if (step.kind === 'done') return step;
+      return { ...step, rest: step.rest === null ? null : gated(gate, step.rest) } as typeof step;
+    },
+    update: (context, event) => gated(gate, inner.update(context, event)),
+  };
+  return self;
+}
+
+/** A recorded run: the listed operations and faults, followed by time for the system to react. */
+function listedCourse(run: Run, course: ListedCourse): Generator {
+  const { plan, faults } = run;
+  const { target } = faults;
+  const { clock } = target;
+  const { fail } = run.ending;
+  const recordFault = faultRecorder(run);
+  const note: Parameters<typeof perform>[3] = ({ record, index, begins }) => {
+    // `recordHeldSites` records those when they are reached.
+    if (!isSiteHold(record))
+      recordFault(`${begins ? 'start' : 'stop'}-${record.kind}`, faultValue(run, record, index, begins));
+  };
+  perform(course.faults, target, clock, note, fail);
+  for (const atMs of course.healMs) {
+    clock.after(atMs, () => {
+      recordFault('heal', { ended: [], started: [], silent: [], errors: [] });
+      target.clear(healTimeoutMs).catch(fail);
+    });
+  }
+  const endMs = Math.max(0, plan.progress === null ? 0 : progressEndMs(plan.progress), ...course.healMs);
+  const operations = listedOperations(course.operations.toSorted((a, b) => a.atMs - b.atMs));
+  if (course.settles === undefined) return clients(any(operations, until(endMs)));
+  const lastFaultMs = course.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
+  // The recovery time of a long random run.
+  const calmS = Math.max(recoveryMs(Infinity) / 1000, recoversWithinS(run));
+  return phases(
+    clients(any(operations, until(Math.max(endMs, lastFaultMs)))),
+    onNemesis(phases(lift([heal]), sleep(calmS))),
+    finalReads(run, optionsOf(run, {})),
+  );
+}
+
+/** Emits each operation at its time, or as soon afterwards as its thread is free. `operations` is sorted by time. */
+function listedOperations(operations: readonly OperationRecord[]): Generator {
+  const self: Generator = {
+    next({ free, time, processOf }) {
+      if (operations.length === 0) return { kind: 'done' };
+      const place = free.length === 0 ? -1 : operations.findIndex(({ thread }) => free.includes(thread));
+      const next = operations[place];
+      if (next === undefined) return { kind: 'pending', rest: self };
+      const { thread, atMs, ...what } = next;
+      const earliest = Math.max(time, Math.round(atMs * 1e6));
+      return {
+        kind: 'operation',
+        operation: { type: 'invoke', process: processOf(thread), time: earliest, ...what },
+        rest: listedOperations(operations.toSpliced(place, 1)),
+      };
+    },
+    update: () => self,
+  };
+  return self;
+}
+
+/** Converts a history to listed operations. A record names its node only if that is not the thread's default node. */
+export function operationRecords(
+  history: readonly Operation[],
+  { concurrency, nodes }: Run['plan'],
+): readonly OperationRecord[] {
+  return history.flatMap(({ type, process, time, f, key, value, node }) => {
+    if (type !== 'invoke' || process === 'nemesis') return [];
+    const thread = process % concurrency;
+    const away = node === nodes[thread % nodes.length] ? undefined : node;
+    return omitUndefined({ atMs: time / 1e6, thread, f, key, value, node: away });
+  });
+}
+
+/** Yields no client operation, but lasts until `atMs`. */
+const until = (atMs: number): Generator => scheduled([{ atMs, template: { type: 'log', f: 'log', value: 'the end' } }]);
+
+/** A run of explicit steps, from `clew explore`. Each request has its own client, which sends it once to one node. */
+function stepsCourse(run: Run, { steps }: StepsCourse): Generator {
+  const { cluster, plan, time } = run;
+  const { log } = run.notes;
+  const { fail } = run.ending;
+  const recordFault = faultRecorder(run);
+  const endMs = (steps.length + 2) * stepMs;
+  let asked = 0;
+  const ask = async ({ node, client, request }: RequestStep): Promise<void> => {
+    const { f, key, value = null } = request;
+    const nowNs = (): number => Math.round(time.nowMs() * 1e6);
+    const invocation = { process: asked++, f, ...(key === undefined ? {} : { key }), value };
+    const begun = log.invoke({ type: 'invoke', ...invocation, time: nowNs() }, nowNs(), node);
+    try {
+      const response = await cluster.connect(node, client).request(request, 2 * endMs);
+      log.complete(begun, completionOf(request, response), nowNs());
+    } catch (thrown) {
+      if (!(thrown instanceof NoAnswer)) throw thrown;
+      log.complete(begun, { type: thrown.sent ? 'info' : 'fail', value, error: thrown.message }, nowNs());
+    }
+  };
+  if (cluster.play === undefined) throw new RunError(`the ${cluster.kind} cluster can't replay a list of steps`);
+  const played = cluster.play(steps, {
+    ask: (step) => void ask(step).catch(fail),
+    crash(node, begins) {
+      const what = { id: plan.nodes.indexOf(node), kind: 'kill', shape: 'step' };
+      if (begins) recordFault('start-kill', { ...what, done: { nodes: [node] } });
+      else recordFault('stop-kill', { ...what, evidence: unmeasured });
+    },
+    missed: run.say,
+  });
+  played.catch(fail);
+  return clients(until(endMs));
+}

@@ -1,0 +1,39 @@
+/** The history's operations for faults that are injected without the nemesis. */
+
+import type { AnyTrouble, FaultRecord } from '../../../nemesis/target/troubles.ts';
+import { unmeasured } from '../../history/nemesis-record.ts';
+import type { Json } from '../../history/operation.ts';
+import type { Run } from './run.ts';
+
+export const faultRecorder =
+  ({ notes, time }: Run) =>
+  (f: string, value: Json): void => {
+    const nowNs = Math.round(time.nowMs() * 1e6);
+    const begun = notes.log.invoke({ type: 'invoke', process: 'nemesis', f, value, time: nowNs }, nowNs);
+    notes.log.complete(begun, { type: 'info', value }, nowNs);
+  };
+
+/** Only damage knows its effect without a measurement. */
+function evidenceOf({ faults }: Run, trouble: AnyTrouble): Json {
+  if (trouble.kind !== 'damage') return unmeasured;
+  const records: readonly AnyTrouble[] = faults.target.records();
+  const { changes = [] } =
+    records.filter((one) => one.kind === 'damage').findLast(({ how }) => how.seed === trouble.how.seed) ?? {};
+  if (changes.length > 0) return { effect: 'observed', detail: changes.join(', ') };
+  return { effect: 'unknown', detail: `${trouble.node} had no file that could be damaged`, reachedNoData: true };
+}
+
+/** What several troubles of one kind have done as one fault. */
+export const combinedDone = (troubles: readonly AnyTrouble[]): Json => ({
+  nodes: [...new Set(troubles.flatMap((trouble) => ('node' in trouble ? [trouble.node] : [])))],
+  parts: troubles.map(({ kind: _kind, ...what }) => what as Json),
+});
+
+export function faultValue(run: Run, record: FaultRecord, id: number, begins: boolean): Json {
+  const { kind, atMs: _atMs, untilMs: _untilMs, ...what } = record;
+  const nodes = 'node' in what ? { nodes: [what.node] } : {};
+  const outcome = begins
+    ? { done: { ...nodes, ...(what as Readonly<Record<string, Json>>) } }
+    : { evidence: evidenceOf(run, record) };
+  return { id, kind, shape: 'listed', ...outcome };
+}

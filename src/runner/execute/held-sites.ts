@@ -1,0 +1,30 @@
+/** Records holds at sites in the history. Such a hold may wait for seconds, and is a fault only once it stops a thread. */
+
+import { describeFailedCall, describeSite, type HeldSite } from '../../cluster/sites.ts';
+import { faultRecorder } from './fault-records.ts';
+import type { Run } from './run.ts';
+
+/** Beyond the ids of the run's other faults. */
+const firstId = 1_000_000;
+
+export function recordHeldSites(run: Run): void {
+  const { faults, clock } = run.cluster;
+  const { after, aside = after } = clock;
+  const record = faultRecorder(run);
+  const all: HeldSite[] = [];
+  const kindOf = ({ fails }: HeldSite): string => (fails === undefined ? 'hold' : 'disk');
+  const headOf = (held: HeldSite) => ({ id: firstId + all.indexOf(held), kind: kindOf(held), shape: 'listed' });
+  // The observers of the history must not run within a turn of a program.
+  faults.sites?.listen({
+    onHeld(held) {
+      all.push(held);
+      aside(0, () => record(`start-${kindOf(held)}`, { ...headOf(held), done: { nodes: [held.node], ...held } }));
+    },
+    onReleased(held) {
+      const detail =
+        held.fails === undefined ? `held before ${describeSite(held)}` : describeFailedCall(held.fails, held);
+      const evidence = { effect: 'observed', detail };
+      aside(0, () => record(`stop-${kindOf(held)}`, { ...headOf(held), evidence }));
+    },
+  });
+}

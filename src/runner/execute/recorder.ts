@@ -1,0 +1,62 @@
+/** Records the history of a run. */
+
+import type { Invocation } from '../../workloads/generator/generator.ts';
+import type { History, Operation, OperationType } from '../../history/operation.ts';
+import type { Completion } from '../../workloads/workload.ts';
+
+export interface Recorder {
+  /** All that happened so far; grows. */
+  readonly history: History;
+  /** Records an invocation. `node` is the node that the client is bound to; the operation may name another. */
+  invoke(invocation: Invocation, time: number, node?: string): Operation;
+  /**
+   * Records the completion of `invoked`, with the same process, f and key, and the same node unless another responded.
+   */
+  complete(invoked: Operation, completion: Completion, time: number): Operation;
+}
+
+/**
+ * Numbers operations in arrival order, and passes each to `sink` at once. Times are ns since the test started, and are
+ * clamped so that they never decrease.
+ */
+export function recorder(sink: (operation: Operation) => void): Recorder {
+  const history: Operation[] = [];
+  let last = 0;
+
+  const add = (
+    { process, f, key }: Pick<Operation, 'process' | 'f' | 'key'>,
+    type: OperationType,
+    { value, error }: Pick<Operation, 'value' | 'error'>,
+    node: string | undefined,
+    time: number,
+  ): Operation => {
+    last = Math.max(last, time);
+    const index = history.length;
+    // Fields in the order in which they are written to files. Nearly all operations have the first shape: an object that is
+    // made at once is faster to make than one that grows.
+    const added: Operation =
+      key !== undefined && error === undefined && node !== undefined
+        ? { index, process, type, f, key, value, time: last, node }
+        : {
+            index,
+            process,
+            type,
+            f,
+            ...(key === undefined ? {} : { key }),
+            value,
+            time: last,
+            ...(error === undefined ? {} : { error }),
+            ...(node === undefined ? {} : { node }),
+          };
+    history.push(added);
+    sink(added);
+    return added;
+  };
+
+  return {
+    history,
+    invoke: (invocation, time, bound) => add(invocation, 'invoke', invocation, invocation.node ?? bound, time),
+    complete: (invoked, completion, time) =>
+      add(invoked, completion.type, completion, completion.node ?? invoked.node, time),
+  };
+}

@@ -1,0 +1,104 @@
+/** The events that a run sends to its observers. Observers cannot affect a run. */
+
+import type { Valid } from '../../../checkers/verdict.ts';
+import type { NodeEvent } from '../../cluster/cluster.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { ReferenceInstance } from '../check/races/instance.ts';
+
+/** The phases of a run, in order. */
+export type Phase = 'cluster' | 'start' | 'run' | 'heal' | 'check' | 'report';
+
+/** The progress of a run. Counts are of client operations since the run began. */
+export interface Tick {
+  readonly kind: 'tick';
+  /** Seconds of the cluster's clock since the test started. */
+  readonly timeS: number;
+  readonly ok: number;
+  readonly fail: number;
+  readonly info: number;
+  /** Completed operations per second, over about the last second. */
+  readonly rate: number;
+  /** Kinds of the faults in force now. */
+  readonly faults: readonly string[];
+  /** The node that says it leads, with the highest term when several do; null when none does. Absent until one has. */
+  readonly leader?: string | null;
+  /** Finished runs, and requested runs. */
+  readonly done: number;
+  readonly total: number;
+}
+
+export type RunEvent =
+  /** One run of several begins (`number` counts from 1). */
+  | { readonly kind: 'run'; readonly number: number; readonly total: number; readonly seed: number }
+  /** `detail` is for display, e.g. `docker (engine 20.10.24 answers)`. */
+  | { readonly kind: 'phase'; readonly phase: Phase; readonly detail?: string }
+  /** About every 100 ms of the cluster's clock. */
+  | Tick
+  /** A fault begins or ends; `text` describes it. */
+  | { readonly kind: 'fault'; readonly action: 'start' | 'stop'; readonly fault: string; readonly text: string }
+  /** A message to show to the user now. */
+  | {
+      readonly kind: 'message';
+      readonly level: 'info' | 'warning';
+      readonly text: string;
+      /** The text explains why a run broke, which the result also reports. */
+      readonly isInResult?: true;
+    }
+  /** A run is over. `directory` is null when none was written. */
+  | {
+      readonly kind: 'done';
+      readonly number: number;
+      readonly total: number;
+      readonly valid: Valid;
+      readonly reason: string | null;
+      readonly directory: string | null;
+    };
+
+export interface RunObserver {
+  onEvent(event: RunEvent): void;
+}
+
+/** Ignores all events. */
+export const silentObserver: RunObserver = { onEvent: () => undefined };
+
+/** What a run of trials is doing. */
+export interface Activity {
+  readonly text: string;
+  /** A failure that is not confirmed yet. */
+  readonly suspect?: { readonly failure: string; readonly reason: string };
+}
+
+/** Callbacks that observe a run. Only `signal` can affect it. */
+export interface RunHooks {
+  /** Receives every node event, with its time in ms since the test's start; negative while nodes start. */
+  readonly onEvent?: (event: NodeEvent, atMs: number) => void;
+  /** Receives every operation as it is recorded. */
+  readonly onOperation?: (operation: Operation) => void;
+  /** Called when all nodes are ready, before clients and faults begin. */
+  readonly onStart?: () => void;
+  /** Called before each step of the nemesis once a check of progress has failed. That step may end the stall. */
+  readonly onStall?: (atMs: number) => void;
+  readonly observer?: RunObserver;
+  /** Which run of how many this is, for the observer. */
+  readonly place?: { readonly number: number; readonly total: number };
+  /** Ends the run early. */
+  readonly signal?: AbortSignal;
+  /** How long checkers may take, each. */
+  readonly checkBudgetMs?: number;
+  /** Saves fresh starts for a service without a model: its trials are not judged, or a failure is not confirmed. */
+  readonly races?: 'skip' | 'unconfirmed';
+  /** Confirms a failure of such a service even if the plan has it as `found`. */
+  readonly confirms?: boolean;
+  /** An unconfirmed suspect leaves the verdict as it is: the caller reads `compared`, and knows what is accepted. */
+  readonly talliesSuspects?: boolean;
+  /**
+   * Compares no further trials once a race is confirmed. That reports it sooner, and may hide others. `if-costly`: only
+   * in a campaign's opening runs, and if each trial needs a fresh start.
+   */
+  readonly stopsAtFirstRace?: 'always' | 'if-costly';
+  /** The instance for its sequential calls, which the caller stops. Absent: the run starts its own. */
+  readonly reference?: ReferenceInstance;
+  readonly onActivity?: (activity: Activity) => void;
+  /** Saves or shortens the comparison of the replicas, which waits a minute for those that differ. */
+  readonly replicas?: 'skip' | { readonly timeoutMs: number };
+}

@@ -1,0 +1,346 @@
+/**
+ * The state of a run in progress: the components assembled before it starts, and the records that grow while it runs.
+ */
+
+import { isPolled, type BrokenInvariant, type Crash } from '../../../checkers/crashes.ts';
+import { consistency } from '../../../checkers/spectrum/spectrum.ts';
+import { notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
+import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
+import type { Clock } from '../../cluster/clock.ts';
+import { wordsOf } from '../../cluster/node-log.ts';
+import { sometimesPrefix } from '../../cluster/servers/assertions.ts';
+import { RunError } from '../../core/errors.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { fieldsOf } from '../../core/json.ts';
+import { isLeading, restartProbe } from '../../core/roles.ts';
+import { beginsHealing, faultStep } from '../../history/nemesis-record.ts';
+import type { Operation } from '../../history/operation.ts';
+import { isTimed, type RunPlan } from '../../store/plan.ts';
+import { outOfMemory } from '../../core/printed.ts';
+import { crashRestarter } from './after-crash.ts';
+import { demandsOf } from '../resolve/demands.ts';
+import type { Subject } from '../resolve/extensions.ts';
+import { lastLinesWatch } from './last-lines.ts';
+import { progressPhase } from './progress-phase.ts';
+import { recorder } from './recorder.ts';
+import { silentObserver, type RunHooks, type RunEvent } from './run-events.ts';
+import { runFaults } from './run-faults.ts';
+import { replicationWatch } from '../check/replication/watch.ts';
+import type { SiteCoverage } from '../../store/observations.ts';
+import { isClaimed } from '../resolve/claims.ts';
+import { keysOf } from '../../workloads/reads.ts';
+import { abilitiesOfPlan } from '../resolve/abilities.ts';
+
+const defaultBudgetMs = 20_000;
+
+type Parts = ReturnType<typeof partsOf>;
+export type Run = ReturnType<typeof prepare>;
+
+/** Assembles a run without starting anything. */
+export function prepare(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHooks) {
+  const parts = partsOf(plan, subject, cluster, hooks);
+  return { ...parts, notes: collectRecords(parts) };
+}
+
+function partsOf(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHooks) {
+  const time = stopwatch(cluster.clock);
+  const emit = (event: RunEvent): void => hooks.observer?.onEvent(event);
+  return {
+    plan,
+    subject,
+    cluster,
+    can: abilitiesOfPlan(plan, subject),
+    hooks,
+    time,
+    emit,
+    say: (text: string): void => emit({ kind: 'message', level: 'info', text }),
+    demands: demandsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
+    ending: endingOf(hooks.signal),
+    /** Whether the run stops at the first violation. */
+    failsFast: plan.failFast ?? !isTimed(plan.course),
+    faults: runFaults(plan, subject, cluster, time),
+  };
+}
+
+/** The clock of a run, which starts when all nodes are ready. */
+function stopwatch(clock: Clock) {
+  let startMs: number | null = null;
+  let endMs: number | null = null;
+  return {
+    start: () => (startMs = clock.now()),
+    stop: () => (endMs = clock.now()),
+    /** On the cluster's clock; 0 until the test starts. */
+    startMs: () => startMs ?? 0,
+    /** From the test's start to now, or to its end; 0 until it starts. */
+    nowMs: () => (startMs === null ? 0 : (endMs ?? clock.now()) - startMs),
+  };
+}
+
+/** Ends a run early: `end` on request, `fail` when the run itself breaks. */
+interface Ending {
+  readonly signal: AbortSignal;
+  readonly end: () => void;
+  readonly fail: (error: unknown) => void;
+  readonly broke: () => Error | null;
+}
+
+function endingOf(asked: AbortSignal | undefined): Ending {
+  const enough = new AbortController();
+  const end = (): void => enough.abort();
+  if (asked?.aborted === true) end();
+  asked?.addEventListener('abort', end, { once: true, signal: enough.signal });
+  let broke: Error | null = null;
+  return {
+    signal: enough.signal,
+    end,
+    fail(error: unknown) {
+      broke ??= error instanceof Error ? error : new RunError(String(error));
+      end();
+    },
+    broke: () => broke,
+  };
+}
+
+/** Collects the history, node events, and the violations found so far. */
+function collectRecords(run: Parts) {
+  const { plan, subject, cluster, hooks, time, ending, failsFast, faults } = run;
+  const isServers = run.can.runPrograms;
+  const watched = watchRun(hooks, cluster);
+  // While a node stays faulty, a system may serve only reads, unless it claims more.
+  const mustUpdate =
+    plan.progress?.quorum.length === plan.nodes.length || isClaimed(subject.system, 'majority-progress');
+  const updates = mustUpdate ? subject.workload.updates : undefined;
+  const isEveryNode = subject.system.everyNodeRecovers === true && plan.badDisk === undefined;
+  const progress =
+    plan.progress === null
+      ? null
+      : progressPhase(plan, plan.progress, { isServers, isEveryNode, ...omitUndefined({ updates }) });
+  /** Null if the history is checked only at the end. */
+  const live = liveCheck(run);
+  /** How often each probe was reached. */
+  const coverage = new Map<string, number>();
+  /** For each metric's probe, a histogram of the reported values. */
+  const figures = new Map(subject.system.figures.map(({ probe }) => [probe, new Map<number, number>()]));
+  const replication = replicationWatch(plan, subject, cluster, faults.target, run.can);
+  const hasStalled = (): boolean =>
+    replication.hasMajorityStalled() || (progress?.failure(time.nowMs()) ?? null) !== null;
+  const log = recorder((operation) => {
+    replication.onOperation(operation);
+    watched.onOperation(operation);
+    if (subject.workload.background?.includes(operation.f) !== true) progress?.onOperation(operation);
+    live?.record(operation);
+    hooks.onOperation?.(operation);
+    if (operation.process === 'nemesis' && hooks.onStall !== undefined && hasStalled()) hooks.onStall(time.nowMs());
+    if (beginsHealing(operation)) subject.workload.onHealing?.(cluster, plan.seed);
+  });
+  const lastLines = lastLinesWatch();
+  const restart = crashRestarter(plan, subject.system, cluster, log.history);
+  /** A server still serves after its invariant was broken, so the rest of the run may show other bugs. */
+  const outlastsViolations = isServers && plan.version >= 3 && plan.failFast === undefined;
+  const onNodeEvent = (event: NodeEvent): void => {
+    const { kind, name, node, detail } = event;
+    if (kind === 'violation' && isServers && plan.without?.includes('invariants') === true && !isPolled(event)) return;
+    const atMs = event.at - time.startMs();
+    if (kind === 'probe') {
+      // An assertion that was reached, and has not come true, is listed with a count of 0.
+      const isPending = detail === false && name.startsWith(sometimesPrefix);
+      coverage.set(name, (coverage.get(name) ?? 0) + (isPending ? 0 : 1));
+      const numbers = figures.get(name);
+      if (typeof detail === 'number') numbers?.set(detail, (numbers.get(detail) ?? 0) + 1);
+      faults.memory.onProbe(node, name, detail);
+    }
+    if (kind === 'log') {
+      // A stall may end with the healing that follows its phase.
+      const stalledMs = progress?.unservedAtMs() ?? Infinity;
+      if (atMs > stalledMs) lastLines.end(stalledMs);
+      lastLines.add(node, name, atMs);
+    }
+    watched.onNodeEvent(event, atMs);
+    replication.onNodeEvent(event, atMs);
+    progress?.onNodeEvent(event, atMs);
+    hooks.onEvent?.(event, atMs);
+    if (kind === 'crash' && name === outOfMemory) ending.end();
+    else if (failsFast && (kind === 'crash' ? !restart(node) : kind === 'violation' && !outlastsViolations))
+      ending.end();
+  };
+  let early: NodeEvent[] | null = [];
+  cluster.onEvent((event) => {
+    if (early === null) onNodeEvent(event);
+    else early.push(event);
+  });
+  /** At the start of the test, records the earlier node events, with negative times. */
+  const start = (): void => {
+    const before = early ?? [];
+    early = null;
+    for (const event of before) onNodeEvent(event);
+  };
+  /** If the nodes could not start, what they printed still goes to the trace and to `--logs`. */
+  const finish = (): void => {
+    if (early === null) return;
+    time.start();
+    start();
+  };
+  /** When each trial began, in a run of trials. */
+  const trials = { startsMs: [] as number[], sites: null as SiteCoverage | null };
+  /** The hash at the last operation, and what follows it: the comparison of the replicas, and who has stopped on a bad disk. */
+  const end = {
+    hash: null as string | null,
+    /** Where the final reads begin in the history. */
+    finalPhaseIndex: null as number | null,
+    /** Whether every operation was still served before them; null if that was not required. */
+    operations: null as Verdict | null,
+    replicas: notChecked('the run ended before the replicas were compared'),
+    stopped: [] as readonly string[],
+  };
+  const played: { readonly name: string; readonly atMs: number }[] = [];
+  return {
+    end,
+    trials,
+    played,
+    log,
+    lastLines,
+    watched,
+    replication,
+    progress,
+    live,
+    coverage,
+    figures,
+    start,
+    finish,
+  };
+}
+
+/**
+ * Runs the incremental checkers, and reports the first violation. A simulated run takes only a second, so it is checked
+ * incrementally only if a violation would end it.
+ */
+function liveCheck({ plan, cluster, emit, demands }: Parts) {
+  const isSimulated = cluster.kind === 'sim';
+  if (!isTimed(plan.course) || (isSimulated && plan.failFast !== true)) return null;
+  const { checkers, atLeast, budgetMs } = demands;
+  // What a simulated run does must not depend on how fast this machine is.
+  const now = isSimulated ? () => cluster.clock.now() : () => performance.now();
+  const watching = (all: readonly Checker[]) => all.flatMap((checker) => checker.watch?.(now) ?? []);
+  const own = watching(checkers);
+  // If no checker of the workload is incremental, the system's consistency model may be.
+  const watchers = own.length > 0 ? own : watching([consistency(atLeast, { timeBudgetMs: budgetMs })]);
+  let isViolated = false;
+  return {
+    record(operation: Operation): void {
+      if (!isViolated) for (const watcher of watchers) watcher.record(operation);
+    },
+    /** Checks again, `timeS` seconds after the test started. Returns true from the first violation on. */
+    look(timeS: number): boolean {
+      if (isViolated) return true;
+      for (const watcher of watchers) {
+        const why = watcher.violation();
+        if (why === null) continue;
+        isViolated = true;
+        emit({ kind: 'message', level: 'warning', text: `violation found after ${timeS.toFixed(1)} s: ${why}` });
+        break;
+      }
+      return isViolated;
+    },
+  };
+}
+
+const rateWindowS = 1;
+const logLinesMax = 12;
+
+/** Tracks a run: counts for the progress line, the leader, active faults, and crashes. */
+function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }: RunHooks, cluster: Cluster) {
+  const counts = { ok: 0, fail: 0, info: 0 };
+  /** Keys that clients used, in the order of their first use. */
+  const keys = new Set<string>();
+  const crashes: Crash[] = [];
+  /** The latest lines that the machines have printed. */
+  const lastLogs: NodeEvent[] = [];
+  const broken: BrokenInvariant[] = [];
+  const restarts: Record<string, number> = {};
+  /** The nodes that have reported whether their invariant holds. */
+  const asked = new Set<string>();
+  const faults = new Map<unknown, string>();
+  const terms = new Map<string, number>();
+  const leading = new Set<string>();
+  let hasLeaders = false;
+  const samples: { readonly timeS: number; readonly done: number }[] = [];
+
+  const onNemesis = (operation: Operation): void => {
+    if (operation.type === 'invoke') return;
+    if (operation.f === 'heal') faults.clear();
+    const step = faultStep(operation.f);
+    if (step === null) return;
+    const { verb: action, kind } = step;
+    const id = fieldsOf(operation.value)['id'] ?? kind;
+    if (action === 'start') faults.set(id, kind);
+    else faults.delete(id);
+    observer.onEvent({ kind: 'fault', action, fault: kind, text: JSON.stringify(operation.value) });
+  };
+
+  return {
+    keys,
+    crashes,
+    lastLogs,
+    broken,
+    restarts,
+    asked,
+    hasFaults: (): boolean => faults.size > 0,
+    onOperation(operation: Operation): void {
+      if (operation.process === 'nemesis') {
+        onNemesis(operation);
+      } else if (operation.type === 'invoke') {
+        for (const key of keysOf(operation)) keys.add(key);
+      } else {
+        counts[operation.type]++;
+      }
+    },
+    /** `atMs` since the test started. */
+    onNodeEvent(event: NodeEvent, atMs: number): void {
+      const { node, kind, name, detail } = event;
+      const { subclass } = event;
+      if (kind === 'crash') {
+        const native = cluster.native?.();
+        const stack = { subclass: native?.crashStack?.(node, event.at), frames: native?.crashFrames?.(node, event.at) };
+        crashes.push({ node, atMs, message: wordsOf(event), ...omitUndefined(stack) });
+      }
+      if (kind === 'violation')
+        broken.push({
+          name,
+          node,
+          atMs,
+          message: typeof detail === 'string' ? detail : name,
+          ...omitUndefined({ subclass }),
+        });
+      if (kind === 'log' && lastLogs.push(event) > logLinesMax) lastLogs.shift();
+      if (kind === 'exit') leading.delete(node);
+      if (kind !== 'probe') return;
+      if (name === 'invariant' && detail === null) asked.delete(node);
+      else if (name === 'invariant') asked.add(node);
+      if (name === restartProbe) restarts[node] = (restarts[node] ?? 0) + 1;
+      if (name === 'term') terms.set(node, Number(detail));
+      if (name === 'role') {
+        if (isLeading(detail)) leading.add(node);
+        else leading.delete(node);
+        hasLeaders ||= isLeading(detail);
+      }
+    },
+    /** Sends a progress tick to the observer, `timeS` seconds after the test started. */
+    tick(timeS: number): void {
+      const done = counts.ok + counts.fail + counts.info;
+      samples.push({ timeS, done });
+      while (samples.length > 1 && timeS - (samples[0]?.timeS ?? 0) > rateWindowS) samples.shift();
+      const oldest = samples[0] ?? { timeS: 0, done: 0 };
+      const leaders = [...leading].sort((a, b) => (terms.get(b) ?? 0) - (terms.get(a) ?? 0));
+      observer.onEvent({
+        kind: 'tick',
+        timeS,
+        ...counts,
+        rate: timeS > oldest.timeS ? (done - oldest.done) / (timeS - oldest.timeS) : 0,
+        faults: [...new Set(faults.values())],
+        ...(hasLeaders ? { leader: leaders[0] ?? null } : {}),
+        done: place.number - 1,
+        total: place.total,
+      });
+    },
+  };
+}

@@ -1,0 +1,97 @@
+/**
+ * Checks a system after each scenario. The end of the run would be too late: a restart or a snapshot in a later
+ * scenario repairs a replica, and the later scenarios make the run hard to shrink.
+ */
+
+import { durationsMs, updateCounts } from '../../../../nemesis/scenarios/odds.ts';
+import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
+import { canonical } from '../../../core/json.ts';
+import { keysOf } from '../../../workloads/reads.ts';
+import { recoveryTimeoutMs } from '../../check/replication/majority-progress.ts';
+import { statusAgreement } from '../../check/replication/replicas.ts';
+import type { Run } from '../run.ts';
+import { recovers } from '../trials/recovery.ts';
+import { isOk } from '../trials/source.ts';
+import type { TrialParts } from '../trials/trial.ts';
+import type { WorkloadSource } from '../trials/workload-source.ts';
+import type { DirectedLoad } from './directed-load.ts';
+import { hasGivenUp } from './harmed-disk.ts';
+
+export interface Directed extends TrialParts {
+  readonly source: WorkloadSource;
+  readonly load: DirectedLoad;
+}
+
+/** Reads may be stale, so a difference has to outlast these pauses. */
+const pausesMs = [1, 200, 800, 3000];
+
+/** Under a steady load, no scenario begins while replicas lag or differ. The run's final checks then see that state. */
+export async function settle(run: Run, { groups, wait, struck, untilListens }: Stage): Promise<boolean> {
+  await wait.sleep(10);
+  if (struck.size === 0) return true;
+  for (const node of struck) await untilListens(node);
+  await wait.recovery();
+  await wait.until(statusAgreement(run), Infinity);
+  // After a failover the old leader may still report its role, and a new one may not yet.
+  for (const { view, wait: own } of groups)
+    await own.until(() => !view.hasLeaders || view.leaders().length === 1, own.failoverMs());
+  return true;
+}
+
+/** Under a directed load, reads what the faults have left. After `suspect`, the check of progress and the final reads decide. */
+export async function inspect(
+  directed: Directed,
+  stage: Stage,
+  hasFailovers: boolean,
+): Promise<'healthy' | 'suspect' | 'diverged'> {
+  const { run, load } = directed;
+  const { view, wait, struck } = stage;
+  if (hasGivenUp(stage)) return 'suspect';
+  let serves = false;
+  for (const node of struck) await stage.untilListens(node);
+  for (const node of view.nodes.filter((one) => struck.has(one))) serves = await load.readBack(node);
+  if (!hasFailovers) {
+    if (!serves && !(await recovers(directed))) return 'suspect';
+    await load.run('any', durationsMs.afterFault);
+    return 'healthy';
+  }
+  load.nextKey();
+  if (!(await load.untilServed(view.nodes))) return 'suspect';
+  // A replica that has caught up may still be unable to follow.
+  for (const count of [0, updateCounts.afterwards]) {
+    await load.write(view.nodes, count);
+    await wait.sleep(run.plan.simulator.os?.statusMs ?? 0);
+    const timeoutMs = recoveryTimeoutMs(run.subject.system) + run.notes.replication.backoffMs(run.time.nowMs());
+    if (!(await wait.until(statusAgreement(run), timeoutMs))) return 'diverged';
+  }
+  if (!(await areKeysIntact(directed))) return 'suspect';
+  await wait.until(() => !view.hasLeaders || view.leaders().length > 0, wait.electionMs());
+  return 'healthy';
+}
+
+/** False if the nodes differ on a key of the scenario, or none has a key that was written. */
+async function areKeysIntact({ run, clients, load, source }: Directed): Promise<boolean> {
+  const { nodes } = run.plan;
+  const { log, trials, replication } = run.notes;
+  // The statuses have been compared, at no cost.
+  if (nodes.every((node) => 'digest' in replication.probesOf(node))) return true;
+  const fromNs = 1e6 * (trials.startsMs.at(-1) ?? 0);
+  const updates = log.history.filter(
+    (one) => one.time >= fromNs && ['ok', 'info'].includes(one.type) && replication.view.isUpdate(one),
+  );
+  const isIntact = async (key: string): Promise<boolean> => {
+    const read = source.read(key);
+    if (read === null) return true;
+    const isWritten = updates.some((one) => one.key === key && one.type === 'ok');
+    for (const ms of pausesMs) {
+      await clients.sleep(ms);
+      const calls = nodes.flatMap((node) => load.start(read, node));
+      await load.finish(calls, durationsMs.call);
+      const values = new Set(calls.filter(isOk).map(({ completion }) => canonical(completion?.value ?? null)));
+      if (values.size <= 1 && !(isWritten && values.has(canonical(null)))) return true;
+    }
+    return false;
+  };
+  for (const key of new Set(updates.flatMap(keysOf))) if (!(await isIntact(key))) return false;
+  return true;
+}

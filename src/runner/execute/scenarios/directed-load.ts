@@ -1,0 +1,163 @@
+/** The load whose calls a scenario starts one by one. They come from the workload's generator. */
+
+import type { NodeId } from '../../../../systems/protocol.ts';
+import type { What } from '../../../workloads/mix.ts';
+import { recoveryTimeoutMs } from '../../check/replication/majority-progress.ts';
+import type { Call } from '../trials/clients.ts';
+import { isOk } from '../trials/source.ts';
+import type { TrialParts } from '../trials/trial.ts';
+import type { WorkloadSource } from '../trials/workload-source.ts';
+import { durationsMs } from '../../../../nemesis/scenarios/odds.ts';
+import { overrunMs } from '../../../../nemesis/scenarios/waits.ts';
+import type { Load, Mix, PreparedMaintenance } from '../../../../nemesis/scenarios/stage.ts';
+import { keysOf } from '../../../workloads/reads.ts';
+import type { Maintenance } from '../../../workloads/workload.ts';
+
+export type DirectedLoad = ReturnType<typeof directedLoad>;
+
+const retryMs = 100;
+const readsMax = 4;
+/** An update goes to any node, also to one whose latest update has failed. */
+const anyNodeOdds = 0.1;
+const racingGapMs = 0.1;
+const probeMs = { first: 100, growth: 1.3, max: 1000 } as const;
+
+const never = (): boolean => false;
+
+/** Starts single calls, and remembers which nodes accept updates. */
+function caller({ run, clients, prng }: TrialParts, source: WorkloadSource) {
+  const { nodes } = run.plan;
+  const latestUpdates = new Map<NodeId, Call>();
+  const refuses = (node: NodeId): boolean => latestUpdates.get(node)?.completion?.type === 'fail';
+  const state = { started: 0, key: null as string | null, latestUpdate: null as Call | null };
+  const nodeFor = (mix: Mix | What): NodeId => {
+    const accepting = nodes.filter((node) => mix === 'read' || !refuses(node));
+    return prng.pick(accepting.length > 0 && prng.next() >= anyNodeOdds ? accepting : nodes);
+  };
+  const draw = (mix: Mix, thread: number): What | null =>
+    mix === 'update'
+      ? source.drawChange(thread)
+      : ((mix === 'read' ? source.read(state.key) : null) ?? source.draw(thread));
+  /** Starts no call if all clients of the node are busy. A node without clients is reached through any other. */
+  const start = (mix: Mix | What, wanted?: NodeId): readonly Call[] => {
+    const node = wanted !== undefined && nodes.includes(wanted) ? wanted : nodeFor(mix);
+    const thread = clients.threadAt(nodes.indexOf(node));
+    if (thread === undefined || nodes[thread % nodes.length] !== node || run.cluster.listens?.(node) === false)
+      return [];
+    const what = typeof mix === 'string' ? draw(mix, thread) : mix;
+    if (what === null) return [];
+    state.started++;
+    if (what !== mix) state.key = keysOf(what).at(-1) ?? state.key;
+    const call = clients.start(thread, what);
+    if (mix === 'update') latestUpdates.set(node, (state.latestUpdate = call));
+    return [call];
+  };
+  return { start, refuses, state };
+}
+
+async function prepare(
+  { calls, checksAt }: Maintenance,
+  node: NodeId,
+  call: (what: What | undefined, node: NodeId) => Promise<boolean>,
+): Promise<PreparedMaintenance> {
+  for (const what of calls.slice(0, -1)) await call(what, node);
+  return {
+    start: () => call(calls.at(-1), node),
+    async check(at) {
+      for (const what of checksAt(at)) await call(what, at);
+    },
+  };
+}
+
+export function directedLoad(parts: TrialParts, source: WorkloadSource) {
+  const { run, clients, prng } = parts;
+  const { plan, time, ending } = run;
+  const { replication } = run.notes;
+  const { start, refuses, state } = caller(parts, source);
+  const finish = async (calls: readonly Call[], ms: number): Promise<boolean> => {
+    await clients.ended(calls, ms);
+    await clients.sleep(1);
+    return calls.some(isOk);
+  };
+  const repeat = async (ms: number, isDone: () => boolean, round: () => number): Promise<void> => {
+    const endMs = time.nowMs() + ms;
+    while (time.nowMs() < endMs && !isDone() && !ending.signal.aborted) await clients.until(isDone, round());
+  };
+  /** Tries updates at these nodes, ever less often. */
+  const untilServed = async (at: readonly NodeId[], isDone = never): Promise<boolean> => {
+    const calls: Call[] = [];
+    const isOver = (): boolean => isDone() || calls.some(isOk);
+    let round = 0;
+    await repeat(
+      recoveryTimeoutMs(run.subject.system) + replication.backoffMs(time.nowMs()) + overrunMs,
+      isOver,
+      () => {
+        calls.push(...start('update', at[round % at.length]));
+        return Math.min(probeMs.max, Math.round(probeMs.first * probeMs.growth ** round++));
+      },
+    );
+    return finish(calls, 0);
+  };
+  const appliedAt = (node: NodeId): number => Number(replication.probesOf(node)['applied'] ?? -1);
+
+  const load: Load = {
+    kind: 'directed',
+    start,
+    untilServed,
+    // Without plain reads, another call would pass for one.
+    call: async (mix, node) =>
+      (mix !== 'read' || source.read(state.key) !== null) && finish(start(mix, node), durationsMs.call),
+    nextKey: () => source.skipKey(state.key),
+    run: (mix, ms, { isDone = never, sparse = 1 } = {}) =>
+      repeat(ms, isDone, () => {
+        start(mix);
+        return 1 + prng.int(sparse * durationsMs.gap);
+      }),
+    async burst(mix, node, count, ms) {
+      const calls: Call[] = [];
+      for (let i = 0; i < count; i++) {
+        calls.push(...start(mix, node));
+        await clients.sleep(racingGapMs);
+      }
+      await finish(calls, ms);
+    },
+    async write(at, count) {
+      let left = count;
+      for (const node of at) while (left > 0 && (await load.call('update', node))) left--;
+    },
+    async readLatest(node, count) {
+      const updates = run.notes.log.history.filter((one) => one.type === 'ok' && replication.view.isUpdate(one));
+      const reads = [...new Set(updates.flatMap(keysOf))].slice(-count).flatMap((key) => source.read(key) ?? []);
+      for (const read of reads) if (!(await finish(start(read, node), durationsMs.call))) return;
+    },
+    untilRecovered: async (at) => (state.latestUpdate !== null && isOk(state.latestUpdate)) || untilServed(at),
+    untilReplaced: (victims) => untilServed(prng.shuffle(plan.nodes.filter((node) => !victims.includes(node)))),
+    /** A success is not enough, since the client or the node may have passed the update on. Some followers refuse all. */
+    async untilCaughtUp(node, isDone) {
+      const peers = replication.groups.find(({ nodes }) => nodes.includes(node))?.nodes ?? [];
+      const wanted = Math.max(...peers.map(appliedAt));
+      const earliestMs = time.nowMs() + durationsMs.wait.recovery;
+      const hasApplied = (): boolean => time.nowMs() >= earliestMs && appliedAt(node) >= wanted;
+      const follows = (): boolean => refuses(node) && replication.view.follows(node) && hasApplied();
+      if (await untilServed([node], () => isDone() || follows()))
+        await load.run('update', durationsMs.wait.catchUp, { sparse: 8, isDone: () => isDone() || hasApplied() });
+    },
+  };
+  const call = (what: What | undefined, node: NodeId) => finish(what ? start(what, node) : [], durationsMs.call);
+  const { maintenance } = source;
+  return {
+    ...load,
+    ...(maintenance && { prepareMaintenance: (node: NodeId) => prepare(maintenance(state.key ?? ''), node, call) }),
+    start,
+    finish,
+    started: (): number => state.started,
+    /** Reads at the node before another update can repair what it has lost. A follower may never serve. */
+    async readBack(node: NodeId): Promise<boolean> {
+      for (let i = 0; i < readsMax; i++) {
+        await clients.sleep(retryMs * 2 ** i);
+        if (await finish(start('read', node), durationsMs.call * 2 ** i)) return true;
+      }
+      return false;
+    },
+  };
+}

@@ -1,0 +1,38 @@
+/** Sets up the scenarios of a run with a bad disk. */
+
+import type { DriverOptions } from '../../../../nemesis/scenarios/driver.ts';
+import { weights, type ScenarioName } from '../../../../nemesis/scenarios/library.ts';
+import type { HarmedDisk, Stage } from '../../../../nemesis/scenarios/stage.ts';
+import { isTimed } from '../../../store/plan.ts';
+import type { Run } from '../run.ts';
+import type { TrialFaults } from '../trials/faults.ts';
+import type { NemesisOperations } from './injector.ts';
+
+export function harmedDisk(
+  { plan, faults }: Run,
+  primitives: TrialFaults,
+  nemesis: NemesisOperations,
+): HarmedDisk | undefined {
+  if (plan.badDisk === undefined) return undefined;
+  const { real, anew } = faults.target.capabilities;
+  return {
+    classes: plan.badDisk,
+    node: null,
+    unsupported: [...(real === true ? ['unreadable', 'write-error'] : []), ...(anew === true ? [] : ['wipe'])],
+    async fail(node, kind) {
+      // A test has to measure the effect.
+      if (isTimed(plan.course))
+        return (await nemesis.inject('disk', { shape: kind, nodes: [node], mayExit: true })).release;
+      return primitives.inject({ kind: 'disk', node, trouble: kind === 'stall' ? { kind, mayExit: true } : { kind } });
+    },
+  };
+}
+
+/** A test begins with each scenario once. */
+export const badDiskSelection = ({ isOpening }: Stage): Pick<DriverOptions, 'opening' | 'weights'> => ({
+  opening: isOpening ? (Object.keys(weights.badDisk) as ScenarioName[]) : [],
+  weights: () => weights.badDisk,
+});
+
+/** Whether the harmed node is down for good, so that no scenario is left. */
+export const hasGivenUp = ({ disk, view }: Stage): boolean => typeof disk?.node === 'string' && !view.isUp(disk.node);

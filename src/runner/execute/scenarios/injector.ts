@@ -1,0 +1,160 @@
+/** Injects the faults of scenarios into a run, and records them in its history. */
+
+import type { FaultPlan, Release } from '../../../../nemesis/fault.ts';
+import { needSurvives } from '../../../../nemesis/index.ts';
+import type { Injector, RemovalKind } from '../../../../nemesis/scenarios/stage.ts';
+import { edgesOf } from '../../../../nemesis/topology.ts';
+import { faultActionsOf } from '../../../../systems/fault-commands.ts';
+import type { NodeId } from '../../../../systems/protocol.ts';
+import { definitionAt } from '../../../../systems/roles.ts';
+import { fieldsOf, type Fields } from '../../../core/json.ts';
+import { serial } from '../../../core/serial.ts';
+import { INTERRUPTED, type Operation } from '../../../history/operation.ts';
+import { isTimed, machinesOf, plannedFaults, siteSearchOf } from '../../../store/plan.ts';
+import type { Run } from '../run.ts';
+import type { TrialFaults } from '../trials/faults.ts';
+import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
+import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
+import { packetEffects } from '../../../cluster/faults.ts';
+
+/** The run's faults, and the variants of them that its cluster has. */
+function allowedKinds({ plan, can, faults }: Run, hasLinks: boolean): ReadonlySet<string> {
+  const { capabilities } = faults.target;
+  const { clog, disk, slow, real } = capabilities;
+  const planned = plannedFaults(plan).filter((kind) => plan.avoid?.includes(kind) !== true);
+  const kinds = new Set(planned.filter((kind) => hasLinks || kind !== 'partition'));
+  // A clog is a partition while it lasts, so the system has to survive both.
+  if (kinds.has('packet') && kinds.has('partition') && clog === true) kinds.add('clog');
+  if (kinds.has('packet'))
+    for (const { capability } of Object.values(packetEffects))
+      if (capabilities[capability] === true) kinds.add(`packet.${capability}`);
+  // A lost retransmission doubles TCP's backoff after a partition, which the check after each scenario can't know.
+  if (siteSearchOf(plan) !== undefined) kinds.delete('packet.loss');
+  if (kinds.has('clock') && capabilities.clock === true) kinds.add('clock.jump');
+  if (kinds.has('kill') && can.runPrograms) kinds.add('shutdown');
+  if (kinds.has('pause') && slow === true) kinds.add('slowNode');
+  // A slow sync only pauses a thread. But a test reports on exactly the faults that it has named.
+  const maySlowDisks = kinds.has('disk') || (kinds.has('pause') && !isTimed(plan.course));
+  if (maySlowDisks && disk === true && (real !== true || !can.runPrograms)) kinds.add('slowSync');
+  return kinds;
+}
+
+function transientKinds({ plan, subject, faults }: Run, allowed: ReadonlySet<string>): Injector['transient'] {
+  // In the order of the plan, since a replay loads the kinds in another.
+  const kinds = [...allowed].flatMap((wanted) => subject.faults.find(({ name }) => name === wanted) ?? []);
+  return kinds.flatMap((kind): Injector['transient'] => {
+    const { isInborn = false, isSolitary = false, takesMs, damaging = [] } = kind;
+    if (isInborn || isSolitary || takesMs !== undefined) return [];
+    const shapes = kind.shapes(machinesOf(plan), faults.target.capabilities).filter((one) => !damaging.includes(one));
+    return shapes.length === 0
+      ? []
+      : [{ kind, shapes, draw: (random, shape) => kind.draw(random, machinesOf(plan), shape) }];
+  });
+}
+
+/**
+ * Nodes are taken out by the bundled faults, whose effect a test measures. A search at sites uses primitive faults,
+ * which hit a node that is held without asking it for anything first.
+ */
+export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOperations): Injector {
+  const { plan, faults } = run;
+  const { system } = run.subject;
+  const { needs = {} } = system;
+  const machines = machinesOf(plan).filter(
+    (name) => needs[name] === undefined || needSurvives(needs[name], 'partition'),
+  );
+  const kinds = allowedKinds(run, machines.length > 1);
+  const isPrimitive = siteSearchOf(plan) !== undefined;
+  const start: Injector['start'] = async (kind, faultPlan) => (await nemesis.inject(kind, faultPlan)).release;
+  const injectAll = async (...troubles: readonly AnyTrouble[]): Promise<Release> => {
+    const ends = await nemesis.enqueue(() => Promise.all(troubles.map((trouble) => inject(trouble))));
+    return async () => {
+      await nemesis.enqueue(() => Promise.all(ends.map((end) => end())));
+    };
+  };
+  const planFor = (kind: RemovalKind, victims: readonly NodeId[]): FaultPlan => {
+    const nodes = machines.filter((node) => victims.includes(node));
+    const isWholeGroup =
+      kind !== 'partition' &&
+      kind !== 'pause' &&
+      run.notes.replication.groups.some((group) => group.nodes.every((node) => nodes.includes(node)));
+    const shape = nodes.length === 1 ? 'one' : isWholeGroup ? 'all' : 'minority';
+    return kind === 'partition'
+      ? { shape, groups: [nodes, machines.filter((node) => !nodes.includes(node))] }
+      : { shape, nodes };
+  };
+  return {
+    machines,
+    capabilities: faults.target.capabilities,
+    async inject(...troubles) {
+      const end = await nemesis.enqueue(() => inject(...troubles));
+      return () => nemesis.enqueue(end);
+    },
+    start,
+    transient: isPrimitive ? [] : transientKinds(run, kinds),
+    areAllMembers: () => !run.can.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
+    allows: (kind) => kinds.has(kind),
+    // An action with `stop` needs its node alive.
+    commands: (shape) =>
+      Object.entries(faultActionsOf(system))
+        .filter(
+          ([name, { stop, shapes }]) => kinds.has(name) && stop === undefined && (shapes?.includes(shape) ?? true),
+        )
+        .map(([name]) => name),
+    mayUpgrade: (node) =>
+      isPrimitive &&
+      kinds.has('upgrade') &&
+      faults.target.versions?.of(node) === 'old' &&
+      'client' in system &&
+      definitionAt(system, node).upgrade?.run !== undefined,
+    takeOut(how, nodes) {
+      const kind = how === 'shutdown' ? 'kill' : how;
+      const grace = how === 'shutdown' && { graceMs: shutdownGraceMs };
+      if (!isPrimitive) return start(kind, { ...planFor(kind, nodes), ...grace });
+      if (kind === 'partition') return injectAll({ kind, edges: nodes.flatMap((node) => edgesOf(node, machines)) });
+      return injectAll(...nodes.map((node) => ({ kind, node, ...grace }) as AnyTrouble));
+    },
+  };
+}
+
+/** Under other faults, a measurement of these waits for seconds and proves little. Once one has had an effect, they are only sampled there. */
+const slowToMeasure = ['partition', 'packet', 'pause', 'clock', 'membership'];
+
+export type NemesisOperations = ReturnType<typeof nemesisOperations>;
+
+/** Starts and stops faults as operations of the nemesis. Once the run is ending, it does and records nothing. */
+export function nemesisOperations({ faults: { nemesis }, notes: { log }, time, ending: { signal } }: Run) {
+  const nowNs = (): number => Math.round(time.nowMs() * 1e6);
+  /** The kinds that have had an effect. */
+  const effective = new Set<string>();
+  /** Steps overlap, but the nemesis is one process of the history. */
+  const enqueue = serial();
+  let isComposing = false;
+  let pending: Operation | null = null;
+  const complete = (completion: Parameters<typeof log.complete>[1]): void => {
+    if (pending !== null) log.complete(pending, completion, nowNs());
+    pending = null;
+  };
+  const interrupt = (): void => complete({ type: 'info', value: pending?.value ?? null, error: INTERRUPTED });
+  signal.addEventListener('abort', interrupt, { once: true });
+
+  const perform = async (f: string, id: number): Promise<Fields> => {
+    if (signal.aborted) return {};
+    const operation = { f, value: { id } };
+    pending = log.invoke({ type: 'invoke', process: 'nemesis', ...operation, time: nowNs() }, nowNs());
+    const completion = await nemesis.invoke(operation);
+    complete(completion);
+    return fieldsOf(completion.value);
+  };
+  const inject = async (kind: string, plan: FaultPlan) => {
+    const id = nemesis.add(kind, plan, !(isComposing && effective.has(kind) && slowToMeasure.includes(kind)));
+    const { done = null } = await enqueue(() => perform(`start-${kind}`, id));
+    let stopped: Promise<Fields> | undefined;
+    const release = async (): Promise<void> => {
+      const { evidence } = await (stopped ??= enqueue(() => perform(`stop-${kind}`, id)));
+      if (fieldsOf(evidence)['effect'] === 'observed') effective.add(kind);
+    };
+    return { done, release };
+  };
+  return { inject, enqueue, effective, onComposing: (): void => void (isComposing = true) };
+}

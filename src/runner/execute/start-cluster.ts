@@ -1,0 +1,44 @@
+/** Starts the cluster of a run, and tells the user what it waits for. */
+
+import { roleOf } from '../../../systems/roles.ts';
+import { neededBy } from '../../../systems/server.ts';
+import type { Waiting } from '../../cluster/cluster.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { count } from '../../history/format.ts';
+import { machinesOf } from '../../store/plan.ts';
+import { traitorsOf } from './run-faults.ts';
+import type { Run } from './run.ts';
+
+/** The real clock, also while a run has replaced the global one. */
+const realNow = performance.now.bind(performance);
+/** Minutes of a simulated start may pass in an instant. Its messages matter only once the user has had to wait. */
+const simulatedQuietMs = 5000;
+
+/** Resolves when clients and faults may begin. */
+export async function startCluster(run: Run, waiting: Waiting = {}): Promise<void> {
+  const { plan, subject, cluster, hooks } = run;
+  run.emit({ kind: 'phase', phase: 'start', detail: describeMachines(run) });
+  const isSimulated = cluster.kind === 'sim';
+  const began = realNow();
+  const say = (text: string): void => {
+    if (isSimulated && realNow() - began < simulatedQuietMs) return;
+    run.say(text);
+    hooks.onActivity?.({ text });
+  };
+  const ofCluster = isSimulated ? omitUndefined({ fault: plan.startFault }) : omitUndefined({ signal: hooks.signal });
+  await cluster.start(traitorsOf(plan), { say, ...ofCluster, ...waiting });
+  if (subject.workload.beforeFaults !== undefined)
+    await subject.workload.beforeFaults(cluster, plan.seed, plan.startSeed ?? plan.seed);
+  cluster.endStart?.();
+}
+
+/** Such as `4 nodes (3 broker, 1 controller), with redis`. */
+export function describeMachines({ plan, subject: { system } }: Pick<Run, 'plan' | 'subject'>): string {
+  const needed = neededBy(system);
+  const nodes = machinesOf(plan).filter((node) => !needed.includes(node));
+  const roles = [...Map.groupBy(nodes, (node) => roleOf(system, node))].flatMap(([role, { length }]) =>
+    role === undefined ? [] : `${length} ${role}`,
+  );
+  const ofRoles = roles.length === 0 ? '' : ` (${roles.join(', ')})`;
+  return `${count(nodes.length, 'node')}${ofRoles}${needed.length === 0 ? '' : `, with ${needed.join(', ')}`}`;
+}

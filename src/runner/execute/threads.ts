@@ -1,0 +1,162 @@
+/** Tracks what each thread of a run is doing: an operation of a client or the nemesis, or a sleep. */
+
+import type { Clock } from '../../cluster/clock.ts';
+import { messageOf } from '../../core/errors.ts';
+import { messageWithPlace } from '../../core/user-code.ts';
+import type { Invocation, Thread } from '../../workloads/generator/generator.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Client, Completion } from '../../workloads/workload.ts';
+import type { Recorder } from './recorder.ts';
+
+/** A client and the node that it is bound to. */
+export interface BoundClient {
+  readonly client: Client;
+  readonly node?: string;
+}
+
+export interface ThreadsOptions {
+  readonly clock: Clock;
+  /** Opens a client for a thread that starts as `process`. If it throws, the operation completes as `fail`. */
+  readonly open: (thread: number, process: number) => BoundClient;
+  /** Its completions are always recorded as `info`. */
+  readonly nemesis: { invoke(operation: Invocation): Promise<Completion> };
+  readonly record: Recorder;
+  /** Receives the messages of `log` operations, and client errors outside operations. */
+  readonly log: (message: string) => void;
+}
+
+export type ClientPool = ReturnType<typeof clientPool>;
+
+export function clientPool({ open, log }: ThreadsOptions) {
+  const clients = new Map<number, BoundClient>();
+  const close = (thread: number): void => {
+    try {
+      clients.get(thread)?.client.close();
+    } catch (error) {
+      log(`the client of thread ${thread} could not be closed: ${messageOf(error)}`);
+    }
+    clients.delete(thread);
+  };
+  return {
+    /** The thread's client, opened when there is none. Throws what opening throws. */
+    of(thread: number, process: number): BoundClient {
+      const client = clients.get(thread) ?? open(thread, process);
+      clients.set(thread, client);
+      return client;
+    },
+    close,
+    closeAll() {
+      for (const thread of [...clients.keys()]) close(thread);
+    },
+  };
+}
+
+/** A client may reject to signal an unknown outcome. Only programming errors get their source location added. */
+const isBug = (thrown: unknown): boolean =>
+  (thrown instanceof TypeError || thrown instanceof ReferenceError) && thrown.cause === undefined;
+
+/** What a busy thread does: an operation, or sleep. */
+interface Task {
+  readonly thread: Thread;
+  readonly operation: Operation | null;
+  /** Cancels the timer of a sleep. */
+  readonly cancel: () => void;
+}
+
+interface Ended {
+  readonly task: Task;
+  /** Null after sleep. */
+  readonly completion: Completion | null;
+}
+
+/** `wake` is called whenever a thread finishes its task. */
+export function threadsAtWork(options: ThreadsOptions, clients: ClientPool, wake: () => void) {
+  const { clock, nemesis, record } = options;
+  const busy = new Map<Thread, Task>();
+  const ended: Ended[] = [];
+  const end = (task: Task, completion: Completion | null): void => {
+    ended.push({ task, completion });
+    wake();
+  };
+
+  /** Prepares the call. If no client can be opened, the operation definitely fails. */
+  const prepare = (
+    thread: Thread,
+    invocation: Invocation,
+  ): { readonly work: () => Promise<Completion>; readonly node?: string; readonly asked?: Invocation } => {
+    if (thread === 'nemesis') return { work: () => nemesis.invoke(invocation) };
+    try {
+      const { client, node } = clients.of(thread, Number(invocation.process));
+      const asked = client.asked?.(invocation) ?? invocation;
+      return { work: () => client.invoke(asked), asked, ...(node === undefined ? {} : { node }) };
+    } catch (error) {
+      const refused: Completion = { type: 'fail', value: invocation.value, error: `no client: ${messageOf(error)}` };
+      return { work: () => Promise.resolve(refused) };
+    }
+  };
+
+  return {
+    /** The number of busy threads. */
+    busy: (): number => busy.size,
+    sleep(thread: Thread, ms: number): void {
+      const task: Task = { thread, operation: null, cancel: clock.after(ms, () => end(task, null)) };
+      busy.set(thread, task);
+    },
+    /** Calls `onInvoke` with the recorded invocation before the operation starts. */
+    begin(thread: Thread, invocation: Invocation, time: number, onInvoke: (operation: Operation) => void): void {
+      const { work, node, asked = invocation } = prepare(thread, invocation);
+      const operation = record.invoke(asked, time, node);
+      const task: Task = { thread, operation, cancel: () => undefined };
+      const crashed = (thrown: unknown): void => {
+        const error = isBug(thrown) ? messageWithPlace(thrown) : messageOf(thrown);
+        end(task, { type: 'info', value: operation.value, error });
+      };
+      busy.set(thread, task);
+      onInvoke(operation);
+      try {
+        work().then((completion) => end(task, completion), crashed);
+      } catch (error) {
+        crashed(error);
+      }
+    },
+    /** Returns the next finished task, and frees its thread. Null if there is none. */
+    next(): Ended | null {
+      for (let next = ended.shift(); next !== undefined; next = ended.shift()) {
+        const { task } = next;
+        // If the thread has moved on, its client was killed, and this completion is discarded.
+        if (busy.get(task.thread) !== task) continue;
+        busy.delete(task.thread);
+        return next;
+      }
+      return null;
+    },
+    /**
+     * Kills the client of a thread. Returns null, and does nothing, if it is sleeping or its response has already
+     * arrived.
+     */
+    kill(thread: number): { readonly wasBusy: boolean } | null {
+      const task = busy.get(thread);
+      if (task?.operation === null || ended.some((one) => one.task === task)) return null;
+      clients.close(thread);
+      if (task === undefined) return { wasBusy: false };
+      end(task, { type: 'info', value: task.operation.value, error: 'the client died' });
+      return { wasBusy: true };
+    },
+    /** Cancels all sleeps. */
+    rouse(): void {
+      for (const { thread, operation, cancel } of [...busy.values()]) {
+        if (operation !== null) continue;
+        cancel();
+        busy.delete(thread);
+      }
+    },
+    /** Completes all operations in flight as `info`. */
+    abandon(time: number): void {
+      for (const { operation, cancel } of busy.values()) {
+        cancel();
+        if (operation === null) continue;
+        record.complete(operation, { type: 'info', value: operation.value, error: 'interrupted' }, time);
+      }
+    },
+  };
+}

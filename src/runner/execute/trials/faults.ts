@@ -1,0 +1,134 @@
+/**
+ * The primitive faults of trials and scenarios. Each is recorded as in a listed run, and only those that the plan allows are injected.
+ */
+
+import type { Evidence } from '../../../../nemesis/fault.ts';
+import { holdOf } from '../../../../nemesis/hold.ts';
+import { begin } from '../../../../nemesis/target/records.ts';
+import type { AnyTrouble, Trouble } from '../../../../nemesis/target/troubles.ts';
+import type { NodeId } from '../../../../systems/protocol.ts';
+import type { CallStep, HeldStep } from '../../../cluster/faults.ts';
+import type { HeldSite, OpenSiteHold } from '../../../cluster/sites.ts';
+import type { Trials } from '../../../store/plan.ts';
+import { combinedDone, faultRecorder, faultValue } from '../fault-records.ts';
+import type { Run } from '../run.ts';
+
+export type End = () => Promise<void>;
+export type TrialFaults = ReturnType<typeof trialFaults>;
+
+/** The pause after a fault begins or ends, so that a replay has it before the next call. */
+const afterFaultMs = 1;
+
+/** The faults of which a machine must survive one for a step there to be held for seconds. */
+const slowness: Readonly<Record<CallStep['kind'], readonly string[]>> = {
+  request: ['packet', 'partition'],
+  reply: ['packet', 'partition'],
+  file: ['disk', 'pause'],
+  timer: ['pause'],
+};
+
+const evidenceOf = (held: HeldStep | null): Evidence =>
+  held === null
+    ? { effect: 'unknown', detail: 'the call did not reach that step' }
+    : { effect: 'observed', detail: `held before ${held.before}` };
+
+export function trialFaults(run: Run, faults: Trials['faults'], sleep: (ms: number) => Promise<unknown>, firstId = 0) {
+  const { target, effects, sampler } = run.faults;
+  const record = faultRecorder(run);
+  const isEnding = (): boolean => run.ending.signal.aborted;
+  let count = firstId;
+  let injected = 0;
+  const of = (machine: NodeId): readonly string[] => (Object.hasOwn(faults, machine) ? faults[machine] : null) ?? [];
+  const machinesOf = ({ node, peer }: CallStep): readonly NodeId[] => (peer === undefined ? [node] : [node, peer]);
+
+  const recorded = async (
+    [trouble, ...others]: readonly AnyTrouble[],
+    start: () => Promise<() => Promise<unknown>>,
+    evidence?: () => Evidence | Promise<Evidence | null>,
+  ): Promise<End> => {
+    if (trouble === undefined || isEnding()) return () => Promise.resolve();
+    const id = count++;
+    const listed = { ...(trouble as Trouble), atMs: 0, untilMs: null };
+    const head = { id, kind: trouble.kind, shape: 'listed' };
+    record(
+      `start-${trouble.kind}`,
+      others.length === 0 ? faultValue(run, listed, id, true) : { ...head, done: combinedDone([trouble, ...others]) },
+    );
+    const release = await start();
+    await sleep(afterFaultMs);
+    let isOver = false;
+    return async () => {
+      if (isOver || isEnding()) return;
+      isOver = true;
+      const pending = evidence?.() ?? null;
+      // Without samples, the end is recorded in the turn that asks for it.
+      const seen = pending instanceof Promise ? await pending : pending;
+      if (isEnding()) return;
+      record(
+        `stop-${trouble.kind}`,
+        seen === null ? faultValue(run, listed, id, false) : { ...head, evidence: { ...seen } },
+      );
+      await release();
+      await sleep(afterFaultMs);
+    };
+  };
+  const notePowerCut = async (node: NodeId): Promise<void> => {
+    const why = (await target.whyDiskUnused?.(node)) ?? null;
+    if (why === null) effects.set('power', { status: 'passed' });
+    else if (!effects.has('power'))
+      effects.set('power', { status: 'not-checked', reason: `${node} ${why}, so it was only a kill` });
+  };
+  return {
+    allows: (machine: NodeId, kind: string): boolean => of(machine).includes(kind),
+    /** A machine that no fault may hit is not made to wait either. */
+    mayHold: (step: CallStep): boolean => machinesOf(step).every((machine) => of(machine).length > 0),
+    mayHoldLong: (step: CallStep): boolean =>
+      machinesOf(step).every((machine) => slowness[step.kind].some((kind) => of(machine).includes(kind))),
+    /** A long hold is how trials inject the faults that allow it. */
+    noteLongHold(step: CallStep): void {
+      for (const kind of slowness[step.kind]) effects.set(kind, { status: 'passed' });
+    },
+    /** Several troubles have to be of one kind, and are one fault of the history. */
+    inject: (...troubles: readonly AnyTrouble[]): Promise<End> => {
+      injected++;
+      const sampling = sampler?.();
+      const start = async (): Promise<() => Promise<unknown>> => {
+        for (const trouble of troubles) if (trouble.kind === 'power') await notePowerCut(trouble.node);
+        const releases = await Promise.all(troubles.map((one) => begin(one as Trouble, sampling?.target ?? target)));
+        return () => Promise.all(releases.map((release) => release()));
+      };
+      return recorded(troubles, start, sampling?.evidence);
+    },
+    /** How many faults other than holds there have been. */
+    injected: (): number => injected,
+    restarts: (): number => target.records().filter(({ kind }) => kind === 'kill' || kind === 'power').length,
+    /** The history gets it from `recordHeldSites`, and the listed plan with the place that it has chosen. */
+    holdAtSite: async (open: OpenSiteHold): Promise<{ readonly end: End; readonly held: () => HeldSite | null }> => {
+      const trouble = { kind: 'hold', ...open };
+      const release = await begin(trouble as unknown as Trouble, target);
+      await sleep(afterFaultMs);
+      return {
+        held: () => run.cluster.faults.sites?.heldBy(trouble) ?? null,
+        async end() {
+          await release();
+          await sleep(afterFaultMs);
+        },
+      };
+    },
+    /** Holds the next call at this step. `held` says where it has stopped. */
+    async hold(step: number): Promise<{ readonly end: End; readonly held: () => HeldStep | null }> {
+      const trouble = { kind: 'hold', step } as const;
+      let held = (): HeldStep | null => null;
+      const end = await recorded(
+        [trouble],
+        async () => {
+          const holding = await holdOf(target)(trouble);
+          held = () => holding.held?.() ?? null;
+          return holding.release;
+        },
+        () => evidenceOf(held()),
+      );
+      return { end, held };
+    },
+  };
+}

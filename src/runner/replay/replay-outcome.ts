@@ -1,0 +1,118 @@
+/** Says what a replay has given: the exact run, the same history, the same failure, another failure, or a pass. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { packageVersion } from '../../core/package.ts';
+import { outOfMemory } from '../../core/printed.ts';
+import { withoutSubclass } from '../../core/subclass.ts';
+import type { History } from '../../history/operation.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import { readRun, type RunData } from '../../store/read.ts';
+import { planOfTest } from '../../store/run.ts';
+import type { RunSummary } from '../store/keep-run.ts';
+
+/** From the closest to the farthest. */
+const kinds = ['exact', 'same-history', 'same-failure', 'other-failure', 'pass'] as const;
+
+export interface ReplayOutcome {
+  readonly kind: (typeof kinds)[number];
+  /** Whether every event was the same; null if that can't be known. */
+  readonly same: boolean | null;
+  readonly sentence: string;
+}
+
+/** What is known of the earlier run. */
+export interface Recorded {
+  /** Null for real clusters, and for a schedule without its run. */
+  readonly hash: string | null;
+  readonly history: History | null;
+  readonly failure: string | undefined;
+  /** The version of Clew. */
+  readonly clew: string;
+}
+
+export interface Replayed extends Pick<RunSummary, 'hash' | 'valid'> {
+  readonly history: History;
+  readonly failures: readonly string[];
+}
+
+/**
+ * The hash of an old run without a plan included progress events, and an interrupted run is replayed to its end. So
+ * neither can be compared, except by its failure.
+ */
+export function recordedOf(original: RunData | null, { found, clew }: RunPlan): Recorded {
+  const isComparable =
+    original !== null &&
+    planOfTest(original.test) !== undefined &&
+    original.results?.checkers['interrupted'] === undefined;
+  const hash = isComparable ? (original.results?.hash ?? null) : null;
+  const history = hash === null ? null : (original?.history ?? null);
+  return { hash, history, failure: found?.failure, clew: original?.test.clew ?? clew };
+}
+
+/** The same calls with the same results, in the same order. Their times may differ. */
+const callsIn = (history: History) =>
+  history
+    .filter(({ process }) => process !== 'nemesis')
+    .map(({ process, type, f, key, value }) => [process, type, f, key, value]);
+
+/** Null if the replay has no verdict, or if nothing can be compared. */
+export function outcomeOf(recorded: Recorded, replayed: Replayed): ReplayOutcome | null {
+  const { failure } = recorded;
+  const { hash, valid, failures } = replayed;
+  const isCompared = recorded.hash !== null && hash !== null;
+  if (isCompared && hash === recorded.hash)
+    return { kind: 'exact', same: true, sentence: `the same run, event by event: hash ${hash}` };
+  if (!isCompared && failure === undefined) return null;
+  const same = isCompared ? false : null;
+  const cause = failures.includes(`crashes: ${outOfMemory}`)
+    ? 'the moment at which memory runs out differs between runs'
+    : recorded.clew === packageVersion()
+      ? 'has the code or the machine changed since?'
+      : `it was recorded by Clew ${recorded.clew}`;
+  const difference = isCompared ? `not the same run: hash ${hash}, before it was ${recorded.hash}; ${cause}` : null;
+  const say = (kind: ReplayOutcome['kind'], what: string): ReplayOutcome => ({
+    kind,
+    same,
+    sentence: difference === null ? what : `${what}, but ${difference}`,
+  });
+  const recurs = failures.some((one) => [one, withoutSubclass(one)].includes(failure ?? ''));
+  const hasSameCalls =
+    recorded.history !== null && isDeepStrictEqual(callsIn(recorded.history), callsIn(replayed.history));
+  if (hasSameCalls && (failure === undefined ? failures.length === 0 : recurs))
+    return say('same-history', `the same history${recurs ? ' and failure' : ''}`);
+  if (recurs) return say('same-failure', `the same failure ("${failure}")${isCompared ? ' in another history' : ''}`);
+  const [other] = failures;
+  if (other !== undefined) {
+    const before = failure === undefined ? 'it passed' : `it failed with "${failure}"`;
+    return {
+      kind: 'other-failure',
+      same,
+      sentence: `another failure: ${before} before, and fails with "${other}" now`,
+    };
+  }
+  if (valid !== true) return null;
+  if (failure === undefined) return say('pass', 'a pass as before');
+  const sentence = `a pass: it failed with "${failure}" before, and passes now; one schedule does not show a fix`;
+  return { kind: 'pass', same: false, sentence };
+}
+
+/** The closest outcome among the replays of a run. */
+export async function compareReplay(
+  original: RunData | null,
+  plan: RunPlan,
+  runs: readonly RunSummary[],
+): Promise<ReplayOutcome | null> {
+  const recorded = recordedOf(original, plan);
+  const all: (ReplayOutcome | null)[] = [];
+  for (const { hash, valid, failures = [], directory, lost } of runs) {
+    const needsHistory = recorded.history !== null && hash !== null && hash !== recorded.hash;
+    const data = needsHistory ? (lost?.data ?? (await readRun(directory, { keepTrace: () => false }))) : null;
+    const classes = failures.map(({ failure }) => failure);
+    all.push(outcomeOf(recorded, { hash, valid, failures: classes, history: data?.history ?? [] }));
+  }
+  const closest = kinds.map((kind) => all.filter((one) => one?.kind === kind)).find(({ length }) => length > 0) ?? [];
+  const [first = null] = closest;
+  if (first === null || closest.length === all.length) return first;
+  const sentence = `in ${closest.length} of ${all.length} runs, ${first.sentence}`;
+  return { ...first, same: first.same === true ? false : first.same, sentence };
+}

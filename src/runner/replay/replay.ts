@@ -1,0 +1,226 @@
+/** Repeats a run: exactly in the simulator, and with the same seed and faults on real clusters. */
+
+import { existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { machinesWithoutClients } from '../../../systems/server.ts';
+import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
+import { simulatorDefaults } from '../../sim/engine/knobs.ts';
+import { knobsOf } from '../../sim/engine/draw-knobs.ts';
+import { checkLike } from '../../core/checks.ts';
+import { unknownName, UsageError } from '../../core/errors.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { clewCommand, quote } from '../../core/shell.ts';
+import { hasPlainFile, runFile } from '../../store/layout.ts';
+import { extensionsOf, machinesOf, type RunPlan } from '../../store/plan.ts';
+import { planFrom, readPlan } from '../../store/read-plan.ts';
+import { readRun, type RunData } from '../../store/read.ts';
+import { demandsOf } from '../resolve/demands.ts';
+import { subjectOf } from '../resolve/extensions.ts';
+import { requireInjectable } from '../resolve/fault-selection.ts';
+import { classOf, failureOf } from '../check/failures.ts';
+import { isPack } from '../pack/name.ts';
+import { withRecordedListings } from './recorded-listings.ts';
+import { compareReplay } from './replay-outcome.ts';
+import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
+import { refuseChosenCommands } from './native-programs.ts';
+import { namedHosts } from '../resolve/remote-clusters.ts';
+import type { RunObserver } from '../execute/run-events.ts';
+import { runAll, type RunResult } from '../run-test.ts';
+import { capabilitiesOn, buildFor, clusterFor, selectCluster } from '../resolve/select-cluster.ts';
+import { defaults } from '../resolve/test-options.ts';
+import { measurable, type PlannedRun } from '../plan/test-plan.ts';
+
+/** How a stored run is opened. Its modules replace those that the run names. */
+export interface OpenOptions extends NamedExtensions {
+  /** Allows the code in a pack to run. With `system`, a pack gives only its schedule, and needs no consent. */
+  readonly trust?: boolean;
+  /** Programs list the project's folders as they are now, and not as the run has recorded them. */
+  readonly currentFiles?: boolean;
+}
+
+export interface OpenedRun {
+  readonly plan: RunPlan;
+  /** The folder with the results of the run; null for a schedule without one. */
+  readonly directory: string | null;
+  /** What the user should know before the plan runs. */
+  readonly notes: readonly string[];
+}
+
+export interface ReplayOptions extends Partial<NamedHosts> {
+  /** The directory of the run, or its pack. */
+  readonly run: string;
+  /** Modules to use in place of those that the run names. */
+  readonly named?: OpenOptions;
+  /** How often; the default is once. */
+  readonly runs?: number;
+  readonly failFast?: boolean;
+  readonly storeDirectory?: string;
+}
+
+export interface ReplayResult extends RunResult {
+  readonly original: RunData;
+}
+
+/** Repeats the run in a directory. Throws a UsageError if there is no run, or if it names a module that may not be loaded. */
+export async function replay(
+  options: ReplayOptions,
+  observer: RunObserver,
+  signal: AbortSignal,
+): Promise<ReplayResult> {
+  const read = isPack(options.run) ? null : await readRun(options.run);
+  const { plan: _plan, outcome: _outcome, original, ...result } = await replayPlan(options, observer, signal, read);
+  return { ...result, original: original as RunData };
+}
+
+/** Like `replay`, but `run` may also be a bare schedule file. */
+export async function replayPlan(
+  {
+    run,
+    named = {},
+    runs: total = 1,
+    failFast = false,
+    storeDirectory = defaults.storeDirectory,
+    ...remote
+  }: ReplayOptions,
+  observer: RunObserver,
+  signal: AbortSignal,
+  read: RunData | null = null,
+) {
+  const opened = await openRun(run, named, signal);
+  const original = read ?? (opened.directory === null ? null : await readRun(opened.directory));
+  const plan = toItsEnd(opened.plan);
+  for (const text of opened.notes) observer.onEvent({ kind: 'message', level: 'info', text });
+  const subject = { ...(await subjectOf(plan)), hosts: namedHosts(plan.cluster ?? 'sim', remote) };
+  const clusterReason = original === null ? 'as in the schedule' : `as in ${isPack(run) ? run : original.directory}`;
+  const { kind } = await selectCluster({ kind: plan.cluster ?? 'sim', reason: clusterReason });
+  observer.onEvent({ kind: 'phase', phase: 'cluster', detail: `${kind} (${clusterReason})` });
+  const { asked = [] } = plan.course.kind === 'drawn' ? plan.course : {};
+  const faults = subject.faults.filter(({ name }) => asked.includes(name));
+  const machines = await capabilitiesOn(plan, subject, faults);
+  requireInjectable(faults, { kind, machines: machinesOf(plan), capabilities: machines });
+  const next = (): PlannedRun => ({ plan, subject, about: { clusterReason, ...(plan.pack && aboutPack(run)) } });
+  const result = await runAll(next, { total, store: resolve(storeDirectory), failFast }, observer, signal);
+  /** The failure recorded with the plan, if any. */
+  const found = omitUndefined({ found: plan.found });
+  return { ...result, ...found, original, plan, outcome: await compareReplay(original, plan, result.runs) };
+}
+
+/** The unpacked files are removed when this process ends, so later commands need the pack. */
+export const aboutPack = (pack: string) => ({ pack, command: `${clewCommand()} replay ${quote(pack)} --trust` });
+
+/** An interrupted run is replayed to its planned end. */
+export function toItsEnd(plan: RunPlan): RunPlan {
+  if (plan.course.kind !== 'drawn') return plan;
+  const { lastCallMs: _, ...course } = plan.course;
+  return { ...plan, course };
+}
+
+/**
+ * Opens `path`: a run's directory, a schedule file or a pack. The plan is all that `clusterOf` and `executePlan` need,
+ * in any thread. Throws a UsageError if the plan is missing or invalid, or names code that may not be loaded.
+ */
+export async function openRun(path: string, options: OpenOptions = {}, signal?: AbortSignal): Promise<OpenedRun> {
+  if (!isPack(path)) return openStored(path, options);
+  const { unpack } = await import('../pack/unpack.ts');
+  const { directory, plan } = await unpack(path, options, signal);
+  if (plan === null) return openStored(directory, options);
+  await checkPlan(plan, path);
+  return { plan, directory, notes: [] };
+}
+
+/** The plan of `openRun`. */
+export const planAt = async (path: string, options: OpenOptions = {}): Promise<RunPlan> =>
+  (await openRun(path, options)).plan;
+
+async function openStored(path: string, named: OpenOptions): Promise<OpenedRun> {
+  const { modules, ...read } = await storedPlan(path);
+  const { system, workload, faults } = await trustedExtensions({ ...extensionsOf(read), modules }, path, named);
+  const { course } = read;
+  const plan: RunPlan = {
+    ...read,
+    system,
+    workload: workload ?? read.workload,
+    course: course.kind === 'drawn' && faults.length > 0 ? { ...course, faultModules: faults } : course,
+  };
+  if (named.system === undefined) await refuseChosenCommands(plan, await subjectOf(plan), path);
+  await checkPlan(plan, path);
+  const folder = resolve(runFile(dirname(path), 'schedule')) === resolve(path) ? dirname(path) : path;
+  const directory = existsSync(runFile(folder, 'test')) ? folder : null;
+  return { ...(await withRecordedListings(plan, modules, named.currentFiles === true)), directory };
+}
+
+async function storedPlan(path: string): Promise<RunPlan> {
+  const found = await stat(path).catch(() => null);
+  if (found?.isDirectory() !== true && (found !== null || path.endsWith('.json'))) {
+    if (found?.isFile() === false) throw new UsageError(`cannot read ${path}: expected a plain file or a directory`);
+    return readPlan(path);
+  }
+  const file = runFile(path, 'schedule');
+  if (found !== null && (await hasPlainFile(path, file))) return readPlan(file);
+  return planFrom(planOfOlderRun(await readRun(path, { keepTrace: () => false })), path);
+}
+
+/**
+ * Checks that everything the plan names exists, so that a run does not start only to break later. Throws a UsageError.
+ */
+export async function checkPlan(plan: RunPlan, path: string): Promise<void> {
+  const { course, cluster = 'sim', nodes, needs = [] } = plan;
+  const subject = await subjectOf(plan);
+  // A pack has its programs, built already.
+  if (plan.pack === undefined) {
+    await clusterFor(subject, cluster, plan.settings);
+    await buildFor(subject, cluster, plan.settings);
+  }
+  const services = subject.system.compose?.nodes ?? nodes;
+  if (services.join() !== nodes.join()) throw new UsageError(`the nodes of ${plan.system} are ${services.join(', ')}`);
+  const needed = machinesWithoutClients(subject.system, plan.settings);
+  if (needed.join() !== needs.join()) {
+    throw new UsageError(
+      `the servers that ${plan.system} needs have changed: it now needs ${needed.join(', ') || 'nothing'}, but the run was recorded with ${needs.join(', ') || 'nothing'}`,
+    );
+  }
+  demandsOf(plan, subject, 0);
+  checkLike(simulatorDefaults, plan.simulator, path, 'simulator');
+  if (course.kind !== 'drawn') return;
+  const known = subject.faults.map(({ name }) => name);
+  const unknown = [...course.schedule.map(({ kind }) => kind), ...(course.asked ?? [])].find(
+    (kind) => !known.includes(kind),
+  );
+  if (unknown !== undefined) throw unknownName('fault', unknown, known);
+}
+
+/** Reconstructs the plan of a run from before plans were stored, using `test.json`, its verdict and its history. */
+function planOfOlderRun({ test, results, history }: RunData): RunPlan {
+  const { clew, system, modules, mutant, workload, cluster, nodes, concurrency, seed, settings } = test;
+  const { rate, mix = {}, timeLimitS, faults, schedule, faultModules, failFast, consistency } = test;
+  const [failure] = Object.entries(results?.checkers ?? {})
+    .filter(([, { valid }]) => valid === false)
+    .map((each) => failureOf(...each));
+  const last = results?.checkers['interrupted'] && history.findLast(({ type }) => type === 'invoke');
+  const drawn = { kind: 'drawn', rate, mix, timeLimitS, asked: faults, schedule, lasting: [] } as const;
+  return {
+    format: 'clew-schedule',
+    version: 1,
+    clew,
+    system,
+    mutant,
+    workload,
+    nodes,
+    concurrency,
+    seed,
+    settings,
+    // Records without a world predate the plain world, so theirs was drawn.
+    simulator: cluster === 'sim' ? measurable(knobsOf(test.world?.kind ?? 'drawn', seed)) : {},
+    progress: null,
+    course: {
+      ...drawn,
+      ...omitUndefined({
+        lastCallMs: last && last.time / 1e6,
+        faultModules: faultModules && Object.values(faultModules),
+      }),
+    },
+    ...omitUndefined({ modules, failFast, consistency, cluster: cluster === 'sim' ? undefined : cluster }),
+    ...omitUndefined({ found: failure && { failure: classOf(failure), reason: failure.reason } }),
+  };
+}

@@ -1,0 +1,28 @@
+/** Decides what a failed check of replication means for a system: a violation, a warning, or nothing. */
+
+import type { Verdict } from '../../../checkers/verdict.ts';
+import type { Claim, SystemFace } from '../../../systems/protocol.ts';
+
+type Claimant = Pick<SystemFace, 'claims'>;
+
+export const isClaimed = ({ claims }: Claimant, claim: Claim): boolean => claims?.includes(claim) === true;
+
+/** A definition that lists its claims has left the others out on purpose. */
+export const isChecked = (system: Claimant, claim: Claim): boolean =>
+  system.claims === undefined || isClaimed(system, claim);
+
+/** The verdict of a check that has found `problem`, a clause: a violation if the system makes the claim, else a warning. */
+export function failedClaim(
+  system: Claimant,
+  claim: Claim,
+  problem: string,
+  details: Pick<Verdict, 'subclass' | 'atMs' | 'stuckNodes'> = {},
+): Verdict {
+  if (isClaimed(system, claim)) return { valid: false, reason: problem, ...details };
+  return {
+    valid: true,
+    summary: 'It did not hold, but the definition does not claim it.',
+    checks: [{ kind: 'claim', name: claim, isRequired: false, status: 'failed', reason: problem }],
+    warning: `${problem}. "claims: ['${claim}']" in the definition makes this a violation, and "claims: []" hides it.`,
+  };
+}

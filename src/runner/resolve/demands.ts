@@ -1,0 +1,74 @@
+/** Selects the checkers and the consistency model for a run, in addition to the checkers of every run. */
+
+import { modelFor, type SpectrumModel, spectrumModelNamed, spectrumNames } from '../../../checkers/spectrum/lattice.ts';
+import type { Checker, LesserPromise } from '../../../checkers/verdict.ts';
+import type { SystemFace } from '../../../systems/protocol.ts';
+import { isServerSystem } from '../../../systems/server.ts';
+import type { TestRunner } from '../../cluster/cluster.ts';
+import { unknownName } from '../../core/errors.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import type { Workload } from '../../workloads/workload.ts';
+
+export interface Demands {
+  /** The workload's checkers that the system must pass. */
+  readonly checkers: readonly Checker[];
+  /** The consistency model that must hold in addition; null if there is none. */
+  readonly atLeast: SpectrumModel | null;
+  readonly isPlaced: boolean;
+  /** The guaranteed or requested model is weaker than linearizability. */
+  readonly isLess: boolean;
+  /** All server nodes must eventually agree. */
+  readonly isConvergence: boolean;
+  /** The time within which servers converge, if they declare it, and whether there is only one node. */
+  readonly settling: { readonly settlesWithinS?: number; readonly isSingleNode?: boolean };
+  /** How long each checker may take. */
+  readonly budgetMs: number;
+}
+
+/**
+ * Servers, and protocols that declare a consistency model, must satisfy that model or the one requested instead. Other
+ * protocols must also pass all checkers of the workload. Throws a UsageError for an unknown model.
+ */
+export function demandsOf(
+  { consistency, settings, nodes }: Pick<RunPlan, 'consistency' | 'settings'> & Partial<Pick<RunPlan, 'nodes'>>,
+  { system, workload }: { readonly system: SystemFace; readonly workload: Workload },
+  budgetMs: number,
+  tests?: TestRunner,
+): Demands {
+  const asked = consistency?.atLeast ?? null;
+  const atLeast = asked === null ? promisedBy(system, workload, settings) : modelNamed(asked);
+  const isServer = isServerSystem(system);
+  const isOwn = isServer || system.consistency !== undefined;
+  const isLess = isOwn && atLeast !== null && modelFor(atLeast, 'operations') !== 'linearizable';
+  const all = workload.checkers(budgetMs, tests);
+  const checkers = isLess ? checkersOfLess(all, { mayLose: system.mayLose ?? false }) : all;
+  const isConvergence = isServer && atLeast === 'convergence';
+  const settling = isServer
+    ? omitUndefined({ settlesWithinS: system.settlesWithinS, isSingleNode: nodes?.length === 1 })
+    : {};
+  const isPlaced = consistency !== undefined || atLeast !== null;
+  return { checkers, atLeast, isPlaced, isLess, isConvergence, settling, budgetMs };
+}
+
+/** The checkers that apply to a system that guarantees less than linearizability. */
+export const checkersOfLess = (all: readonly Checker[], promise: LesserPromise): readonly Checker[] =>
+  all.flatMap((checker) => checker.ofLess?.(promise) ?? (checker.holdsIf === undefined ? checker : []));
+
+export function modelNamed(name: string): SpectrumModel {
+  const model = spectrumModelNamed(name);
+  if (model === null) throw unknownName('model of consistency', name, spectrumNames);
+  return model;
+}
+
+/**
+ * The model that the system guarantees, if it is weaker than linearizability or strict serializability; otherwise null.
+ */
+export function promisedBy(
+  { consistency = 'linearizable' }: SystemFace,
+  workload: Workload,
+  settings: RunPlan['settings'] = {},
+): SpectrumModel | null {
+  const model = modelNamed(typeof consistency === 'string' ? consistency : consistency(workload.name, settings));
+  return modelFor(model, 'operations') === 'linearizable' ? null : model;
+}

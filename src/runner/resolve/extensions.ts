@@ -1,0 +1,443 @@
+/** Loads and validates the systems, workloads and faults that users name, by bundled name or by module path. */
+
+import { existsSync, readdirSync } from 'node:fs';
+import { access, readFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Checker } from '../../../checkers/verdict.ts';
+import type { FaultKind } from '../../../nemesis/fault.ts';
+import { atHost } from '../../../nemesis/selection/host.ts';
+import { atRole } from '../../../nemesis/selection/role.ts';
+import { inShape, shapeNames } from '../../../nemesis/selection/shape.ts';
+import { bundledFault, faultKindsOf, sparing, survivedFaults, type FaultBearer } from '../../../nemesis/index.ts';
+import { membershipRequests } from '../../../nemesis/faults/membership.ts';
+import { SettingError } from '../../../systems/parts/settings.ts';
+import type { Mutant, Settings, System, SystemFace } from '../../../systems/protocol.ts';
+import { definedIn } from '../../../systems/define.ts';
+import { roleOf, rolesOf } from '../../../systems/roles.ts';
+import {
+  isServerSystem,
+  runsGo,
+  neededBy,
+  serviceOf,
+  settingsHere,
+  type ServerSystem,
+} from '../../../systems/server.ts';
+import { normalize, type Definition } from '../../../systems/definition.ts';
+import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
+import { unknownName, UsageError } from '../../core/errors.ts';
+import { onceEach } from '../../core/memoize.ts';
+import { isObject } from '../../core/json.ts';
+import { modulePath } from '../../core/package.ts';
+import type { CampaignAsked } from '../../store/campaign.ts';
+import { extensionsOf, type RunPlan } from '../../store/plan.ts';
+import { workloadOf, workloads } from '../../workloads/index.ts';
+import type { Workload } from '../../workloads/workload.ts';
+import { checkDefinition } from './definition.ts';
+import { exportsOf, isExported } from './exports.ts';
+import { importModule } from './load-module.ts';
+import { isModulePath } from './modules.ts';
+import { clewCommand } from '../../core/shell.ts';
+import { isComposeFile } from '../../../systems/test-suite.ts';
+
+type Part = 'text' | 'function' | 'list' | 'object';
+type NeededBy<T> = { [Name in keyof T]-?: object extends Pick<T, Name> ? never : Name }[keyof T];
+
+type Parts<T = object> = Readonly<Record<NeededBy<T>, Part>>;
+
+const labelled = { name: 'text', description: 'text' } as const;
+const offered = { ...labelled, workloads: 'list', survives: 'list' } as const;
+
+/**
+ * The required fields of a module's export. They are checked at run time, since the compiler never sees these modules.
+ */
+const systemParts: Parts<System> = { ...offered, create: 'function', mutants: 'list' };
+const serverParts: Parts<ServerSystem> = { ...offered, client: 'function' };
+const workloadParts: Parts<Workload> = {
+  ...labelled,
+  generator: 'function',
+  finalGenerator: 'function',
+  open: 'function',
+  promise: 'object',
+  checkers: 'function',
+};
+const faultParts: Parts<FaultKind> = {
+  ...labelled,
+  colour: 'text',
+  needs: 'list',
+  shapes: 'function',
+  draw: 'function',
+  apply: 'function',
+};
+const checkerParts: Parts<Checker> = { name: 'text', check: 'function' };
+
+function partOf(value: unknown): Part | null {
+  if (Array.isArray(value)) return 'list';
+  if (typeof value === 'object') return value === null ? null : 'object';
+  return typeof value === 'string' ? 'text' : typeof value === 'function' ? 'function' : null;
+}
+
+/** Throws a UsageError unless `value` has all `parts`. */
+function checkParts(what: string, value: unknown, parts: Readonly<Record<string, Part>>): void {
+  const found = (partOf(value) === 'object' ? value : {}) as Readonly<Record<string, unknown>>;
+  const missing = Object.entries(parts).filter(([name, part]) => partOf(found[name]) !== part);
+  if (missing.length === 0) return;
+  throw new UsageError(`${what} needs ${missing.map(([name, part]) => `"${name}" (${part})`).join(', ')}`);
+}
+
+/** The absolute path of a module. Throws a UsageError if it does not exist. */
+async function moduleAt(path: string, name: string): Promise<string> {
+  const module = resolve(path);
+  await access(module).catch(() => {
+    throw new UsageError(`no such ${name} file: ${module}`);
+  });
+  return module;
+}
+
+/** The export `name` of the module at `path`. Throws a UsageError if it is missing or has the wrong shape. */
+async function exportOf(
+  path: string,
+  name: 'system' | 'workload' | 'fault',
+  parts: Readonly<Record<string, Part>>,
+): Promise<{ readonly module: string; readonly value: unknown }> {
+  const module = await moduleAt(path, name);
+  // Check before importing: a service's own entry point would start the service.
+  if ((await isExported(module, name)) === false) throw await notExported(module, name);
+  const value = (await importModule(module))[name];
+  if (value === undefined) throw await notExported(module, name);
+  checkParts(`the ${name} that ${module} exports`, value, parts);
+  return { module, value };
+}
+
+/** Says what a module exports instead, and how to get what is missing. */
+async function notExported(module: string, name: 'system' | 'workload' | 'fault'): Promise<UsageError> {
+  const text = await readFile(module, 'utf8');
+  const exported = await exportsOf(text);
+  const others = (typeof exported === 'string' ? [] : exported).join(', ') || 'nothing';
+  const what = `${module} does not export "${name}" (it exports ${others})`;
+  if (name !== 'system') return new UsageError(what);
+  if (/\bdefineSystem\s*\(/.test(text))
+    return new UsageError(`${what}: write "export const system = defineSystem({ … })"`);
+  return new UsageError(
+    `${what}, and was not run. A service needs a separate definition that says how to start and call it: ` +
+      `"${clewCommand()} init --service my-tests" makes a project with one`,
+  );
+}
+
+/** A system, and the path of the module that exports it. */
+export interface LoadedSystem<Kind extends SystemFace = System & Definition> {
+  readonly system: Kind;
+  readonly module: string;
+}
+
+/** Each run loads its system, and what runs share, such as migrations, is kept by the identity of that object. */
+const normalizedServers = onceEach((system: ServerSystem) => normalize(system));
+
+/** A bundled protocol or server by name, or one from a module of the user's. */
+export async function loadAnySystem(argument: string): Promise<LoadedSystem<Definition>> {
+  if (isComposeFile(argument)) {
+    const module = await moduleAt(argument, 'compose');
+    const { definitionOfFile } = await import('../../cluster/servers/compose/definition.ts');
+    return { module, system: await definitionOfFile(module) };
+  }
+  if (isModulePath(argument)) {
+    const { module, value } = await exportOf(argument, 'system', {});
+    const system = value as System | ServerSystem;
+    // A definition that lacks "client" does not look like a server yet.
+    const isServer = isObject(value) && (isServerSystem(system) || definedIn in value);
+    if (isServer) checkDefinition(module, value);
+    checkParts(`the system that ${module} exports`, system, isServer ? serverParts : systemParts);
+    if (!isServerSystem(system)) return { module, system: normalize(system) };
+    if (system.compose === undefined) return { module, system: normalizedServers(system) };
+    const { withProject } = await import('../../cluster/servers/compose/definition.ts');
+    return { module, system: await withProject(system, system.compose, module) };
+  }
+  const module = protocolModule(argument);
+  if (module !== null) {
+    const { system } = (await import(pathToFileURL(module).href)) as { readonly system: System };
+    // Some file systems ignore case.
+    if (system.name === argument) return { system: normalize(system), module };
+  }
+  const { servers, systems } = await import('../../../systems/index.ts');
+  const system = normalize(named('system', argument, [...systems, ...servers]));
+  return { system, module: modulePath(import.meta.url, `../../../systems/servers/${system.name}`) };
+}
+
+const protocolModules = new Map<string, string | null>();
+
+/** The module of a bundled protocol, found by its folder: the index of all systems would load hundreds of files. */
+function protocolModule(name: string): string | null {
+  const known = protocolModules.get(name);
+  if (known !== undefined) return known;
+  const chapters = /^[a-z0-9-]+$/.test(name)
+    ? readdirSync(dirname(modulePath(import.meta.url, '../../../systems/index')))
+    : [];
+  const modules = chapters.map((chapter) => modulePath(import.meta.url, `../../../systems/${chapter}/${name}/system`));
+  const module = modules.find((one) => existsSync(one)) ?? null;
+  protocolModules.set(name, module);
+  return module;
+}
+
+/** Like `loadAnySystem`, for features that need a protocol. Throws a UsageError for a server. */
+export async function loadSystem(argument: string): Promise<LoadedSystem> {
+  const { system, module } = await loadAnySystem(argument);
+  if (system.systemKind === 'protocol') return { system, module };
+  throw new UsageError(`${system.name} runs servers, but only protocols are supported here`);
+}
+
+/** Loads a system for simulation, with `settings` applied. It builds no program. Throws a UsageError for a server that can't be simulated. */
+export async function loadSimulated(argument: string, settings: Settings = {}) {
+  const { system, module } = await loadAnySystem(argument);
+  if (system.systemKind === 'servers') {
+    const { checkPlatform, loadNeeds, scriptsOf } = await import('../../sim/programs/scripts.ts');
+    const { whyNotSimulated } = await import('../../sim/programs/kinds.ts');
+    checkPlatform();
+    const why = whyNotSimulated(system, module, settings);
+    if (why !== null)
+      throw new UsageError(`${system.name} can't be simulated: ${why}; the command test starts real processes`);
+    const scripts = scriptsOf(system, module, settings);
+    if (scripts.length > 0 && !scripts.some(existsSync))
+      throw new UsageError(
+        `${system.name} runs ${scripts[0] ?? ''}, and there is no such file: see "run" in ${module}`,
+      );
+    await loadNeeds(system, settingsHere(system, settings));
+  }
+  return { system: systemUnder(system, settings), module };
+}
+
+/** The absolute path of a system's module, which need not load. */
+export async function systemModule(argument: string): Promise<string> {
+  return isModulePath(argument) ? moduleAt(argument, 'system') : (await loadAnySystem(argument)).module;
+}
+
+const unknownWorkload = (name: string): UsageError =>
+  unknownName(
+    'workload',
+    name,
+    workloads.map((one) => one.name),
+  );
+
+/** Refuses a bundled workload that relies on requests or timing which only protocols have. */
+function forServer(workload: Workload, system: ServerSystem): Workload {
+  if (workload.needs !== undefined || !workloads.includes(workload)) return workload;
+  const possible = workloads.filter(({ needs }) => needs !== undefined).map(({ name }) => name);
+  throw new UsageError(
+    `the workload ${workload.name} is for protocols, and ${system.name} runs servers: choose one of ${possible.join(', ')}`,
+  );
+}
+
+/** Loads a bundled workload, which `system` must support, or a user's module, which is assumed to fit. */
+export async function loadWorkload(argument: string, system: SystemFace): Promise<Workload> {
+  if (isModulePath(argument)) {
+    const { module, value } = await exportOf(argument, 'workload', workloadParts);
+    const workload = value as Workload;
+    for (const checker of workload.checkers(0)) {
+      checkParts(`a checker of the workload that ${module} exports`, checker, checkerParts);
+    }
+    return workload;
+  }
+  if (system.workloads.includes(argument)) {
+    const served = workloadOf(system, argument);
+    if (served !== undefined) return isServerSystem(system) ? forServer(served, system) : served;
+    const [, near] = /did you mean ("[^"]+")/.exec(unknownWorkload(argument).message) ?? [];
+    const typo = near === undefined ? '' : `; or did you mean ${near}?`;
+    throw new UsageError(
+      `the workload ${argument} of ${system.name} does not come with Clew: name its module, as in --workload ./${argument}.ts${typo}`,
+    );
+  }
+  named('workload', argument, workloads);
+  throw new UsageError(`${system.name} has no workload ${argument} (it has: ${system.workloads.join(', ')})`);
+}
+
+function named<T extends { readonly name: string }>(what: string, name: string, known: readonly T[]): T {
+  const names = known.map((one) => one.name);
+  const found = known[names.indexOf(name)];
+  if (found === undefined) throw unknownName(what, name, names);
+  return found;
+}
+
+type Naming = Pick<CampaignAsked, 'system' | 'mutant' | 'workload'> & Partial<Pick<CampaignAsked, 'settings'>>;
+
+/**
+ * Loads the system with its settings applied, the mutant, and the workload. The default workload is the mutant's, or
+ * the system's first.
+ */
+export async function loadSubject(asked: Naming & { readonly hints?: boolean }) {
+  const { system: loaded, module } = await loadAnySystem(asked.system);
+  const system = systemUnder(loaded, asked.settings ?? {});
+  const planted = asked.mutant === null ? null : named(`mutant of ${system.name}`, asked.mutant, system.mutants);
+  if (planted === null && asked.hints === false) throw new UsageError('--no-hints has no effect without --mutant');
+  const mutant = planted !== null && asked.hints === false ? withoutHints(planted) : planted;
+  const workloadArgument = asked.workload ?? mutant?.workload ?? system.workloads[0];
+  if (workloadArgument === undefined)
+    throw new UsageError(`${system.name} names no workload: choose one by --workload`);
+  return { system, module, mutant, workload: await loadWorkload(workloadArgument, system), workloadArgument };
+}
+
+function withoutHints(mutant: Mutant): Mutant {
+  const { workload: _workload, world: _world, variations: _variations, ...rest } = mutant;
+  return { ...rest, faults: [] };
+}
+
+/** Throws a UsageError for a setting that the definition does not list. Stored plans may have such settings, and are not checked. */
+export function checkSettingNames(system: Definition, settings: Settings = {}): void {
+  if (system.settingNames === undefined) return;
+  // A needed server is chosen by a setting of its name, such as `postgres`.
+  const ofNeeds = Object.keys(settingsHere(system, {}));
+  const known = [
+    ...system.settingNames,
+    ...Object.keys(system.variations),
+    ...ofNeeds,
+    ...(system.mayLose === undefined ? [] : ['mayLose']),
+  ];
+  const unknown = Object.keys(settings).find((name) => !known.includes(name));
+  if (unknown !== undefined) throw unknownName('setting', unknown, known);
+}
+
+/** Applies `settings` to the system. Throws a UsageError for an invalid setting. */
+export function systemUnder(system: Definition, settings: Settings): Definition {
+  if (system.systemKind === 'servers') {
+    const isGo = runsGo(system, settings);
+    if (isGo !== (system.runsGo ?? runsGo(system)))
+      return systemUnder(Object.assign(normalize(system), { runsGo: isGo }), settings);
+  }
+  // Makes the lost updates of a server violations, so that a campaign finds and shrinks them.
+  if (system.mayLose === true && settings['mayLose'] === false) return { ...system, mayLose: false };
+  try {
+    return system.systemKind === 'protocol' && system.under !== undefined ? normalize(system.under(settings)) : system;
+  } catch (thrown) {
+    throw thrown instanceof SettingError ? new UsageError(thrown.message) : thrown;
+  }
+}
+
+type Bearer = SystemFace & FaultBearer;
+
+/** Restricts a fault to the role or host or, if there is none of that name, the shape. */
+function restricted(kind: FaultKind, target: string, system: SystemFace): FaultKind {
+  const roles = Object.keys(rolesOf(system));
+  if (roles.includes(target)) return atRole(kind, target, (node) => roleOf(system, node) === target);
+  if (roleOf(system, target) !== undefined) return atHost(kind, target);
+  const services =
+    roles.length > 0
+      ? roles.flatMap((role) => [role, `${role}1`])
+      : isServerSystem(system)
+        ? system.compose?.nodes
+        : undefined;
+  const needed = neededBy(system);
+  if (needed.includes(target) || (services?.includes(target) ?? /^n\d+$/.test(target))) return atHost(kind, target);
+  const isReplica = (node: string): boolean => serviceOf(node) === target;
+  if (services !== undefined && [...services, ...needed].some(isReplica)) return atRole(kind, target, isReplica);
+  const shaped = inShape(kind, target);
+  if (shaped !== null) return shaped;
+  const known = [...(services ?? ['n1', 'n2', '…']), ...needed, ...shapeNames(kind)];
+  throw new UsageError(`${kind.name}:${target} names an ${unknownName('host or shape', target, known).message}`);
+}
+
+/** Loads a bundled fault, adapted to the system, or a user's module. `kill:redis` targets one host, and `kill:all` has one shape. */
+async function loadFault(argument: string, system: Bearer): Promise<FaultKind> {
+  const [, name = '', target] = (isModulePath(argument) ? null : /^(.*):(.*)$/.exec(argument)) ?? [];
+  const [, before = '', role = ''] = /^(.*):(.*)$/.exec(name) ?? [];
+  // A shape is chosen among those of the whole cluster, so it is applied before the role.
+  if (target !== undefined && Object.hasOwn(rolesOf(system), role) && !Object.hasOwn(rolesOf(system), target))
+    return { ...(await loadFault(`${before}:${target}:${role}`, system)), name: argument };
+  if (target !== undefined) return restricted(await loadFault(name, system), target, system);
+  const others = ['all', 'none'];
+  const bundled = faultKindsOf(system);
+  if (argument === 'byzantine' && system.traitors === undefined) {
+    throw new UsageError(
+      `${system.name} defines no Byzantine behaviours ("traitors"), which the fault byzantine needs: it is for systems such as pbft`,
+    );
+  }
+  if (argument === 'membership' && membershipRequests(system) === undefined) {
+    throw new UsageError(
+      isServerSystem(system)
+        ? `the fault membership needs "join" and "leave" in the definition of ${system.name}: how to add a node to its cluster, and how to remove one`
+        : `the members of ${system.name} can't change, so it does not support the fault membership, which is for systems such as raft`,
+    );
+  }
+  if (argument === 'damage' && (system.damage ?? system.badDisk) === undefined) {
+    throw new UsageError(
+      isServerSystem(system)
+        ? `the fault damage needs to know what ${system.name} survives: add "badDisk: { survives: ['corruption'] }" to its definition`
+        : 'the fault damage is for the files of servers; the fault disk damages the records of a protocol',
+    );
+  }
+  if (argument === 'upgrade' && !bundled.some(({ name }) => name === argument))
+    throw new UsageError(
+      `the fault upgrade needs "upgrade" in the definition of a server, and ${system.name} has none`,
+    );
+  if (argument === 'stall' && !bundled.some(({ name }) => name === argument))
+    throw new UsageError(`the fault stall is for programs that start with "go run", and ${system.name} has none`);
+  if (!isModulePath(argument)) return bundledFault(argument, bundled, others);
+  const { module, value } = await exportOf(argument, 'fault', faultParts);
+  const fault = value as FaultKind;
+  if (!/^[a-z][a-z0-9-]*$/.test(fault.name)) {
+    throw new UsageError(
+      `the fault in ${module} has the name ${JSON.stringify(fault.name)}; use lowercase letters, digits and hyphens`,
+    );
+  }
+  if (others.includes(fault.name) || bundled.some(({ name }) => name === fault.name)) {
+    throw new UsageError(`the fault in ${module} has the name ${fault.name}, which is taken: give it another one`);
+  }
+  return sparing(fault, system);
+}
+
+/** The chosen faults, and the module path of each that is not bundled. */
+export interface ChosenFaults {
+  readonly kinds: readonly FaultKind[];
+  readonly modules: Readonly<Record<string, string>>;
+}
+
+/** Loads faults by their names and paths. `['all']`: every fault that the system survives, with this workload. `['none']`: none. */
+export async function chooseFaults(
+  asked: readonly string[],
+  system: Bearer,
+  workload?: Workload,
+): Promise<ChosenFaults> {
+  if (asked.length === 1 && asked[0] === 'all') return { kinds: survivedFaults(system, workload), modules: {} };
+  if (asked.length === 1 && asked[0] === 'none') return { kinds: [], modules: {} };
+  const loaded = await Promise.all(
+    [...new Set(asked)].map(async (argument) => ({ argument, kind: await loadFault(argument, system) })),
+  );
+  const twice = loaded.find(({ kind }, i) => loaded.findIndex((other) => other.kind.name === kind.name) < i);
+  if (twice !== undefined) throw new UsageError(`two of the faults have the name ${twice.kind.name}`);
+  const byPath = loaded.filter(({ argument }) => isModulePath(argument));
+  return {
+    kinds: loaded.map(({ kind }) => kind),
+    modules: Object.fromEntries(byPath.map(({ argument, kind }) => [kind.name, argument])),
+  };
+}
+
+/** The system under test, workload and faults of a plan, loaded. */
+export interface Subject {
+  readonly system: Definition;
+  /** The module from which nodes load the system. Simulated protocols do not need it. */
+  readonly module?: string;
+  readonly workload: Workload;
+  /** All fault kinds that the plan's schedule may have. */
+  readonly faults: readonly FaultKind[];
+  /** The module path of each fault that is not bundled. */
+  readonly faultModules?: Readonly<Record<string, string>>;
+  /** The hosts of a cluster on other machines. They are no part of the plan, which may come from anybody. */
+  readonly hosts?: NamedHosts | undefined;
+}
+
+/** A UsageError where there is no such system, mutant, workload or fault. */
+export async function subjectOf(plan: RunPlan) {
+  const { system, module, workload } = await loadSubject(plan);
+  // Faults for a single host are loaded only for the runs that schedule them.
+  const scheduled = plan.course.kind === 'drawn' ? plan.course.schedule.map(({ kind }) => kind) : [];
+  const atHosts = scheduled.filter((kind) => kind.includes(':'));
+  const { kinds, modules } = await chooseFaults([...extensionsOf(plan).faults, ...atHosts], system);
+  return judgedBy(plan, {
+    system,
+    module,
+    workload,
+    faults: [...faultKindsOf(system), ...kinds],
+    faultModules: modules,
+  } satisfies Subject);
+}
+
+/** Removes the system's invariants if the plan turns them off. */
+export const judgedBy = <Judged extends Subject>({ without }: Pick<RunPlan, 'without'>, subject: Judged): Judged =>
+  without?.includes('invariants') !== true ? subject : { ...subject, system: { ...subject.system, invariants: [] } };

@@ -1,0 +1,81 @@
+/** The clusters on other machines, `ssh` and `existing`. Their hosts come only from the user, never from a stored run. */
+
+import { definitionsOf } from '../../../systems/roles.ts';
+import type { Definition } from '../../../systems/definition.ts';
+import {
+  existingCluster,
+  sshCluster,
+  type Cluster,
+  type ClusterKind,
+  type ClusterOptions,
+} from '../../cluster/cluster.ts';
+import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
+import { UsageError } from '../../core/errors.ts';
+import type { Subject } from './extensions.ts';
+
+export const isRemote = (kind: ClusterKind | 'auto' | undefined): boolean =>
+  kind === sshCluster || kind === existingCluster;
+
+/** Checks that `--hosts` and `--ssh-config` fit the cluster. Undefined for a cluster on this machine. */
+export function namedHosts(
+  kind: ClusterKind | 'auto',
+  { hosts = [], sshConfig }: Partial<NamedHosts>,
+): NamedHosts | undefined {
+  if (sshConfig !== undefined && kind !== sshCluster) throw new UsageError('--ssh-config goes with --cluster ssh');
+  if (!isRemote(kind)) {
+    if (hosts.length === 0) return undefined;
+    throw new UsageError('--hosts goes with --cluster ssh or --cluster existing');
+  }
+  if (hosts.length === 0)
+    throw new UsageError(`the cluster ${kind} needs --hosts: Clew connects only to hosts that you name`);
+  return { hosts, ...(sshConfig === undefined ? {} : { sshConfig }) };
+}
+
+/** Why the system can't be tested on this cluster; null if it can. */
+function whyNot(system: Definition, kind: ClusterKind): string | null {
+  if (system.systemKind === 'protocol') return kind === sshCluster ? null : 'it is a protocol, which Clew has to start';
+  if (system.needs !== undefined) return 'the servers in its "needs" run only on this machine';
+  const definitions = definitionsOf(system);
+  if (definitions.some(({ ready, port }) => ready === undefined && port === undefined))
+    return 'it needs "ready" or "port"';
+  if (kind === existingCluster)
+    return typeof system.reset === 'function'
+      ? null
+      : 'it needs "reset", a function that removes what earlier runs have written';
+  if (system.promises !== undefined || system.isCarried === true) return 'its programs are files of this machine';
+  const hasPrograms = definitions.every(
+    ({ run, upgrade }) => run !== undefined && (upgrade ?? { run }).run !== undefined,
+  );
+  return hasPrograms && system.compose === undefined ? null : 'it needs "run", since containers do not run over SSH';
+}
+
+/** Throws a UsageError that says why the system can't be tested on this cluster. */
+export function checkRemote(system: Definition, kind: ClusterKind): void {
+  const why = whyNot(system, kind);
+  if (why !== null) throw new UsageError(`${system.name} can't be tested with --cluster ${kind}: ${why}`);
+}
+
+/** For `ssh` it logs in to the hosts, to find out what they can do. Nothing is started. */
+export async function remoteCluster(
+  kind: ClusterKind,
+  options: ClusterOptions<Subject['system']>,
+  hosts: NamedHosts | undefined,
+): Promise<Cluster> {
+  const named = namedHosts(kind, hosts ?? {}) as NamedHosts;
+  const { deployment } = options;
+  const { system } = deployment;
+  const ssh = async () => (await import('../../cluster/ssh/platform.ts')).sshPlatform(options, named);
+  if (system.systemKind === 'servers') {
+    const own = { ...options, deployment: { ...deployment, system } };
+    const { serverCluster } = await import('../../cluster/servers/cluster.ts');
+    return serverCluster(
+      own,
+      kind === sshCluster ? await ssh() : (await import('../../cluster/ssh/existing.ts')).existingPlatform(own, named),
+    );
+  }
+  const [{ machineCluster }, { protocolHosts }] = await Promise.all([
+    import('../../cluster/machines/cluster.ts'),
+    import('../../cluster/machines/protocol-hosts.ts'),
+  ]);
+  return machineCluster(options, await ssh(), protocolHosts({ ...options, deployment: { ...deployment, system } }));
+}

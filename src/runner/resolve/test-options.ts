@@ -1,0 +1,433 @@
+/**
+ * The options of `clew test`, a row each. A row has the flag, says how the option enters a run's plan, and how it appears in the command
+ * that repeats the run. `resolve-test.ts` makes the plan.
+ */
+
+import type { FaultKind } from '../../../nemesis/fault.ts';
+import type { Json, Mutant, SystemFace } from '../../../systems/protocol.ts';
+import { askedCount } from '../../../systems/roles.ts';
+import type { ClusterKind } from '../../cluster/cluster.ts';
+import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
+import { worldKinds, type WorldKind } from '../../sim/engine/draw-knobs.ts';
+import { unknownName, UsageError } from '../../core/errors.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { count } from '../../history/format.ts';
+import { machinesOf, type DrawnCourse, type Omission, type RunPlan } from '../../store/plan.ts';
+import { planLimits } from '../../store/read-plan.ts';
+import type { Acceptance } from '../../store/acceptance.ts';
+import type { Workload, WorkloadMix } from '../../workloads/workload.ts';
+import { withoutConfig } from './config-file.ts';
+import { modelNamed } from './demands.ts';
+import { clewCommand, quote, settingArg } from '../../core/shell.ts';
+
+export const randomSeed = (): number => Math.floor(Math.random() * 2 ** 32);
+
+/** The options of `runTest`. Everything but the system has a default. */
+export interface TestOptions {
+  /** The name of a bundled system, or the path of a module that exports `system`. */
+  readonly system: string;
+  /** The name of a workload that the system serves, or the path of a module that exports `workload`. */
+  readonly workload?: string;
+  /**
+   * Names of bundled faults, paths of modules that export `fault`, `['all']` or `['none']`. The default is all, for a
+   * mutant those that it needs.
+   */
+  readonly faults?: readonly string[];
+  /** Injects timed faults, this many seconds apart on average. Absent: the faults of a cluster react to it. */
+  readonly faultIntervalS?: number;
+  readonly cluster?: ClusterKind | 'auto';
+  /** For the clusters `ssh` and `existing`: a host for each node. */
+  readonly hosts?: readonly string[];
+  /** The configuration file of `ssh`, in place of the user's own. */
+  readonly sshConfig?: string;
+  /** For simulated runs. The default is a plain world, for a mutant the one that it needs. */
+  readonly world?: WorldKind;
+  readonly nodes?: number;
+  /** A number of client threads, or `'3n'` for three per node. */
+  readonly concurrency?: number | string;
+  /** Operations per second over all clients; 0 is as fast as they can. */
+  readonly rate?: number;
+  /** How the workload mixes its operations. */
+  readonly mix?: WorkloadMix;
+  readonly timeLimitS?: number;
+  readonly seed?: number;
+  readonly mutant?: string;
+  /** False: a mutant does not choose the workload, faults, world or settings that expose it. */
+  readonly hints?: boolean;
+  readonly runs?: number;
+  readonly failFast?: boolean;
+  /** Known failures, as in `clew.config.ts`. They are reported, but do not make the result invalid. */
+  readonly accept?: readonly Acceptance[] | undefined;
+  /** Sends each line that a node prints to the observer. */
+  readonly logs?: boolean;
+  /** How many MB of log files and data an invalid run keeps of its real servers; 0 keeps none. */
+  readonly keepFilesMb?: number;
+  /** Records the packets of a real cluster in `packets.pcap`. */
+  readonly capture?: boolean;
+  /** `invariants`: check only the client history. Real nodes of a protocol then record no inputs. */
+  readonly without?: Omission;
+  readonly storeDirectory?: string;
+  /** Also finds the consistency models that the history satisfies, as `--consistency spectrum` does. */
+  readonly consistency?: boolean;
+  /** The model of consistency that must hold. */
+  readonly atLeast?: string;
+  /** Overrides the protocol's own settings. */
+  readonly settings?: Readonly<Record<string, Json>>;
+}
+
+export const defaults = {
+  nodes: 5,
+  concurrency: '2n',
+  rate: 100,
+  timeLimitS: 50,
+  faultIntervalS: 4,
+  runs: 1,
+  keepFilesMb: 1000,
+  storeDirectory: 'store',
+} as const;
+
+/** The default number of nodes for `system`. */
+export const defaultNodes = ({ sizes }: SystemFace): number => sizes?.[0] ?? defaults.nodes;
+
+const survived = {
+  traitors: 'no Byzantine node',
+  damage: 'no damaged disk',
+  progress: 'no node that is down',
+} as const;
+
+/** A warning if the system tolerates fewer kinds of fault with `nodes` than with its default size; otherwise null. */
+export function tooFewNodes(system: SystemFace, nodes: number): string | null {
+  const { name, budget, sizes = [1] } = system;
+  const survives = (what: keyof typeof survived, size: number): boolean => (budget?.[what]?.(size) ?? 0) > 0;
+  const most = defaultNodes(system);
+  const all = nodes < most ? (['traitors', 'damage', 'progress'] as const) : [];
+  const lost = all.filter((kind) => survives(kind, most) && !survives(kind, nodes));
+  if (lost.length > 0) {
+    let enough = nodes + 1;
+    while (!lost.every((kind) => survives(kind, enough))) enough++;
+    const what = lost.map((kind) => survived[kind]).join(', ');
+    return `with ${count(nodes, 'node')}, ${name} survives ${what}: that takes ${enough}`;
+  }
+  const least = Math.min(...sizes);
+  return nodes < least ? `${name} is meant for ${least} nodes or more, and has ${nodes}` : null;
+}
+
+const limits = { ...planLimits, runs: 1_000_000 } as const;
+
+/** Returns `value`. Throws a UsageError unless it is from `low` to `high`. */
+export function within(what: string, value: number, low: number, high: number, whole: boolean): number {
+  if (Number.isFinite(value) && value >= low && value <= high && (!whole || Number.isInteger(value))) return value;
+  throw new UsageError(`${what} must be a ${whole ? 'whole ' : ''}number from ${low} to ${high}, not ${value}`);
+}
+
+export function concurrencyOf(asked: number | string, nodes: number): number {
+  const match = /^(\d+)(n?)$/.exec(String(asked));
+  if (match === null) throw new UsageError(`concurrency must be a number or a number per node like 2n, not ${asked}`);
+  return within('concurrency', Number(match[1]) * (match[2] === 'n' ? nodes : 1), 1, limits.concurrency, true);
+}
+
+function mixOf({ name, mixes = [] }: Workload, asked: WorkloadMix = {}): WorkloadMix {
+  for (const [what, value] of Object.entries(asked)) {
+    if (!mixes.some((known) => known === what)) {
+      if (mixes.length === 0) throw new UsageError(`the workload ${name} does not support --mix`);
+      throw unknownName(`part of the mix of ${name}`, what, mixes);
+    }
+    const isShare = what === 'reads' || what === 'readers' || what === 'unusual';
+    within(what, value as number, isShare ? 0 : 1, isShare ? 1 : limits.mix, !isShare && what !== 'keySkew');
+  }
+  const { transactionLength = Infinity, transactionLengthMin = 1 } = asked;
+  if (transactionLengthMin > transactionLength) throw new UsageError('transactionLengthMin is above transactionLength');
+  return asked;
+}
+
+/** The system, workload and cluster of a test. Some options are checked against them. */
+export interface Tested {
+  readonly system: SystemFace;
+  readonly mutant: Mutant | null;
+  readonly workload: Workload;
+  readonly nodes: readonly string[];
+  readonly cluster: ClusterKind | 'auto';
+}
+
+/** What all runs of the test have in common. The seed decides the rest. */
+export interface CommonPlan extends RunPlan {
+  readonly course: DrawnCourse & { readonly timeLimitS: number };
+}
+
+/** The options' contributions, by destination. The fields that a plan requires are always present. */
+interface Parts {
+  readonly plan: Partial<RunPlan> & Pick<RunPlan, 'concurrency' | 'seed' | 'settings'>;
+  readonly course: Partial<DrawnCourse> & Pick<CommonPlan['course'], 'rate' | 'mix' | 'timeLimitS'>;
+  /** Not stored in the plan. */
+  readonly around: {
+    /** Counts only where the run is simulated. */
+    readonly world: WorldKind;
+    readonly isDefaultWorld: boolean;
+    /** Null unless the user has chosen timed faults. */
+    readonly faultIntervalS: number | null;
+    /** The user has set one. */
+    readonly hasTimeLimit: boolean;
+    readonly hints: boolean;
+    readonly runs: number;
+    readonly logs: boolean;
+    readonly capture: boolean;
+    readonly keepFilesMb: number;
+  };
+}
+
+/** What is needed to print the command that repeats a run. */
+interface Repeatable extends Pick<Parts['around'], 'world' | 'faultIntervalS' | 'hasTimeLimit' | 'hints'> {
+  readonly plan: CommonPlan;
+  readonly system: SystemFace;
+  readonly faults: readonly FaultKind[];
+  /** The path of the user's module that a fault comes from, by the name of the fault. */
+  readonly faultModules: Readonly<Record<string, string>>;
+  readonly cluster: ClusterKind;
+  readonly hosts?: NamedHosts | undefined;
+  readonly seed: number;
+}
+
+/** How the command line parses the flag's value, if it is not a string. */
+export type Reading = 'number' | 'seconds' | 'faults' | 'list' | 'setting' | 'omission' | 'queue';
+
+interface OptionRow<Asked> {
+  readonly flag: string;
+  readonly help: string;
+  readonly takes?: Reading;
+  readonly defaultValue?: string;
+  /** Validate the option, apply its default, and return its contribution to `Parts`. They throw a UsageError. */
+  readonly plan?: (asked: Asked, test: Tested) => Partial<Parts['plan']>;
+  readonly course?: (asked: Asked, test: Tested) => Partial<Parts['course']>;
+  readonly around?: (asked: Asked, test: Tested) => Partial<Parts['around']>;
+  /** The flag's value in the command that repeats the run. Null omits the flag. */
+  readonly again?: (run: Repeatable) => string | number | boolean | null | readonly string[];
+}
+
+/** Options that exist only on the command line. */
+interface CommandOptions {
+  readonly watch?: boolean;
+  readonly keep?: boolean;
+  readonly queue?: object;
+  readonly json?: boolean;
+}
+
+export type Options = Omit<TestOptions, 'system' | 'accept'> & CommandOptions;
+type Rows = { readonly [Name in keyof Options]-?: OptionRow<Options[Name]> };
+
+const unless = <Value>(defaultValue: Value | undefined, value: Value): Value | null =>
+  value === defaultValue ? null : value;
+
+/** `src/cli/help.ts` groups them for `--help`. */
+export const testOptions = {
+  workload: {
+    flag: '--workload <name>',
+    help: `the operations of clients: a name (${clewCommand()} list workloads), or a module that exports "workload" (default: the first that the system serves)`,
+    again: ({ system, plan }) => unless(system.workloads[0], plan.workload),
+  },
+  faults: {
+    flag: '--faults <kinds>',
+    help: `comma-separated kinds (${clewCommand()} list faults) or modules that export "fault"; all; none (default: all, or with --mutant the faults that expose the bug)`,
+    takes: 'faults',
+    again: ({ faults, faultModules }) => faults.map(({ name }) => faultModules[name] ?? name).join(',') || 'none',
+  },
+  faultIntervalS: {
+    flag: '--fault-interval <time>',
+    help: `inject timed faults, this far apart on average (default: the faults of a cluster react to it; for a service, ${defaults.faultIntervalS}s)`,
+    takes: 'seconds',
+    around: (seconds) => ({
+      faultIntervalS: seconds === undefined ? null : within('fault interval', seconds, 0.1, 3600, false),
+    }),
+    again: ({ faultIntervalS }) => faultIntervalS,
+  },
+  cluster: {
+    flag: '--cluster <kind>',
+    help: 'auto, docker, netns or sim; ssh or existing, with --hosts; local for nodes of Maelstrom',
+    defaultValue: 'auto',
+    again: ({ cluster }) => cluster,
+  },
+  hosts: {
+    flag: '--hosts <hosts>',
+    help: 'comma-separated, one for each node: SSH destinations for --cluster ssh, addresses for --cluster existing',
+    takes: 'list',
+    // Only those that were used, since their number is the default of --nodes.
+    again: ({ hosts, plan }) => hosts?.hosts.slice(0, machinesOf(plan).length).join(',') ?? null,
+  },
+  sshConfig: {
+    flag: '--ssh-config <file>',
+    help: 'the configuration file of ssh (default: your own)',
+    again: ({ hosts }) => hosts?.sshConfig ?? null,
+  },
+  world: {
+    flag: '--world <kind>',
+    help: 'world of simulated runs: plain (local network, fast disks, accurate clocks) or drawn from the seed (default: plain, or with --mutant the world that exposes the bug)',
+    around(asked, { mutant, cluster }) {
+      const world = asked ?? mutant?.world ?? 'plain';
+      if (!worldKinds.includes(world)) throw unknownName('world', world, worldKinds);
+      if (asked === undefined || cluster === 'sim') return { world, isDefaultWorld: asked === undefined };
+      throw new UsageError('only simulated runs have a world to choose: add --cluster sim, or leave out --world');
+    },
+    // A mutant may choose the world by itself, and its choice may change.
+    again: ({ cluster, world }) => (cluster === 'sim' ? world : null),
+  },
+  nodes: {
+    flag: '--nodes <count>',
+    help: `number of nodes (default: set by the system, or ${defaults.nodes})`,
+    takes: 'number',
+    again: ({ system, plan }) =>
+      unless(defaultNodes(system), askedCount(system, plan.nodes, plan.settings) ?? defaultNodes(system)),
+  },
+  concurrency: {
+    flag: '--concurrency <n>',
+    help: `number of client threads; 2n is two per node (default: ${defaults.concurrency})`,
+    plan: (asked = defaults.concurrency, { nodes }) => ({ concurrency: concurrencyOf(asked, nodes.length) }),
+    again: ({ plan }) => unless(2 * plan.nodes.length, plan.concurrency),
+  },
+  rate: {
+    flag: '--rate <ops/s>',
+    help: `operations per second of all clients together; 0 is no limit (default: ${defaults.rate})`,
+    takes: 'number',
+    course: (asked = defaults.rate) => ({ rate: within('rate', asked, 0, limits.rate, false) }),
+    again: ({ plan }) => unless<number>(defaults.rate, plan.course.rate),
+  },
+  mix: {
+    flag: '--mix <name=value,…>',
+    help: 'the mix of operations, such as reads=0.2,activeKeys=3 (default: set by the workload)',
+    course: (asked, { workload }) => ({ mix: mixOf(workload, asked) }),
+    again: ({ plan }) => Object.entries(plan.course.mix).map(settingArg).join(',') || null,
+  },
+  timeLimitS: {
+    flag: '--time-limit <time>',
+    help: `how long clients and faults run (default: ${defaults.timeLimitS}s, and longer for servers with slow failovers or several roles)`,
+    takes: 'seconds',
+    course: (asked = defaults.timeLimitS) => ({ timeLimitS: within('time limit', asked, 1, limits.timeLimitS, false) }),
+    around: (asked) => ({ hasTimeLimit: asked !== undefined }),
+    again: ({ plan, hasTimeLimit }) => (hasTimeLimit ? plan.course.timeLimitS : null),
+  },
+  seed: {
+    flag: '--seed <number>',
+    help: 'seed of all random choices (default: a random one, which is shown)',
+    takes: 'number',
+    plan: (asked = randomSeed()) => ({ seed: within('seed', asked, 0, Number.MAX_SAFE_INTEGER, true) }),
+    again: ({ seed }) => seed,
+  },
+  mutant: {
+    flag: '--mutant <name>',
+    help: `plant a known bug (${clewCommand()} list mutants)`,
+    again: ({ plan }) => plan.mutant,
+  },
+  hints: {
+    flag: '--no-hints',
+    help: 'with --mutant: keep the usual workload, faults and world, as if the bug were unknown',
+    around: (hints = true) => ({ hints }),
+    again: ({ hints }) => !hints || null,
+  },
+  settings: {
+    flag: '--set <name=value>',
+    help: 'a setting of the system, such as fsync=off; can be repeated',
+    takes: 'setting',
+    plan: (settings = {}) => ({ settings }),
+    again: ({ plan }) => Object.entries(plan.settings).map(settingArg),
+  },
+  runs: {
+    flag: '--runs <count>',
+    help: `number of runs, each with the next seed (default: ${defaults.runs})`,
+    takes: 'number',
+    around: (asked = defaults.runs) => ({ runs: within('runs', asked, 1, limits.runs, true) }),
+  },
+  without: {
+    flag: '--without <checks>',
+    help: 'with "invariants": skip the invariants and check only the client history',
+    takes: 'omission',
+    plan: (asked) => omitUndefined({ without: asked && [asked] }),
+    again: ({ plan }) => plan.without ?? null,
+  },
+  failFast: {
+    flag: '--fail-fast',
+    help: 'stop at the first violation, and start no more runs',
+    plan: (failFast) => (failFast === true ? { failFast } : {}),
+    again: ({ plan }) => plan.failFast === true || null,
+  },
+  logs: {
+    flag: '--logs',
+    help: 'show the lines that nodes print while the run goes on',
+    around: (logs = false) => ({ logs }),
+  },
+  keepFilesMb: {
+    flag: '--keep-files <MB>',
+    help: `how much of the servers' log files and data an invalid run keeps (default: ${defaults.keepFilesMb})`,
+    takes: 'number',
+    around: (asked = defaults.keepFilesMb) => ({ keepFilesMb: within('--keep-files', asked, 0, 1e9, false) }),
+  },
+  capture: {
+    flag: '--capture',
+    help: 'record the packets of a real cluster with tcpdump',
+    around: (capture = false) => ({ capture }),
+  },
+  keep: {
+    flag: '--keep',
+    help: 'leave the real cluster running after the last run, or the first invalid one',
+  },
+  watch: {
+    flag: '--watch',
+    help: 'repeat the run whenever the module of the system, or a file that it imports, changes',
+  },
+  consistency: {
+    flag: '--consistency <model>',
+    help: 'spectrum: find the consistency models that the run satisfies; or one model that must hold',
+    plan: (asked) => (asked === true ? { consistency: { atLeast: null } } : {}),
+    again: ({ plan }) => (plan.consistency === undefined ? null : 'spectrum'),
+  },
+  atLeast: {
+    flag: '--at-least <model>',
+    help: 'with --consistency spectrum: the model that must hold',
+    plan: (asked) => (asked === undefined ? {} : { consistency: { atLeast: modelNamed(asked) } }),
+    again: ({ plan }) => plan.consistency?.atLeast ?? null,
+  },
+  queue: {
+    flag: '--queue <url>',
+    help: `distribute the runs to machines that run "${clewCommand()} work <url>": redis://host or postgres://host/database`,
+    takes: 'queue',
+  },
+  storeDirectory: {
+    flag: '--store <dir>',
+    help: `directory for the files of runs (default: ${defaults.storeDirectory})`,
+  },
+  json: {
+    flag: '--json',
+    help: 'print the result as one JSON document; progress and errors go to stderr',
+  },
+} as const satisfies Rows;
+
+export const optionRows = Object.entries(testOptions) as readonly (readonly [keyof Options, OptionRow<unknown>])[];
+
+type Camel<Text extends string> = Text extends `${infer First}-${infer Rest}`
+  ? `${First}${Capitalize<Camel<Rest>>}`
+  : Text;
+/** The name of an option in `clew.config.ts`: of `--time-limit <time>`, `timeLimit`. */
+export type FlagOf<Name extends keyof Options> = (typeof testOptions)[Name]['flag'] extends `--${infer Long} ${string}`
+  ? Camel<Long>
+  : (typeof testOptions)[Name]['flag'] extends `--no-${infer Negated}`
+    ? Camel<Negated>
+    : (typeof testOptions)[Name]['flag'] extends `--${infer Switch}`
+      ? Camel<Switch>
+      : never;
+
+/** Merges the contributions of all options to one destination. */
+export function partsOf<Place extends keyof Parts>(place: Place, asked: TestOptions, test: Tested): Parts[Place] {
+  const parts = optionRows.map(([name, row]) => row[place]?.((asked as Options)[name], test));
+  return Object.assign({}, ...parts) as Parts[Place];
+}
+
+/** The most informative options come first. */
+const leading: readonly string[] = ['settings', 'mutant', 'world', 'seed', 'cluster'];
+
+/** The command line that repeats the run with this seed. It includes every option that differs from its default. */
+export function commandOf(run: Repeatable): string {
+  const rows = optionRows.toSorted(([a], [b]) => leading.indexOf(b) - leading.indexOf(a));
+  const args = rows.flatMap(([, { flag, again }]) => {
+    const [long = ''] = flag.split(' ');
+    const after = again?.(run) ?? [];
+    return [after].flat().flatMap((one) => (one === true ? long : [long, String(one)]));
+  });
+  return [clewCommand(), ...['test', run.plan.system, ...args, ...withoutConfig()].map(quote)].join(' ');
+}

@@ -1,0 +1,62 @@
+/** The faults and workloads that a campaign has to account for, and its warnings about checks that did not run. */
+
+import { checkId, neverChecked, type SkippedCheck } from '../../../../checkers/checks.ts';
+import { omittedFaults } from '../../../runner/resolve/fault-selection.ts';
+import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
+import type { CampaignAsked, Unreached } from '../../../store/campaign.ts';
+import type { SeedResult } from '../../../store/seed-results.ts';
+import type { CampaignProgress } from '../campaign-api.ts';
+import { drawSetup } from '../plan/draw-setup.ts';
+import { swarmOptionsOf } from '../plan/strategy.ts';
+import { expectedWorkloads } from './workload-checks.ts';
+import { expectedDiskFaults, untriedDiskFaults } from '../plan/draw-bad-disk.ts';
+
+const namesFaults = ({ faults, hasAllFaults }: CampaignAsked): boolean => faults !== null && hasAllFaults !== true;
+
+/** Each with the reason that holds if no run mentions it. */
+export async function expectedChecks(asked: CampaignAsked): Promise<readonly SkippedCheck[]> {
+  const setup = drawSetup(await swarmOptionsOf(asked), asked.firstSeed);
+  const { system, machines, kinds, allowedKinds } = setup;
+  const isRequired = namesFaults(asked);
+  const requested = isRequired ? allowedKinds : kinds.filter(({ name }) => system.survives.includes(name));
+  const target = { kind: 'sim', machines, capabilities: simulatedCapabilities(system) } as const;
+  return [
+    ...requested.map(({ name }): SkippedCheck => ({
+      kind: 'fault',
+      name,
+      isRequired,
+      reason: 'not drawn by these seeds; run more of them, or name fewer kinds in --faults',
+    })),
+    ...(isRequired ? [] : [...neverChecked(omittedFaults(system, target)), ...expectedDiskFaults(setup)]),
+    ...(asked.workload === null ? expectedWorkloads(system) : []),
+  ];
+}
+
+export const optionalFaults = async (asked: CampaignAsked): Promise<readonly Unreached[]> =>
+  untriedDiskFaults(drawSetup(await swarmOptionsOf(asked), asked.firstSeed));
+
+/** Reports each warning, and each check that did not run, with the first run that has it. */
+export function firstWarnings(
+  asked: CampaignAsked,
+  onProgress: (progress: CampaignProgress) => void,
+): (result: SeedResult) => void {
+  const seen = new Set<string>();
+  return ({ seed, failures, warnings = {}, checks }) => {
+    const warn = (id: string, text: string): void => {
+      if (!seen.has(id)) onProgress({ kind: 'warning', seed, text });
+      seen.add(id);
+    };
+    for (const [checker, text] of Object.entries(warnings)) warn(checker, text);
+    // A failure ends its run before the later checks.
+    if (failures.length > 0) return;
+    for (const check of checks?.notChecked ?? []) {
+      // Most runs lack some of the default faults, test commands and optional assertions.
+      const isRoutine =
+        check.kind === 'fault'
+          ? !namesFaults(asked)
+          : ['assertion', 'command'].includes(check.kind) && !check.isRequired;
+      if (!isRoutine)
+        warn(checkId(check), `the ${check.kind} "${check.name}" was not checked in this run: ${check.reason}`);
+    }
+  };
+}

@@ -1,0 +1,52 @@
+/** The failures of a run as a campaign records them: with their times, and with what preceded each. */
+
+import { isScenarioName, weights } from '../../../../nemesis/scenarios/library.ts';
+import type { Definition } from '../../../../systems/definition.ts';
+import { faultStep } from '../../../history/nemesis-record.ts';
+import { abilitiesOfSystem, isServerCluster } from '../../../runner/resolve/abilities.ts';
+import type { Outcome } from '../../../runner/execute/execute-plan.ts';
+import { classOf, timeOfFailure, withoutRepeats } from '../../../runner/check/failures.ts';
+import { plannedFaults, type RunPlan } from '../../../store/plan.ts';
+import type { SeedFailure } from '../../../store/seed-results.ts';
+
+/** A run may have many steps or faults without any scenario. */
+const actionsMax = 6;
+
+/** The run of a protocol ends at its first violation, and the trials of a service are independent, so only clusters need times. */
+export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome): readonly SeedFailure[] {
+  const { failures, verdicts, history, lastedMs, played } = outcome;
+  const all = withoutRepeats(failures).map((one): SeedFailure => {
+    const plain = { failure: classOf(one), reason: one.reason };
+    const verdict = verdicts[one.check];
+    if (abilitiesOfSystem(system).affordManyRuns || verdict === undefined) return plain;
+    const atMs = Math.min(lastedMs, timeOfFailure(one, verdict, history));
+    // Scenarios may have gone on long after a cluster got stuck.
+    const lastSuccess =
+      one.check === 'progress' ? history.findLast(({ type, time }) => type === 'ok' && time <= atMs * 1e6) : undefined;
+    const stuckMs = played.find((next) => next.atMs * 1e6 > (lastSuccess?.time ?? Infinity))?.atMs;
+    const isCluster = isServerCluster(system, plan.nodes.length);
+    return {
+      ...plain,
+      ...(isCluster && { atMs: Math.round(atMs) }),
+      ...((isCluster || played.length > 0) && { after: lastActions(plan, outcome, stuckMs ?? atMs) }),
+    };
+  });
+  return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+}
+
+/** The last scenario that began by `untilMs`, with its conditions, and the extra steps and kinds of fault since then. The latest fault is last. */
+function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: number): readonly string[] {
+  const begun = played.filter(({ atMs }) => atMs <= untilMs);
+  const scenario = begun.findLastIndex(({ name }) => isScenarioName(name) && !(name in weights.extra));
+  // Its conditions begin just before it.
+  const first = begun.findLastIndex(({ name }, index) => index < scenario && isScenarioName(name)) + 1;
+  const fromMs = begun[Math.max(first, begun.length - actionsMax)]?.atMs ?? 0;
+  // With a bad disk, the scenario says what was done, and all scenarios use the same faults.
+  const planned = new Set(plan.badDisk === undefined ? plannedFaults(plan) : []);
+  const kinds = history
+    .filter(({ process, time }) => process === 'nemesis' && time >= Math.floor(fromMs) * 1e6 && time <= untilMs * 1e6)
+    .flatMap(({ f }) => faultStep(f)?.kind ?? [])
+    .filter((kind) => planned.has(kind));
+  const names = [...begun.filter(({ atMs }) => atMs >= fromMs).map(({ name }) => name), ...kinds.slice(-actionsMax)];
+  return names.filter((name, i) => names.lastIndexOf(name) === i);
+}

@@ -1,0 +1,48 @@
+/** The suspects of a campaign that no run has confirmed. The first run of each class is stored with a report. */
+
+import { join } from 'node:path';
+import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { silentObserver } from '../../../runner/execute/run-events.ts';
+import type { CampaignRecord, Suspect } from '../../../store/campaign.ts';
+import type { RunPlan } from '../../../store/plan.ts';
+import type { SeedResult } from '../../../store/seed-results.ts';
+
+export function suspectList(isAccepted: (failure: string) => boolean) {
+  const firsts = new Map<string, Suspect>();
+  let pending: readonly Suspect[] = [];
+  return {
+    /** Those of runs that were cut short. */
+    setPending: (suspects: readonly Suspect[]): void => void (pending = suspects),
+    add({ seed, compared }: SeedResult): void {
+      for (const [failure, reason] of Object.entries(compared?.suspects ?? {})) {
+        if (!isAccepted(failure) && seed < (firsts.get(failure)?.seed ?? Infinity))
+          firsts.set(failure, { seed, failure, reason });
+      }
+    },
+    /** Leaves out the classes that another run has confirmed. */
+    addTo(record: CampaignRecord): CampaignRecord {
+      const isOpen = (one: Suspect): boolean => !record.failures.some(({ failure }) => failure === one.failure);
+      const suspects = [...firsts.values()].filter(isOpen).sort((a, b) => a.seed - b.seed);
+      const pendingSuspects = pending.filter((one) => isOpen(one) && !firsts.has(one.failure));
+      return {
+        ...record,
+        ...(suspects.length > 0 && { suspects }),
+        ...(pendingSuspects.length > 0 && { pendingSuspects }),
+      };
+    },
+    /** Repeats the whole run, since the trial does not fail by itself. Rejects if its files can't be written. */
+    async store(suspect: Suspect, plan: RunPlan, campaignDirectory: string, signal: AbortSignal): Promise<void> {
+      let directory = [...firsts.values()].find(
+        (one) => one.seed === suspect.seed && one.directory !== undefined,
+      )?.directory;
+      if (directory === undefined) {
+        directory = `suspects/${suspect.seed}`;
+        const { keepRun } = await import('../../../runner/store/keep-run.ts');
+        const where = { directory: join(campaignDirectory, directory) };
+        const { lost } = await keepRun(plan, await subjectOf(plan), where, silentObserver, { signal });
+        if (lost !== undefined) throw lost.problem;
+      }
+      if (!signal.aborted) firsts.set(suspect.failure, { ...suspect, directory });
+    },
+  };
+}

@@ -1,0 +1,191 @@
+/** The work of a campaign worker: running seeds and shrinking failures. It also works on the main thread. */
+
+import { omitUndefined } from '../../../core/omit-undefined.ts';
+import type { SeedResult } from '../../../store/seed-results.ts';
+import { callCountsOf } from '../../../store/exercised.ts';
+import { figuresIn } from '../../../store/figures.ts';
+import type { Outcome } from '../../../runner/execute/execute-plan.ts';
+import { subjectOf } from '../../../runner/resolve/extensions.ts';
+import { checkOf, isOfClass } from '../../../runner/check/failures.ts';
+import type { Activity, RunHooks } from '../../../runner/execute/run-events.ts';
+import { shrinkListed } from '../shrink/shrink-listed.ts';
+import { prefixCheck } from './determinism.ts';
+import { DoesNotFail, type ShrinkProgress, type ShrunkPlan } from '../../shrink/shrinker.ts';
+import { milestones } from './milestones.ts';
+import { simulate } from './simulate.ts';
+import type { Draw } from '../plan/strategy.ts';
+import type { RunObservations } from '../../../store/observations.ts';
+import { workloadChecks } from '../check/workload-checks.ts';
+import { runChecksOf } from '../../../store/check-totals.ts';
+import { seedFailures } from '../check/seed-failures.ts';
+import type { FunctionCoverage } from '../../../cluster/sites.ts';
+import { encodeFunctions } from '../../../store/function-coverage.ts';
+import { withScenario } from '../../../store/plan-scenario.ts';
+import { machinesOf } from '../../../store/plan.ts';
+
+export { drawFor, type Draw } from '../plan/strategy.ts';
+
+/** This thread's last failing run, which it may be asked to shrink next. */
+let lastFailed: { readonly plan: string; readonly outcome: Outcome } | undefined;
+
+interface SeedOptions extends Pick<RunHooks, 'onActivity' | 'stopsAtFirstRace'> {
+  readonly hasFeedback?: boolean;
+  /** The beginning of a run with native programs is repeated, because they may not be deterministic. */
+  readonly checksExactness?: boolean;
+  readonly measuresFunctions?: boolean;
+  /** Gets the result before that repetition, which takes as long as the start of the programs. */
+  readonly onProvisional?: (result: SeedResult) => void;
+}
+
+/** The real clock, also while a run has replaced the global one. */
+const realNow = performance.now.bind(performance);
+const silentMaxMs = 2000;
+
+/** Reports how far a slow run has come, unless it reports activities of its own. */
+function progressHooks(report: RunHooks['onActivity']): Required<Pick<RunHooks, 'onActivity' | 'onOperation'>> {
+  let reportedAt = realNow();
+  let reportedS = -1;
+  const onActivity = (activity: Activity): void => {
+    reportedAt = realNow();
+    report?.(activity);
+  };
+  return {
+    onActivity,
+    onOperation({ time }) {
+      const timeS = Math.floor(time / 1e9);
+      if (timeS === reportedS) return;
+      reportedS = timeS;
+      if (realNow() - reportedAt >= silentMaxMs) onActivity({ text: `${timeS} s simulated` });
+    },
+  };
+}
+
+export async function runSeed(
+  draw: Draw,
+  seed: number,
+  {
+    hasFeedback = false,
+    checksExactness = false,
+    measuresFunctions = false,
+    onActivity,
+    onProvisional,
+    stopsAtFirstRace,
+  }: SeedOptions = {},
+): Promise<SeedResult> {
+  const plan = draw(seed);
+  const subject = await subjectOf(plan);
+  const reached = hasFeedback ? milestones(plan) : undefined;
+  const prefix = checksExactness ? prefixCheck(plan, subject) : null;
+  const nodes = machinesOf(plan).filter((node) => subject.system.needs?.[node] === undefined);
+  const newCoverage = (): FunctionCoverage | undefined =>
+    measuresFunctions ? { nodes, programs: new Map() } : undefined;
+  const functions = newCoverage();
+  const progress = progressHooks(onActivity);
+  if (checksExactness) onActivity?.({ text: 'starting the nodes' });
+  const outcome = await simulate(plan, subject, {
+    functions,
+    ...prefix?.hooks,
+    onActivity: progress.onActivity,
+    onOperation(operation) {
+      prefix?.hooks.onOperation?.(operation);
+      progress.onOperation(operation);
+    },
+    talliesSuspects: true,
+    ...omitUndefined({ onEvent: reached?.onEvent, stopsAtFirstRace }),
+  });
+  const { failures, unknown, hash, events, lastedMs, coverage, history, native } = outcome;
+  const advice = unknown === null ? undefined : outcome.verdicts['races']?.advice;
+  if (failures.length > 0) lastFailed = { plan: JSON.stringify(plan), outcome };
+  const mayNeedStrictDisk =
+    failures.length > 0 &&
+    plan.simulator.os?.syncScope === 'file' &&
+    outcome.injected().some(({ kind }) => kind === 'power');
+  const result: SeedResult = {
+    seed,
+    ...(mayNeedStrictDisk ? { syncScope: 'file' } : {}),
+    failures: seedFailures(plan, subject.system, outcome).map(({ after, ...failure }) => ({
+      ...failure,
+      // Later runs avoid these actions, which pays only if the failure has ended this run.
+      ...(after && subject.workload.nonFatalChecks?.includes(checkOf(failure.failure)) !== true && { after }),
+    })),
+    unknown,
+    hash,
+    events,
+    operations: history.filter(({ type, process }) => type === 'invoke' && process !== 'nemesis').length,
+    virtualMs: Math.round(lastedMs),
+    coverage,
+    ...encodeFunctions(functions),
+    calls: callCountsOf(history),
+    ...observationsOf({ ...outcome, checks: [...outcome.checks, ...workloadChecks(subject)] }),
+    ...figuresIn(outcome.figures, subject.system.figures, plan.settings),
+    ...omitUndefined({ milestones: reached?.all(), compared: outcome.compared, advice }),
+  };
+  if (prefix === null || native === null) return result;
+  const repeatable = 'the campaign stopped before it had checked that this run repeats, so failures may not replay';
+  onProvisional?.({ ...result, warnings: { ...result.warnings, repeatable } });
+  onActivity?.({ text: 'finished; checking that the run repeats' });
+  if (await prefix.isRepeatable({ functions: newCoverage() })) return result;
+  const inexact = `two runs of seed ${seed} differ, so failures may not replay: ${native.whyInexact()}`;
+  return {
+    ...result,
+    failures: result.failures.map((one) => ({ ...one, reason: `${one.reason} (${inexact})` })),
+    unknown: failures.length === 0 ? inexact : unknown,
+  };
+}
+
+function observationsOf({ situations, sites, verdicts, checks, longestOutageMs }: Outcome): RunObservations {
+  const warnings = Object.entries(verdicts).flatMap(([name, { warning }]) =>
+    warning === undefined ? [] : [[name, warning] as const],
+  );
+  return {
+    checks: runChecksOf(checks),
+    ...(longestOutageMs === null ? {} : { longestOutageMs }),
+    ...(sites === null ? {} : { sites }),
+    ...(situations === null ? {} : { situations }),
+    ...(warnings.length === 0 ? {} : { warnings: Object.fromEntries(warnings) }),
+  };
+}
+
+export interface ShrunkSeed extends ShrunkPlan {
+  /** The seed of the campaign's original run. */
+  readonly seed: number;
+}
+
+/** The result of shrinking a seed's run: a schedule, or why there is none. */
+export type Shrinking = { readonly shrunk: ShrunkSeed } | { readonly shrunk: null; readonly why: string };
+
+const notAgain = `its runs did not fail a second time: the code has changed, or they are nondeterministic (--check-determinism)`;
+const notListed = `its runs fail from their seeds, but not when their recorded operations and faults are replayed`;
+
+/** Looks for the smallest schedule for the failure of this class that the run of the seed shows. */
+export async function shrinkSeed(
+  draw: Draw,
+  seed: number,
+  failure: string,
+  budgetMs: number,
+  onProgress: (progress: ShrinkProgress, smallest: ShrunkSeed) => void,
+): Promise<Shrinking> {
+  const plan = draw(seed);
+  const subject = await subjectOf(plan);
+  const failsWith = ({ failures }: Outcome): boolean => failures.some((each) => isOfClass(each, failure));
+  const remembered = lastFailed?.plan === JSON.stringify(plan) ? lastFailed.outcome : null;
+  const run = remembered ?? (await simulate(plan, subject));
+  // The failure may have been recorded by an earlier session, with other code.
+  if (!failsWith(run)) return { shrunk: null, why: notAgain };
+  const ofSeed = (shrunk: ShrunkPlan): ShrunkSeed => ({
+    seed,
+    ...shrunk,
+    plan: withScenario(shrunk.plan, plan),
+    ...(shrunk.fallback && { fallback: withScenario(shrunk.fallback, plan) }),
+  });
+  try {
+    const report = (progress: ShrinkProgress, smallest: ShrunkPlan): void => onProgress(progress, ofSeed(smallest));
+    return { shrunk: ofSeed(await shrinkListed(run, subject, failure, { budgetMs, onProgress: report })) };
+  } catch (thrown) {
+    if (!(thrown instanceof DoesNotFail)) throw thrown;
+    if (remembered !== null && !failsWith(await simulate(plan, subject))) return { shrunk: null, why: notAgain };
+    // The listed run may differ from the drawn one: a kill that waits for a trigger may hit another moment, for
+    // example.
+    return { shrunk: null, why: notListed };
+  }
+}

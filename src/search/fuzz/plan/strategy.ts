@@ -1,0 +1,84 @@
+/** Where the plan of a seed comes from: the first strategy that proposes one, or else the run profiles. */
+
+import { runsGo } from '../../../../systems/server.ts';
+import type { CampaignAsked } from '../../../store/campaign.ts';
+import type { RunPlan } from '../../../store/plan.ts';
+import { completePlan, type ProposedPlans } from '../../../store/proposed-plan.ts';
+import type { SeedResult } from '../../../store/seed-results.ts';
+import { chooseFaults, loadSimulated, loadWorkload } from '../../../runner/resolve/extensions.ts';
+import type { SwarmOptions } from './draw-setup.ts';
+import { planOfSeed } from './profiles.ts';
+import { baseName } from '../../../history/nemesis-record.ts';
+import { abilitiesOf, isServerCluster } from '../../../runner/resolve/abilities.ts';
+
+/**
+ * Proposes plans from earlier results. It runs where the campaign does, and its plans travel with the seeds. `next` must
+ * depend only on the seed and on what was observed, and must change nothing: a resumed campaign repeats only the calls
+ * of `observe`.
+ */
+export interface LearningStrategy {
+  /** It has to learn from the first few runs, so fewer are in progress at first. */
+  readonly isUrgent?: boolean;
+  /** Null leaves the seed to the next strategy. */
+  next(seed: number): RunPlan | null;
+  /** Called for each run in the order of the seeds, whichever strategy proposed it. */
+  observe(result: SeedResult): void;
+}
+
+/** The plan of the run that has this seed. */
+export type Draw = (seed: number) => RunPlan;
+
+/** Builds the programs, and says how they run. Most runs of a cluster in Go need its Linux build, so it gets no other unless `stall` is named. */
+export async function buildPrograms(
+  { system, module }: Awaited<ReturnType<typeof loadSimulated>>,
+  { settings, nodes, faults, trials, hasAllFaults }: CampaignAsked,
+) {
+  if (system.systemKind === 'protocol') return {};
+  const programs = await import('../../../sim/programs/kinds.ts');
+  const hasSites = programs.hasSites(system, module, settings);
+  const needsWasm = trials === 'none' || (hasAllFaults !== true && faults?.map(baseName).includes('stall') === true);
+  const isNativeGo = hasSites && !needsWasm && runsGo(system, settings) && isServerCluster(system, nodes);
+  await programs.buildSimulated(system, module, settings, isNativeGo);
+  // A single node needs both builds, and a worker can't make one after its first run.
+  const target = { system, workload: { name: '' }, nodes: 1, cluster: 'sim', isNative: hasSites } as const;
+  if (trials !== 'none' && abilitiesOf(target).stopAtSites)
+    await programs.buildSimulated(system, module, settings, true);
+  return { hasSites, isNativeGo, hasLinuxPrograms: programs.hasLinuxPrograms(system, module, settings) };
+}
+
+/** Loads the modules that the options of a campaign name. */
+export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions> {
+  const { system, module } = await loadSimulated(asked.system, asked.settings);
+  const { workload, faults } = asked;
+  return {
+    ...asked,
+    systemArgument: asked.system,
+    system,
+    ...(await buildPrograms({ system, module }, asked)),
+    workload: workload === null ? null : { argument: workload, workload: await loadWorkload(workload, system) },
+    faults: faults === null ? null : await chooseFaults(faults, system),
+  };
+}
+
+/** The plan of the first strategy that has one for this seed. */
+export function firstPlan(strategies: readonly LearningStrategy[], seed: number): RunPlan | null {
+  for (const strategy of strategies) {
+    const plan = strategy.next(seed);
+    if (plan !== null) return plan;
+  }
+  return null;
+}
+
+/** The plans that the seed alone determines. */
+export async function drawFor(asked: CampaignAsked): Promise<Draw> {
+  const options = await swarmOptionsOf(asked);
+  return (seed) => planOfSeed(options, seed);
+}
+
+/** The same, except for the seeds that have a proposed plan. Those are validated when they are used. */
+export const withProposed =
+  (draw: Draw, plans: ProposedPlans = {}): Draw =>
+  (seed) => {
+    const proposed = plans[seed];
+    return proposed === undefined ? draw(seed) : completePlan(proposed, draw, `the plan of seed ${seed}`);
+  };

@@ -1,0 +1,32 @@
+/** Names the holds of a plan by what they stop, and where in the program. Only a traced run knows that. */
+
+import { formatTrouble, type AnyTrouble, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
+import type { ListedPlan } from '../../shrink/edits.ts';
+import { simulate } from '../execute/simulate.ts';
+
+/** Damage, too, finds its place only in a run. */
+const isHold = (fault: AnyTrouble): boolean => fault.kind === 'hold' || fault.kind === 'damage';
+
+/** The same plan, whose holds say what they stop. Names have no effect on a run. `injected` saves the traced run. */
+export async function withNamedHolds(
+  plan: ListedPlan,
+  subject: Subject,
+  injected?: readonly FaultRecord[],
+): Promise<ListedPlan> {
+  const { faults } = plan.course;
+  // The order in which they begin.
+  const holds = faults.filter(isHold).toSorted((a, b) => a.atMs - b.atMs);
+  if (holds.length === 0) return plan;
+  const traced = () => simulate(plan, subject, { trace: 'full', races: 'skip', replicas: 'skip' });
+  const named = (injected ?? (await traced()).injected()).filter(isHold);
+  const renamed = (fault: FaultRecord): FaultRecord => {
+    const { atMs, untilMs } = fault;
+    return { ...(named[holds.indexOf(fault)] ?? fault), atMs, untilMs };
+  };
+  return { ...plan, course: { ...plan.course, faults: faults.map(renamed) } };
+}
+
+/** One sentence for each hold. */
+export const describeHolds = (faults: readonly FaultRecord[]): readonly string[] =>
+  faults.filter(isHold).map((fault) => formatTrouble(fault, []));

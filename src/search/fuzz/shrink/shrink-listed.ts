@@ -1,0 +1,205 @@
+/** Shrinks a plan by running its candidates in the simulator, in this thread. */
+
+import { threadCpuUsage } from 'node:process';
+import { survivesTraitors } from '../../../../nemesis/selection/shares.ts';
+import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import type { NodeEvent } from '../../../cluster/cluster.ts';
+import { wordsOf } from '../../../cluster/node-log.ts';
+import { causeOfCrash } from '../../../core/cause.ts';
+import { abilitiesOfPlan, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
+import { harmsOneNode } from '../../../runner/check/bad-disk.ts';
+import type { Outcome } from '../../../runner/execute/execute-plan.ts';
+import type { Subject } from '../../../runner/resolve/extensions.ts';
+import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../runner/check/failures.ts';
+import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
+import { lateAttemptsOf } from '../../../runner/check/replication/majority-progress.ts';
+import { replicasTimeoutS } from '../../../runner/check/replication/replicas.ts';
+import { traitorsOf } from '../../../runner/execute/run-faults.ts';
+import { thread } from '../../../sim/os/isolation/thread.ts';
+import type { RunPlan } from '../../../store/plan.ts';
+import { isListed, type ListedPlan } from '../../shrink/edits.ts';
+import { evidenceOf, type Evidence } from '../../shrink/focus.ts';
+import { clusterPasses, protocolPasses, servicePasses, testCommandPasses } from '../../shrink/passes.ts';
+import { shortWaitsMs, withShortProgress } from '../../shrink/short-check.ts';
+import { shrinkPlan, type Pass, type ShrinkProgress, type ShrunkPlan } from '../../shrink/shrinker.ts';
+import { lastingSymptoms, shownSymptoms } from '../../shrink/symptoms.ts';
+import { withNamedHolds } from './name-holds.ts';
+import { simulate, type SimulateOptions } from '../execute/simulate.ts';
+
+export interface ShrinkListedOptions {
+  /** CPU time, so that a busy machine gets as far as an idle one. */
+  readonly budgetMs: number;
+  /** Called with each smaller schedule on the way. */
+  readonly onProgress: (progress: ShrinkProgress, smallest: ShrunkPlan) => void;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What shrinking needs of a failing run. */
+export type FailingRun = Pick<Outcome, 'listed' | 'history' | 'verdicts' | 'trialStartsMs'> &
+  Partial<Pick<Outcome, 'elections' | 'sites' | 'startMs' | 'lastLines'>> & {
+    readonly confirmed?: ReadonlyMap<string, FailingRun>;
+  };
+
+/** The CPU time of this thread so far, with that of the Linux programs that it has simulated. */
+export function threadCpuMs(): number {
+  const { user, system } = threadCpuUsage();
+  return (user + system) / 1000 + thread.programsCpuMs;
+}
+
+/**
+ * Shrinks a run to the smallest schedule that still shows a failure of this class, and records the failure in it. After
+ * `signal` has aborted, the result is the smallest schedule so far; without one, it rejects with the signal's reason.
+ */
+export async function shrinkListed(
+  failing: FailingRun,
+  subject: Subject,
+  failure: string,
+  { budgetMs, onProgress, signal }: ShrinkListedOptions,
+): Promise<ShrunkPlan> {
+  signal?.throwIfAborted();
+  const run = failing.confirmed?.get(failure) ?? failing;
+  const listed = run.listed();
+  const original = withOpenEnd(listed, subject, failure);
+  if (!isListed(listed) || !isListed(original)) throw new RangeError('only a listed plan can be shrunk');
+  const candidates = candidateRuns({ listed, original, run }, subject, failure);
+  const found = (plan: ListedPlan): ListedPlan => ({ ...plan, found: { failure, reason: candidates.reasonOf(plan) } });
+  const { plan, ...rest } = await shrinkPlan(original, passesFor(subject, original, run), {
+    ...candidates,
+    classesOf(candidate, waitMs) {
+      if (candidate === original) signal?.throwIfAborted();
+      return candidates.classesOf(candidate, waitMs);
+    },
+    failure,
+    // Only drawn settings may be removed; the user chose the others.
+    settings: Object.keys(subject.system.variations),
+    budgetMs,
+    now: () => (signal?.aborted === true ? Infinity : threadCpuMs()),
+    onProgress: (progress, { plan, fallback, ...rest }) =>
+      onProgress(progress, { ...rest, plan: found(plan), ...(fallback && { fallback: found(fallback) }) }),
+  }).finally(candidates.stop);
+  if (plan === original) signal?.throwIfAborted();
+  return { plan: await withNamedHolds(found(plan), subject, candidates.injectedIn(plan)), ...rest };
+}
+
+const isStall = (failure: string): boolean => checkOf(failure) === 'progress' && kindOfClass(failure) === 'no-progress';
+const isDisagreement = (failure: string): boolean => checkOf(failure) === 'replicas-agree';
+
+/** How long the final check of servers waits before it reports this failure. Null if the failure does not come from one. */
+function finalWaitMs(plan: RunPlan, { system }: Subject, failure: string): number | null {
+  if (!abilitiesOfSystem(system).runPrograms) return null;
+  if (isStall(failure)) return plan.progress?.settleMs ?? null;
+  return isDisagreement(failure) ? 1000 * replicasTimeoutS(system) : null;
+}
+
+interface Start {
+  readonly run: FailingRun;
+  readonly listed: ListedPlan;
+  /** The plan that is shrunk, which may lack the final reads. */
+  readonly original: ListedPlan;
+}
+
+/** Runs the candidates for a failure, and remembers what they have shown. */
+function candidateRuns({ run, listed, original }: Start, subject: Subject, failure: string) {
+  const { system } = subject;
+  const { elections = [], startMs = 0 } = run;
+  const isCluster = passesFor(subject, original, run) === clusterPasses;
+  const fullMs = finalWaitMs(original, subject, failure);
+  const waitsMs = fullMs === null || !isCluster ? [] : shortWaitsMs(original, { elections, startMs }, fullMs);
+  let symptoms = fullMs === null ? [] : lastingSymptoms(original, run, waitsMs[0] ?? fullMs / 2);
+  const reference = new ReferenceInstance();
+  const reasons = new WeakMap<RunPlan, string>();
+  const evidence = new WeakMap<RunPlan, Evidence>();
+  const injected = new WeakMap<RunPlan, readonly FaultRecord[]>();
+
+  const evidenceIn = (plan: ListedPlan, outcome: FailingRun): Evidence => ({
+    ...evidenceOf(plan, outcome, leadingWith(failure, outcome.verdicts)[checkOf(failure)], subject.workload.reads),
+    elections: outcome.elections ?? [],
+    isStall: isCluster && isStall(failure),
+  });
+  const firstEvidence = evidenceIn(listed, run);
+  const lateAttempts = ({ verdicts }: FailingRun): number => lateAttemptsOf(verdicts[checkOf(failure)]);
+  const isAllowed = (candidate: ListedPlan): boolean =>
+    // A compose project always has all its services.
+    (abilitiesOfSystem(system).chooseSize || candidate.nodes.join() === original.nodes.join()) &&
+    // With fewer nodes, a system tolerates fewer Byzantine ones.
+    survivesTraitors(system.budget, Object.keys(traitorsOf(candidate)), candidate.nodes) &&
+    harmsOneNode(candidate, original);
+
+  async function classesOf(candidate: ListedPlan, waitMs: number | undefined): Promise<readonly string[]> {
+    if (!isAllowed(candidate)) return [];
+    const plan = waitMs !== undefined && isStall(failure) ? withShortProgress(candidate, waitMs) : candidate;
+    const hasty = waitMs !== undefined && isDisagreement(failure) && { replicas: { timeoutMs: waitMs } };
+    // A candidate whose run breaks does not count as failing.
+    const outcome = await simulate(plan, subject, { ...checksFor(failure), ...hasty, reference }).catch(() => null);
+    if (hasSiteHolds(candidate)) injected.set(candidate, outcome?.injected() ?? []);
+    const same = outcome?.failures.find((each) => isOfClass(each, failure));
+    if (outcome === null || same === undefined) return [];
+    // Even a correct system may fail the one or two updates that shrinking would leave of an outage.
+    if (lateAttempts(outcome) < lateAttempts(run)) return [];
+    const shown = symptoms.length === 0 ? new Set() : shownSymptoms(plan, outcome);
+    // What the listed run itself does not show was chance.
+    if (candidate === original && waitMs === undefined) symptoms = symptoms.filter((one) => shown.has(one));
+    if (!symptoms.every((one) => shown.has(one))) return [];
+    reasons.set(candidate, same.reason);
+    evidence.set(candidate, evidenceIn(plan, outcome));
+    return [failure];
+  }
+
+  return {
+    classesOf,
+    shortWaitsMs: waitsMs,
+    evidence: (plan: ListedPlan): Evidence => evidence.get(plan) ?? firstEvidence,
+    injectedBy: async (plan: RunPlan) => injected.get(plan) ?? probeHolds(plan, subject),
+    injectedIn: (plan: RunPlan) => injected.get(plan),
+    reasonOf: (plan: RunPlan): string => reasons.get(plan) ?? run.verdicts[checkOf(failure)]?.reason ?? '',
+    stop: () => reference.stop(),
+  };
+}
+
+/** Leaves out of a run what can't show this failure. The minimal schedule is judged in full when it is stored. */
+function checksFor(failure: string): SimulateOptions {
+  const crashed = new AbortController();
+  // The node would be restarted, mostly to crash again.
+  const onEvent = (event: NodeEvent): void => {
+    if (event.kind === 'crash' && causeOfCrash(wordsOf(event)) === kindOfClass(failure)) crashed.abort();
+  };
+  return {
+    races: ['races', 'atomicity'].includes(checkOf(failure)) ? 'unconfirmed' : 'skip',
+    ...(!isDisagreement(failure) && { replicas: 'skip' }),
+    ...(checkOf(failure) === 'crashes' && { onEvent, signal: crashed.signal }),
+  };
+}
+
+const countSiteHolds = ({ course }: RunPlan): number =>
+  course.kind === 'listed' ? course.faults.filter(isSiteHold).length : 0;
+const hasSiteHolds = (plan: RunPlan): boolean => countSiteHolds(plan) > 0;
+
+/** Runs the plan only until all its holds are reached. */
+async function probeHolds(plan: RunPlan, subject: Subject): Promise<readonly FaultRecord[]> {
+  const reached = new AbortController();
+  let left = countSiteHolds(plan);
+  const afterHold = (): void => {
+    if (--left === 0) reached.abort();
+  };
+  const outcome = await simulate(plan, subject, { replicas: 'skip', signal: reached.signal, afterHold }).catch(
+    () => null,
+  );
+  return outcome?.injected() ?? [];
+}
+
+function passesFor(subject: Subject, plan: RunPlan, { trialStartsMs, sites }: FailingRun): readonly Pass[] {
+  const can = abilitiesOfPlan(plan, subject);
+  if (!can.runPrograms) return protocolPasses;
+  if (!can.observeService) return testCommandPasses;
+  if (hasSiteHolds(plan)) return clusterPasses;
+  const hasCallTrials = trialStartsMs.length > 0 && !sites;
+  return can.failOver && !hasCallTrials ? clusterPasses : servicePasses;
+}
+
+/** Keeps the final reads out of shrinking: even a correct system would fail if it had no time to finish its work. */
+export function withOpenEnd(plan: RunPlan, { workload }: Subject, failure: string): RunPlan {
+  const isLast = workload.settledFor?.(checkOf(failure), kindOfClass(failure)) ?? null;
+  if (isLast === null || plan.course.kind !== 'listed') return plan;
+  const operations = plan.course.operations.filter((operation) => !isLast(operation));
+  return { ...plan, course: { ...plan.course, operations, settles: true } };
+}
