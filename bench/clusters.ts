@@ -15,7 +15,7 @@ import { readHistory } from '../src/history/reader.ts';
 import { pairs } from '../src/history/pairs.ts';
 import { silentObserver } from '../src/runner/execute/run-events.ts';
 import { runTest } from '../src/runner/run-test.ts';
-import { clusterOf } from '../src/runner/resolve/select-cluster.ts';
+import { clusterOf } from '../src/runner/build/create-cluster.ts';
 import { normalize } from '../systems/definition.ts';
 import { system } from './lib/ticker.ts';
 

@@ -12,7 +12,8 @@ import { checkEvidence, type EvidenceOptions } from './execute/evidence.ts';
 import { keepRun, type RunSummary } from './store/keep-run.ts';
 import { resolveOptions, type ResolvedOptions } from './resolve/resolve-test.ts';
 import { tooFewNodes, type TestOptions } from './resolve/test-options.ts';
-import { capabilitiesOn, selectCluster, type Selection } from './resolve/select-cluster.ts';
+import { selectCluster, type Selection } from './resolve/select-cluster.ts';
+import { capabilitiesOn } from './build/create-cluster.ts';
 import { planTest, type PlannedRun } from './plan/test-plan.ts';
 
 export interface RunResult {

@@ -1,6 +1,6 @@
 /** A separate control process that starts a cluster, exercises it and stops it. It prints each phase as it begins. */
 
-import { clusterOf } from '../../src/runner/resolve/select-cluster.ts';
+import { clusterOf } from '../../src/runner/build/create-cluster.ts';
 import { provideEntries } from '../../src/core/user-modules.ts';
 import { normalize } from '../../systems/definition.ts';
 import type { System } from '../../systems/protocol.ts';

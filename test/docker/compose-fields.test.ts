@@ -9,7 +9,7 @@ import type { Cluster, NodeEvent } from '../../src/cluster/cluster.ts';
 import { powerSupport } from '../../src/cluster/disks.ts';
 import { restartProbe } from '../../src/core/roles.ts';
 import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
-import { clusterOf } from '../../src/runner/resolve/select-cluster.ts';
+import { clusterOf } from '../../src/runner/build/create-cluster.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { buildBusybox } from './busybox.ts';
 import { docker } from './inventory.ts';

@@ -1,7 +1,8 @@
 import type { NodeEvent } from '../../src/cluster/cluster.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
-import { capabilitiesOn, selectCluster } from '../../src/runner/resolve/select-cluster.ts';
+import { selectCluster } from '../../src/runner/resolve/select-cluster.ts';
+import { capabilitiesOn } from '../../src/runner/build/create-cluster.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { planTest } from '../../src/runner/plan/test-plan.ts';
 

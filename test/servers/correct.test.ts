@@ -7,7 +7,7 @@ import { lift } from '../../src/workloads/generator/index.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { executePlan } from '../../src/runner/execute/execute-plan.ts';
 import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
-import { capabilitiesOn, clusterOf } from '../../src/runner/resolve/select-cluster.ts';
+import { capabilitiesOn, clusterOf } from '../../src/runner/build/create-cluster.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { planTest } from '../../src/runner/plan/test-plan.ts';
 import { workloads } from '../../src/workloads/index.ts';

@@ -2,7 +2,7 @@
 
 import type { Cluster, Connection } from '../../src/cluster/cluster.ts';
 import { executePlan, type Outcome } from '../../src/runner/execute/execute-plan.ts';
-import { exactCluster } from '../../src/runner/resolve/select-cluster.ts';
+import { exactCluster } from '../../src/runner/build/create-cluster.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import type { Json, Request, Response } from '../../systems/protocol.ts';
 import { defineSystem } from '../../systems/define.ts';

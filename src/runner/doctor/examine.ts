@@ -17,7 +17,7 @@ import { loadAnySystem } from '../resolve/extensions.ts';
 import { prepare } from '../execute/run.ts';
 import type { RunHooks } from '../execute/run-events.ts';
 import { prepareTest } from '../run-test.ts';
-import { clusterOf, disksFor } from '../resolve/select-cluster.ts';
+import { clusterOf, disksFor } from '../build/create-cluster.ts';
 import { describeMachines, startCluster } from '../execute/start-cluster.ts';
 import type { TestOptions } from '../resolve/test-options.ts';
 import type { PlannedRun } from '../plan/test-plan.ts';

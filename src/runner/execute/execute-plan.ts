@@ -3,58 +3,31 @@
  * checks the history. Every run of a test or campaign goes through here. Callers record or display it through hooks.
  */
 
-import { everyRun } from '../../../checkers/every-run.ts';
-import { hungCalls, neverReturns } from '../../../checkers/hung-calls.ts';
-import { noResponse, serverErrors } from '../../../checkers/server-errors.ts';
-import { judge, notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
-import { count } from '../../../reports/format/values.ts';
-import { isModelFree } from '../../../systems/operations/promises.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
-import { defaultRecoveryS } from '../../../systems/server.ts';
-import type { Definition } from '../../../systems/definition.ts';
-import type { Cluster, ClusterKind } from '../../cluster/cluster.ts';
-import { omitUndefined } from '../../core/omit-undefined.ts';
-import { testsWorkload } from '../../core/tests-workload.ts';
-import { healingOf } from '../../history/nemesis-record.ts';
-import type { History, Operation } from '../../history/operation.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { isTimed, type RunPlan } from '../../store/plan.ts';
-import { callText } from '../../workloads/service/call-text.ts';
-import { parseInvocation } from '../../workloads/service/calls.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
-import { ownWorkload } from '../../workloads/service/workload.ts';
-import { courseOf, operationRecords } from './course.ts';
+import { courseOf } from './course.ts';
 import type { Subject } from '../resolve/extensions.ts';
-import { failureOf, failuresOf, leadingWith, type RunFailure } from '../check/failures.ts';
 import { recordHeldSites } from './held-sites.ts';
 import { interpret, type InterpretOptions } from './interpreter.ts';
-import { noteUnsupported, withUnsupported } from '../replay/native-programs.ts';
-import type { Judged } from '../check/races/judge-run.ts';
 import { checkReplicas } from '../check/replication/replicas.ts';
 import { prepare, type Run } from './run.ts';
 import type { RunHooks } from './run-events.ts';
-import { isIdleHold, longestRemovalMs } from './run-faults.ts';
-import { clusterOf } from '../resolve/select-cluster.ts';
-import { serverInvariants } from '../check/server-invariants.ts';
+import { longestRemovalMs } from './run-faults.ts';
+import { clusterOf } from '../build/create-cluster.ts';
 import { startCluster } from './start-cluster.ts';
 import { runTrials } from './trials/run-trials.ts';
-import { checkInvariants } from '../check/reexecution.ts';
-import { isAmong, type ProgressFailure } from '../check/liveness.ts';
-import { healedWithinMs } from './recovery.ts';
-import { claimVerdicts } from '../check/replication/verdicts.ts';
-import { checksOf } from '../check/run-checks.ts';
-import { needsVersion5 } from '../../../nemesis/target/troubles.ts';
-import { mayBeUnavailable, stoppedNodes, withLastHarm } from '../check/bad-disk.ts';
-import { finalReadsVerdict } from './final-phase.ts';
+import { stoppedNodes } from '../check/bad-disk.ts';
 import { faultsByRole } from '../check/role-faults.ts';
+import { checkRun, type CheckedRun, type Confirmation } from '../check/check-run.ts';
+import { listedPlan } from './listed-plan.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
 const tickMs = 100;
 /** How often the history is checked during the run. */
-const lookMs = 500;
-/** Failure kinds that are based on unsuccessful operations, not on a wrong result. */
-export const isStall = (kind: string): boolean =>
-  ['no-progress', 'stuck'].includes(kind) || kind.startsWith(noResponse) || kind.startsWith(neverReturns);
+const checkEveryMs = 500;
 
 /**
  * `cluster` must be the plan's, and not yet started; it is always removed. Rejects if the run itself breaks, and with a
@@ -75,58 +48,12 @@ export async function executePlan(
     await cluster.stop();
     run.notes.finish();
   }
-  const broke = cluster.lost?.() ?? run.ending.broke();
-  if (broke !== null) throw broke;
+  const error = cluster.lost?.() ?? run.ending.broke();
+  if (error !== null) throw error;
   const ranMs = Math.round(performance.now() - began);
-  const modelFree = await withoutModel(run);
-  run.emit({
-    kind: 'phase',
-    phase: 'check',
-    detail: count(run.notes.log.history.filter(isInvocation).length, 'operation'),
-  });
-  const outcome = outcomeOf(run, ranMs, modelFree, await reexecuted(run));
-  // A client that only throws makes no progress, however well the system works.
-  const isStalled = outcome.failures.length > 0 && outcome.failures.every(({ kind }) => isStall(kind));
-  const mistake = isStalled ? (cluster.clients?.mistakes?.stalling() ?? null) : null;
-  if (mistake !== null) throw mistake;
-  return outcome;
-}
-
-interface TimedVerdicts {
-  readonly verdicts: Readonly<Record<string, Verdict>>;
-  readonly tookMs: Readonly<Record<string, number>>;
-}
-
-/** The verdict on the invariants of a protocol on a real cluster; empty for other runs. */
-async function reexecuted({ subject: { system }, cluster, time }: Run): Promise<TimedVerdicts> {
-  const began = performance.now();
-  const invariants = await checkInvariants({ system, cluster, startMs: time.startMs() });
-  if (invariants === null) return { verdicts: {}, tookMs: {} };
-  return { verdicts: { invariants }, tookMs: { invariants: Math.round(performance.now() - began) } };
-}
-
-/** What shrinking needs of a run that has confirmed a failure. */
-export interface Confirmation {
-  readonly failures: readonly RunFailure[];
-  readonly verdicts: Readonly<Record<string, Verdict>>;
-  readonly history: History;
-  readonly listed: () => RunPlan;
-  readonly trialStartsMs: number[];
-}
-
-/** Null unless the service is its own specification. */
-async function withoutModel(run: Run): Promise<Judged<Confirmation> | null> {
-  const { subject, hooks } = run;
-  const { system, workload } = subject;
-  const isOwn = isModelFree(system.promises) && ownWorkload(system) === workload;
-  if (!isOwn || hooks.races === 'skip') return null;
-  const { judgeWithoutModel } = await import('../check/races/judge-run.ts');
-  return judgeWithoutModel(
-    run,
-    () => listedPlan(run),
-    async (plan): Promise<Confirmation> =>
-      executePlan(plan, subject, await clusterOf(plan, subject, { runId: 'confirm', directory: null })),
-  );
+  const confirm = async (other: RunPlan): Promise<Confirmation> =>
+    executePlan(other, subject, await clusterOf(other, subject, { runId: 'confirm', directory: null }));
+  return outcomeOf(run, ranMs, await checkRun(run, confirm));
 }
 
 /** From the start of the nodes to the last operation. */
@@ -141,11 +68,11 @@ async function runPhases(run: Run): Promise<void> {
   const { lastCallMs } = plan.course.kind === 'drawn' ? plan.course : {};
   if (lastCallMs !== undefined) cluster.clock.after(lastCallMs + 0.001, ending.end);
   hooks.onStart?.();
-  const looks = monitor(run);
+  const monitoring = monitor(run);
   try {
     await operate(run);
   } finally {
-    looks.stop();
+    monitoring.stop();
   }
   time.stop();
   notes.replication.stop();
@@ -167,8 +94,8 @@ function operate(run: Run): Promise<void> {
     concurrency,
     open(thread, process) {
       const node = nodes[thread % nodes.length] ?? '';
-      const own = { ...cluster, connect: (to: NodeId) => cluster.connect(to, `process ${process}`) };
-      return { node, client: subject.workload.open(own, node, process) };
+      const clientView = { ...cluster, connect: (to: NodeId) => cluster.connect(to, `process ${process}`) };
+      return { node, client: subject.workload.open(clientView, node, process) };
     },
     nemesis: {
       invoke(operation) {
@@ -192,26 +119,26 @@ function monitor({ plan, cluster, hooks, notes, time, ending, failsFast }: Run):
   const { watched, live } = notes;
   const { after, aside = after } = cluster.clock;
   let isOver = false;
-  const every = (ms: number, look: () => void): void => {
+  const every = (ms: number, action: () => void): void => {
     if (isOver) return;
-    look();
-    aside(ms, () => every(ms, look));
+    action();
+    aside(ms, () => every(ms, action));
   };
   if (hooks.observer !== undefined) every(tickMs, () => watched.tick(time.nowMs() / 1000));
   if (live !== null) {
-    every(lookMs, () => {
+    every(checkEveryMs, () => {
       if (live.look(time.nowMs() / 1000) && failsFast) ending.end();
     });
   }
   if (cluster.lost !== undefined) {
-    every(lookMs, () => {
+    every(checkEveryMs, () => {
       const lost = cluster.lost?.() ?? null;
       if (lost !== null) ending.fail(lost);
     });
   }
   const mistakes = cluster.clients?.mistakes;
   if (mistakes !== undefined && isTimed(plan.course)) {
-    every(lookMs, () => {
+    every(checkEveryMs, () => {
       // During a fault a method may throw at error responses, and work afterwards.
       const mistake = watched.hasFaults() ? null : mistakes.early();
       if (mistake !== null) ending.fail(mistake);
@@ -220,40 +147,17 @@ function monitor({ plan, cluster, hooks, notes, time, ending, failsFast }: Run):
   return { stop: () => (isOver = true) };
 }
 
-/** A client invocation, which the terminal and the report count as one operation. */
-const isInvocation = ({ type, process }: Operation): boolean => type === 'invoke' && process !== 'nemesis';
-
-/** The plan with every operation and fault listed as it happened. */
-function listedPlan({ plan, faults, notes, time }: Run): RunPlan {
-  if (plan.course.kind !== 'drawn') return plan;
-  const operations = operationRecords(notes.log.history, plan);
-  const { faults: all, healMs: healed } = faults.listed();
-  const progress = notes.progress?.phase() ?? null;
-  // A list ends with its last operation or healing. That may be before the crash that stopped a test, or the end of an outage.
-  const endsEarly =
-    healed.length === 0 && progress === null && (isTimed(plan.course) || notes.replication.hasMajorityStalled());
-  const healMs = endsEarly ? [Math.floor(time.nowMs()) + 1] : healed;
-  const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
-  const isVersion5 = (plan.startFault ?? plan.badDisk) !== undefined || all.some(needsVersion5);
-  const version = isVersion5 ? 5 : plan.version >= 5 ? 4 : plan.version;
-  // Otherwise the list would end at the first violation, and the run did not.
-  const goesOn = isTimed(plan.course) && plan.failFast === undefined && { failFast: false };
-  return { ...plan, ...goesOn, version, progress, course };
-}
-
-function outcomeOf(run: Run, ranMs: number, modelFree: Judged<Confirmation> | null, invariants: TimedVerdicts) {
+function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
   const { cluster, time, faults, notes } = run;
   const { history } = notes.log;
-  const { tookMs, ...judged } = judgeRun(run, { ...invariants.verdicts, ...modelFree?.verdicts });
   return {
-    ...judged,
+    ...checked,
     /** Wall-clock times: `run` covers everything before the checkers. */
-    tookMs: { run: ranMs, ...invariants.tookMs, ...tookMs },
+    tookMs: { run: ranMs, ...checked.tookMs },
     /** The start of the test, on the cluster's clock. */
     startMs: time.startMs(),
     history,
     listed: () => listedPlan(run),
-    ...omitUndefined({ compared: modelFree?.compared, confirmed: modelFree?.confirmed }),
     /** The faults as they were injected. */
     injected: () => faults.listed().faults,
     /** The longest time for which a fault took a node out. Null where a status shows the failovers. */
@@ -288,135 +192,3 @@ function satisfiedSometimes({ subject: { system }, notes }: Run): readonly (read
   const promises = system.promises;
   return promises === undefined ? [] : cameTrue(promises, notes.log.history).map((sentence) => [sentence, 1]);
 }
-
-/** Runs all checkers on a finished run. */
-function judgeRun(run: Run, earlier: Readonly<Record<string, Verdict>> = {}) {
-  const { plan, subject, cluster, hooks, demands, time, ending, notes } = run;
-  const { system } = subject;
-  const { watched, progress, log } = notes;
-  const { history } = log;
-  /** Such a crash explains a stall, which is then no failure of its own. */
-  const hasCrashedLate = watched.crashes.some(({ atMs }) => atMs >= (progress?.phase()?.fromMs ?? Infinity));
-  /** The liveness failure, if the plan checks liveness. Null if there was progress, or too little evidence. */
-  const stuck =
-    ending.signal.aborted || hasCrashedLate || mayBeUnavailable(run) ? null : (progress?.failure(time.nowMs()) ?? null);
-  const isServer = run.can.runPrograms;
-  const { isPlaced, atLeast, budgetMs, settling } = demands;
-  const messages = cluster.messages?.();
-  const invariants = serverInvariants(run);
-  const hasAssertions = isServer && watched.broken.length + invariants.assertions.length > 0;
-  const checkers = everyRun(demands.checkers, {
-    crashes: watched.crashes,
-    broken: hasInvariants(system, cluster.kind) || hasAssertions ? watched.broken : null,
-    servers: isServer
-      ? {
-          invariants,
-          runsTests: subject.workload.name === testsWorkload,
-          restarts: watched.restarts,
-          ...omitUndefined({ availability: system.availability?.(plan.settings) }),
-        }
-      : null,
-    measured: isTimed(plan.course)
-      ? {
-          faults: plan.course.asked ?? [],
-          updates: { limitMs: healedWithinMs(system), isUpdate: (one) => isAmong(subject.workload.updates ?? [], one) },
-          background: subject.workload.background,
-          endsEarly: healingOf(history) === undefined,
-          ...(messages === undefined ? {} : { traffic: { messages, timeLimitS: plan.course.timeLimitS } }),
-        }
-      : null,
-    consistency: isPlaced ? { atLeast, timeBudgetMs: budgetMs, stoppedNodes: notes.end.stopped, ...settling } : null,
-  });
-  const verdicts: Record<string, Verdict> = { ...earlier };
-  const tookMs: Record<string, number> = {};
-  const check = (checker: Checker): void => {
-    const began = performance.now();
-    verdicts[checker.name] = judge(checker, history);
-    tookMs[checker.name] = Math.round(performance.now() - began);
-  };
-  checkers.forEach(check);
-  if (plan.progress !== null) verdicts['progress'] = progressVerdict(run, stuck, hasCrashedLate);
-  errorCheckers(run).forEach(check);
-  Object.assign(verdicts, claimVerdicts(run, verdicts['progress']));
-  // These say whether the checkers had enough to judge. If so, they are only listed among the checks.
-  const coverage = omitUndefined({
-    'final-reads': finalReadsVerdict(run) ?? undefined,
-    'operations-served': notes.end.operations ?? undefined,
-  });
-  for (const [name, verdict] of Object.entries(coverage)) if (verdict.valid !== true) verdicts[name] = verdict;
-  if (hooks.signal?.aborted === true) verdicts['interrupted'] = interrupted;
-  noteUnsupported(verdicts, cluster.native?.());
-  const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
-  const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
-  const failures = Object.entries(ordered).flatMap(([name, verdict]) => {
-    if (verdict.valid !== false) return [];
-    if (name === 'progress' && stuck !== null) return [{ ...failureOf(name, verdict), kind: stuck.kind }];
-    // If the run of a protocol ends at its first violation, the others of the same checker have the same cause.
-    return isServer || !run.failsFast ? failuresOf(name, verdict) : [failureOf(name, verdict)];
-  });
-  const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');
-  return {
-    /** Of the checkers that had something to judge. */
-    verdicts: ordered,
-    checks: checksOf(run, { ...verdicts, ...coverage }),
-    /** One for each class, the most informative first; empty if all checks passed. */
-    failures: failures.map((one) => ({
-      ...one,
-      reason: withUnsupported(withLastHarm(run, one.reason), cluster.native?.()),
-    })),
-    /** Why the verdict is unknown; null if it is known. */
-    unknown: failures.length > 0 || undecided === undefined ? null : (undecided.reason ?? 'a checker could not decide'),
-    /** By checker, ms of real time. */
-    tookMs,
-  };
-}
-
-function progressVerdict(run: Run, stuck: ProgressFailure | null, hasCrashedLate: boolean): Verdict {
-  const { ending } = run;
-  const { progress } = run.notes;
-  if (stuck === null) {
-    if (hasCrashedLate) return notChecked('a node crashed after healing');
-    if (ending.signal.aborted || progress?.phase() === null) return notChecked('the run ended early');
-    if (progress?.hasServed() === true) return { valid: true };
-    return notChecked(
-      mayBeUnavailable(run) ? 'a node with a bad disk has stopped' : 'clients made too few calls after healing',
-    );
-  }
-  const { kind, reason, operation, subclass } = stuck;
-  const { steps, others, stuckNodes } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
-  // The evidence for a stall is the last operation that got no result.
-  const findings = operation === undefined ? {} : { findings: [{ kind, reason, operation, others, steps }] };
-  return { valid: false, reason, ...omitUndefined({ subclass, stuckNodes }), ...findings };
-}
-
-/** Checks the errors and timeouts of servers. Schedules before version 3 keep the verdicts that they were stored with. */
-function errorCheckers({ plan, subject: { system }, can, cluster, notes }: Run): readonly Checker[] {
-  if (!can.runPrograms || plan.version < 3) return [];
-  const operations = system.promises?.operations;
-  const mayFail = Object.keys(operations ?? {}).filter((name) => operations?.[name]?.mayFail === true);
-  // The history does not record the lasting faults of the liveness phase.
-  const lasts = plan.course.kind === 'drawn' && plan.course.lasting.length > 0;
-  const untilMs = lasts ? (plan.progress?.fromMs ?? 0) : Infinity;
-  const describe = ({ f, value }: Operation): string =>
-    operations === undefined ? f : callText(f, parseInvocation(value).args);
-  const errors = serverErrors({
-    mayFail,
-    disturbedAtMs: Math.min(notes.watched.crashes[0]?.atMs ?? Infinity, untilMs),
-    onlyTimeouts: isModelFree(system.promises),
-    isSingleNode: plan.nodes.length === 1,
-    isTimeVirtual: cluster.kind === 'sim',
-    describe,
-  });
-  const withinMs = 2000 * (system.recoversWithinS ?? defaultRecoveryS);
-  return [
-    ...(operations === undefined ? [] : [errors]),
-    ...(system.everyCallReturns === true ? [hungCalls({ withinMs, mayFail, untilMs, describe })] : []),
-  ];
-}
-
-/** Whether invariants were checked during the run. Those of a protocol on a real cluster are checked after it. */
-const hasInvariants = (system: Definition, cluster: ClusterKind): boolean =>
-  system.invariant !== undefined || (cluster === 'sim' && system.invariants.length > 0);
-
-/** The verdict for the part of an interrupted run that did not happen. */
-const interrupted: Verdict = { valid: 'unknown', reason: 'the run was interrupted before its end' };

@@ -5,7 +5,8 @@ import { messageOf } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { NodeStacks } from '../../core/stacks.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
-import { isStall, type Outcome } from './execute-plan.ts';
+import type { Outcome } from './execute-plan.ts';
+import { isStall } from '../check/check-run.ts';
 
 /** These checks fail if nodes stop serving or catching up. */
 const livenessChecks = ['progress', 'majority-progress', 'replicas-agree'];

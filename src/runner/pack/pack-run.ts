@@ -24,7 +24,7 @@ import { classOf } from '../check/failures.ts';
 import { isModulePath, type NamedExtensions } from '../resolve/modules.ts';
 import { outcomeOf, recordedOf, type ReplayOutcome } from '../replay/replay-outcome.ts';
 import { openRun, toItsEnd } from '../replay/replay.ts';
-import { exactCluster, simulatorOf } from '../resolve/select-cluster.ts';
+import { exactCluster, simulatorOf } from '../build/create-cluster.ts';
 import { contentOf, packedRunFiles, writePack, type Content, type PackIndex } from './format.ts';
 import { packExtension } from './name.ts';
 import { secretFinder, type Secret } from './secrets.ts';

@@ -27,7 +27,9 @@ import { refuseChosenCommands } from './native-programs.ts';
 import { namedHosts } from '../resolve/remote-clusters.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { runAll, type RunResult } from '../run-test.ts';
-import { capabilitiesOn, buildFor, clusterFor, selectCluster } from '../resolve/select-cluster.ts';
+import { clusterFor, selectCluster } from '../resolve/select-cluster.ts';
+import { buildFor } from '../build/programs.ts';
+import { capabilitiesOn } from '../build/create-cluster.ts';
 import { defaults } from '../resolve/test-options.ts';
 import { measurable, type PlannedRun } from '../plan/test-plan.ts';
 

@@ -6,7 +6,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { executePlan, type Outcome } from '../execute/execute-plan.ts';
 import type { Subject } from '../resolve/extensions.ts';
-import { clusterOf } from '../resolve/select-cluster.ts';
+import { clusterOf } from '../build/create-cluster.ts';
 
 export type Moment =
   /** On the clock of the history, which begins when all nodes are ready. */

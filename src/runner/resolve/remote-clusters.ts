@@ -2,16 +2,9 @@
 
 import { definitionsOf } from '../../../systems/roles.ts';
 import type { Definition } from '../../../systems/definition.ts';
-import {
-  existingCluster,
-  sshCluster,
-  type Cluster,
-  type ClusterKind,
-  type ClusterOptions,
-} from '../../cluster/cluster.ts';
+import { existingCluster, sshCluster, type ClusterKind } from '../../cluster/cluster.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { UsageError } from '../../core/errors.ts';
-import type { Subject } from './extensions.ts';
 
 export const isRemote = (kind: ClusterKind | 'auto' | undefined): boolean =>
   kind === sshCluster || kind === existingCluster;
@@ -53,29 +46,4 @@ function whyNot(system: Definition, kind: ClusterKind): string | null {
 export function checkRemote(system: Definition, kind: ClusterKind): void {
   const why = whyNot(system, kind);
   if (why !== null) throw new UsageError(`${system.name} can't be tested with --cluster ${kind}: ${why}`);
-}
-
-/** For `ssh` it logs in to the hosts, to find out what they can do. Nothing is started. */
-export async function remoteCluster(
-  kind: ClusterKind,
-  options: ClusterOptions<Subject['system']>,
-  hosts: NamedHosts | undefined,
-): Promise<Cluster> {
-  const named = namedHosts(kind, hosts ?? {}) as NamedHosts;
-  const { deployment } = options;
-  const { system } = deployment;
-  const ssh = async () => (await import('../../cluster/ssh/platform.ts')).sshPlatform(options, named);
-  if (system.systemKind === 'servers') {
-    const own = { ...options, deployment: { ...deployment, system } };
-    const { serverCluster } = await import('../../cluster/servers/cluster.ts');
-    return serverCluster(
-      own,
-      kind === sshCluster ? await ssh() : (await import('../../cluster/ssh/existing.ts')).existingPlatform(own, named),
-    );
-  }
-  const [{ machineCluster }, { protocolHosts }] = await Promise.all([
-    import('../../cluster/machines/cluster.ts'),
-    import('../../cluster/machines/protocol-hosts.ts'),
-  ]);
-  return machineCluster(options, await ssh(), protocolHosts({ ...options, deployment: { ...deployment, system } }));
 }

@@ -15,7 +15,8 @@ import { chooseFaults, checkSettingNames, loadSubject } from './extensions.ts';
 import type { FaultRequest } from './fault-selection.ts';
 import { moduleRecords } from './modules.ts';
 import { isRemote, namedHosts } from './remote-clusters.ts';
-import { buildFor, clusterFor, clusterKinds, planVersionFor } from './select-cluster.ts';
+import { clusterFor, clusterKinds, planVersionFor } from './select-cluster.ts';
+import { buildFor } from '../build/programs.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { defaults, partsOf, defaultNodes, within, type CommonPlan, type TestOptions } from './test-options.ts';
 

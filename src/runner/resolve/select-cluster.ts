@@ -1,6 +1,4 @@
-/**
- * Selects and creates the cluster of a test: the requested kind, or the most realistic one that works on this machine.
- */
+/** Selects the kind of cluster for a test: the requested one, or the most realistic one that works on this machine. */
 
 import type { Definition } from '../../../systems/definition.ts';
 import { RunError, UsageError } from '../../core/errors.ts';
@@ -8,14 +6,9 @@ import type { FaultKind } from '../../../nemesis/fault.ts';
 import type { Settings } from '../../../systems/protocol.ts';
 import { definitionsOf } from '../../../systems/roles.ts';
 import { sampleParts, settingsHere } from '../../../systems/server.ts';
-import { localCluster, type Cluster, type ClusterKind, type ClusterOptions } from '../../cluster/cluster.ts';
-import type { Capabilities } from '../../cluster/faults.ts';
-import type { RealFiles } from '../../cluster/real-files/view.ts';
-import type { SimulatedCluster, SimulatedClusterOptions } from '../../sim/engine/cluster.ts';
-import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
-import { machinesOf, type RunPlan } from '../../store/plan.ts';
-import type { Subject } from './extensions.ts';
-import { checkRemote, isRemote, remoteCluster } from './remote-clusters.ts';
+import { localCluster, type ClusterKind } from '../../cluster/cluster.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import { checkRemote, isRemote } from './remote-clusters.ts';
 
 export const clusterKinds: readonly ClusterKind[] = ['docker', 'netns', 'sim'];
 
@@ -148,117 +141,9 @@ export async function clusterFor(
   throw new UsageError(`${name} runs servers: they need --cluster ${possible.join(' or ')}, not ${asked}${because}`);
 }
 
-/** Builds the system's Go programs for this cluster, so that compile errors appear before anything starts. */
-export async function buildFor(
-  { system, module }: { readonly system: Definition; readonly module: string },
-  kind: ClusterKind | 'auto',
-  settings: Settings,
-): Promise<void> {
-  if (system.systemKind === 'protocol' || kind === 'docker' || isRemote(kind)) return;
-  if (kind === 'sim') await (await import('../../sim/programs/kinds.ts')).buildSimulated(system, module, settings);
-  else await (await import('../../sim/programs/scripts.ts')).buildNative(system, module, settings);
-}
-
 /** The version of a new plan for this system. Protocols run on no operating system. */
 export const planVersionFor = (system: Definition): RunPlan['version'] => (system.systemKind === 'servers' ? 3 : 1);
 
 /** For a new plan in the simulator. Protocols and containers see no real files. */
 export const portableFor = (system: Definition): Pick<RunPlan, 'portable'> =>
   system.systemKind === 'servers' && system.compose === undefined ? { portable: true } : {};
-
-/** The fields of a plan that describe its cluster. */
-type Place = Pick<RunPlan, 'cluster' | 'mutant' | 'settings' | 'nodes' | 'needs' | 'seed' | 'simulator'> &
-  Partial<Pick<RunPlan, 'course' | 'without' | 'startSeed' | 'portable' | 'installation' | 'pack'>>;
-
-/** Pings are off unless the plan enables them: they only measure whether faults take effect. */
-export const simulatorOf = ({ simulator }: Pick<Place, 'simulator'>, trace: 'state' | 'full'): SimulatorKnobs => ({
-  pingEveryUs: null,
-  ...simulator,
-  trace,
-});
-
-type Loaded = Pick<Subject, 'system' | 'module' | 'hosts'>;
-
-/** The plan's cluster; nothing is started yet. `trace` is for the simulator. */
-export async function clusterOf(
-  plan: Place,
-  subject: Loaded,
-  {
-    trace = 'state',
-    ...own
-  }: Pick<ClusterOptions, 'runId' | 'directory' | 'losesPower' | 'faultNeeds' | 'capturesPackets'> &
-    Pick<SimulatorKnobs, 'trace'>,
-): Promise<Cluster> {
-  const { cluster: kind = 'sim', mutant, settings, seed } = plan;
-  if (kind === 'sim') return exactCluster(plan, subject, { ...own, simulator: simulatorOf(plan, trace) });
-  const { system, module = '' } = subject;
-  const rest = { ...own, nodes: machinesOf(plan), seed, recordsInputs: plan.without?.includes('invariants') !== true };
-  if (isRemote(kind))
-    return remoteCluster(kind, { ...rest, deployment: { system, module, mutant, settings } }, subject.hosts);
-  if (system.systemKind === 'servers') {
-    const { serverCluster } = await import('../../cluster/servers/cluster.ts');
-    const options = { ...rest, deployment: { system, module, mutant, settings } };
-    const platform =
-      kind === 'docker'
-        ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options)
-        : kind === localCluster
-          ? (await import('../../cluster/local/platform.ts')).localPlatform(options)
-          : (await import('../../cluster/netns/platform.ts')).netnsPlatform({ ...options, runsServers: true });
-    return serverCluster(options, platform);
-  }
-  const options: ClusterOptions = { ...rest, deployment: { system, module, mutant, settings } };
-  return kind === 'docker'
-    ? (await import('../../cluster/docker/platform.ts')).dockerCluster(options)
-    : (await import('../../cluster/netns/platform.ts')).netnsCluster(options);
-}
-
-/** A deterministic cluster. */
-export type ExactCluster = Pick<SimulatedCluster, 'hash' | 'events' | 'rng'> & Cluster;
-
-/** Always the simulator, also where the plan names another cluster. It loads the code for services only if the system needs it: that is slow. */
-export async function exactCluster(
-  plan: Place,
-  { system, module = '' }: Loaded,
-  own: Pick<SimulatedClusterOptions, 'runId' | 'directory' | 'simulator' | 'onStep'> & {
-    readonly realFiles?: RealFiles;
-  },
-): Promise<ExactCluster> {
-  const { mutant, settings, seed } = plan;
-  const options = { ...own, nodes: machinesOf(plan), seed };
-  if (system.systemKind === 'servers') {
-    const { realFilesFor, simulatedServices } = await import('../../sim/programs/cluster.ts');
-    const { loadNeeds } = await import('../../sim/programs/scripts.ts');
-    await loadNeeds(system, settings);
-    if (own.simulator?.os?.nativeGo === true && plan.pack === undefined)
-      await (await import('../../sim/programs/kinds.ts')).buildSimulated(system, module, settings, true);
-    if (system.compose !== undefined)
-      await (await import('../../sim/programs/containers/load.ts')).loadContainers(system.compose, module);
-    return simulatedServices({
-      ...options,
-      startSeed: plan.startSeed,
-      realFiles: own.realFiles ?? realFilesFor(plan, { system, module, settings }),
-      deployment: { system, module, mutant, settings },
-    });
-  }
-  const simulated =
-    plan.course?.kind === 'steps'
-      ? (await import('../../sim/engine/scheduled.ts')).scheduledCluster
-      : (await import('../../sim/engine/cluster.ts')).simulatedCluster;
-  return simulated({ ...options, deployment: { system, module, mutant, settings } });
-}
-
-/** Which faults the plan's cluster supports on this machine, if `faults` are requested. Nothing is started. */
-export async function capabilitiesOn(
-  plan: Place,
-  subject: Loaded,
-  faults: readonly FaultKind[],
-): Promise<Capabilities> {
-  const options = { runId: 'none', directory: null, ...disksFor(faults) };
-  return (await clusterOf(plan, subject, options)).faults.capabilities;
-}
-
-/** What the faults need of the nodes' disks, which is slow to set up and to probe for. */
-export function disksFor(faults: readonly FaultKind[]): Required<Pick<ClusterOptions, 'losesPower' | 'faultNeeds'>> {
-  const faultNeeds = faults.flatMap(({ needs }) => needs);
-  return { losesPower: faultNeeds.includes('power'), faultNeeds };
-}

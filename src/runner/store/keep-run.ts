@@ -29,7 +29,7 @@ import { classOf, type RunFailure } from '../check/failures.ts';
 import { moduleRecords } from '../resolve/modules.ts';
 import { withContainers, withInstallation } from '../replay/native-programs.ts';
 import type { RunHooks, RunObserver } from '../execute/run-events.ts';
-import { clusterOf, disksFor } from '../resolve/select-cluster.ts';
+import { clusterOf, disksFor } from '../build/create-cluster.ts';
 import { stackRecorder } from '../execute/stuck-nodes.ts';
 import { recordOf, type AboutPlan } from './test-record.ts';
 import { traceRecords } from './trace-record.ts';

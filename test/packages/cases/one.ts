@@ -3,7 +3,8 @@
 import { join } from 'node:path';
 import type { ClusterKind } from '../../../src/cluster/cluster.ts';
 import { messageOf } from '../../../src/core/errors.ts';
-import { clusterFor, clusterOf } from '../../../src/runner/resolve/select-cluster.ts';
+import { clusterFor } from '../../../src/runner/resolve/select-cluster.ts';
+import { clusterOf } from '../../../src/runner/build/create-cluster.ts';
 import { neededBy, settingsHere, type ServerSystem } from '../../../systems/server.ts';
 import { normalize } from '../../../systems/definition.ts';
 

@@ -7,7 +7,7 @@ import { executePlan } from '../../../src/runner/execute/execute-plan.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/runner/check/failures.ts';
 import { resolveOptions } from '../../../src/runner/resolve/resolve-test.ts';
-import { capabilitiesOn, clusterOf } from '../../../src/runner/resolve/select-cluster.ts';
+import { capabilitiesOn, clusterOf } from '../../../src/runner/build/create-cluster.ts';
 import { planTest } from '../../../src/runner/plan/test-plan.ts';
 import { expectedChecks } from '../../../src/search/fuzz/check/campaign-checks.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';

@@ -7,7 +7,7 @@ import { thread } from '../../../sim/os/isolation/thread.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { absent, withAnswers } from '../../../workloads/service/earlier-answers.ts';
 import type { Subject } from '../../resolve/extensions.ts';
-import { exactCluster, simulatorOf } from '../../resolve/select-cluster.ts';
+import { exactCluster, simulatorOf } from '../../build/create-cluster.ts';
 import { withReferences } from '../../../workloads/service/references.ts';
 import { gapMs, responseOf, restMs, startMs, type Execution, type Response, type TrialCall } from './calls.ts';
 import { ReferenceInstance } from './instance.ts';

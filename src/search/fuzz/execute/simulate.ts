@@ -7,7 +7,7 @@ import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { executePlan } from '../../../runner/execute/execute-plan.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import type { RunHooks } from '../../../runner/execute/run-events.ts';
-import { exactCluster, simulatorOf } from '../../../runner/resolve/select-cluster.ts';
+import { exactCluster, simulatorOf } from '../../../runner/build/create-cluster.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 
 export interface SimulateOptions extends RunHooks {

@@ -1,0 +1,143 @@
+/** Creates the cluster that a plan names. Nothing is started, and only the code for that kind of cluster is loaded. */
+
+import type { FaultKind } from '../../../nemesis/fault.ts';
+import {
+  localCluster,
+  type Cluster,
+  type ClusterKind,
+  type ClusterOptions,
+  sshCluster,
+} from '../../cluster/cluster.ts';
+import type { Capabilities } from '../../cluster/faults.ts';
+import type { RealFiles } from '../../cluster/real-files/view.ts';
+import type { SimulatedCluster, SimulatedClusterOptions } from '../../sim/engine/cluster.ts';
+import type { SimulatorKnobs } from '../../sim/engine/knobs.ts';
+import { machinesOf, type RunPlan } from '../../store/plan.ts';
+import type { Subject } from '../resolve/extensions.ts';
+import { isRemote, namedHosts } from '../resolve/remote-clusters.ts';
+import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
+
+/** The fields of a plan that describe its cluster. */
+type ClusterPlan = Pick<RunPlan, 'cluster' | 'mutant' | 'settings' | 'nodes' | 'needs' | 'seed' | 'simulator'> &
+  Partial<Pick<RunPlan, 'course' | 'without' | 'startSeed' | 'portable' | 'installation' | 'pack'>>;
+
+/** Pings are off unless the plan enables them: they only measure whether faults take effect. */
+export const simulatorOf = (
+  { simulator }: Pick<ClusterPlan, 'simulator'>,
+  trace: 'state' | 'full',
+): SimulatorKnobs => ({
+  pingEveryUs: null,
+  ...simulator,
+  trace,
+});
+
+type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts'>;
+
+/** The plan's cluster; nothing is started yet. `trace` is for the simulator. */
+export async function clusterOf(
+  plan: ClusterPlan,
+  subject: LoadedSystem,
+  {
+    trace = 'state',
+    ...own
+  }: Pick<ClusterOptions, 'runId' | 'directory' | 'losesPower' | 'faultNeeds' | 'capturesPackets'> &
+    Pick<SimulatorKnobs, 'trace'>,
+): Promise<Cluster> {
+  const { cluster: kind = 'sim', mutant, settings, seed } = plan;
+  if (kind === 'sim') return exactCluster(plan, subject, { ...own, simulator: simulatorOf(plan, trace) });
+  const { system, module = '' } = subject;
+  const rest = { ...own, nodes: machinesOf(plan), seed, recordsInputs: plan.without?.includes('invariants') !== true };
+  if (isRemote(kind))
+    return remoteCluster(kind, { ...rest, deployment: { system, module, mutant, settings } }, subject.hosts);
+  if (system.systemKind === 'servers') {
+    const { serverCluster } = await import('../../cluster/servers/cluster.ts');
+    const options = { ...rest, deployment: { system, module, mutant, settings } };
+    const platform =
+      kind === 'docker'
+        ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options)
+        : kind === localCluster
+          ? (await import('../../cluster/local/platform.ts')).localPlatform(options)
+          : (await import('../../cluster/netns/platform.ts')).netnsPlatform({ ...options, runsServers: true });
+    return serverCluster(options, platform);
+  }
+  const options: ClusterOptions = { ...rest, deployment: { system, module, mutant, settings } };
+  return kind === 'docker'
+    ? (await import('../../cluster/docker/platform.ts')).dockerCluster(options)
+    : (await import('../../cluster/netns/platform.ts')).netnsCluster(options);
+}
+
+/** For `ssh` it logs in to the hosts, to find out what they can do. Nothing is started. */
+async function remoteCluster(
+  kind: ClusterKind,
+  options: ClusterOptions<Subject['system']>,
+  hosts: NamedHosts | undefined,
+): Promise<Cluster> {
+  const named = namedHosts(kind, hosts ?? {}) as NamedHosts;
+  const { deployment } = options;
+  const { system } = deployment;
+  const ssh = async () => (await import('../../cluster/ssh/platform.ts')).sshPlatform(options, named);
+  if (system.systemKind === 'servers') {
+    const own = { ...options, deployment: { ...deployment, system } };
+    const { serverCluster } = await import('../../cluster/servers/cluster.ts');
+    return serverCluster(
+      own,
+      kind === sshCluster ? await ssh() : (await import('../../cluster/ssh/existing.ts')).existingPlatform(own, named),
+    );
+  }
+  const [{ machineCluster }, { protocolHosts }] = await Promise.all([
+    import('../../cluster/machines/cluster.ts'),
+    import('../../cluster/machines/protocol-hosts.ts'),
+  ]);
+  return machineCluster(options, await ssh(), protocolHosts({ ...options, deployment: { ...deployment, system } }));
+}
+
+/** A deterministic cluster. */
+export type ExactCluster = Pick<SimulatedCluster, 'hash' | 'events' | 'rng'> & Cluster;
+
+/** Always the simulator, also where the plan names another cluster. It loads the code for services only if the system needs it: that is slow. */
+export async function exactCluster(
+  plan: ClusterPlan,
+  { system, module = '' }: LoadedSystem,
+  own: Pick<SimulatedClusterOptions, 'runId' | 'directory' | 'simulator' | 'onStep'> & {
+    readonly realFiles?: RealFiles;
+  },
+): Promise<ExactCluster> {
+  const { mutant, settings, seed } = plan;
+  const options = { ...own, nodes: machinesOf(plan), seed };
+  if (system.systemKind === 'servers') {
+    const { realFilesFor, simulatedServices } = await import('../../sim/programs/cluster.ts');
+    const { loadNeeds } = await import('../../sim/programs/scripts.ts');
+    await loadNeeds(system, settings);
+    if (own.simulator?.os?.nativeGo === true && plan.pack === undefined)
+      await (await import('../../sim/programs/kinds.ts')).buildSimulated(system, module, settings, true);
+    if (system.compose !== undefined)
+      await (await import('../../sim/programs/containers/load.ts')).loadContainers(system.compose, module);
+    return simulatedServices({
+      ...options,
+      startSeed: plan.startSeed,
+      realFiles: own.realFiles ?? realFilesFor(plan, { system, module, settings }),
+      deployment: { system, module, mutant, settings },
+    });
+  }
+  const simulated =
+    plan.course?.kind === 'steps'
+      ? (await import('../../sim/engine/scheduled.ts')).scheduledCluster
+      : (await import('../../sim/engine/cluster.ts')).simulatedCluster;
+  return simulated({ ...options, deployment: { system, module, mutant, settings } });
+}
+
+/** Which faults the plan's cluster supports on this machine, if `faults` are requested. Nothing is started. */
+export async function capabilitiesOn(
+  plan: ClusterPlan,
+  subject: LoadedSystem,
+  faults: readonly FaultKind[],
+): Promise<Capabilities> {
+  const options = { runId: 'none', directory: null, ...disksFor(faults) };
+  return (await clusterOf(plan, subject, options)).faults.capabilities;
+}
+
+/** What the faults need of the nodes' disks, which is slow to set up and to probe for. */
+export function disksFor(faults: readonly FaultKind[]): Required<Pick<ClusterOptions, 'losesPower' | 'faultNeeds'>> {
+  const faultNeeds = faults.flatMap(({ needs }) => needs);
+  return { losesPower: faultNeeds.includes('power'), faultNeeds };
+}

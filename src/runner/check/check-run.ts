@@ -1,0 +1,163 @@
+/** Checks a finished run, whose cluster has been removed: collects all verdicts, and derives its failures from them. */
+
+import { neverReturns } from '../../../checkers/hung-calls.ts';
+import { noResponse } from '../../../checkers/server-errors.ts';
+import { judge, notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
+import { count } from '../../../reports/format/values.ts';
+import { isModelFree } from '../../../systems/operations/promises.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import type { History, Operation } from '../../history/operation.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import { ownWorkload } from '../../workloads/service/workload.ts';
+import { failureOf, failuresOf, leadingWith, type RunFailure } from './failures.ts';
+import { noteUnsupported, withUnsupported } from '../replay/native-programs.ts';
+import type { Judged } from './races/judge-run.ts';
+import type { Run } from '../execute/run.ts';
+import { checkInvariants } from './reexecution.ts';
+import type { ProgressFailure } from './liveness.ts';
+import { claimVerdicts } from './replication/verdicts.ts';
+import { checksOf } from './run-checks.ts';
+import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
+import { finalReadsVerdict } from '../execute/final-phase.ts';
+import { listedPlan } from '../execute/listed-plan.ts';
+import { errorCheckers, historyCheckers } from './history-checkers.ts';
+
+/** What shrinking needs of a run that has confirmed a failure. */
+export interface Confirmation {
+  readonly failures: readonly RunFailure[];
+  readonly verdicts: Readonly<Record<string, Verdict>>;
+  readonly history: History;
+  readonly listed: () => RunPlan;
+  readonly trialStartsMs: number[];
+}
+
+type Verdicts = Readonly<Record<string, Verdict>>;
+
+export type CheckedRun = Awaited<ReturnType<typeof checkRun>>;
+
+/** Failure kinds that are based on unsuccessful operations, not on a wrong result. */
+export const isStall = (kind: string): boolean =>
+  ['no-progress', 'stuck'].includes(kind) || kind.startsWith(noResponse) || kind.startsWith(neverReturns);
+
+/** `confirm` executes another plan, to confirm a suspected race. Rejects if a mistake in the user's client stalled the run. */
+export async function checkRun(run: Run, confirm: (plan: RunPlan) => Promise<Confirmation>) {
+  const races = await checkRaces(run, confirm);
+  const operations = run.notes.log.history.filter(isInvocation).length;
+  run.emit({ kind: 'phase', phase: 'check', detail: count(operations, 'operation') });
+  const invariants = await reexecute(run);
+  const { tookMs, ...result } = judgeRun(run, { ...invariants.verdicts, ...races?.verdicts });
+  // A client that only throws makes no progress, however well the system works.
+  const isStalled = result.failures.length > 0 && result.failures.every(({ kind }) => isStall(kind));
+  const mistake = isStalled ? (run.cluster.clients?.mistakes?.stalling() ?? null) : null;
+  if (mistake !== null) throw mistake;
+  return {
+    ...result,
+    ...omitUndefined({ compared: races?.compared, confirmed: races?.confirmed }),
+    /** By checker, ms of real time. */
+    tookMs: { ...invariants.tookMs, ...tookMs },
+  };
+}
+
+/** A client invocation, which the terminal and the report count as one operation. */
+const isInvocation = ({ type, process }: Operation): boolean => type === 'invoke' && process !== 'nemesis';
+
+/** Null unless the service is its own specification. */
+async function checkRaces(
+  run: Run,
+  confirm: (plan: RunPlan) => Promise<Confirmation>,
+): Promise<Judged<Confirmation> | null> {
+  const { system, workload } = run.subject;
+  const applies = isModelFree(system.promises) && ownWorkload(system) === workload;
+  if (!applies || run.hooks.races === 'skip') return null;
+  const { judgeWithoutModel } = await import('./races/judge-run.ts');
+  return judgeWithoutModel(run, () => listedPlan(run), confirm);
+}
+
+interface TimedVerdicts {
+  readonly verdicts: Verdicts;
+  readonly tookMs: Readonly<Record<string, number>>;
+}
+
+/** The verdict on the invariants of a protocol on a real cluster; empty for other runs. */
+async function reexecute({ subject: { system }, cluster, time }: Run): Promise<TimedVerdicts> {
+  const began = performance.now();
+  const invariants = await checkInvariants({ system, cluster, startMs: time.startMs() });
+  if (invariants === null) return { verdicts: {}, tookMs: {} };
+  return { verdicts: { invariants }, tookMs: { invariants: Math.round(performance.now() - began) } };
+}
+
+/** Adds the verdicts of all other checkers to the `earlier` ones. Their order is that of the failures. */
+function judgeRun(run: Run, earlier: Verdicts) {
+  const { plan, cluster, hooks, time, ending, notes } = run;
+  const { watched, progress, log } = notes;
+  /** Such a crash explains a stall, which is then no failure of its own. */
+  const hasCrashedLate = watched.crashes.some(({ atMs }) => atMs >= (progress?.phase()?.fromMs ?? Infinity));
+  /** The liveness failure, if the plan checks liveness. Null if there was progress, or too little evidence. */
+  const stuck =
+    ending.signal.aborted || hasCrashedLate || mayBeUnavailable(run) ? null : (progress?.failure(time.nowMs()) ?? null);
+  const verdicts: Record<string, Verdict> = { ...earlier };
+  const tookMs: Record<string, number> = {};
+  const check = (checker: Checker): void => {
+    const began = performance.now();
+    verdicts[checker.name] = judge(checker, log.history);
+    tookMs[checker.name] = Math.round(performance.now() - began);
+  };
+  historyCheckers(run).forEach(check);
+  if (plan.progress !== null) verdicts['progress'] = progressVerdict(run, stuck, hasCrashedLate);
+  errorCheckers(run).forEach(check);
+  Object.assign(verdicts, claimVerdicts(run, verdicts['progress']));
+  // These say whether the checkers had enough to judge. If so, they are only listed among the checks.
+  const coverage = omitUndefined({
+    'final-reads': finalReadsVerdict(run) ?? undefined,
+    'operations-served': notes.end.operations ?? undefined,
+  });
+  for (const [name, verdict] of Object.entries(coverage)) if (verdict.valid !== true) verdicts[name] = verdict;
+  if (hooks.signal?.aborted === true) verdicts['interrupted'] = interrupted;
+  noteUnsupported(verdicts, cluster.native?.());
+  const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
+  const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
+  const failures = failuresOfRun(run, ordered, stuck);
+  const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');
+  return {
+    /** Of the checkers that had something to judge. */
+    verdicts: ordered,
+    checks: checksOf(run, { ...verdicts, ...coverage }),
+    /** One for each class, the most informative first; empty if all checks passed. */
+    failures,
+    /** Why the verdict is unknown; null if it is known. */
+    unknown: failures.length > 0 || undecided === undefined ? null : (undecided.reason ?? 'a checker could not decide'),
+    tookMs,
+  };
+}
+
+function failuresOfRun(run: Run, verdicts: Verdicts, stuck: ProgressFailure | null): RunFailure[] {
+  return Object.entries(verdicts)
+    .flatMap(([name, verdict]) => {
+      if (verdict.valid !== false) return [];
+      if (name === 'progress' && stuck !== null) return [{ ...failureOf(name, verdict), kind: stuck.kind }];
+      // If the run of a protocol ends at its first violation, the others of the same checker have the same cause.
+      return run.can.runPrograms || !run.failsFast ? failuresOf(name, verdict) : [failureOf(name, verdict)];
+    })
+    .map((one) => ({ ...one, reason: withUnsupported(withLastHarm(run, one.reason), run.cluster.native?.()) }));
+}
+
+function progressVerdict(run: Run, stuck: ProgressFailure | null, hasCrashedLate: boolean): Verdict {
+  const { ending } = run;
+  const { progress } = run.notes;
+  if (stuck === null) {
+    if (hasCrashedLate) return notChecked('a node crashed after healing');
+    if (ending.signal.aborted || progress?.phase() === null) return notChecked('the run ended early');
+    if (progress?.hasServed() === true) return { valid: true };
+    return notChecked(
+      mayBeUnavailable(run) ? 'a node with a bad disk has stopped' : 'clients made too few calls after healing',
+    );
+  }
+  const { kind, reason, operation, subclass } = stuck;
+  const { steps, others, stuckNodes } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
+  // The evidence for a stall is the last operation that got no result.
+  const findings = operation === undefined ? {} : { findings: [{ kind, reason, operation, others, steps }] };
+  return { valid: false, reason, ...omitUndefined({ subclass, stuckNodes }), ...findings };
+}
+
+/** The verdict for the part of an interrupted run that did not happen. */
+const interrupted: Verdict = { valid: 'unknown', reason: 'the run was interrupted before its end' };

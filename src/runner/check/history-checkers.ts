@@ -1,0 +1,85 @@
+/** Chooses the checkers that judge the history of a finished run. */
+
+import { everyRun } from '../../../checkers/every-run.ts';
+import { hungCalls } from '../../../checkers/hung-calls.ts';
+import { serverErrors } from '../../../checkers/server-errors.ts';
+import type { Checker } from '../../../checkers/verdict.ts';
+import { isModelFree } from '../../../systems/operations/promises.ts';
+import { defaultRecoveryS } from '../../../systems/server.ts';
+import type { Definition } from '../../../systems/definition.ts';
+import type { ClusterKind } from '../../cluster/cluster.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { testsWorkload } from '../../core/tests-workload.ts';
+import { healingOf } from '../../history/nemesis-record.ts';
+import type { Operation } from '../../history/operation.ts';
+import { isTimed } from '../../store/plan.ts';
+import { callText } from '../../workloads/service/call-text.ts';
+import { parseInvocation } from '../../workloads/service/calls.ts';
+import type { Run } from '../execute/run.ts';
+import { serverInvariants } from './server-invariants.ts';
+import { isAmong } from './liveness.ts';
+import { healedWithinMs } from '../execute/recovery.ts';
+
+/** The checkers of the workload, and those that every run has. */
+export function historyCheckers(run: Run): readonly Checker[] {
+  const { plan, subject, cluster, demands, notes } = run;
+  const { system } = subject;
+  const { watched } = notes;
+  const { history } = notes.log;
+  const isServer = run.can.runPrograms;
+  const { isPlaced, atLeast, budgetMs, settling } = demands;
+  const messages = cluster.messages?.();
+  const invariants = serverInvariants(run);
+  const hasAssertions = isServer && watched.broken.length + invariants.assertions.length > 0;
+  return everyRun(demands.checkers, {
+    crashes: watched.crashes,
+    broken: hasInvariants(system, cluster.kind) || hasAssertions ? watched.broken : null,
+    servers: isServer
+      ? {
+          invariants,
+          runsTests: subject.workload.name === testsWorkload,
+          restarts: watched.restarts,
+          ...omitUndefined({ availability: system.availability?.(plan.settings) }),
+        }
+      : null,
+    measured: isTimed(plan.course)
+      ? {
+          faults: plan.course.asked ?? [],
+          updates: { limitMs: healedWithinMs(system), isUpdate: (one) => isAmong(subject.workload.updates ?? [], one) },
+          background: subject.workload.background,
+          endsEarly: healingOf(history) === undefined,
+          ...(messages === undefined ? {} : { traffic: { messages, timeLimitS: plan.course.timeLimitS } }),
+        }
+      : null,
+    consistency: isPlaced ? { atLeast, timeBudgetMs: budgetMs, stoppedNodes: notes.end.stopped, ...settling } : null,
+  });
+}
+
+/** Checks the errors and timeouts of servers. Schedules before version 3 keep the verdicts that they were stored with. */
+export function errorCheckers({ plan, subject: { system }, can, cluster, notes }: Run): readonly Checker[] {
+  if (!can.runPrograms || plan.version < 3) return [];
+  const operations = system.promises?.operations;
+  const mayFail = Object.keys(operations ?? {}).filter((name) => operations?.[name]?.mayFail === true);
+  // The history does not record the lasting faults of the liveness phase.
+  const lasts = plan.course.kind === 'drawn' && plan.course.lasting.length > 0;
+  const untilMs = lasts ? (plan.progress?.fromMs ?? 0) : Infinity;
+  const describe = ({ f, value }: Operation): string =>
+    operations === undefined ? f : callText(f, parseInvocation(value).args);
+  const errors = serverErrors({
+    mayFail,
+    disturbedAtMs: Math.min(notes.watched.crashes[0]?.atMs ?? Infinity, untilMs),
+    onlyTimeouts: isModelFree(system.promises),
+    isSingleNode: plan.nodes.length === 1,
+    isTimeVirtual: cluster.kind === 'sim',
+    describe,
+  });
+  const withinMs = 2000 * (system.recoversWithinS ?? defaultRecoveryS);
+  return [
+    ...(operations === undefined ? [] : [errors]),
+    ...(system.everyCallReturns === true ? [hungCalls({ withinMs, mayFail, untilMs, describe })] : []),
+  ];
+}
+
+/** Whether invariants were checked during the run. Those of a protocol on a real cluster are checked after it. */
+const hasInvariants = (system: Definition, cluster: ClusterKind): boolean =>
+  system.invariant !== undefined || (cluster === 'sim' && system.invariants.length > 0);
