@@ -45,8 +45,10 @@ export interface CampaignOptions {
   readonly firstSeed: number;
   /** The first run may take until this much CPU time is used, if that is more than the budget. */
   readonly firstRunSeconds?: number;
-  /** For `without.ts`. */
-  readonly without?: string | undefined;
+  /** Further arguments of `clew fuzz`. */
+  readonly flags?: readonly string[];
+  /** The URL of a module that each thread of Clew loads first. */
+  readonly preload?: string;
 }
 
 type Run = Pick<SeedResult, 'seed' | 'failures' | 'unknown'>;
@@ -133,17 +135,36 @@ export async function runSharedCampaign(
   options: CampaignOptions,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<Case, Outcome>> {
-  const { checkout, project, store, budgetSeconds, firstSeed, firstRunSeconds = 0, without } = options;
+  const { budgetSeconds, firstRunSeconds = 0 } = options;
+  const { faults } = cases[0] ?? {};
+  const flags = [...(faults === undefined ? [] : ['--faults', faults.join()]), ...(options.flags ?? [])];
+  const outcomes = new Map<Case, Outcome>();
+  const open = (): readonly Case[] => cases.filter((one) => !outcomes.get(one)?.bug);
+  const error = await watchCampaign({ ...options, flags }, signal, (runs, cpuSeconds) => {
+    for (const one of open()) outcomes.set(one, { ...findingsOf(one, runs), budgetSeconds, cpuSeconds });
+    return open().length > 0 && cpuSeconds < Math.max(budgetSeconds, runs.length === 0 ? firstRunSeconds : 0);
+  });
+  if (error === null) return outcomes;
+  return new Map([...outcomes].map(([one, outcome]) => [one, outcome.runs > 0 ? outcome : { ...outcome, error }]));
+}
+
+/**
+ * Runs a campaign, and polls its finished runs and its CPU time until `shouldContinue` returns false.
+ * Returns the end of Clew's output if Clew exited by itself, and null otherwise.
+ */
+export async function watchCampaign(
+  { checkout, project, store, firstSeed, flags: extraFlags = [], preload }: Omit<CampaignOptions, 'budgetSeconds'>,
+  signal: AbortSignal,
+  shouldContinue: (runs: readonly SeedResult[], cpuSeconds: number) => boolean,
+): Promise<string | null> {
   await rm(store, { recursive: true, force: true });
   await mkdir(store, { recursive: true });
   const flags = ['--jobs', '1', '--no-shrink', '--seeds', `${firstSeed}..${firstSeed + seeds}`, '--store', store];
-  const { faults } = cases[0] ?? {};
-  if (faults !== undefined) flags.push('--faults', faults.join());
+  flags.push(...extraFlags);
   const log = { file: join(store, 'output.txt'), append: true };
-  const imports = without === undefined ? [] : ['--import', join(checkout, 'bench/known-bugs/without.ts')];
+  const imports = preload === undefined ? [] : ['--import', preload];
   const child = execa(process.execPath, [...imports, clew(checkout), 'fuzz', definitionIn(project), ...flags], {
     cwd: project,
-    env: { CLEW_BENCH_WITHOUT: without },
     stdin: 'ignore',
     stdout: ['pipe', log],
     stderr: ['pipe', log],
@@ -153,33 +174,27 @@ export async function runSharedCampaign(
   const hasEnded = (withinMs: number): Promise<boolean> =>
     Promise.race([child.then(() => true), sleep(withinMs, false, { ref: false })]);
   const tree = () => (child.pid === undefined ? [] : processTree(child.pid));
-  const read = (): readonly Run[] => {
+  const read = (): readonly SeedResult[] => {
     // `latest` is a link to the same campaign.
     const [file] = globSync('**/campaign-*/results.jsonl', { cwd: store });
-    return file === undefined ? [] : jsonLines<Run>(join(store, file));
+    return file === undefined ? [] : jsonLines<SeedResult>(join(store, file));
   };
 
   let cpuSeconds = 0;
-  let runs: readonly Run[] = [];
-  const outcomes = new Map<Case, Outcome>();
-  const open = (): readonly Case[] => cases.filter((one) => !outcomes.get(one)?.bug);
   let isOver = false;
-  const hasTime = (): boolean => cpuSeconds < Math.max(budgetSeconds, runs.length === 0 ? firstRunSeconds : 0);
-  while (!isOver && open().length > 0 && hasTime() && !signal.aborted) {
+  while (!isOver && !signal.aborted) {
     isOver = await hasEnded(pollMs);
-    runs = read();
+    const runs = read();
     const now = tree().reduce((sum, each) => sum + each.cpuSeconds, 0);
     cpuSeconds = Math.max(cpuSeconds, Math.round(now * 10) / 10);
-    for (const one of open()) outcomes.set(one, { ...findingsOf(one, runs), budgetSeconds, cpuSeconds });
+    if (!shouldContinue(runs, cpuSeconds)) break;
   }
   // Runs that end after this point are beyond the budget, and do not count.
   child.kill('SIGINT');
   if (!(await hasEnded(graceMs))) for (const { pid } of tree()) kill(pid);
   const { stdout, stderr } = await child;
   signal.throwIfAborted();
-  if (!isOver || runs.length > 0) return outcomes;
-  const error = (stderr || stdout).trim().slice(-1000);
-  return new Map([...outcomes].map(([one, outcome]) => [one, { ...outcome, error }]));
+  return isOver ? (stderr || stdout).trim().slice(-1000) : null;
 }
 
 /** Shrinks a failure of the campaign in `store`. Null if that fails; `shrinking.txt` then says why. */

@@ -3,17 +3,21 @@
 import { createHash } from 'node:crypto';
 import { existsSync, globSync } from 'node:fs';
 import { cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { filesOf, foldersOf, type Case } from './cases.ts';
-import { installers, registryDate, type Side } from './registries.ts';
+import { installers, registryDate, type Patch, type Side } from './registries.ts';
+
+export const defaultCache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'clew-known-bugs');
 
 /** Returns the project's folder. Packages are installed only if the versions have changed since the last time. */
-export async function install(one: Case, side: Side, cache: string, checkout: string): Promise<string> {
+export async function install(one: Case, side: Side, cache: string, checkout: string, patch?: Patch): Promise<string> {
   const project = join(cache, one.name, side);
   const versions = { ...one.dependencies, ...one[side] };
   const hash = createHash('sha256').update(JSON.stringify([versions, registryDate]));
   if (one.previous !== undefined) hash.update(JSON.stringify(one.previous));
+  if (patch !== undefined) hash.update(patch.id);
   // Installing compiles the sources, or reads their imports.
   const folders = foldersOf(one);
   const sources = folders.flatMap((folder) =>
@@ -34,7 +38,7 @@ export async function install(one: Case, side: Side, cache: string, checkout: st
   if (!isInstalled) {
     const manifest = { private: true, type: 'module', dependencies: one.registry === 'npm' ? versions : {} };
     await writeFile(join(project, 'package.json'), JSON.stringify(manifest, null, 2));
-    await installers[one.registry]({ one, side, cwd: project, versions });
+    await installers[one.registry]({ one, side, cwd: project, versions, patch });
     if (existsSync(join(project, 'build.mjs'))) await execa(process.execPath, ['build.mjs'], { cwd: project });
     await writeFile(stamp, wanted);
   }

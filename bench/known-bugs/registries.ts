@@ -8,12 +8,21 @@ import type { Case, Registry, Versions } from './cases.ts';
 
 export type Side = 'bad' | 'fixed';
 
+/** Changes to the sources of the case's first package, for Go, Maven and crates.io. */
+export interface Patch {
+  /** Differs whenever the changes do. */
+  readonly id: string;
+  /** Edits a copy of the sources in this folder, and returns the paths of the files that it has changed. */
+  apply(folder: string): Promise<readonly string[]>;
+}
+
 interface Installation {
   readonly one: Case;
   readonly side: Side;
   /** The project, which already has the files of the case. */
   readonly cwd: string;
   readonly versions: Versions;
+  readonly patch: Patch | undefined;
 }
 
 /** npm resolves indirect dependencies as on this day, so that every installation is the same. */
@@ -29,9 +38,13 @@ async function npm({ cwd }: Installation): Promise<void> {
 }
 
 /** Go selects the lowest versions that satisfy all requirements, which do not change with time. */
-async function go({ one, cwd, versions }: Installation): Promise<void> {
+async function go({ one, cwd, versions, patch }: Installation): Promise<void> {
   await execa('go', ['get', ...specifiers(versions, '@')], { cwd });
   await execa('go', ['mod', 'tidy'], { cwd });
+  if (patch !== undefined) {
+    await execa('go', ['mod', 'vendor'], { cwd });
+    await patch.apply(join(cwd, 'vendor', Object.keys(one.bad)[0] ?? ''));
+  }
   if (one.group === 'go') return;
   // Static and stripped, as servers are released.
   await execa('go', ['build', '-trimpath', '-ldflags=-s -w', '-o', 'env/bin/', '.'], {

@@ -1,8 +1,8 @@
 /** `npm run bench -- known-bugs`: do default campaigns find the bugs that real projects had? See README.md. */
 
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { appendFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { execa } from 'execa';
@@ -18,7 +18,7 @@ import {
   type Outcome,
 } from './campaign.ts';
 import { haveSameCampaign, isTraced, readCases, selectCases, whySkipped, type Case } from './cases.ts';
-import { install } from './install.ts';
+import { defaultCache, install } from './install.ts';
 import { searchByFaults, type Campaigns } from './minimal-faults.ts';
 import type { Side } from './registries.ts';
 import { isRegression, resultLine, stored, type Result } from './results.ts';
@@ -35,7 +35,7 @@ interface Flags {
   readonly firstSeed: number;
   readonly fixed: boolean;
   readonly shrink?: true;
-  readonly without?: string;
+  readonly policy?: string;
   readonly keep?: readonly number[];
   readonly again?: true;
   readonly installOnly?: true;
@@ -58,7 +58,6 @@ function seedList(text: string): number[] {
 }
 
 const path = (text: string): string => resolve(text);
-const userCache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
 const command = new Command('npm run bench -- known-bugs')
   .argument(
     '[cases...]',
@@ -66,18 +65,14 @@ const command = new Command('npm run bench -- known-bugs')
   )
   .option('--budget <s>', 'CPU time for the bad version (default: 120, or 300 for a replicated system)', seconds)
   .option('--fixed-budget <s>', 'CPU time for the fixed version (default: 30, or 120 for a replicated system)', seconds)
-  .option('--cache <dir>', 'where the versions are installed', path, join(userCache, 'clew-known-bugs'))
+  .option('--cache <dir>', 'where the versions are installed', path, defaultCache)
   .option('--results <dir>', 'where results and campaigns are kept (default: results/COMMIT in the cache)', path)
   .option('--clew <dir>', 'the checkout of Clew to measure', path, resolve(import.meta.dirname, '../..'))
   .option('--first-seed <n>', 'where the campaign on the bad version starts', Number, 1)
   .option('--no-fixed', 'skip the fixed version')
   .option('--shrink', 'also shrink each bug that was found, outside the budget')
   .addOption(
-    new Option('--without <names>', 'switch off these run profiles, moves or trials').conflicts([
-      'shrink',
-      'profiles',
-      'write',
-    ]),
+    new Option('--policy <json>', 'changes to the search policy, such as {"off":["steering"]}').conflicts('write'),
   )
   .option(
     '--keep <seeds>',
@@ -103,7 +98,11 @@ const selected = selectCases(cases, command.args);
 const traced = selected.filter(isTraced);
 const scored = selected.filter((one) => !isTraced(one));
 const { release, commit, processor } = await originOf(flags.clew);
-const variant = [commit, flags.without && `without-${flags.without}`, flags.firstSeed > 1 && `from-${flags.firstSeed}`];
+const variant = [
+  commit,
+  flags.policy && `policy-${hash('sha256', flags.policy).slice(0, 8)}`,
+  flags.firstSeed > 1 && `from-${flags.firstSeed}`,
+];
 const directory = flags.results ?? join(flags.cache, 'results', variant.filter(Boolean).join('-'));
 const resultsFile = join(directory, 'results.jsonl');
 const readResults = () => new Map(jsonLines<Result>(resultsFile).map((result) => [result.name, result]));
@@ -139,8 +138,9 @@ async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outco
   const project = await install(one, side, flags.cache, flags.clew);
   const store = join(directory, one.name, side);
   if (one.group === 'go') await shortRun(flags.clew, project, store);
+  const policy = flags.policy === undefined ? [] : ['--policy', flags.policy];
   // The seed that showed the bug must get its verdict in the fixed version too, and one run of etcd takes long.
-  const options = { checkout: flags.clew, project, store, firstRunSeconds: budgetsOf(one).bad, without: flags.without };
+  const options = { checkout: flags.clew, project, store, firstRunSeconds: budgetsOf(one).bad, flags: policy };
   const campaigns: Campaigns = {
     run: (seed, budget) => runOrReuse(one, side, { ...options, firstSeed: seed, budgetSeconds: budget }),
     async minimalFaults(bug) {
@@ -149,7 +149,7 @@ async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outco
     },
   };
   const search = { firstSeed, budgetSeconds, isFixed: side === 'fixed' };
-  const outcome = await (one.minimalFaults === undefined || flags.without !== undefined
+  const outcome = await (one.minimalFaults === undefined
     ? campaigns.run(firstSeed, budgetSeconds)
     : searchByFaults(campaigns, { ...search, pattern: new RegExp(one.minimalFaults) }));
   if (!flags.profiles || side === 'fixed' || outcome.bug === null) return outcome;

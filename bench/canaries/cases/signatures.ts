@@ -1,0 +1,12 @@
+/** Symptoms that several bugs share. */
+
+import type { Signature } from '../../known-bugs/cases.ts';
+
+export const wrongData: readonly Signature[] = [
+  { class: '^(linearizable|append|one-leader-per-term)', reason: '.' },
+  { class: '^replicas-agree', reason: 'disagree on' },
+];
+
+export const laggingReplica: Signature = { class: '^replicas-agree', reason: 'has not caught up' };
+
+export const noProgress: Signature = { class: 'progress', reason: '.' };

@@ -1,0 +1,53 @@
+/**
+ * Records the hits of probes. Each thread of a campaign preloads it as `counter.ts?hits=FILE`. It extends two modules of
+ * the simulator as they are loaded, so it works with any checkout from 0.6.0 on, and the search has no way to read a hit.
+ */
+
+import { appendFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+import type { Syscall } from '../../src/sim/linux/kernel.ts';
+import type { makeSimulation } from '../../src/sim/programs/simulation.ts';
+import { probePathPrefix, type Hit } from './canary.ts';
+
+const hitsFile = new URL(import.meta.url).searchParams.get('hits') ?? '';
+const accessNumber = 21;
+const ENOENT = -2;
+
+let run = { seed: 0, probes: new Set<string>() };
+
+export const trackRuns =
+  (original: typeof makeSimulation): typeof makeSimulation =>
+  (options) => {
+    run = { seed: options.seed, probes: new Set() };
+    return original(options);
+  };
+
+export function interceptProbes(access: { handler: Syscall }): void {
+  const original = access.handler;
+  access.handler = (thread, ...args) => {
+    const path = thread.memory.readString(args[0]);
+    if (!path.startsWith(probePathPrefix)) return original(thread, ...args);
+    const hit: Hit = { probe: path.slice(probePathPrefix.length), seed: run.seed };
+    if (!run.probes.has(hit.probe)) appendFileSync(hitsFile, `${JSON.stringify(hit)}\n`);
+    run.probes.add(hit.probe);
+    return ENOENT;
+  };
+}
+
+const additions = [
+  { path: '/src/sim/programs/simulation.ts', code: 'makeSimulation = counter.trackRuns(makeSimulation);' },
+  { path: '/src/sim/linux/syscalls.ts', code: `counter.interceptProbes(syscallNumbered(${accessNumber}));` },
+];
+
+registerHooks({
+  load(url, context, next) {
+    const loaded = next(url, context);
+    const addition = additions.find(({ path }) => url.endsWith(path));
+    if (addition === undefined) return loaded;
+    const source = typeof loaded.source === 'string' ? loaded.source : new TextDecoder().decode(loaded.source);
+    return {
+      ...loaded,
+      source: `${source}\nimport * as counter from ${JSON.stringify(import.meta.url)};\n${addition.code}`,
+    };
+  },
+});

@@ -1,0 +1,128 @@
+/** Counts the canaries of campaigns, and compares the sides, as Markdown. */
+
+import { isTheBug } from '../known-bugs/cases.ts';
+import { compareMeans, mean, standardDeviation, sum } from '../lib/statistics.ts';
+import { probeId, type Bug, type Canary, type CanaryCase, type ProbeKind } from './canary.ts';
+import type { Measurement, TimedRun } from './measure.ts';
+
+type Level = ProbeKind | 'reported';
+
+/** One side's campaigns from one first seed. */
+export type Sample = ReadonlyMap<CanaryCase, Measurement>;
+
+/** The first side is the baseline. */
+export interface SideResults {
+  readonly label: string;
+  readonly samples: readonly Sample[];
+}
+
+/** The CPU time at which the campaign first got the canary to this level; undefined if it never did. */
+export function firstAt(canary: Canary | Bug, level: Level, { hits, runs }: Measurement): number | undefined {
+  const triggers = hits.filter(({ probe }) => probe === probeId(canary, 'triggered'));
+  if (level === 'triggered') return triggers[0]?.cpuSeconds;
+  if (level === 'reached') return hits.find(({ probe }) => probe === probeId(canary, level))?.cpuSeconds;
+  if (!('signatures' in canary)) return undefined;
+  const triggering = runs.filter((run) => triggers.some(({ seed }) => seed === run.seed));
+  return triggering.find(({ failures }) => failures.some((failure) => isTheBug(canary, failure)))?.cpuSeconds;
+}
+
+interface Group {
+  readonly title: string;
+  readonly levels: readonly Level[];
+  readonly of: (one: CanaryCase) => readonly (Canary | Bug)[];
+}
+
+const fixes: Group = { title: 'past fixes', levels: ['reached', 'triggered'], of: (one) => one.fixes };
+const bugs: Group = { title: 'bugs', levels: ['reached', 'triggered', 'reported'], of: (one) => one.bugs };
+const unmarked: Group = { ...bugs, title: 'unmarked bugs', of: (one) => one.bugs.filter(({ mark }) => !mark) };
+
+const runCounts: Readonly<Record<string, (run: TimedRun) => boolean>> = {
+  runs: () => true,
+  'failed runs': ({ failures }) => failures.length > 0,
+  'runs without a verdict': ({ hasVerdict }) => !hasVerdict,
+};
+
+function table(rows: readonly (readonly string[])[]): string {
+  const [header = [], ...body] = rows;
+  const widths = header.map((_, column) => Math.max(3, ...rows.map((row) => row[column]?.length ?? 0)));
+  return [header, widths.map((width) => '-'.repeat(width)), ...body]
+    .map((row) => `| ${widths.map((width, column) => (row[column] ?? '').padEnd(width)).join(' | ')} |`)
+    .join('\n');
+}
+
+function summary(values: readonly number[]): string[] {
+  const spread = values.length > 1 ? ` ± ${standardDeviation(values).toFixed(1)}` : '';
+  return [values.join(', '), `${mean(values).toFixed(1)}${spread}`];
+}
+
+function comparison(baseline: readonly number[], values: readonly number[]): string {
+  const result = compareMeans(baseline, values);
+  if (result === null) return 'no verdict from one range of seeds';
+  const { difference, margin, verdict } = result;
+  return `${difference > 0 ? '+' : ''}${difference.toFixed(1)} ± ${margin.toFixed(1)}: ${verdict}`;
+}
+
+/** The scores of these cases together. A canary that two copies of a release have counts once. */
+export function scoreTable(cases: readonly CanaryCase[], sides: readonly SideResults[]): string {
+  const campaignsOf = (sample: Sample) => [...sample].filter(([one]) => cases.includes(one));
+  const rowsOf = (title: string, score: (sample: Sample) => number): string[][] =>
+    sides.map(({ label, samples }, index) => [
+      index === 0 ? title : '',
+      label,
+      ...summary(samples.map(score)),
+      index === 0 ? '' : comparison(sides[0]?.samples.map(score) ?? [], samples.map(score)),
+    ]);
+  const distinct = (canaries: readonly Canary[]): number => new Set(canaries.map(({ name }) => name)).size;
+  const total = (group: Group): number => distinct(cases.flatMap(group.of));
+  const groups = [fixes, bugs, ...(total(unmarked) < total(bugs) ? [unmarked] : [])].filter(
+    (group) => total(group) > 0,
+  );
+  const count = (group: Group, level: Level) => (sample: Sample) =>
+    distinct(
+      campaignsOf(sample).flatMap(([one, campaign]) =>
+        group.of(one).filter((canary) => firstAt(canary, level, campaign) !== undefined),
+      ),
+    );
+  const scores = groups.flatMap((group) =>
+    group.levels.flatMap((level) => rowsOf(`${group.title} ${level}, of ${total(group)}`, count(group, level))),
+  );
+  const runs = Object.entries(runCounts).flatMap(([title, counts]) =>
+    rowsOf(title, (sample) => sum(campaignsOf(sample).map(([, campaign]) => campaign.runs.filter(counts).length))),
+  );
+  // More runs, or more failures of unknown causes, are neither better nor worse.
+  const withoutVerdicts = runs.map((row) => row.slice(0, -1));
+  return table([
+    ['count', 'side', 'by range', 'mean ± SD', 'difference, with its 95 % interval'],
+    ...scores,
+    ...withoutVerdicts,
+  ]);
+}
+
+/** For each canary and range of seeds, the CPU seconds until its first hit. */
+export function canaryTable(one: CanaryCase, sides: readonly SideResults[]): string {
+  const times = (canary: Canary, level: Level): string[] =>
+    sides.map(({ samples }) =>
+      samples
+        .flatMap((sample) => sample.get(one) ?? [])
+        .map((campaign) => firstAt(canary, level, campaign)?.toFixed(0) ?? '-')
+        .join(' '),
+    );
+  const rows = [fixes, bugs].flatMap(({ of, levels }) =>
+    of(one).map((canary) => [
+      'mark' in canary ? `${canary.name} (${canary.mark})` : canary.name,
+      ...levels.flatMap((level) => times(canary, level)),
+    ]),
+  );
+  return table([['canary', ...bugs.levels.flatMap((level) => sides.map(({ label }) => `${label} ${level}`))], ...rows]);
+}
+
+/** Whether the sides made the same runs, as far as both got. Their equal scores then say nothing about chance. */
+export function haveSameRuns(a: SideResults, b: SideResults): boolean {
+  const matches = a.samples.flatMap((sample, range) =>
+    [...sample].flatMap(([one, { runs }]) => {
+      const others = b.samples[range]?.get(one)?.runs ?? [];
+      return runs.slice(0, others.length).map(({ hash }, index) => hash === others[index]?.hash);
+    }),
+  );
+  return matches.length > 0 && matches.every(Boolean);
+}
