@@ -6,6 +6,17 @@ export const isLeading = (role: unknown): boolean => role === 'leader' || role =
 /** What systems call the number that grows with each leader. */
 export const termProbes: ReadonlySet<string> = new Set(['term', 'view', 'epoch', 'ballot']);
 
+/** Consecutive polls of one process that gave the same role and term. A single poll ends before it begins. */
+export interface PolledRole {
+  readonly node: string;
+  readonly role: string;
+  readonly term: number | null;
+  /** When the first of them returned. */
+  readonly fromMs: number;
+  /** When the last of them was sent. */
+  readonly toMs: number;
+}
+
 /** The probe for an exit that the definition expects, after which the node is restarted. */
 export const restartProbe = 'exited on purpose';
 

@@ -14,6 +14,7 @@ import type { FirstPlan, LaterPlan } from './first-plan.ts';
 import type { DrawnCourse, RunPlan } from './plan.ts';
 import type { Coverage, RoleFaults } from './coverage.ts';
 import type { Check } from '../../checkers/checks.ts';
+import type { PolledRole } from '../core/roles.ts';
 
 /** The names of the files in a run directory. */
 export const runFiles = {
@@ -120,6 +121,14 @@ export function planOfTest({ plan, laterPlan, planVersion }: TestRecord): RunPla
   return stored && { ...stored, version: planVersion ?? stored.version };
 }
 
+/** When a fault scenario was played, with its extra steps and conditions, in ms since the test started. */
+export interface ScenarioPeriod {
+  readonly name: string;
+  readonly fromMs: number;
+  /** Null if the run ended first. */
+  readonly toMs: number | null;
+}
+
 /** `results.json`: the verdicts and, for deterministic runs, the hash of all events. */
 export interface ResultsRecord extends Composed {
   readonly version: 1;
@@ -139,6 +148,10 @@ export interface ResultsRecord extends Composed {
   readonly coverage?: Coverage;
   /** Absent for a system with one role, and in runs of earlier versions. */
   readonly roles?: readonly RoleFaults[];
+  /** In ms since the test started. Absent for protocols, which report each change, and in runs of earlier versions. */
+  readonly polledRoles?: readonly PolledRole[];
+  /** Absent if the run played none, and in runs of earlier versions. */
+  readonly scenarios?: readonly ScenarioPeriod[];
   /** The run's failures that the project accepts. Absent if there are none. `valid` does not depend on them. */
   readonly accepted?: AcceptedFailures;
   /** The files of real nodes, and their packets, in the run's directory. Absent if there are none. */

@@ -29,6 +29,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'assertions'
     | 'checkRestarts'
     | 'containerDigests'
+    | 'polledRoles'
   >;
   /** Preparation that runs while the machines are being created. */
   load(): Promise<void>;

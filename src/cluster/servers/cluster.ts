@@ -208,6 +208,7 @@ function servers(
       assertions: () => secretsOf(system.promises).hide(assertions?.results()),
       checkRestarts: (signal) => checkRestarts({ system, site: at(), stateOfNode: life.restartStateOf, signal }),
       clients: clients.about,
+      polledRoles: () => watched?.roles ?? [],
       containerDigests: () => site?.machines.digests,
       restart: (node, delayMs) => supervisor.crashed(node, delayMs),
       ...resets,
@@ -224,9 +225,8 @@ function servers(
     async start(started) {
       site = started;
       assertions = watchAssertions(started, (node) => hasFailed(node) || damage.mayExit(node), tests?.onSetUp);
-      const { machines } = started;
-      const assigned = await parts.assign(machines.all);
-      const connecting = machines
+      const assigned = await parts.assign(started.machines.all);
+      const connecting = started.machines
         .startClients({ module, settings, ...assigned }, controlSide(started, parts), startsWithinMs)
         .then((connected) => (driver = connected));
       const start = { system, site: started, driver: connecting, parts, serving, startsWithinMs, connectsWithinMs };

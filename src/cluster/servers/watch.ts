@@ -4,6 +4,7 @@ import type { Json, NodeId } from '../../../systems/protocol.ts';
 import type { Site } from '../machines/software.ts';
 import type { Driver } from './calls.ts';
 import { isLeading } from '../../core/roles.ts';
+import { RolePolls } from './role-polls.ts';
 
 const everyMs = 200;
 /** The timeout of a `status` call. */
@@ -24,6 +25,7 @@ export function watch(
 ) {
   const { clock } = site;
   const probes = new Map<NodeId, Status>();
+  const roles = new RolePolls();
   /** The last result of each node's invariant; null if the last call got no response. */
   const invariants = new Map<NodeId, 'holds' | 'broken' | null>(nodes.map((node) => [node, null]));
 
@@ -36,6 +38,7 @@ export function watch(
     let reporter = 0;
     while (!site.isOver()) {
       const { starts } = site.look(node);
+      const sentMs = clock.now();
       const answer = await ask(node, 'status', statusMs);
       // A response may outlive its process, and says nothing about the next one.
       const isCurrent = answer !== false && site.look(node).starts === starts;
@@ -44,6 +47,7 @@ export function watch(
         site.emit(node, 'probe', name, value);
       reporter = starts;
       probes.set(node, found);
+      roles.add(node, found, { starts, sentMs, returnedMs: clock.now() });
       await clock.sleep(statusEveryMs);
     }
   };
@@ -64,6 +68,7 @@ export function watch(
   for (const node of nodes) void watchStatus(node);
   if (hasInvariant) for (const node of nodes) void watchInvariant(node);
   return {
+    roles: roles.periods,
     /** The node's last reported status. */
     probes: (node: NodeId): Status => probes.get(node) ?? {},
     /** Waits a few seconds for nodes whose invariant is currently unknown. */

@@ -166,6 +166,10 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
     trialStartsMs: notes.trials.startsMs,
     /** The scenarios and extra steps that the run has begun. */
     played: notes.played,
+    scenarios: notes.scenarios,
+    polledRoles: cluster
+      .polledRoles?.()
+      .map((one) => ({ ...one, fromMs: one.fromMs - time.startMs(), toMs: one.toMs - time.startMs() })),
     elections: notes.replication.elections,
     /** What the nodes printed before the end of the final checks, or of a liveness phase without progress. */
     lastLines: notes.lastLines.lines,

@@ -30,6 +30,7 @@ import type { SiteCoverage } from '../../store/observations.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { keysOf } from '../../workloads/reads.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
+import type { ScenarioPeriod } from '../../store/run.ts';
 
 const defaultBudgetMs = 20_000;
 
@@ -193,8 +194,10 @@ function collectRecords(run: Parts) {
     stopped: [] as readonly string[],
   };
   const played: { readonly name: string; readonly atMs: number }[] = [];
+  const scenarios: ScenarioPeriod[] = [];
   return {
     end,
+    scenarios,
     trials,
     played,
     log,

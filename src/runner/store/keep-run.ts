@@ -151,6 +151,8 @@ export async function keepRun(
     hash,
     ...(accepted.failures.length === 0 ? {} : { accepted }),
     ...omitUndefined({ kept, coverage: outcome?.situations ?? undefined, roles: outcome?.roles }),
+    ...omitUndefined({ polledRoles: outcome?.polledRoles }),
+    ...(outcome !== null && outcome.scenarios.length > 0 && { scenarios: outcome.scenarios }),
     ...(pictures.length === 0 ? {} : { pictures }),
     ...(agreement.measured.length === 0 ? {} : { agreement: agreement.measured }),
   };
