@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { drawSetup } from '../../src/search/fuzz/plan/draw-setup.ts';
-import { planOfSeed, profileOf } from '../../src/search/fuzz/plan/profiles.ts';
+import { planOfSeed, profileOf } from '../../src/search/fuzz/plan/plan-of-seed.ts';
 import { swarmOptionsOf } from '../../src/search/fuzz/plan/strategy.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
@@ -15,7 +15,7 @@ import { jsonLines } from './campaign.ts';
 
 function describeCourse(course: RunPlan['course']): string {
   if (course.kind !== 'drawn') return 'listed faults';
-  if (course.trials?.sites !== undefined) return 'faults at sites';
+  if (course.scenarios?.triedSites !== undefined) return 'faults at sites';
   if (course.trials !== undefined) return `moves: ${course.trials.moves.join(', ') || 'none'}`;
   return `faults: ${[...new Set(course.schedule.map(({ kind }) => kind))].sort().join(', ') || 'none'}`;
 }

@@ -3,7 +3,7 @@
  * begins, after one ends, or when a node's role or term changes. They then run beside the scenario.
  */
 
-import { pickWeighted } from '../../src/core/random.ts';
+import { key, pickByName, random } from '../../src/core/random.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import { allDone } from '../background.ts';
 import type { Release } from '../fault.ts';
@@ -19,6 +19,8 @@ export interface Choice {
 }
 
 export interface ComposeOptions {
+  /** Of this play. The scenario, each condition and each extra step derive their own PRNG streams from it. */
+  readonly seed: number;
   readonly extraSteps: readonly Choice[];
   /** That a situation leads to one of them. */
   readonly odds: number;
@@ -33,9 +35,8 @@ export interface ComposeOptions {
 type OnSituation = (subject?: NodeId, situation?: 'beforeRemoval') => boolean;
 
 function drawNode(stage: Stage, subject?: NodeId): NodeId {
-  const { view, random } = stage;
-  if (subject !== undefined && random.next() < composition.atSubject) return subject;
-  return random.next() < composition.atLeader ? leaderOf(stage) : random.pick(view.nodes);
+  if (subject !== undefined && stage.random.next() < composition.atSubject) return subject;
+  return stage.random.next() < composition.atLeader ? leaderOf(stage) : stage.random.pick(stage.view.nodes);
 }
 
 /** Plays a scenario or an extra step, and then ends the faults that it has left. */
@@ -96,36 +97,40 @@ async function watchElections({ view, wait }: Stage, isOver: () => boolean, onSi
 
 async function beginConditions(stage: Stage, options: ComposeOptions): Promise<readonly Release[]> {
   const releases: Release[] = [];
-  for (const [name, { needs, odds, begin }] of Object.entries(options.conditions)) {
-    if (!stage.faults.allows(needs) || stage.random.next() >= odds) continue;
+  for (const [name, { odds, begin }] of Object.entries(options.conditions)) {
+    const prng = random(options.seed, 'condition', name);
+    if (prng.next() >= odds) continue;
     options.onPlay(name);
-    releases.push(...(await begin(stage)));
+    releases.push(...(await begin({ ...stage, random: prng })));
   }
   return releases;
 }
 
 /** Resolves to the scenario's result, when all faults of the scenario and of its extra steps have ended. */
-export async function playComposed(stage: Stage, name: ScenarioName, options: ComposeOptions): Promise<unknown> {
-  const { extraSteps, odds, hasTime } = options;
-  const { random, struck } = stage;
+export async function playComposed(base: Stage, name: ScenarioName, options: ComposeOptions): Promise<unknown> {
+  const { seed, extraSteps, odds, hasTime } = options;
+  const stage = { ...base, random: random(seed, 'scenario') };
   const node = drawNode(stage);
   const releases = await beginConditions(stage, options);
   const endConditions = async (): Promise<void> => {
     for (const release of releases) await release();
   };
-  if (odds === 0) return playAlone(stage, name, node, options).finally(endConditions);
+  if (extraSteps.length === 0) return playAlone(stage, name, node, options).finally(endConditions);
   const started: Promise<unknown>[] = [];
   let active = 0;
+  let situations = 0;
   let isOver = false;
   const onSituation: OnSituation = (subject, situation) => {
     if (active >= composition.concurrentMax || started.length >= composition.perScenarioMax || !hasTime()) return false;
     const fitting = extraSteps.filter((step) => situation === undefined || beforeRemoval.includes(step.name));
-    const step = random.next() < odds ? pickWeighted(fitting, random) : undefined;
+    const choice = key(seed, 'extra step', situations++);
+    const own = { ...stage, random: random(choice) };
+    const step = own.random.next() < odds ? pickByName(fitting, choice) : undefined;
     if (step === undefined) return false;
-    const target = (situation && subject) ?? drawNode(stage, subject);
-    struck.add(target);
+    const target = (situation && subject) ?? drawNode(own, subject);
+    stage.struck.add(target);
     active++;
-    const played = playAlone(stage, step.name, target, options).finally(() => active--);
+    const played = playAlone(own, step.name, target, options).finally(() => active--);
     // Its error is thrown when the scenario has ended.
     played.catch(() => undefined);
     started.push(played);

@@ -50,4 +50,4 @@ export const conditions = {
 } satisfies Record<string, Condition>;
 
 /** The other conditions are faults that take a real cluster long to measure. */
-export const openingConditions = { slowDisks: { ...conditions.slowDisks, odds: 1 } };
+export const firstConditions = { slowDisks: { ...conditions.slowDisks, odds: 1 } };

@@ -1,58 +1,52 @@
 /**
- * Plays fault scenarios on the groups of a stage: those of the opening, then each kind of fault that has had no effect
- * yet, and then random scenarios with extra steps, some of them under a fault of the schedule.
+ * Plays the scenarios of a plan on the groups of a stage: the essential and the first ones, then each kind of fault that
+ * has had no effect yet, and then random ones with extra steps, some of them under a fault of the schedule.
  */
 
 import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
-import { pickWeighted } from '../../src/core/random.ts';
+import { key, pickByName, random } from '../../src/core/random.ts';
 import { baseName } from '../../src/history/nemesis-record.ts';
 import type { FaultPlan, Release, ScheduledFault } from '../fault.ts';
 import { majorityOf } from '../topology.ts';
 import { surveyFunctions } from './at-sites.ts';
 import { playComposed, type Choice } from './compose.ts';
-import { conditions, openingConditions, type Condition } from './conditions.ts';
+import { conditions, firstConditions, type Condition } from './conditions.ts';
 import {
   essentials,
   isPossible,
-  openingWithConditions,
+  isScenarioName,
+  checkingProgress,
   scenarios,
-  weights as allWeights,
   type Scenario,
   type ScenarioName,
-  type Weights,
 } from './library.ts';
 import { restoreMembers } from './maintenance.ts';
 import { composition, durationsMs, scenarioCosts } from './odds.ts';
 import { hasSites, isRemoval, type Stage } from './stage.ts';
 import { drawAtGroup } from './tiers.ts';
+import type { ScenarioPlan } from './plan.ts';
 
 export interface DriverOptions {
+  readonly plan: ScenarioPlan;
+  readonly seed: number;
   readonly nowMs: () => number;
-  /** All faults have ended by then. */
+  /** All faults have ended by then, unless the plan may overrun. */
   readonly untilMs: number;
-  /** The essential scenarios and faults are played to their end, and postpone `untilMs` if they leave too little time. */
-  readonly mayOverrun: boolean;
   /** How long the system may take to serve again. */
   readonly recoveryMs: number;
-  /** Whether the opening begins with `essentials`, and with each kind of fault at each role. */
-  readonly hasEssentials?: boolean;
-  readonly opening: readonly ScenarioName[];
   /** The kinds of fault that a role has yet to meet. */
   readonly missingKinds: (role: string) => readonly string[];
-  /** Called once the sites are known. */
-  readonly weights: () => Weights;
-  /** That a situation in a scenario after the opening leads to an extra step. Default: 0. */
-  readonly extraStepOdds?: number;
   /** The cost of the run so far, in the unit of `scenarioCosts`. Without it, a scenario is played once each time it is drawn. */
   readonly cost?: () => number;
   /** The faults between scenarios. Those whose time passes in a scenario are skipped. */
   readonly schedule: readonly ScheduledFault[];
   readonly inject: (kind: string, plan: FaultPlan) => Promise<{ readonly done: Json; readonly release: Release }>;
-  /** The kinds of which a test has yet to see an effect. Null for the run of a campaign, which has to end on time. */
-  readonly untried: (() => readonly string[]) | null;
-  readonly avoid: readonly string[];
+  /** The kinds that have to show an effect, and have not yet. */
+  readonly untried: () => readonly string[];
+  /** Gets the scenarios, extra steps and conditions of the plan that this system allows. */
+  readonly onPossible: (names: readonly string[]) => void;
   readonly onPlay: (name: string) => void;
-  readonly afterOpening: () => void;
+  readonly beforeRandom: () => void;
   /** Whether the run can afford another scenario. */
   readonly beforeScenario: () => boolean;
   /** Checks the claims, and resolves to whether the run goes on. */
@@ -73,11 +67,11 @@ export class ScenarioDriver {
   readonly #stages: readonly Stage[];
   readonly #options: DriverOptions;
   #untilMs: number;
-  /** The essentials that were played, which the rest of the opening does not repeat. */
+  /** The essentials that were played, which the first scenarios do not repeat. */
   readonly #played: (readonly [ScenarioName, Stage])[] = [];
   readonly #unused: ScheduledFault[];
-  #extraSteps: readonly Choice[] = [];
-  #conditions: Readonly<Record<string, Condition>> = {};
+  /** How often each scenario has been played. */
+  readonly #plays = new Map<ScenarioName, number>();
   #isOver = false;
   /** How long scenarios have waited for sites in vain. */
   #missedMs = 0;
@@ -93,31 +87,38 @@ export class ScenarioDriver {
   /** Resolves when all of its faults have ended. */
   async run(): Promise<void> {
     const stage = this.#stage;
-    const { view, load, random } = stage;
-    const { untilMs, schedule, weights } = this.#options;
+    const { view, load } = stage;
+    const { plan, untilMs, schedule } = this.#options;
     this.#setDeadline(untilMs / 4);
     // Some faults have to meet the first requests.
     if (schedule[0]?.atMs === 0) await this.#scheduled(this.#unused.shift());
     await load.untilServed(view.nodes);
     // Clients that are slow to connect look idle.
-    if (this.#options.mayOverrun) await stage.wait.until(() => view.updates > 0);
+    if (plan.ending.mayOverrun === true) await stage.wait.until(() => view.updates > 0);
     if (hasSites(stage) && stage.disk === undefined) await surveyFunctions(stage);
-    if (this.#options.hasEssentials === true) await this.#playEssentials();
-    await this.#open();
-    this.#options.afterOpening();
+    const weights = (stage.sites?.catalog.hasFunctions === true ? plan.weightsWithFunctions : null) ?? plan.weights;
+    this.#options.onPossible([
+      ...this.#possible([...plan.first, ...Object.keys({ ...weights, ...plan.extraSteps })]),
+      ...Object.keys(this.#allowed(conditions, plan.conditions)),
+    ]);
+    if (plan.essentials.length > 0) await this.#playEssentials();
+    await this.#playFirst();
+    await this.#tryEachKind();
+    this.#options.beforeRandom();
+    await this.#playRandom(this.#choices(weights));
+  }
+
+  async #playRandom(rows: readonly Choice[]): Promise<void> {
     this.#setDeadline(this.#untilMs);
-    const rows = this.#choices(weights());
-    // Bugs hide behind each other, and a step may prevent what another needs. So each run of a campaign leaves some out.
-    const isEnabled = (): boolean => this.#options.untried !== null || random.next() < composition.enabled;
-    this.#extraSteps = this.#choices(allWeights.extra).filter(isEnabled);
-    this.#conditions = this.#allowed(conditions, isEnabled);
-    while (this.#goesOn() && rows.length + this.#unused.length > 0) {
-      const row = pickWeighted(rows, random);
+    for (let turn = 0; this.#goesOn() && rows.length + this.#unused.length > 0; turn++) {
+      const choice = key(this.#options.seed, 'turn', turn);
+      const row = pickByName(rows, choice);
       const releaseOther =
-        row === undefined || random.next() < composition.scheduled
+        row === undefined || random(choice, 'scheduled').next() < composition.scheduled
           ? await this.#nextScheduled(row !== undefined)
           : undefined;
-      if (row !== undefined) await this.#playTurn(row, releaseOther);
+      if (row !== undefined)
+        await this.#playTurn(random(choice, 'group').pick(this.#stagesFor(row.name)), row, releaseOther);
     }
   }
 
@@ -125,13 +126,12 @@ export class ScenarioDriver {
    * A cheap scenario is repeated, and a costly one is then drawn less often, so that the weights are shares of the CPU time.
    * Otherwise the costly ones get nearly all of it.
    */
-  async #playTurn(row: Choice, releaseOther?: Release): Promise<void> {
+  async #playTurn(stage: Stage, row: Choice, releaseOther?: Release): Promise<void> {
     const { cost } = this.#options;
     const { turn, playsMax } = scenarioCosts;
     const before = cost?.() ?? 0;
-    const stage = this.#drawStage(row.name);
     for (let plays = 1; plays <= playsMax; plays++) {
-      if (!(await this.#play(stage, row.name, false, plays === 1 ? releaseOther : undefined)))
+      if (!(await this.#play(stage, row.name, 'random', plays === 1 ? releaseOther : undefined)))
         row.weight *= (scenarios[row.name] as Scenario).decay ?? 1;
       if (cost === undefined || !this.#goesOn()) return;
       const spent = cost() - before;
@@ -145,38 +145,39 @@ export class ScenarioDriver {
     for (const { wait } of this.#stages) wait.deadlineMs = atMs;
   }
 
-  #openingDeadlineMs(): number {
-    return this.#untilMs - reserveMs * (this.#options.untried?.() ?? []).filter((kind) => !isRemoval(kind)).length;
+  #firstDeadlineMs(): number {
+    return this.#untilMs - reserveMs * this.#options.untried().filter((kind) => !isRemoval(kind)).length;
   }
 
   /** A campaign leaves the second half of its run to scenarios that overlap other faults. */
-  #openingGoesOn(): boolean {
-    const { untried, nowMs } = this.#options;
-    return this.#goesOn() && (untried !== null || nowMs() < this.#untilMs / 2);
+  #hasTimeForFirst(): boolean {
+    const { plan, nowMs } = this.#options;
+    return this.#goesOn() && (plan.ending.triesEachKind === true || nowMs() < this.#untilMs / 2);
   }
 
   /** Yields each step only when the one before has ended, since that decides whether it is needed. */
   *#essentialSteps(): Generator<() => Promise<unknown>> {
-    const { mayOverrun, missingKinds } = this.#options;
+    const { plan, missingKinds } = this.#options;
     for (const [name, isNeeded] of essentials)
       for (const stage of this.#stagesFor(name)) {
-        if (!isNeeded(stage, mayOverrun)) continue;
+        if (!plan.essentials.includes(name) || !isNeeded(stage, plan.ending.mayOverrun === true)) continue;
         this.#played.push([name, stage]);
-        yield () => this.#play(stage, name, true);
+        yield () => this.#play(stage, name, 'first');
       }
     for (const stage of this.#stages)
       for (const kind of missingKinds(stage.name)) {
-        const plan = drawAtGroup(stage, kind);
-        if (plan !== undefined) yield () => this.#scheduled({ kind, plan, forMs: shortestMs }, reserveMs);
+        const drawn = drawAtGroup({ ...stage, random: random(this.#options.seed, stage.name, kind) }, kind);
+        if (drawn !== undefined) yield () => this.#scheduled({ kind, plan: drawn, forMs: shortestMs }, reserveMs);
       }
   }
 
   async #playEssentials(): Promise<void> {
-    const { nowMs, untilMs, mayOverrun, recoveryMs } = this.#options;
+    const { plan, nowMs, untilMs, recoveryMs } = this.#options;
+    const { mayOverrun = false } = plan.ending;
     const { view, wait } = this.#stage;
-    this.#setDeadline(this.#openingDeadlineMs());
+    this.#setDeadline(this.#firstDeadlineMs());
     for (const step of this.#essentialSteps()) {
-      if (!(mayOverrun ? this.#goesOn() : this.#openingGoesOn())) return;
+      if (!(mayOverrun ? this.#goesOn() : this.#hasTimeForFirst())) return;
       // A step may wait for a lease, for the successor to serve, and for the recovery afterwards.
       if (mayOverrun) this.#setDeadline(Math.max(untilMs, nowMs() + durationsMs.beyondLease + 3 * recoveryMs));
       await step();
@@ -188,18 +189,25 @@ export class ScenarioDriver {
     if (mayOverrun && this.#goesOn()) this.#untilMs = Math.max(untilMs, nowMs() + untilMs / 2);
   }
 
-  async #open(): Promise<void> {
-    const { nowMs, opening, untried } = this.#options;
-    const untilMs = this.#untilMs;
-    this.#setDeadline(this.#openingDeadlineMs());
-    for (const name of opening)
+  async #playFirst(): Promise<void> {
+    this.#setDeadline(this.#firstDeadlineMs());
+    for (const name of this.#possible(this.#options.plan.first))
       for (const stage of this.#stagesFor(name)) {
         const wasPlayed = this.#played.some((one) => one[0] === name && one[1] === stage);
-        if (!wasPlayed && this.#openingGoesOn()) await this.#play(stage, name, stage.isOpening);
+        if (!wasPlayed && this.#hasTimeForFirst()) await this.#play(stage, name, 'first');
       }
-    // A verdict needs an effect of each kind, so these run even if time is up: alone, and again if none was measurable.
+  }
+
+  #takesFirstConditions(name: ScenarioName): boolean {
+    return this.#options.plan.first.includes(name) && !checkingProgress.includes(name);
+  }
+
+  /** A verdict needs an effect of each kind, so these run even if time is up: alone, and again if none was measurable. */
+  async #tryEachKind(): Promise<void> {
+    const { nowMs, untried } = this.#options;
+    const untilMs = this.#untilMs;
     for (let attempt = 0; attempt < 2; attempt++) {
-      const kinds = untried?.() ?? [];
+      const kinds = untried();
       for (const [i, kind] of kinds.entries()) {
         this.#setDeadline(nowMs() + Math.max(shortestMs, (untilMs - nowMs()) / (kinds.length - i)));
         const fault = this.#take((one) => one.kind === kind);
@@ -217,27 +225,25 @@ export class ScenarioDriver {
 
   /** The stages on which the scenario may be played. Those with a leader come first, since a short run has time for few. */
   #stagesFor(name: ScenarioName): readonly Stage[] {
-    if (this.#options.avoid.includes(name)) return [];
     return this.#stages
       .filter((stage) => isPossible(stage, scenarios[name]))
       .sort((a, b) => Number(b.view.hasLeaders) - Number(a.view.hasLeaders));
   }
 
-  #drawStage(name: ScenarioName): Stage {
-    const stages = this.#stagesFor(name);
-    return stages.length > 1 ? this.#stage.random.pick(stages) : (stages[0] ?? this.#stage);
+  #possible(names: readonly string[]): readonly ScenarioName[] {
+    return names.filter(isScenarioName).filter((name) => this.#stagesFor(name).length > 0);
   }
 
-  #allowed(all: Readonly<Record<string, Condition>>, isEnabled = () => true): Readonly<Record<string, Condition>> {
+  #allowed(all: Readonly<Record<string, Condition>>, names: readonly string[]): Readonly<Record<string, Condition>> {
     return Object.fromEntries(
-      Object.entries(all).filter(([name]) => !this.#options.avoid.includes(name) && isEnabled()),
+      Object.entries(all).filter(([name, { needs }]) => names.includes(name) && this.#stage.faults.allows(needs)),
     );
   }
 
-  #choices(weights: Weights): readonly Choice[] {
-    return Object.entries(weights)
-      .map(([name, weight]) => ({ name: name as ScenarioName, weight }))
-      .filter(({ name, weight }) => weight > 0 && this.#stagesFor(name).length > 0);
+  #choices(weights: ScenarioPlan['weights']): readonly Choice[] {
+    return this.#possible(Object.keys(weights))
+      .map((name) => ({ name, weight: weights[name] ?? 0 }))
+      .filter(({ weight }) => weight > 0);
   }
 
   #hasTime(): boolean {
@@ -287,15 +293,34 @@ export class ScenarioDriver {
   }
 
   /** Resolves to false if the scenario has found no site. `releaseOther` ends a fault that overlaps it. */
-  async #play(base: Stage, name: ScenarioName, isOpening: boolean, releaseOther?: Release): Promise<boolean> {
-    const { nowMs, beforeScenario, afterScenario, onPlay, extraStepOdds = 0 } = this.#options;
-    const extraSteps = this.#extraSteps.filter((step) => isPossible(base, scenarios[step.name]));
-    const odds = extraSteps.length === 0 ? 0 : extraStepOdds;
-    const toleratesMinority = base.toleratesMinority && releaseOther === undefined && odds === 0;
-    const stage: Stage = { ...base, isOpening, toleratesMinority, struck: new Set() };
-    const inOpening = isOpening && openingWithConditions.includes(name) ? this.#allowed(openingConditions) : {};
-    const possible = odds === 0 ? inOpening : this.#conditions;
-    const options = { extraSteps, odds, onPlay, conditions: possible, hasTime: () => this.#hasTime() };
+  async #play(base: Stage, name: ScenarioName, phase: 'first' | 'random', releaseOther?: Release): Promise<boolean> {
+    const { plan, nowMs, beforeScenario, afterScenario, onPlay } = this.#options;
+    const isFirst = phase === 'first';
+    const isHardest = isFirst && plan.firstAreHardest;
+    const extraSteps = isFirst
+      ? []
+      : this.#choices(plan.extraSteps).filter((step) => isPossible(base, scenarios[step.name]));
+    const possible = isFirst
+      ? this.#allowed(firstConditions, this.#takesFirstConditions(name) ? plan.firstConditions : [])
+      : this.#allowed(conditions, plan.conditions);
+    const isAlone = isFirst || (releaseOther === undefined && extraSteps.length + Object.keys(possible).length === 0);
+    const stage: Stage = {
+      ...base,
+      isHardest,
+      hasOptionalSteps: plan.hasOptionalSteps && !isHardest,
+      toleratesMinority: base.toleratesMinority && isAlone,
+      struck: new Set(),
+    };
+    const plays = (this.#plays.get(name) ?? 0) + 1;
+    this.#plays.set(name, plays);
+    const options = {
+      seed: key(this.#options.seed, name, plays),
+      extraSteps,
+      odds: plan.extraStepOdds,
+      onPlay,
+      conditions: possible,
+      hasTime: () => this.#hasTime(),
+    };
     const startMs = nowMs();
     this.#isOver = !beforeScenario();
     const hasMissed = !this.#isOver && (await playComposed(stage, name, options)) === false;

@@ -238,7 +238,7 @@ export async function crashInRecovery(stage: Stage): Promise<void> {
   const restart = await remove(stage, 'crash', [node]);
   if (await stage.load.untilServed(others)) await stage.load.write(others, updateCounts.whileDown);
   // Without a leader, nothing shows when the others have given the node up.
-  if (stage.isOpening && !stage.view.hasLeaders) await keepCalling(stage, durationsMs.crashDetection);
+  if (stage.isHardest && !stage.view.hasLeaders) await keepCalling(stage, durationsMs.crashDetection);
   await rejoin(stage, node, restart, true);
 }
 

@@ -163,45 +163,12 @@ export const essentials: readonly (readonly [ScenarioName, (stage: Stage, mayOve
   ['crashOfAllRoles', ({ view, groups, faults }) => view === groups[0].view && faults.capabilities.real !== true],
 ];
 
-/** A test goes on with these in this order, since a slow system has time for only the first few. */
-export const opening: readonly ScenarioName[] = [
+/** These check that a majority serves. A condition would excuse an outage, so they get none as first scenarios. */
+export const checkingProgress: readonly ScenarioName[] = [
   'deposedLeader',
-  'majorityCrash',
-  'divergingLogs',
   'bareMajority',
   'laggardLeads',
   'deafLeader',
-  'muteNode',
-  'crashInElection',
-  'sharedVoter',
-  'crashInRecovery',
-  'leaderHandsOver',
-  'leaderLeaves',
-  'minorityShrinks',
-  'minorityGrows',
-  'lateMessages',
-  // A crash may spare what was not synced, so one try is often in vain.
-  'sharedVoter',
-];
-
-/** The opening plays these with `openingConditions`. The others check that a majority serves, which a condition would excuse. */
-export const openingWithConditions: readonly ScenarioName[] = opening.filter(
-  (name) => !['deposedLeader', 'bareMajority', 'laggardLeads', 'deafLeader'].includes(name),
-);
-
-/** One early run of a campaign plays what its other early runs may never draw. Restarts come last, since a run has only a few. */
-export const tour: readonly ScenarioName[] = [
-  'interruptedCatchUp',
-  'slowSync',
-  'clockJump',
-  'changeMembers',
-  'slowNode',
-  'breakConnection',
-  'deafLeader',
-  'partialCut',
-  'oneWayCut',
-  'crashAfterCommand',
-  'rollingRestart',
 ];
 
 /** The extra steps that leave work half done at a node that is about to be taken out. */
@@ -214,114 +181,3 @@ export const beforeRemoval: readonly ScenarioName[] = [
   'callBurst',
   'holdThread',
 ];
-
-/** The scenarios of a plain run. */
-export const basic: readonly ScenarioName[] = [
-  'deposedLeader',
-  'divergingLogs',
-  'laggardLeads',
-  'majorityCrash',
-  'lateMessages',
-  'interruptedCommand',
-  'leaderBehindProxies',
-  'crashOfAllRoles',
-];
-
-/** These mostly restart nodes, which is what costs most in a run with sites. */
-const rare = {
-  bareMajority: 0.3,
-  crashInElection: 0.3,
-  crashInRecovery: 0.3,
-  rollingRestart: 0.4,
-  crashAfterCommand: 0.7,
-};
-const ofTiers = { tierCut: 3, leaderBehindProxies: 3, crashOfAllRoles: 1 };
-const common = {
-  ...ofTiers,
-  changeMembers: 1.5,
-  minorityShrinks: 0.5,
-  minorityGrows: 0.3,
-  crashInMaintenance: 2,
-  farBehind: 2,
-  interruptedCatchUp: 3,
-  deafLeader: 0.3,
-  slowSync: 0.3,
-  partialCut: 0.4,
-};
-
-/** By kind of run. A thread can be stale at far more places if functions are sites. */
-export const weights = {
-  failovers: {
-    ...Object.fromEntries(opening.map((name) => [name, 2])),
-    ...ofTiers,
-    leaderLeaves: 1,
-    minorityShrinks: 1,
-    minorityGrows: 0.5,
-    changeMembers: 2,
-    lateMessages: 1,
-    interruptedCommand: 1,
-    longOutages: 1,
-    deafLeader: 0.5,
-    farBehind: 0.5,
-    interruptedCatchUp: 1,
-    rollingRestart: 1,
-    crashAfterCommand: 1,
-    flappingLinks: 2,
-    restart: 3,
-    anyFault: 3,
-    rapidFaults: 12,
-  },
-  failoversAtFunctions: {
-    ...rare,
-    ...common,
-    deposedLeader: 8,
-    divergingLogs: 4,
-    laggardLeads: 2,
-    majorityCrash: 2,
-    lateMessages: 3,
-    interruptedCommand: 3,
-  },
-  failoversAtCalls: {
-    ...rare,
-    ...common,
-    deposedLeader: 1,
-    divergingLogs: 4,
-    laggardLeads: 6,
-    majorityCrash: 0.5,
-    lateMessages: 0.5,
-    interruptedCommand: 1,
-  },
-  badDisk: { syncFails: 3, fileIsCorrupted: 3, snapshotIsCorrupted: 4, writeFails: 1, diskHangs: 1, dataIsLost: 1 },
-  sites: {
-    atFunction: 6,
-    atCommonCall: 1,
-    atRareCall: 2,
-    inCommand: 4,
-    crashInMaintenance: 4,
-    crashAfterCommand: 0.7,
-    cleanRestart: 0.2,
-  },
-  /** What may be added to a scenario. The last three are scenarios themselves, which then overlap it. */
-  extra: {
-    restart: 2,
-    cleanRestart: 0.7,
-    suspend: 2,
-    slowSync: 3,
-    slowNode: 0.7,
-    partialCut: 2,
-    oneWayCut: 1,
-    flappingLinks: 1.5,
-    delayMessages: 2,
-    breakConnection: 2,
-    clockJump: 0.5,
-    command: 3,
-    leaveAndJoin: 1.5,
-    leaderHandsOver: 1.5,
-    callBurst: 3,
-    holdThread: 5,
-    anyFault: 8,
-    deposedLeader: 0.5,
-    divergingLogs: 0.5,
-    majorityCrash: 0.3,
-  },
-} satisfies Record<string, Weights>;

@@ -28,13 +28,13 @@ async function isolate(stage: Stage, node: NodeId): Promise<Release> {
 
 /** Without a status nothing shows when a failover begins, so each node in turn is out for longer than most timeouts. */
 export async function longOutages(stage: Stage): Promise<void> {
-  const { view, faults, wait, random, outageMs, isOpening } = stage;
+  const { view, faults, wait, random, outageMs, isHardest } = stage;
   const ways = waysToRemove(stage, 'any').map(({ kind }) => kind);
-  const nodes = isOpening ? view.nodes : othersThan(stage);
+  const nodes = isHardest ? view.nodes : othersThan(stage);
   for (const node of nodes) {
     // The opening begins with a partition, under which the node keeps its clients. But it also keeps services that
     // faults may not hit, so another fault follows.
-    const kinds = isOpening ? ways.slice(0, ways[0] === 'partition' ? 2 : 1) : [random.pick(ways)];
+    const kinds = isHardest ? ways.slice(0, ways[0] === 'partition' ? 2 : 1) : [random.pick(ways)];
     const releases: Release[] = [];
     for (const kind of kinds) {
       releases.unshift(await (kind === 'partition' ? isolate(stage, node) : faults.takeOut(kind, [node])));

@@ -25,8 +25,6 @@ export const odds = {
 } as const;
 
 export const failoverOdds = {
-  /** A run begins with the crash of a majority. */
-  crashesFirst: 0.4,
   /** A node that returns crashes while it catches up. One that lacks committed updates has most to lose. */
   crashInCatchUp: { lagging: 0.8, diverged: 0.4, current: 0.2 },
   /** The pauses between the restarts of a majority, as multiples of a failover's duration. */
@@ -54,11 +52,6 @@ export const catchUpOdds = {
 
 /** How scenarios are combined with extra steps. */
 export const composition = {
-  /** That a situation in a scenario leads to an extra step. Each run draws one of these. */
-  odds: [0, 0, 0.1, 0.2, 0.4],
-  oddsInTests: 0.5,
-  /** A run of a campaign has a kind of extra step. */
-  enabled: 0.5,
   /** From an extra step to the removal of its node. */
   leadMs: 100,
   /** A scenario is played under a fault of the schedule. */
@@ -167,12 +160,8 @@ export const durationsMs = {
   crashDetection: 3000,
   /** The first fault of a kind that strikes again and again, in a test. */
   repeatingAlone: 6000,
-  /** A long outage in a test, which has time for no more. */
-  outageInTests: 12_000,
   /** A lease or failure detector of 30 s is a common default, and an election follows it. */
   beyondLease: 45_000,
-  /** No scenario with a failover begins after this time. */
-  failovers: 120_000,
   /** How long a node misses updates before a scenario in its recovery. */
   lag: [0, 300, 300, 2500],
   /** From the response to one update until the next, in which the followers get it too. */
@@ -198,5 +187,3 @@ export const durationsMs = {
 export const restartBudget = { sitesEach: 8, least: 8, most: 30 } as const;
 /** What the parts of a scenario take to simulate, roughly, in calls. A scenario is repeated until it has cost one `turn`. */
 export const scenarioCosts = { second: 6, restart: 60, turn: 200, playsMax: 8 } as const;
-/** Nor does a scenario begin after this many calls. */
-export const callsMax = 700;

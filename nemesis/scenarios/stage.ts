@@ -134,8 +134,9 @@ export interface Stage extends Group {
   readonly struck: Set<NodeId>;
   /** Whether the system should also serve if a node can only send, or only receive. */
   readonly toleratesOneWayCuts: boolean;
-  /** A slow system has time for only the first scenarios, so those take the hardest fault and no optional step. */
-  readonly isOpening: boolean;
+  /** A slow system has time for only the first scenarios, so those take the hardest fault. */
+  readonly isHardest: boolean;
+  readonly hasOptionalSteps: boolean;
   /** How long a long outage lasts. */
   readonly outageMs: number;
 }

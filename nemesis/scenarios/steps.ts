@@ -12,8 +12,8 @@ import { hasSites, type RemovalKind, type SiteStage, type Stage } from './stage.
 export const noRelease: Release = () => Promise.resolve();
 
 /** Whether to take an optional step. */
-export const chance = ({ random, isOpening }: Stage, probability: number): boolean =>
-  !isOpening && random.next() < probability;
+export const chance = ({ random, hasOptionalSteps }: Stage, probability: number): boolean =>
+  hasOptionalSteps && random.next() < probability;
 
 /** A leader that can serve, or else any node that can. */
 export function leaderOf({ view, random }: Stage): NodeId {
@@ -77,7 +77,7 @@ export const keepCalling = ({ load }: Stage, ms: number, isDone?: () => boolean)
 export async function remove(stage: Stage, how: Removal, nodes: readonly NodeId[]): Promise<Release> {
   const { faults, load, random } = stage;
   const ways = waysToRemove(stage, how);
-  const kind = (stage.isOpening && how !== 'any' ? ways[0] : pickWeighted(ways, random))?.kind;
+  const kind = (stage.isHardest && how !== 'any' ? ways[0] : pickWeighted(ways, random))?.kind;
   if (kind === undefined) return noRelease;
   if (stage.sites?.catalog.activity === 'idle') stage.sites.catalog.activity = 'failover';
   for (const node of nodes) {

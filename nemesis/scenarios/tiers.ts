@@ -38,15 +38,15 @@ export function cutFromBackends(stage: Stage, node: NodeId) {
 
 /** Where no node reports that it leads, the first one usually does at the start. */
 export const likelyLeader = (stage: Stage): NodeId =>
-  (stage.isOpening && !stage.view.hasLeaders ? stage.view.nodes[0] : undefined) ?? leaderOf(stage);
+  (stage.isHardest && !stage.view.hasLeaders ? stage.view.nodes[0] : undefined) ?? leaderOf(stage);
 
 /** The leader loses another tier, such as its coordinator, and still reaches its replicas. */
 export async function tierCut(stage: Stage): Promise<void> {
-  const { load, random, isOpening } = stage;
+  const { load, random, isHardest } = stage;
   const leader = leaderOf(stage);
   const tiers = otherTiers(stage);
   const backends = tiers.flat().filter((node) => !clientNodes(stage).includes(node));
-  const lost = isOpening && backends.length > 0 ? backends : random.pick(tiers);
+  const lost = isHardest && backends.length > 0 ? backends : random.pick(tiers);
   if (!(await cutFrom(stage, leader, lost)).isReplaced) return;
   await load.untilServed(stage.view.nodes.filter((node) => node !== leader));
   load.start('read', leader);

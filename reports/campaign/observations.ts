@@ -57,8 +57,23 @@ function checksSection(checks: readonly CheckTotal[]): Section {
   return { id: 'checks', title: 'Checks', body };
 }
 
+function playsSection(plays: NonNullable<CampaignObservations['plays']>): Section {
+  const rows = Object.entries(plays)
+    .sort(([, a], [, b]) => b - a)
+    .map(
+      ([name, times]) =>
+        html`<tr>
+          <td>${name}</td>
+          <td class="number">${times === 0 ? html`<strong>never</strong>` : number(times)}</td>
+        </tr>`,
+    );
+  const body = html`<p class="note">The scenarios, extra steps and conditions that these runs could have played.</p>
+    ${wideTable(['Name', overNumbers('Times')], rows)}`;
+  return { id: 'plays', title: 'Scenarios played', body };
+}
+
 export function observationSections(record: CampaignObservations): readonly Section[] {
-  const { situations, checks } = record;
+  const { situations, checks, plays } = record;
   const warnings = describeWarnings(record).map((text) => html`<p>${text}</p>`);
   return [
     ...(warnings.length === 0 ? [] : [{ id: 'warnings', title: 'Warnings', body: html`${warnings}` }]),
@@ -77,5 +92,6 @@ export function observationSections(record: CampaignObservations): readonly Sect
     ...(situations === undefined
       ? []
       : [{ id: 'situations', title: 'What the runs with reactive faults covered', body: coverageTable(situations) }]),
+    ...(plays === undefined ? [] : [playsSection(plays)]),
   ];
 }

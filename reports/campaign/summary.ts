@@ -9,6 +9,7 @@ import type { VerdictStatus } from '../run/summary.ts';
 import { count, number, shorten } from '../format/values.ts';
 import { checkedInNoRun } from '../../src/store/check-totals.ts';
 import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
+import { flagsForSeed } from '../../src/store/opening.ts';
 
 export type CampaignAnswer = Exclude<VerdictStatus, 'unfinished' | 'placed'>;
 
@@ -113,6 +114,7 @@ export function commandFor(seed: number, asked: CampaignAsked): string {
     ...(beyondBudget ? ['--beyond-budget'] : []),
     ...(asked.consistency === undefined ? [] : [`--consistency ${quote(asked.consistency)}`]),
     ...without.map((omitted) => `--without ${omitted}`),
-    `--seeds ${seed}`,
+    ...(asked.policy === undefined ? [] : [`--policy ${quote(JSON.stringify(asked.policy))}`]),
+    flagsForSeed(asked, seed),
   ].join(' ');
 }

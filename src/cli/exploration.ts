@@ -10,6 +10,7 @@ import type { Space } from '../search/explore/space.ts';
 import { demandsOf } from '../runner/resolve/demands.ts';
 import { loadSubject, subjectOf, type Subject } from '../runner/resolve/extensions.ts';
 import type { Omission, RunPlan } from '../store/plan.ts';
+import { withVersion } from '../store/plan-version.ts';
 
 export interface ExplorationAsked {
   /** A name or a path. */
@@ -41,9 +42,8 @@ export async function explorationOf(asked: ExplorationAsked): Promise<Exploratio
   const nodes = Array.from({ length: asked.nodes }, (_, i) => `n${i + 1}`);
   const { mutant = null, set: settings = {}, without } = asked;
   const { workload, requests, isWhole } = await clientsOf(asked, nodes);
-  const plan: RunPlan = {
+  const plan: RunPlan = withVersion({
     format: 'clew-schedule',
-    version: 2,
     clew: packageVersion(),
     system: asked.system,
     mutant,
@@ -56,7 +56,7 @@ export async function explorationOf(asked: ExplorationAsked): Promise<Exploratio
     progress: null,
     ...(without === undefined ? {} : { without: [without] }),
     course: { kind: 'steps', steps: [] },
-  };
+  });
   const loaded = await subjectOf(plan);
   const subject = isWhole ? loaded : { ...loaded, workload: { ...loaded.workload, checkers: () => [] } };
   const { system, module } = subject;

@@ -1,7 +1,7 @@
 /** `clew fuzz <system>`: simulates many runs with different seeds and shrinks each class of failure to a small schedule. */
 
 import { basename, resolve } from 'node:path';
-import { Command } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Settings } from '../../systems/protocol.ts';
 import { exitCodes, messageOf, UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
@@ -135,7 +135,16 @@ export function fuzzCommand(): Command {
     .option('--write <file>', 'with --mutant all: write the result into a Markdown file, such as mutants.md')
     .option('--json', 'print the result as one JSON document; progress and errors go to stderr')
     .option('--store <dir>', 'directory for the files of campaigns (default: store)')
+    .addOption(new Option('--policy <json>', 'for benchmarks: changes to the search').argParser(parsePolicy).hideHelp())
     .action(fuzz);
+}
+
+function parsePolicy(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new InvalidArgumentError('expected JSON, such as {"off":["steering"]}');
+  }
 }
 
 async function fuzz(argument: string | undefined, flags: FuzzFlags, command: Command): Promise<void> {

@@ -42,6 +42,7 @@ const campaignFlags = [
   '--beyond-budget',
   '--without',
   '--feedback',
+  '--policy',
 ];
 const storedOptions = 'with --resume or --merge: a campaign keeps its options';
 const continues: Rule['applies'] = ({ resume, merge, checkDeterminism }) =>

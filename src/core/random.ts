@@ -94,3 +94,16 @@ export function pickWeighted<One extends { readonly weight: number }>(
   let left = prng.next() * possible.reduce((sum, { weight }) => sum + weight, 0);
   return possible.find(({ weight }) => (left -= weight) < 0);
 }
+
+/**
+ * The same, but each item draws its own number from the `family` of this choice and its name. So a new item changes only
+ * the choices that it wins (weighted rendezvous hashing).
+ */
+export function pickByName<One extends { readonly name: string; readonly weight: number }>(
+  possible: readonly One[],
+  family: number,
+): One | undefined {
+  const weighted = possible.filter(({ weight }) => weight > 0);
+  const scores = weighted.map(({ name, weight }) => -Math.log1p(-uniform(family, hashString(name))) / weight);
+  return weighted[scores.indexOf(Math.min(...scores))];
+}

@@ -27,6 +27,13 @@ export interface Shard {
   readonly of: number;
 }
 
+/** How a benchmark's policy differs from the default one. The names are no stable interface. */
+export interface PolicyChanges {
+  readonly off?: readonly string[];
+  readonly shares?: Readonly<Record<string, number>>;
+  readonly opening?: readonly string[];
+}
+
 /** The options of a campaign. */
 export interface CampaignAsked {
   /** A bundled system's name, or the path of a module that exports `system`. */
@@ -60,6 +67,11 @@ export interface CampaignAsked {
   /** The consistency model that must hold. Absent: the one that the system promises. */
   readonly consistency?: string;
   readonly settings: Readonly<Record<string, Json>>;
+  readonly policy?: PolicyChanges;
+  /** The seeds at which an opening begins; a merged campaign may have several. Absent: `firstSeed`. */
+  readonly openingSeeds?: readonly number[];
+  /** If merged ranges overlap: for a failing seed that belongs to an earlier range than the last, where that begins. */
+  readonly openingSeedOf?: Readonly<Record<number, number>>;
   readonly firstSeed: number;
   readonly lastSeed: number;
   /** Absent: all of these seeds. */

@@ -6,6 +6,7 @@
 import type { Mutant, NotPlanted } from '../../systems/protocol.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import type { Smallest } from './campaign.ts';
+import { placeInOpening } from './opening.ts';
 
 export interface MatrixRecord {
   readonly version: 1;
@@ -80,8 +81,9 @@ export interface Kill {
 export function seedsOfKill({ hunts, smallest }: Pick<MutantRecord, 'hunts' | 'smallest'>) {
   const seed = smallest?.seed ?? hunts.find(({ kill }) => kill !== null)?.kill?.seed;
   if (seed === undefined) return null;
-  const varied = hunts.find(({ kill }) => kill?.seed === seed && kill.isProposed === true);
-  return { seed, ...omitUndefined({ firstSeed: varied?.firstSeed }) };
+  const hunt = hunts.find(({ kill }) => kill?.seed === seed);
+  const needsRange = hunt?.kill?.isProposed === true || placeInOpening(hunt ?? {}, seed) !== placeInOpening({}, seed);
+  return { seed, ...omitUndefined({ firstSeed: needsRange ? hunt?.firstSeed : undefined }) };
 }
 
 /** The smallest schedule that was found for the failure which killed most campaigns. */

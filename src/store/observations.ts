@@ -18,6 +18,8 @@ export interface RunObservations {
   readonly sites?: SiteCoverage;
   /** Present if the run had reactive faults. */
   readonly situations?: Coverage;
+  /** How often each scenario, extra step and condition was played, with 0 for the other possible ones. */
+  readonly plays?: Readonly<Record<string, number>>;
   /** The longest time for which a fault took a node out. Present for servers without a status. */
   readonly longestOutageMs?: number;
   /** What the run's plan left out, to get past a known failure. */
@@ -33,7 +35,7 @@ export interface CampaignWarning {
   readonly count: number;
 }
 
-export interface CampaignObservations extends Pick<RunObservations, 'longestOutageMs'> {
+export interface CampaignObservations extends Pick<RunObservations, 'longestOutageMs' | 'plays'> {
   /** Sorted by kind and name. Absent if no run has listed its checks. */
   readonly checks?: readonly CheckTotal[];
   /** The numbers of different sites; absent if no run had trials at sites. */
@@ -45,6 +47,9 @@ export interface CampaignObservations extends Pick<RunObservations, 'longestOuta
   readonly warnings?: readonly CampaignWarning[];
 }
 
+const sortedByName = (counts: ReadonlyMap<string, number>) =>
+  Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
+
 /** The sum does not depend on the order of the runs. */
 export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) {
   const checks = sumOfChecks(expectedChecks);
@@ -52,6 +57,7 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
   const names = Object.keys(situations) as Situation[];
   const times = new Map<Situation, number>();
   const avoided = new Map<string, number>();
+  const plays = new Map<string, number>();
   const byChecker = new Map<string, CampaignWarning>();
   const sites = { calls: new Set<number>(), functions: new Set<number>(), tried: new Set<number>() };
   const countsOf = (seen: ReadonlySet<number>) => ({
@@ -63,6 +69,8 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
       longestOutageMs = Math.max(longestOutageMs, run.longestOutageMs ?? 0);
       checks.add(run.seed, run.checks);
       for (const name of run.avoided ?? []) avoided.set(name, (avoided.get(name) ?? 0) + 1);
+      for (const [name, count] of Object.entries(run.plays ?? {}))
+        if (Number.isInteger(count)) plays.set(name, (plays.get(name) ?? 0) + count);
       for (const part of ['calls', 'functions', 'tried'] as const)
         for (const id of siteIdsIn(run.sites?.[part])) sites[part].add(id);
       for (const name of names) {
@@ -80,7 +88,8 @@ export function sumOfObservations(expectedChecks: readonly SkippedCheck[] = []) 
       const warnings = [...byChecker.keys()].sort().flatMap((checker) => byChecker.get(checker) ?? []);
       return {
         ...checks.all(),
-        ...(avoided.size > 0 && { avoided: Object.fromEntries([...avoided].sort(([a], [b]) => (a < b ? -1 : 1))) }),
+        ...(avoided.size > 0 && { avoided: sortedByName(avoided) }),
+        ...(plays.size > 0 && { plays: sortedByName(plays) }),
         ...(longestOutageMs > 0 && { longestOutageMs }),
         ...(sums.length === 0 ? {} : { situations: Object.fromEntries(sums) as Coverage }),
         ...(sites.calls.size + sites.functions.size === 0

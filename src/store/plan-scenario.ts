@@ -8,10 +8,11 @@ const isScenarioField = ([name]: readonly [string, unknown]): boolean => scenari
 export function withScenario<Plan extends RunPlan>(plan: Plan, drawn: RunPlan): Plan {
   if (drawn.course.kind !== 'drawn' || (drawn.course.faultModules ?? []).length > 0) return plan;
   const { lastCallMs: _, ...whole } = drawn.course;
-  const { trials, reactive } = whole;
+  const { trials, reactive, scenarios } = whole;
   // The ids of the sites that a campaign has tried belong to one build.
   const course = {
     ...whole,
+    ...(scenarios?.triedSites && { scenarios: { ...scenarios, triedSites: [] } }),
     ...(trials && {
       trials: { ...trials, violations: 1, ...(trials.sites && { sites: { ...trials.sites, tried: [] } }) },
     }),

@@ -6,9 +6,10 @@
 
 import { UsageError } from '../core/errors.ts';
 import { isObject } from '../core/json.ts';
-import { versionWith, extensionsOf, type RunPlan } from './plan.ts';
+import { extensionsOf, type RunPlan } from './plan.ts';
 import { planFrom } from './read-plan.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
+import { withVersion } from './plan-version.ts';
 
 /** Replaces these parts of the plan that the campaign draws for `seed`. */
 export type ProposedPlan = Pick<RunPlan, 'seed' | 'simulator' | 'progress' | 'course' | 'avoid'>;
@@ -31,11 +32,8 @@ export function completePlan(proposed: unknown, draw: (seed: number) => RunPlan,
     throw new UsageError(`${where} is not a schedule: its "seed" must be a whole number`);
   }
   const drawn = draw(seed);
-  const plan = planFrom(
-    { ...drawn, simulator, progress, course, ...(avoid !== undefined && { version: versionWith(drawn, 5), avoid }) },
-    where,
-  );
-  return { ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) };
+  const plan = planFrom({ ...drawn, simulator, progress, course, ...omitUndefined({ avoid }) }, where);
+  return withVersion({ ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) });
 }
 
 function withFaultModules(course: RunPlan['course'], faultModules: readonly string[]): RunPlan['course'] {

@@ -36,6 +36,7 @@ import {
 import type { WorkloadMix } from '../workloads/workload.ts';
 import { scenarioPlan } from './plan-scenario.ts';
 import { extensionsOf, machinesOf, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
+import { scenarioPlanCheck } from './read-scenario-plan.ts';
 
 /** Upper limits for any run, however it is requested. */
 export const planLimits = {
@@ -225,17 +226,22 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     reactive: optional(
       object({
         untilMs: moment,
-        mayOverrun: optional(oneOf([true])),
         isShuffled: optional(oneOf([true, false])),
         sites: siteSearch,
         outageMs: optional(moment),
       }),
     ),
+    scenarios: optional(scenarioPlanCheck(moment)),
     faultModules: optional(texts),
     schedule: objects('fault', schedule),
     lasting: objects('lasting fault', troubleOf(nodes, threads)),
   };
-  return object(fields);
+  return object(fields, (found, place) => {
+    const { scenarios, trials, reactive } = found as DrawnCourse;
+    const load = trials ? 'directed' : reactive && 'steady';
+    if (scenarios === undefined || scenarios.load === load) return true;
+    throw wrong(fieldOf(place, 'scenarios'), '"directed" with "trials", or "steady" with "reactive"', scenarios.load);
+  });
 }
 
 const siteSearch = optional(

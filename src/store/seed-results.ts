@@ -16,6 +16,7 @@ import type { ProposedPlan } from './proposed-plan.ts';
 import { writeAtomically } from './write.ts';
 import type { RunObservations } from './observations.ts';
 import type { EnteredFunctions } from './function-coverage.ts';
+import { placeInOpening } from './opening.ts';
 
 /** Something that a run reached: its hash, when it first did, and the index of the machine (-1 if there is none). */
 export type Milestone = readonly [id: number, atMs: number, machine: number];
@@ -113,7 +114,7 @@ export async function sortSeedResults(
       if (endBefore === undefined) continue;
       if (endBefore > 0) {
         const { buffer } = await file.read(Buffer.alloc(endBefore - startBefore), { position: startBefore });
-        if (!replaces(result, resultOf(buffer), path)) continue;
+        if (!replaces(result, resultOf(buffer), asked, path)) continue;
       }
       starts[place] = start;
       ends[place] = end;
@@ -131,10 +132,12 @@ export async function sortSeedResults(
   }
 }
 
-/** Campaigns whose seeds overlap may have proposed different plans for one seed. The run that failed is kept. */
-function replaces(result: SeedResult, before: SeedResult | null, path: string): boolean {
+/** Campaigns whose seeds overlap may have had different plans for one seed. The run that failed is kept. */
+function replaces(result: SeedResult, before: SeedResult | null, asked: CampaignAsked, path: string): boolean {
   if (before?.hash === result.hash) return false;
-  if (result.isProposed === true || before?.isProposed === true) {
+  const mayOpenOnlyOne =
+    asked.openingSeeds !== undefined && placeInOpening({ openingSeeds: asked.openingSeeds }, result.seed) < Infinity;
+  if (mayOpenOnlyOne || result.isProposed === true || before?.isProposed === true) {
     return result.failures.length > 0 && before?.failures.length === 0;
   }
   throw new RunError(

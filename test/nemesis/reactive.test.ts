@@ -26,7 +26,7 @@ async function run(options: Partial<TestOptions>) {
 /** The checks that fail in a short run that begins with these scenarios. */
 async function failedAfter(opening: readonly string[], options: Partial<TestOptions>) {
   const { plan, subject } = await planned({ timeLimitS: 12, ...options, ...(options.mutant && { hints: false }) });
-  const { failures } = await simulate({ ...plan, version: 5, opening }, subject);
+  const { failures } = await simulate({ ...plan, opening }, subject);
   return [...new Set(failures.map(({ check }) => check))];
 }
 
@@ -65,10 +65,10 @@ it.each([400, 4000])('a partition lasts about as long as a failover after %i ms'
   expect(lastedMs).toBeLessThan(1.5 * electionTimeoutMs + 2000);
 });
 
-it('only a run with packet faults has late duplicates, which need version 5', async () => {
+it('only a run with packet faults has late duplicates', async () => {
   const [some, none] = await Promise.all([planned({}), planned({ faults: ['kill'] })]);
-  expect(some.plan).toMatchObject({ version: 5, simulator: { network: { copyDelayUs: lateCopiesUs } } });
-  expect([none.plan.version, none.plan.simulator.network]).toEqual([4, undefined]);
+  expect(some.plan).toMatchObject({ simulator: { network: { copyDelayUs: lateCopiesUs } } });
+  expect(none.plan.simulator.network).toBeUndefined();
 });
 
 it('scenarios go on although a Byzantine node and another fault stop the system', async () => {
@@ -108,7 +108,10 @@ it('a node stays mute until the leader is given up, however long the timeouts ha
 
 it('rapid faults overlap, are of several kinds, and all end', async () => {
   const { plan, subject } = await planned({ faults: ['partition', 'kill', 'pause'], timeLimitS: 12 });
-  const { history, played, failures } = await simulate({ ...plan, version: 5, opening: ['rapidFaults'] }, subject);
+  const { history, played, failures } = await simulate(
+    { ...plan, opening: ['rapidFaults'], avoid: ['slowDisks'] },
+    subject,
+  );
   const endNs = (played[1]?.atMs ?? 0) * 1e6;
   const own = nemesisRecord(history).faults.filter(({ fromNs }) => fromNs < endNs);
   expect(failures).toEqual([]);

@@ -3,8 +3,11 @@ import { ScenarioDriver } from '../../nemesis/scenarios/driver.ts';
 import { scenarioCosts } from '../../nemesis/scenarios/odds.ts';
 import type { Stage } from '../../nemesis/scenarios/stage.ts';
 import { random } from '../../src/core/random.ts';
+import { resolveScenarios } from '../../src/runner/plan/resolve-scenarios.ts';
+import { scenarioMixes } from '../../src/runner/plan/scenario-mixes.ts';
 
 const nothing = (): Promise<void> => Promise.resolve();
+const mix = { ...scenarioMixes.sites, weights: { slowNode: 1, clockJump: 1 } };
 const costs: Record<string, number> = { slowNode: scenarioCosts.turn / 5, clockJump: scenarioCosts.turn };
 
 /** Plays two scenarios of equal weight on a cluster that does nothing, and returns the share of the cheap one in the cost. */
@@ -23,21 +26,20 @@ async function shareOfCheap(hasCosts: boolean): Promise<number> {
   await new ScenarioDriver(
     { ...stage, groups: [stage] },
     {
-      mayOverrun: false,
+      plan: resolveScenarios({ off: [] }, mix, { seed: 1, canDirectLoad: true, hasRoles: false, mayOverrun: false }),
+      seed: 1,
       recoveryMs: 0,
       missingKinds: () => [],
       nowMs: () => 0,
       untilMs: Infinity,
-      opening: [],
-      weights: () => ({ slowNode: 1, clockJump: 1 }),
       ...(hasCosts && { cost: () => costOf(played) }),
       schedule: [],
       inject: () => Promise.reject(new Error('nothing is scheduled')),
-      untried: null,
-      avoid: [],
+      untried: () => [],
+      onPossible: () => undefined,
       onPlay: (name) => void played.push(name),
-      afterOpening: () => undefined,
-      beforeScenario: () => played.length < 1000,
+      beforeRandom: () => undefined,
+      beforeScenario: () => played.length < 5000,
       afterScenario: () => Promise.resolve(true),
     },
   ).run();

@@ -1,16 +1,20 @@
 /** @module-tag long */
 
 import { expect, it } from 'vitest';
-import { basic, essentials, opening, scenarios, weights } from '../../nemesis/scenarios/library.ts';
+import { essentials, scenarios } from '../../nemesis/scenarios/library.ts';
 import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { drawSetup } from '../../src/search/fuzz/plan/draw-setup.ts';
-import { planOfSeed, profiles, type ProfileName } from '../../src/search/fuzz/plan/profiles.ts';
+import { planOfSeed } from '../../src/search/fuzz/plan/plan-of-seed.ts';
+import type { ProfileName } from '../../src/search/fuzz/plan/campaign-policy.ts';
+import { profiles } from '../../src/search/fuzz/plan/profiles.ts';
 import { swarmOptionsOf } from '../../src/search/fuzz/plan/strategy.ts';
-import { formatPlan, siteSearchOf, type RunPlan } from '../../src/store/plan.ts';
+import { formatPlan, withScenarioChanges, type RunPlan } from '../../src/store/plan.ts';
 import { planFrom } from '../../src/store/read-plan.ts';
 import { run } from '../runner/races/runs.ts';
 import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
+import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
+import { extraSteps, scenarioMixes, type ScenarioMix } from '../../src/runner/plan/scenario-mixes.ts';
 
 const ids = {
   system: './test/verdicts/ids.clew.mjs',
@@ -25,11 +29,14 @@ async function planOf(profile: ProfileName, options: FuzzOptions, course: object
 
 it('some kind of run plays each scenario', () => {
   expect(
-    new Set([...essentials.map(([name]) => name), ...opening, ...Object.values(weights).flatMap(Object.keys)]),
+    new Set([
+      ...essentials.map(([name]) => name),
+      ...Object.keys(extraSteps),
+      ...Object.values<ScenarioMix>(scenarioMixes).flatMap(({ first, weights }) => [...first, ...Object.keys(weights)]),
+    ]),
   ).toEqual(new Set(Object.keys(scenarios)));
 });
 
-const sites = { tried: [], failovers: true };
 const allowed = Object.fromEntries(['n1', 'n2', 'n3'].map((node) => [node, ids.faults]));
 /** A run has only a few restarts, so each group has a run of its own. */
 const groups = [
@@ -44,12 +51,12 @@ it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady
   async (names, load) => {
     const course =
       load === 'directed'
-        ? { trials: { count: names.length, violations: 1, moves: [], faults: allowed, sites } }
-        : { trials: undefined, rate: 5, asked: ids.faults, reactive: { untilMs: 80_000, sites } };
+        ? { trials: { count: names.length, violations: 1, moves: [], faults: allowed } }
+        : { trials: undefined, rate: 5, asked: ids.faults, reactive: { untilMs: 80_000 } };
     const avoid = Object.keys(scenarios).filter((name) => !names.includes(name));
     const drawn = await planOf('failoversAtSites', ids);
     const plan = { ...drawn, concurrency: 12, opening: names, avoid, course: { ...drawn.course, ...course } };
-    const { failures, unknown, played, injected } = await run(plan as RunPlan);
+    const { failures, unknown, played, injected } = await run(withScenarioChanges(plan as RunPlan, { load }));
     expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
     expect(played.slice(0, names.length).map(({ name }) => name)).toEqual(names);
     expect(played.filter(({ name }) => avoid.includes(name))).toEqual([]);
@@ -67,29 +74,31 @@ it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady
   },
 );
 
-it('a plain run has only basic scenarios, and needs version 5', async () => {
+it('a plain run has only basic scenarios, and needs version 6', async () => {
   const course = {
-    trials: { count: 8, violations: 1, moves: [], faults: allowed, sites: { ...sites, isPlain: true } },
+    trials: { count: 8, violations: 1, moves: [], faults: allowed },
   };
   const plan = await planOf('plainFailovers', ids, course);
   const { failures, played } = await run({ ...plan, concurrency: 12 });
-  expect([plan.version, failures, played.length]).toEqual([5, [], 8]);
-  expect(basic).toEqual(expect.arrayContaining(played.map(({ name }) => name)));
+  expect([plan.version, failures, played.length]).toEqual([6, [], 8]);
+  expect(Object.keys(scenarioMixes.plainFailovers.weights)).toEqual(
+    expect.arrayContaining(played.map(({ name }) => name)),
+  );
 });
 
 it('a long outage cuts off and then pauses each node in turn, and is listed in a schedule of version 4', async () => {
-  const plan = await planOf('longOutages', ids, { reactive: { untilMs: 120_000, outageMs: 10_000 } });
-  const outcome = await run(plan);
+  const plan = await planOf('longOutages', ids, { reactive: { untilMs: 120_000 } });
+  const outcome = await run(withScenarioChanges(plan, { outageMs: 10_000 }));
   const outages = outcome.injected().filter(({ atMs, untilMs }) => Math.round((untilMs ?? 0) - atMs) >= 10_000);
   expect(outages.map((fault) => ('node' in fault ? fault.node : fault.kind))).toEqual(
     plan.nodes.flatMap((node) => ['partition', node]),
   );
   expect(outcome.lastedMs).toBeLessThan(100_000);
-  expect([plan.version, outcome.listed().version]).toEqual([5, 4]);
+  expect([plan.version, outcome.listed().version]).toEqual([6, 4]);
 });
 
 it('a run whose start has a fault says so in the log of the node, and lists it in a schedule of version 5', async () => {
-  const course = { trials: { count: 1, violations: 1, moves: [], faults: {}, sites } };
+  const course = { trials: { count: 1, violations: 1, moves: [], faults: {} } };
   const startFault = { kind: 'pause', node: 'n2', atMs: 100, forMs: 3000 } as const;
   const plan = { ...(await planOf('failoversAtSites', ids, course)), startFault };
   const lines: string[] = [];
@@ -105,9 +114,9 @@ it('the first ten seeds of a cluster have five nodes, a fault in the start, the 
   const options = { system, systemArgument: 'etcd', mutant: null, hasSites: true, isNativeGo: true };
   const plans = Array.from({ length: 10 }, (_, i) => planOfSeed(options, i + 1));
   const scheduled = plans.flatMap(({ course }) => (course.kind === 'drawn' && !course.reactive ? course.schedule : []));
-  expect(plans.some((plan) => plan.nodes.length === 5 && siteSearchOf(plan)?.failovers === true)).toBe(true);
+  expect(plans.some((plan) => plan.nodes.length === 5 && scenariosOf(plan)?.checksReplicas === true)).toBe(true);
   expect(plans.some(({ startFault }) => startFault !== undefined)).toBe(true);
-  expect(plans.flatMap((plan) => plan.opening ?? [])).toEqual(
+  expect(plans.flatMap((plan) => scenariosOf(plan)?.first ?? [])).toEqual(
     expect.arrayContaining(['changeMembers', 'interruptedCatchUp']),
   );
   expect(scheduled.map(({ kind }) => kind)).toEqual(

@@ -98,22 +98,21 @@ const recoversWithinS = ({ subject: { system } }: Run): number => system.recover
  * of every key used.
  */
 function drawnCourse(run: Run, course: DrawnCourse): Generator {
-  const { plan, cluster, faults } = run;
+  const { plan, cluster, faults, scenarios } = run;
   const { workload } = run.subject;
-  const { reactive } = course;
-  const options = reactive === undefined ? optionsOf(run, course.mix) : withReaders(run, course.mix);
+  const options = scenarios === null ? optionsOf(run, course.mix) : withReaders(run, course.mix);
   const all = workload.generator(options);
   const operations = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
   const reads = readBack(run, options);
-  const load = reactive === undefined ? operations : reads.within(operations);
+  const load = scenarios === null ? operations : reads.within(operations);
   const paced = course.rate > 0 ? stagger(1 / course.rate, load) : load;
   const { healAtMs, calls } = isTimed(course) ? forTime(run, course, paced) : untilProgress(run, course, paced);
   // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
   const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
   const broken =
-    reactive === undefined
+    scenarios === null
       ? unless(() => mayBeLate && run.time.nowMs() >= healAtMs, faults.nemesis.generator())
-      : sleepUntil(playUnderSteadyLoad(run, course, reads));
+      : sleepUntil(playUnderSteadyLoad(run, scenarios, course, reads));
   const isEverQuiet = course.schedule.some(({ kind }) => kind === 'quiet');
   const gatedCalls = isEverQuiet ? gated(() => (faults.mortals.isQuiet() ? 'shut' : 'open'), calls) : calls;
   return phases(
@@ -147,13 +146,13 @@ function forTime(run: Run, { timeLimitS }: { readonly timeLimitS: number }, oper
   return { healAtMs, calls: unless(isOver, operations) };
 }
 
-function untilProgress(run: Run, { schedule, reactive }: DrawnCourse, operations: Generator) {
+function untilProgress(run: Run, { schedule }: DrawnCourse, operations: Generator) {
   const { plan, notes, time, faults } = run;
   const { nowMs } = time;
   // Scenarios may end before their time, and healing follows at once.
   const healAtMs =
     plan.progress?.fromMs ??
-    (reactive === undefined ? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs)) : 0);
+    (run.scenarios === null ? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs)) : 0);
   const isOver = (): boolean =>
     notes.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs;
   return { healAtMs, calls: unless(untilAllServed(run, isOver), operations) };

@@ -170,6 +170,7 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
     polledRoles: cluster
       .polledRoles?.()
       .map((one) => ({ ...one, fromMs: one.fromMs - time.startMs(), toMs: one.toMs - time.startMs() })),
+    playable: notes.playable,
     elections: notes.replication.elections,
     /** What the nodes printed before the end of the final checks, or of a liveness phase without progress. */
     lastLines: notes.lastLines.lines,

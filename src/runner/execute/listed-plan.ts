@@ -4,7 +4,7 @@ import { isTimed, type RunPlan } from '../../store/plan.ts';
 import { operationRecords } from './course.ts';
 import type { Run } from './run.ts';
 import { isIdleHold } from './run-faults.ts';
-import { needsVersion5 } from '../../../nemesis/target/troubles.ts';
+import { withVersion } from '../../store/plan-version.ts';
 
 /** The plan with every operation and fault listed as it happened. */
 export function listedPlan({ plan, faults, notes, time }: Run): RunPlan {
@@ -17,9 +17,7 @@ export function listedPlan({ plan, faults, notes, time }: Run): RunPlan {
     healed.length === 0 && progress === null && (isTimed(plan.course) || notes.replication.hasMajorityStalled());
   const healMs = endsEarly ? [Math.floor(time.nowMs()) + 1] : healed;
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
-  const isVersion5 = (plan.startFault ?? plan.badDisk) !== undefined || all.some(needsVersion5);
-  const version = isVersion5 ? 5 : plan.version >= 5 ? 4 : plan.version;
   // Otherwise the list would end at the first violation, and the run did not.
   const goesOn = isTimed(plan.course) && plan.failFast === undefined && { failFast: false };
-  return { ...plan, ...goesOn, version, progress, course };
+  return withVersion({ ...plan, ...goesOn, progress, course });
 }

@@ -31,6 +31,7 @@ import { isClaimed } from '../resolve/claims.ts';
 import { keysOf } from '../../workloads/reads.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import type { ScenarioPeriod } from '../../store/run.ts';
+import { scenariosOf } from '../plan/read-scenarios.ts';
 
 const defaultBudgetMs = 20_000;
 
@@ -45,12 +46,14 @@ export function prepare(plan: RunPlan, subject: Subject, cluster: Cluster, hooks
 
 function partsOf(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHooks) {
   const time = stopwatch(cluster.clock);
+  const can = abilitiesOfPlan(plan, subject);
   const emit = (event: RunEvent): void => hooks.observer?.onEvent(event);
   return {
     plan,
     subject,
     cluster,
-    can: abilitiesOfPlan(plan, subject),
+    can,
+    scenarios: scenariosOf(plan, can),
     hooks,
     time,
     emit,
@@ -200,6 +203,8 @@ function collectRecords(run: Parts) {
     scenarios,
     trials,
     played,
+    /** The names of those that the plan and the system allow. */
+    playable: [] as string[],
     log,
     lastLines,
     watched,

@@ -5,23 +5,13 @@ import type { ScheduledFault } from '../../../nemesis/fault.ts';
 import { damageMaxOf } from '../../../nemesis/faults/membership.ts';
 import { capabilitiesWithin } from '../../../nemesis/selection/memory.ts';
 import { schedule, shortestLimitMs } from '../../../nemesis/schedule.ts';
-import type { Settings } from '../../../systems/protocol.ts';
-import type { Definition } from '../../../systems/definition.ts';
 import type { Capabilities } from '../../cluster/faults.ts';
 import { lateCopiesUs } from '../../cluster/network-model/network.ts';
 import { simulatedWorld } from '../../sim/programs/capabilities.ts';
 import { simulatorDefaults, type SimulatorKnobs } from '../../sim/engine/knobs.ts';
 import { knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
-import { random } from '../../core/random.ts';
 import { mixedKind } from '../../core/roles.ts';
-import {
-  versionWith,
-  machinesOf,
-  plannedFaults,
-  withReactiveFaults,
-  type ReactiveFaults,
-  type RunPlan,
-} from '../../store/plan.ts';
+import { machinesOf, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
 import { recoveryMs } from '../execute/course.ts';
 import { judgedBy, systemUnder, type Subject } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
@@ -29,9 +19,15 @@ import type { ResolvedOptions } from '../resolve/resolve-test.ts';
 import { portableFor, type Selection } from '../resolve/select-cluster.ts';
 import { commandOf, defaults } from '../resolve/test-options.ts';
 import type { AboutPlan } from '../store/test-record.ts';
-import { abilitiesOfPlan, abilitiesOfSystem } from '../resolve/abilities.ts';
-import { diskClassesFor, faultsOfClasses } from '../../../systems/bad-disk.ts';
+import { abilitiesOfPlan } from '../resolve/abilities.ts';
+import { diskClassesFor, faultsOfClasses, type DiskFaultClass } from '../../../systems/bad-disk.ts';
 import { toleratesMinority } from '../check/replication/majority-progress.ts';
+import { scenarioGroups } from '../../../systems/groups.ts';
+import { placeInOpening } from '../../store/opening.ts';
+import { withVersion } from '../../store/plan-version.ts';
+import { mixOf, testPolicy, type SearchPolicy } from './policy.ts';
+import { resolveScenarios } from './resolve-scenarios.ts';
+import { drawVariations } from './variations.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -71,82 +67,72 @@ function drawSchedule(
   });
 }
 
-/**
- * Returns the `given` settings, plus a random value for each other setting that the system varies or the mutant needs.
- * Each is drawn independently, so that removing one keeps the others. A setting may select another underlying protocol,
- * which has variations of its own.
- */
-export function drawVariations(
-  system: Subject['system'],
-  seed: number,
-  given: Settings = {},
-  mutant: string | null = null,
-): Settings {
-  const needed = system.mutants.find(({ name }) => name === mutant)?.variations;
-  const drawn = ({ variations }: Definition): Settings => ({
-    ...Object.fromEntries(
-      Object.entries({ ...variations, ...needed }).map(([name, values]) => [
-        name,
-        abilitiesOfSystem(system).runPrograms
-          ? serverVariation(seed, name, values)
-          : random(seed, 'setting', name).pick(values),
-      ]),
-    ),
-    ...given,
-  });
-  return drawn(systemUnder(system, drawn(system)));
-}
-
-/** A campaign on servers may have time for no more seeds, so these have each value. */
-const firstSeeds = 10;
-/** Runs share the start of their programs only if they have the same settings. */
-const seedsPerDraw = 5;
-
-function serverVariation<Value>(seed: number, name: string, values: readonly Value[]): Value {
-  const index = Math.floor(((seed - 1) * values.length) / Math.max(firstSeeds, values.length));
-  if (index in values) return values[index] as Value;
-  return random(Math.ceil(seed / seedsPerDraw), 'setting', name).pick(values);
-}
-
-/** Lets the duplicates of a protocol's messages arrive late. For servers, TCP discards them. */
-function withLateCopies(plan: RunPlan, system: Subject['system']): RunPlan {
-  if (abilitiesOfSystem(system).runPrograms || !plannedFaults(plan).includes('packet')) return plan;
-  const network = { ...plan.simulator.network, copyDelayUs: lateCopiesUs };
-  return { ...plan, version: 5, simulator: { ...plan.simulator, network } };
-}
-
 /** The share of unusual clients in a test. */
 const unusual = 0.3;
 
 /** A test is a single run, so it gets what a campaign spreads over its runs: unusual clients, and each kind of Byzantine node. */
 function withVariety(
-  plan: RunPlan,
-  { workload, faults }: Pick<Subject, 'workload' | 'faults'>,
+  course: DrawnCourse,
+  { plan, workload, faults }: ResolvedOptions,
   capabilities: Capabilities,
-): RunPlan {
-  if (plan.course.kind !== 'drawn') return plan;
-  const mix = workload.mixes?.includes('unusual') === true ? { unusual, ...plan.course.mix } : plan.course.mix;
+): DrawnCourse {
+  const mix = workload.mixes?.includes('unusual') === true ? { unusual, ...course.mix } : course.mix;
   const byzantine = faults.find(({ name }) => name === 'byzantine');
   const isMixed = (byzantine?.shapes(plan.nodes, capabilities).length ?? 0) > 1;
-  const schedule = plan.course.schedule.map((fault) =>
+  const schedule = course.schedule.map((fault) =>
     isMixed && fault.kind === byzantine?.name ? { ...fault, plan: { ...fault.plan, shape: mixedKind } } : fault,
   );
-  return { ...plan, version: isMixed ? 5 : plan.version, course: { ...plan.course, mix, schedule } };
+  return { ...course, mix, schedule };
 }
 
 /** Omits a real protocol's disk faults if they don't fit. Commands written for 0.5.0 may have time only for the other kinds. */
-function withinTimeLimit(asked: ResolvedOptions, system: Subject['system'], target: FaultTarget): FaultTarget {
-  if (target.kind === 'sim' || asked.faultSource === 'user' || abilitiesOfSystem(system).runPrograms) return target;
-  const { length } = faultsFor(asked, system, target).filter(({ isInborn }) => isInborn !== true);
-  if (untilHealedMs(asked.plan.course.timeLimitS) >= shortestLimitMs(length)) return target;
+function withinTimeLimit(options: ResolvedOptions, system: Subject['system'], target: FaultTarget): FaultTarget {
+  if (target.kind === 'sim' || options.faultSource === 'user') return target;
+  const { length } = faultsFor(options, system, target).filter(({ isInborn }) => isInborn !== true);
+  if (untilHealedMs(options.plan.course.timeLimitS) >= shortestLimitMs(length)) return target;
   return { ...target, capabilities: { ...target.capabilities, disk: 'the run is too short; raise --time-limit' } };
 }
 
-/** No default suits both a failover of a second and one of a minute. A limit that the user has set holds. */
-const scenarioTime = ({ plan, system, hasTimeLimit }: ResolvedOptions): ReactiveFaults => ({
-  untilMs: untilHealedMs(plan.course.timeLimitS),
-  ...(!hasTimeLimit && abilitiesOfSystem(system).runPrograms && { mayOverrun: true }),
-});
+/** The ways in which scenarios harm the disk of one node. */
+function badDiskClasses({ plan, system, faults }: ResolvedOptions): readonly DiskFaultClass[] {
+  // A test ends with a check of progress, so the system has to do without the harmed node.
+  const classes = toleratesMinority(system, plan.nodes.length) ? diskClassesFor(system, faults, false) : [];
+  const others = faults.filter(({ name }) => !faultsOfClasses(classes).includes(name));
+  // These could hit the data of a second node.
+  return others.some(({ changesQuorum }) => changesQuorum === true) ? [] : classes;
+}
+
+function drawSimulator({ system, world }: ResolvedOptions, seed: number, hasLateCopies: boolean): SimulatorKnobs {
+  const knobs = measurable(simulatedWorld(system, knobsOf(world, seed)));
+  return hasLateCopies ? { ...knobs, network: { ...knobs.network, copyDelayUs: lateCopiesUs } } : knobs;
+}
+
+/** The settings of a run, the system under them, and the faults that its cluster can inject. */
+function resolveRun(test: ResolvedOptions, cluster: Omit<FaultTarget, 'machines'>, seed: number, policy: SearchPolicy) {
+  const { plan, world, hints } = test;
+  const { kind } = cluster;
+  const can = abilitiesOfPlan({ ...plan, cluster: kind }, test);
+  const varied = {
+    policy,
+    seed,
+    place: placeInOpening({}, seed),
+    fixed: plan.settings,
+    mutant: hints ? plan.mutant : null,
+  };
+  const settings = kind === 'sim' && world === 'drawn' ? drawVariations(test.system, varied) : plan.settings;
+  const system = systemUnder(test.system, settings);
+  const capabilities = capabilitiesWithin(cluster.capabilities, system.budget, plan.nodes.length);
+  const whole = { kind, machines: machinesOf(plan), capabilities };
+  const target = can.runPrograms ? whole : withinTimeLimit(test, system, whole);
+  const omitted = test.faultSource === 'all' ? omittedFaults(system, target) : [];
+  return {
+    options: { ...test, system, faults: faultsFor(test, system, target) },
+    can,
+    settings,
+    capabilities,
+    omitted,
+  };
+}
 
 /** One run: its plan, its loaded system and workload, and metadata for its record. */
 export interface PlannedRun {
@@ -160,60 +146,61 @@ export interface PlannedRun {
  * cluster can't inject.
  */
 export function planTest(
-  asked: ResolvedOptions,
+  test: ResolvedOptions,
   { kind, reason }: Selection,
   machines: Capabilities,
   seed: number,
+  policy = testPolicy,
 ): PlannedRun {
-  const { plan: common, world, hints } = asked;
-  const mayReact = asked.faultIntervalS === null && abilitiesOfPlan({ ...common, cluster: kind }, asked).failOver;
-  const intervalS = asked.faultIntervalS ?? (mayReact ? reactiveIntervalS : defaults.faultIntervalS);
-  const isDrawn = kind === 'sim' && world === 'drawn';
-  const settings = isDrawn
-    ? drawVariations(asked.system, seed, common.settings, hints ? common.mutant : null)
-    : common.settings;
-  const system = systemUnder(asked.system, settings);
-  const capabilities = capabilitiesWithin(machines, system.budget, common.nodes.length);
-  const target = withinTimeLimit(asked, system, { kind, machines: machinesOf(common), capabilities });
-  const faults = faultsFor(asked, system, target);
-  const options = { ...asked, system, faults };
-  // A test ends with a check of progress, so the system has to do without the harmed node.
-  const classes =
-    mayReact && toleratesMinority(system, common.nodes.length) ? diskClassesFor(system, faults, false) : [];
-  const others = faults.filter(({ name }) => !faultsOfClasses(classes).includes(name));
-  // These could hit the data of a second node.
-  const badDisk = others.some(({ changesQuorum }) => changesQuorum === true) ? [] : classes;
-  const scheduled = badDisk.length === 0 ? faults : others;
-  const isReactive = mayReact && faults.some(({ isInborn }) => isInborn !== true);
-  const timed = {
+  const { options, can, settings, capabilities, omitted } = resolveRun(
+    test,
+    { kind, capabilities: machines },
+    seed,
+    policy,
+  );
+  const { plan: common, system, faults, world } = options;
+  const kinds = faults.map(({ name }) => name);
+
+  const mayReact = options.faultIntervalS === null && can.failOver;
+  const badDisk = mayReact ? badDiskClasses(options) : [];
+  const hasScenarios = mayReact && faults.some(({ isInborn }) => isInborn !== true);
+  const scenarios = hasScenarios && {
+    reactive: { untilMs: untilHealedMs(common.course.timeLimitS) },
+    scenarios: resolveScenarios(policy, mixOf(policy, badDisk.length > 0 ? 'badDisk' : 'test'), {
+      seed,
+      canDirectLoad: false,
+      hasRoles: scenarioGroups(system, common).length > 1,
+      showsFailovers: !can.outlastTimeouts,
+      // No default suits both a failover of a second and one of a minute.
+      mayOverrun: can.runPrograms && !options.hasTimeLimit,
+    }),
+  };
+
+  const intervalS = options.faultIntervalS ?? (mayReact ? reactiveIntervalS : defaults.faultIntervalS);
+  const scheduled = faults.filter(({ name }) => !faultsOfClasses(badDisk).includes(name));
+  const schedule = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
+  const course = { ...common.course, asked: kinds, schedule, ...scenarios };
+
+  // For servers, TCP discards duplicates.
+  const hasLateCopies = hasScenarios && !can.runPrograms && kinds.includes('packet');
+  const plan: RunPlan = withVersion({
     ...common,
     ...(kind === 'sim' ? portableFor(system) : { cluster: kind }),
     seed,
-    settings: isReactive && 'testSettings' in system ? { ...system.testSettings, ...settings } : settings,
-    simulator: kind === 'sim' ? measurable(simulatedWorld(system, knobsOf(world, seed))) : {},
-    course: {
-      ...common.course,
-      asked: faults.map(({ name }) => name),
-      schedule: drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS),
+    settings: {
+      ...(badDisk.length > 0 && system.badDisk?.settings),
+      ...(hasScenarios && 'testSettings' in system && system.testSettings),
+      ...settings,
     },
-  };
-  const reacting = isReactive ? withReactiveFaults(timed, scenarioTime(asked)) : timed;
-  const varied = mayReact ? withVariety(reacting, options, capabilities) : reacting;
-  const drawn = kind === 'sim' && isReactive ? withLateCopies(varied, system) : varied;
-  const plan: RunPlan =
-    badDisk.length === 0
-      ? drawn
-      : {
-          ...drawn,
-          version: versionWith(drawn, 5),
-          badDisk,
-          settings: { ...system.badDisk?.settings, ...drawn.settings },
-        };
+    simulator: kind === 'sim' ? drawSimulator(options, seed, hasLateCopies) : {},
+    ...(badDisk.length > 0 && { badDisk }),
+    course: mayReact ? withVariety(course, options, capabilities) : course,
+  });
   const about: AboutPlan = {
     clusterReason: reason,
-    omittedFaults: asked.faultSource === 'all' ? omittedFaults(system, target) : [],
+    omittedFaults: omitted,
     command: commandOf({ ...options, cluster: kind, seed }),
-    faultIntervalS: isReactive ? 0 : intervalS,
+    faultIntervalS: hasScenarios ? 0 : intervalS,
     ...(kind === 'sim' ? { world: { kind: world, traits: traitsOf(plan.simulator) } } : {}),
   };
   return { plan, subject: judgedBy(plan, options), about };

@@ -141,9 +141,6 @@ export async function clusterFor(
   throw new UsageError(`${name} runs servers: they need --cluster ${possible.join(' or ')}, not ${asked}${because}`);
 }
 
-/** The version of a new plan for this system. Protocols run on no operating system. */
-export const planVersionFor = (system: Definition): RunPlan['version'] => (system.systemKind === 'servers' ? 3 : 1);
-
 /** For a new plan in the simulator. Protocols and containers see no real files. */
 export const portableFor = (system: Definition): Pick<RunPlan, 'portable'> =>
   system.systemKind === 'servers' && system.compose === undefined ? { portable: true } : {};

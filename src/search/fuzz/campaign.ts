@@ -24,7 +24,7 @@ import { losses } from '../../store/recording.ts';
 import { addSeedResults, sortSeedResults, type SeedResult } from '../../store/seed-results.ts';
 import { writeJson } from '../../store/write.ts';
 import { withActivities } from './execute/activities.ts';
-import { learningStrategies } from './plan/feedback.ts';
+import { learningStrategies } from './plan/learning.ts';
 import { handOut, withPlans } from './execute/hand-out.ts';
 import { oneThreadFirst, pool, type Pool } from './execute/pool.ts';
 import { proposals as proposalsOf } from './plan/proposals.ts';

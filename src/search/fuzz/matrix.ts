@@ -16,7 +16,7 @@ import type { ControlRecord, HuntRecord, Kill, MatrixRecord, MutantRecord, Small
 import type { SeedResult } from '../../store/seed-results.ts';
 import { writeJson } from '../../store/write.ts';
 import { checkOf, mostFrequent } from '../../runner/check/failures.ts';
-import { learningStrategies } from './plan/feedback.ts';
+import { learningStrategies } from './plan/learning.ts';
 import { handOut, withPlans } from './execute/hand-out.ts';
 import { pool, type Pool } from './execute/pool.ts';
 import { proposals as proposalsOf, type Proposals } from './plan/proposals.ts';
@@ -61,7 +61,8 @@ export async function runMatrix(
   signal: AbortSignal,
 ): Promise<MatrixRecord> {
   const { asked, directory, jobs, campaigns } = options;
-  const running = { ...options, onProgress, signal };
+  const openingSeeds = controlSeeds(campaigns, campaigns);
+  const running = { ...options, asked: { ...asked, openingSeeds }, onProgress, signal };
   const { system } = await loadSystem(asked.system);
   const startedAt = new Date().toISOString();
   const began = performance.now();

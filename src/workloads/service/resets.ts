@@ -4,12 +4,10 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { fieldsOf, type Json } from '../../core/json.ts';
 import type { Client, Completion } from '../workload.ts';
+import { dataName } from '../../core/data-operation.ts';
 
 /** Takes the service back to the state after its start. The value is `{ how }`. */
 export const resetName = '(reset)';
-
-/** Returns how the tables differ from that state. Schedules with it have version 4. */
-export const dataName = '(data)';
 
 export const howOf = (value: Json): 'restore' | 'restart' =>
   fieldsOf(value)['how'] === 'restore' ? 'restore' : 'restart';

@@ -3,7 +3,7 @@
 import { isRefusal, type Seen } from '../../../systems/operations/promises.ts';
 import type { History } from '../../history/operation.ts';
 import { callsByKey, lastRoundsOf } from './client-calls.ts';
-import { dataName } from './resets.ts';
+import { dataName } from '../../core/data-operation.ts';
 
 /** A call, and its index in the history. */
 export interface SeenAt extends Seen {

@@ -5,35 +5,33 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { lateAttemptsOf } from '../../../src/runner/check/replication/majority-progress.ts';
-import { weights, type ScenarioName } from '../../../nemesis/scenarios/library.ts';
-import { failoverOdds } from '../../../nemesis/scenarios/odds.ts';
+import type { ScenarioName } from '../../../nemesis/scenarios/library.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import type { ListedPlan } from '../../../src/search/shrink/edits.ts';
-import { formatPlan, trialsOf } from '../../../src/store/plan.ts';
+import { formatPlan, withScenarioChanges, type RunPlan } from '../../../src/store/plan.ts';
 import { planFrom } from '../../../src/store/read-plan.ts';
 import { canCompile, compile } from '../../sim/linux/compile.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { run, trialPlan } from '../races/runs.ts';
+import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
 
 const folder = temporaryFolder('failovers');
 const linux = join(import.meta.dirname, '../../sim/linux');
 const count = 12;
+const policy = { opening: ['failoversAtSites'], off: ['network'] };
 
-/** Until the end of the test, runs make only this trial. */
-function onlyTrial(name: ScenarioName): void {
-  const set = (object: object, fields: object) => {
-    const before = { ...object };
-    Object.assign(object, fields);
-    onTestFinished(() => void Object.assign(object, before));
-  };
-  set(failoverOdds, { crashesFirst: 0 });
-  for (const column of Object.values(weights))
-    set(column, Object.fromEntries(Object.keys(column).map((one) => [one, Number(one === name)])));
-}
+const only = (name: ScenarioName, plan: RunPlan): RunPlan =>
+  withScenarioChanges(plan, {
+    first: [],
+    weights: { [name]: 1 },
+    weightsWithFunctions: { [name]: 1 },
+    extraSteps: {},
+    conditions: [],
+  });
 
 /** Registers that the clients keep themselves, so that the expression `read` decides what a node returns. */
 const registers = (read: string): string => `
@@ -51,7 +49,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
     program = compile(join(linux, 'programs/compacting.c'), folder, '-DFIXED');
   });
 
-  /** The first seed of a campaign whose failovers have extra steps. `digest` is an expression that may use the node's `name`. */
+  /** `digest` is an expression that may use the node's `name`. */
   async function planWith(file: string, faults: readonly string[], digest = '0', moreFields = '') {
     const system = join(folder, `${file}.clew.ts`);
     writeFileSync(
@@ -69,8 +67,8 @@ describe.runIf(canCompile)('trials with failovers', () => {
         ${moreFields}
       };`,
     );
-    const plan = await trialPlan({ system, faults }, { count }, 4);
-    expect(trialsOf(plan)?.sites).toEqual({ failovers: true, tried: [] });
+    const plan = await trialPlan({ system, faults, policy }, { count }, 1);
+    expect(scenariosOf(plan)).toMatchObject({ load: 'directed', checksReplicas: true, triedSites: [] });
     return planFrom(JSON.parse(formatPlan(plan)), 'the plan');
   }
   const runWith = async (...args: Parameters<typeof planWith>) => run(await planWith(...args));
@@ -84,7 +82,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
     { tags: ['exhaustive'] },
     async () => {
       const drawn = await planWith('correct', ['kill', 'pause', 'partition']);
-      const plan = { ...drawn, version: 5, opening: ['deposedLeader', 'interruptedCatchUp'] } as const;
+      const plan = { ...drawn, opening: ['deposedLeader', 'interruptedCatchUp'] } as const;
       const progress: string[] = [];
       const outcome = await simulate(plan, await subjectOf(plan), { onActivity: ({ text }) => progress.push(text) });
       expect(progress.slice(0, 2)).toEqual(['scenario 1', 'scenario 2']);
@@ -102,9 +100,10 @@ describe.runIf(canCompile)('trials with failovers', () => {
   });
 
   it('deliver late messages to the old leader link by link, the oldest last', async () => {
-    onlyTrial('lateMessages');
     const kinds = ['pause', 'partition', 'packet'];
-    const outcome = await runWith('clogged', kinds, '0', `survives: ${JSON.stringify(kinds)}`);
+    const outcome = await run(
+      only('lateMessages', await planWith('clogged', kinds, '0', `survives: ${JSON.stringify(kinds)}`)),
+    );
     expect(outcome).toMatchObject({ failures: [], unknown: null });
     const [slow, prompt, outgoing] = faultsOf(outcome).filter((fault) => 'clogged' in fault);
     expect([slow, prompt].map((fault) => fault?.clogged.join()).sort()).toEqual(['n1,n2', 'n3,n2']);
@@ -120,9 +119,10 @@ describe.runIf(canCompile)('trials with failovers', () => {
   });
 
   it("retry an administrator's command at the leader, and then take the leader out", async () => {
-    onlyTrial('interruptedCommand');
     const commands = "faultCommands: { transfer: { shapes: ['leader'], request: async () => {} } }";
-    const outcome = await runWith('commands', ['pause', 'transfer'], '0', commands);
+    const outcome = await run(
+      only('interruptedCommand', await planWith('commands', ['pause', 'transfer'], '0', commands)),
+    );
     expect(outcome).toMatchObject({ failures: [], unknown: null });
     const atLeader = faultsOf(outcome).filter((fault) => 'node' in fault && fault.node === 'n2');
     expect(atLeader.map(({ kind }) => kind).join()).toContain('command,command,pause');
@@ -134,9 +134,10 @@ describe.runIf(canCompile)('trials with failovers', () => {
     ['all nodes lack them', 'null', true, ['updates']],
   ])('compare the keys after each trial if the status has no digest: %s', async (name, read, endsEarly, checks) => {
     const plan = await planWith(name.replaceAll(' ', '-'), ['pause'], '0', registers(read));
-    onlyTrial('laggardLeads');
     let made = 0;
-    const { failures } = await simulate(plan, await subjectOf(plan), { onActivity: () => made++ });
+    const { failures } = await simulate(only('laggardLeads', plan), await subjectOf(plan), {
+      onActivity: () => made++,
+    });
     expect(made === 1).toBe(endsEarly);
     expect(failures.map(({ check }) => check).filter((check) => check !== 'consistency')).toEqual(checks);
   });
@@ -152,8 +153,7 @@ describe.runIf(canCompile)('trials with failovers', () => {
     const needsAllNodes = `client: ({ nodes }) => ({
       generate: async () => (await Promise.all(nodes.map((node) => base.client(node).generate())))[0],
     })`;
-    onlyTrial('bareMajority');
-    const outcome = await runWith('unanimous', ['kill'], '0', needsAllNodes);
+    const outcome = await run(only('bareMajority', await planWith('unanimous', ['kill'], '0', needsAllNodes)));
     expect(outcome.failures).toMatchObject([{ check: 'majority-progress' }]);
     const options = { budgetMs: 1000, onProgress: () => undefined };
     const { plan } = await shrinkListed(outcome, await subjectOf(outcome.listed()), 'majority-progress', options);

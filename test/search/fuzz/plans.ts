@@ -3,7 +3,9 @@
 import { faultKinds, faultKindsOf } from '../../../nemesis/index.ts';
 import { drawSetup, type SwarmOptions } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { resolveFuzz, type FuzzOptions } from '../../../src/search/fuzz/resolve/campaign-options.ts';
-import { planOfSeed, profiles, type ProfileName } from '../../../src/search/fuzz/plan/profiles.ts';
+import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
+import type { ProfileName } from '../../../src/search/fuzz/plan/campaign-policy.ts';
+import { profiles } from '../../../src/search/fuzz/plan/profiles.ts';
 import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import type { Subject } from '../../../src/runner/resolve/extensions.ts';

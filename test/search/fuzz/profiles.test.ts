@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
-import { planOfSeed, profileOf, profiles } from '../../../src/search/fuzz/plan/profiles.ts';
+import { planOfSeed, profileOf } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
+import { campaignPolicy } from '../../../src/search/fuzz/plan/campaign-policy.ts';
 import { normalize } from '../../../systems/definition.ts';
 import { systemNamed } from './plans.ts';
 
@@ -12,13 +13,14 @@ it('a campaign on a cluster begins with reactive faults, and one on a single nod
   expect(planOfSeed({ ...options, nodes: 1 }, 1).course).not.toHaveProperty('reactive');
 });
 
-it.each([1, 2, 3, 4, 5, 12])('each of %i shards gets every profile by its weight', (shards) => {
+it.each([1, 2, 3, 4, 5, 12])('each of %i shards gets every profile by its share', (shards) => {
   const applying = ['failovers', 'mixed', 'unusualClients', 'long', 'singleFault'] as const;
-  const total = applying.reduce((sum, name) => sum + profiles[name].weight, 0);
+  const total = applying.reduce((sum, name) => sum + campaignPolicy.profiles[name].share, 0);
   for (let shard = 0; shard < shards; shard++) {
     const own = names.filter((_, i) => i % shards === shard);
     for (const name of applying) {
-      expect(own.filter((one) => one === name).length / own.length).toBeCloseTo(profiles[name].weight / total, 1);
+      const expected = (own.length * campaignPolicy.profiles[name].share) / total;
+      expect(Math.abs(own.filter((one) => one === name).length - expected)).toBeLessThan(5 * Math.sqrt(expected));
     }
   }
 });

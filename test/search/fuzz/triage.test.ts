@@ -19,7 +19,8 @@ import { sampleParts } from '../../../systems/server.ts';
 import { clew } from '../../cli/clew.ts';
 import { system as forgetful } from '../../servers/forgetful/forgetful.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { plannedFaults, reactiveOf, siteSearchOf, trialsOf } from '../../../src/store/plan.ts';
+import { plannedFaults, trialsOf } from '../../../src/store/plan.ts';
+import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
 
 const store = temporaryFolder('triage');
 const system = resolve(import.meta.dirname, '../../servers/forgetful/forgetful.ts');
@@ -96,7 +97,7 @@ describe('steering', () => {
     strategy.observe(resultOf(1, { failure: 'a', after: ['kill'] }));
     const plans = seeds(60)
       .flatMap((seed) => strategy.next(seed) ?? [])
-      .filter((one) => (reactiveOf(one) ?? siteSearchOf(one)) === undefined);
+      .filter((one) => scenariosOf(one) === null);
     expect(new Set(plans.map((one) => trialsOf(one) === undefined)).size).toBe(2);
     expect(plans.flatMap(plannedFaults)).not.toContain('kill');
   });

@@ -28,6 +28,7 @@ import { run, trialPlan } from '../../runner/races/runs.ts';
 import { planOfProfile } from '../../search/fuzz/plans.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 import { canCompile, compile } from './compile.ts';
+import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
 
 const folder = temporaryFolder('sites');
 const gap = 'rename log.# in replace_log < compact';
@@ -127,7 +128,7 @@ describe.runIf(canCompile)('trials at sites', () => {
       expect(tried.length).toBeGreaterThan(2);
       const strategy = triedSites(() => plan);
       strategy.observe(result);
-      expect(trialsOf(planFrom(strategy.next(3), 'the plan'))?.sites).toEqual({ tried });
+      expect(scenariosOf(planFrom(strategy.next(3), 'the plan'))?.triedSites).toEqual(tried);
       const sum = sumOfObservations();
       sum.add(result);
       sum.add(result);

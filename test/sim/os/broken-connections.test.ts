@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import type { ConnectionTrouble } from '../../../src/cluster/faults.ts';
 import type { ServerMachine } from '../../../src/cluster/machines/platform.ts';
 import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/resolve/extensions.ts';
-import { planOfSeed } from '../../../src/search/fuzz/plan/profiles.ts';
+import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { servicePlatform } from '../../../src/sim/programs/platform.ts';
 import type { DrawnCourse, ListedCourse } from '../../../src/store/plan.ts';

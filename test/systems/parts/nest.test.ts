@@ -18,7 +18,7 @@ import type {
   Response,
   System,
 } from '../../../systems/protocol.ts';
-import { planOfSeed } from '../../../src/search/fuzz/plan/profiles.ts';
+import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { normalize } from '../../../systems/definition.ts';
 import { subjectOf } from '../../search/fuzz/plans.ts';
 

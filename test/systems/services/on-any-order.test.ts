@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { planOfSeed } from '../../../src/search/fuzz/plan/profiles.ts';
+import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { UsageError } from '../../../src/core/errors.ts';
 import { systemUnder } from '../../../src/runner/resolve/extensions.ts';

@@ -6,7 +6,8 @@ import { nemesisRecord } from '../../../history/nemesis-record.ts';
 import type { History, Operation } from '../../../history/operation.ts';
 import { pairs } from '../../../history/pairs.ts';
 import { parseInvocation, parseResponse, statusIn } from '../../../workloads/service/calls.ts';
-import { dataName, resetName } from '../../../workloads/service/resets.ts';
+import { dataName } from '../../../core/data-operation.ts';
+import { resetName } from '../../../workloads/service/resets.ts';
 import type { Completion } from '../../../workloads/workload.ts';
 
 export type Response =

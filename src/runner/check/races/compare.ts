@@ -4,7 +4,7 @@
  */
 
 import { canonical, fieldsOf, isFields, isList, listOf, type Fields, type Json } from '../../../core/json.ts';
-import { dataName } from '../../../workloads/service/resets.ts';
+import { dataName } from '../../../core/data-operation.ts';
 
 /** Why values at a path need not be equal. `everything`: a whole list, object or text is ignored. */
 export type Allowance = 'id' | 'time' | 'token' | 'order' | 'value' | 'everything';

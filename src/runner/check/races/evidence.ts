@@ -9,7 +9,7 @@ import { wordsOf } from '../../../cluster/node-log.ts';
 import { fieldsOf, jsonText, listOf } from '../../../core/json.ts';
 import type { Compared } from '../../../store/compared.ts';
 import type { RunPlan } from '../../../store/plan.ts';
-import { dataName } from '../../../workloads/service/resets.ts';
+import { dataName } from '../../../core/data-operation.ts';
 import type { Response, Trial } from './calls.ts';
 import { isRead } from './orders.ts';
 

@@ -6,7 +6,7 @@ import { fieldsOf, isFields, isList, type Json } from '../../../core/json.ts';
 import { count } from '../../../history/format.ts';
 import { callText, valueText } from '../../../workloads/service/call-text.ts';
 import { parseInvocation } from '../../../workloads/service/calls.ts';
-import { dataName } from '../../../workloads/service/resets.ts';
+import { dataName } from '../../../core/data-operation.ts';
 import { familyOf, type Response, type TrialCall } from './calls.ts';
 import type { Violation } from './judge-trial.ts';
 import { isRead } from './orders.ts';

@@ -16,7 +16,7 @@ import {
   type Search,
   type Witness,
 } from './orders.ts';
-import { dataName } from '../../../workloads/service/resets.ts';
+import { dataName } from '../../../core/data-operation.ts';
 
 export interface Violation {
   readonly trial: Trial;

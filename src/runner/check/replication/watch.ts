@@ -8,7 +8,7 @@ import type { Fields } from '../../../core/json.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Coverage } from '../../../store/coverage.ts';
-import { isTimed, reactiveOf, siteSearchOf, type RunPlan } from '../../../store/plan.ts';
+import { isTimed, type RunPlan } from '../../../store/plan.ts';
 import type { Subject } from '../../resolve/extensions.ts';
 import { isAmong } from '../liveness.ts';
 import { coverageWatch, snapshotProbe } from './coverage.ts';
@@ -16,6 +16,7 @@ import { majorityProgress, toleratesMinority } from './majority-progress.ts';
 import { termsWatch } from './terms.ts';
 import type { Abilities } from '../../resolve/abilities.ts';
 import { scenarioGroups, type NodeGroup } from '../../../../systems/groups.ts';
+import { scenariosOf } from '../../plan/read-scenarios.ts';
 
 /** A node has reported that it leads. */
 export interface Election {
@@ -46,16 +47,17 @@ export function replicationWatch(
   /** Each node is in one of these. */
   const tiers = [view, ...backends];
   const nodes = tiers.flatMap((tier) => tier.nodes);
+  const scenarios = scenariosOf(plan);
   const terms = termsWatch(system, ...tiers.map((tier) => tier.nodes));
   // A campaign of servers has few runs, so its summary would deny what happened in those that don't count.
   const alwaysCounts = can.runPrograms && can.readStatus && plan.course.kind === 'drawn';
-  const isCovered = nodes.length > 1 && (alwaysCounts || isTimed(plan.course) || reactiveOf(plan) !== undefined);
+  const isCovered = nodes.length > 1 && (alwaysCounts || isTimed(plan.course) || scenarios?.load === 'steady');
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
   const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots) : null;
   // Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again.
   const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
   const hasBadDisk = plan.badDisk !== undefined;
-  const checksProgress = hasBadDisk || isTimed(plan.course) || isListedTest || siteSearchOf(plan)?.failovers === true;
+  const checksProgress = hasBadDisk || isTimed(plan.course) || isListedTest || scenarios?.checksReplicas === true;
   const progress =
     checksProgress && can.observeService && tiers.some((tier) => toleratesMinority(system, tier.nodes.length))
       ? majorityProgress(system, view, {
@@ -67,10 +69,9 @@ export function replicationWatch(
           losesPackets: (a, b) => target.isPartitioned?.([a, b]) === true || target.isPartitioned?.([b, a]) === true,
         })
       : null;
-  const hasScenarios = (siteSearchOf(plan) ?? reactiveOf(plan)) !== undefined;
   const probes = new Map<NodeId, Fields>();
   const elections: Election[] = [];
-  const needsView = coverage !== null || progress !== null || hasScenarios || isTimed(plan.course);
+  const needsView = coverage !== null || progress !== null || scenarios !== null || isTimed(plan.course);
   /** The exits of the cluster's shutdown are no faults. */
   let isOver = false;
   return {

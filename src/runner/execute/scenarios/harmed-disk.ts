@@ -1,7 +1,5 @@
 /** Sets up the scenarios of a run with a bad disk. */
 
-import type { DriverOptions } from '../../../../nemesis/scenarios/driver.ts';
-import { weights, type ScenarioName } from '../../../../nemesis/scenarios/library.ts';
 import type { HarmedDisk, Stage } from '../../../../nemesis/scenarios/stage.ts';
 import { isTimed } from '../../../store/plan.ts';
 import type { Run } from '../run.ts';
@@ -27,12 +25,6 @@ export function harmedDisk(
     },
   };
 }
-
-/** A test begins with each scenario once. */
-export const badDiskSelection = ({ isOpening }: Stage): Pick<DriverOptions, 'opening' | 'weights'> => ({
-  opening: isOpening ? (Object.keys(weights.badDisk) as ScenarioName[]) : [],
-  weights: () => weights.badDisk,
-});
 
 /** Whether the harmed node is down for good, so that no scenario is left. */
 export const hasGivenUp = ({ disk, view }: Stage): boolean => typeof disk?.node === 'string' && !view.isUp(disk.node);

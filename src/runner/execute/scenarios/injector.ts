@@ -10,7 +10,7 @@ import { definitionAt } from '../../../../systems/roles.ts';
 import { fieldsOf, type Fields } from '../../../core/json.ts';
 import { serial } from '../../../core/serial.ts';
 import { INTERRUPTED, type Operation } from '../../../history/operation.ts';
-import { isTimed, machinesOf, plannedFaults, siteSearchOf } from '../../../store/plan.ts';
+import { isTimed, machinesOf, plannedFaults } from '../../../store/plan.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
 import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
@@ -18,7 +18,7 @@ import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
 
 /** The run's faults, and the variants of them that its cluster has. */
-function allowedKinds({ plan, can, faults }: Run, hasLinks: boolean): ReadonlySet<string> {
+function allowedKinds({ plan, can, faults, scenarios }: Run, hasLinks: boolean): ReadonlySet<string> {
   const { capabilities } = faults.target;
   const { clog, disk, slow, real } = capabilities;
   const planned = plannedFaults(plan).filter((kind) => plan.avoid?.includes(kind) !== true);
@@ -29,7 +29,7 @@ function allowedKinds({ plan, can, faults }: Run, hasLinks: boolean): ReadonlySe
     for (const { capability } of Object.values(packetEffects))
       if (capabilities[capability] === true) kinds.add(`packet.${capability}`);
   // A lost retransmission doubles TCP's backoff after a partition, which the check after each scenario can't know.
-  if (siteSearchOf(plan) !== undefined) kinds.delete('packet.loss');
+  if (scenarios?.faults === 'primitive') kinds.delete('packet.loss');
   if (kinds.has('clock') && capabilities.clock === true) kinds.add('clock.jump');
   if (kinds.has('kill') && can.runPrograms) kinds.add('shutdown');
   if (kinds.has('pause') && slow === true) kinds.add('slowNode');
@@ -52,10 +52,6 @@ function transientKinds({ plan, subject, faults }: Run, allowed: ReadonlySet<str
   });
 }
 
-/**
- * Nodes are taken out by the bundled faults, whose effect a test measures. A search at sites uses primitive faults,
- * which hit a node that is held without asking it for anything first.
- */
 export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOperations): Injector {
   const { plan, faults } = run;
   const { system } = run.subject;
@@ -64,7 +60,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     (name) => needs[name] === undefined || needSurvives(needs[name], 'partition'),
   );
   const kinds = allowedKinds(run, machines.length > 1);
-  const isPrimitive = siteSearchOf(plan) !== undefined;
+  const isPrimitive = run.scenarios?.faults === 'primitive';
   const start: Injector['start'] = async (kind, faultPlan) => (await nemesis.inject(kind, faultPlan)).release;
   const injectAll = async (...troubles: readonly AnyTrouble[]): Promise<Release> => {
     const ends = await nemesis.enqueue(() => Promise.all(troubles.map((trouble) => inject(trouble))));

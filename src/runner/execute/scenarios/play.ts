@@ -4,21 +4,14 @@ import { background } from '../../../../nemesis/background.ts';
 import type { Release, ScheduledFault } from '../../../../nemesis/fault.ts';
 import { Catalog } from '../../../../nemesis/scenarios/catalog.ts';
 import { ScenarioDriver, type DriverOptions } from '../../../../nemesis/scenarios/driver.ts';
-import { basic, isScenarioName, opening, weights, type Weights } from '../../../../nemesis/scenarios/library.ts';
-import {
-  callsMax,
-  composition,
-  durationsMs,
-  failoverOdds,
-  restartBudget,
-  scenarioCosts,
-} from '../../../../nemesis/scenarios/odds.ts';
+import { restartBudget, scenarioCosts } from '../../../../nemesis/scenarios/odds.ts';
+import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import type { Group, Injector, Stage } from '../../../../nemesis/scenarios/stage.ts';
 import { steadyLoad } from '../../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts';
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/os/isolation/thread.ts';
-import { isTimed, reactiveOf, siteSearchOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
+import { reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
 import {
   recoveryTimeoutMs,
   toleratesMinority,
@@ -29,7 +22,7 @@ import { trialFaults, type TrialFaults } from '../trials/faults.ts';
 import { inspect, settle, type Directed } from './after-scenario.ts';
 import { directedLoad } from './directed-load.ts';
 import { injectorOf, nemesisOperations } from './injector.ts';
-import { badDiskSelection, harmedDisk, hasGivenUp } from './harmed-disk.ts';
+import { harmedDisk, hasGivenUp } from './harmed-disk.ts';
 import { missingKinds } from '../../check/role-faults.ts';
 import type { ReadBack } from './read-back.ts';
 
@@ -40,7 +33,12 @@ const blindWaitMs = 2000;
 const firstPrimitiveId = 100_000;
 
 /** Starts the scenarios beside the run's clients. Returns a function that says whether they are over. */
-export function playUnderSteadyLoad(run: Run, { schedule }: DrawnCourse, readBack: ReadBack): () => boolean {
+export function playUnderSteadyLoad(
+  run: Run,
+  scenarios: ScenarioPlan,
+  { schedule }: DrawnCourse,
+  readBack: ReadBack,
+): () => boolean {
   const { cluster, ending } = run;
   // After an interrupt during the start, no event would ever stop them.
   if (ending.signal.aborted) return () => true;
@@ -48,9 +46,13 @@ export function playUnderSteadyLoad(run: Run, { schedule }: DrawnCourse, readBac
   const work = background(cluster.clock, async (pause) => {
     const primitives = trialFaults(run, {}, pause, firstPrimitiveId);
     const loadOf = (wait: Waits) => steadyLoad(wait, readBack.run);
-    await play(run, { schedule, pause, loadOf, primitives, afterScenario: (stage) => settle(run, stage) }).catch(
-      ending.fail,
-    );
+    await play(run, scenarios, {
+      schedule,
+      pause,
+      loadOf,
+      primitives,
+      afterScenario: (stage) => settle(run, stage),
+    }).catch(ending.fail);
     isOver = true;
   });
   ending.signal.addEventListener('abort', () => void work.stop(), { once: true });
@@ -58,27 +60,25 @@ export function playUnderSteadyLoad(run: Run, { schedule }: DrawnCourse, readBac
 }
 
 /** Resolves to whether the run has a violation, which more calls could only hide. */
-export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>): Promise<boolean> {
-  const { run, trials, clients, source } = parts;
+export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scenarios: ScenarioPlan): Promise<boolean> {
+  const { run, clients, source } = parts;
   const { hasMajorityStalled } = run.notes.replication;
   const load = directedLoad(parts, source);
-  const hasFailovers = trials.sites?.failovers === true;
+  const { callsMax = Infinity, lastStartMs = Infinity } = scenarios.ending;
   const { second, restart } = scenarioCosts;
   const cost = (): number => load.started() + (second * run.time.nowMs()) / 1000 + restart * parts.faults.restarts();
   let health = 'healthy';
-  await play(run, {
+  await play(run, scenarios, {
     loadOf: () => load,
-    ...(hasFailovers && { cost }),
+    ...(scenarios.weighsCosts && { cost }),
     schedule: [],
     primitives: parts.faults,
     pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.ending.signal.aborted),
     async afterScenario(stage) {
       if (hasMajorityStalled()) return false;
-      if (stage.struck.size > 0) health = await inspect({ ...parts, load }, stage, hasFailovers);
+      if (stage.struck.size > 0) health = await inspect({ ...parts, load }, stage, scenarios.checksReplicas);
       if (health !== 'healthy' || (stage.struck.size > 0 && source.isInvalid())) return false;
-      return (
-        load.started() <= callsMax && !source.isFull() && !(hasFailovers && run.time.nowMs() > durationsMs.failovers)
-      );
+      return load.started() <= callsMax && !source.isFull() && run.time.nowMs() <= lastStartMs;
     },
   });
   await clients.idle();
@@ -91,10 +91,13 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>): Prom
 type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario' | 'cost'> &
   Pick<GroupOptions, 'pause' | 'loadOf'> & { readonly primitives: TrialFaults };
 
-async function play(run: Run, { schedule, pause, primitives, loadOf, ...forDriver }: PlayOptions): Promise<void> {
+async function play(
+  run: Run,
+  scenarios: ScenarioPlan,
+  { schedule, pause, primitives, loadOf, ...forDriver }: PlayOptions,
+): Promise<void> {
   const { plan, subject, cluster, time, notes, can } = run;
-  const { untilMs = Infinity, isShuffled = false, mayOverrun = false, outageMs } = reactiveOf(plan) ?? {};
-  const search = siteSearchOf(plan);
+  const { triedSites, ending } = scenarios;
   const nemesis = nemesisOperations(run);
   const isInitial = ({ kind }: ScheduledFault): boolean =>
     subject.faults.some(({ name, isInborn }) => name === kind && isInborn === true);
@@ -104,8 +107,8 @@ async function play(run: Run, { schedule, pause, primitives, loadOf, ...forDrive
   const recoveryMs = can.observeService && !mayStall ? recoveryTimeoutMs(subject.system) : blindWaitMs;
   const groups = groupsOf(run, { pause, loadOf, recoveryMs, mayStall, faults: injectorOf(run, primitives, nemesis) });
   const [{ wait }] = groups;
-  const catalog = new Catalog(search?.tried ?? []);
-  const watch = search !== undefined && (cluster.native?.() ?? null) !== null ? cluster.faults.sites : undefined;
+  const catalog = new Catalog(triedSites ?? []);
+  const watch = triedSites !== undefined && (cluster.native?.() ?? null) !== null ? cluster.faults.sites : undefined;
   const stage: Stage = {
     ...groups[0],
     groups,
@@ -122,38 +125,40 @@ async function play(run: Run, { schedule, pause, primitives, loadOf, ...forDrive
     // The bundled faults wait for a restart by themselves.
     untilListens: (node, isDone) =>
       wait.until(
-        () => search === undefined || isDone?.() === true || cluster.listens?.(node) !== false,
+        () => scenarios.faults === 'bundled' || isDone?.() === true || cluster.listens?.(node) !== false,
         can.observeService ? startsWithinMs : blindWaitMs,
       ),
     struck: new Set(),
     disk: harmedDisk(run, primitives, nemesis),
     toleratesOneWayCuts: toleratesOneWayCuts(subject.system),
-    isOpening: !isShuffled && search === undefined,
-    outageMs: outageMs ?? (can.outlastTimeouts && isTimed(plan.course) ? durationsMs.outageInTests : 0),
+    isHardest: false,
+    hasOptionalSteps: false,
+    outageMs: scenarios.outageMs,
   };
   const unlisten = watch?.listen({ onSite: (node, site) => catalog.add(node, site, time.nowMs()) });
   const releases: Release[] = [];
   for (const fault of schedule.filter(isInitial)) releases.push((await nemesis.inject(fault.kind, fault.plan)).release);
   const kinds = [...new Set(later.map(({ kind }) => kind))];
   await new ScenarioDriver(stage, {
-    ...(stage.disk === undefined ? selection(run, stage) : badDiskSelection(stage)),
     ...forDriver,
-    untilMs,
-    mayOverrun,
+    plan: scenarios,
+    seed: plan.seed,
+    untilMs: reactiveOf(plan)?.untilMs ?? Infinity,
     recoveryMs,
     missingKinds: (role) => missingKinds(run, role),
     nowMs: time.nowMs,
     schedule: later.filter(({ kind }) => plan.avoid?.includes(kind) !== true),
-    avoid: plan.avoid ?? [],
+    onPossible: (names) => notes.playable.push(...names),
     onPlay: (name) => notes.played.push({ name, atMs: time.nowMs() }),
     inject: nemesis.inject,
-    afterOpening: nemesis.onComposing,
-    untried: isTimed(plan.course) ? () => kinds.filter((kind) => !nemesis.effective.has(kind)) : null,
-    beforeScenario: () => !hasGivenUp(stage) && (search === undefined || beginTrial(run, catalog, primitives)),
+    beforeRandom: nemesis.onComposing,
+    untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.effective.has(kind)) : []),
+    beforeScenario: () =>
+      !hasGivenUp(stage) && (ending.limitsRestarts !== true || beginScenario(run, catalog, primitives)),
   }).run();
   for (const release of releases) await release();
   unlisten?.();
-  if (search !== undefined) notes.trials.sites = catalog.coverage();
+  if (triedSites !== undefined) notes.trials.sites = catalog.coverage();
 }
 
 interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
@@ -195,41 +200,8 @@ const withoutMembership = (faults: Injector): Injector => ({
   transient: faults.transient.filter(({ kind }) => kind.name !== 'membership'),
 });
 
-/** Which scenarios the plan asks for. */
-function selection(
-  { plan }: Run,
-  { random: prng, groups, sites, isOpening }: Stage,
-): Pick<DriverOptions, 'hasEssentials' | 'opening' | 'weights' | 'extraStepOdds'> {
-  const search = siteSearchOf(plan);
-  if (reactiveOf(plan)?.outageMs !== undefined) return { opening: ['longOutages'], weights: () => ({}) };
-  const named = plan.opening?.filter(isScenarioName);
-  // A test is a single run, so it can't leave the extra steps to another.
-  const extraStepOdds = isTimed(plan.course) ? composition.oddsInTests : prng.pick(composition.odds);
-  if (search === undefined)
-    return {
-      extraStepOdds,
-      hasEssentials: isOpening && named === undefined,
-      opening: named ?? (isOpening ? opening : []),
-      weights: () => weights.failovers,
-    };
-  if (search.failovers !== true) return { opening: named ?? [], weights: () => weights.sites };
-  const { isPlain = false } = search;
-  return {
-    extraStepOdds: isPlain ? 0 : extraStepOdds,
-    // What the set-up has just made may so far be only in the logs, and any election would settle it.
-    opening:
-      named ??
-      (prng.next() < failoverOdds.crashesFirst ? [groups.length > 1 ? 'crashOfAllRoles' : 'majorityCrash'] : []),
-    weights() {
-      const all: Weights =
-        sites?.catalog.hasFunctions === true ? weights.failoversAtFunctions : weights.failoversAtCalls;
-      return isPlain ? Object.fromEntries(basic.map((name) => [name, all[name]])) : all;
-    },
-  };
-}
-
-/** Counts a scenario of a search at sites, unless the run has used up its budget. */
-function beginTrial({ plan, notes, time, hooks }: Run, catalog: Catalog, { restarts }: TrialFaults): boolean {
+/** Counts a scenario, unless the run has used up its budget. */
+function beginScenario({ plan, notes, time, hooks }: Run, catalog: Catalog, { restarts }: TrialFaults): boolean {
   const { sitesEach, least, most } = restartBudget;
   const { startsMs } = notes.trials;
   thread.onProgress();

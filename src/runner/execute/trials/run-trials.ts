@@ -45,7 +45,7 @@ export async function runTrials(
   mix: DrawnCourse['mix'],
   options: Omit<InterpretOptions, 'generator'>,
 ): Promise<void> {
-  const { plan, cluster, notes, subject } = run;
+  const { plan, cluster, notes, subject, scenarios } = run;
   if (cluster.faults.calls === undefined) throw new RunError('trials need a server or service in the simulator');
   const prng = random(plan.seed, 'trials');
   const clients = trialClients(run, options);
@@ -53,7 +53,7 @@ export async function runTrials(
   const { system, workload } = subject;
   const promises = ownWorkload(system) === workload ? system.promises : undefined;
   // In some workloads each client reads each key, and trials at sites have many of both.
-  const readers = trials.sites === undefined ? plan.concurrency : plan.nodes.length;
+  const readers = scenarios === null ? plan.concurrency : plan.nodes.length;
   const follow = (reads: Generator): Promise<void> =>
     clients.follow(onThreads((one) => one !== 'nemesis' && one < readers, reads));
   const finalOptions = () => ({ ...workloadOptions, lost: exitedNodes(run) });
@@ -61,13 +61,13 @@ export async function runTrials(
   try {
     await clients.setUp();
     const source =
-      promises === undefined || trials.sites !== undefined
+      promises === undefined || scenarios !== null
         ? workloadSource(run, clients, workloadOptions, prng)
         : operationsSource(run, promises, clients, finalReads, prng);
     const parts = { run, trials, clients, source, prng, faults: trialFaults(run, trials.faults, clients.sleep) };
     const end: EndOfTrials =
-      trials.sites !== undefined && isOfWorkload(source)
-        ? { isViolated: await playUnderDirectedLoad({ ...parts, source }) }
+      scenarios !== null && isOfWorkload(source)
+        ? { isViolated: await playUnderDirectedLoad({ ...parts, source }, scenarios) }
         : await makeTrials(parts);
     if (end.isViolated) return;
     await checkProgress(parts, end.failing);

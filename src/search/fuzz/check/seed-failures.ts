@@ -1,6 +1,6 @@
 /** The failures of a run as a campaign records them: with their times, and with what preceded each. */
 
-import { isScenarioName, weights } from '../../../../nemesis/scenarios/library.ts';
+import { isScenarioName } from '../../../../nemesis/scenarios/library.ts';
 import type { Definition } from '../../../../systems/definition.ts';
 import { faultStep } from '../../../history/nemesis-record.ts';
 import { abilitiesOfSystem, isServerCluster } from '../../../runner/resolve/abilities.ts';
@@ -8,6 +8,7 @@ import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import { classOf, timeOfFailure, withoutRepeats } from '../../../runner/check/failures.ts';
 import { plannedFaults, type RunPlan } from '../../../store/plan.ts';
 import type { SeedFailure } from '../../../store/seed-results.ts';
+import { extraSteps } from '../../../runner/plan/scenario-mixes.ts';
 
 /** A run may have many steps or faults without any scenario. */
 const actionsMax = 6;
@@ -37,7 +38,7 @@ export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome
 /** The last scenario that began by `untilMs`, with its conditions, and the extra steps and kinds of fault since then. The latest fault is last. */
 function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: number): readonly string[] {
   const begun = played.filter(({ atMs }) => atMs <= untilMs);
-  const scenario = begun.findLastIndex(({ name }) => isScenarioName(name) && !(name in weights.extra));
+  const scenario = begun.findLastIndex(({ name }) => isScenarioName(name) && !(name in extraSteps));
   // Its conditions begin just before it.
   const first = begun.findLastIndex(({ name }, index) => index < scenario && isScenarioName(name)) + 1;
   const fromMs = begun[Math.max(first, begun.length - actionsMax)]?.atMs ?? 0;

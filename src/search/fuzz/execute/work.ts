@@ -133,13 +133,24 @@ export async function runSeed(
   };
 }
 
-function observationsOf({ situations, sites, verdicts, checks, longestOutageMs }: Outcome): RunObservations {
+function observationsOf({
+  situations,
+  sites,
+  verdicts,
+  checks,
+  longestOutageMs,
+  played,
+  playable,
+}: Outcome): RunObservations {
+  const plays = new Map(playable.map((name) => [name, 0]));
+  for (const { name } of played) plays.set(name, (plays.get(name) ?? 0) + 1);
   const warnings = Object.entries(verdicts).flatMap(([name, { warning }]) =>
     warning === undefined ? [] : [[name, warning] as const],
   );
   return {
     checks: runChecksOf(checks),
     ...(longestOutageMs === null ? {} : { longestOutageMs }),
+    ...(plays.size > 0 && { plays: Object.fromEntries(plays) }),
     ...(sites === null ? {} : { sites }),
     ...(situations === null ? {} : { situations }),
     ...(warnings.length === 0 ? {} : { warnings: Object.fromEntries(warnings) }),

@@ -6,7 +6,7 @@ import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { isOfClass, nameNow } from '../../../runner/check/failures.ts';
 import { scenarioPlan, withScenario } from '../../../store/plan-scenario.ts';
-import { versionWith, reactiveOf, siteSearchOf, type FailureRate, type RunPlan } from '../../../store/plan.ts';
+import { type FailureRate, type RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
 import { seedFailures } from '../check/seed-failures.ts';
 import { threadCpuMs, withOpenEnd } from '../shrink/shrink-listed.ts';
@@ -15,6 +15,8 @@ import { runsNeeded, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';
 import { missesSite } from './situation.ts';
 import { holdsIn, perturbations } from './variations.ts';
+import { withVersion } from '../../../store/plan-version.ts';
+import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
 
 export interface MeasureOptions {
   /** CPU time. */
@@ -118,7 +120,7 @@ export async function measureFailure(
 
     const scenario = scenarioPlan(stored);
     if (scenario !== null && !isDone() && hasTime()) {
-      if ((reactiveOf(scenario) ?? siteSearchOf(scenario)) !== undefined) {
+      if (scenariosOf(scenario) !== null) {
         const original = seedFailures(scenario, subject.system, (await run(scenario)).outcome);
         const narrow = narrowed(scenario, original.find((one) => one.failure === nameNow(failure))?.after ?? []);
         if (narrow !== null) add('scenario', narrow);
@@ -152,10 +154,9 @@ function narrowed(plan: RunPlan, names: readonly string[]): RunPlan | null {
   const first = names.find(isScenarioName);
   if (first === undefined) return null;
   const others = [...Object.keys(scenarios), ...Object.keys(conditions)].filter((name) => !names.includes(name));
-  return {
+  return withVersion({
     ...plan,
-    version: versionWith(plan, 5),
     opening: [first],
     avoid: [...new Set([...(plan.avoid ?? []), ...others])],
-  };
+  });
 }

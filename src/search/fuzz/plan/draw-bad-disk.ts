@@ -7,6 +7,7 @@ import type { RunPlan } from '../../../store/plan.ts';
 import { drawSiteSearch } from './draw-scenarios.ts';
 import { drawSetup, kindsNamed, withFewestNodes, type Setup } from './draw-setup.ts';
 import type { Unreached } from '../../../store/campaign.ts';
+import { mixOf } from '../../../runner/plan/policy.ts';
 
 /** Later scenarios would repair what earlier ones have left, before the final checks see it. */
 const scenarioCounts = [1, 2, 3];
@@ -22,25 +23,16 @@ export function badDiskClasses(setup: Setup): readonly DiskFaultClass[] {
   return declared.length === 0 ? [] : possibleClasses(declared, setup.system, withFewestNodes(setup, 3).nodes.length);
 }
 
-/** A user who names these faults wants most runs to have them. */
 export const namesBadDisk = (setup: Setup): boolean => !hasDefaultFaults(setup) && badDiskClasses(setup).length > 0;
 
-export function drawBadDisk(setup: Setup, isOpening: boolean): RunPlan {
-  const { options, system, seed, draw } = setup;
+export function drawBadDisk(setup: Setup): RunPlan {
+  const { options, system, policy, seed, draw } = setup;
   const settings = { ...system.badDisk?.settings, ...options.settings };
-  // The first seed has the definition's main workload. Its others mostly read the same data in other ways.
-  const { workload } = drawSetup(options, 1);
-  const plan = drawSiteSearch(withFewestNodes(drawSetup({ ...options, settings, workload }, seed), 3), isOpening, {
-    failovers: true,
-  });
-  const { course } = plan;
+  // A first run has the definition's main workload. Its others mostly read the same data in other ways.
+  const { workload } = drawSetup({ ...options, openingSeeds: [seed] }, seed);
+  const harmed = withFewestNodes(drawSetup({ ...options, settings, workload }, seed), 3);
   const count = draw('disk scenarios').pick(scenarioCounts);
-  return {
-    ...plan,
-    version: 5,
-    badDisk: badDiskClasses(setup),
-    course: course.kind === 'drawn' && course.trials ? { ...course, trials: { ...course.trials, count } } : course,
-  };
+  return { ...drawSiteSearch(harmed, mixOf(policy, 'badDisk'), { count }), badDisk: badDiskClasses(setup) };
 }
 
 /** The declared faults of a default campaign, each with the reason that holds if no run has it. */

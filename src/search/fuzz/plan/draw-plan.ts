@@ -18,14 +18,15 @@ import { simulatedCapabilities, simulatedWorld } from '../../../sim/programs/cap
 import type { SimulatorKnobs } from '../../../sim/engine/knobs.ts';
 import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
 import { packageVersion } from '../../../core/package.ts';
-import { planVersionFor, portableFor } from '../../../runner/resolve/select-cluster.ts';
+import { portableFor } from '../../../runner/resolve/select-cluster.ts';
 import { concurrencyOf } from '../../../runner/resolve/test-options.ts';
 import type { Random } from '../../../core/random.ts';
 import type { DrawnCourse, RunPlan } from '../../../store/plan.ts';
 import type { Workload, WorkloadMix } from '../../../workloads/workload.ts';
-import { kindsNamed, type Setup } from './draw-setup.ts';
+import { isEnabled, kindsNamed, type Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
+import { withVersion } from '../../../store/plan-version.ts';
 
 /** What a profile fixes. The rest is drawn. */
 export interface Choices {
@@ -62,33 +63,35 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
   const { quorum, lasting } = drawProgress(setup, kinds, lost, draw('progress'), choices);
   const needs = setup.machines.slice(nodes.length);
   const faultModules = Object.values(options.faults?.modules ?? {});
-  return {
-    format: 'clew-schedule',
-    version: planVersionFor(system),
-    clew: packageVersion(),
-    system: options.systemArgument,
-    mutant: options.mutant,
-    workload: workload.argument,
-    nodes,
-    ...(needs.length === 0 ? {} : { needs }),
-    concurrency: drawConcurrency(setup, choices),
-    seed: setup.seed,
-    settings: setup.settings,
-    ...portableFor(system),
-    simulator: drawWorld(setup, choices, faultsMs),
-    ...(options.without === undefined ? {} : { without: options.without }),
-    ...(options.consistency === undefined ? {} : { consistency: { atLeast: options.consistency } }),
-    // Progress is not required if more nodes are permanently lost than the system tolerates.
-    progress: quorum === null ? null : { fromMs: faultsMs, settleMs: 1000 * settlesWithinS(setup), quorum },
-    course: {
-      kind: 'drawn',
-      rate: takesMs > 0 ? Math.min(...rates) : (choices.rate ?? draw('rate').pick(rates)),
-      mix: { ...drawMix(workload.workload, draw('mix')), ...choices.mix },
-      schedule: faults,
-      lasting,
-      ...(faultModules.length === 0 ? {} : { faultModules }),
+  return withVersion(
+    {
+      format: 'clew-schedule',
+      clew: packageVersion(),
+      system: options.systemArgument,
+      mutant: options.mutant,
+      workload: workload.argument,
+      nodes,
+      ...(needs.length === 0 ? {} : { needs }),
+      concurrency: drawConcurrency(setup, choices),
+      seed: setup.seed,
+      settings: setup.settings,
+      ...portableFor(system),
+      simulator: drawWorld(setup, choices, faultsMs),
+      ...(options.without === undefined ? {} : { without: options.without }),
+      ...(options.consistency === undefined ? {} : { consistency: { atLeast: options.consistency } }),
+      // Progress is not required if more nodes are permanently lost than the system tolerates.
+      progress: quorum === null ? null : { fromMs: faultsMs, settleMs: 1000 * settlesWithinS(setup), quorum },
+      course: {
+        kind: 'drawn',
+        rate: takesMs > 0 ? Math.min(...rates) : (choices.rate ?? draw('rate').pick(rates)),
+        mix: { ...drawMix(workload.workload, draw('mix')), ...choices.mix },
+        schedule: faults,
+        lasting,
+        ...(faultModules.length === 0 ? {} : { faultModules }),
+      },
     },
-  };
+    setup.can,
+  );
 }
 
 function drawConcurrency({ options, can, nodes, workload, draw }: Setup, { clients }: Choices): number {
@@ -124,17 +127,21 @@ export const withShapes = (kind: FaultKind, shapes: readonly string[]): FaultKin
 /** The fault kinds of this run, each with a subset of its shapes. Only a calm run has none. */
 function drawKinds(setup: Setup): readonly FaultKind[] {
   const { options, system, machines, hintedKinds, shapesOf } = setup;
-  const draw = setup.draw('kinds');
-  if (draw.next() < odds.calm && hintedKinds.length === 0) return [];
+  if (setup.draw('calm').next() < odds.calm && hintedKinds.length === 0) return [];
   const oddsOf = ({ isLate }: FaultKind): number => (isLate === true && !options.faults ? odds.rareKind : odds.kind);
-  const drawn = setup.kinds.filter((kind) => draw.next() < oddsOf(kind) || hintedKinds.includes(kind.name));
-  const kinds = drawn.length > 0 ? drawn : draw.shuffle(setup.kinds).slice(0, 1);
+  const drawn = setup.kinds.filter(
+    (kind) => isEnabled(setup, oddsOf(kind), 'kind', kind.name) || hintedKinds.includes(kind.name),
+  );
+  const kinds = drawn.length > 0 ? drawn : setup.draw('only kind').shuffle(setup.kinds).slice(0, 1);
   // It depends on the kinds: during membership changes, the system may not tolerate the loss of any node.
   const mayDamage = options.beyondBudget === true || damageMaxOf(system.budget, machines.length, kinds) > 0;
   return kinds.flatMap((kind) => {
+    const draw = setup.draw('shapes', kind.name);
     const shapes = draw.shuffle(shapesOf(kind).filter((shape) => mayDamage || kind.damaging?.includes(shape) !== true));
     const aimed = draw.next() < odds.aimed ? shapes.filter((shape) => kind.aimed?.includes(shape) === true) : [];
-    const count = draw.next() < odds.fewShapes ? 1 + draw.int(swarm.fewShapesMax) : shapes.length;
+    const count = isEnabled(setup, 1 - odds.fewShapes, 'all shapes', kind.name)
+      ? shapes.length
+      : 1 + draw.int(swarm.fewShapesMax);
     return shapes.length === 0 ? [] : [withShapes(kind, [...new Set([...aimed, ...shapes])].slice(0, count))];
   });
 }

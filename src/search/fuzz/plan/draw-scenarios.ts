@@ -4,21 +4,22 @@ import type { FaultKind } from '../../../../nemesis/fault.ts';
 import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
 import { runsGo } from '../../../../systems/server.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
-import {
-  versionWith,
-  withReactiveFaults,
-  type ReactiveFaults,
-  type RunPlan,
-  type SiteSearch,
-} from '../../../store/plan.ts';
+import type { DrawnCourse, RunPlan } from '../../../store/plan.ts';
 import { drawPlan, type Choices } from './draw-plan.ts';
-import { groupsOf, type Setup } from './draw-setup.ts';
+import { groupsOf, isEnabled, type Setup } from './draw-setup.ts';
 import { drawTests } from './draw-tests.ts';
 import { drawTrials } from './draw-trials.ts';
 import { swarm } from './swarm.ts';
 import { faultKinds } from '../../../../nemesis/index.ts';
+import { withVersion } from '../../../store/plan-version.ts';
+import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
+import { hasLayer } from '../../../runner/plan/policy.ts';
+import { resolveScenarios } from '../../../runner/plan/resolve-scenarios.ts';
+import type { ScenarioMix } from '../../../runner/plan/scenario-mixes.ts';
+import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
+import { simulatedWorld } from '../../../sim/programs/capabilities.ts';
 
-const { rates, lengthsMs, outagesMs } = swarm.scenarios;
+const { rates, lengthsMs } = swarm.scenarios;
 
 const mayOverlap = ({ isSolitary, takesMs }: FaultKind): boolean => isSolitary !== true && takesMs === undefined;
 
@@ -30,59 +31,84 @@ function drawSteady(setup: Setup, choices: Choices, pace: keyof typeof rates.cal
   return { ...plan, course: { ...plan.course, mix } };
 }
 
+const drawScenarios = (setup: Setup, mix: ScenarioMix): ScenarioPlan =>
+  resolveScenarios(setup.policy, mix, {
+    seed: setup.seed,
+    canDirectLoad: setup.can.directLoad,
+    hasRoles: groupsOf(setup).length > 1,
+    mayOverrun: setup.can.runPrograms,
+  });
+
+const underSteadyLoad = (
+  plan: RunPlan & { readonly course: DrawnCourse },
+  scenarios: ScenarioPlan,
+  untilMs: number,
+): RunPlan => withVersion({ ...plan, course: { ...plan.course, reactive: { untilMs }, scenarios } });
+
 /** Many failovers for one start of the cluster, with few operations. Each other kind of fault has these odds. */
-export function drawFailovers(setup: Setup, odds: number, isShuffled: boolean): RunPlan {
-  const prng = setup.draw('failovers');
-  const mayOverrun = !isShuffled && setup.can.runPrograms;
-  // Timed faults choose their nodes at random, so only this run is sure to give each role each kind.
-  const ofRoles = mayOverrun && groupsOf(setup).length > 1 ? faultKinds.map(({ name }) => name) : [];
+export function drawFailovers(setup: Setup, mix: ScenarioMix, odds: number): RunPlan {
+  // Timed faults choose their nodes at random, so only the essentials are sure to give each role each kind.
+  const ofRoles = mix.hasEssentials && groupsOf(setup).length > 1 ? faultKinds.map(({ name }) => name) : [];
   const isWanted = (name: string): boolean =>
-    isRemoval(name) || ofRoles.includes(name) || setup.hintedKinds.includes(name);
-  const kinds = setup.kinds.filter((kind) => mayOverlap(kind) && (isWanted(kind.name) || prng.next() < odds));
+    isRemoval(name) ||
+    ofRoles.includes(name) ||
+    setup.hintedKinds.includes(name) ||
+    isEnabled(setup, odds, 'kind', name);
+  const kinds = setup.kinds.filter((kind) => mayOverlap(kind) && isWanted(kind.name));
   // A run has to be longer than one failover.
   const ofProgramsMs = Math.max(lengthsMs.programs, 1500 * (setup.system.recoversWithinS ?? 0));
   const lengthMs = setup.can.runPrograms ? ofProgramsMs : lengthsMs.protocols;
   // So that the first run of a campaign checks this claim.
-  const hasBareQuorum = !isShuffled && isClaimed(setup.system, 'majority-progress');
+  const hasBareQuorum = mix.hasEssentials && isClaimed(setup.system, 'majority-progress');
   const plan = drawSteady(setup, { kinds, hasBareQuorum, lengthMs, intervalMs: 1500 }, 'usual');
-  return withReactiveFaults(plan, {
-    untilMs: plan.progress?.fromMs ?? lengthMs,
-    isShuffled,
-    ...(mayOverrun && { mayOverrun }),
-  });
+  return underSteadyLoad(plan, drawScenarios(setup, mix), plan.progress?.fromMs ?? lengthMs);
 }
 
 /** A run with no faults but those of its scenarios. Random delays would blur them, as they would trials. */
-function drawOnlyScenarios(setup: Setup, reactive: ReactiveFaults, pace: keyof typeof rates.calls): RunPlan {
+function drawOnlyScenarios(
+  setup: Setup,
+  scenarios: ScenarioPlan,
+  untilMs: number,
+  pace: keyof typeof rates.calls,
+): RunPlan {
   const plan = drawSteady(setup, { kinds: [] }, pace);
   const { os } = plan.simulator;
   const course = { ...plan.course, asked: setup.kinds.map(({ name }) => name) };
   const progress = plan.progress && { ...plan.progress, fromMs: 0 };
-  return withReactiveFaults({ ...plan, simulator: os === undefined ? {} : { os }, progress, course }, reactive);
+  return underSteadyLoad({ ...plan, simulator: os === undefined ? {} : { os }, progress, course }, scenarios, untilMs);
 }
 
-/** The opening has the longest outage, since a timeout fires in every outage that is longer. */
-export function drawLongOutages(setup: Setup, isOpening: boolean): RunPlan {
-  const outageMs = isOpening ? Math.max(...outagesMs) : setup.draw('outage').pick(outagesMs);
+export function drawLongOutages(setup: Setup, mix: ScenarioMix): RunPlan {
+  const scenarios = drawScenarios(setup, mix);
   // Only an upper bound: two faults, a backoff and a recovery for each node must fit into its first half.
-  const untilMs = 8 * outageMs * groupsOf(setup).flatMap(({ nodes }) => nodes).length;
-  return drawOnlyScenarios(setup, { untilMs, outageMs, isShuffled: !isOpening }, 'sparse');
+  const untilMs = 8 * scenarios.outageMs * groupsOf(setup).flatMap(({ nodes }) => nodes).length;
+  return drawOnlyScenarios(setup, scenarios, untilMs, 'sparse');
 }
 
-/** Under a directed load if the workload allows that. */
-export function drawSiteSearch(setup: Setup, isOpening: boolean, kind: Omit<SiteSearch, 'tried'> = {}): RunPlan {
-  const { can, system, settings } = setup;
-  const sites = { ...kind, tried: [] };
-  const plan = can.directLoad
-    ? drawTrials(setup, isOpening, { moves: [], count: swarm.trials.siteCount, sites })
-    : drawOnlyScenarios(setup, { untilMs: lengthsMs.programs, sites }, 'usual');
+interface SiteChoices {
+  /** The most scenarios under a directed load. */
+  readonly count?: number;
+  /** On a plain network, elections and transfers are over before a fault can meet them. */
+  readonly drawsNetwork?: boolean;
+}
+
+export function drawSiteSearch(setup: Setup, mix: ScenarioMix, choices: SiteChoices = {}): RunPlan {
+  const { can, system, settings, seed, policy } = setup;
+  const { count = swarm.trials.siteCount, drawsNetwork = false } = choices;
+  const scenarios = drawScenarios(setup, mix);
+  const plan =
+    scenarios.load === 'directed'
+      ? drawTrials(setup, true, { moves: [], count, scenarios })
+      : drawOnlyScenarios(setup, scenarios, lengthsMs.programs, 'usual');
   const os = {
     ...plan.simulator.os,
     ...(can.stopAtSites && runsGo(system, settings) && { nativeGo: true }),
-    ...(kind.failovers === true && { rareGoCollections: true }),
+    ...(scenarios.checksReplicas && { rareGoCollections: true }),
   };
-  const version = can.directLoad && system.promises === undefined && kind.isPlain !== true ? 4 : 5;
-  return { ...plan, version, simulator: { ...plan.simulator, os } };
+  // A slow network would fail an ordinary test command even after healing.
+  const hasNetwork = drawsNetwork && can.observeService && hasLayer(policy, 'network');
+  const network = hasNetwork ? simulatedWorld(system, drawKnobs(seed)).network : undefined;
+  return withVersion({ ...plan, simulator: { ...plan.simulator, ...(network && { network }), os } });
 }
 
 /** Each kind of fault once, one after the other. */
@@ -102,7 +128,6 @@ export function withStartFault(plan: RunPlan, { can, system, draw }: Setup, isOp
   const times = { atMs: prng.pick(afterMs), forMs: prng.pick(forMs) };
   return {
     ...plan,
-    version: versionWith(plan, 5),
     startFault: { kind: prng.pick(kinds), node: prng.pick(plan.nodes), ...times },
   };
 }

@@ -8,7 +8,7 @@ import { machinesWithoutClients, nodeNames } from '../../../../systems/server.ts
 import { UsageError } from '../../../core/errors.ts';
 import { random, type Random } from '../../../core/random.ts';
 import { systemUnder, type ChosenFaults } from '../../../runner/resolve/extensions.ts';
-import { drawVariations } from '../../../runner/plan/test-plan.ts';
+import { drawVariations } from '../../../runner/plan/variations.ts';
 import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
 import type { Omission, RunPlan } from '../../../store/plan.ts';
 import { defaultWorkloads } from '../../../workloads/index.ts';
@@ -17,6 +17,9 @@ import { swarm } from './swarm.ts';
 import { abilitiesOf, type Abilities } from '../../../runner/resolve/abilities.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { scenarioGroups } from '../../../../systems/groups.ts';
+import { hasLayer } from '../../../runner/plan/policy.ts';
+import { placeInOpening, type OpeningSeeds } from '../../../store/opening.ts';
+import { campaignPolicy, type CampaignPolicy } from './campaign-policy.ts';
 
 interface ChosenWorkload {
   /** As the user named it: a name or a path. */
@@ -25,7 +28,9 @@ interface ChosenWorkload {
 }
 
 /** What a campaign fixes. Anything absent or null is drawn. */
-export interface SwarmOptions {
+export interface SwarmOptions extends OpeningSeeds {
+  /** Default: `campaignPolicy`. */
+  readonly policy?: CampaignPolicy;
   /** As the user named it: a name or a path. */
   readonly systemArgument: string;
   readonly system: Definition;
@@ -59,7 +64,10 @@ export interface SwarmOptions {
 
 export interface Setup {
   readonly options: SwarmOptions;
+  readonly policy: CampaignPolicy;
   readonly seed: number;
+  /** In the opening, from 0. Infinity after it. */
+  readonly place: number;
   readonly settings: RunPlan['settings'];
   /** Under these settings. */
   readonly system: SwarmOptions['system'];
@@ -76,22 +84,31 @@ export interface Setup {
   readonly hintedKinds: readonly string[];
   readonly shapesOf: (kind: FaultKind) => readonly string[];
   /** A new PRNG stream of this seed. */
-  readonly draw: (purpose: string) => Random;
+  readonly draw: (...purpose: readonly string[]) => Random;
 }
 
 export function drawSetup(options: SwarmOptions, seed: number): Setup {
-  const draw = (purpose: string): Random => random(seed, 'plan', purpose);
+  const { policy = campaignPolicy } = options;
+  const place = hasLayer(policy, 'opening') ? placeInOpening(options, seed) : Infinity;
+  const draw: Setup['draw'] = (...purpose) => random(seed, 'plan', ...purpose);
   const hinted = options.hints === false ? null : options.mutant;
-  const settings = drawVariations(options.system, seed, options.settings, hinted);
+  const settings = drawVariations(options.system, {
+    policy,
+    seed,
+    place,
+    fixed: options.settings ?? {},
+    mutant: hinted,
+  });
   const system = systemUnder(options.system, settings);
   const hints = system.mutants.find(({ name }) => name === hinted);
   const nodes = nodeNames(system, options.nodes ?? draw('nodes').pick(system.sizes ?? swarm.sizes), settings);
   const machines = [...nodes, ...machinesWithoutClients(system, settings)];
-  const workload = options.workload ?? drawWorkload(system, hints?.workload, seed, draw('workload'));
+  const workload = options.workload ?? drawWorkload(system, hints?.workload, place, draw('workload'));
   const shapesOf = (kind: FaultKind): readonly string[] => kind.shapes(machines, simulatedCapabilities(system));
-  const allowedKinds = options.faults
+  const chosenKinds = options.faults
     ? faultsUnder(system, options.faults.kinds)
     : survivedFaults(system, workload.workload).filter(({ name }) => name !== 'stall' || options.isNativeGo !== true);
+  const allowedKinds = chosenKinds.filter(({ name }) => !policy.off.includes(name));
   // Only the scenarios for a bad disk damage files.
   const kinds = bundledFirst(allowedKinds).filter(
     (kind) => baseName(kind.name) !== 'damage' && shapesOf(kind).length > 0,
@@ -99,7 +116,9 @@ export function drawSetup(options: SwarmOptions, seed: number): Setup {
   const hintedKinds = hints?.faults ?? [];
   return {
     options,
+    policy,
     seed,
+    place,
     settings,
     system,
     nodes,
@@ -128,6 +147,10 @@ export function withFewestNodes(setup: Setup, least = 1): Setup {
   return sizes.length === 0 ? setup : drawSetup({ ...options, nodes: options.nodes ?? Math.min(...sizes) }, seed);
 }
 
+/** Whether a run has a feature that runs have with these odds. */
+export const isEnabled = ({ policy, draw }: Setup, odds: number, ...feature: readonly string[]): boolean =>
+  hasLayer(policy, 'swarm') ? draw('enabled', ...feature).next() < odds : odds > 0;
+
 export const groupsOf = ({ system, nodes, machines }: Setup) =>
   scenarioGroups(system, { nodes, needs: machines.slice(nodes.length) });
 
@@ -135,7 +158,7 @@ export const kindsNamed = ({ kinds }: Setup, ...names: readonly string[]): reado
   kinds.filter(({ name }) => names.includes(name));
 
 /** The workload that the mutant needs, or else one of the system's defaults and of those that its faults need. */
-function drawWorkload(system: Definition, needed: string | undefined, seed: number, draw: Random): ChosenWorkload {
+function drawWorkload(system: Definition, needed: string | undefined, place: number, draw: Random): ChosenWorkload {
   const named = (name: string): readonly Workload[] => defaultWorkloads({ workloads: [name] });
   const ofFaults = survivedFaults(system).flatMap(({ workloads = [] }) =>
     workloads.filter((name) => system.workloads.includes(name)),
@@ -144,8 +167,8 @@ function drawWorkload(system: Definition, needed: string | undefined, seed: numb
   if (possible.length === 0) {
     throw new UsageError(`no workload of ${system.name} comes with Clew: pass a workload module with --workload`);
   }
-  // A campaign on servers may have time for only a few runs, so its first seeds take the workloads in turn.
-  const workload = (system.systemKind === 'servers' ? possible[seed - 1] : undefined) ?? draw.pick(possible);
+  // A campaign on servers may have time for only a few runs, so its first runs take the workloads in turn.
+  const workload = (system.systemKind === 'servers' ? possible[place] : undefined) ?? draw.pick(possible);
   return { argument: workload.name, workload };
 }
 

@@ -4,15 +4,17 @@ import { needSurvives } from '../../../../nemesis/index.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import type { RunPlan, Trials } from '../../../store/plan.ts';
 import { drawPlan } from './draw-plan.ts';
-import type { Setup } from './draw-setup.ts';
+import { isEnabled, type Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
+import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 
 export type Moves = Trials['moves'];
 
 interface TrialChoices {
   readonly moves: Moves;
   readonly count?: number;
-  readonly sites?: Trials['sites'];
+  /** The trials are these scenarios. */
+  readonly scenarios?: ScenarioPlan;
   readonly tornPerMille?: number;
 }
 
@@ -23,17 +25,17 @@ export const connectionMoves: Moves = ['lose', 'break', 'tear', 'reconnect', 'cr
 export const faultMoves: Moves = ['late', 'crash', 'disk', ...connectionMoves];
 
 /** A random part of the moves, or all of them if that part is empty. */
-export function someOf({ draw }: Setup, moves: Moves): Moves {
-  const prng = draw('moves');
-  const some = moves.filter(() => prng.next() < moveOdds);
+export function someOf(setup: Setup, moves: Moves): Moves {
+  const some = moves.filter((move) => isEnabled(setup, moveOdds, 'move', move));
   return some.length > 0 ? some : moves;
 }
 
 export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoices): RunPlan {
-  const { options, system, nodes, machines } = setup;
+  const { options, system, nodes, machines, policy } = setup;
+  const { scenarios } = choices;
   const { clientsPerNode, statusMs, ...usual } =
-    choices.sites?.failovers === true ? swarm.failoverTrials : swarm.trials;
-  const hasLongKeys = choices.sites !== undefined && setup.workload.workload.reads?.showsAllUpdates === true;
+    scenarios?.checksReplicas === true ? swarm.failoverTrials : swarm.trials;
+  const hasLongKeys = scenarios !== undefined && setup.workload.workload.reads?.showsAllUpdates === true;
   const operationsPerKey = hasLongKeys ? swarm.operationsPerList : usual.operationsPerKey;
   const plan = drawPlan(setup, { kinds: [] });
   const kinds = setup.allowedKinds.map(({ name }) => name);
@@ -43,9 +45,8 @@ export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoic
   const trials: Trials = {
     count: choices.count ?? swarm.trials.count,
     violations: isOpening ? 1 : swarm.trials.violations,
-    moves: kinds.length === 0 ? ['together'] : choices.moves,
+    moves: kinds.length === 0 ? ['together'] : choices.moves.filter((move) => !policy.off.includes(move)),
     faults: Object.fromEntries([...machines.map((node) => [node, kinds] as const), ...ofNeeds]),
-    ...omitUndefined({ sites: choices.sites }),
   };
   const { simulator, progress } = plan;
   const tornPerMille = choices.tornPerMille ?? simulator.disk?.tornPerMille;
@@ -58,6 +59,14 @@ export function drawTrials(setup: Setup, isOpening: boolean, choices: TrialChoic
     // Trials choose their own delays, and random ones would blur them.
     simulator: omitUndefined({ os, disk: tornPerMille === undefined ? undefined : { tornPerMille } }),
     progress: progress === null ? null : { ...progress, fromMs: 0 },
-    course: { kind: 'drawn', rate: 0, mix: { activeKeys, operationsPerKey }, schedule: [], lasting: [], trials },
+    course: {
+      kind: 'drawn',
+      rate: 0,
+      mix: { activeKeys, operationsPerKey },
+      schedule: [],
+      lasting: [],
+      trials,
+      ...omitUndefined({ scenarios }),
+    },
   };
 }

@@ -8,17 +8,13 @@ import { survivedFaults } from '../../../../nemesis/index.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { pickWeighted, random } from '../../../core/random.ts';
 import { systemUnder } from '../../../runner/resolve/extensions.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { completePlan } from '../../../store/proposed-plan.ts';
 import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
 import type { SwarmOptions } from './draw-setup.ts';
-import { swarmOptionsOf, type Draw, type LearningStrategy } from './strategy.ts';
+import type { Draw, LearningStrategy } from './strategy.ts';
 import { variation } from './swarm.ts';
-import { siteStrategies } from './tried-sites.ts';
 import { varyPlan } from './vary-plan.ts';
-import { steering } from './steering.ts';
-import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 
 interface Kept {
   readonly plan: RunPlan;
@@ -35,18 +31,6 @@ const keptMax = 2000;
 const afterwardsMs = 2500;
 /** After this many runs, a moment is chosen half as often as at first. */
 const halvedAfter = 30;
-
-/** The learning strategies of a campaign. Feedback is for protocols; sites and steering are for servers, whose runs are costly. */
-export async function learningStrategies(
-  asked: CampaignAsked,
-  draw: Draw,
-  isAccepted: (failure: string) => boolean = () => false,
-): Promise<readonly LearningStrategy[]> {
-  const options = await swarmOptionsOf(asked);
-  if (asked.feedback !== undefined) return [feedback(options, draw)];
-  const [sites] = await siteStrategies(asked, draw);
-  return sites !== undefined || isServerCluster(options.system, asked.nodes) ? [steering(draw, isAccepted, sites)] : [];
-}
 
 export function feedback(options: SwarmOptions, draw: Draw, afterRuns: number = variation.afterRuns): LearningStrategy {
   const reached = new Set<number>();

@@ -32,12 +32,21 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
   /** The first place that has neither a result nor a proposal. */
   let open = 0;
 
+  const seedsThatSee =
+    ({ seed }: SeedResult) =>
+    (count: number): readonly number[] => {
+      const place = placeOf(asked, seed);
+      let lag = 1;
+      while (seenBy(place + lag) <= place) lag++;
+      return Array.from({ length: count }, (_, i) => seed + (lag + i) * (asked.shard?.of ?? 1));
+    };
+
   /** Returns whether all results that the next proposal depends on are observed. */
   const catchUp = (): boolean => {
     while (waiting.has(open)) open++;
     for (let result; observed < seenBy(open) && (result = waiting.get(observed)) !== undefined; observed++) {
       waiting.delete(observed);
-      for (const strategy of strategies) strategy.observe(result);
+      for (const strategy of strategies) strategy.observe(result, seedsThatSee(result));
     }
     return observed === seenBy(open);
   };

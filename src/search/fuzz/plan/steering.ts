@@ -5,8 +5,10 @@
 
 import { listOf } from '../../../core/json.ts';
 import { pickWeighted, random, type Random } from '../../../core/random.ts';
-import { versionWith, reactiveOf, siteSearchOf, plannedFaults, type RunPlan } from '../../../store/plan.ts';
+import { plannedFaults, type RunPlan } from '../../../store/plan.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
+import { withVersion } from '../../../store/plan-version.ts';
+import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
 
 interface KnownClass {
   runs: number;
@@ -48,8 +50,8 @@ export function steering(
       if (avoid.size === 0) return proposed;
       return avoiding(proposed ?? draw(seed), [...avoid].sort()) ?? proposed;
     },
-    observe(result) {
-      inner?.observe(result);
+    observe(result, unplanned) {
+      inner?.observe(result, unplanned);
       observed++;
       const first = result.failures.find(({ after }) => after !== undefined);
       if (first === undefined) return;
@@ -66,8 +68,7 @@ export function steering(
 
 /** Scenarios read `avoid` themselves. Timed faults and trials lose those kinds here; null if that removes none, or all. */
 function avoiding(plan: RunPlan, names: readonly string[]): RunPlan | null {
-  if ((reactiveOf(plan) ?? siteSearchOf(plan)) !== undefined)
-    return { ...plan, version: versionWith(plan, 5), avoid: names };
+  if (scenariosOf(plan) !== null) return withVersion({ ...plan, avoid: names });
   const { course } = plan;
   const planned = new Set(plannedFaults(plan));
   const avoid = names.filter((name) => planned.has(name));
@@ -78,7 +79,7 @@ function avoiding(plan: RunPlan, names: readonly string[]): RunPlan | null {
     ([node, kinds]) => [node, kinds.filter(isKept)] as const,
   );
   const trials = course.trials && { trials: { ...course.trials, faults: Object.fromEntries(byMachine) } };
-  return { ...plan, version: versionWith(plan, 5), avoid, course: { ...course, schedule, ...trials } };
+  return withVersion({ ...plan, avoid, course: { ...course, schedule, ...trials } });
 }
 
 /** Adds names until each sample has one. It prefers those that many samples share, and that have not been avoided in vain. */

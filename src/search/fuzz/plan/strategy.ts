@@ -7,9 +7,10 @@ import { completePlan, type ProposedPlans } from '../../../store/proposed-plan.t
 import type { SeedResult } from '../../../store/seed-results.ts';
 import { chooseFaults, loadSimulated, loadWorkload } from '../../../runner/resolve/extensions.ts';
 import type { SwarmOptions } from './draw-setup.ts';
-import { planOfSeed } from './profiles.ts';
+import { planOfSeed } from './plan-of-seed.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
 import { abilitiesOf, isServerCluster } from '../../../runner/resolve/abilities.ts';
+import { campaignPolicy, withChanges } from './campaign-policy.ts';
 
 /**
  * Proposes plans from earlier results. It runs where the campaign does, and its plans travel with the seeds. `next` must
@@ -21,8 +22,8 @@ export interface LearningStrategy {
   readonly isUrgent?: boolean;
   /** Null leaves the seed to the next strategy. */
   next(seed: number): RunPlan | null;
-  /** Called for each run in the order of the seeds, whichever strategy proposed it. */
-  observe(result: SeedResult): void;
+  /** Called for each run in the order of the seeds, whichever strategy proposed it. `unplanned` lists the first seeds whose plans may depend on it. */
+  observe(result: SeedResult, unplanned?: (count: number) => readonly number[]): void;
 }
 
 /** The plan of the run that has this seed. */
@@ -52,6 +53,7 @@ export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions
   const { workload, faults } = asked;
   return {
     ...asked,
+    policy: withChanges(campaignPolicy, asked.policy ?? {}),
     systemArgument: asked.system,
     system,
     ...(await buildPrograms({ system, module }, asked)),

@@ -58,7 +58,6 @@ export const swarm = {
     lengthsMs: { programs: 30_000, protocols: 15_000 },
     /** Per second. A long outage has the sparse rate. */
     rates: { calls: { usual: 20, sparse: 1 }, commands: { usual: 3, sparse: 0.3 } },
-    outagesMs: [10_000, 20_000, 40_000, 70_000, 120_000],
   },
   fewShapesMax: 3,
   /** Nodes, unless the system has sizes of its own. */

@@ -18,17 +18,19 @@ import { concurrencyOf, defaults, tooFewNodes, within } from '../../../runner/re
 import { requireInjectable } from '../../../runner/resolve/fault-selection.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
 import type { Omission } from '../../../store/plan.ts';
-import { seedCount, type CampaignAsked, type Shard } from '../../../store/campaign.ts';
+import { seedCount, type CampaignAsked, type PolicyChanges, type Shard } from '../../../store/campaign.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import { testsWorkload } from '../../../core/tests-workload.ts';
 import { isServerCluster, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import { buildPrograms } from '../plan/strategy.ts';
+import { checkPolicyChanges } from '../plan/campaign-policy.ts';
+import { faultKindsOf } from '../../../../nemesis/index.ts';
 
 /** The options as given. Everything but the system has a default. */
 export interface FuzzOptions {
   readonly system: string;
   readonly mutant?: string;
-  /** `1..1000`, or one number. */
+  /** `1..1000`. One number repeats that run of a campaign from seed 1. */
   readonly seeds?: string;
   /** `3/20`: the third of twenty equal parts of the seeds. */
   readonly shard?: string;
@@ -52,6 +54,8 @@ export interface FuzzOptions {
   readonly without?: Omission;
   /** The consistency model that must hold, in place of the one that the system promises. */
   readonly consistency?: string;
+  /** For benchmarks of the search. */
+  readonly policy?: PolicyChanges;
   readonly jobs?: number;
   /** `90s`, `10m`, `8h`; no runs are started after this time. */
   readonly budget?: string;
@@ -99,6 +103,10 @@ export async function resolveFuzz(options: FuzzOptions) {
     throw new UsageError(`--shard ${options.shard ?? ''}: there are only ${lastSeed - firstSeed + 1} seeds`);
   }
   const chosen = faults === undefined ? null : await faultsOf(faults, system, defaultWorkload, nodes);
+  checkPolicyChanges(
+    options.policy ?? {},
+    faultKindsOf(system).map(({ name }) => name),
+  );
   const here = settingsHere(system, settings);
   const few = nodes === null ? null : tooFewNodes(system, nodes);
   const warnings = [...(few === null ? [] : [few]), ...lacksHere(system, here), ...ineffectiveOptions(options, system)];
@@ -118,6 +126,8 @@ export async function resolveFuzz(options: FuzzOptions) {
     ...omitUndefined({ concurrency: options.concurrency, without: options.without && [options.without] }),
     ...omitUndefined({ trials: options.trials, consistency: options.consistency && modelNamed(options.consistency) }),
     settings: here,
+    ...omitUndefined({ policy: options.policy }),
+    ...(firstSeed !== 1 && options.seeds?.includes('..') === false && { openingSeeds: [1] }),
     firstSeed,
     lastSeed,
     ...shard,

@@ -7,7 +7,7 @@ import { comparableNeeds, type ServerSystem } from '../../../../../systems/serve
 import { canonical } from '../../../../core/json.ts';
 import { userOf } from '../../../../workloads/service/calls.ts';
 import { certainObserversOf, observersOf } from '../../../../workloads/service/questions.ts';
-import { dataName } from '../../../../workloads/service/resets.ts';
+import { dataName } from '../../../../core/data-operation.ts';
 import { responseOf, restMs } from '../../../check/races/calls.ts';
 import { hasSignedToken } from '../../../check/races/compare.ts';
 import type { Run } from '../../run.ts';

@@ -1,0 +1,48 @@
+/** The part of a run's plan that says which scenarios it plays, and how. */
+
+type Weights = Readonly<Partial<Record<string, number>>>;
+
+/** The limits of the scenarios, besides the time in `reactive.untilMs` and the number in `trials.count`. */
+export interface Ending {
+  /** They end later if the essential ones need that, as on a system with a long lease or many roles. */
+  readonly mayOverrun?: boolean;
+  /** Each kind of fault has to show an effect before the end. */
+  readonly triesEachKind?: boolean;
+  /** No scenario begins after a program has crashed, or after the run has used up its restarts. */
+  readonly limitsRestarts?: boolean;
+  /** Under a directed load, none begins after this many calls, or after this time. */
+  readonly callsMax?: number;
+  readonly lastStartMs?: number;
+}
+
+export interface ScenarioPlan {
+  /** A directed load makes only the calls that a scenario asks for. Its course has `trials`, and a steady one's has `reactive`. */
+  readonly load: 'steady' | 'directed';
+  /** Bundled faults can be measured. Primitive ones hit a node that is held without asking it for anything first. */
+  readonly faults: 'bundled' | 'primitive';
+  /** Present if scenarios may stop programs at sites. It has the ids of those that earlier runs have tried. */
+  readonly triedSites?: readonly number[];
+  /** The run begins with those of these that a group of its nodes needs, and with each kind of fault at each role. */
+  readonly essentials: readonly string[];
+  /** These follow in order, without extra steps. */
+  readonly first: readonly string[];
+  readonly firstConditions: readonly string[];
+  /** Those take the hardest fault and no optional step. */
+  readonly firstAreHardest: boolean;
+  /** The remaining scenarios are drawn by these. */
+  readonly weights: Weights;
+  /** Replaces them if the programs can be stopped at functions. */
+  readonly weightsWithFunctions?: Weights;
+  /** Cheap scenarios are repeated, so that the weights are shares of the cost and not of the plays. */
+  readonly weighsCosts: boolean;
+  readonly hasOptionalSteps: boolean;
+  readonly extraSteps: Weights;
+  /** That a situation in a scenario leads to an extra step. */
+  readonly extraStepOdds: number;
+  readonly conditions: readonly string[];
+  /** A majority has to serve throughout. Under a directed load, the replicas are also compared after each scenario. */
+  readonly checksReplicas: boolean;
+  /** How long a long outage lasts, on a system whose timeouts are unknown. */
+  readonly outageMs: number;
+  readonly ending: Ending;
+}

@@ -1,0 +1,2 @@
+/** The operation that returns how the tables of a service differ from their state after a reset. */
+export const dataName = '(data)';

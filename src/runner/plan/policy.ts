@@ -1,0 +1,66 @@
+/** A search as one value. `clew test` has `testPolicy`, and campaigns have theirs in src/search/fuzz/plan. */
+
+import { scenarioMixes, type ScenarioMix } from './scenario-mixes.ts';
+
+/** The heuristics of the search, each with what happens without it. */
+export const layers = {
+  opening: 'the first runs of a campaign are drawn like all others',
+  shares: 'all profiles that have a share get the same one',
+  swarm: 'each run has all kinds of fault, moves, extra steps and conditions that its profile may draw',
+  smallThresholds: 'all values of a variation are equally likely',
+  network: 'runs with primitive faults have a plain network',
+  startFaults: 'no node is cut off or paused while the cluster forms',
+  firstScenarios: 'all scenarios of a run are drawn',
+  weights: 'all scenarios and extra steps that have a weight get the same one',
+  costs: 'a scenario is played once each time that it is drawn',
+  optionalSteps: 'scenarios take none of their optional steps',
+  extraSteps: 'nothing is added to a scenario',
+  conditions: 'links, disks and clocks are normal during a scenario',
+  sites: 'no program is stopped at a site',
+  triedSites: 'runs do not learn which sites others have tried',
+  steering: 'runs do not avoid known failures',
+} as const;
+
+export type Layer = keyof typeof layers;
+
+/** What a run costs and finds differs so much between these that each has its own opening. */
+export type SystemClass = 'protocol' | 'service' | 'nativeCluster' | 'testCommands';
+
+/** A kind of run. */
+export interface ProfilePolicy {
+  /** Its share of the runs after the opening, relative to the other profiles that apply. */
+  readonly share: number;
+  /** Replaces that for a cluster of native programs, most of whose runs are at sites. */
+  readonly nativeClusterShare?: number;
+  /** Absent if its runs have timed faults or trials. */
+  readonly scenarios?: ScenarioMix;
+  /** Replaces them in the opening. */
+  readonly openingScenarios?: ScenarioMix;
+}
+
+export interface SearchPolicy<Profile extends string = string> {
+  readonly profiles: Readonly<Record<Profile, ProfilePolicy>>;
+  /** The profiles of a campaign's first runs. One that does not apply is skipped. */
+  readonly opening: Readonly<Partial<Record<SystemClass, readonly Profile[]>>>;
+  /** Layers, profiles, scenarios, extra steps, conditions, moves and kinds of fault. */
+  readonly off: readonly string[];
+}
+
+export const hasLayer = ({ off }: Pick<SearchPolicy, 'off'>, layer: Layer): boolean => !off.includes(layer);
+
+export function mixOf<Profile extends string>(policy: SearchPolicy<Profile>, name: Profile, isOpening = false) {
+  const { scenarios, openingScenarios } = policy.profiles[name];
+  const mix = (isOpening ? openingScenarios : undefined) ?? scenarios;
+  if (mix === undefined) throw new RangeError(`the profile ${name} has no scenarios`);
+  return mix;
+}
+
+/** The faults of a test decide between its two profiles. */
+export const testPolicy: SearchPolicy<'test' | 'badDisk'> = {
+  profiles: {
+    test: { share: 1, scenarios: scenarioMixes.test },
+    badDisk: { share: 1, scenarios: scenarioMixes.badDiskTest },
+  },
+  opening: {},
+  off: [],
+};

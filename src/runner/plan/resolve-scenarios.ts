@@ -1,0 +1,77 @@
+/** Resolves a policy into the load, scenarios, conditions and ending of one run. */
+
+import { conditions, firstConditions } from '../../../nemesis/scenarios/conditions.ts';
+import { essentials, type Weights } from '../../../nemesis/scenarios/library.ts';
+import { random } from '../../core/random.ts';
+import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
+import { hasLayer, type Layer, type SearchPolicy } from './policy.ts';
+import { extraSteps, type ScenarioMix } from './scenario-mixes.ts';
+
+export interface ScenarioTarget {
+  readonly seed: number;
+  readonly canDirectLoad: boolean;
+  /** It has several groups of nodes. */
+  readonly hasRoles: boolean;
+  /** Its status shows when a failover is over, so it needs no long outage. */
+  readonly showsFailovers?: boolean;
+  /** False if the user has set a time limit, or if the system is never slow. */
+  readonly mayOverrun: boolean;
+}
+
+/** Each choice has its own PRNG stream, so a new row changes no other. */
+export function resolveScenarios(
+  policy: Pick<SearchPolicy, 'off'>,
+  mix: ScenarioMix,
+  { seed, canDirectLoad, hasRoles, showsFailovers = false, mayOverrun }: ScenarioTarget,
+): ScenarioPlan {
+  const has = (layer: Layer): boolean => hasLayer(policy, layer);
+  const draw = (...purpose: readonly string[]) => random(seed, 'scenario plan', ...purpose);
+  const isEnabled = (name: string): boolean => !has('swarm') || draw('enabled', name).next() < mix.enabledOdds;
+  const weighed = (weights: Weights): Weights =>
+    has('weights') ? weights : Object.fromEntries(Object.keys(weights).map((name) => [name, 1]));
+
+  const load = canDirectLoad ? mix.load : 'steady';
+  const crash = hasRoles ? 'crashOfAllRoles' : 'majorityCrash';
+  const first = draw('crash first').next() < mix.crashFirstOdds ? [crash, ...mix.first] : mix.first;
+  const extraStepOdds = draw('extra steps').pick(mix.extraStepOdds);
+  const isDisturbed = extraStepOdds > 0;
+  const plan: ScenarioPlan = {
+    load,
+    faults: mix.faults,
+    ...(mix.usesSites && has('sites') && { triedSites: [] }),
+    essentials: mix.hasEssentials && has('firstScenarios') ? essentials.map(([name]) => name) : [],
+    // Some profiles have no others.
+    first: has('firstScenarios') || Object.keys(mix.weights).length === 0 ? first : [],
+    firstConditions: mix.hasEssentials && has('conditions') ? Object.keys(firstConditions) : [],
+    firstAreHardest: mix.firstAreHardest,
+    weights: weighed(mix.weights),
+    ...(mix.weightsWithFunctions && { weightsWithFunctions: weighed(mix.weightsWithFunctions) }),
+    weighsCosts: mix.weighsCosts && load === 'directed' && has('costs'),
+    hasOptionalSteps: has('optionalSteps'),
+    extraSteps: isDisturbed && has('extraSteps') ? filterNames(weighed(extraSteps), isEnabled) : {},
+    extraStepOdds,
+    conditions: isDisturbed && has('conditions') ? Object.keys(conditions).filter(isEnabled) : [],
+    checksReplicas: mix.checksReplicas,
+    outageMs: showsFailovers ? 0 : draw('outage').pick(mix.outagesMs),
+    ending: { ...mix.ending, mayOverrun: mayOverrun && mix.ending.mayOverrun === true },
+  };
+  return withoutNames(plan, policy.off);
+}
+
+const filterNames = (weights: ScenarioPlan['weights'], isKept: (name: string) => boolean) =>
+  Object.fromEntries(Object.entries(weights).filter(([name]) => isKept(name)));
+
+/** Removes these scenarios, extra steps and conditions. */
+export function withoutNames(plan: ScenarioPlan, names: readonly string[]): ScenarioPlan {
+  const isKept = (name: string): boolean => !names.includes(name);
+  return {
+    ...plan,
+    essentials: plan.essentials.filter(isKept),
+    first: plan.first.filter(isKept),
+    firstConditions: plan.firstConditions.filter(isKept),
+    weights: filterNames(plan.weights, isKept),
+    ...(plan.weightsWithFunctions && { weightsWithFunctions: filterNames(plan.weightsWithFunctions, isKept) }),
+    extraSteps: filterNames(plan.extraSteps, isKept),
+    conditions: plan.conditions.filter(isKept),
+  };
+}

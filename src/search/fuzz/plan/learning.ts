@@ -1,0 +1,37 @@
+/** Selects the strategies by which a campaign learns from its results. */
+
+import { hasLayer } from '../../../runner/plan/policy.ts';
+import { isServerCluster } from '../../../runner/resolve/abilities.ts';
+import type { CampaignAsked } from '../../../store/campaign.ts';
+import { drawSetup, type SwarmOptions } from './draw-setup.ts';
+import { feedback } from './feedback.ts';
+import { profiles } from './profiles.ts';
+import { steering } from './steering.ts';
+import { swarmOptionsOf, type Draw, type LearningStrategy } from './strategy.ts';
+import { triedSites } from './tried-sites.ts';
+import { unplayedScenarios } from './unplayed-scenarios.ts';
+
+type IsAccepted = (failure: string) => boolean;
+
+export async function learningStrategies(
+  asked: CampaignAsked,
+  draw: Draw,
+  isAccepted?: IsAccepted,
+): Promise<readonly LearningStrategy[]> {
+  const options = await swarmOptionsOf(asked);
+  return asked.feedback === undefined ? strategiesFor(options, draw, isAccepted) : [feedback(options, draw)];
+}
+
+/** Only for servers, whose runs are costly. Other systems get through so many runs that chance does the same. */
+export function strategiesFor(
+  options: SwarmOptions,
+  draw: Draw,
+  isAccepted: IsAccepted = () => false,
+): readonly LearningStrategy[] {
+  const setup = drawSetup(options, options.firstSeed ?? 1);
+  const hasSites = profiles.sites.appliesTo(setup);
+  if (!hasSites && !isServerCluster(options.system, options.nodes ?? null)) return [];
+  const sites = hasSites && hasLayer(setup.policy, 'triedSites') ? triedSites(draw) : undefined;
+  const completed = unplayedScenarios(draw, sites);
+  return [hasLayer(setup.policy, 'steering') ? steering(draw, isAccepted, completed) : completed];
+}
