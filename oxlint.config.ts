@@ -106,8 +106,8 @@ export default defineConfig<OxlintConfig>({
   // The rules need all types anyway, so type errors are reported here too.
   options: { typeAware: true, typeCheck: true, reportUnusedDisableDirectives: 'error' },
   ignorePatterns: [
-    'dist/',
-    'store/',
+    '/dist/',
+    '/store/',
     'node_modules/',
     'test/sim/nodejs/typescript/',
     'test/packages/cases/supplied/',

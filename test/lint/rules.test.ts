@@ -22,6 +22,10 @@ async function reported(file: string, text: string, hasTypes = false): Promise<r
   return [...new Set(diagnostics.map(({ code }) => code.replace(/.*\((.*)\)/, '$1')))];
 }
 
+it('only the store at the root is ignored, and no source folder of that name', { tags: ['long'] }, async () => {
+  expect(await reported('src/store/one.ts', 'export const f = (a: number): boolean => a == 1;')).toEqual(['eqeqeq']);
+});
+
 const system = 'systems/order/raft/system.ts';
 
 describe('a protocol', { tags: ['long'] }, () => {
