@@ -108,11 +108,8 @@ it('a node stays mute until the leader is given up, however long the timeouts ha
 
 it('rapid faults overlap, are of several kinds, and all end', async () => {
   const { plan, subject } = await planned({ faults: ['partition', 'kill', 'pause'], timeLimitS: 12 });
-  const { history, played, failures } = await simulate(
-    { ...plan, opening: ['rapidFaults'], avoid: ['slowDisks'] },
-    subject,
-  );
-  const endNs = (played[1]?.atMs ?? 0) * 1e6;
+  const { history, played, failures } = await simulate({ ...plan, opening: ['rapidFaults'] }, subject);
+  const endNs = (played[1]?.atMs ?? Infinity) * 1e6;
   const own = nemesisRecord(history).faults.filter(({ fromNs }) => fromNs < endNs);
   expect(failures).toEqual([]);
   expect(own.length).toBeGreaterThanOrEqual(10);
