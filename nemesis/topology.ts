@@ -28,6 +28,11 @@ export function split(groups: readonly (readonly NodeId[])[]): readonly Edge[] {
   );
 }
 
+/** Cuts `some` off from the other nodes. They still reach each other. */
+export function separate(some: readonly NodeId[], nodes: readonly NodeId[]): readonly Edge[] {
+  return allEdges(nodes).filter(([from, to]) => some.includes(from) !== some.includes(to));
+}
+
 /**
  * Every node is connected to a different majority (jepsen.nemesis/majorities-ring). Each node on the ring keeps the
  * same number of neighbours on both sides, the fewest that form a majority with it. Links therefore stay intact in both

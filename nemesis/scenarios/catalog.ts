@@ -69,6 +69,10 @@ export class Catalog {
   noteTrial(name: string): void {
     this.#trials.set(idOf(name), (this.#trials.get(idOf(name)) ?? 0) + 1);
   }
+  /** In this run. */
+  hasTried(name: string): boolean {
+    return this.#trials.has(idOf(name));
+  }
   /** A trial has waited for the site in vain. A function that runs only once would otherwise stay first forever. */
   noteMiss(name: string): void {
     this.#misses.set(name, (this.#misses.get(name) ?? 0) + 1);
@@ -78,7 +82,7 @@ export class Catalog {
     return [...(this.#seen.get(site.name)?.periods.values() ?? [])].every(({ size }) => size <= limit);
   }
   /** 1 for an untried site, and never 0: a bug may also need a state that earlier trials there have lacked. */
-  novelty({ name }: Site): number {
+  novelty({ name }: Pick<Site, 'name'>): number {
     const id = idOf(name);
     const attempts = (this.#trials.get(id) ?? 0) + (this.#misses.get(name) ?? 0);
     return 1 / (1 + attempts + Number(this.#triedEarlier.has(id))) ** 2;

@@ -24,10 +24,10 @@ import {
   type Target,
 } from './steps.ts';
 
-const anyFollower = (stage: Stage): NodeId => othersThan(stage, leaderOf(stage))[0] ?? '';
+export const anyFollower = (stage: Stage): NodeId => othersThan(stage, leaderOf(stage))[0] ?? '';
 
 /** The follower stays up, and misses many updates. Without the resets, TCP would deliver the whole backlog. */
-async function fallBehind(stage: Stage, follower: NodeId): Promise<Release> {
+export async function fallBehind(stage: Stage, follower: NodeId): Promise<Release> {
   const { faults, load, wait, random } = stage;
   const bringBack = await faults.takeOut('partition', [follower]);
   stage.struck.add(follower);

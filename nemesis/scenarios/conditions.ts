@@ -1,10 +1,11 @@
 /**
- * Mild faults of the whole cluster that last throughout a scenario. On fast links and disks, a crash or a cut almost never
+ * Faults of the whole cluster that last throughout a scenario. On fast links and disks, a crash or a cut almost never
  * meets a message or a write that is under way.
  */
 
 import type { Release } from '../fault.ts';
 import type { Stage } from './stage.ts';
+import { stallSyncs } from './stalled-syncs.ts';
 import { slowDisks } from './steps.ts';
 
 export interface Condition {
@@ -35,6 +36,7 @@ export const conditions = {
     odds: 0.5,
     begin: async (stage) => [await slowDisks(stage, stage.view.nodes, () => stage.random.pick([3, 15, 50]))],
   },
+  stalledSyncs: { needs: 'slowSync', odds: 0.5, begin: (stage) => Promise.resolve([stallSyncs(stage)]) },
   /** The order of timestamps then differs from that of events. */
   skewedClocks: {
     needs: 'clock.jump',

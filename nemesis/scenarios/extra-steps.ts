@@ -116,11 +116,16 @@ export async function clockJump(stage: Stage, node: NodeId): Promise<void> {
   await linger(stage);
 }
 
-export async function command(stage: Stage, node: NodeId): Promise<void> {
-  const { faults, view, random } = stage;
+/** A command for the node, or one that only the leader takes. */
+export function anyCommandAt({ faults, view, random }: Stage, node: NodeId) {
   const [leader = node] = view.leaders();
   const name = random.pick([...new Set([...faults.commands('one'), ...faults.commands('leader')])]);
-  await runCommand(stage, faults.commands('one').includes(name) ? node : leader, name);
+  return { name, at: faults.commands('one').includes(name) ? node : leader };
+}
+
+export async function command(stage: Stage, node: NodeId): Promise<void> {
+  const { at, name } = anyCommandAt(stage, node);
+  await runCommand(stage, at, name);
   await stage.wait.sleep(durationsMs.gap);
 }
 

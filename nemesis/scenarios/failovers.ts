@@ -1,6 +1,7 @@
 /** Scenarios that build situations in which replication tends to fail. They know leaders, majorities and updates, and no protocol. */
 
 import type { Edge } from '../../src/cluster/faults.ts';
+import type { Site } from '../../src/cluster/sites.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import type { Release } from '../fault.ts';
 import { deaf, minorityOf, split } from '../topology.ts';
@@ -186,19 +187,60 @@ export async function muteNode(stage: Stage): Promise<void> {
   await load.untilServed(othersThan(stage, mute));
 }
 
-/** A node crashes as soon as it takes part in the election, when it may have voted and not stored that. */
-export async function crashInElection(stage: Stage): Promise<void> {
-  const { view, load, wait, random } = stage;
-  const leader = leaderOf(stage);
-  const voters = othersThan(stage, leader);
+/**
+ * An election may take milliseconds, which no poll of a status can aim at. But it begins with a message or a sync that
+ * followers don't make under a leader. This watches them for a while, and returns a test for such a call.
+ */
+async function electionCalls({ sites, wait }: SiteStage, followers: readonly NodeId[]) {
+  const usual = new Set<string>();
+  const unlisten = sites.listen({
+    onSite(node, { name }) {
+      if (followers.includes(node)) usual.add(name);
+    },
+  });
+  await wait.sleep(wait.failoverMs() / 2);
+  unlisten();
+  return (node: NodeId, { kind, name }: Site): boolean =>
+    followers.includes(node) && (kind === 'message' || kind === 'sync') && !usual.has(name);
+}
+
+/** Takes the leader out, and stops a voter at one of the first system calls of the election. */
+async function holdInElection(stage: SiteStage, leader: NodeId, voters: readonly NodeId[]) {
+  const { wait, random } = stage;
+  const isOfElection = await electionCalls(stage, voters);
+  let hasBegun = false;
+  let left = random.int(failoverOdds.electionCalls * voters.length);
+  const matches = (node: NodeId, site: Site): boolean => {
+    hasBegun ||= isOfElection(node, site);
+    return hasBegun && voters.includes(node) && left-- === 0;
+  };
+  return holdDuring(stage, { site: null, matches }, 'node', async (isHeld) => {
+    await remove(stage, 'any', [leader]);
+    await wait.until(isHeld, wait.electionMs());
+  });
+}
+
+/** The same without sites: waits for a voter whose status changes. An election may be over before any does. */
+async function pollForElection(stage: Stage, leader: NodeId, voters: readonly NodeId[]) {
+  const { view, wait, random } = stage;
   const before = voters.map((node) => view.statusOf(node));
   const involved = () => voters.find((node, i) => view.statusOf(node) !== before[i]);
   await remove(stage, 'crash', [leader]);
-  // An election may be over before any status shows it.
   await wait.until(() => involved() !== undefined, wait.failoverMs() * (0.5 + random.next()));
-  const restart = await remove(stage, 'crash', [involved() ?? random.pick(voters)]);
+  return { node: involved(), release: noRelease };
+}
+
+/** A node crashes as soon as it takes part in the election, when it may have voted and not stored that. */
+export async function crashInElection(stage: Stage): Promise<void> {
+  const leader = leaderOf(stage);
+  const voters = othersThan(stage, leader);
+  const { node, release } = hasSites(stage)
+    ? await holdInElection(stage, leader, voters)
+    : await pollForElection(stage, leader, voters);
+  const restart = await remove(stage, 'crash', [node ?? stage.random.pick(voters)]);
+  await release();
   await restart();
-  await load.untilServed(voters);
+  await stage.load.untilServed(voters);
 }
 
 /**
@@ -217,11 +259,20 @@ export async function sharedVoter(stage: Stage): Promise<void> {
     Math.ceil(wait.failoverMs() / 5),
   );
   const statuses = () => voters.map((node) => view.statusOf(node)).join();
+  const isOfElection = hasSites(stage) ? await electionCalls(stage, voters) : null;
   const before = statuses();
+  let isStoringVote = false;
+  const unlisten = stage.sites?.listen({
+    onSite: (node, site) => void (isStoringVote ||= site.kind === 'sync' && isOfElection?.(node, site) === true),
+  });
   // Only one node of each side reaches the voters, or several would stand at once and split the vote.
   await cut([...split([first, second]), ...split([voters, [...first.slice(1), ...second.slice(1)]])]);
   const heal = await cut(split([voters, [leader]]));
-  await wait.until(() => statuses() !== before, view.hasLeaders ? wait.electionMs() : wait.failoverMs());
+  await wait.until(
+    () => isStoringVote || statuses() !== before,
+    view.hasLeaders ? wait.electionMs() : wait.failoverMs(),
+  );
+  unlisten?.();
   // A one-way cut keeps the winner's entries from the voters, and lets their votes out once those are synced.
   await cut(voters.flatMap((voter) => first.slice(0, 1).map((node) => [node, voter] as const)));
   await wait.until(() => view.leaders().some((node) => !second.includes(node)), wait.failoverMs());

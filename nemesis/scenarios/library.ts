@@ -5,6 +5,9 @@ import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
 import * as extra from './extra-steps.ts';
 import * as badDisk from './bad-disk.ts';
 import * as catchUp from './catch-up.ts';
+import { connectedMinority } from './connected-minority.ts';
+import { crashBetweenRenames, powerOutage } from './durability.ts';
+import { storm } from './storm.ts';
 import * as failovers from './failovers.ts';
 import * as maintenance from './maintenance.ts';
 import { hasSites, type SiteStage, type Stage } from './stage.ts';
@@ -30,12 +33,12 @@ const capabilities = {
   suspend: (stage) => waysToRemove(stage, 'suspend').length > 0,
   isolate: (stage) => waysToRemove(stage, 'isolate').length > 0,
   pause: allowing('pause'),
+  power: allowing('power'),
   partition: allowing('partition'),
   clock: allowing('clock'),
   connection: allowing('connection'),
   membership: allowing('membership'),
-  transfer: ({ faults }) =>
-    faults.transient.some(({ kind, shapes }) => kind.name === 'membership' && shapes.includes('transfer')),
+  transfer: maintenance.canTransfer,
   clog: allowing('clog'),
   shutdown: allowing('shutdown'),
   slowSync: allowing('slowSync'),
@@ -96,6 +99,9 @@ export const scenarios = {
   crashOfAllRoles: { run: tiers.crashOfAllRoles, needs: ['crash', 'roles'], minNodes: 1 },
   deafLeader: { run: failovers.deafLeader, needs: ['partition', 'clog'], minNodes: 3 },
   muteNode: { run: failovers.muteNode, needs: ['partition'], minNodes: 3 },
+  connectedMinority: { run: connectedMinority, needs: ['partition'], minNodes: 3 },
+  storm: { run: storm, needs: ['remove'], minNodes: 2 },
+  powerOutage: { run: powerOutage, needs: ['power'], minNodes: 1 },
   farBehind: { run: catchUp.farBehind, needs: ['partition'], minNodes: 3 },
   interruptedCatchUp: { run: catchUp.interruptedCatchUp, needs: ['partition'], minNodes: 3 },
   rollingRestart: { run: maintenance.rollingRestart, needs: ['shutdown'], minNodes: 1 },
@@ -109,6 +115,7 @@ export const scenarios = {
   atFunction: atSites(faultAtFunction, 1, 'functions'),
   atCommonCall: atSites((stage) => faultAtCall(stage, 'commonCall'), 0.5),
   atRareCall: atSites((stage) => faultAtCall(stage, 'rareCall'), 0.5),
+  crashBetweenRenames: atSites(crashBetweenRenames, 0.2, 'crash'),
   inCommand: atSites(faultInCommand, 0.85, 'command'),
   rapidFaults: { run: extra.rapidFaults, needs: ['anyFault'], minNodes: 1 },
   restart: { run: extra.restart, needs: ['crash'], minNodes: 1 },
@@ -160,6 +167,7 @@ export const essentials: readonly (readonly [ScenarioName, (stage: Stage, mayOve
   ['crashOfAllRoles', ({ view, groups }) => view === groups[0].view],
   ['tierCut', ({ view }) => view.hasLeaders],
   // A simulated power cut may spare what was not synced.
+  ['powerOutage', ({ groups, faults }) => groups.length === 1 && faults.capabilities.real !== true],
   ['crashOfAllRoles', ({ view, groups, faults }) => view === groups[0].view && faults.capabilities.real !== true],
 ];
 

@@ -105,10 +105,16 @@ function beginChange(stage: Stage, order: readonly NodeId[], kept: number): Prom
   return askForMembers(stage, [order.slice(-size), ...(stage.load.kind === 'steady' ? [order.slice(0, size)] : [])]);
 }
 
+export const canTransfer = ({ faults }: Stage): boolean =>
+  faults.transient.some(({ kind, shapes }) => kind.name === 'membership' && shapes.includes('transfer'));
+
+export const askForTransfer = (stage: Stage, leader: NodeId): Promise<Release> =>
+  stage.faults.start('membership', { shape: 'transfer', steps: [othersThan(stage, leader)] });
+
 /** An administrator moves the leadership, as before maintenance. Servers do that with a command of their definition. */
 export async function leaderHandsOver(stage: Stage): Promise<void> {
   const leader = leaderOf(stage);
-  await stage.faults.start('membership', { shape: 'transfer', steps: [othersThan(stage, leader)] });
+  await askForTransfer(stage, leader);
   await keepCalling(stage, stage.wait.electionMs(), () => !stage.view.leaders().includes(leader));
   await stage.load.untilServed(stage.view.nodes);
 }

@@ -33,6 +33,8 @@ export const failoverOdds = {
   leaderFunction: 0.85,
   /** That thread goes on only when its node has learnt of the successor. */
   learnsFirst: 0.75,
+  /** A crash in an election comes at one of its first system calls: this many for each voter. */
+  electionCalls: 8,
   /** The node that can no longer send is the leader. */
   muteLeader: 0.3,
   /** The requests around late messages are reads, which may bypass the log and its checks. */
@@ -71,6 +73,66 @@ export const rapidFaultOdds = {
   /** From one fault to the next, as multiples of a failover's duration. */
   gaps: [0.2, 0.5, 1, 1.5],
 } as const;
+
+/** Times are multiples of a failover's duration, and rates are for that duration. */
+export const stormOdds = {
+  lengths: [3, 6, 9],
+  prelude: 0.5,
+  /** A long storm would repair what the prelude has left. */
+  lengthsAfterPrelude: [0.5, 1.5, 4],
+  missedUpdates: [12, 25, 50],
+  /** A time for periodic work, such as snapshots. */
+  afterMissedUpdates: [0, 2],
+  /** A storm has a kind of action. */
+  enabled: 0.6,
+  faultRates: [1, 2, 4],
+  faultLengths: { least: 0.05, most: 4 },
+  concurrentMax: 5,
+  atLeader: 0.4,
+  /** Of slow syncs and messages. */
+  delays: [0.025, 0.1, 0.35],
+  commandTimes: [1, 1, 2, 3],
+  commandGaps: [0.001, 0.015, 0.15],
+  bursts: [4, 12],
+  callRates: [7, 16, 40],
+  update: 0.8,
+  callAtAnyNode: 0.15,
+  /** A thread stalls at an untried rare call. For a common call, that is multiplied by the next. */
+  takeRareCall: 0.7,
+  commonCall: 0.3,
+  faultInStall: 0.6,
+} as const;
+
+export const minorityOdds = {
+  onlyFollowers: 0.6,
+  /** Such followers stall, or else only their responses do, or else they are cut off. */
+  stalls: 0.25,
+  oneWay: 0.33,
+  /** Each round has some updates, and perhaps a command. */
+  rounds: 2,
+  missedUpdates: { least: 1, most: 64 },
+  burst: 8,
+  command: 0.4,
+  dropsBacklog: 0.6,
+  /** A returning node stalls at one of its first `fileOperations`, for a multiple of a failover's duration. */
+  stallsInReturn: 0.35,
+  fileOperations: 4,
+  stallLengths: { least: 0.3, most: 10 },
+} as const;
+
+/** Times are multiples of a failover's duration. */
+export const stalledSyncOdds = {
+  lengths: [0.15, 0.5, 2, 4],
+  /** A sync stalls. Those of votes and snapshots are rare. */
+  commonSync: 0.04,
+  rareSync: 0.15,
+  /** Without sites: the mean time between two stalls in the cluster, and that one begins early if its node's role or term changes. */
+  gap: 2,
+  atChange: 0.3,
+} as const;
+
+/** A crash between renames is aimed at a follower that catches up. That needs many updates. */
+export const renameOdds = { inCatchUp: 0.1 } as const;
 
 /** How often an administrator repeats a command. */
 export const commandRetries = [0, 1, 1, 2] as const;

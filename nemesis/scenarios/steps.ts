@@ -5,7 +5,7 @@ import type { OpenSiteHold, Site } from '../../src/cluster/sites.ts';
 import { pickWeighted } from '../../src/core/random.ts';
 import type { NodeId } from '../../systems/protocol.ts';
 import type { Release } from '../fault.ts';
-import { edgesOf, minorityOf } from '../topology.ts';
+import { edgesOf, minorityOf, separate } from '../topology.ts';
 import { byLoad, durationsMs, odds, type Removal } from './odds.ts';
 import { hasSites, type RemovalKind, type SiteStage, type Stage } from './stage.ts';
 
@@ -14,6 +14,10 @@ export const noRelease: Release = () => Promise.resolve();
 /** Whether to take an optional step. */
 export const chance = ({ random, hasOptionalSteps }: Stage, probability: number): boolean =>
   hasOptionalSteps && random.next() < probability;
+
+/** Each order of magnitude in the range is equally likely. */
+export const logUniform = ({ random }: Stage, { least, most }: { least: number; most: number }): number =>
+  least * (most / least) ** random.next();
 
 /** A leader that can serve, or else any node that can. */
 export function leaderOf({ view, random }: Stage): NodeId {
@@ -38,6 +42,13 @@ export const waysToRemove = ({ load, faults }: Stage, how: Removal) =>
 /** Queues the messages on these edges. Unlike after a partition, TCP delivers them as soon as the fault ends. */
 export const clog = ({ faults }: Stage, clogged: readonly Edge[]): Promise<Release> =>
   faults.inject({ kind: 'packet', clogged });
+
+const queuesMessages = (stage: Stage): boolean =>
+  stage.faults.allows('clog') && chance(stage, byLoad[stage.load.kind].clog);
+
+/** Drops or queues the messages on these edges. */
+export const cutLinks = (stage: Stage, edges: readonly Edge[]): Promise<Release> =>
+  queuesMessages(stage) ? clog(stage, edges) : stage.faults.inject({ kind: 'partition', edges });
 
 /** Makes each sync on these nodes take `syncMs()` longer. */
 export const slowDisks = ({ faults }: Stage, nodes: readonly NodeId[], syncMs: () => number): Promise<Release> =>
@@ -73,9 +84,12 @@ export async function resetConnections(stage: Stage, node: NodeId): Promise<void
 export const keepCalling = ({ load }: Stage, ms: number, isDone?: () => boolean): Promise<unknown> =>
   load.run('any', ms, { sparse: 8, ...(isDone && { isDone }) });
 
-/** Takes the nodes out. One that crashes may restart with its new version, and has to recover what the old one has left. */
+/**
+ * Takes the nodes out. Behind a partition they still reach each other. One that crashes may restart with its new version,
+ * and has to recover what the old one has left.
+ */
 export async function remove(stage: Stage, how: Removal, nodes: readonly NodeId[]): Promise<Release> {
-  const { faults, load, random } = stage;
+  const { faults, random } = stage;
   const ways = waysToRemove(stage, how);
   const kind = (stage.isHardest && how !== 'any' ? ways[0] : pickWeighted(ways, random))?.kind;
   if (kind === undefined) return noRelease;
@@ -84,12 +98,9 @@ export async function remove(stage: Stage, how: Removal, nodes: readonly NodeId[
     stage.struck.add(node);
     if (['kill', 'power'].includes(kind) && chance(stage, odds.upgrade)) await upgrade(stage, node);
   }
-  if (kind !== 'partition' || !faults.allows('clog') || !chance(stage, byLoad[load.kind].clog))
-    return faults.takeOut(kind, nodes);
-  return clog(
-    stage,
-    nodes.flatMap((node) => edgesOf(node, faults.machines)),
-  );
+  return kind === 'partition' && queuesMessages(stage)
+    ? clog(stage, separate(nodes, faults.machines))
+    : faults.takeOut(kind, nodes);
 }
 
 /** Does not wait for the action's end. */

@@ -113,6 +113,24 @@ export class Waits {
     return successor() ?? null;
   }
 
+  /**
+   * Learns from a failover for which a directed load waits. That load tries one node after the other, so a status may show
+   * the successor earlier. Resolves to `served`.
+   */
+  async measureFailover(victims: readonly NodeId[], served: Promise<boolean>): Promise<boolean> {
+    const { view, nowMs } = this.#options;
+    const sinceMs = nowMs();
+    const successor = view.watchSuccessor(victims);
+    let hasEnded = false;
+    const [isServed, tookMs] = await Promise.all([
+      served.finally(() => (hasEnded = true)),
+      this.until(() => hasEnded || successor() !== undefined, Infinity).then(() => nowMs() - sinceMs),
+    ]);
+    // Without an outage, no timeout has fired.
+    if (isServed && tookMs > shortestFailoverMs / 2) this.#failoversMs.push(tookMs);
+    return isServed;
+  }
+
   async #outage(): Promise<null> {
     const { nowMs } = this.#options;
     const sinceMs = nowMs();

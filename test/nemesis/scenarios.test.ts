@@ -43,7 +43,7 @@ const groups = [
   'deposedLeader majorityCrash divergingLogs bareMajority lateMessages slowSync slowNode clockJump command',
   'laggardLeads crashInElection interruptedCommand deafLeader farBehind partialCut oneWayCut crashInRecovery',
   'delayMessages breakConnection suspend flappingLinks restart cleanRestart crashAfterCommand rollingRestart',
-  'interruptedCatchUp muteNode sharedVoter',
+  'interruptedCatchUp muteNode sharedVoter connectedMinority storm',
 ].map((names) => names.split(' '));
 
 it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(
@@ -109,10 +109,10 @@ it('a run whose start has a fault says so in the log of the node, and lists it i
   expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({ version: 5, startFault });
 });
 
-it('the first ten seeds of a cluster have five nodes, a fault in the start, the rare steps and each fault', async () => {
+it('the opening of a cluster has five nodes, a fault in the start, the rare steps and each fault', async () => {
   const { system } = await loadAnySystem('etcd');
   const options = { system, systemArgument: 'etcd', mutant: null, hasSites: true, isNativeGo: true };
-  const plans = Array.from({ length: 10 }, (_, i) => planOfSeed(options, i + 1));
+  const plans = Array.from({ length: 16 }, (_, i) => planOfSeed(options, i + 1));
   const scheduled = plans.flatMap(({ course }) => (course.kind === 'drawn' && !course.reactive ? course.schedule : []));
   expect(plans.some((plan) => plan.nodes.length === 5 && scenariosOf(plan)?.checksReplicas === true)).toBe(true);
   expect(plans.some(({ startFault }) => startFault !== undefined)).toBe(true);

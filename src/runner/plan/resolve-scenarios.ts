@@ -35,6 +35,8 @@ export function resolveScenarios(
   const first = draw('crash first').next() < mix.crashFirstOdds ? [crash, ...mix.first] : mix.first;
   const extraStepOdds = draw('extra steps').pick(mix.extraStepOdds);
   const isDisturbed = extraStepOdds > 0;
+  const hasCondition = (name: string): boolean =>
+    mix.conditions?.includes(name) === true || (isDisturbed && isEnabled(name));
   const plan: ScenarioPlan = {
     load,
     faults: mix.faults,
@@ -50,7 +52,7 @@ export function resolveScenarios(
     hasOptionalSteps: has('optionalSteps'),
     extraSteps: isDisturbed && has('extraSteps') ? filterNames(weighed(extraSteps), isEnabled) : {},
     extraStepOdds,
-    conditions: isDisturbed && has('conditions') ? Object.keys(conditions).filter(isEnabled) : [],
+    conditions: has('conditions') ? Object.keys(conditions).filter(hasCondition) : [],
     checksReplicas: mix.checksReplicas,
     outageMs: showsFailovers ? 0 : draw('outage').pick(mix.outagesMs),
     ending: { ...mix.ending, mayOverrun: mayOverrun && mix.ending.mayOverrun === true },

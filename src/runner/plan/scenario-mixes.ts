@@ -17,7 +17,9 @@ export interface ScenarioMix extends Pick<
   readonly first: readonly ScenarioName[];
   readonly weights: Weights;
   readonly weightsWithFunctions?: Weights;
-  /** A run that draws 0 has no conditions either. */
+  /** Each run has these, besides those that it draws. */
+  readonly conditions?: readonly string[];
+  /** A run that draws 0 draws no conditions either. */
   readonly extraStepOdds: readonly number[];
   /** That a run has a kind of extra step or condition. Bugs hide behind each other, and a step may prevent what another needs. */
   readonly enabledOdds: number;
@@ -43,6 +45,8 @@ const firstScenarios: readonly ScenarioName[] = [
   'lateMessages',
   // A crash may spare what was not synced, so one try is often in vain.
   'sharedVoter',
+  'storm',
+  'connectedMinority',
 ];
 
 /** One early run of a campaign plays what its other early runs may never draw. Restarts come last, since a run has only a few. */
@@ -75,7 +79,8 @@ const basic: readonly ScenarioName[] = [
 /** These mostly restart nodes, which is what costs most in a run with sites. */
 const rare = {
   bareMajority: 0.3,
-  crashInElection: 0.3,
+  crashInElection: 1,
+  powerOutage: 0.3,
   crashInRecovery: 0.3,
   sharedVoter: 0.3,
   rollingRestart: 0.4,
@@ -117,6 +122,8 @@ const weights = {
     restart: 3,
     anyFault: 3,
     rapidFaults: 12,
+    storm: 6,
+    powerOutage: 1,
   },
   failoversAtFunctions: {
     ...rare,
@@ -147,6 +154,7 @@ const weights = {
     crashInMaintenance: 4,
     crashAfterCommand: 0.7,
     cleanRestart: 0.2,
+    powerOutage: 0.2,
   },
 } satisfies Record<string, Weights>;
 
@@ -229,6 +237,14 @@ const failoversAtSites: ScenarioMix = {
 };
 const onlyBasic = (all: Weights): Weights => Object.fromEntries(basic.map((name) => [name, all[name]]));
 
+/** The scenarios of a directed mix, for a system that has neither sites nor a directed load. */
+export const undirected = ({ first, weights: own, conditions = [] }: ScenarioMix): ScenarioMix => ({
+  ...steady,
+  first,
+  weights: own,
+  conditions,
+});
+
 export const scenarioMixes = {
   /** A test is a single run, so it can't leave an extra step to another, and has time for no longer outage. */
   test: { ...firstFailovers, extraStepOdds: [0.5], enabledOdds: 1, outagesMs: [12_000], ending: endingOfTests },
@@ -245,6 +261,13 @@ export const scenarioMixes = {
   /** A timeout fires in every outage that is longer. */
   longestOutages: { ...longOutages, firstAreHardest: true, outagesMs: [Math.max(...longOutages.outagesMs)] },
   sites: { ...directed, weights: weights.sites },
+  /** One outage may come just after a sync, so the opening has several. */
+  firstSites: { ...directed, first: ['powerOutage'], weights: weights.sites },
+  renames: { ...directed, weights: { crashBetweenRenames: 1 } },
+  /** The failover at the beginning measures the timeouts, which the durations follow. */
+  storms: { ...directedFailovers, first: ['divergingLogs'], weights: { storm: 1 } },
+  connectedMinorities: { ...directedFailovers, weights: { connectedMinority: 1 } },
+  stalledSyncs: { ...failoversAtSites, extraStepOdds: [0], conditions: ['stalledSyncs'] },
   failoversAtSites,
   plainFailovers: {
     ...failoversAtSites,

@@ -4,6 +4,7 @@ import type { Operation } from '../../../src/history/operation.ts';
 import { majorityProgress } from '../../../src/runner/check/replication/majority-progress.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import { definedFaults } from '../../../nemesis/faults/defined.ts';
+import { disk } from '../../../nemesis/faults/disk.ts';
 import { membership } from '../../../nemesis/faults/membership.ts';
 
 const system = {
@@ -98,6 +99,7 @@ function verdictOf({
   );
   const start = () => ['true'];
   const faults = [
+    disk,
     membership({}),
     ...definedFaults({ faultCommands: { compact: { start }, evict: { start, changesQuorum: true } } }),
   ];
@@ -132,6 +134,8 @@ it.each<[string, boolean | 'unknown', Minute]>([
   ['an outage after a change of members', 'unknown', { earlier: ['membership'] }],
   ['an outage after all members have returned', false, { earlier: ['membership'], areAllMembers: true }],
   ['an outage on queued links', false, { fault: ['packet', { clogged: [] }] }],
+  ['an outage while a sync stalls', 'unknown', { fault: ['disk', { trouble: { kind: 'stall' } }] }],
+  ['an outage after that', false, { earlier: ['disk', { trouble: { kind: 'stall' } }] }],
   ['an outage on lossy links', 'unknown', { fault: ['packet', { rules: [] }] }],
   ['an outage while a deaf node can still send', 'unknown', { isCut: ([a, b]) => a !== b && b === 'n1' }],
   ['an outage with all nodes up, of which one got no update', 'unknown', { isCut: () => false }],

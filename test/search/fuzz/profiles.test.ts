@@ -14,7 +14,17 @@ it('a campaign on a cluster begins with reactive faults, and one on a single nod
 });
 
 it.each([1, 2, 3, 4, 5, 12])('each of %i shards gets every profile by its share', (shards) => {
-  const applying = ['failovers', 'mixed', 'unusualClients', 'long', 'singleFault'] as const;
+  const applying = [
+    'failovers',
+    'storms',
+    'fiveNodeStorms',
+    'connectedMinorities',
+    'stalledSyncs',
+    'mixed',
+    'unusualClients',
+    'long',
+    'singleFault',
+  ] as const;
   const total = applying.reduce((sum, name) => sum + campaignPolicy.profiles[name].share, 0);
   for (let shard = 0; shard < shards; shard++) {
     const own = names.filter((_, i) => i % shards === shard);

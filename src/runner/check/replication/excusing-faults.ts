@@ -22,6 +22,9 @@ const steadyShapes: readonly Json[] = [
 const onlyRemoves = (kind: string, shape: Json, done: Fields): boolean =>
   (isRemoval(kind) || 'clogged' in done) && steadyShapes.includes(shape) && !('perEventMs' in done);
 
+/** A disk that was only slow has stopped no node. */
+const onlyDelays = ({ kind, mayExit }: Fields): boolean => kind === 'slow' || (kind === 'stall' && mayExit !== true);
+
 /** `areAllMembers` is false if the cluster can't tell. With `hasBadDisk`, a disk fault only takes its node out of the majority. */
 export function excusingFaults(kinds: readonly FaultKind[], areAllMembers: () => boolean, hasBadDisk = false) {
   const harmed = new Set<Json>();
@@ -42,9 +45,8 @@ export function excusingFaults(kinds: readonly FaultKind[], areAllMembers: () =>
         return;
       }
       if (!onlyRemoves(kind, shape, fieldsOf(done))) active.add(id);
-      // A disk that was only slow has stopped no node.
       const parts = listOf(fieldsOf(done)['parts'] ?? [done ?? null]);
-      if (parts.every((part) => fieldsOf(fieldsOf(part)['trouble'])['kind'] === 'slow')) return;
+      if (parts.every((part) => onlyDelays(fieldsOf(fieldsOf(part)['trouble'])))) return;
       if (kinds.some(({ name, changesQuorum }) => changesQuorum === true && baseName(name) === kind)) lasting.add(kind);
     },
     isHarmed: (node: string): boolean => harmed.has(node),

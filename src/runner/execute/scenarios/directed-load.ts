@@ -8,7 +8,7 @@ import { isOk } from '../trials/source.ts';
 import type { TrialParts } from '../trials/trial.ts';
 import type { WorkloadSource } from '../trials/workload-source.ts';
 import { durationsMs } from '../../../../nemesis/scenarios/odds.ts';
-import { overrunMs } from '../../../../nemesis/scenarios/waits.ts';
+import { overrunMs, type Waits } from '../../../../nemesis/scenarios/waits.ts';
 import type { Load, Mix, PreparedMaintenance } from '../../../../nemesis/scenarios/stage.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { Maintenance } from '../../../workloads/workload.ts';
@@ -68,6 +68,12 @@ async function prepare(
     },
   };
 }
+
+/** The load for one group of nodes, whose waits learn from its failovers. */
+export const measuringFailovers = (load: Load, wait: Waits): Load => ({
+  ...load,
+  untilReplaced: (victims) => wait.measureFailover(victims, load.untilReplaced(victims)),
+});
 
 export function directedLoad(parts: TrialParts, source: WorkloadSource) {
   const { run, clients, prng } = parts;

@@ -3,12 +3,13 @@
 import type { FaultPlan, Release } from '../../../../nemesis/fault.ts';
 import { needSurvives } from '../../../../nemesis/index.ts';
 import type { Injector, RemovalKind } from '../../../../nemesis/scenarios/stage.ts';
-import { edgesOf } from '../../../../nemesis/topology.ts';
+import { separate } from '../../../../nemesis/topology.ts';
 import { faultActionsOf } from '../../../../systems/fault-commands.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { definitionAt } from '../../../../systems/roles.ts';
+import type { Clock } from '../../../cluster/clock.ts';
 import { fieldsOf, type Fields } from '../../../core/json.ts';
-import { serial } from '../../../core/serial.ts';
+import { serial, type Serial } from '../../../core/serial.ts';
 import { INTERRUPTED, type Operation } from '../../../history/operation.ts';
 import { isTimed, machinesOf, plannedFaults } from '../../../store/plan.ts';
 import type { Run } from '../run.ts';
@@ -107,7 +108,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
       const kind = how === 'shutdown' ? 'kill' : how;
       const grace = how === 'shutdown' && { graceMs: shutdownGraceMs };
       if (!isPrimitive) return start(kind, { ...planFor(kind, nodes), ...grace });
-      if (kind === 'partition') return injectAll({ kind, edges: nodes.flatMap((node) => edgesOf(node, machines)) });
+      if (kind === 'partition') return injectAll({ kind, edges: separate(nodes, machines) });
       return injectAll(...nodes.map((node) => ({ kind, node, ...grace }) as AnyTrouble));
     },
   };
@@ -116,15 +117,26 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
 /** Under other faults, a measurement of these waits for seconds and proves little. Once one has had an effect, they are only sampled there. */
 const slowToMeasure = ['partition', 'packet', 'pause', 'clock', 'membership'];
 
+/**
+ * Steps overlap, but the nemesis is one process of the history. A step that had to wait begins a microsecond after the one
+ * before. At the same instant, a replay would put it before the end of a restart, or of a kill that waits for a message.
+ */
+function stepQueue(clock: Clock): Serial {
+  const enqueue = serial();
+  return (step) => {
+    const queuedMs = clock.now();
+    return enqueue(() => (clock.now() > queuedMs ? clock.sleep(0.001).then(step) : step()));
+  };
+}
+
 export type NemesisOperations = ReturnType<typeof nemesisOperations>;
 
 /** Starts and stops faults as operations of the nemesis. Once the run is ending, it does and records nothing. */
-export function nemesisOperations({ faults: { nemesis }, notes: { log }, time, ending: { signal } }: Run) {
+export function nemesisOperations({ cluster, faults: { nemesis }, notes: { log }, time, ending: { signal } }: Run) {
   const nowNs = (): number => Math.round(time.nowMs() * 1e6);
   /** The kinds that have had an effect. */
   const effective = new Set<string>();
-  /** Steps overlap, but the nemesis is one process of the history. */
-  const enqueue = serial();
+  const enqueue = stepQueue(cluster.clock);
   let isComposing = false;
   let pending: Operation | null = null;
   const complete = (completion: Parameters<typeof log.complete>[1]): void => {

@@ -20,7 +20,7 @@ import {
 import type { Run } from '../run.ts';
 import { trialFaults, type TrialFaults } from '../trials/faults.ts';
 import { inspect, settle, type Directed } from './after-scenario.ts';
-import { directedLoad } from './directed-load.ts';
+import { directedLoad, measuringFailovers } from './directed-load.ts';
 import { injectorOf, nemesisOperations } from './injector.ts';
 import { harmedDisk, hasGivenUp } from './harmed-disk.ts';
 import { missingKinds } from '../../check/role-faults.ts';
@@ -69,7 +69,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
   const cost = (): number => load.started() + (second * run.time.nowMs()) / 1000 + restart * parts.faults.restarts();
   let health = 'healthy';
   await play(run, scenarios, {
-    loadOf: () => load,
+    loadOf: (wait) => measuringFailovers(load, wait),
     ...(scenarios.weighsCosts && { cost }),
     schedule: [],
     primitives: parts.faults,

@@ -13,6 +13,7 @@ import { drawEveryFault, drawFailovers, drawLongOutages, drawSiteSearch } from '
 import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
 import { mixOf } from '../../../runner/plan/policy.ts';
+import { undirected } from '../../../runner/plan/scenario-mixes.ts';
 import type { ProfileName } from './campaign-policy.ts';
 import { badDiskClasses, drawBadDisk } from './draw-bad-disk.ts';
 
@@ -42,9 +43,13 @@ function allowsTrials(setup: Setup): boolean {
 const allowsFailovers = (setup: Setup): boolean => allowsLongRuns(setup) && setup.can.failOver && setup.can.removeNodes;
 const allowsSiteSearch = (setup: Setup): boolean => setup.options.trials !== 'none' && setup.can.removeNodes;
 
+const hasMinority = (setup: Setup): boolean => groupsOf(setup).some(({ nodes }) => nodes.length >= 3);
+const allowsFiveNodes = ({ options, system }: Setup): boolean =>
+  typeof options.nodes !== 'number' && (system.sizes ?? swarm.sizes).some((size) => size >= 5);
+
 function allowsDirectedFailovers(setup: Setup): boolean {
   const { failOver, checkByKey, stopAtSites, directLoad, readStatus } = setup.can;
-  const isCluster = failOver && checkByKey && groupsOf(setup).some(({ nodes }) => nodes.length >= 3);
+  const isCluster = failOver && checkByKey && hasMinority(setup);
   return isCluster && allowsSiteSearch(setup) && (stopAtSites || (directLoad && readStatus));
 }
 
@@ -52,6 +57,20 @@ const directedFailovers =
   (name: ProfileName, nodes: number): Profile['draw'] =>
   (setup, isOpening) =>
     drawSiteSearch(withFewestNodes(setup, nodes), mixOf(setup.policy, name, isOpening), { drawsNetwork: true });
+
+/** Protocols, and other systems without directed failovers, play the same scenarios under a steady load. */
+const failoversOfAnySystem = (name: ProfileName, nodes: number, isPossible: Profile['appliesTo']): Profile => ({
+  appliesTo: (setup) => (allowsDirectedFailovers(setup) || allowsFailovers(setup)) && isPossible(setup),
+  draw: (setup, isOpening) =>
+    allowsDirectedFailovers(setup)
+      ? directedFailovers(name, nodes)(setup, isOpening)
+      : drawFailovers(withFewestNodes(setup, nodes), undirected(mixOf(setup.policy, name, isOpening)), 1),
+});
+
+const faultsAtSites =
+  (name: ProfileName): Profile['draw'] =>
+  (setup, isOpening) =>
+    drawSiteSearch(setup.can.failOver ? withFewestNodes(setup, 3) : setup, mixOf(setup.policy, name, isOpening));
 
 export const profiles = {
   /** Timed faults are mostly over before a real system's timeouts. These wait for it. */
@@ -77,8 +96,7 @@ export const profiles = {
   /** Faults at single lines of native programs. */
   sites: {
     appliesTo: (setup) => allowsSiteSearch(setup) && setup.can.stopAtSites,
-    draw: (setup) =>
-      drawSiteSearch(setup.can.failOver ? withFewestNodes(setup, 3) : setup, mixOf(setup.policy, 'sites')),
+    draw: faultsAtSites('sites'),
   },
   /** The same while the leader changes. A cluster without sites still gains from a directed load, if its leader is known. */
   failoversAtSites: {
@@ -92,11 +110,22 @@ export const profiles = {
   },
   /** Some errors in quorums and in changes of the members can't show on three nodes. */
   fiveNodes: {
-    appliesTo: (setup) =>
-      allowsDirectedFailovers(setup) &&
-      typeof setup.options.nodes !== 'number' &&
-      (setup.system.sizes ?? swarm.sizes).some((size) => size >= 5),
+    appliesTo: (setup) => allowsDirectedFailovers(setup) && allowsFiveNodes(setup),
     draw: directedFailovers('fiveNodes', 5),
+  },
+  storms: failoversOfAnySystem('storms', 3, () => true),
+  fiveNodeStorms: failoversOfAnySystem('fiveNodeStorms', 5, allowsFiveNodes),
+  /** Of three nodes, a minority has only one. */
+  connectedMinorities: failoversOfAnySystem(
+    'connectedMinorities',
+    5,
+    (setup) => hasMinority(setup) && hasFault(setup, 'partition'),
+  ),
+  stalledSyncs: failoversOfAnySystem('stalledSyncs', 3, (setup) => hasFault(setup, 'disk', 'pause')),
+  /** A profile of its own, because each pair of renames needs one of the run's few restarts. */
+  renames: {
+    appliesTo: (setup) => allowsSiteSearch(setup) && setup.can.stopAtSites && hasFault(setup, 'kill', 'power'),
+    draw: faultsAtSites('renames'),
   },
   /** This and the next are only for the opening, so that a short campaign has tried all that the definition allows. */
   everyStep: {

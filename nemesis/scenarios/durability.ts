@@ -1,0 +1,72 @@
+/** Scenarios that test what a crash leaves on the disks. */
+
+import type { NodeId } from '../../systems/protocol.ts';
+import { anyFollower, fallBehind } from './catch-up.ts';
+import { durationsMs, renameOdds, updateCounts } from './odds.ts';
+import type { SiteStage, Stage } from './stage.ts';
+import { chance, driveCatchUp, holdDuring, leaderOf, runCommand, type Drive, type Target } from './steps.ts';
+
+/**
+ * All nodes lose power right after an update. Other crashes seldom show a missing sync: a killed server keeps its page
+ * cache, and one node that has the update restores it. The number of updates varies, since syncs may come in batches.
+ */
+export async function powerOutage(stage: Stage): Promise<void> {
+  const { groups, faults, load, random } = stage;
+  const nodes = [...new Set(groups.flatMap(({ view }) => view.nodes))];
+  await load.write([leaderOf(stage), ...stage.view.nodes], 1 + random.int(updateCounts.whileDown));
+  const restart = await faults.takeOut('power', nodes);
+  for (const node of nodes) stage.struck.add(node);
+  load.nextKey();
+  await load.readAfter?.(restart);
+}
+
+const nameChanges: ReadonlySet<string> = new Set(['rename', 'unlink', 'rmdir', 'link']);
+
+/** The second of two consecutive changes of names on a node. A run takes each such pair once. */
+function untriedPair({ view, sites: { catalog }, random }: SiteStage): Target {
+  const latest = new Map<NodeId, string>();
+  return {
+    site: null,
+    matches(node, { onDisk, file = '' }) {
+      if (onDisk === undefined || !nameChanges.has(onDisk.call) || !view.nodes.includes(node)) return false;
+      const [first, second] = [latest.get(node), `${onDisk.call} ${file}`];
+      latest.set(node, second);
+      if (first === undefined) return false;
+      const name = `${first}, ${second}`;
+      if (catalog.hasTried(name) || random.next() >= catalog.novelty({ name })) return false;
+      catalog.noteTrial(name);
+      return true;
+    },
+  };
+}
+
+/** Updates and commands lead to snapshots and purges. A follower that catches up installs a snapshot. */
+async function prepareDrive(stage: SiteStage): Promise<Drive> {
+  const { view, faults, load, random } = stage;
+  if (view.nodes.length >= 3 && faults.allows('partition') && chance(stage, renameOdds.inCatchUp)) {
+    const follower = anyFollower(stage);
+    return driveCatchUp(stage, follower, await fallBehind(stage, follower));
+  }
+  const commands = faults.commands('one');
+  return async (isDone) => {
+    await load.run('update', durationsMs.wait.rareCall / 2, { isDone });
+    if (commands.length > 0 && !isDone()) await runCommand(stage, random.pick(view.nodes), random.pick(commands));
+    await load.run('update', durationsMs.wait.rareCall / 2, { isDone });
+  };
+}
+
+/**
+ * A node crashes between two renames or unlinks, such as those of one purge. Each is atomic, but their sequence is not.
+ * Resolves to whether it has found an untried pair.
+ */
+export async function crashBetweenRenames(stage: SiteStage): Promise<boolean> {
+  const { faults } = stage;
+  const { node, release } = await holdDuring(stage, untriedPair(stage), 'node', await prepareDrive(stage));
+  if (node !== null) {
+    // A power cut might undo the first of the two.
+    await faults.takeOut(faults.allows('kill') ? 'kill' : 'power', [node]);
+    stage.struck.add(node);
+  }
+  await release();
+  return node !== null;
+}

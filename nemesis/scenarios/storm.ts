@@ -1,0 +1,225 @@
+/**
+ * A storm: short random faults, commands and changes of the members overlap for a few failovers' time, and nothing waits
+ * for the cluster. It reaches states in which one recovery or change interrupts another.
+ */
+
+import { pickWeighted } from '../../src/core/random.ts';
+import type { NodeId } from '../../systems/protocol.ts';
+import { allDone } from '../background.ts';
+import type { Release } from '../fault.ts';
+import { deaf, edgesOf, mute, separate, split } from '../topology.ts';
+import { anyCommandAt } from './extra-steps.ts';
+import { askForTransfer, canTransfer } from './maintenance.ts';
+import { stormOdds } from './odds.ts';
+import { hasSites, type SiteStage, type Stage } from './stage.ts';
+import {
+  anyCall,
+  cutLinks,
+  holdDuring,
+  leaderOf,
+  logUniform,
+  minorityAmong,
+  noRelease,
+  othersThan,
+  remove,
+  resetConnections,
+  runCommand,
+  slowDisks,
+  waysToRemove,
+} from './steps.ts';
+
+interface Action {
+  readonly weight: number;
+  readonly isPossible: (stage: Stage) => boolean;
+  /** Resolves to the end of its fault, or to null if nothing lasts. */
+  readonly start: (stage: Stage, node: NodeId) => Promise<Release | null>;
+}
+
+const ofFault = (kind: string, weight: number, start: Action['start']): Action => ({
+  weight,
+  isPossible: ({ faults }) => faults.allows(kind),
+  start,
+});
+
+const drawMs = ({ random, wait }: Stage, failovers: readonly number[]): number =>
+  Math.ceil(random.pick(failovers) * wait.failoverMs());
+
+const actions = {
+  isolate: ofFault('partition', 3, (stage, node) => cutLinks(stage, edgesOf(node, stage.faults.machines))),
+  cutOneWay: ofFault('partition', 2, (stage, node) =>
+    cutLinks(stage, stage.random.pick([deaf, mute])(node, stage.view.nodes)),
+  ),
+  cutOneLink: ofFault('partition', 2, (stage, node) =>
+    cutLinks(stage, split([[node], othersThan(stage, node).slice(0, 1)])),
+  ),
+  cutMinority: {
+    weight: 2,
+    isPossible: ({ faults, view }) => faults.allows('partition') && view.nodes.length >= 5,
+    start: (stage, node) =>
+      cutLinks(stage, separate(minorityAmong(stage, [node, ...othersThan(stage, node)]), stage.view.nodes)),
+  },
+  crash: {
+    weight: 2,
+    isPossible: (stage) => waysToRemove(stage, 'crash').length > 0,
+    start: (stage, node) => remove(stage, 'crash', [node]),
+  },
+  pause: ofFault('pause', 1, ({ faults }, node) => faults.takeOut('pause', [node])),
+  slowDisk: ofFault('slowSync', 2, (stage, node) => slowDisks(stage, [node], () => drawMs(stage, stormOdds.delays))),
+  slowLinks: ofFault('packet.delay', 1, (stage, node) =>
+    stage.faults.inject({
+      kind: 'packet',
+      rules: [{ edges: edgesOf(node, stage.view.nodes), delayMs: 1, jitterMs: drawMs(stage, stormOdds.delays) }],
+    }),
+  ),
+  reset: ofFault('connection', 1, (stage, node) => resetConnections(stage, node).then(() => null)),
+  command: {
+    weight: 3,
+    isPossible: ({ faults }) => faults.commands('one').length + faults.commands('leader').length > 0,
+    async start(stage, node) {
+      const { at, name } = anyCommandAt(stage, node);
+      for (let left = stage.random.pick(stormOdds.commandTimes); left > 0; left--) {
+        await runCommand(stage, at, name);
+        await stage.wait.sleep(drawMs(stage, stormOdds.commandGaps));
+      }
+      return null;
+    },
+  },
+  transfer: { weight: 2, isPossible: canTransfer, start: (stage) => askForTransfer(stage, leaderOf(stage)) },
+  leave: {
+    weight: 2,
+    isPossible: ({ faults, view }) => faults.allows('membership') && view.nodes.length >= 3,
+    start: (stage, node) =>
+      stage.faults.start('membership', {
+        shape: 'remove',
+        steps: [othersThan(stage, node).toSorted()],
+        isUrgent: true,
+        keepsRunning: true,
+      }),
+  },
+  burst: {
+    weight: 1,
+    isPossible: ({ load }) => load.kind === 'directed',
+    start: ({ load, random }, node) => load.burst('update', node, random.pick(stormOdds.bursts), 1).then(() => null),
+  },
+} satisfies Record<string, Action>;
+
+const drawNode = (stage: Stage): NodeId =>
+  stage.random.next() < stormOdds.atLeader ? leaderOf(stage) : stage.random.pick(stage.view.nodes);
+
+/** In a storm the cluster commits too little for any node to fall far behind. So one may be cut off before it. */
+async function prelude(stage: Stage): Promise<void> {
+  const { view, load, wait, random } = stage;
+  const node = drawNode(stage);
+  const wasLeader = view.leaders().includes(node);
+  const heal = await actions.isolate.start(stage, node);
+  for (const { isPossible, start } of random.shuffle<Action>([actions.burst, actions.command, actions.leave]))
+    if (isPossible(stage) && random.next() < 0.5) await start(stage, node);
+  const others = othersThan(stage, node);
+  if (await (wasLeader ? load.untilReplaced([node]) : load.untilServed(others)))
+    await load.write(others, random.pick(stormOdds.missedUpdates));
+  await wait.sleep(drawMs(stage, stormOdds.afterMissedUpdates));
+  await heal?.();
+}
+
+/** Most calls go to a leader, since those that a node refuses test little. */
+function startCall({ view, load, random }: Stage): void {
+  const mix = random.next() < stormOdds.update ? 'update' : 'read';
+  const nodes = !view.hasLeaders || random.next() < stormOdds.callAtAnyNode ? view.nodes : view.leaders();
+  if (nodes.length > 0) load.start(mix, random.pick(nodes));
+}
+
+class Storm {
+  readonly #stage: Stage;
+  readonly #actions: readonly Action[];
+  readonly #tasks: Promise<unknown>[] = [];
+  #active = 0;
+  #hasEnded = false;
+
+  constructor(stage: Stage) {
+    const possible = Object.values<Action>(actions).filter(({ isPossible }) => isPossible(stage));
+    // One kind of fault may prevent what another needs, so each storm leaves some out.
+    const some = possible.filter(() => stage.random.next() < stormOdds.enabled);
+    this.#stage = stage;
+    this.#actions = some.length > 1 ? some : possible;
+  }
+
+  /** Resolves when all of its faults have ended. */
+  async run(ms: number): Promise<void> {
+    const stage = this.#stage;
+    const { faults, load, wait, random } = stage;
+    const stalls = hasSites(stage) && faults.allows('pause');
+    // Stalls start faults too.
+    const rate = random.pick(stormOdds.faultRates) / (stalls ? 2 : 1);
+    await allDone<unknown>([
+      wait.sleep(ms).then(() => (this.#hasEnded = true)),
+      this.#repeat(rate, () => this.#hasRoom() && this.#spawn(this.#act(drawNode(stage)))),
+      ...(stalls ? [this.#repeat(rate, () => this.#hasRoom() && this.#stallThread(stage))] : []),
+      ...(load.kind === 'directed' ? [this.#repeat(random.pick(stormOdds.callRates), () => startCall(stage))] : []),
+    ]);
+    await allDone(this.#tasks);
+  }
+
+  readonly #isOver = (): boolean => this.#hasEnded || this.#stage.wait.isOver();
+
+  #hasRoom(): boolean {
+    return this.#active < stormOdds.concurrentMax;
+  }
+
+  /** Takes the step at random times, on average `rate` times in a failover's duration. */
+  async #repeat(rate: number, step: () => unknown): Promise<void> {
+    const { wait, random } = this.#stage;
+    while (!this.#isOver()) {
+      await step();
+      await wait.until(this.#isOver, 1 - (Math.log(1 - random.next()) * wait.failoverMs()) / rate);
+    }
+  }
+
+  #spawn(work: Promise<unknown>): void {
+    this.#active++;
+    const task = work.finally(() => this.#active--);
+    // Its error is thrown when the storm has ended.
+    task.catch(() => undefined);
+    this.#tasks.push(task);
+  }
+
+  /** The longer of two draws, so that about half of the faults outlast a failover. */
+  async #endLater(release: Release): Promise<void> {
+    const { wait } = this.#stage;
+    const draw = (): number => logUniform(this.#stage, stormOdds.faultLengths);
+    await wait.until(this.#isOver, Math.max(draw(), draw()) * wait.failoverMs());
+    await release();
+  }
+
+  async #act(node: NodeId, afterStart: Release = noRelease): Promise<void> {
+    const release = await pickWeighted(this.#actions, this.#stage.random)?.start(this.#stage, node);
+    await afterStart();
+    if (release) await this.#endLater(release);
+  }
+
+  /** Waits until a thread gets to a system call, mostly a rare one. It stays there for a while, or until a fault has begun. */
+  async #stallThread(stage: SiteStage): Promise<void> {
+    const { view, sites, wait, random } = stage;
+    const target = anyCall(
+      stage,
+      stormOdds.takeRareCall,
+      (site, at) => view.nodes.includes(at) && (sites.catalog.isRare(site) || random.next() < stormOdds.commonCall),
+    );
+    const { node, release } = await holdDuring(stage, target, 'thread', (isHeld) =>
+      wait.until(() => isHeld() || this.#isOver(), Infinity),
+    );
+    if (node === null) return release();
+    const victim = random.next() < 0.5 ? node : drawNode(stage);
+    const stays = random.next() < 0.5;
+    this.#spawn(stays ? this.#endLater(release) : this.#act(victim, release));
+    if (stays && random.next() < stormOdds.faultInStall) this.#spawn(this.#act(victim));
+  }
+}
+
+export async function storm(stage: Stage): Promise<void> {
+  const { view, faults, random } = stage;
+  const hasPrelude = faults.allows('partition') && view.nodes.length >= 3 && random.next() < stormOdds.prelude;
+  if (hasPrelude) await prelude(stage);
+  await new Storm(stage).run(drawMs(stage, hasPrelude ? stormOdds.lengthsAfterPrelude : stormOdds.lengths));
+  // The cluster is checked only after a scenario that has hit a node.
+  stage.struck.add(leaderOf(stage));
+}
