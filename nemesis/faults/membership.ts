@@ -239,7 +239,7 @@ export function membership(system: Administered): FaultKind {
     name: 'membership',
     description: 'removes, adds and replaces members, as an administrator does',
     changesQuorum: true,
-    colour: '#8a5a9e',
+    colour: '#e377c2',
     needs: isOfServers ? ['anew'] : [],
     repeating: ['many'],
     notFirst: ['transfer'],

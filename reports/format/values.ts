@@ -211,7 +211,7 @@ export function outcome(completion: Operation | null): string {
  * that end in `time` are timestamps in ns; `atMs` is a timestamp too.
  */
 export function labelledField(name: string, content: string | number): readonly [label: string, text: string] {
-  const label = name.replaceAll(/([a-z])([A-Z])/g, '$1 $2').toLowerCase();
+  const label = spacedName(name);
   if (typeof content === 'string') return [label, content];
   const timed = /^(.*?) ?\b(ms|ns)$/.exec(label);
   if (timed !== null) return momentOrDuration(timed[1] ?? label, timed[2] === 'ns' ? content : content * 1e6);
@@ -228,3 +228,8 @@ export const inLines = (text: string, lineOf: (index: number) => number): string
       ? `(line ${lineOf(Number(first))})`
       : `(lines ${lineOf(Number(first))} and ${lineOf(Number(second))})`,
   );
+
+/** `deposedLeader` becomes `deposed leader`. */
+export function spacedName(name: string): string {
+  return name.replaceAll(/([a-z])([A-Z])/g, '$1 $2').toLowerCase();
+}

@@ -34,6 +34,8 @@ export function ticks(endNs: number, most: number): readonly number[] {
   return Array.from({ length: Math.floor(endNs / step) + 1 }, (_, i) => i * step);
 }
 
+export const axisTicks = (axis: TimeAxis): readonly number[] => ticks(axis.endNs, axis.width > 600 ? 12 : 5);
+
 /** Formats a time as an axis label. */
 export function tickLabel(ns: number): string {
   return `${String(Number((ns / 1e9).toPrecision(6)))} s`;
@@ -42,30 +44,47 @@ export function tickLabel(ns: number): string {
 /** Tick marks and their labels below a chart whose plot ends at `y`. */
 export function axisMarks(axis: TimeAxis, y: number): Html {
   return html`<g class="axis">
-    ${ticks(axis.endNs, axis.width > 600 ? 12 : 5).map((ns) => {
+    ${axisTicks(axis).map((ns) => {
       const x = axis.x(ns).toFixed(1);
       return html`<path d="M${x} ${y}v5" /><text x="${x}" y="${y + 17}" text-anchor="middle">${tickLabel(ns)}</text>`;
     })}
   </g>`;
 }
 
-/** Shades the interval of each fault in its colour, behind a chart that ends at `bottom`. */
-export const faultShades = (
-  faults: readonly { readonly colour: string; readonly fromNs: number; readonly toNs: number }[],
-  x: (ns: number) => number,
-  bottom: number,
-): readonly Html[] =>
-  faults.map(({ colour, fromNs, toNs }) => {
-    const wide = Math.max(1, x(toNs) - x(fromNs)).toFixed(1);
-    return html`<rect
-      class="fault"
-      x="${x(fromNs).toFixed(1)}"
-      y="0"
-      width="${wide}"
-      height="${bottom}"
-      fill="${colour}"
-    />`;
-  });
+export interface Interval {
+  readonly fromNs: number;
+  readonly toNs: number;
+}
+
+export interface Span<Part> {
+  readonly left: number;
+  right: number;
+  readonly parts: [Part, ...Part[]];
+}
+
+const spanWidthMin = 1.5;
+
+/** Places intervals on an axis, from left to right, and joins those that would overlap there. */
+export function spansOf<Part extends Interval>(parts: readonly Part[], x: TimeAxis['x']): readonly Span<Part>[] {
+  const spans: Span<Part>[] = [];
+  for (const part of parts.toSorted((a, b) => a.fromNs - b.fromNs)) {
+    const left = x(part.fromNs);
+    const right = Math.max(x(part.toNs), left + spanWidthMin);
+    const last = spans.at(-1);
+    if (last !== undefined && left < last.right) {
+      last.right = Math.max(last.right, right);
+      last.parts.push(part);
+    } else spans.push({ left, right, parts: [part] });
+  }
+  return spans;
+}
+
+/** Shades the times with any fault, behind a chart that ends at `bottom`. Overlapping colours could not be told apart. */
+export const faultShades = (faults: readonly Interval[], x: TimeAxis['x'], bottom: number): readonly Html[] =>
+  spansOf(faults, x).map(
+    ({ left, right }) =>
+      html`<rect class="fault" x="${left.toFixed(1)}" y="0" width="${(right - left).toFixed(1)}" height="${bottom}" />`,
+  );
 
 /** The same drawing for wide and for narrow screens; style.ts shows one of them. */
 export function bothWidths(draw: (width: Width) => Html): Html {

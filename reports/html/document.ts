@@ -17,6 +17,8 @@ export interface Document {
   readonly title: string;
   readonly header: Html;
   readonly sections: readonly Section[];
+  /** These follow the others, and show only their titles, which take the place of the navigation. */
+  readonly folded?: readonly Section[];
   readonly footer: Html;
 }
 
@@ -30,13 +32,20 @@ export const sectionOf = ({ id, title, body }: Section): Html =>
     ${body}
   </section>`;
 
+/** The id is inside the fold, since a browser opens the folds around the target of a link. */
+const foldOf = ({ id, title, body }: Section): Html =>
+  html`<details class="fold">
+    <summary><h2>${title}</h2></summary>
+    <section id="${id}">${body}</section>
+  </details>`;
+
 /**
  * Removes the line breaks that templates leave between attributes. With thousands of bars they make up much of a page.
  */
 const compact = ({ markup }: Html): Html =>
   trusted(markup.replaceAll(/<[a-z][^>]*>/g, (tag) => tag.replaceAll(/\s+/g, ' ')));
 
-export function document({ title, header, sections, footer }: Document): Html {
+export function document({ title, header, sections, folded = [], footer }: Document): Html {
   return html`<!doctype html>
     <html lang="en">
       <head>
@@ -50,8 +59,8 @@ export function document({ title, header, sections, footer }: Document): Html {
       <body>
         ${header}
         <main>
-          <nav aria-label="Sections">${sections.map(({ id, title: name }) => html`<a href="#${id}">${name}</a>`)}</nav>
-          ${sections.map((section) => compact(sectionOf(section)))}
+          ${folded.length === 0 && html`<nav aria-label="Sections">${sections.map(({ id, title: name }) => html`<a href="#${id}">${name}</a>`)}</nav>`}
+          ${sections.map((section) => compact(sectionOf(section)))} ${folded.map((section) => compact(foldOf(section)))}
         </main>
         <footer>${footer}</footer>
       </body>

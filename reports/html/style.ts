@@ -107,6 +107,7 @@ h1 .headline { font-size: 1.3rem; font-weight: 500; letter-spacing: -.01em; colo
 .valid h1 { color: var(--valid); } .invalid h1 { color: var(--invalid); } .unknown h1 { color: var(--unknown); } .unfinished h1 { color: var(--unfinished); }
 .reason.sentence::first-letter { text-transform: uppercase; }
 .reason, .answered { font-size: 1.16rem; line-height: 1.5; max-width: 50rem; overflow-wrap: anywhere; }
+.valid .reason { max-width: none; }
 .lead { margin-bottom: 4px; font-size: 1.3rem; font-weight: 700; line-height: 1.4; overflow-wrap: anywhere; }
 .advice { margin-top: 10px; max-width: 50rem; overflow-wrap: anywhere; }
 .remarks { margin-top: 14px; padding: 8px 14px; max-width: 50rem; border-left: 4px solid var(--unknown); background: var(--unknown-soft); overflow-wrap: anywhere; }
@@ -118,7 +119,10 @@ h1 .headline { font-size: 1.3rem; font-weight: 500; letter-spacing: -.01em; colo
 .again code { flex: 1 1 24rem; min-width: 0; padding: 5px 12px; border-radius: 6px; background: var(--card); border: 1px solid var(--rule); color: var(--text); user-select: all; }
 .problems { margin: 18px 0 0; padding: 0 0 0 1.2em; font-size: .9rem; }
 nav { display: flex; flex-wrap: wrap; gap: 2px 20px; padding: 12px 0 0; font-size: .84rem; }
-nav + section > h2 { margin-top: 24px; }
+nav + section > h2 { margin-top: 24px; } main > #nodes:first-child > h2 { margin-top: 14px; }
+.untested { margin-top: 8px; max-width: none; font-size: .92rem; } .untested ul { padding-left: 1.2em; } .untested a, figcaption a { text-decoration-color: currentcolor; }
+.fold { margin: 0; border-top: 1px solid var(--rule); font-size: 1rem; } section + .fold { margin-top: 20px; } .fold > summary { padding: 8px 0; }
+.fold > summary h2 { display: inline; font-size: 1.05rem; color: var(--text); } .fold > section { margin-bottom: 28px; scroll-margin-top: 56px; }
 
 table { border-collapse: collapse; width: 100%; font-size: .92rem; }
 th { text-align: left; font-weight: 500; font-size: .82rem; color: var(--muted); white-space: nowrap; }
@@ -193,7 +197,9 @@ rect.jump { fill: var(--invalid); opacity: .14; } .events { margin: 6px 0 0; pad
 .narrow { display: none; }
 .legend { display: flex; flex-wrap: wrap; gap: 2px 18px; padding: 0; list-style: none; font-size: .86rem; color: var(--muted); }
 .axis path { stroke: var(--rule); } .axis text { fill: var(--muted); }
-rect.fault { opacity: .16; }
+rect.fault { fill: var(--muted); opacity: .12; }
+.fault-lane path { fill: var(--muted); opacity: .08; } .fault-lane text { fill: var(--text); font-size: 11px; }
+#nodes .chart, #nodes .chart svg { margin-top: 0; }
 .plot .violation { stroke: var(--invalid); stroke-width: 1.5; stroke-dasharray: 4 3; }
 .ok-points { stroke: var(--ok); stroke-width: 2.2; stroke-linecap: round; } .fail-points { stroke: var(--fail); stroke-width: 3; stroke-linecap: square; } .info-points { fill: var(--info); }
 .series { fill: none; stroke: var(--ok); stroke-width: 1.5; stroke-linecap: round; stroke-linejoin: round; } .ok-line { stroke-width: 2.25; } .p95-line { stroke: var(--p95); } .p99-line { stroke: var(--p99); }

@@ -1,13 +1,13 @@
 /** Draws the role and term of each node over time, and when it was down or paused. */
 
-import { termProbes } from '../../src/core/roles.ts';
+import { termProbes, type PolledRole } from '../../src/core/roles.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import { axisMarks, faultShades, margin, timeAxis, type TimeAxis, type Width } from '../html/axis.ts';
-import type { FaultInterval } from '../run/fault-intervals.ts';
+import { axisMarks, margin, timeAxis, type TimeAxis, type Width, axisTicks } from '../html/axis.ts';
+import type { FaultInterval, ColouredFault } from '../run/fault-intervals.ts';
 import { html, type Html } from '../html/html.ts';
 import { band, bandHeight, type StandingPeriod } from './members.ts';
-import { answeringNode, type Call } from '../run/operations.ts';
 import { moment, shorten } from '../format/values.ts';
+import { characterWidth, drawFaultLanes, faultLanes } from '../run/fault-lanes.ts';
 
 /** A period in which a node's role and term did not change. */
 export interface RolePeriod {
@@ -25,6 +25,8 @@ export interface NodeStory {
   /** When the node crashed on its own, by an exception rather than an injected fault. */
   readonly crashes: readonly { readonly atNs: number; readonly message: string }[];
   readonly paused: readonly FaultInterval[];
+  /** For a server: the periods in which polls agreed on its role. Its `stretches` last until a poll showed a change. */
+  readonly polled?: readonly RolePeriod[];
 }
 
 function storyOf(node: string, records: readonly TraceRecord[], endNs: number): Omit<NodeStory, 'paused'> {
@@ -64,6 +66,31 @@ export function nodeStories(
   });
 }
 
+/** How long before a change of role the previous poll may have returned: the usual interval, and a poll's timeout. */
+const pollGapNs = 1.2e9;
+
+/** Adds what polls have confirmed to the timeline of a server. Runs up to release 0.6 have only the changes. */
+export function withPolls(story: NodeStory, polls: readonly PolledRole[] | null): NodeStory {
+  const polled =
+    polls
+      ?.filter(({ node }) => node === story.node)
+      .map(({ role, term, fromMs, toMs }) => ({ role, term, up: true, fromNs: fromMs * 1e6, toNs: toMs * 1e6 })) ??
+    story.stretches
+      .filter((stretch) => stretch.role !== null && !isHalfReported(stretch))
+      .map((stretch) => ({ ...stretch, toNs: Math.max(stretch.fromNs, stretch.toNs - pollGapNs) }));
+  return { ...story, polled };
+}
+
+/** Role and term are separate records, which real nodes report a moment apart. */
+export const isHalfReported = ({ fromNs, toNs }: RolePeriod): boolean => toNs - fromNs <= 1e6;
+
+/** The nodes of one role differ only in their number, and each role has its own leader and terms. */
+export const groupOf = (node: string): string => node.replace(/\d+$/, '');
+
+/** `leader of term 3`. `termName` is the system's word for a term. */
+export const describeRole = ({ role, term }: Pick<RolePeriod, 'role' | 'term'>, termName: string): string =>
+  `${role ?? ''}${term === null ? '' : ` of ${termName} ${term}`}`;
+
 const roleClasses: Readonly<Record<string, string>> = {
   leader: 'leader',
   primary: 'leader',
@@ -98,56 +125,16 @@ export function roleKey(
   });
 }
 
-const isLeader = (stretch: RolePeriod): boolean => roleClass(stretch) === 'leader';
-const ofTerm = ({ term: its }: RolePeriod, term: string): string => (its === null ? '' : ` of ${term} ${String(its)}`);
-
-/** The nodes of one role differ only in their number, and each role counts its own terms. */
-const arePeers = (a: string, b: string): boolean => a.replace(/\d+$/, '') === b.replace(/\d+$/, '');
-/** A server's role is polled, so it may have changed this long before it was reported. */
-const pollLagNs = 300e6;
-
-/**
- * Describes the node that responded, its role at the time, and any leader of a later term: `n4, leader of term 15,
- * while n3 led term 16`. Null without a response. `term` is the system's word for a term.
- */
-export function answeredBy(call: Call, stories: readonly NodeStory[], term = 'term'): string | null {
-  const node = answeringNode(call);
-  const { invocation, completion } = call;
-  if (node === null || completion === null) return null;
-  const periods = stories.find((story) => story.node === node)?.stretches ?? [];
-  // The node responded between invocation and completion, and may have lost its role before the response arrived.
-  const then = periods.filter(
-    ({ role, fromNs, toNs }) => role !== null && fromNs <= completion.time && toNs >= invocation.time,
-  );
-  const own = then.findLast(isLeader) ?? then.at(-1);
-  if (own === undefined) return node;
-  const atNs = Math.min(completion.time, own.toNs);
-  const [newest] = stories
-    .filter((story) => arePeers(story.node, node))
-    .flatMap((story) => story.stretches.map((stretch) => ({ ...stretch, node: story.node })))
-    .filter((stretch) => stretch.node !== node && isLeader(stretch) && stretch.fromNs <= atNs && stretch.toNs >= atNs)
-    .filter((stretch) => (stretch.term ?? 0) > (own.term ?? 0) || !isLeader(own))
-    .sort((a, b) => (b.term ?? 0) - (a.term ?? 0));
-  const others =
-    newest === undefined
-      ? ''
-      : `, while ${newest.node} led${newest.term === null ? '' : ` ${term} ${String(newest.term)}`}`;
-  const next = periods.find((period) => isLeader(period) && period.fromNs > completion.time);
-  const lagNs = (next?.fromNs ?? Infinity) - completion.time;
-  const promotion =
-    isLeader(own) || lagNs > pollLagNs ? '' : `; ${node} reported that it leads ${Math.ceil(lagNs / 1e6)} ms later`;
-  return `${node}, ${own.role ?? ''}${ofTerm(own, term)}${others}${promotion}`;
-}
-
 const isSame = (a: RolePeriod, b: RolePeriod): boolean =>
   roleClass(a) === roleClass(b) && a.role === b.role && a.term === b.term;
 
-/** Merges periods too narrow to see into the previous one. A leader's period is always drawn. */
+/** Merges periods too narrow to see into the previous one. A leader's period and a downtime are always drawn. */
 function visible(stretches: readonly RolePeriod[], axis: TimeAxis): readonly RolePeriod[] {
   const shown: RolePeriod[] = [];
   for (const stretch of stretches) {
     const last = shown.at(-1);
-    const seen = axis.x(stretch.toNs) - axis.x(stretch.fromNs) >= 0.6 || roleClass(stretch) === 'leader';
+    const seen =
+      axis.x(stretch.toNs) - axis.x(stretch.fromNs) >= 0.6 || ['leader', 'down'].includes(roleClass(stretch));
     if (last !== undefined && (!seen || isSame(last, stretch)))
       shown[shown.length - 1] = { ...last, toNs: stretch.toNs };
     else shown.push(stretch);
@@ -155,7 +142,8 @@ function visible(stretches: readonly RolePeriod[], axis: TimeAxis): readonly Rol
   return shown;
 }
 
-const rowHeight = 30;
+const nameMax = 21;
+const rowHeight = 24;
 const barHeight = 20;
 /** The space above and below the membership band under a node's bar. */
 const bandGap = 2;
@@ -188,7 +176,9 @@ function bar(stretch: RolePeriod, axis: TimeAxis, y: number, term: string): Html
 }
 
 function row(story: NodeStory, axis: TimeAxis, y: number, term: string): Html {
-  return html`<text class="name" x="${margin.left - 8}" y="${y + 14}" text-anchor="end">${shorten(story.node, 7)}</text>
+  return html`<text class="name" x="${axis.x(0) - 4}" y="${y + 14}" text-anchor="end"
+      >${shorten(story.node, nameMax)}</text
+    >
     ${visible(story.stretches, axis).map((stretch) => bar(stretch, axis, y, term))}
     ${story.paused.map(({ fromNs, toNs }) => {
       const [from, to] = [axis.x(fromNs), axis.x(toNs)];
@@ -216,28 +206,36 @@ function row(story: NodeStory, axis: TimeAxis, y: number, term: string): Html {
 }
 
 /**
- * Draws the timelines as SVG. `marks` are the times of violations, drawn as vertical lines. `standings` gives each
+ * Draws the timelines as SVG, above the faults. `marks` are the times of violations, drawn as vertical lines. `standings` gives each
  * node's cluster membership.
  */
 export function timeline(
   stories: readonly NodeStory[],
-  faults: readonly (FaultInterval & { readonly colour: string })[],
+  faults: readonly ColouredFault[],
   marks: readonly number[],
   endNs: number,
   width: Width,
   term = 'term',
   standings: readonly (readonly StandingPeriod[])[] = [],
 ): Html {
-  const axis = timeAxis(width, endNs);
+  const lanes = faultLanes(faults);
+  const nameLengths = [...lanes.keys(), ...stories.map(({ node }) => node)].map(({ length }) => length);
+  const longest = Math.min(
+    nameMax,
+    nameLengths.reduce((a, b) => Math.max(a, b), 0),
+  );
+  const axis = timeAxis(width, endNs, Math.max(margin.left, longest * characterWidth + 8));
   const top = 8;
   const height = rowHeight + (standings.length > 0 ? bandGap + bandHeight : 0);
-  const bottom = top + stories.length * height;
+  const { drawing, bottom } = drawFaultLanes(lanes, axis, top + stories.length * height);
+  const grid = axisTicks(axis).map((ns) => `M${axis.x(ns).toFixed(1)} 0V${bottom}`);
   return html`<svg
     viewBox="0 0 ${axis.width} ${bottom + 26}"
     role="img"
-    aria-label="Role and term of each node over time"
+    aria-label="Role and term of each node, and the faults, over time"
   >
-    ${faultShades(faults, axis.x, bottom)} ${stories.map((story, i) => row(story, axis, top + i * height, term))}
+    <g class="axis"><path d="${grid.join('')}" /></g>
+    ${drawing} ${stories.map((story, i) => row(story, axis, top + i * height, term))}
     ${standings.map((periods, i) => band(periods, axis, top + i * height + barHeight + bandGap))}
     ${marks.map((ns) => html`<path class="failure" d="M${axis.x(ns).toFixed(1)} 0V${bottom}" />`)}
     ${axisMarks(axis, bottom)}

@@ -10,6 +10,7 @@ import { symbols, type VerdictStatus, type Summary } from './summary.ts';
 import { number } from '../format/values.ts';
 import { shortReason } from './short-reason.ts';
 import { describeSkipped } from '../format/checks.ts';
+import { untestedView } from './untested.ts';
 
 export const verdictLabels: Readonly<Record<VerdictStatus, string>> = {
   valid: 'Valid',
@@ -33,13 +34,18 @@ export const fact = (name: string, value: string): Html =>
 /** A name such as `k0` or `one-value` is not capitalised. */
 const beginsWithWord = (text: string): boolean => /^[a-z]+ /.test(text);
 
+/** Its report has no violation to explain, so it shows one screen and folds the rest. An imported history is no run. */
+export const isValidRun = ({ workload }: ReportSubject, { answer }: Summary): boolean =>
+  answer === 'valid' && workload !== null;
+
 /** `rows`: which operations have a row on the page. */
 export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlySet<number>): Html {
   const { answer, counts, faults } = summary;
+  const isBrief = isValidRun(subject, summary);
   // A run that was ended early on purpose is listed among the facts, not as a warning.
   const remarks = [
     ...summary.remarks.filter((remark) => remark !== subject.cut),
-    ...(answer === 'invalid' ? [] : describeSkipped(summary.skipped).map((line) => `Not checked: ${line}.`)),
+    ...(answer === 'invalid' || isBrief ? [] : describeSkipped(summary.skipped).map((line) => `Not checked: ${line}.`)),
   ];
   const unsure = counts.info + counts.open;
   const issue = issueText(subject, summary);
@@ -49,6 +55,13 @@ export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlyS
   );
   const named = found.flatMap((finding) => namedIn(finding, summary.byIndex));
   const withLinks = (text: string): Html => linked(text, named, rows, subject.lineOf);
+  const facts = html`<dl class="facts">
+      ${fact('Operations', number(summary.calls.length))}
+      ${fact('ok / failed / outcome unknown', `${number(counts.ok)} / ${number(counts.fail)} / ${number(unsure)}`)}
+      ${subject.faults !== null && fact('Faults', faults.length === 0 ? 'none' : `${number(faults.length)} (${[...new Set(faults.map(({ kind }) => kind))].join(', ')})`)}
+      ${subject.facts.map(([name, text]) => fact(name, text))}
+    </dl>
+    <p class="again"><span>Run it again</span><code>${subject.command}</code></p>`;
   return html`<header class="banner ${answer}">
     <div>
       <p class="subject">${subject.about}</p>
@@ -60,13 +73,17 @@ export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlyS
       ${summary.answered !== null && html`<p class="answered">${withLinks(summary.answered)}</p>`}
       ${summary.advice !== null && html`<p class="advice"><strong>What to do:</strong> ${summary.advice}</p>`}
       ${remarks.length > 0 && html`<div class="remarks">${remarks.map((remark) => html`<p>${remark}</p>`)}</div>`}
-      <dl class="facts">
-        ${fact('Operations', number(summary.calls.length))}
-        ${fact('ok / failed / outcome unknown', `${number(counts.ok)} / ${number(counts.fail)} / ${number(unsure)}`)}
-        ${subject.faults !== null && fact('Faults', faults.length === 0 ? 'none' : `${number(faults.length)} (${[...new Set(faults.map(({ kind }) => kind))].join(', ')})`)}
-        ${subject.facts.map(([name, text]) => fact(name, text))}
-      </dl>
-      <p class="again"><span>Run it again</span><code>${subject.command}</code></p>
+      ${isBrief && untestedView(summary)}
+      ${
+        isBrief
+          ? html`<details>
+              <summary>
+                ${subject.facts.map(([name, text]) => `${name}: ${text}`).join(' · ')} · How to run it again
+              </summary>
+              ${facts}
+            </details>`
+          : facts
+      }
       ${
         subject.explainCommand !== null &&
         html`<p class="again"><span>Find what caused it</span><code>${subject.explainCommand}</code></p>`

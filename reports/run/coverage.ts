@@ -5,7 +5,7 @@ import { number } from '../format/values.ts';
 import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 
-function rowsOf(coverage: Coverage) {
+export function situationCounts(coverage: Coverage) {
   return Object.entries(situations).map(([name, [label, meaning]]) => {
     const times = coverage[name as Situation];
     return { label, meaning, times: typeof times === 'number' ? times : null };
@@ -14,7 +14,7 @@ function rowsOf(coverage: Coverage) {
 
 /** `change of leader ×12, recovery ×9; never: bare majority`. */
 export function coverageLine(coverage: Coverage, { listsNever = true } = {}): string {
-  const rows = rowsOf(coverage);
+  const rows = situationCounts(coverage);
   const seen = rows.flatMap(({ label, times }) => (times === null || times === 0 ? [] : `${label} ×${number(times)}`));
   const never = rows.filter(({ times }) => times === 0).map(({ label }) => label);
   return [
@@ -25,7 +25,7 @@ export function coverageLine(coverage: Coverage, { listsNever = true } = {}): st
 }
 
 export function coverageTable(coverage: Coverage): Html {
-  const rows = rowsOf(coverage).map(
+  const rows = situationCounts(coverage).map(
     ({ label, meaning, times }) =>
       html`<tr>
         <td>${label}</td>

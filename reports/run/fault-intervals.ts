@@ -36,6 +36,12 @@ export interface FaultInterval extends Idle {
   readonly detail: string;
 }
 
+export interface ColouredFault extends FaultInterval {
+  readonly colour: string;
+  /** The scenario during which it began, in plain words. */
+  readonly scenario?: string;
+}
+
 const text = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
 
 function namesIn(value: Json, known: ReadonlySet<string>, found: Set<string>): Set<string> {

@@ -17,7 +17,7 @@ import type { CheckerLine, VerdictStatus } from './summary.ts';
 import type { ConvergenceVerdict } from '../../checkers/eventual/convergence.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { count, inLines, number, operation, sentence, value } from '../format/values.ts';
-import { describeWrong, type Call } from './operations.ts';
+import { describeWrong, type Call, answeringNode } from './operations.ts';
 import type { SpectrumResult, SpectrumVerdict } from '../../checkers/spectrum/spectrum.ts';
 import { answerMark } from './banner.ts';
 import { describeReason } from './spectrum.ts';
@@ -213,6 +213,7 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
   const { key = wrong?.invocation.key ?? null } = finding;
   const reason = inLines(finding.reason, lineOf);
   const by = finding.smallest === undefined || wrong === undefined ? null : context.answeredBy(wrong);
+  const hasRole = by !== null && wrong !== undefined && by !== answeringNode(wrong);
   const broken = breaks === undefined ? undefined : `not ${breaks}`;
   const heading = unmet === undefined ? broken : unmetTitle(unmet, key);
   // The table comes first, because the cycle links to its rows.
@@ -225,7 +226,7 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
       ${heading ?? (named === undefined ? `Operation ${number(finding.operation)}, which the history no longer has` : titleOf(named, key, context, reason))}
     </h3>
     ${!alreadyShown.includes(reason) && html`<p class="explanation">${sentence(reason)}</p>`}
-    ${by?.includes(',') === true && !alreadyShown.includes(by) && html`<p class="explanation">Answered by ${by}.</p>`}
+    ${hasRole && !alreadyShown.includes(by) && html`<p class="explanation">Answered by ${by}.</p>`}
     ${finding.sideBySide !== undefined && besideSequential(finding.sideBySide)}
     ${possible !== undefined && possibleList(possible)} ${drawnCycle} ${operations}
     ${stepList(otherSteps.map((text) => inLines(text, lineOf)))}

@@ -18,6 +18,7 @@ export interface Lanes {
 }
 
 export interface LaneFault {
+  readonly kind?: string;
   readonly label: string;
   readonly colour: string;
   readonly fromNs: number;
@@ -181,6 +182,14 @@ function bar(
   >`;
 }
 
+const stripsMax = 6;
+
+/** Each fault has its own strip. If there are too many for that, those of a kind share one. */
+function stripsOf(faults: readonly LaneFault[]): readonly (readonly [name: string, faults: readonly LaneFault[]])[] {
+  const areMany = new Set(faults.map(({ label }) => label)).size > stripsMax;
+  return [...Map.groupBy(faults, ({ label, kind = label }) => (areMany ? kind : label))];
+}
+
 function faultStrip({ label, colour, fromNs, toNs }: LaneFault, places: Places, y: number): Html {
   const [from, to] = [places.at(fromNs), places.at(toNs)];
   return html`<rect
@@ -334,7 +343,7 @@ function draw(
   const arch = links.some(({ over }) => over === true) ? archHeight : 0;
   const hasAxis = hasTimes && links.length === 0;
   const axis = hasAxis ? axisHeight : 0;
-  const strips = [...new Set(faults.map(({ label }) => label))];
+  const strips = stripsOf(faults);
   const momentsY = axis + strips.length * faultHeight;
   const top = momentsY + moments.length * faultHeight + 6 + arch;
   const height = top + processes.length * spacing + 4;
@@ -356,7 +365,7 @@ function draw(
     viewBox="0 0 ${namesWidth} ${height}"
     aria-hidden="true"
   >
-    ${strips.map((label, i) => html`<text class="fault-name" x="0" y="${axis + i * faultHeight + 12}">${shorten(label, namesMax)}</text>`)}
+    ${strips.map(([label], i) => html`<text class="fault-name" x="0" y="${axis + i * faultHeight + 12}">${shorten(label, namesMax)}</text>`)}
     ${processes.map(({ process, node }, i) => nameOf(process, node, top + i * spacing, process === blamed?.invocation.process))}
   </svg>`;
 
@@ -370,7 +379,7 @@ function draw(
     <g class="axis">
       ${hasAxis && places.ticks.map(({ x, ns }) => html`<path d="M${x.toFixed(1)} 18V${height}" /><text x="${x.toFixed(1)}" y="12">${moment(ns, resolution)}</text>`)}
     </g>
-    ${faults.map((fault) => faultStrip(fault, places, axis + strips.indexOf(fault.label) * faultHeight))}
+    ${strips.map(([, own], i) => own.map((fault) => faultStrip(fault, places, axis + i * faultHeight)))}
     ${moments.map(({ ns, text }, i) => momentMark(text, places.at(ns), momentsY + i * faultHeight, height, places.width))}
     ${processes.map((_, i) => laneOf(top + i * spacing, places.width))} ${links.map((each) => link(each, places, yOf))}
     ${processes.map(({ some }, i) => {

@@ -5,9 +5,10 @@ import { duration, moment, number } from '../format/values.ts';
 import { axisMarks, bothWidths, faultShades, margin, timeAxis, type Width } from '../html/axis.ts';
 import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
-import type { Shade } from './plot.ts';
 import type { Anomaly } from './lead.ts';
 import { legend } from './tables.ts';
+import { kindLanesChart } from './fault-lanes.ts';
+import type { ColouredFault } from './fault-intervals.ts';
 
 /** Leaves room above the bars, where the faults show. */
 const top = 26;
@@ -17,7 +18,7 @@ const lostHeightMin = 4;
 
 function bars(
   { windowNs, acknowledged, missing, unread = [] }: LossTimes,
-  faults: readonly Shade[],
+  faults: readonly ColouredFault[],
   endNs: number,
   width: Width,
 ): Html {
@@ -59,12 +60,11 @@ function bars(
   </svg>`;
 }
 
-/** Null if the verdict has no times. `faultsKey` is the legend of the faults. */
+/** Null if the verdict has no times. */
 export function lossPlot(
   { lost, unread = 0, when }: Loss,
-  faults: readonly Shade[],
+  faults: readonly ColouredFault[],
   endNs: number,
-  faultsKey: Html | null,
 ): Html | null {
   if (when === undefined) return null;
   const excused = when.missing.reduce((a, b) => a + b, 0) - lost;
@@ -79,7 +79,7 @@ export function lossPlot(
       ...(unread > 0 ? [['unread', 'no final read'] as const] : []),
       ['kept', 'not lost'],
     ])}
-    ${faultsKey} ${bothWidths((width) => bars(when, faults, endNs, width))}
+    ${bothWidths((width) => bars(when, faults, endNs, width))} ${kindLanesChart(faults, endNs)}
   </figure>`;
 }
 

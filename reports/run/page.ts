@@ -3,24 +3,24 @@
 import { isTestCommand } from '../../src/core/tests-workload.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { dataKinds } from '../../src/workloads/index.ts';
-import type { RunData, NodeLog } from '../../src/store/read.ts';
+import type { RunData } from '../../src/store/read.ts';
 import { bothWidths, type Width } from '../html/axis.ts';
 import { causalityBody, transcriptBody } from './causality.ts';
 import { pageWithClients } from './client-names.ts';
 import { consistencyBody, measuredIn } from './findings.ts';
-import { banner } from './banner.ts';
+import { banner, isValidRun } from './banner.ts';
 import { latencyPoints, latencyQuantiles, measuredOverTime, pointsMax, throughput } from './charts.ts';
 import type { ChartOptions } from './plot.ts';
 import { asShownBy, findingsIn, quotedFinding } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
-import { faultLabel, type FaultInterval } from './fault-intervals.ts';
+import { faultLabel, type FaultInterval, type ColouredFault } from './fault-intervals.ts';
 import { document, type Section } from '../html/document.ts';
 import { cameBack, heldTable } from '../protocols/node-state.ts';
 import { anomaliesTable, lossPlot } from './lead-view.ts';
 import type { Rows } from './links.ts';
 import { colour, html, type Html } from '../html/html.ts';
 import { standingKey } from '../protocols/members.ts';
-import { logFilesOf, logLine, storedLogLine } from '../text/node-logs.ts';
+import { logFilesOf } from '../text/node-logs.ts';
 import { narrativeOf, type Narrative } from '../protocols/narrative.ts';
 import { narrativeView } from '../protocols/narrative-view.ts';
 import { clientOf, rows, sample, sliceLength, slices, type Call } from './operations.ts';
@@ -39,13 +39,14 @@ import { faultSpans } from '../space-time/fault-spans.ts';
 import { spaceTime, violationOf, type Violation } from '../space-time/section.ts';
 import { spectrumIn } from './spectrum.ts';
 import { subjectOfHistory, subjectOfRun, type CheckedHistory, type ReportSubject } from './subject.ts';
-import { summarise, type Summary } from './summary.ts';
+import { summarise, type Summary, describeFaults } from './summary.ts';
 import { checkersTable, faultsTable, legend, latencyTable, settingsTable, swatch } from './tables.ts';
 import { clientNaming, takenFrom, type Taken } from '../protocols/removals.ts';
-import { answeredBy, hasRoles, roleKey, timeline } from '../protocols/timeline.ts';
+import { hasRoles, roleKey, timeline } from '../protocols/timeline.ts';
+import { answeredBy } from '../protocols/responder.ts';
 import { sideBySide, type SideBySide } from '../transactions/side-by-side.ts';
 import { sideBySideView } from '../transactions/view.ts';
-import { count, duration, inLines, listed, moment, number, shorten } from '../format/values.ts';
+import { count, duration, inLines, listed, moment, number } from '../format/values.ts';
 import { wentWrong } from './violations.ts';
 import { runFiles, type TraceRecord } from '../../src/store/run.ts';
 import { coverageTable, rolesTable } from './coverage.ts';
@@ -55,8 +56,9 @@ import { crashStack } from '../stacks/crash.ts';
 import { stacksView } from '../stacks/view.ts';
 import { shortReason } from './short-reason.ts';
 import { checksSection } from './checks.ts';
-
-type ColouredFault = FaultInterval & { readonly colour: string };
+import { logExcerpts, logTails } from './log-excerpts.ts';
+import { hasScenarios, kindLanesChart, scenarioAt } from './fault-lanes.ts';
+import { omitUndefined } from '../../src/core/omit-undefined.ts';
 
 /** Everything that several sections of the page need. */
 interface View {
@@ -123,7 +125,11 @@ function viewOf(subject: ReportSubject): View {
         ? null
         : sideBySide(recording.records, violation.shownBy, violation.violated?.at.ns ?? Infinity),
     narrative: recording === null || violation === null ? null : narrativeIn(recording.records, summary, violation),
-    faults: summary.faults.map((fault) => ({ ...fault, colour: colour(colours[fault.kind], quietGrey) })),
+    faults: summary.faults.map((fault) => ({
+      ...fault,
+      colour: colour(colours[fault.kind], quietGrey),
+      ...omitUndefined({ scenario: scenarioAt(subject.scenarios, fault.fromNs) }),
+    })),
     rows: new Set(),
     marks: [...wrong.map(({ time }) => time), ...crashed].sort((a, b) => a - b).slice(0, marksMax),
   };
@@ -226,7 +232,7 @@ function failure(view: View): Section | null {
 
 function lostWrites({ subject, summary: { lead, endNs }, faults }: View): Section | null {
   if (lead.loss === null || !subject.hasTimes) return null;
-  const body = lossPlot(lead.loss, faults, endNs, kindsLegend(faults));
+  const body = lossPlot(lead.loss, faults, endNs);
   return body === null ? null : { id: 'lost', title: 'When the lost writes were acknowledged', body };
 }
 
@@ -294,23 +300,26 @@ function kindsLegend(
 
 function nodes({ subject, summary, faults, marks }: View): Section | null {
   const { stories, standings } = summary;
-  if (!hasRoles(stories)) return null;
+  if (stories.length === 0 || !(hasRoles(stories) || faults.length > 0 || isValidRun(subject, summary))) return null;
   const { term } = subject;
   const paused = stories.some((story) => story.paused.length > 0) ? [['paused', 'paused'] as const] : [];
   const periods = stories.flatMap(({ stretches }) => stretches);
   const roles = roleKey(periods);
-  const meaning = periods.some(({ role }) => role !== null)
-    ? `The role of each node. The number is its ${term}.`
-    : periods.some((period) => period.term !== null)
-      ? `The number in a bar is the latest ${term} of the node.`
-      : '';
+  const hasNamedRoles = periods.some(({ role }) => role !== null);
+  const unnamed =
+    hasNamedRoles && periods.some(({ up, role }) => up && role === null) ? [['other', 'no role known'] as const] : [];
+  const meaning = periods.some((period) => period.term !== null) ? `The number in a bar is the node’s ${term}.` : '';
   const belongs = standings === null ? '' : 'The band below a node shows when it is a cluster member.';
-  const body = html`<p class="note">
-      ${meaning} ${belongs} Shaded: a fault is active${marks.length > 0 && '; dashed line: a violation'}.
-    </p>
-    ${legend([...roles, ...paused, ...standingKey(standings ?? [])])} ${kindsLegend(faults)}
+  const isPolled = stories.some(({ polled = [] }) => polled.length > 0);
+  const body = html`${legend([...roles, ...unnamed, ...paused, ...standingKey(standings ?? [])])}
     <figure class="chart">
       ${bothWidths((width) => timeline(stories, faults, marks, summary.endNs, width, term, standings ?? []))}
+      <figcaption>
+        ${hasScenarios(faults) && kindsLegend(faults)} ${meaning}
+        ${isPolled && 'Roles are polled, so a bar lasts until a poll has shown a change.'} ${belongs}
+        ${faults.length > 0 && html`The <a href="#faults">faults</a> have a lane for each ${hasScenarios(faults) ? 'scenario' : 'kind'}.`}
+        ${marks.length > 0 && 'A dashed line is a violation.'}
+      </figcaption>
     </figure>`;
   return {
     id: 'nodes',
@@ -406,7 +415,9 @@ function pictures({ subject, summary: { byIndex, endNs }, faults, rows }: View):
 function faultTimeline({ subject, faults }: View): Section | null {
   if (subject.faults === null && faults.length === 0) return null;
   const nothing = subject.faults?.length === 0 ? 'No faults were requested.' : 'The run ended before the first fault.';
-  const note = html`<p class="note">A fault counts only when its effect was measured while it was active.</p>`;
+  const note = html`<p class="note">
+    A fault counts only when its effect was measured while it was active: ${describeFaults(faults)}.
+  </p>`;
   const body =
     faults.length === 0
       ? html`<p class="note">${nothing}</p>`
@@ -476,7 +487,7 @@ function performance({ subject, summary, faults, marks }: View): Section | null 
     }
   }
   const body = html`${subject.faults !== null && html`<p class="note">Shaded: a fault is active.</p>`}
-  ${kindsLegend(faults)}${points}${quantiles}${rate}${measured}`;
+  ${points}${kindLanesChart(faults, endNs)}${quantiles}${rate}${measured}`;
   return { id: 'latency', title: 'Latency and throughput', body };
 }
 
@@ -490,10 +501,10 @@ function agreement({ subject, summary, faults, marks }: View): Section | null {
   const body = figure(
     'Percentage of keys on which all replicas agree',
     `${note} Shaded: a fault is active. Nodes that are down are left out.`,
-    kindsLegend(faults) ?? html``,
+    html``,
     (width) => measuredOverTime(shares, { endNs, shades: faults, marks }, width),
   );
-  return { id: 'agreement', title: 'Replica agreement', body };
+  return { id: 'agreement', title: 'Replica agreement', body: html`${body}${kindLanesChart(faults, endNs)}` };
 }
 
 /** Links to files in the run's directory. `clew ui` finds them by their class, and points them to its own pages. */
@@ -594,6 +605,7 @@ function render(subject: ReportSubject): string {
   const isFirst = subject.recording === null && view.summary.answer === 'invalid';
   // A stream's violation shows best beside its log.
   const isOfStream = view.quoted?.feedStream !== undefined;
+  const overview = nodes(view);
   const all = [
     lostWrites(view),
     ...(isOfStream ? pictures(view) : []),
@@ -617,19 +629,21 @@ function render(subject: ReportSubject): string {
     checkers(view),
     ...(isOfStream ? [] : pictures(view)),
     agreement(view),
-    nodes(view),
+    overview,
     faultTimeline(view),
     performance(view),
     operations(view),
     isFirst ? null : logged,
     keptFiles(view),
     settings(view),
-  ];
+  ].filter((section) => section !== null);
   const { summary } = view;
+  const isFolded = (section: Section): boolean => isValidRun(subject, summary) && section !== overview;
   return document({
     title: `${summary.answer}: ${subject.title}`,
     header: banner(subject, { ...summary, answered: describeCause(view) }, view.rows),
-    sections: all.filter((section) => section !== null),
+    sections: all.filter((section) => !isFolded(section)),
+    folded: all.filter(isFolded),
     footer: subject.footer,
   }).markup;
 }
@@ -659,64 +673,6 @@ function describeCause(view: View): string | null {
   const race = mayBeFault ? null : (overlapping?.race ?? null);
   if (race !== null) return `${race.name}: ${race.sentence}`;
   const back = quoted === null && violated !== null ? cameBack(recording?.records ?? [], violated) : null;
-  // The roles of a server are polled, so they may be seconds old.
-  const isPolled = focused !== null && /^That \S+ was answered by /.test(summary.answered ?? '');
-  const caveat = isPolled ? 'These roles are from the last poll, and may have changed since.' : null;
-  const sentences = [
-    back,
-    focused?.cause?.sentence ?? null,
-    ...(focused?.circumstances ?? []),
-    summary.answered,
-    caveat,
-  ];
+  const sentences = [back, focused?.cause?.sentence ?? null, ...(focused?.circumstances ?? []), summary.answered];
   return sentences.filter((text) => text !== null).join(' ') || null;
-}
-
-// What nodes logged around a failure.
-
-const linesMax = 14;
-const lineMax = 300;
-
-/** A node's last trace records up to `untilNs`. */
-function excerpt(trace: readonly TraceRecord[], node: string, untilNs: number): readonly TraceRecord[] {
-  return trace
-    .filter((record) => record.node === node && record.time <= untilNs)
-    .toSorted((a, b) => a.time - b.time)
-    .slice(-linesMax);
-}
-
-function line(record: TraceRecord): Html {
-  const { time, kind } = record;
-  // In a <pre>, every space between the tags would be seen.
-  const at = html`<span class="at">${moment(time, 1e6).padStart(10)}</span>`;
-  const entry = html`<span class="${kind === 'crash' ? 'crash' : ''}">${shorten(logLine(record), lineMax)}</span>`;
-  return html`${at} ${entry}${'\n'}`;
-}
-
-/** Excerpts of all nodes that had logged something by then. */
-function logExcerpts(nodes: readonly string[], trace: readonly TraceRecord[], untilNs: number): readonly Html[] {
-  return nodes.flatMap((node) => {
-    const records = excerpt(trace, node, untilNs);
-    return records.length === 0
-      ? []
-      : [
-          html`<h3 class="node">${node}</h3>
-            <pre class="log" tabindex="0">${records.map(line)}</pre>`,
-        ];
-  });
-}
-
-/** The ends of the nodes' log files, for a run without better evidence. */
-function logTails(logs: readonly NodeLog[]): readonly Html[] {
-  return logs
-    .filter(({ tail }) => tail.length > 0)
-    .map(
-      ({ node, path, tail }) =>
-        html`<h3 class="node">${node} <small>the end of ${path}</small></h3>
-          <pre class="log" tabindex="0">
-${tail
-  .slice(-linesMax)
-  .map((text) => `${shorten(storedLogLine(text), lineMax)}\n`)
-  .join('')}</pre>`,
-    );
 }

@@ -1,19 +1,12 @@
 /** The frame of a chart over time, its value axis, and the paths that are drawn into it. */
 
-import { axisMarks, faultShades, margin, timeAxis, type Width } from '../html/axis.ts';
+import { axisMarks, faultShades, margin, timeAxis, type Width, type Interval } from '../html/axis.ts';
 import { html, type Html } from '../html/html.ts';
 import { px } from '../space-time/svg.ts';
 
-/** A fault as a shaded interval. */
-export interface Shade {
-  readonly fromNs: number;
-  readonly toNs: number;
-  readonly colour: string;
-}
-
 export interface ChartOptions {
   readonly endNs: number;
-  readonly shades: readonly Shade[];
+  readonly shades: readonly Interval[];
   /** The times of violations, drawn as vertical lines. */
   readonly marks: readonly number[];
 }

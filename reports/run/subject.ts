@@ -16,19 +16,21 @@ import {
   type TestRecord,
   type TraceRecord,
   type World,
+  type ScenarioPeriod,
 } from '../../src/store/run.ts';
 import { debugCommand, runArguments } from './debug-command.ts';
-import type { Summary } from './summary.ts';
+import type { Summary, Summarised } from './summary.ts';
 import { failingHistory } from './evidence.ts';
 import { isMeasured } from './charts.ts';
 import { faultIntervals, describeTraitors } from './fault-intervals.ts';
 import { html, type Html } from '../html/html.ts';
 import { endOf } from './operations.ts';
 import { count, duration, number, value } from '../format/values.ts';
+import { isObject } from '../../src/core/json.ts';
 
 type Line = readonly [name: string, text: string];
 
-export interface ReportSubject {
+export interface ReportSubject extends Pick<Summarised, 'polledRoles'> {
   readonly history: History;
   /** Null when there is no verdict. */
   readonly results: Composed | null;
@@ -63,6 +65,8 @@ export interface ReportSubject {
   readonly explanation: ExplanationRecord | null;
   /** The requested fault kinds; null for an imported history, whose faults are unknown. */
   readonly faults: readonly string[] | null;
+  /** Empty if the faults were timed or listed, and for runs up to release 0.6. */
+  readonly scenarios: readonly ScenarioPeriod[];
   /** Colours of the fault kinds. */
   readonly colours: Readonly<Record<string, string>>;
   /** What the fault kinds do, where that is known. */
@@ -99,6 +103,12 @@ function startedAt(iso: string): string {
   return match === null ? iso : `${match[1] ?? ''} ${match[2] ?? ''} UTC`;
 }
 
+/** The entries that have this text field; null without a list. A run is untrusted input. */
+function entriesWith<Entry>(field: keyof Entry & string, list: readonly Entry[] | undefined): readonly Entry[] | null {
+  if (!Array.isArray(list)) return null;
+  return (list as readonly Entry[]).filter((entry) => isObject(entry) && typeof entry[field] === 'string');
+}
+
 /** `place` is the run's directory, quoted for a command line. */
 export function subjectOfRun(run: RunData & { readonly place?: string }): ReportSubject {
   const { place = quote(run.directory), test, history, results, trace, logs, notes, explanation } = run;
@@ -130,6 +140,9 @@ export function subjectOfRun(run: RunData & { readonly place?: string }): Report
     notes,
     nodes: test.nodes,
     faults: test.faults,
+    scenarios: entriesWith('name', results?.scenarios) ?? [],
+    // Only servers have a `promise`.
+    ...(test.promise !== undefined && { polledRoles: entriesWith('role', results?.polledRoles) }),
     colours: test.colours,
     descriptions: test.descriptions ?? {},
     hasTimes: true,
@@ -290,6 +303,7 @@ export function subjectOfHistory(checked: CheckedHistory): ReportSubject {
     logs: [],
     explanation: null,
     faults: null,
+    scenarios: [],
     colours: {},
     descriptions: {},
     notes: [],

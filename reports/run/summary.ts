@@ -10,15 +10,25 @@ import type { TraceRecord } from '../../src/store/run.ts';
 import { evidenceOf, findingsIn, isLinearizable } from './evidence.ts';
 import { fateOf, faultIntervals, type FaultInterval } from './fault-intervals.ts';
 import { leadOf, type Lead } from './lead.ts';
-import { callsByIndex, endOf, isLostUpdate, tally, type Call, type OutcomeCounts } from './operations.ts';
+import {
+  callsByIndex,
+  endOf,
+  isLostUpdate,
+  tally,
+  type Call,
+  type OutcomeCounts,
+  answeringNode,
+} from './operations.ts';
 import { diskFaultsIn, downForLong, silentForLong, stoodIn } from './remarks.ts';
 import { spectrumIn } from './spectrum.ts';
 import { standings } from '../protocols/members.ts';
-import { answeredBy, nodeStories, type NodeStory } from '../protocols/timeline.ts';
+import { nodeStories, type NodeStory, withPolls } from '../protocols/timeline.ts';
+import { answeredBy } from '../protocols/responder.ts';
 import { count, inLines, labelledField, number, operation, sentence } from '../format/values.ts';
 import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
 import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
+import type { PolledRole } from '../../src/core/roles.ts';
 
 /**
  * `unfinished`: the run ended before there was a verdict. `placed`: the history was only classified among the
@@ -86,6 +96,8 @@ export interface Summarised {
     | null;
   readonly nodes: readonly string[];
   readonly trace: readonly TraceRecord[];
+  /** Absent unless the nodes are servers. Null if their run has not stored its polls. */
+  readonly polledRoles?: readonly PolledRole[] | null;
   /** What the system calls a term: `view`, `ballot`. */
   readonly term: string;
   /** Null where nothing is known of faults. */
@@ -136,7 +148,16 @@ function answerOfAll(results: Composed | null): VerdictStatus {
   return isOnlyPlaced ? 'placed' : answerOf(results);
 }
 
-function describeFaults(faults: readonly FaultInterval[]): string {
+/** Scenarios inject many faults that are too short to measure. The verdict needs only an effect of each kind. */
+function summariseFaults(faults: readonly FaultInterval[]): string {
+  const observed = faults.filter(({ effect }) => effect === 'observed');
+  const kinds = new Set(observed.map(({ kind }) => kind));
+  return observed.length < faults.length && faults.every(({ kind }) => kinds.has(kind))
+    ? ` under ${count(faults.length, 'fault')}. Each kind of fault took effect`
+    : `, and ${describeFaults(faults)}`;
+}
+
+export function describeFaults(faults: readonly FaultInterval[]): string {
   if (faults.length === 0) return 'no faults were injected';
   const observed = faults.filter((fault) => fault.effect === 'observed').length;
   if (observed === faults.length) return `${count(observed, 'fault')} took effect`;
@@ -159,7 +180,7 @@ function reasonOf(
     const title = spectrum?.models.find(({ model }) => model === promised)?.title ?? promised;
     const judged = title === null ? '' : ` The history was checked against the guarantee: ${title}.`;
     const passed = lines.filter((line) => markOf(line).colour === 'valid');
-    return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : `, and ${describeFaults(faults)}`}.${judged}`;
+    return `${count(passed.length, 'checker')} found nothing wrong in ${operations}${run.faults === null ? '' : summariseFaults(faults)}.${judged}`;
   }
   if (answer === 'placed') return lines[0]?.says ?? '';
   // Prefer the finding's explanation, which says the same without the anomaly names from the literature.
@@ -192,7 +213,9 @@ function describeAnswered(
   const by = call === undefined || isKnown ? null : answeredBy(call, stories, term);
   // A bare node name is already in the timeline, next to the process.
   const sentences =
-    call === undefined || by?.includes(',') !== true ? [] : [`That ${call.invocation.f} was answered by ${by}.`];
+    call === undefined || by === null || by === answeringNode(call)
+      ? []
+      : [`That ${call.invocation.f} was answered by ${by}.`];
   const refused = call === undefined || first.kind !== 'not linearizable' ? null : describeRefused(call, byIndex);
   return refused === null && sentences.length === 0
     ? null
@@ -245,7 +268,9 @@ export function summarise(run: Summarised): Summary {
   const all = pairs(run.history);
   const byIndex = callsByIndex(all);
   const endNs = endOf(run);
-  const stories = nodeStories(run.nodes, run.trace, faults, endNs);
+  const stories = nodeStories(run.nodes, run.trace, faults, endNs).map((story) =>
+    run.polledRoles === undefined ? story : withPolls(story, run.polledRoles),
+  );
   const reason = inLines(reasonOf(run, answer, checkers, faults, all.length), run.lineOf);
   // Even after a violation, a client that misreports failures has to be investigated first.
   const doubt = checkers.find(({ name, answer: verdict }) => name === 'refusals' && verdict === 'unknown');

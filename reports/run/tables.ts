@@ -2,7 +2,7 @@
 
 import { isLinearizable } from './evidence.ts';
 import { evidenceView } from './evidence-view.ts';
-import { fateOf, type FaultInterval, targetsOf } from './fault-intervals.ts';
+import { fateOf, targetsOf, type ColouredFault } from './fault-intervals.ts';
 import type { FaultFate } from '../../src/history/nemesis-record.ts';
 import { html, type Html } from '../html/html.ts';
 import { callOutcomes, type Row } from './operations.ts';
@@ -10,6 +10,7 @@ import { markOf, type CheckerLine } from './summary.ts';
 import { duration, moment, number, shorten } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { truncateNames } from '../format/truncate.ts';
+import { hasScenarios } from './fault-lanes.ts';
 
 export function swatch(fill: string): Html {
   return html`<svg class="swatch" width="11" height="11" aria-hidden="true">
@@ -72,14 +73,25 @@ const fateMarks: Readonly<Record<FaultFate, Html>> = {
   cut: html`<span class="answer unfinished">… run ended</span>`,
 };
 
-export function faultsTable(faults: readonly (FaultInterval & { readonly colour: string })[]): Html {
+export function faultsTable(faults: readonly ColouredFault[]): Html {
+  const showsScenarios = hasScenarios(faults);
   return wideTable(
-    [overNumbers('From'), overNumbers('For'), 'Fault', 'Shape', 'Targets', 'Took effect', 'How that was measured'],
+    [
+      overNumbers('From'),
+      overNumbers('For'),
+      ...(showsScenarios ? ['Scenario'] : []),
+      'Fault',
+      'Shape',
+      'Targets',
+      'Took effect',
+      'How that was measured',
+    ],
     faults.map(
       (fault) =>
         html`<tr>
           <td class="number">${moment(fault.fromNs, 1e8)}</td>
           <td class="number">${fault.ended ? duration(fault.toNs - fault.fromNs) : 'to the end'}</td>
+          ${showsScenarios && html`<td>${fault.scenario}</td>`}
           <td class="nowrap">${swatch(fault.colour)}${fault.kind}</td>
           <td class="nowrap">${fault.shape}</td>
           <td>${targetsOf(fault)}</td>

@@ -7,7 +7,7 @@ import { baseName, idleFate } from '../../src/history/nemesis-record.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { isDiskLoss, isLastChange, isRecovery } from '../../src/store/trace.ts';
 import { duration, listed, moment, shorten } from '../format/values.ts';
-import type { NodeStory, RolePeriod } from '../protocols/timeline.ts';
+import { type NodeStory, type RolePeriod, describeRole, groupOf, isHalfReported } from '../protocols/timeline.ts';
 import { faultLabel, faultName, type FaultInterval } from '../run/fault-intervals.ts';
 import { shortCrash } from '../run/short-reason.ts';
 import { announcesLeader, type LogQuery } from './logs.ts';
@@ -46,11 +46,51 @@ function leaderships({ node, stretches }: NodeStory) {
     if (continues) periods.pop();
     periods.push({ ...stretch, fromNs: continues ? last.fromNs : stretch.fromNs, node, next: known[i + 1] });
   }
-  // Role and term are separate records, which real nodes report a moment apart.
-  return periods.filter(({ fromNs, toNs, next }) => toNs - fromNs > 1e6 || next?.up !== true);
+  return periods.filter((period) => !isHalfReported(period) || period.next?.up !== true);
 }
 
-export function leaderEvents(stories: readonly NodeStory[], termName: string): readonly ClusterEvent[] {
+/** The changes of leader in each group of nodes, from its roles or else from its logs. */
+export function leaderEvents(
+  stories: readonly NodeStory[],
+  trace: readonly TraceRecord[],
+  termName: string,
+): readonly ClusterEvent[] {
+  const groups = [...Map.groupBy(stories, ({ node }) => groupOf(node)).values()];
+  // The peers of a leader may have unrelated names, as in a compose project with `primary` and `replica1`.
+  const hasLoneLeader = groups.some((peers) => peers.length === 1 && peers.flatMap(leaderships).length > 0);
+  const reported = (hasLoneLeader ? [stories] : groups)
+    .map((peers) => ({ peers, events: reportedLeaders(peers, termName) }))
+    .filter(({ events }) => events.length > 0);
+  const reporting = new Set(reported.flatMap(({ peers }) => peers.map(({ node }) => node)));
+  return [
+    ...reported.flatMap(({ events }) => events),
+    ...loggedFailovers(trace.filter(({ node }) => !reporting.has(node))),
+  ];
+}
+
+/** The failovers that a poll showed only after `ns`, but that may have come before. */
+export function lateFailovers(stories: readonly NodeStory[], ns: number, termName: string): readonly ClusterEvent[] {
+  return stories.flatMap(({ node, polled = [] }): readonly ClusterEvent[] => {
+    const index = polled.findIndex(({ fromNs }) => fromNs > ns);
+    const [before, after] = [polled[index - 1], polled[index]];
+    if (before === undefined || after === undefined || before.toNs > ns || after.fromNs > ns + pollLagNs) return [];
+    if (isLeading(before.role) || !isLeading(after.role)) return [];
+    return [
+      {
+        kind: 'leader',
+        ns: after.fromNs,
+        text: `A poll shows that ${node} has become ${describeRole(after, termName)}.`,
+        details: [
+          `That may have happened before the violation: it was last known to be ${before.role} at ${moment(before.toNs)}.`,
+        ],
+        failover: { from: undefined },
+        logs: { topic: 'election', nodes: [node], fromNs: before.toNs - pollLagNs, toNs: after.fromNs },
+      },
+    ];
+  });
+}
+
+function reportedLeaders(stories: readonly NodeStory[], termName: string): readonly ClusterEvent[] {
   const all = stories.flatMap(leaderships).sort((a, b) => a.fromNs - b.fromNs);
   return all.flatMap(({ node, role, term, fromNs, toNs, next }): readonly ClusterEvent[] => {
     const logs = (topic: LogQuery['topic'], ns: number): LogQuery => ({
@@ -59,7 +99,7 @@ export function leaderEvents(stories: readonly NodeStory[], termName: string): r
       fromNs: ns - pollLagNs,
       toNs: ns,
     });
-    const title = `${role}${term === null ? '' : ` of ${termName} ${term}`}`;
+    const title = describeRole({ role, term }, termName);
     const rivals = all
       .filter((one) => one.node !== node && one.fromNs < fromNs && one.toNs > fromNs)
       .map((one) => one.node);
@@ -87,7 +127,7 @@ export function leaderEvents(stories: readonly NodeStory[], termName: string): r
 const failoverNs = 2e9;
 
 /** For servers that report no roles. */
-export function loggedFailovers(trace: readonly TraceRecord[]): readonly ClusterEvent[] {
+function loggedFailovers(trace: readonly TraceRecord[]): readonly ClusterEvent[] {
   const groups: TraceRecord[][] = [];
   for (const record of trace.filter(announcesLeader).sort((a, b) => a.time - b.time)) {
     const group = groups.at(-1);

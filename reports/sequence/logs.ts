@@ -78,21 +78,26 @@ function parse(line: string): { readonly message: string; readonly text: string 
 export const announcesLeader = (record: TraceRecord): boolean =>
   record.kind === 'log' && record.time >= 0 && newLeader.test(logLine(record));
 
-/** The best matches in order of time. Of equally good lines, those nearest to `atNs` win. */
-export function logLines(trace: readonly TraceRecord[], query: LogQuery, atNs: number): readonly LogLine[] {
+/** The best matches in order of time, without the `quoted` ones. Of equally good lines, those nearest to `atNs` win. */
+export function logLines(
+  trace: readonly TraceRecord[],
+  query: LogQuery,
+  atNs: number,
+  quoted: readonly LogLine[],
+): readonly LogLine[] {
   const { topic, nodes, fromNs, toNs } = query;
   const matches = trace
     .filter(({ kind, node, time }) => kind === 'log' && time >= fromNs && time <= toNs && nodes.includes(node))
     .map((record) => {
       const { message, text } = parse(withoutColours(logLine(record)));
       const rank = patterns[topic].findIndex((pattern) => pattern.test(message));
-      return { node: record.node, ns: record.time, message, text, rank };
+      return { node: record.node, ns: record.time, message, text: shorten(text, textMax), rank };
     })
-    .filter(({ rank }) => rank >= 0)
+    .filter(({ rank, node, text }) => rank >= 0 && !quoted.some((line) => line.node === node && line.text === text))
     .sort((a, b) => a.rank - b.rank || Math.abs(a.ns - atNs) - Math.abs(b.ns - atNs));
   return [...Map.groupBy(matches, ({ message }) => message.replaceAll(/\d+/g, '')).values()]
     .flatMap((alike) => alike.slice(0, 1))
     .slice(0, linesMax)
     .sort((a, b) => a.ns - b.ns)
-    .map(({ node, ns, text }) => ({ node, ns, text: shorten(text, textMax) }));
+    .map(({ node, ns, text }) => ({ node, ns, text }));
 }

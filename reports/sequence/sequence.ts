@@ -4,11 +4,11 @@ import type { Finding } from '../../checkers/finding.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
 import { isNetworkRecord, wentWrong } from '../../src/store/trace.ts';
 import { operationAbout } from '../format/truncate.ts';
-import { count, number, shorten } from '../format/values.ts';
+import { count, number, shorten, moment } from '../format/values.ts';
 import { answeringNode, describeWrong, isLostUpdate, type Call } from '../run/operations.ts';
 import type { ReportSubject } from '../run/subject.ts';
 import type { Summary } from '../run/summary.ts';
-import { faultEvents, leaderEvents, loggedFailovers, outageEvents, type ClusterEvent } from './events.ts';
+import { faultEvents, leaderEvents, lateFailovers, outageEvents, type ClusterEvent } from './events.ts';
 import { logLines, type LogLine, type LogQuery } from './logs.ts';
 
 export interface SequenceRow extends Pick<ClusterEvent, 'kind' | 'ns' | 'text'> {
@@ -128,6 +128,12 @@ function describeTraffic(
   return [`${label}, ${node} sent ${describe('send', 'to')}; it received ${describe('deliver', 'from')}.`];
 }
 
+/** In order of time. Faults that begin together, such as one for each link, may read the same. */
+const withoutRepeats = (events: readonly ClusterEvent[]): readonly ClusterEvent[] =>
+  [...new Map(events.map((event) => [`${moment(event.ns)} ${event.text}`, event])).values()].sort(
+    (a, b) => a.ns - b.ns,
+  );
+
 /** Null unless a run on several nodes failed after a cut, an exit or an election. `finding` is the one that the page leads with. */
 export function sequenceOf(
   { nodes, trace, recording, term }: Pick<ReportSubject, 'nodes' | 'trace' | 'recording' | 'term'>,
@@ -139,25 +145,30 @@ export function sequenceOf(
   const recorded = recording?.records ?? [];
   const recordedNs = recorded.at(-1)?.time ?? -Infinity;
   const records = [...recorded, ...trace.filter(({ time }) => time > recordedNs)];
-  const leaders = leaderEvents(summary.stories, term);
-  const events = [
+  const all = [
     ...faultEvents(summary.faults, nodes),
     ...outageEvents(records, summary.faults),
-    ...(leaders.length > 0 ? leaders : loggedFailovers(trace)),
-  ]
-    .filter(({ ns }) => ns <= untilNs)
-    .sort((a, b) => a.ns - b.ns);
+    ...leaderEvents(summary.stories, trace, term),
+  ];
+  const events = withoutRepeats([
+    ...all.filter(({ ns }) => ns <= untilNs),
+    ...lateFailovers(summary.stories, untilNs, term),
+  ]);
   const hasCut = summary.faults.some(({ cut, fromNs }) => cut !== undefined && fromNs <= untilNs);
   if (!hasCut && events.every(({ kind }) => kind === 'fault')) return null;
 
   const selected = select(events, anchors, untilNs);
+  const quoted: LogLine[] = [];
   const logsOf = ({ logs, ns }: ClusterEvent): readonly LogLine[] => {
     if (logs === undefined) return [];
     // What a node logs after its next restart belongs to that one.
     const next = events.find(
       (one) => one.kind === 'up' && one.ns > ns && one.logs?.nodes.some((node) => logs.nodes.includes(node)),
     );
-    return logLines(trace, { ...logs, toNs: Math.min(logs.toNs, untilNs, (next?.ns ?? Infinity) - 1) }, ns);
+    const toNs = Math.min(logs.toNs, Math.max(ns, untilNs), (next?.ns ?? Infinity) - 1);
+    const lines = logLines(trace, { ...logs, toNs }, ns, quoted);
+    quoted.push(...lines);
+    return lines;
   };
   const rows: SequenceRow[] = [];
   let skipped = 0;

@@ -2,10 +2,11 @@
 
 import { expect, it } from 'vitest';
 import { shortReason } from '../../reports/run/short-reason.ts';
-import { summarise } from '../../reports/run/summary.ts';
+import { summarise, type Summarised } from '../../reports/run/summary.ts';
 import { sequenceOf } from '../../reports/sequence/sequence.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
 import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
+import { logExcerpts } from '../../reports/run/log-excerpts.ts';
 
 const at = (s: number, node: string, kind: string, name = kind, detail: Json = null): TraceRecord => ({
   time: s * 1e9,
@@ -25,7 +26,12 @@ const fault = (kind: string, fromS: number, toS: number, done: Json) =>
   }));
 
 /** n1 acknowledges a write from 2 s to 3 s, and a read at n2 misses it at 100 s. */
-function runOf(trace: readonly TraceRecord[], faults: ReturnType<typeof fault> = [], reason = 'a stale read') {
+function runOf(
+  trace: readonly TraceRecord[],
+  faults: ReturnType<typeof fault> = [],
+  reason = 'a stale read',
+  more: Partial<Pick<Summarised, 'nodes' | 'polledRoles'>> = {},
+) {
   const history = [
     { process: 0, type: 'invoke', f: 'write', value: 7, node: 'n1', time: 2e9 },
     { process: 0, type: 'ok', f: 'write', value: 7, time: 3e9 },
@@ -38,7 +44,13 @@ function runOf(trace: readonly TraceRecord[], faults: ReturnType<typeof fault> =
   const indexOf = (name: string): number => history.findIndex(({ f }) => f === name);
   const finding = { kind: 'stale', reason, operation: indexOf('read'), others: [indexOf('write')] };
   const verdict = { valid: false, reason, findings: [finding] } as const;
-  const subject = { nodes: ['n1', 'n2'], trace, term: 'term', recording: { test: {} as TestRecord, records: trace } };
+  const subject = {
+    nodes: ['n1', 'n2'],
+    trace,
+    term: 'term',
+    recording: { test: {} as TestRecord, records: trace },
+    ...more,
+  };
   const summary = summarise({
     ...subject,
     history,
@@ -194,5 +206,52 @@ it('servers without roles have the failover that they log', () => {
   expect(rows?.filter(({ kind }) => kind === 'leader' || kind === 'down')).toMatchObject([
     { text: 'n1 is killed.' },
     { ns: 14e9, text: 'n2 and n1 log a new leader.', logs: [{ text: 'MASTER MODE enabled' }, { node: 'n1' }] },
+  ]);
+});
+
+it('a failover that is polled just after the violation is listed, unless a poll rules it out', () => {
+  const trace = [role(0, 'n1', 'leader'), role(0, 'n2', 'follower'), at(99.9, 'n2', 'log', 'promoted self to leader')];
+  const polledAt = (toMs: number) =>
+    runOf(trace, [], undefined, {
+      polledRoles: [
+        { node: 'n2', role: 'follower', term: 1, fromMs: 0, toMs },
+        { node: 'n2', role: 'leader', term: 2, fromMs: toMs + 200, toMs: 101_000 },
+      ],
+    });
+  expect(polledAt(99_832).lines?.slice(-3)).toEqual([
+    'A poll shows that n2 has become leader of term 2.',
+    'That may have happened before the violation: it was last known to be follower at 99.832 s.',
+    'promoted self to leader',
+  ]);
+  expect(polledAt(99_832).summary.answered).toContain('n2, whose role at that time is unknown');
+  expect(polledAt(100_010).rows?.at(-1)?.kind).toBe('violation');
+});
+
+it('the leader of one role neither rivals that of another, nor hides its logged failover', () => {
+  const linesWith = (record: TraceRecord) =>
+    runOf([role(0, 'etcd1', 'leader'), record], [], undefined, { nodes: ['n1', 'n2', 'etcd1', 'etcd2'] }).lines;
+  expect(linesWith(role(9, 'n2', 'leader'))).toContain('n2 becomes leader.');
+  expect(linesWith(at(9, 'n2', 'log', 'promoted self to leader'))).toContain('n2 logs a new leader.');
+});
+
+it('the list has no event and no log line twice', () => {
+  const trace = [at(5, 'n1', 'exit'), at(6, 'n1', 'start'), at(8, 'n1', 'log', 'truncated the log')];
+  const cut = { edges: [['n1', 'n2']] };
+  const { lines = [] } = runOf(trace, [...fault('partition', 4, 7, cut), ...fault('partition', 4.0001, 7, cut)]);
+  expect(lines).toEqual(expect.arrayContaining(['truncated the log', 'The network is cut: n1 → n2.']));
+  expect(lines).toEqual([...new Set(lines)]);
+});
+
+it('a log excerpt counts repeated lines, and so reaches back to what came before them', () => {
+  const noise = Array.from({ length: 40 }, (_, i) => [
+    at(10 + i, 'n1', 'log', `12:00:${10 + i},123 no connection`),
+    at(10 + i, 'n1', 'log', `attempt ${i}`),
+  ]).flat();
+  const [, log] = logExcerpts(['n1'], [at(1, 'n1', 'log', 'demoting self'), ...noise], Infinity);
+  expect(log?.markup.replaceAll(/<.*?>/g, '').trim().split(/\n */)).toEqual([
+    '1.000 s demoting self',
+    '48.000 s (after 38 similar lines) attempt 38',
+    '49.000 s (after 39 similar lines) 12:00:49,123 no connection',
+    '49.000 s attempt 39',
   ]);
 });

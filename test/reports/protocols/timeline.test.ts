@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { answeredBy, nodeStories, timeline, hasRoles, roleKey } from '../../../reports/protocols/timeline.ts';
+import { nodeStories, timeline, hasRoles, roleKey, withPolls } from '../../../reports/protocols/timeline.ts';
+import { answeredBy } from '../../../reports/protocols/responder.ts';
 import type { FaultInterval } from '../../../reports/run/fault-intervals.ts';
 import type { Json } from '../../../src/history/operation.ts';
 import type { TraceRecord } from '../../../src/store/run.ts';
+import { RolePolls } from '../../../src/cluster/servers/role-polls.ts';
 
 const said = (s: number, kind: string, name: string, detail?: Json): TraceRecord => {
   return { time: s * 1e9, node: 'n1', kind, name, ...(detail === undefined ? {} : { detail }) };
@@ -89,15 +91,44 @@ describe('the responding node', () => {
     ],
     ['the new leader, beside the old one', read(12, 13, 'n2'), 'n2, leader of term 16'],
     ['a follower', read(30, 31, 'n1'), 'n1, follower of term 16, while n2 led term 16'],
-    [
-      'a follower that may have been promoted since the last poll',
-      read(9, 9.875, 'n2'),
-      'n2, follower of term 15, while n1 led term 15; n2 reported that it leads 125 ms later',
-    ],
+    ['a follower just before its promotion', read(9, 9.875, 'n2'), 'n2, follower of term 15, while n1 led term 15'],
     ['a node without roles', read(30, 31, 'n3'), 'n3'],
     ['nobody', read(12, 13, 'n1', 'info'), null],
   ])('%s', (_who, call, expected) => {
     expect(answeredBy(call, stories)).toBe(expected);
+  });
+
+  describe('whose role is polled', () => {
+    const polls = new RolePolls();
+    for (let s = 1; s <= 30; s++) {
+      const poll = { starts: s < 25 ? 1 : 2, sentMs: s * 1000 - 50, returnedMs: s * 1000 };
+      polls.add('n1', s < 8 ? { role: 'leader', term: 15 } : {}, poll);
+      polls.add('n2', s < 10 ? { role: 'follower', term: 15 } : { role: 'leader', term: 16 }, poll);
+    }
+    const unknown =
+      'n2, whose role at that time is unknown: polls showed follower of term 15 before, and leader of term 16 afterwards';
+
+    it.each([
+      ['has it between polls that agree', read(5.1, 5.2, 'n2'), 'n2, follower of term 15, while n1 led term 15'],
+      ['has none between polls that differ', read(9.1, 9.2, 'n2'), unknown],
+      ['has none if the last agreeing poll overlaps the call', read(8.96, 8.97, 'n2'), unknown],
+      ['has none without a later response', read(12, 13, 'n1'), 'n1'],
+      ['has none across a restart', read(24.4, 24.5, 'n2'), 'n2'],
+      ['is not compared with a leader that stopped responding', read(8.1, 8.2, 'n2'), 'n2, follower of term 15'],
+    ])('%s', (_title, call, expected) => {
+      expect(
+        answeredBy(
+          call,
+          stories.map((story) => withPolls(story, polls.periods)),
+        ),
+      ).toBe(expected);
+    });
+
+    it('has none shortly before a change, in a run that has not stored its polls', () => {
+      const earlier = stories.map((story) => withPolls(story, null));
+      expect(answeredBy(read(9.1, 9.2, 'n2'), earlier)).toBe(unknown);
+      expect(answeredBy(read(5, 6, 'n1'), earlier)).toBe('n1, leader of term 15');
+    });
   });
 
   it('is not compared with the leader of another role', () => {
