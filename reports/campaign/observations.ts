@@ -42,14 +42,14 @@ export function describeCheckTotals({ checks = [] }: CampaignObservations): read
 
 function checksSection(checks: readonly CheckTotal[]): Section {
   const rows = checks
-    .toSorted((a, b) => b.notChecked - a.notChecked)
+    .toSorted((a, b) => b.failed - a.failed || b.notChecked - a.notChecked)
     .map(
       ({ kind, name, passed, failed, notChecked, reason = '' }) =>
-        html`<tr class="${passed + failed === 0 ? 'failed' : ''}">
+        html`<tr class="${failed > 0 ? 'failed' : ''}">
           <td>${kind}</td>
           <td>${name}</td>
           ${[passed, failed, notChecked].map((runs) => html`<td class="number">${number(runs)}</td>`)}
-          <td>${reason}</td>
+          <td>${passed + failed === 0 && html`<strong>In no run:</strong> `}${reason}</td>
         </tr>`,
     );
   const body = html`<p class="note">The numbers count runs. A fault has passed if it took effect.</p>

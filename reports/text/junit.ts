@@ -12,6 +12,7 @@ import { summarise, type CheckerLine, type Summary } from '../run/summary.ts';
 import { count } from '../format/values.ts';
 import { checkId, type SkippedCheck } from '../../checkers/checks.ts';
 import { checkedInNoRun } from '../../src/store/check-totals.ts';
+import { describeRuns } from '../campaign/failure-text.ts';
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3);
 
@@ -87,7 +88,7 @@ export function renderCampaignJunit(record: CampaignRecord, { startedAt, seconds
   const skipped = failures.filter(({ accepted }) => accepted !== undefined).length;
   const notes = [describeOutcome(record), ...(record.unmatched ?? []).map(describeUnmatched)];
   const wrong = failures.map(({ failure, count: times, seeds, reason, smallest, accepted }) => {
-    const says = `${count(times, 'run')}, the first with seed ${seeds[0] ?? '?'}: ${reasonToShow({ reason, smallest })}`;
+    const says = `${describeRuns(times, seeds)}: ${reasonToShow({ reason, smallest })}`;
     const result =
       accepted === undefined
         ? xml`<failure message="${says}" type="invalid">${says}</failure>`

@@ -2,7 +2,7 @@
 
 import { UsageError, unknownName } from '../core/errors.ts';
 import { fieldsOf, isObject, listOf, type Json } from '../core/json.ts';
-import { withoutSubclass } from '../core/subclass.ts';
+import { causeIn, coversCause, withoutCause, withoutSubclass } from '../core/subclass.ts';
 
 /** An entry of `accept` in `clew.config.ts`. */
 export interface Acceptance {
@@ -51,10 +51,24 @@ function fitsPattern(pattern: string, failure: string): boolean {
 }
 
 /** A pattern for `(POST /graphql)` covers every operation at that path, such as `(POST /graphql AddItem)`. */
-const matches = (pattern: string, failure: string): boolean =>
-  [failure, withoutSubclass(failure), failure.replace(/(\(POST \/\S*) [\w+]+\)$/, '$1)')].some((name) =>
-    fitsPattern(pattern, name),
+const matchesClass = (pattern: string, failure: string): boolean =>
+  [withoutCause(failure), withoutSubclass(failure), failure.replace(/(\(POST \/\S*) [\w+]+\)$/, '$1)')].some((name) =>
+    fitsPattern(withoutCause(pattern), name),
   );
+
+/** An entry with a cause never matches a failure whose cause is unknown. */
+function matches(pattern: string, failure: string): boolean {
+  const [accepted, found] = [causeIn(pattern), causeIn(failure)];
+  return (
+    matchesClass(pattern, failure) && (accepted === undefined || (found !== undefined && coversCause(accepted, found)))
+  );
+}
+
+/** Whether a failure without a cause is not accepted, but would be with the right one. */
+export const dependsOnCause = (all: readonly Acceptance[], failure: string): boolean =>
+  causeIn(failure) === undefined &&
+  acceptanceOf(all, failure) === undefined &&
+  all.some((one) => matchesClass(one.failure, failure));
 
 /** The acceptances that apply to the system with this name. */
 export const acceptedFor = (all: readonly Acceptance[], name: string): readonly Acceptance[] =>
@@ -64,9 +78,9 @@ export const acceptedFor = (all: readonly Acceptance[], name: string): readonly 
 export const acceptanceOf = (all: readonly Acceptance[], failure: string): Acceptance | undefined =>
   all.find((one) => matches(one.failure, failure));
 
-/** The acceptances that match none of these classes. */
+/** The acceptances that match none of these classes, whatever their unknown causes are. */
 export const unmatched = (all: readonly Acceptance[], failures: readonly string[]): readonly Acceptance[] =>
-  all.filter((one) => !failures.some((failure) => matches(one.failure, failure)));
+  all.filter((one) => !failures.some((failure) => matches(one.failure, failure) || dependsOnCause([one], failure)));
 
 export const describeUnmatched = ({ failure }: Acceptance): string =>
   `no run had the accepted failure "${failure}": if it is fixed, remove it from "accept"`;

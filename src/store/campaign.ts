@@ -12,6 +12,7 @@ import { hasPlainFile, readIfThere } from './layout.ts';
 import type { ModuleRecords, Omission } from './plan.ts';
 import type { CampaignObservations } from './observations.ts';
 import type { ProgramCoverage } from './function-coverage.ts';
+import { logsFolder } from './run-logs.ts';
 
 const campaignFiles = {
   campaign: 'campaign.json',
@@ -127,6 +128,10 @@ export interface Smallest {
   readonly directory: string;
   readonly operations: number;
   readonly faults: number;
+  /** Their kinds, each once. Absent in campaigns up to 0.6.0. */
+  readonly faultKinds?: readonly string[];
+  /** The class with the cause of this run. Present if that is known, and the class itself has none. */
+  readonly narrowClass?: string;
   readonly nodes: number;
   readonly isMinimal: boolean;
   /**
@@ -159,7 +164,7 @@ export const reasonToShow = ({ reason, smallest }: Pick<FailureClass, 'reason' |
 /** Failures with the same symptom. */
 export interface FailureClass {
   readonly failure: string;
-  /** At most the first hundred. */
+  /** At most a hundred. The first is its example: a run in which it came first, if there is one. The others ascend. */
   readonly seeds: readonly number[];
   readonly count: number;
   /** The reason for the first seed. */
@@ -168,6 +173,8 @@ export interface FailureClass {
   readonly syncScope?: 'file';
   /** Present if each of its runs had an earlier failure that is not accepted: the earliest class of its first run. */
   readonly follows?: string;
+  /** Present if other classes have this name with a cause. The runs that are left here may have any. */
+  readonly isRemainder?: true;
   /** The directory of the first seed's run, relative to the campaign's. Absent if that run was not stored. */
   readonly firstRun?: string;
   readonly smallest: Smallest | null;
@@ -304,7 +311,7 @@ export async function readCampaign(directory: string): Promise<ReadCampaign> {
     await hasPlainFile(directory, campaignFile(directory, file));
   }
   // Old runs in these folders get replaced, so they must not be links.
-  for (const folder of [join(directory, 'failures'), join(directory, 'suspects')]) {
+  for (const folder of ['failures', 'suspects', logsFolder].map((name) => join(directory, name))) {
     if ((await lstat(folder).catch(() => null))?.isSymbolicLink() === true)
       throw new UsageError(`cannot resume the campaign in ${directory}: ${folder} is a link`);
   }

@@ -13,6 +13,7 @@ import {
 } from './campaign.ts';
 import { cannot, hasPlainFile } from './layout.ts';
 import { mergedOpenings } from './opening.ts';
+import { copyLogs } from './run-logs.ts';
 
 export interface CampaignsRead extends ReadCampaign {
   /** The record of each input campaign. */
@@ -63,9 +64,10 @@ function sumOf(timings: readonly CampaignTiming[]): CampaignTiming | null {
   };
 }
 
-/** Concatenates the results of all seeds; `sortSeedResults` sorts them afterwards. */
+/** Concatenates the results of all seeds, and copies their logs; `sortSeedResults` sorts the results afterwards. */
 export async function joinSeedResults(directories: readonly string[], directory: string): Promise<void> {
   const path = campaignFile(directory, 'results');
+  await copyLogs(directories, directory);
   for (const source of directories) {
     const results = campaignFile(source, 'results');
     // A campaign whose budget ran out at once has no results.

@@ -35,6 +35,10 @@ export interface SeedResult extends RunObservations {
   readonly seed: number;
   /** Most informative first; for a cluster of servers, the earliest first. */
   readonly failures: readonly SeedFailure[];
+  /** Present if the run had wrong data that is worth probing: its anomalies, and all that it may need. */
+  readonly traits?: readonly string[];
+  /** Present if it was probed for its cause: how many runs that took. */
+  readonly probes?: number;
   /** Present if the run failed, and had a power cut on the stricter file system. */
   readonly syncScope?: 'file';
   /** Why there is no verdict; null if there is one. */
@@ -132,9 +136,9 @@ export async function sortSeedResults(
   }
 }
 
-/** Campaigns whose seeds overlap may have had different plans for one seed. The run that failed is kept. */
+/** Campaigns whose seeds overlap may have had different plans for one seed. The run that failed is kept, and of equal runs the probed one. */
 function replaces(result: SeedResult, before: SeedResult | null, asked: CampaignAsked, path: string): boolean {
-  if (before?.hash === result.hash) return false;
+  if (before?.hash === result.hash) return before.probes === undefined && result.probes !== undefined;
   const mayOpenOnlyOne =
     asked.openingSeeds !== undefined && placeInOpening({ openingSeeds: asked.openingSeeds }, result.seed) < Infinity;
   if (mayOpenOnlyOne || result.isProposed === true || before?.isProposed === true) {

@@ -5,7 +5,7 @@ import { whyEnded } from '../../core/printed.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { fieldsOf, listOf, type Fields } from '../../core/json.ts';
 import { causeOfCrash, generalized } from '../../core/cause.ts';
-import { withoutSubclass, withSubclass } from '../../core/subclass.ts';
+import { withCause, withoutCause, withoutSubclass, withSubclass, type Cause } from '../../core/subclass.ts';
 import type { History } from '../../history/operation.ts';
 
 export interface RunFailure {
@@ -14,17 +14,19 @@ export interface RunFailure {
   /** The kind of failure, in wording that does not vary between runs. */
   readonly kind: string;
   readonly subclass?: string;
+  /** Present once the run has been probed (`withCauses`). */
+  readonly cause?: Cause;
   readonly reason: string;
 }
 
 /** Failures of one class count as the same bug: shrinking preserves the class, and campaigns report it once. */
-export function classOf({ check, kind, subclass }: Omit<RunFailure, 'reason'>): string {
-  return withSubclass(kind === '' ? check : `${check}: ${kind}`, subclass);
+export function classOf({ check, kind, subclass, cause }: Omit<RunFailure, 'reason'>): string {
+  return withCause(withSubclass(kind === '' ? check : `${check}: ${kind}`, subclass), cause);
 }
 
-/** `name` may lack the subclass, as in the files of earlier releases. */
+/** `name` may lack the subclass, as in the files of earlier releases. Its cause is ignored, since one run can't show that. */
 export const isOfClass = (failure: Omit<RunFailure, 'reason'>, name: string): boolean =>
-  classOf(failure) === name || classOf({ check: failure.check, kind: failure.kind }) === name;
+  [withoutCause(classOf(failure)), classOf({ check: failure.check, kind: failure.kind })].includes(withoutCause(name));
 
 /**
  * Converts a failure class from an earlier version of Clew, which included a program's full output, to its current

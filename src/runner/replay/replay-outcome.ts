@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { packageVersion } from '../../core/package.ts';
 import { outOfMemory } from '../../core/printed.ts';
-import { withoutSubclass } from '../../core/subclass.ts';
+import { withoutCause, withoutSubclass } from '../../core/subclass.ts';
 import type { History } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { readRun, type RunData } from '../../store/read.ts';
@@ -57,7 +57,8 @@ const callsIn = (history: History) =>
 
 /** Null if the replay has no verdict, or if nothing can be compared. */
 export function outcomeOf(recorded: Recorded, replayed: Replayed): ReplayOutcome | null {
-  const { failure } = recorded;
+  // One run does not show whether the cause is the same.
+  const failure = recorded.failure === undefined ? undefined : withoutCause(recorded.failure);
   const { hash, valid, failures } = replayed;
   const isCompared = recorded.hash !== null && hash !== null;
   if (isCompared && hash === recorded.hash)

@@ -25,7 +25,7 @@ import { executePlan, type Outcome } from '../execute/execute-plan.ts';
 import { agreementWatch, type AgreementWatch } from '../check/agreement.ts';
 import { picturesBy } from './render-pictures.ts';
 import type { Subject } from '../resolve/extensions.ts';
-import { classOf, type RunFailure } from '../check/failures.ts';
+import { classOf, leadingWith, type RunFailure } from '../check/failures.ts';
 import { moduleRecords } from '../resolve/modules.ts';
 import { withContainers, withInstallation } from '../replay/native-programs.ts';
 import type { RunHooks, RunObserver } from '../execute/run-events.ts';
@@ -37,6 +37,7 @@ import { writeFullTrace } from '../check/reexecution.ts';
 import type { Check } from '../../../checkers/checks.ts';
 import { missingChecksVerdict } from '../check/run-checks.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
+import { failuresToAccept } from '../check/causes/accepted-causes.ts';
 
 /** Either a new directory in the store, which `latest` then points to, or the given directory, which is replaced. */
 export type RunPlace = { readonly store: string } | { readonly directory: string };
@@ -130,7 +131,9 @@ export async function keepRun(
     recording.close();
   }
   const stacks = await stuck.finish(outcome);
-  const isInvalid = outcome?.failures.some((one) => acceptanceOf(accept, classOf(one)) === undefined) === true;
+  const found = outcome === null ? [] : await failuresToAccept(outcome, subject, observer, options);
+  const open = found.find((one) => acceptanceOf(accept, classOf(one)) === undefined);
+  const isInvalid = open !== undefined;
   const hasFailed = isInvalid || (outcome === null && !(broke instanceof UsageError));
   const mayStay = hasFailed || (outcome !== null && place.number === place.total);
   const kept = await finish({ runId, directory, hasFailed, mayStay }).catch(
@@ -139,10 +142,13 @@ export async function keepRun(
   for (const text of describeKept(kept, directory)) observer.onEvent({ kind: 'message', level: 'info', text });
   const { tookMs, hash, history, ...judged } = outcome ?? brokenOutcome(broke, performance.now() - began);
   const checks = [...judged.checks, ...(about.omittedFaults ?? [])];
-  const verdicts = isInvalid ? judged.verdicts : withMissingChecks(judged.verdicts, checks, plan, options);
+  // The reason and the report are about the first violation, which must not be an accepted one.
+  const verdicts = isInvalid
+    ? leadingWith(classOf(open), judged.verdicts)
+    : withMissingChecks(judged.verdicts, checks, plan, options);
   const complain = (text: string): void => observer.onEvent({ kind: 'message', level: 'warning', text });
   const pictures = outcome === null ? [] : picturesBy(subject.workload, history, verdicts, complain);
-  const { failures, accepted, verdict } = withAcceptances(verdicts, outcome?.failures ?? [], accept);
+  const { failures, accepted, verdict } = withAcceptances(verdicts, found, accept);
   const results: ResultsRecord = {
     version: 1,
     ...compose(verdicts),
@@ -156,7 +162,7 @@ export async function keepRun(
     ...(pictures.length === 0 ? {} : { pictures }),
     ...(agreement.measured.length === 0 ? {} : { agreement: agreement.measured }),
   };
-  const finished = asItCameOut(plan, outcome, signal?.aborted === true);
+  const finished = asItCameOut(plan, outcome, open ?? found[0], signal?.aborted === true);
   const installed = withInstallation(finished, cluster.native?.(), complain);
   const known = withContainers(installed, cluster.containerDigests?.(), complain);
   if (known !== plan) await lost.attempt(() => writePlan(directory, known));
@@ -322,10 +328,15 @@ async function directoryFor(
 }
 
 /** Adds to the plan what only the run could show: its failure, and when it was interrupted. */
-function asItCameOut(plan: RunPlan, outcome: Outcome | null, isInterrupted: boolean): RunPlan {
+function asItCameOut(
+  plan: RunPlan,
+  outcome: Outcome | null,
+  first: RunFailure | undefined,
+  isInterrupted: boolean,
+): RunPlan {
   if (outcome === null) return plan;
   const { course } = plan;
-  const failure = plan.found === undefined ? outcome.failures[0] : undefined;
+  const failure = plan.found === undefined ? first : undefined;
   const last = isInterrupted ? outcome.history.findLast(({ type }) => type === 'invoke') : undefined;
   if (failure === undefined && last === undefined) return plan;
   return {

@@ -135,10 +135,11 @@ export async function openFarm(connection: Connection, campaign: string, asked: 
   return {
     left,
     async assign(assignment, onReport = () => undefined) {
-      // Shrinking goes before the runs that wait already.
-      const isUrgent = assignment.kind === 'shrink';
+      // Shrinking and probing go before the runs that wait already.
+      const isUrgent = assignment.kind !== 'seeds';
       const done = await giver.give({ ...base, assignment }, { isUrgent, onNews: onReport });
       const message = done?.message;
+      if (message?.kind === 'probed') return message;
       if (message?.kind === 'shrunk') return namedHere(message, asked);
       if (done === null || message?.kind !== 'ran') return { kind: 'ran', results: [], tookMs: 0 };
       onRan(message, done.machine);

@@ -51,6 +51,8 @@ export type CampaignProgress =
   | { readonly kind: 'failure'; readonly seed: number; readonly failure: string; readonly reason: string }
   /** The first trial with a failure of this class, before it is confirmed. */
   | { readonly kind: 'suspect'; readonly seed: number; readonly failure: string; readonly reason: string }
+  /** A run is repeated with fewer faults, for its cause. */
+  | { readonly kind: 'probing'; readonly seed: number }
   /** A run is repeated for its report. */
   | { readonly kind: 'storing'; readonly seed: number; readonly what: 'suspect' | 'failure' }
   /** The first run without a verdict that has this advice. */

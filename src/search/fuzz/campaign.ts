@@ -39,6 +39,9 @@ import { plansOf } from '../../store/proposed-plan.ts';
 import { storeFirstRuns } from './store/first-runs.ts';
 import type { FunctionEntries } from '../../cluster/sites.ts';
 import { programCoverage } from './check/function-packages.ts';
+import { probeRuns } from './check/probe-runs.ts';
+import { logWriter } from '../../store/run-logs.ts';
+import type { Results } from './execute/campaign-worker.ts';
 
 export type Campaign = Awaited<ReturnType<typeof runCampaign>>;
 
@@ -96,9 +99,7 @@ export async function runCampaign(
   const workers = withActivities(withPlans(workersFor(options), proposals), sum.isAccepted, onProgress);
   const storing = { ...options, lost, workers, ...shrunk, onProgress, signal };
   const shrink = minimalRuns({ ...storing, runsOf: sum.failed });
-  const hurry = new AbortController();
-  const stopSoon = (): void => void setTimeout(() => hurry.abort(), graceMs).unref();
-  signal.addEventListener('abort', stopSoon);
+  const { hurry, stopSoon } = gracePeriod(signal);
   const ticking = setInterval(() => {
     if (mayGoOn()) {
       if (sum.runs() < total) reportProgress();
@@ -111,17 +112,20 @@ export async function runCampaign(
     const left = total - sum.runs();
     const batch = farm === undefined ? { sliceMs } : { batch: (given: number) => farm.batch(left - given) };
     const seeds = seedsOf(asked, done);
-    await handOut({ workers, seeds, proposals, mayGoOn, hurry: hurry.signal, ...batch }, async (ran) => {
-      await lost.attempt(() => addSeedResults(directory, ran.results));
+    const save = await resultWriter(directory);
+    await handOut({ workers, seeds, proposals, mayGoOn, hurry, ...batch }, async (ran) => {
+      await lost.attempt(() => save(ran));
       busyMs += ran.tookMs;
       for (const result of ran.results) take(result);
       reportProgress();
     });
     suspects.setPending(workers.pendingSuspects());
-    if (hurry.signal.aborted) workers.abandon?.();
+    if (hurry.aborted) workers.abandon?.();
     await lost.attempt(() => sortSeedResults(directory, asked));
-    await lost.attempt(() => writeProposed(directory, record(), draw, proposals));
     functions = await namedFunctions(sum.functions());
+    await writeRecord();
+    if (mayShrink()) await lost.attempt(() => probeRuns(sum, storing));
+    await lost.attempt(() => writeProposed(directory, record(), draw, proposals));
     await writeRecord();
     for (const failure of sum.toShrink(options.failFast)) if (mayShrink()) await shrink(failure);
     await storeFirstRuns(record().failures, state.planOf, storing);
@@ -155,9 +159,27 @@ export async function runCampaign(
       const times = sum.failed(one.failure).length;
       if (times === 1) onProgress({ kind: 'failure', seed: result.seed, ...one });
       if (options.failFast) isEnough = true;
-      if (farm !== undefined && times === earlyRuns) void shrink(one.failure);
+      // Probing may still move the run to another class.
+      if (farm !== undefined && times === earlyRuns && result.traits === undefined) void shrink(one.failure);
     }
   }
+}
+
+/** `hurry` aborts a little after `signal`, or after the first call of `stopSoon`. */
+function gracePeriod(signal: AbortSignal) {
+  const hurry = new AbortController();
+  const stopSoon = (): void => void setTimeout(() => hurry.abort(), graceMs).unref();
+  signal.addEventListener('abort', stopSoon);
+  return { hurry: hurry.signal, stopSoon };
+}
+
+/** Logs are written with their results, so that an interrupt loses none. */
+async function resultWriter(directory: string) {
+  const writeLog = await logWriter(directory);
+  return async ({ results, logs = {} }: Results): Promise<void> => {
+    for (const [seed, text] of Object.entries(logs)) await writeLog(Number(seed), text);
+    await addSeedResults(directory, results);
+  };
 }
 
 function hasTime({ budgetMs, farm }: CampaignOptions, elapsedMs: number, runs: number): boolean {
@@ -214,8 +236,8 @@ const needsOtherDefinition = ({ advice, compared, failures }: SeedResult): boole
 /** They learn whether a failure may be accepted, since a run that stopped at an accepted race would hide the others. */
 function workersFor(options: CampaignOptions): Pool {
   const workers = options.farm ?? threadsFor(options);
-  const acceptsNothing = (options.accept ?? []).length === 0;
-  return { ...workers, assign: (work, onReport) => workers.assign({ ...work, acceptsNothing }, onReport) };
+  const { accept = [] } = options;
+  return { ...workers, assign: (work, onReport) => workers.assign({ ...work, accept }, onReport) };
 }
 
 /** A budget asks for as many runs as fit into it, so all threads start at once. */

@@ -76,7 +76,7 @@ describe('a campaign', () => {
       // A run counts once as failed, and once in each of its classes.
       expect(record.failed).toBe(new Set(record.failures.flatMap(({ seeds }) => seeds)).size);
       const [found] = record.failures;
-      expect(found?.failure).toMatch(/^(linearizable|invariants: (acknowledged|counted)-durable)$/);
+      expect(found?.failure).toMatch(/^(linearizable.*|invariants: (acknowledged|counted)-durable)$/);
       expect(found?.smallest?.operations).toBeLessThanOrEqual(4);
       const kept = join(directory, found?.smallest?.directory ?? '');
       const plan = await readPlan(join(kept, 'schedule.json'));

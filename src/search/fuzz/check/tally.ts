@@ -4,10 +4,9 @@ import { stateProbes, type Figure } from '../../../../systems/protocol.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { packageVersion } from '../../../core/package.ts';
 import { generalized } from '../../../core/cause.ts';
-import { rankOf } from '../../../runner/check/races/findings.ts';
 import { doubtAbout, sumOfCompared, withoutAccepted, type Compared } from '../../../store/compared.ts';
-import { acceptanceOf, unmatched, type Acceptance } from '../../../store/acceptance.ts';
-import type { CampaignAsked, CampaignRecord, FailureClass, Reached, Undecided } from '../../../store/campaign.ts';
+import { unmatched, type Acceptance } from '../../../store/acceptance.ts';
+import type { CampaignAsked, CampaignRecord, Reached, Undecided } from '../../../store/campaign.ts';
 import { sumOfCalls, type DeclaredOperation } from '../../../store/exercised.ts';
 import { sumOfFigures } from '../../../store/figures.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
@@ -16,11 +15,8 @@ import { sumOfObservations } from '../../../store/observations.ts';
 import type { SkippedCheck } from '../../../../checkers/checks.ts';
 import { unreachedIn } from './unreached.ts';
 import { sumOfFunctions } from '../../../store/function-coverage.ts';
+import { failureClasses } from './failure-classes.ts';
 
-/** The fields of a failed run that its class keeps, for shrinking and for the summary. */
-export type FailedRun = Pick<SeedResult, 'seed' | 'operations' | 'plan' | 'syncScope'>;
-
-const classSeedsMax = 100;
 const undecidedMax = 20;
 
 /** Probes that tell the state of a node or of its parts: every run has them, so they say nothing about coverage. */
@@ -29,76 +25,6 @@ const isStateProbe = (name: string): boolean => stateProbes.has(name.slice(name.
 function unmatchedIn(accept: readonly Acceptance[], failures: readonly string[]): Pick<CampaignRecord, 'unmatched'> {
   const unused = unmatched(accept, failures);
   return unused.length === 0 ? {} : { unmatched: unused };
-}
-
-/** Groups failed runs by class. A run belongs to the class of each of its failures. */
-function failureClasses(accept: readonly Acceptance[]) {
-  const classes = new Map<
-    string,
-    { readonly runs: FailedRun[]; first: number; reason: string; earlier?: string | undefined }
-  >();
-  /** For each class, in how many runs it is the first failure that is not accepted. */
-  const leads = new Map<string, number>();
-  const leadsOf = (failure: string): number => leads.get(failure) ?? 0;
-  const isAccepted = (failure: string): boolean => acceptanceOf(accept, failure) !== undefined;
-  /** Undefined unless the class has only occurred after another one, and so may be its consequence. */
-  const follows = (failure: string): string | undefined =>
-    leads.has(failure) || isAccepted(failure) ? undefined : classes.get(failure)?.earlier;
-  /** For each class of failure how many runs it has; the worst and then the most frequent first, and accepted ones last. */
-  const counts = () =>
-    [...classes]
-      .map(([failure, { runs }]) => ({ failure, count: runs.length }))
-      .sort(
-        (a, b) =>
-          Number(isAccepted(a.failure)) - Number(isAccepted(b.failure)) ||
-          Number(follows(a.failure) !== undefined) - Number(follows(b.failure) !== undefined) ||
-          rankOf(a.failure) - rankOf(b.failure) ||
-          b.count - a.count ||
-          leadsOf(b.failure) - leadsOf(a.failure) ||
-          (a.failure < b.failure ? -1 : 1),
-      );
-  const classOf = ({
-    failure,
-    count,
-  }: ReturnType<typeof counts>[number]): Omit<FailureClass, 'smallest' | 'problem'> => {
-    const { runs = [], reason = '' } = classes.get(failure) ?? {};
-    const seeds = runs.map(({ seed }) => seed).sort((a, b) => a - b);
-    return {
-      failure,
-      seeds: seeds.slice(0, classSeedsMax),
-      count,
-      reason,
-      ...omitUndefined({
-        syncScope: runs.find(({ seed }) => seed === seeds[0])?.syncScope,
-        follows: follows(failure),
-        accepted: acceptanceOf(accept, failure)?.reason,
-      }),
-    };
-  };
-
-  return {
-    counts,
-    classOf,
-    isAccepted,
-    /** The classes to shrink, in order. With `onlyFirst`, those that are the first failure of some run. */
-    toShrink: (onlyFirst: boolean): readonly string[] =>
-      counts()
-        .map(({ failure }) => failure)
-        .filter((failure) => (onlyFirst ? leads.has(failure) : !isAccepted(failure) && follows(failure) === undefined)),
-    /** The runs that have a failure of this class. */
-    failed: (failure: string): readonly FailedRun[] => classes.get(failure)?.runs ?? [],
-    add(failures: SeedResult['failures'], run: FailedRun): void {
-      const first = failures.find(({ failure }) => !isAccepted(failure));
-      if (first !== undefined) leads.set(first.failure, leadsOf(first.failure) + 1);
-      const earlier = first?.atMs === undefined ? undefined : first.failure;
-      for (const { failure, reason } of failures) {
-        const known = classes.get(failure) ?? { runs: [], first: Infinity, reason: '' };
-        classes.set(failure, known);
-        known.runs.push(run);
-        if (run.seed < known.first) classes.set(failure, { runs: known.runs, first: run.seed, reason, earlier });
-      }
-    },
-  };
 }
 
 /** The record has the `expected` probes and the `declared` operations even if no run reached them. */
@@ -111,7 +37,8 @@ export function tally(
   optionalFaults: CampaignRecord['unreached'] = [],
 ) {
   const sums = { runs: 0, failed: 0, unknown: 0, broke: 0, events: 0, operations: 0, virtualMs: 0 };
-  const { counts, classOf, isAccepted, toShrink, failed, add: addFailures } = failureClasses(accept);
+  const classes = failureClasses(accept);
+  const { counts, classOf, isAccepted, toShrink, failed } = classes;
   let accepted = 0;
   let compared: Compared | undefined;
   /** Runs without a verdict, grouped by normalised reason. */
@@ -141,7 +68,7 @@ export function tally(
     failed,
     functions: functions.all,
     add(result: SeedResult): void {
-      const { seed, failures, unknown, broke, events, operations, virtualMs, coverage, plan } = result;
+      const { seed, failures, unknown, broke, events, operations, virtualMs, coverage } = result;
       observations.add(result);
       functions.add(result.functions);
       distributions.add(result.figures);
@@ -161,9 +88,18 @@ export function tally(
         const sum = reached.get(probe) ?? { runs: 0, times: 0 };
         reached.set(probe, { runs: sum.runs + Number(times > 0), times: sum.times + times });
       }
-      addFailures(failures, { seed, operations, ...omitUndefined({ plan, syncScope: result.syncScope }) });
+      classes.add(result);
       if (hasFailed) sums.failed++;
       else if (failures.length > 0) accepted++;
+    },
+    /** Replaces the classes of a run that was added. */
+    reclassify(before: SeedResult, after: SeedResult): void {
+      classes.remove(before);
+      classes.add(after);
+      const isExcused = ({ failures }: SeedResult): boolean => failures.every(({ failure }) => isAccepted(failure));
+      if (isExcused(before) || !isExcused(after)) return;
+      sums.failed--;
+      accepted++;
     },
     /** The record does not depend on the order in which results arrived. `code` identifies the running Clew. */
     record: (asked: CampaignAsked, { smallest, problems, firstRuns }: Shrunk, code: string): CampaignRecord => ({

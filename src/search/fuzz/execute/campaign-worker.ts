@@ -13,17 +13,20 @@ import type { KeptSmallest } from '../store/keep-smallest.ts';
 import type { ShrinkProgress } from '../../shrink/shrinker.ts';
 import { drawFor, withProposed, type Draw } from '../plan/strategy.ts';
 import { runSeed, shrinkSeed, type ShrunkSeed, type Shrinking } from './work.ts';
+import type { Acceptance } from '../../../store/acceptance.ts';
+import { probePlan } from '../check/seed-causes.ts';
 
 /** A seed that has no entry in `plans` draws its own plan. */
 export type CampaignAssignment = {
   readonly plans?: ProposedPlans;
-  /** No failure is accepted, so any race fails the campaign, and its first run may stop there. */
-  readonly acceptsNothing?: boolean;
+  /** If it is empty, any race fails the campaign, and a run may stop there. Absent outside campaigns, where runs get no causes or logs. */
+  readonly accept?: readonly Acceptance[];
 } &
   /** With `sliceMs`, the worker reports early: after a run that fails, or once so much time has passed. */
   (
     | { readonly kind: 'seeds'; readonly seeds: readonly number[]; readonly sliceMs?: number }
     | { readonly kind: 'shrink'; readonly seed: number; readonly failure: string; readonly budgetMs: number }
+    | { readonly kind: 'probe'; readonly seed: number }
     /** Stores the plan that was shrunk from this seed. Only for threads of this machine. */
     | { readonly kind: 'keep'; readonly seed: number; readonly plan: RunPlan; readonly directory: string }
   );
@@ -34,16 +37,19 @@ export interface CampaignWork {
   readonly assignment: CampaignAssignment;
 }
 
+export interface Results {
+  readonly results: readonly SeedResult[];
+  /** Of the failing runs, by seed. */
+  readonly logs?: Readonly<Record<number, string>>;
+  readonly tookMs: number;
+}
+
 export type CampaignMessage =
   /** `left`: the seeds that were not run, if the worker reports early. */
-  | {
-      readonly kind: 'ran';
-      readonly results: readonly SeedResult[];
-      readonly tookMs: number;
-      readonly left?: readonly number[];
-    }
+  | ({ readonly kind: 'ran'; readonly left?: readonly number[] } & Results)
   /** The results so far, which count if the campaign stops before `ran`. */
-  | { readonly kind: 'provisional'; readonly results: readonly SeedResult[]; readonly tookMs: number }
+  | ({ readonly kind: 'provisional' } & Results)
+  | ({ readonly kind: 'probed' } & Awaited<ReturnType<typeof probePlan>>)
   | { readonly kind: 'shrinking'; readonly progress: ShrinkProgress }
   /** The smallest schedule so far. It is the result if the next run ends this thread, or after an interrupt. */
   | { readonly kind: 'smaller'; readonly shrunk: ShrunkSeed }
@@ -94,6 +100,10 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
   const drawing = draws.get(campaign) ?? drawFor(asked);
   draws.set(campaign, drawing);
   const draw = withProposed(await drawing, assignment.plans);
+  if (assignment.kind === 'probe') {
+    post({ kind: 'probed', ...(await probePlan(draw(assignment.seed))) });
+    return;
+  }
   if (assignment.kind === 'shrink') {
     const { seed, failure, budgetMs } = assignment;
     let reportedAt = 0;
@@ -109,18 +119,20 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
   }
   const began = performance.now();
   const results: SeedResult[] = [];
-  const { seeds, sliceMs } = assignment;
+  const logs: Record<number, string> = {};
+  const { seeds, sliceMs, accept } = assignment;
   const options = { hasFeedback: asked.feedback !== undefined, measuresFunctions: asked.functionCoverage !== false };
   for (const seed of seeds) {
     const isFirst = placeOf(asked, seed) === 0;
     const onActivity = (activity: Activity): void => post({ kind: 'activity', seed, ...activity });
     const stopsAtFirstRace = isFirst ? ('always' as const) : ('if-costly' as const);
-    const first = { checksExactness: isFirst, ...(assignment.acceptsNothing === true && { stopsAtFirstRace }) };
+    const first = { checksExactness: isFirst, ...(accept?.length === 0 && { stopsAtFirstRace }) };
     // A result that waits in a queue for a resumed campaign must bring its plan along.
     const withPlan = (result: SeedResult) => ({ ...result, ...omitUndefined({ plan: assignment.plans?.[seed] }) });
     const onProvisional = (result: SeedResult): void =>
-      post({ kind: 'provisional', results: [...results, withPlan(result)], tookMs: performance.now() - began });
-    const result = await runSeed(draw, seed, { ...options, ...first, onActivity, onProvisional }).catch(
+      post({ kind: 'provisional', results: [...results, withPlan(result)], logs, tookMs: performance.now() - began });
+    const ofCampaign = accept && { accept, onLog: (text: string) => void (logs[seed] = text) };
+    const result = await runSeed(draw, seed, { ...options, ...first, ...ofCampaign, onActivity, onProvisional }).catch(
       (thrown: unknown) => brokenRun(seed, thrown),
     );
     results.push(withPlan(result));
@@ -128,5 +140,5 @@ async function work({ asked, assignment }: CampaignWork): Promise<void> {
     thread.onProgress();
   }
   const left = seeds.slice(results.length);
-  post({ kind: 'ran', results, tookMs: performance.now() - began, ...(left.length === 0 ? {} : { left }) });
+  post({ kind: 'ran', results, logs, tookMs: performance.now() - began, ...(left.length === 0 ? {} : { left }) });
 }

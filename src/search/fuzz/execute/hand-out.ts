@@ -127,6 +127,7 @@ async function resultsOf(
     return {
       kind: 'ran',
       results: each.flatMap(({ results }) => results),
+      logs: Object.fromEntries(each.flatMap(({ logs = {} }) => Object.entries(logs))),
       tookMs: each.reduce((sum, ran) => sum + ran.tookMs, tookMs),
     };
   }

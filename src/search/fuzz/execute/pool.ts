@@ -10,7 +10,7 @@ import type { CampaignAssignment, CampaignMessage, CampaignWork } from './campai
 import type { ShrunkSeed } from './work.ts';
 
 /** How an assignment ends, unless it breaks. */
-export type Outcome = Extract<CampaignMessage, { kind: 'ran' | 'shrunk' | 'kept' }>;
+export type Outcome = Extract<CampaignMessage, { kind: 'ran' | 'probed' | 'shrunk' | 'kept' }>;
 
 /** Workers of one campaign. */
 export interface Pool {
@@ -155,7 +155,8 @@ export function threads(jobs: number, timeoutMs = defaultTimeoutMs) {
         silence.refresh();
         if (report.kind === 'smaller') smallest = report.shrunk;
         onReport?.(report);
-        if (report.kind === 'ran' || report.kind === 'shrunk' || report.kind === 'kept') resolve(report);
+        if (report.kind === 'ran' || report.kind === 'probed' || report.kind === 'shrunk' || report.kind === 'kept')
+          resolve(report);
         else if (report.kind === 'broke') fail(new RunError(report.message));
       };
       const onError = (thrown: unknown): void => fail(new RunError(whyDied(thrown), { cause: thrown }));

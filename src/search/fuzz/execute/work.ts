@@ -22,6 +22,11 @@ import type { FunctionCoverage } from '../../../cluster/sites.ts';
 import { encodeFunctions } from '../../../store/function-coverage.ts';
 import { withScenario } from '../../../store/plan-scenario.ts';
 import { machinesOf } from '../../../store/plan.ts';
+import { causeIn, withoutCause } from '../../../core/subclass.ts';
+import { isWrongData } from '../../../runner/check/causes/wrong-data.ts';
+import type { Acceptance } from '../../../store/acceptance.ts';
+import { probePlan, withTraits } from '../check/seed-causes.ts';
+import { runLog } from './run-log.ts';
 
 export { drawFor, type Draw } from '../plan/strategy.ts';
 
@@ -33,8 +38,12 @@ interface SeedOptions extends Pick<RunHooks, 'onActivity' | 'stopsAtFirstRace'> 
   /** The beginning of a run with native programs is repeated, because they may not be deterministic. */
   readonly checksExactness?: boolean;
   readonly measuresFunctions?: boolean;
-  /** Gets the result before that repetition, which takes as long as the start of the programs. */
+  /** Gets the result before that repetition, which takes as long as the start of the programs, and before probes. */
   readonly onProvisional?: (result: SeedResult) => void;
+  /** Absent: wrong data gets no cause. */
+  readonly accept?: readonly Acceptance[];
+  /** Gets the log of the run, if it fails. */
+  readonly onLog?: (text: string) => void;
 }
 
 /** The real clock, also while a run has replaced the global one. */
@@ -69,6 +78,8 @@ export async function runSeed(
     measuresFunctions = false,
     onActivity,
     onProvisional,
+    accept,
+    onLog,
     stopsAtFirstRace,
   }: SeedOptions = {},
 ): Promise<SeedResult> {
@@ -81,6 +92,7 @@ export async function runSeed(
     measuresFunctions ? { nodes, programs: new Map() } : undefined;
   const functions = newCoverage();
   const progress = progressHooks(onActivity);
+  const log = runLog();
   if (checksExactness) onActivity?.({ text: 'starting the nodes' });
   const outcome = await simulate(plan, subject, {
     functions,
@@ -91,16 +103,21 @@ export async function runSeed(
       progress.onOperation(operation);
     },
     talliesSuspects: true,
-    ...omitUndefined({ onEvent: reached?.onEvent, stopsAtFirstRace }),
+    onEvent(event, atMs) {
+      reached?.onEvent(event, atMs);
+      if (onLog !== undefined) log.onEvent(event, atMs);
+    },
+    ...omitUndefined({ stopsAtFirstRace }),
   });
   const { failures, unknown, hash, events, lastedMs, coverage, history, native } = outcome;
   const advice = unknown === null ? undefined : outcome.verdicts['races']?.advice;
   if (failures.length > 0) lastFailed = { plan: JSON.stringify(plan), outcome };
+  if (failures.length > 0) onLog?.(log.text(outcome));
   const mayNeedStrictDisk =
     failures.length > 0 &&
     plan.simulator.os?.syncScope === 'file' &&
     outcome.injected().some(({ kind }) => kind === 'power');
-  const result: SeedResult = {
+  const plain: SeedResult = {
     seed,
     ...(mayNeedStrictDisk ? { syncScope: 'file' } : {}),
     failures: seedFailures(plan, subject.system, outcome).map(({ after, ...failure }) => ({
@@ -120,6 +137,7 @@ export async function runSeed(
     ...figuresIn(outcome.figures, subject.system.figures, plan.settings),
     ...omitUndefined({ milestones: reached?.all(), compared: outcome.compared, advice }),
   };
+  const result = accept === undefined ? plain : await withTraits(plain, outcome, subject, accept, onProvisional);
   if (prefix === null || native === null) return result;
   const repeatable = 'the campaign stopped before it had checked that this run repeats, so failures may not replay';
   onProvisional?.({ ...result, warnings: { ...result.warnings, repeatable } });
@@ -160,6 +178,8 @@ function observationsOf({
 export interface ShrunkSeed extends ShrunkPlan {
   /** The seed of the campaign's original run. */
   readonly seed: number;
+  /** As in `Smallest`. */
+  readonly narrowClass?: string;
 }
 
 /** The result of shrinking a seed's run: a schedule, or why there is none. */
@@ -191,7 +211,14 @@ export async function shrinkSeed(
   });
   try {
     const report = (progress: ShrinkProgress, smallest: ShrunkPlan): void => onProgress(progress, ofSeed(smallest));
-    return { shrunk: ofSeed(await shrinkListed(run, subject, failure, { budgetMs, onProgress: report })) };
+    const shrunk = await shrinkListed(run, subject, failure, { budgetMs, onProgress: report });
+    const lacksCause =
+      causeIn(failure) === undefined &&
+      run.failures.some((one) => isOfClass(one, failure) && isWrongData(one, subject));
+    // A run that could not be shrunk in time is too costly to probe.
+    const classes = lacksCause && shrunk.isMinimal ? (await probePlan(shrunk.plan)).classes : [];
+    const narrowClass = classes.find((name) => name !== failure && withoutCause(name) === failure);
+    return { shrunk: { ...ofSeed(shrunk), ...omitUndefined({ narrowClass }) } };
   } catch (thrown) {
     if (!(thrown instanceof DoesNotFail)) throw thrown;
     if (remembered !== null && !failsWith(await simulate(plan, subject))) return { shrunk: null, why: notAgain };

@@ -30,7 +30,7 @@ import type { Likelihoods } from './likelihood.ts';
 import { outlineOf } from './outline.ts';
 import { runTranscript } from './run-transcript.ts';
 import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
-import { withoutSubclass } from '../../../core/subclass.ts';
+import { causeIn, withCause } from '../../../core/subclass.ts';
 
 /** Runs with more operations and faults than this are shrunk first. For services, each one adds many messages. */
 const readable = { protocols: 40, services: 12 };
@@ -62,9 +62,9 @@ export async function toExplain(
 ) {
   const run = await simulate(plan, subject, omitUndefined({ signal }));
   signal?.throwIfAborted();
-  const classes = run.failures.map(classOf);
-  const failure =
-    classes.find((name) => [name, withoutSubclass(name)].includes(plan.found?.failure ?? '')) ?? classes[0];
+  const stored = plan.found?.failure ?? '';
+  const same = run.failures.find((one) => isOfClass(one, stored));
+  const failure = same === undefined ? run.failures.map(classOf)[0] : withCause(classOf(same), causeIn(stored));
   if (failure === undefined) {
     const was =
       plan.found === undefined ? '' : ` It failed once with "${plan.found.failure}": was the code changed since?`;

@@ -7,7 +7,7 @@ import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
-import { checkOf, classOf, nameNow, isOfClass } from '../../../runner/check/failures.ts';
+import { checkOf, classOf, nameNow, isOfClass, type RunFailure } from '../../../runner/check/failures.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import { scenarioPlan } from '../../../store/plan-scenario.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -22,6 +22,9 @@ import { addedNodeRoles, onAllNodes } from './original-size.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
 import { Situation } from './situation.ts';
 import { holdsIn, perturbations, randomVariations, varyHolds, type MovedHold } from './variations.ts';
+import { causeIn, isSameFailure } from '../../../core/subclass.ts';
+import { needsProbing, withCauses } from '../../../runner/check/causes/probe.ts';
+import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 
 export interface CheckFixOptions {
   /** The least number of variations of seed and timing. The default is 200 for a protocol, and 20 for programs. */
@@ -84,7 +87,7 @@ export async function checkFix(
   const rates = ratesOf(stored);
   const isMeasured = rates.length > 0;
   const { variations = abilitiesOfSystem(subject.system).affordManyRuns ? 200 : 20 } = options;
-  const { budgetS = isMeasured ? 600 : 120, accept = [], signal } = options;
+  const { budgetS = isMeasured ? 600 : 120, signal } = options;
   const suite = subject.system.compose?.tests;
   const plan = withOpenEnd(withRates(stored, []), subject, failure);
   const hasHolds = isListed(plan) && holdsIn(plan.course.faults).length > 0;
@@ -101,9 +104,7 @@ export async function checkFix(
     state.isOutOfTime ||= signal?.aborted === true || (state.tried > 0 && usedS() >= budgetS);
     if (state.isOutOfTime) return null;
     const { outcome, doubt } = await judge.run(variation, trace);
-    const failures = outcome.failures.filter(
-      (one) => isOfClass(one, nameNow(failure)) || acceptanceOf(accept, classOf(one)) === undefined,
-    );
+    const failures = await countedFailures(outcome, subject, nameNow(failure), options);
     const found = failures.find(isSame) ?? failures[0];
     if (found !== undefined) state.failing = { ...variation, found: { failure: classOf(found), reason: found.reason } };
     else if (doubt === undefined) state.passed++;
@@ -179,6 +180,21 @@ export async function checkFix(
     ...changes,
     failing: failing !== null && isListed(failing) ? await withNamedHolds(failing, subject) : failing,
   };
+}
+
+/** The failures that may be the stored one, or that are not accepted. They are probed if that depends on their cause. */
+async function countedFailures(
+  outcome: Outcome,
+  subject: Subject,
+  stored: string,
+  { accept = [], signal }: CheckFixOptions,
+) {
+  const hasCause = causeIn(stored) !== undefined;
+  const failures =
+    hasCause || needsProbing(outcome, accept) ? await withCauses(outcome, subject, { signal }) : outcome.failures;
+  const mayBeStored = (one: RunFailure): boolean =>
+    hasCause ? isSameFailure(classOf(one), stored) : isOfClass(one, stored);
+  return failures.filter((one) => mayBeStored(one) || acceptanceOf(accept, classOf(one)) === undefined);
 }
 
 const isSufficient = (evidence: Evidence | null): boolean => evidence !== null && evidence.passed >= evidence.needed;

@@ -17,6 +17,7 @@ import { missesSite } from './situation.ts';
 import { holdsIn, perturbations } from './variations.ts';
 import { withVersion } from '../../../store/plan-version.ts';
 import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
+import { isSameFailure } from '../../../core/subclass.ts';
 
 export interface MeasureOptions {
   /** CPU time. */
@@ -122,7 +123,10 @@ export async function measureFailure(
     if (scenario !== null && !isDone() && hasTime()) {
       if (scenariosOf(scenario) !== null) {
         const original = seedFailures(scenario, subject.system, (await run(scenario)).outcome);
-        const narrow = narrowed(scenario, original.find((one) => one.failure === nameNow(failure))?.after ?? []);
+        const narrow = narrowed(
+          scenario,
+          original.find((one) => isSameFailure(one.failure, nameNow(failure)))?.after ?? [],
+        );
         if (narrow !== null) add('scenario', narrow);
       }
       add('scenario', scenario);

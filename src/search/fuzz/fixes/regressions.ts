@@ -106,11 +106,11 @@ export async function* regressionsOf(system: string, options: RegressionOptions)
       const subject = await subjectOf(plan);
       const known = acceptedFor(accept, subject.system.name);
       if (acceptanceOf(known, found.failure) !== undefined) continue;
-      yield {
-        ...(await checkFix(plan, subject, found.failure, { ...options, accept: known })),
-        file,
-        modules: { system, workload: plan.workload },
-      };
+      const check = await checkFix(plan, subject, found.failure, { ...options, accept: known });
+      // The file may have been kept without its cause.
+      const again = check.failing?.found?.failure;
+      if (again !== undefined && acceptanceOf(known, again) !== undefined) continue;
+      yield { ...check, file, modules: { system, workload: plan.workload } };
     } catch (cause) {
       if (!(cause instanceof UsageError)) throw cause;
       throw new UsageError(`can't run the regression file ${file}: ${messageOf(cause)}`, { cause });

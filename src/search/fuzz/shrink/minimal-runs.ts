@@ -10,9 +10,10 @@ import type { KeptSmallest } from '../store/keep-smallest.ts';
 import type { Pool } from '../execute/pool.ts';
 import { shrinkClass, smallestFrom } from './shrink-class.ts';
 import type { ShrinkProgress } from '../../shrink/shrinker.ts';
-import type { FailedRun } from '../check/tally.ts';
+import type { FailedRun } from '../check/failure-classes.ts';
 import type { ShrunkSeed } from '../execute/work.ts';
 import type { RunPlan } from '../../../store/plan.ts';
+import { causeIn, withCause, withoutCause } from '../../../core/subclass.ts';
 
 export interface StoreOptions extends CampaignOptions {
   readonly lost: Losses;
@@ -60,16 +61,23 @@ export function minimalRuns(options: MinimalRunsOptions): (failure: string) => P
       if (earlier !== undefined) smallest.set(failure, earlier);
       return found.why;
     }
-    const name = folderOf(failure, [...folders.values()]);
+    const ofOthers = [...(options.found ?? [])].flatMap(([other, { directory }]) =>
+      other === failure ? [] : directory,
+    );
+    const name = folderOf(failure, [...folders.values(), ...ofOthers]);
     folders.set(failure, name);
     // A worker may still be shrinking.
     if (signal.aborted) workers.abandon?.();
     const { shrunk, problem, failures } = await store(failure, found.shrunk, name);
     // A class that never occurs without this one, and survives its shrinking, is another symptom of the same bug.
     const seeds = new Set(failing.runs.map(({ seed }) => seed));
-    for (const other of failures) {
+    const { narrowClass: _own, ...common } = shrunk;
+    for (const one of failures) {
+      const narrow = withCause(one.failure, causeIn(failure));
+      const other = { ...one, failure: options.runsOf(narrow).length > 0 ? narrow : one.failure };
+      if (other.failure === withoutCause(failure)) continue;
       if (!options.runsOf(other.failure).every(({ seed }) => seeds.has(seed))) continue;
-      shared.set(other.failure, { ...shrunk, plan: { ...shrunk.plan, found: other } });
+      shared.set(other.failure, { ...common, plan: { ...shrunk.plan, found: other } });
     }
     return problem;
   }
@@ -89,7 +97,7 @@ export function minimalRuns(options: MinimalRunsOptions): (failure: string) => P
     }
     // Shrinking has ended early, so this run is the plan's first full check.
     const kept = await storeRun(shrunk, folder, options);
-    const same = kept.failures.find((one) => one.failure === failure);
+    const same = kept.failures.find((one) => one.failure === withoutCause(failure));
     if (same === undefined) return store(failure, { ...shrunk, plan: fallback }, folder);
     note({ ...smallestFrom(shrunk, folder), reason: same.reason });
     return { ...kept, shrunk };
@@ -120,13 +128,16 @@ const nameMax = 60;
 
 /**
  * The folder of a failure class, relative to its campaign. It is named after the class, with a hash appended if the
- * name loses information or is `taken`.
+ * name loses information or is `taken`. The first cause of a class gets the folder of that class.
  */
 export function folderOf(failure: string, taken: readonly string[] = []): string {
+  const ofClass = causeIn(failure) === undefined ? undefined : folderOf(withoutCause(failure));
+  if (ofClass !== undefined && !taken.includes(ofClass)) return ofClass;
   const name = failure.replaceAll(/[^A-Za-z0-9]+/g, '-').replaceAll(/^-|-$/g, '');
   const isWhole = name.length <= nameMax && /^[a-z0-9-]+(: [a-z0-9-]+)?$/.test(failure);
   const plain = join('failures', name);
   if (isWhole && !taken.includes(plain)) return plain;
   const hash = createHash('sha256').update(failure).digest('hex').slice(0, 8);
-  return join('failures', `${name.slice(0, nameMax - hash.length - 1)}-${hash}`);
+  const hashed = join('failures', `${name.slice(0, nameMax - hash.length - 1)}-${hash}`);
+  return taken.includes(hashed) ? `${hashed}-other` : hashed;
 }

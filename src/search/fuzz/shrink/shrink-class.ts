@@ -8,12 +8,12 @@ import type { CampaignAsked, Smallest } from '../../../store/campaign.ts';
 import { describeHolds } from './name-holds.ts';
 import type { Outcome, Pool } from '../execute/pool.ts';
 import type { ShrinkProgress } from '../../shrink/shrinker.ts';
-import type { FailedRun } from '../check/tally.ts';
+import { byClarity, type FailedRun } from '../check/failure-classes.ts';
 import { drawFor, type Shrinking, type ShrunkSeed } from '../execute/work.ts';
 import { stalledLines } from '../../shrink/stalls.ts';
 
 /**
- * Up to this many runs of a class are shrunk, until one is short enough. Runs without `buggify` go first, because they
+ * Up to this many runs of a class are shrunk, until one is short enough. Of equally clear runs, those without `buggify` go first, because they
  * fail for fewer reasons, and among them those with the fewest operations. Each gets at most a third of the remaining
  * time, and one that finishes early leaves its time to the others.
  */
@@ -86,8 +86,8 @@ async function chosen({ asked, runs }: ShrinkClassOptions): Promise<readonly num
   const draw = await drawFor(asked);
   const isUnusual = (seed: number): number => ((draw(seed).simulator.buggify?.live ?? 0) > 0 ? 1 : 0);
   return runs
-    .map(({ seed, operations, plan }) => ({ seed, operations, unusual: isUnusual(plan?.seed ?? seed) }))
-    .sort((a, b) => a.unusual - b.unusual || a.operations - b.operations || a.seed - b.seed)
+    .map((run) => ({ ...run, unusual: isUnusual(run.plan?.seed ?? run.seed) }))
+    .sort((a, b) => byClarity(a, b) || a.unusual - b.unusual || a.operations - b.operations || a.seed - b.seed)
     .slice(0, representatives)
     .map(({ seed }) => seed);
 }
@@ -95,7 +95,7 @@ async function chosen({ asked, runs }: ShrinkClassOptions): Promise<readonly num
 const lengthOf = ({ plan: { course } }: ShrunkSeed): number => course.operations.length + course.faults.length;
 
 /** For the record of a campaign; `directory` has the run. */
-export function smallestFrom({ plan, seed, isMinimal }: ShrunkSeed, directory: string): Smallest {
+export function smallestFrom({ plan, seed, isMinimal, narrowClass }: ShrunkSeed, directory: string): Smallest {
   const { operations, faults } = plan.course;
   const sizes = { operations: operations.length, faults: faults.length, nodes: plan.nodes.length };
   const syncScope = plan.simulator.os?.syncScope === 'file' ? ('file' as const) : undefined;
@@ -106,7 +106,14 @@ export function smallestFrom({ plan, seed, isMinimal }: ShrunkSeed, directory: s
     seed,
     directory,
     ...sizes,
+    faultKinds: [...new Set(faults.map(({ kind }) => kind))],
     isMinimal,
-    ...omitUndefined({ reason: plan.found?.reason, syncScope, stallsAt, holds: held.length === 0 ? undefined : held }),
+    ...omitUndefined({
+      narrowClass,
+      reason: plan.found?.reason,
+      syncScope,
+      stallsAt,
+      holds: held.length === 0 ? undefined : held,
+    }),
   };
 }

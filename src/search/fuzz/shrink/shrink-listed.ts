@@ -25,6 +25,7 @@ import { shrinkPlan, type Pass, type ShrinkProgress, type ShrunkPlan } from '../
 import { lastingSymptoms, shownSymptoms } from '../../shrink/symptoms.ts';
 import { withNamedHolds } from './name-holds.ts';
 import { simulate, type SimulateOptions } from '../execute/simulate.ts';
+import { keepsCause, removeOtherFactors } from './keep-cause.ts';
 
 export interface ShrinkListedOptions {
   /** CPU time, so that a busy machine gets as far as an idle one. */
@@ -63,7 +64,8 @@ export async function shrinkListed(
   if (!isListed(listed) || !isListed(original)) throw new RangeError('only a listed plan can be shrunk');
   const candidates = candidateRuns({ listed, original, run }, subject, failure);
   const found = (plan: ListedPlan): ListedPlan => ({ ...plan, found: { failure, reason: candidates.reasonOf(plan) } });
-  const { plan, ...rest } = await shrinkPlan(original, passesFor(subject, original, run), {
+  const passes = [removeOtherFactors(subject), ...passesFor(subject, original, run)];
+  const { plan, ...rest } = await shrinkPlan(original, passes, {
     ...candidates,
     classesOf(candidate, waitMs) {
       if (candidate === original) signal?.throwIfAborted();
@@ -130,7 +132,9 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
     const plan = waitMs !== undefined && isStall(failure) ? withShortProgress(candidate, waitMs) : candidate;
     const hasty = waitMs !== undefined && isDisagreement(failure) && { replicas: { timeoutMs: waitMs } };
     // A candidate whose run breaks does not count as failing.
-    const outcome = await simulate(plan, subject, { ...checksFor(failure), ...hasty, reference }).catch(() => null);
+    const execute = (one: RunPlan) =>
+      simulate(one, subject, { ...checksFor(failure), ...hasty, reference }).catch(() => null);
+    const outcome = await execute(plan);
     if (hasSiteHolds(candidate)) injected.set(candidate, outcome?.injected() ?? []);
     const same = outcome?.failures.find((each) => isOfClass(each, failure));
     if (outcome === null || same === undefined) return [];
@@ -140,6 +144,7 @@ function candidateRuns({ run, listed, original }: Start, subject: Subject, failu
     // What the listed run itself does not show was chance.
     if (candidate === original && waitMs === undefined) symptoms = symptoms.filter((one) => shown.has(one));
     if (!symptoms.every((one) => shown.has(one))) return [];
+    if (candidate !== original && !(await keepsCause({ plan, outcome }, subject, failure, execute))) return [];
     reasons.set(candidate, same.reason);
     evidence.set(candidate, evidenceIn(plan, outcome));
     return [failure];

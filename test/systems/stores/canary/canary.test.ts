@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runCampaign, type Campaign } from '../../../../src/search/fuzz/campaign.ts';
 import { resolveFuzz } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
+import { withoutCause } from '../../../../src/core/subclass.ts';
 
 async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Campaign> {
   const shrink = forgetfulPerMille === undefined;
@@ -28,7 +29,7 @@ describe('the canary', () => {
   it('fails in about 1 % of its runs, which are classified and shrunk', { tags: ['long', 'exhaustive'] }, async () => {
     const { record } = await campaign('1..200');
     expect(record.runs).toBe(200);
-    expect(record.failures.map(({ failure }) => failure)).toEqual(['linearizable']);
+    expect(new Set(record.failures.map(({ failure }) => withoutCause(failure)))).toEqual(new Set(['linearizable']));
     // Two, by its odds; less than one or more than eight is as likely as 13 % and 0.02 %.
     expect(record.failed).toBeGreaterThanOrEqual(1);
     expect(record.failed).toBeLessThanOrEqual(8);

@@ -1,0 +1,20 @@
+/** Describes a class of failures, for the terminal and for the report. */
+
+import { howToAccept } from '../../src/store/acceptance.ts';
+import type { FailureClass, Smallest } from '../../src/store/campaign.ts';
+import { count } from '../format/values.ts';
+
+export const remainderText =
+  'these runs were not probed, or their probes showed no cause; they may belong to the other classes';
+
+/** The example of a class need not be its lowest seed. */
+export const describeRuns = (runs: number, [example = 0, next = Infinity]: readonly number[]): string =>
+  `${count(runs, 'run')}, ${example < next ? 'the first with' : 'such as'} seed ${example}`;
+
+/** `2 operations and 1 fault on 3 nodes (power)`. */
+export const describeSize = ({ operations, faults, nodes, faultKinds = [] }: Smallest): string =>
+  `${count(operations, 'operation')} and ${count(faults, 'fault')} on ${count(nodes, 'node')}${faultKinds.length === 0 ? '' : ` (${faultKinds.join(', ')})`}`;
+
+/** The narrowest entry of `accept` that the evidence supports. Null if it would also accept the other causes of the campaign. */
+export const suggestedEntry = ({ failure, smallest, isRemainder }: FailureClass): string | null =>
+  isRemainder === true ? null : howToAccept(smallest?.narrowClass ?? failure);

@@ -1,0 +1,152 @@
+/**
+ * Finds what a simulated run with wrong data needs, by repeating it without some of its factors. Any change can make a rare
+ * failure vanish. So a factor counts only if, under other random choices too, the run fails with it and passes without it.
+ */
+
+import { omitUndefined } from '../../../core/omit-undefined.ts';
+import { withCause } from '../../../core/subclass.ts';
+import { dependsOnCause, type Acceptance } from '../../../store/acceptance.ts';
+import type { RunPlan } from '../../../store/plan.ts';
+import { exactCluster, simulatorOf } from '../../build/create-cluster.ts';
+import { executePlan, type Outcome } from '../../execute/execute-plan.ts';
+import { abilitiesOfSystem } from '../../resolve/abilities.ts';
+import type { Subject } from '../../resolve/extensions.ts';
+import { classOf, type RunFailure } from '../failures.ts';
+import { factorsOf, withoutFactors, type Factor } from './factors.ts';
+import { anomalyOf, isWrongData } from './wrong-data.ts';
+
+type FailingRun = Pick<Outcome, 'failures' | 'history' | 'listed'>;
+
+interface ProbeOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Called before each run. */
+  readonly onProbe?: () => void;
+}
+
+/** Redraws all random choices from `atMs` on. */
+interface Redraw {
+  readonly atMs: number;
+  readonly salt: number;
+}
+
+/** Runs with only these factors. `unknown`: it broke, had no verdict, or had only other wrong data. */
+export type Probe = (kept: readonly Factor[], redraw?: Redraw) => Promise<'fails' | 'passes' | 'unknown'>;
+
+/** Probing gives up when the failure has vanished under this many redraws, with all that it seems to need. */
+const missesMax = 8;
+/** A failure that has once vanished by chance needs more evidence. */
+const confirmationsAfter = (misses: number): number => (misses === 0 ? 2 : 3);
+/** A run that seems to need more is merely sensitive to every change. */
+const needsMax = 3;
+
+/** The failures of the run. Those of wrong data get their cause, unless the probes are inconclusive or the cluster is real. */
+export async function withCauses(
+  run: FailingRun,
+  subject: Subject,
+  options: ProbeOptions = {},
+): Promise<readonly RunFailure[]> {
+  const { failures, history } = run;
+  const wrong = failures.filter((one) => isWrongData(one, subject));
+  if (wrong.length === 0) return failures;
+  const { course, cluster = 'sim', ...rest } = run.listed();
+  if (course.kind !== 'listed' || cluster !== 'sim') return failures;
+  // A protocol's invariant would end the run before its clients see anything.
+  const plan = { ...rest, course, ...(!abilitiesOfSystem(subject.system).runPrograms && { failFast: false }) };
+  const factors = factorsOf(plan, subject.system);
+  const symptoms = symptomsOf(run, subject);
+  const comparesReplicas = wrong.some(({ check }) => check === 'replicas-agree');
+
+  const needs = await neededFactors(factors, async (kept, redraw) => {
+    if (options.signal?.aborted === true) return 'unknown';
+    options.onProbe?.();
+    const smaller = withoutFactors(
+      plan,
+      factors.filter((one) => !kept.includes(one)),
+    );
+    const outcome = await rerun(smaller, subject, { ...options, redraw, comparesReplicas }).catch(() => null);
+    if (outcome === null) return 'unknown';
+    const shown = symptomsOf(outcome, subject);
+    if (shown.some((one) => symptoms.includes(one))) return 'fails';
+    return shown.length === 0 && wrong.every(({ check }) => outcome.verdicts[check]?.valid === true)
+      ? 'passes'
+      : 'unknown';
+  });
+  if (needs === null || options.signal?.aborted === true) return failures;
+  return failures.map((one) =>
+    wrong.includes(one) ? { ...one, cause: { anomaly: anomalyOf(one, history, subject), needs } } : one,
+  );
+}
+
+/** Whether only its cause can decide if a failure of the run is accepted. */
+export const needsProbing = (
+  { failures }: { readonly failures: readonly RunFailure[] },
+  accept: readonly Acceptance[],
+): boolean => failures.some((one) => dependsOnCause(accept, classOf(one)));
+
+const symptomsOf = ({ failures, history }: FailingRun, subject: Subject): readonly string[] =>
+  failures
+    .filter((one) => isWrongData(one, subject))
+    .map((one) => withCause(classOf(one), { anomaly: anomalyOf(one, history, subject), needs: [] }));
+
+async function rerun(
+  plan: RunPlan,
+  subject: Subject,
+  {
+    signal,
+    redraw,
+    comparesReplicas,
+  }: ProbeOptions & { readonly redraw: Redraw | undefined; readonly comparesReplicas: boolean },
+): Promise<Outcome> {
+  const cluster = await exactCluster(plan, subject, {
+    runId: 'probe',
+    directory: null,
+    simulator: simulatorOf(plan, 'state'),
+  });
+  // The listed calls go on for as long as the liveness phase of the original took.
+  return executePlan({ ...plan, progress: null }, subject, cluster, {
+    ...omitUndefined({ signal }),
+    ...(!comparesReplicas && { replicas: 'skip' }),
+    onStart() {
+      if (redraw !== undefined) cluster.clock.after(redraw.atMs, () => cluster.rng.reseed(redraw.salt));
+    },
+  });
+}
+
+/** The names of the factors that the failure needs, sorted. Null if that stays unknown. */
+export async function neededFactors(all: readonly Factor[], probe: Probe): Promise<readonly string[] | null> {
+  let kept = all;
+  const results = new Map<string, ReturnType<Probe>>();
+  const once: Probe = (some, redraw) => {
+    const key = JSON.stringify([some.map(({ name }) => name), redraw]);
+    const result = results.get(key) ?? probe(some, redraw);
+    results.set(key, result);
+    return result;
+  };
+  const without = (factor: Factor) => kept.filter((one) => one !== factor && one.refines !== factor.name);
+  /** A need for `power` implies one for `kill`. */
+  const needs = () => kept.filter(({ name }) => !kept.some(({ refines }) => refines === name));
+  /** Removes what this run fails without, and returns whether it passes without each of the others. */
+  const reduce = async (redraw?: Redraw): Promise<boolean> => {
+    const tried = new Set<Factor>();
+    let isDecided = true;
+    for (let factor; (factor = needs().find((one) => !tried.has(one))) !== undefined;) {
+      tried.add(factor);
+      const result = await once(without(factor), redraw);
+      if (result === 'fails') kept = without(factor);
+      isDecided &&= result !== 'unknown';
+    }
+    return isDecided;
+  };
+
+  if (all.length === 0 || (await once([])) === 'fails') return [];
+  await reduce();
+  let [confirmed, misses] = [0, 0];
+  while (kept.length > 0 && confirmed < confirmationsAfter(misses)) {
+    const redraw = { atMs: Math.min(...needs().map(({ fromMs }) => fromMs)), salt: 1 + confirmed + misses };
+    if ((await once(kept, redraw)) === 'fails' && (await reduce(redraw))) confirmed++;
+    else if ((await once([], redraw)) === 'fails') return [];
+    else if (++misses === missesMax) return null;
+  }
+  const names = needs().map(({ name }) => name);
+  return names.length <= needsMax ? names.sort() : null;
+}

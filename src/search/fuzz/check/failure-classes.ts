@@ -1,0 +1,116 @@
+/** Groups the failed runs of a campaign by class. A run belongs to the class of each of its failures. */
+
+import { omitUndefined } from '../../../core/omit-undefined.ts';
+import { withoutCause } from '../../../core/subclass.ts';
+import { rankOf } from '../../../runner/check/races/findings.ts';
+import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
+import type { FailureClass } from '../../../store/campaign.ts';
+import type { SeedResult } from '../../../store/seed-results.ts';
+
+/** The fields of a failed run that its class keeps, for shrinking and for the summary. */
+export interface FailedRun extends Pick<
+  SeedResult,
+  'seed' | 'operations' | 'plan' | 'syncScope' | 'probes' | 'traits'
+> {
+  /** The class that came first in this run, if it is another one. This failure may be its consequence. */
+  readonly earlier?: string;
+}
+
+interface Member extends FailedRun {
+  readonly reason: string;
+}
+
+const classSeedsMax = 100;
+
+/** Sorts first the runs that are the least likely to show another bug. */
+export const byClarity = (a: FailedRun, b: FailedRun): number =>
+  Number(a.earlier !== undefined) - Number(b.earlier !== undefined) ||
+  Number(a.probes === undefined) - Number(b.probes === undefined) ||
+  (a.probes === undefined ? 0 : (a.traits?.length ?? 0) - (b.traits?.length ?? 0));
+
+export function failureClasses(accept: readonly Acceptance[]) {
+  const classes = new Map<string, Member[]>();
+  /** For each class, in how many runs it is the first failure that is not accepted. */
+  const leads = new Map<string, number>();
+  const leadsOf = (failure: string): number => leads.get(failure) ?? 0;
+  const failed = (failure: string): readonly Member[] => classes.get(failure) ?? [];
+  const isAccepted = (failure: string): boolean => acceptanceOf(accept, failure) !== undefined;
+  const firstIn = ({ failures }: SeedResult) => failures.find(({ failure }) => !isAccepted(failure));
+  const exampleOf = (failure: string): Member =>
+    failed(failure).reduce((best, run) => ((byClarity(run, best) || run.seed - best.seed) < 0 ? run : best));
+  /** Undefined unless the class has only occurred after another one, and so may be its consequence. */
+  const follows = (failure: string): string | undefined =>
+    leadsOf(failure) > 0 || isAccepted(failure) ? undefined : exampleOf(failure).earlier;
+  const causesOf = (failure: string): readonly string[] =>
+    [...classes.keys()].filter((other) => other !== failure && withoutCause(other) === failure);
+  /** Its runs were only left out of probing, and others stand for them. An inconclusive run may be a rare bug of its own. */
+  const isRepresented = (failure: string): boolean =>
+    causesOf(failure).some((other) => leadsOf(other) > 0) &&
+    failed(failure).every(({ probes }) => probes === undefined);
+  /** For each class of failure how many runs it has; the worst and then the most frequent first, and accepted ones last. */
+  const counts = () =>
+    [...classes]
+      .map(([failure, runs]) => ({
+        failure,
+        count: runs.length,
+        group: [true, causesOf(failure).length > 0, follows(failure) !== undefined, isAccepted(failure)].lastIndexOf(
+          true,
+        ),
+      }))
+      .sort(
+        (a, b) =>
+          a.group - b.group ||
+          rankOf(a.failure) - rankOf(b.failure) ||
+          b.count - a.count ||
+          leadsOf(b.failure) - leadsOf(a.failure) ||
+          (a.failure < b.failure ? -1 : 1),
+      )
+      .map(({ failure, count }) => ({ failure, count }));
+
+  return {
+    counts,
+    isAccepted,
+    /** The runs that have a failure of this class. */
+    failed: (failure: string): readonly FailedRun[] => failed(failure),
+    classOf({ failure, count }: ReturnType<typeof counts>[number]): Omit<FailureClass, 'smallest' | 'problem'> {
+      const { seed, reason, syncScope } = exampleOf(failure);
+      const others = failed(failure).flatMap((run) => (run.seed === seed ? [] : run.seed));
+      return {
+        failure,
+        seeds: [seed, ...others.sort((a, b) => a - b)].slice(0, classSeedsMax),
+        count,
+        reason,
+        ...omitUndefined({ syncScope, follows: follows(failure), accepted: acceptanceOf(accept, failure)?.reason }),
+        ...(causesOf(failure).length > 0 && { isRemainder: true }),
+      };
+    },
+    /** The classes to shrink, in order. With `onlyFirst`, those that are the first failure of some run. */
+    toShrink: (onlyFirst: boolean): readonly string[] =>
+      counts()
+        .map(({ failure }) => failure)
+        .filter((failure) =>
+          onlyFirst ? leadsOf(failure) > 0 : !isAccepted(failure) && follows(failure) === undefined,
+        )
+        .filter((failure) => !isRepresented(failure)),
+    add(result: SeedResult): void {
+      const { seed, operations, plan, syncScope, probes, traits } = result;
+      const first = firstIn(result);
+      if (first !== undefined) leads.set(first.failure, leadsOf(first.failure) + 1);
+      for (const { failure, reason } of result.failures) {
+        const earlier = first?.atMs === undefined || first.failure === failure ? undefined : first.failure;
+        const runs = classes.get(failure) ?? [];
+        classes.set(failure, runs);
+        runs.push({ seed, operations, reason, ...omitUndefined({ plan, syncScope, probes, traits, earlier }) });
+      }
+    },
+    remove(result: SeedResult): void {
+      const first = firstIn(result);
+      if (first !== undefined) leads.set(first.failure, leadsOf(first.failure) - 1);
+      for (const { failure } of result.failures) {
+        const others = failed(failure).filter(({ seed }) => seed !== result.seed);
+        if (others.length === 0) classes.delete(failure);
+        else classes.set(failure, others);
+      }
+    },
+  };
+}

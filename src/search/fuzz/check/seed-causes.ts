@@ -1,0 +1,83 @@
+/** Probes single runs of a campaign for their causes, in a worker. */
+
+import { withoutCause } from '../../../core/subclass.ts';
+import { factorsOf } from '../../../runner/check/causes/factors.ts';
+import { needsProbing, withCauses } from '../../../runner/check/causes/probe.ts';
+import { anomalyOf, isWrongData } from '../../../runner/check/causes/wrong-data.ts';
+import { checkOf, classOf } from '../../../runner/check/failures.ts';
+import type { Outcome } from '../../../runner/execute/execute-plan.ts';
+import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';
+import { thread } from '../../../sim/os/isolation/thread.ts';
+import { acceptanceOf, acceptedFor, type Acceptance } from '../../../store/acceptance.ts';
+import type { RunPlan } from '../../../store/plan.ts';
+import type { SeedResult } from '../../../store/seed-results.ts';
+import { isListed } from '../../shrink/edits.ts';
+import { simulate } from '../execute/simulate.ts';
+import { threadCpuMs } from '../shrink/shrink-listed.ts';
+
+interface ProbeResult {
+  /** The classes of the run, with the causes that were found. */
+  readonly classes: readonly string[];
+  /** How many runs that took. */
+  readonly probes: number;
+}
+
+async function probe(outcome: Outcome, subject: Subject): Promise<ProbeResult> {
+  let probes = 0;
+  const onProbe = (): void => {
+    probes++;
+    thread.onProgress();
+  };
+  return { classes: (await withCauses(outcome, subject, { onProbe })).map(classOf), probes };
+}
+
+export async function probePlan(plan: RunPlan) {
+  const beganMs = threadCpuMs();
+  const subject = await subjectOf(plan);
+  const outcome = await simulate(plan, subject);
+  const { classes, probes } = await probe(outcome, subject);
+  return { classes, probes: probes + 1, hash: outcome.hash, cpuMs: threadCpuMs() - beganMs };
+}
+
+export const withProbeResult = (result: SeedResult, { classes, probes }: ProbeResult): SeedResult => ({
+  ...result,
+  failures: result.failures.map((one) => ({
+    ...one,
+    failure: classes.find((name) => withoutCause(name) === one.failure) ?? one.failure,
+  })),
+  probes,
+});
+
+/**
+ * Notes the traits of a run that has just shown wrong data. It is probed at once if that takes no run, or if `accept`
+ * depends on it. `beforeProbes` then gets the result so far.
+ */
+export async function withTraits(
+  result: SeedResult,
+  outcome: Outcome,
+  subject: Subject,
+  entries: readonly Acceptance[],
+  beforeProbes?: (result: SeedResult) => void,
+): Promise<SeedResult> {
+  const wrong = outcome.failures.filter((one) => isWrongData(one, subject));
+  const first = result.failures.find(({ failure }) => wrong.map(classOf).includes(failure));
+  const plan = first === undefined ? null : outcome.listed();
+  if (first === undefined || plan === null || !isListed(plan)) return result;
+  const accept = acceptedFor(entries, subject.system.name);
+  const isUrgent = needsProbing(outcome, accept);
+  // An earlier crash or invariant says more about the bug.
+  const isExplained = result.failures.some(
+    ({ failure, atMs = 0 }) =>
+      ['crashes', 'invariants'].includes(checkOf(failure)) &&
+      atMs <= (first.atMs ?? 0) &&
+      acceptanceOf(accept, failure) === undefined,
+  );
+  if (!isUrgent && (isExplained || wrong.every((one) => acceptanceOf(accept, classOf(one)) !== undefined)))
+    return result;
+  const factors = factorsOf(plan, subject.system).map(({ name }) => name);
+  const anomalies = wrong.map((one) => anomalyOf(one, outcome.history, subject) ?? classOf(one));
+  const noted = { ...result, traits: [...anomalies, ...factors] };
+  if (factors.length > 0 && !isUrgent) return noted;
+  if (factors.length > 0) beforeProbes?.(noted);
+  return withProbeResult(noted, await probe(outcome, subject));
+}
