@@ -2,32 +2,25 @@
 
 import type { CampaignRecord, Unreached } from '../../src/store/campaign.ts';
 import { situations } from '../../src/store/coverage.ts';
-import type { PackageCoverage, ProgramCoverage } from '../../src/store/function-coverage.ts';
+import {
+  topicOf,
+  topics,
+  type PackageCoverage,
+  type ProgramCoverage,
+  type Topic,
+} from '../../src/store/function-coverage.ts';
 import { count, number, sentence } from '../format/values.ts';
 import type { Section } from '../html/document.ts';
 import { html, type Html } from '../html/html.ts';
 
 type Gaps = Pick<CampaignRecord, 'unreached' | 'functions'>;
 
-/** Most functions that never ran belong to features that the workload does not use. Those of recovery matter, and names suggest them. */
-const topics = [
-  { label: 'snapshots', names: /snap|catch_?up|checkpoint/i, advice: 'lower their thresholds in "variations"' },
-  {
-    label: 'recovery',
-    names: /recover|repair|restore|replay|rebuild|truncat|roll_?back/i,
-    advice: 'try the faults power, disk and damage',
-  },
-  {
-    label: 'compaction',
-    names: /compact|defrag|rotat|purge|rewrite/i,
-    advice: 'shrink files in "variations", or add "faultCommands"',
-  },
-  {
-    label: 'membership',
-    names: /(?:add|remove|promote)_?(?:member|peer|voter|learner)|conf_?change|reconfig/i,
-    advice: 'make such changes in "join", "leave" or "faultCommands"',
-  },
-] as const;
+const adviceOn: Readonly<Record<Topic, string>> = {
+  snapshots: 'lower their thresholds in "variations"',
+  recovery: 'try the faults power, disk and damage',
+  compaction: 'shrink files in "variations", or add "faultCommands"',
+  membership: 'make such changes in "join", "leave" or "faultCommands"',
+};
 
 const programsMax = 2;
 const namesMax = 3;
@@ -52,20 +45,20 @@ function describeTotal({ program, packages }: ProgramCoverage): string {
 }
 
 /** Examples are the largest functions, from the packages that have most of the topic. */
-function describeTopics({ packages }: ProgramCoverage): readonly string[] {
+function describeTopics({ packages, reachedByTopic = {} }: ProgramCoverage): readonly string[] {
   const used = (packages ?? []).filter(({ reached, total }) => reached >= usedShare * total);
   return topics.flatMap((topic) => {
     const groups = used.map(({ name, unreached }) => {
       const prefix = name.endsWith('*') ? '' : `${name.replace(/\/v\d+$/, '').replace(/.*\//, '')}.`;
-      const own = unreached.filter(
-        (one) => topics.find(({ names }) => names.test(one.replace(/.*[.:]/, ''))) === topic,
-      );
+      const own = unreached.filter((one) => topicOf(one) === topic);
       return own.map((one, rank) => ({ text: prefix + one, rank, peers: own.length }));
     });
     const all = groups.flat().sort((a, b) => a.rank - b.rank || b.peers - a.peers);
     const examples = all.slice(0, namesMax).map(({ text }) => text);
     const more = all.length > namesMax ? ` and ${number(all.length - namesMax)} more` : '';
-    return all.length === 0 ? [] : [`${topic.label} (${examples.join(', ')}${more}): ${topic.advice}`];
+    const reached = reachedByTopic[topic] ?? 0;
+    const advice = reached > all.length ? `${count(reached, 'other function')} of this topic ran` : adviceOn[topic];
+    return all.length === 0 ? [] : [`${topic} (${examples.join(', ')}${more}): ${advice}`];
   });
 }
 

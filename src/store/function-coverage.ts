@@ -18,7 +18,29 @@ export interface PackageCoverage {
   readonly unreached: readonly string[];
 }
 
+/** Most functions that never ran belong to features that the workload does not use. Those of recovery matter, and names suggest them. */
+const topicNames = {
+  snapshots: /snap|catch_?up|checkpoint/i,
+  recovery: /recover|repair|restore|replay|rebuild|truncat|roll_?back/i,
+  compaction: /compact|defrag|rotat|purge|rewrite/i,
+  membership: /(?:add|remove|promote)_?(?:member|peer|voter|learner)|conf_?change|reconfig/i,
+};
+/** These only read or set an option. */
+const accessor = /(?:^|[.:_])(?:[Ss]et|[Gg]et|[Ww]ith)[A-Z_]/;
+const ofOptions = /(?:Config|Options?|Params|Flags|Builder)[.:]/i;
+
+export type Topic = keyof typeof topicNames;
+export const topics = Object.keys(topicNames) as readonly Topic[];
+
+/** `name` is that of a function within its package. */
+export const topicOf = (name: string): Topic | undefined =>
+  accessor.test(name) || ofOptions.test(name)
+    ? undefined
+    : topics.find((topic) => topicNames[topic].test(name.replace(/.*[.:]/, '')));
+
 export interface ProgramCoverage {
+  /** How many functions of each topic ran. Absent in campaigns up to 0.6.0. */
+  readonly reachedByTopic?: Readonly<Partial<Record<Topic, number>>>;
   readonly program: string;
   /** Sorted by name. Null if the executable has changed since the runs, or is not on this machine. */
   readonly packages: readonly PackageCoverage[] | null;

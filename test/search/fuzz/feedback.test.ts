@@ -62,7 +62,7 @@ describe('feedback', () => {
     const { draw, plans } = await variationsOf({ system: 'raft' });
     expect(plans.length).toBeGreaterThan(50);
     for (const plan of plans) {
-      expect(completePlan(JSON.parse(JSON.stringify(proposedPart(plan))), draw, 'it')).toEqual(plan);
+      expect(completePlan(JSON.parse(JSON.stringify(proposedPart(plan, draw))), draw, 'it')).toEqual(plan);
       const ends = [plan.simulator.buggify?.untilMs ?? 0, ...scheduleOf(plan).map(({ atMs, forMs }) => atMs + forMs)];
       expect(Math.max(...ends)).toBeLessThanOrEqual((plan.progress?.fromMs ?? 0) + 1e-6);
     }

@@ -71,7 +71,7 @@ describe('a campaign with a learning strategy', () => {
 });
 
 describe('a plan from a file or a queue', () => {
-  const own = proposedPart(draw(3));
+  const own = proposedPart(draw(3), draw);
 
   it('cannot name code, settings or a cluster', () => {
     const course = { ...own.course, faultModules: ['./other.ts'] };

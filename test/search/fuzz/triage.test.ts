@@ -19,8 +19,11 @@ import { sampleParts } from '../../../systems/server.ts';
 import { clew } from '../../cli/clew.ts';
 import { system as forgetful } from '../../servers/forgetful/forgetful.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
-import { plannedFaults, trialsOf } from '../../../src/store/plan.ts';
+import { plannedFaults, trialsOf, withScenarioChanges } from '../../../src/store/plan.ts';
 import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
+import { avoiding } from '../../../src/search/fuzz/plan/avoid.ts';
+import { learningStrategies } from '../../../src/search/fuzz/plan/learning.ts';
+import { unreachedLines } from '../../../reports/campaign/unreached.ts';
 
 const store = temporaryFolder('triage');
 const system = resolve(import.meta.dirname, '../../servers/forgetful/forgetful.ts');
@@ -89,7 +92,7 @@ describe('steering', () => {
     const plans = plansAfter(5, 0);
     expect(plans.filter(({ avoid }) => avoid?.join() === 'kill').length).toBeGreaterThan(50);
     expect(plans.length).toBeLessThan(90);
-    for (const one of plans.slice(0, 1)) expect(completePlan(proposedPart(one), draw, 'it')).toEqual(one);
+    for (const one of plans.slice(0, 1)) expect(completePlan(proposedPart(one, draw), draw, 'it')).toEqual(one);
   });
 
   it('removes the kind from timed faults and from trials', () => {
@@ -100,6 +103,65 @@ describe('steering', () => {
       .filter((one) => scenariosOf(one) === null);
     expect(new Set(plans.map((one) => trialsOf(one) === undefined)).size).toBe(2);
     expect(plans.flatMap(plannedFaults)).not.toContain('kill');
+  });
+
+  it('leaves out at most three names, and keeps a scenario and a way to take a node out', () => {
+    const strategy = steering(draw, () => false);
+    for (const seed of seeds(40)) {
+      const names = [...plannedFaults(draw(seed)), ...Object.keys(scenariosOf(draw(seed))?.weights ?? {})];
+      for (const name of new Set(names))
+        strategy.observe(resultOf(seed, { failure: `class ${name.length % 3}`, after: [name] }));
+    }
+    const plans = seeds(100).flatMap((seed) => strategy.next(seed) ?? []);
+    expect(plans.length).toBeGreaterThan(30);
+    for (const { avoid = [], ...one } of plans) {
+      expect(avoid.length).toBeLessThanOrEqual(3);
+      expect(plannedFaults(one).filter((kind) => !avoid.includes(kind))).not.toEqual([]);
+    }
+    expect(avoiding(plan, ['kill', 'power', 'pause'])).toBeNull();
+    const single = withScenarioChanges(plan, { first: [], weights: { majorityCrash: 1 } });
+    expect([['majorityCrash'], ['kill', 'power'], ['pause']].map((names) => avoiding(single, names) !== null)).toEqual([
+      false,
+      false,
+      true,
+    ]);
+  });
+
+  it('steers fewer runs if they fail all the same', () => {
+    const strategy = steering(
+      () => plan,
+      () => false,
+    );
+    for (const seed of seeds(40))
+      strategy.observe({
+        ...resultOf(seed, { failure: 'a', after: ['kill'] }),
+        ...(seed > 10 && { avoided: ['kill'] }),
+      });
+    expect(seeds(100).flatMap((seed) => strategy.next(seed) ?? []).length).toBeLessThan(35);
+  });
+
+  it('changes a setting that the failures share, and then keeps the faults', async () => {
+    const [strategy] = await learningStrategies(asked, draw);
+    const affected = seeds(300).filter((seed) => draw(seed).settings['range'] === 1e7);
+    for (const seed of affected.slice(0, 10)) strategy?.observe(resultOf(seed, { failure: 'a', after: ['kill'] }));
+    const plans = affected
+      .flatMap((seed) => strategy?.next(seed) ?? [])
+      .filter(({ settings }) => settings['range'] !== 1e7);
+    expect(plans.length).toBeGreaterThan(affected.length / 3);
+    for (const one of plans) {
+      expect(one.avoid).toBeUndefined();
+      expect(completePlan(proposedPart(one, draw), draw, 'it')).toEqual(one);
+    }
+  });
+
+  it("may choose only the definition's own values, of settings that are not fixed", async () => {
+    const complete =
+      (variations: unknown, from = draw) =>
+      () =>
+        completePlan({ ...proposedPart(plan, draw), variations }, from, 'it');
+    for (const variations of [{ range: 5 }, { program: 'other' }, { constructor: 1 }, 'range'])
+      expect(complete(variations)).toThrow('"variations"');
+    expect(complete({ range: 1e7 }, await drawFor({ ...asked, settings: { range: 5 } }))).toThrow('"variations"');
   });
 
   it('leaves most runs alone if the class is rare', () => {
@@ -120,6 +182,20 @@ it('a situation that was never reached names the faults that it lacks', () => {
   ).toEqual([
     { kind: 'situation', name: 'divergingLogs', advice: 'add partition to "survives"' },
     { kind: 'situation', name: 'fullRestarts', advice: 'run more seeds' },
+  ]);
+});
+
+it('unused options, and the rest of a topic that has mostly run, get no advice', () => {
+  const linesFor = (unreached: readonly string[], snapshots: number) =>
+    unreachedLines({
+      functions: [
+        { program: 'db', reachedByTopic: { snapshots }, packages: [{ name: 'db', reached: 9, total: 12, unreached }] },
+      ],
+    }).slice(1);
+  expect(linesFor(['WithSnapshotCount', 'raft_set_snapshot_threshold', 'Config.snapshotEvery'], 0)).toEqual([]);
+  expect(linesFor(['sendSnapshot'], 0).join()).toContain('lower their thresholds');
+  expect(linesFor(['sendSnapshot'], 5)).toEqual([
+    '  never ran: snapshots (db.sendSnapshot): 5 other functions of this topic ran',
   ]);
 });
 

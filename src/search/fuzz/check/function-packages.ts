@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import type { FunctionEntries } from '../../../cluster/sites.ts';
 import { attempt } from '../../../core/errors.ts';
 import type { ProgramFunction } from '../../../sim/linux/sites/elf-symbols.ts';
-import type { PackageCoverage, ProgramCoverage } from '../../../store/function-coverage.ts';
+import { topicOf, topics, type PackageCoverage, type ProgramCoverage } from '../../../store/function-coverage.ts';
 
 /** Closures, wrappers and initializers, which have no name in the source, and methods that only format. */
 const unlisted =
@@ -71,5 +71,9 @@ export async function programCoverage({ program, path, table, entered }: Functio
   const { openCodeFile } = await import('../../../sim/linux/sites/code-file.ts');
   // The path may come from another machine.
   const file = attempt(() => (statSync(path).isFile() ? openCodeFile(path) : null), null);
-  return { program, packages: file?.table() === table ? packagesOf(file.functions(), entered) : null };
+  if (file?.table() !== table) return { program, packages: null };
+  const ran = file.functions().filter((one, position) => entered[position] === 1 && !unlisted.test(one.name));
+  const byTopic = Map.groupBy(new Set(ran.map((one) => splitName(one)[1])), topicOf);
+  const reachedByTopic = Object.fromEntries(topics.map((topic) => [topic, byTopic.get(topic)?.length ?? 0]));
+  return { program, packages: packagesOf(file.functions(), entered), reachedByTopic };
 }

@@ -7,7 +7,7 @@ import { drawSetup, type SwarmOptions } from './draw-setup.ts';
 import { feedback } from './feedback.ts';
 import { profiles } from './profiles.ts';
 import { steering } from './steering.ts';
-import { swarmOptionsOf, type Draw, type LearningStrategy } from './strategy.ts';
+import { openVariations, swarmOptionsOf, type Draw, type LearningStrategy } from './strategy.ts';
 import { triedSites } from './tried-sites.ts';
 import { unplayedScenarios } from './unplayed-scenarios.ts';
 
@@ -33,5 +33,7 @@ export function strategiesFor(
   if (!hasSites && !isServerCluster(options.system, options.nodes ?? null)) return [];
   const sites = hasSites && hasLayer(setup.policy, 'triedSites') ? triedSites(draw) : undefined;
   const completed = unplayedScenarios(draw, sites);
-  return [hasLayer(setup.policy, 'steering') ? steering(draw, isAccepted, completed) : completed];
+  return [
+    hasLayer(setup.policy, 'steering') ? steering(draw, isAccepted, completed, openVariations(options)) : completed,
+  ];
 }

@@ -7,7 +7,7 @@
 import { UsageError } from '../../../core/errors.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { placeOf, type CampaignAsked } from '../../../store/campaign.ts';
-import { completePlan, proposedPart, type ProposedPlan } from '../../../store/proposed-plan.ts';
+import { avoidedBy, completePlan, proposedPart, type ProposedPlan } from '../../../store/proposed-plan.ts';
 import type { Milestone, SeedResult } from '../../../store/seed-results.ts';
 import { firstPlan, type Draw, type LearningStrategy } from './strategy.ts';
 
@@ -64,7 +64,7 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
       ...rest,
       ...omitUndefined({
         isProposed: proposed === undefined ? arrived.isProposed : (true as const),
-        avoided: proposed?.avoid,
+        avoided: proposed && avoidedBy(proposed, draw),
         plan: isNotable || fresh.length > 0 ? proposed : undefined,
         milestones: fresh.length > 0 ? fresh : undefined,
       }),
@@ -86,7 +86,7 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
       if (!catchUp()) return false;
       open++;
       const plan = firstPlan(strategies, seed);
-      if (plan !== null) plans.set(seed, proposedPart(plan));
+      if (plan !== null) plans.set(seed, proposedPart(plan, draw));
       return true;
     },
     /** Undefined if the seed draws its own plan, or if its run has passed. */
@@ -98,7 +98,7 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
     /** The same for a result from a file or a queue, which `source` names. Throws a UsageError if its plan is invalid. */
     restored(result: SeedResult, source: string): SeedResult {
       const where = `the plan of seed ${result.seed} in ${source}`;
-      const plan = result.plan === undefined ? undefined : proposedPart(completePlan(result.plan, draw, where));
+      const plan = result.plan === undefined ? undefined : proposedPart(completePlan(result.plan, draw, where), draw);
       if (plan === undefined && result.isProposed === true && result.failures.length > 0) {
         throw new UsageError(`${where} is missing: remove the line of that seed, and resume the campaign`);
       }

@@ -1,5 +1,8 @@
 /** Where the plan of a seed comes from: the first strategy that proposes one, or else the run profiles. */
 
+import { isDeepStrictEqual } from 'node:util';
+import type { Json, Settings } from '../../../../systems/protocol.ts';
+import { UsageError } from '../../../core/errors.ts';
 import { runsGo } from '../../../../systems/server.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -26,8 +29,15 @@ export interface LearningStrategy {
   observe(result: SeedResult, unplanned?: (count: number) => readonly number[]): void;
 }
 
-/** The plan of the run that has this seed. */
-export type Draw = (seed: number) => RunPlan;
+/** The plan of the run that has this seed. `variations` replace drawn settings; one that the campaign could not draw is a UsageError. */
+export type Draw = (seed: number, variations?: Settings) => RunPlan;
+
+/** The values of each setting. */
+export type Variations = Readonly<Record<string, readonly Json[]>>;
+
+/** Those that the user has not fixed. */
+export const openVariations = ({ system, settings = {} }: SwarmOptions): Variations =>
+  Object.fromEntries(Object.entries(system.variations).filter(([name]) => !Object.hasOwn(settings, name)));
 
 /** Builds the programs, and says how they run. Most runs of a cluster in Go need its Linux build, so it gets no other unless `stall` is named. */
 export async function buildPrograms(
@@ -74,7 +84,17 @@ export function firstPlan(strategies: readonly LearningStrategy[], seed: number)
 /** The plans that the seed alone determines. */
 export async function drawFor(asked: CampaignAsked): Promise<Draw> {
   const options = await swarmOptionsOf(asked);
-  return (seed) => planOfSeed(options, seed);
+  const open = new Map(Object.entries(openVariations(options)));
+  return (seed, variations = {}) => {
+    // A setting may name a program, and a proposed plan may come from anywhere.
+    for (const [name, value] of Object.entries(variations)) {
+      if (open.get(name)?.some((one) => isDeepStrictEqual(one, value)) !== true)
+        throw new UsageError(
+          `the plan of seed ${seed} has ${JSON.stringify({ [name]: value })}, which is none of the campaign's "variations"`,
+        );
+    }
+    return planOfSeed({ ...options, settings: { ...options.settings, ...variations } }, seed);
+  };
 }
 
 /** The same, except for the seeds that have a proposed plan. Those are validated when they are used. */
