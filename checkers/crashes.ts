@@ -12,7 +12,7 @@ export interface Crash {
   readonly node: string;
   readonly atMs: number;
   readonly message: string;
-  /** The top frames of a simulated Linux program that has had a fatal signal. */
+  /** The top frames of a simulated Linux program that has had a fatal signal, or else an error that was logged just before. */
   readonly subclass?: string;
   /** All its frames. */
   readonly frames?: readonly { readonly function: string; readonly at: string }[];
@@ -46,7 +46,7 @@ export function crashes(
       if (first === undefined) return { valid: true, crashes: [], ...counted };
       return {
         valid: false,
-        reason: `${first.node} crashed: ${first.message}${first.subclass === undefined ? '' : `; its stack: ${first.subclass}`}${andMore(crashes.length)}`,
+        reason: `${first.node} crashed: ${first.message}${first.subclass === undefined ? '' : `; ${first.frames === undefined ? 'after the error' : 'its stack'}: ${first.subclass}`}${andMore(crashes.length)}`,
         crashes: [...crashes],
         ...counted,
       };

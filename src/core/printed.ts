@@ -231,9 +231,9 @@ export interface RecentOutput {
 }
 
 /** Lines with a longer pause between them are about different events. */
-const pauseMs = 20;
+export const pauseMs = 20;
 /** If a program runs silently for longer than this, its last output does not explain its exit. */
-const staleMs = 1_000;
+export const staleMs = 1_000;
 /** How a JVM, Python and Rust begin the report of an error that has ended a thread. */
 const threadDeath = /^Exception in thread |^thread '.*panicked at /;
 

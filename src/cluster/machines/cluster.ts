@@ -25,6 +25,7 @@ import type { RecentOutput, Printed } from '../../core/printed.ts';
 import { settled } from '../settled.ts';
 import type { Machines, Platform } from './platform.ts';
 import type { NodeStatus, Site, Software } from './software.ts';
+import { firstError, withLoggedErrors, type LoggedError } from '../../core/first-error.ts';
 
 interface NodeState<Own extends Machines> extends NodeStatus {
   readonly machine: Own['all'][number];
@@ -35,13 +36,14 @@ interface NodeState<Own extends Machines> extends NodeStatus {
   isKilled: boolean;
   printed: Printed;
   recent: RecentOutput | null;
+  errors: readonly LoggedError[];
   /** The clock fault in force, and since when on the cluster's clock. */
   skew: { readonly value: Skew; readonly since: number } | null;
   /** Called with the exit status of the node's last program. */
   onEnd: (how: string) => void;
 }
 
-const noOutput = { printed: nothingPrinted, recent: null } as const;
+const noOutput = { printed: nothingPrinted, recent: null, errors: [] } as const;
 const untouched = {
   status: 'down',
   starts: 0,
@@ -55,6 +57,17 @@ const untouched = {
 function noteOutput<Own extends Machines>(state: NodeState<Own>, text: string, atMs: number): void {
   state.printed = withLine(state.printed, text);
   state.recent = withRecentOutput(state.recent, text, atMs);
+  state.errors = withLoggedErrors(state.errors, text, atMs);
+}
+
+/** The detail and the subclass of a crash. An uncaught error names its own cause. */
+function explainCrash<Own extends Machines>({ printed, recent, errors }: NodeState<Own>, crash: string, nowMs: number) {
+  const output = quotedAtExit(printed, recent, nowMs);
+  const endMs = recent?.isUncaught === true ? recent.atMs : nowMs;
+  return [
+    output,
+    printed.uncaught === undefined ? firstError(errors, `${crash}: ${output}`, endMs) : undefined,
+  ] as const;
 }
 
 /** All nodes are killed with the `culprit`. That is no crash of theirs, and a failed start has to name the reason. */
@@ -121,8 +134,7 @@ export function machineCluster<Own extends Machines>(
         emit(node, 'exit', exit);
         const isCrash = crash !== null && !state.isKilled && !isOver && !isExcused(platform, software, node);
         state.isRestarting = isCrash && software.restarts?.(node, how) === true;
-        if (isCrash && !state.isRestarting)
-          emit(node, 'crash', crash, quotedAtExit(state.printed, state.recent, clock.now()));
+        if (isCrash && !state.isRestarting) emit(node, 'crash', crash, ...explainCrash(state, crash, clock.now()));
         if (state.machine.runs()) return;
         state.status = 'down';
         state.onEnd(how);

@@ -308,7 +308,10 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
       const { subclass } = event;
       if (kind === 'crash') {
         const native = cluster.native?.();
-        const stack = { subclass: native?.crashStack?.(node, event.at), frames: native?.crashFrames?.(node, event.at) };
+        const stack = {
+          subclass: native?.crashStack?.(node, event.at) ?? subclass,
+          frames: native?.crashFrames?.(node, event.at),
+        };
         crashes.push({ node, atMs, message: wordsOf(event), ...omitUndefined(stack) });
       }
       if (kind === 'violation')
