@@ -52,9 +52,11 @@ function fitsPattern(pattern: string, failure: string): boolean {
 
 /** A pattern for `(POST /graphql)` covers every operation at that path, such as `(POST /graphql AddItem)`. */
 const matchesClass = (pattern: string, failure: string): boolean =>
-  [withoutCause(failure), withoutSubclass(failure), failure.replace(/(\(POST \/\S*) [\w+]+\)$/, '$1)')].some((name) =>
-    fitsPattern(withoutCause(pattern), name),
-  );
+  [
+    withoutCause(failure),
+    withoutSubclass(failure),
+    withoutCause(failure).replace(/(\(POST \/\S*) [\w+]+\)$/, '$1)'),
+  ].some((name) => fitsPattern(withoutCause(pattern), name));
 
 /** An entry with a cause never matches a failure whose cause is unknown. */
 function matches(pattern: string, failure: string): boolean {

@@ -30,7 +30,7 @@ interface Redraw {
 }
 
 /** Runs with only these factors. `unknown`: it broke, had no verdict, or had only other wrong data. */
-export type Probe = (kept: readonly Factor[], redraw?: Redraw) => Promise<'fails' | 'passes' | 'unknown'>;
+type Probe = (kept: readonly Factor[], redraw?: Redraw) => Promise<'fails' | 'passes' | 'unknown'>;
 
 /** Probing gives up when the failure has vanished under this many redraws, with all that it seems to need. */
 const missesMax = 8;
@@ -39,7 +39,7 @@ const confirmationsAfter = (misses: number): number => (misses === 0 ? 2 : 3);
 /** A run that seems to need more is merely sensitive to every change. */
 const needsMax = 3;
 
-/** The failures of the run. Those of wrong data get their cause, unless the probes are inconclusive or the cluster is real. */
+/** The failures of the run. Those of wrong data are listed with each of their causes, as far as simulated probes show them. */
 export async function withCauses(
   run: FailingRun,
   subject: Subject,
@@ -56,7 +56,7 @@ export async function withCauses(
   const symptoms = symptomsOf(run, subject);
   const comparesReplicas = wrong.some(({ check }) => check === 'replicas-agree');
 
-  const needs = await neededFactors(factors, async (kept, redraw) => {
+  const causes = await causesAmong(factors, async (kept, redraw) => {
     if (options.signal?.aborted === true) return 'unknown';
     options.onProbe?.();
     const smaller = withoutFactors(
@@ -71,10 +71,12 @@ export async function withCauses(
       ? 'passes'
       : 'unknown';
   });
-  if (needs === null || options.signal?.aborted === true) return failures;
-  return failures.map((one) =>
-    wrong.includes(one) ? { ...one, cause: { anomaly: anomalyOf(one, history, subject), needs } } : one,
-  );
+  if (options.signal?.aborted === true) return failures;
+  return failures.flatMap((one) => {
+    if (!wrong.includes(one)) return one;
+    const anomaly = anomalyOf(one, history, subject);
+    return causes.map((needs) => (needs === null ? one : { ...one, cause: { anomaly, needs } }));
+  });
 }
 
 /** Whether only its cause can decide if a failure of the run is accepted. */
@@ -112,9 +114,11 @@ async function rerun(
   });
 }
 
-/** The names of the factors that the failure needs, sorted. Null if that stays unknown. */
-export async function neededFactors(all: readonly Factor[], probe: Probe): Promise<readonly string[] | null> {
-  let kept = all;
+/** The names of the factors that a failure needs, sorted. Null if that stays unknown. */
+type Needs = readonly string[] | null;
+
+/** A run that still fails without the needs of one cause has another, which an accepted one must not hide. */
+export async function causesAmong(all: readonly Factor[], probe: Probe): Promise<readonly Needs[]> {
   const results = new Map<string, ReturnType<Probe>>();
   const once: Probe = (some, redraw) => {
     const key = JSON.stringify([some.map(({ name }) => name), redraw]);
@@ -122,6 +126,19 @@ export async function neededFactors(all: readonly Factor[], probe: Probe): Promi
     results.set(key, result);
     return result;
   };
+  const causes: Needs[] = [];
+  let rest = all;
+  do {
+    const needs = await neededFactors(rest, once);
+    causes.push(needs);
+    if (needs === null || needs.length === 0) break;
+    rest = rest.filter(({ name, refines = name }) => !needs.includes(name) && !needs.includes(refines));
+  } while ((await once(rest)) === 'fails');
+  return causes;
+}
+
+async function neededFactors(all: readonly Factor[], probe: Probe): Promise<Needs> {
+  let kept = all;
   const without = (factor: Factor) => kept.filter((one) => one !== factor && one.refines !== factor.name);
   /** A need for `power` implies one for `kill`. */
   const needs = () => kept.filter(({ name }) => !kept.some(({ refines }) => refines === name));
@@ -131,20 +148,20 @@ export async function neededFactors(all: readonly Factor[], probe: Probe): Promi
     let isDecided = true;
     for (let factor; (factor = needs().find((one) => !tried.has(one))) !== undefined;) {
       tried.add(factor);
-      const result = await once(without(factor), redraw);
+      const result = await probe(without(factor), redraw);
       if (result === 'fails') kept = without(factor);
       isDecided &&= result !== 'unknown';
     }
     return isDecided;
   };
 
-  if (all.length === 0 || (await once([])) === 'fails') return [];
+  if (all.length === 0 || (await probe([])) === 'fails') return [];
   await reduce();
   let [confirmed, misses] = [0, 0];
   while (kept.length > 0 && confirmed < confirmationsAfter(misses)) {
     const redraw = { atMs: Math.min(...needs().map(({ fromMs }) => fromMs)), salt: 1 + confirmed + misses };
-    if ((await once(kept, redraw)) === 'fails' && (await reduce(redraw))) confirmed++;
-    else if ((await once([], redraw)) === 'fails') return [];
+    if ((await probe(kept, redraw)) === 'fails' && (await reduce(redraw))) confirmed++;
+    else if ((await probe([], redraw)) === 'fails') return [];
     else if (++misses === missesMax) return null;
   }
   const names = needs().map(({ name }) => name);

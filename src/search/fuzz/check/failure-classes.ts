@@ -35,7 +35,11 @@ export function failureClasses(accept: readonly Acceptance[]) {
   const leadsOf = (failure: string): number => leads.get(failure) ?? 0;
   const failed = (failure: string): readonly Member[] => classes.get(failure) ?? [];
   const isAccepted = (failure: string): boolean => acceptanceOf(accept, failure) !== undefined;
-  const firstIn = ({ failures }: SeedResult) => failures.find(({ failure }) => !isAccepted(failure));
+  /** The first failure that is not accepted, with each of its causes. */
+  const firstIn = ({ failures }: SeedResult): SeedResult['failures'] => {
+    const open = failures.filter(({ failure }) => !isAccepted(failure));
+    return open.filter(({ failure }) => withoutCause(failure) === withoutCause(open[0]?.failure ?? ''));
+  };
   const exampleOf = (failure: string): Member =>
     failed(failure).reduce((best, run) => ((byClarity(run, best) || run.seed - best.seed) < 0 ? run : best));
   /** Undefined unless the class has only occurred after another one, and so may be its consequence. */
@@ -95,17 +99,17 @@ export function failureClasses(accept: readonly Acceptance[]) {
     add(result: SeedResult): void {
       const { seed, operations, plan, syncScope, probes, traits } = result;
       const first = firstIn(result);
-      if (first !== undefined) leads.set(first.failure, leadsOf(first.failure) + 1);
+      for (const { failure } of first) leads.set(failure, leadsOf(failure) + 1);
       for (const { failure, reason } of result.failures) {
-        const earlier = first?.atMs === undefined || first.failure === failure ? undefined : first.failure;
+        const earlier =
+          first[0]?.atMs === undefined || first.some((one) => one.failure === failure) ? undefined : first[0].failure;
         const runs = classes.get(failure) ?? [];
         classes.set(failure, runs);
         runs.push({ seed, operations, reason, ...omitUndefined({ plan, syncScope, probes, traits, earlier }) });
       }
     },
     remove(result: SeedResult): void {
-      const first = firstIn(result);
-      if (first !== undefined) leads.set(first.failure, leadsOf(first.failure) - 1);
+      for (const { failure } of firstIn(result)) leads.set(failure, leadsOf(failure) - 1);
       for (const { failure } of result.failures) {
         const others = failed(failure).filter(({ seed }) => seed !== result.seed);
         if (others.length === 0) classes.delete(failure);

@@ -41,10 +41,10 @@ export async function probePlan(plan: RunPlan) {
 
 export const withProbeResult = (result: SeedResult, { classes, probes }: ProbeResult): SeedResult => ({
   ...result,
-  failures: result.failures.map((one) => ({
-    ...one,
-    failure: classes.find((name) => withoutCause(name) === one.failure) ?? one.failure,
-  })),
+  failures: result.failures.flatMap((one) => {
+    const own = classes.filter((name) => withoutCause(name) === one.failure);
+    return own.length === 0 ? one : own.map((failure) => ({ ...one, failure }));
+  }),
   probes,
 });
 
