@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { ClusterView } from '../../nemesis/scenarios/view.ts';
 import { Waits } from '../../nemesis/scenarios/waits.ts';
+import { classOf } from '../../src/runner/check/failures.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
 import { withScenarioChanges } from '../../src/store/plan.ts';
@@ -25,15 +26,15 @@ it('a failure in a storm replays from its list, and shrinks to fewer faults', as
       first: Array<string>(9).fill('storm'),
     });
     const outcome = await run(plan);
-    const check = outcome.failures[0]?.check;
-    if (check === undefined || outcome.injected().length < 10) continue;
-    expect((await run(outcome.listed())).failures[0]?.check).toBe(check);
-    const shrunk = await shrinkListed(outcome, await subjectOf(plan), check, {
+    const [failure] = outcome.failures.map(classOf);
+    if (failure === undefined || outcome.injected().length < 10) continue;
+    expect((await run(outcome.listed())).failures.map(classOf)).toContain(failure);
+    const shrunk = await shrinkListed(outcome, await subjectOf(plan), failure, {
       budgetMs: 15_000,
       onProgress: () => undefined,
     });
     const again = await run(shrunk.plan);
-    expect(again.failures.map((failure) => failure.check)).toContain(check);
+    expect(again.failures.map(classOf)).toContain(failure);
     expect(again.injected().length).toBeLessThan(outcome.injected().length);
     return;
   }
