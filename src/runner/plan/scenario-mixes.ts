@@ -154,7 +154,6 @@ const weights = {
     crashInMaintenance: 4,
     crashAfterCommand: 0.7,
     cleanRestart: 0.2,
-    powerOutage: 0.2,
   },
 } satisfies Record<string, Weights>;
 
@@ -264,8 +263,8 @@ export const scenarioMixes = {
   /** One outage may come just after a sync, so the opening has several. */
   firstSites: { ...directed, first: ['powerOutage'], weights: weights.sites },
   renames: { ...directed, weights: { crashBetweenRenames: 1 } },
-  /** The failover at the beginning measures the timeouts, which the durations follow. */
-  storms: { ...directedFailovers, first: ['divergingLogs'], weights: { storm: 1 } },
+  /** A plain failover first measures the timeouts, which the durations follow. */
+  storms: { ...directedFailovers, first: ['bareMajority'], weights: { storm: 1 } },
   connectedMinorities: { ...directedFailovers, weights: { connectedMinority: 1 } },
   stalledSyncs: { ...failoversAtSites, extraStepOdds: [0], conditions: ['stalledSyncs'] },
   failoversAtSites,
