@@ -62,7 +62,8 @@ const mmap: Syscall = ({ kernel, memory, files }, hint, size, rights, flags, fd,
   kernel.owner.world.tracer?.reads(entry);
   // The disk is no persistent memory. A database that gets such a mapping never syncs its log.
   if (isShared && has(flags, MAP.SYNC)) return E.ENOTSUP;
-  memory.map({ ...range, file: contents.mappable(entry, isShared && isWritable), open, offset, name });
+  const file = isShared ? contents.mappable(entry, isWritable) : contents.privatelyMappable(entry);
+  memory.map({ ...range, file, open, offset, name });
   // Only glibc's loader passes this flag. A program that just reads the library must see it unchanged.
   if (has(flags, MAP.DENYWRITE) && offset === 0) interposeUnlock(memory, start);
   return start;

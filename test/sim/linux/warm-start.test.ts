@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { drawKnobs } from '../../../src/sim/engine/draw-knobs.ts';
@@ -56,9 +56,9 @@ describe.runIf(canCompile)('a start that seeds share', () => {
   let server: string;
   const writeArchive = (letter: string): void =>
     writeFileSync(join(folder, 'archive'), `${'.'.repeat(99_999)}${letter}`);
-  async function runShared(options: SimulatedOptions) {
+  async function runShared(options: SimulatedOptions, command = server) {
     const before = countWarmStarts();
-    const { lines, hash } = await simulated([server], { directory: folder, startSeed: 1, ...options });
+    const { lines, hash } = await simulated([command], { directory: folder, startSeed: 1, ...options });
     const [letter, early, , late, syncUs] = lines;
     return { lines, letter, early, late, syncUs: Number(syncUs), hash, skipped: countWarmStarts() - before };
   }
@@ -89,6 +89,17 @@ describe.runIf(canCompile)('a start that seeds share', () => {
     expect(other.late).not.toBe(one.late);
     expect(other.syncUs).toBeCloseTo(1e6, -4);
     expect((await runShared({ seed: 2, startSeed: 2 })).early).not.toBe(one.early);
+  });
+
+  it('goes on after the program has unpacked and loaded a library', async () => {
+    const source = join(import.meta.dirname, 'programs/unpacked-library.c');
+    for (const value of [1, 2]) {
+      renameSync(compile(source, folder, '-shared', '-fPIC', `-DVALUE=${value}`), join(folder, 'library'));
+      const loader = compile(source, folder);
+      const cold = await runShared({ seed: 2 }, loader);
+      expect(cold).toMatchObject({ lines: ['ready', `${value}`], skipped: 0 });
+      expect(await runShared({ seed: 2 }, loader)).toEqual({ ...cold, skipped: 1 });
+    }
   });
 
   it('gives a restart other random bytes', async () => {

@@ -10,6 +10,7 @@ import type { MappedFile } from '../address-space.ts';
 import type { Blocking, Kernel } from '../kernel.ts';
 import { Watches } from './inotify.ts';
 import { MemoryFile } from './memory-file.ts';
+import { isLibrary, libraryCopy } from './unpacked-libraries.ts';
 import type { SyncTarget } from '../../os/fs/disk.ts';
 import type { SyncScope } from '../../os/fs/durability.ts';
 
@@ -38,6 +39,7 @@ export class Contents {
   /** Those of shared volumes that this machine has mapped. */
   readonly #sharedCopies = new Copies();
   readonly #mappedReal = new Map<File, MappedFile>();
+  readonly #libraries = new Map<File, MappedFile>();
   /** Installed files are read in pieces: a JVM reads a few pages of an archive that has 100 MB. */
   readonly #realFiles = new Map<string, number>();
 
@@ -110,6 +112,7 @@ export class Contents {
   /** A shared mapping of an installed file shows the real one, which will lack the change. So it moves to a copy. */
   #beforeChange(file: File, size: number): void {
     if (size > fileBytesMax) this.#kernel.refuse('a file of more than 4 GiB', 'EFBIG');
+    this.#libraries.delete(file);
     const real = this.#mappedReal.get(file);
     if (real === undefined) return;
     this.#mappedReal.delete(file);
@@ -126,6 +129,16 @@ export class Contents {
     this.#kernel.subsystem(Watches).modified(file);
   }
 
+  /** The real file behind a private mapping. */
+  privatelyMappable(file: File): MappedFile {
+    if (unchangedPath(file) !== undefined || isShared(file) || this.#copies.has(file))
+      return this.mappable(file, false);
+    const contents = this.read(file, 0, file.size);
+    if (!isLibrary(contents)) return this.mappable(file, false);
+    const library = this.#libraries.get(file) ?? libraryCopy(this.#kernel, contents);
+    this.#libraries.set(file, library);
+    return library;
+  }
   /** The real file behind a mapping. `mayWrite`: the mapping is shared, and the file is open for writing. */
   mappable(file: File, mayWrite: boolean): MappedFile {
     let copy = this.#copiesFor(file).get(file);
