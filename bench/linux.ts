@@ -9,6 +9,9 @@
  *
  * npm run bench -- linux --against CHECKOUT [etcd] [zookeeper]
  *   compares the CPU time of one listed run of each with that in another checkout
+ *
+ * npm run bench -- linux --against CHECKOUT --scenarios examples/etcd.ts [--seconds 300] [--first-seeds 1,1001,2001]
+ *   compares how many scenarios default campaigns play for each CPU second
  */
 
 import { parseArgs } from 'node:util';
@@ -22,6 +25,7 @@ import { forgetStarts } from '../src/sim/linux/warm-start.ts';
 import { prepareAgain } from '../src/sim/programs/prepared.ts';
 import type { RunPlan } from '../src/store/plan.ts';
 import { compareListedRuns } from './lib/listed-runs.ts';
+import { compareScenarioRates } from './lib/scenario-rate.ts';
 import { cpuS } from './lib/stubs-time.ts';
 
 const { values, positionals } = parseArgs({
@@ -34,12 +38,22 @@ const { values, positionals } = parseArgs({
     length: { type: 'string' },
     rate: { type: 'string' },
     against: { type: 'string' },
+    scenarios: { type: 'string' },
+    seconds: { type: 'string', default: '300' },
+    'first-seeds': { type: 'string', default: '1,1001,2001' },
   },
 });
 const lengthMs = values.length === undefined ? null : 1000 * Number(values.length);
 
 if (values.against !== undefined) {
-  compareListedRuns(values.against, positionals);
+  const firstSeeds = values['first-seeds'].split(',').map(Number);
+  if (values.scenarios === undefined) compareListedRuns(values.against, positionals);
+  else
+    await compareScenarioRates(values.against, {
+      definition: values.scenarios,
+      seconds: Number(values.seconds),
+      firstSeeds,
+    });
   process.exit();
 }
 
