@@ -26,7 +26,7 @@ export type AppendFact =
       readonly read: number;
       readonly append: number | null;
     }
-  /** Two reads of which neither is a prefix of the other; `position` is the first, from 0, at which they differ. */
+  /** Two reads of which neither is a prefix of the other; `read` returned later. `position` is the first, from 0, at which they differ. */
   | {
       readonly kind: 'diverged';
       readonly key: string | null;

@@ -166,7 +166,8 @@ function againstLongest(
   let expected: (Acknowledged & { readonly position: number })[] = [];
   let deepest = -1;
   let next = 0;
-  for (const { index: read, texts } of reads) {
+  let firstReads: readonly Read[] | undefined;
+  for (const { index: read, completed, texts } of reads) {
     for (let append = acknowledged[next]; append !== undefined && append.completed < read;) {
       const position = positions.get(append.text) ?? Infinity;
       expected.push({ ...append, position });
@@ -175,7 +176,11 @@ function againstLongest(
     }
     const differs = texts.findIndex((text, i) => text !== longest.texts[i]);
     if (differs !== -1) {
-      facts.push({ kind: 'diverged', key, read, other: longest.index, position: differs });
+      firstReads ??= firstReadsOf(longest, reads);
+      const first = firstReads[differs] ?? longest;
+      // Nothing was wrong until the later of the two had returned.
+      const pair = first.completed > completed ? { read: first.index, other: read } : { read, other: first.index };
+      facts.push({ kind: 'diverged', key, ...pair, position: differs });
     } else if (deepest >= texts.length) {
       for (const { position, index: append, element, text } of expected) {
         if (position < texts.length) continue;
@@ -186,4 +191,12 @@ function againstLongest(
     }
   }
   return facts;
+}
+
+/** For each position of `longest`, the first read that returned the same list up to there. */
+function firstReadsOf(longest: Read, reads: readonly Read[]): readonly Read[] {
+  const first: Read[] = [];
+  for (const read of reads.toSorted((a, b) => a.completed - b.completed))
+    for (let i = 0; i < read.texts.length && read.texts[i] === longest.texts[i]; i++) first[i] ??= read;
+  return first;
 }
