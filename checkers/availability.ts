@@ -30,6 +30,8 @@ export interface AvailabilityOptions {
   readonly hasShare?: boolean;
   /** Operations that succeed while the system is down. */
   readonly background?: readonly string[] | undefined;
+  /** Updates that count only if they succeed. */
+  readonly conditionalUpdates?: readonly string[] | undefined;
   /** How long the system may take to accept updates again. Successful reads would hide that it does not. */
   readonly updates?: { readonly limitMs: number; readonly isUpdate: (invocation: Operation) => boolean } | undefined;
 }
@@ -44,8 +46,8 @@ const recoveryAdvice =
  */
 export function availability({
   hasShare = false,
-  updates,
   background,
+  ...ofUpdates
 }: AvailabilityOptions = {}): Checker<AvailabilityVerdict> {
   return {
     name: 'availability',
@@ -56,7 +58,7 @@ export function availability({
         : all;
       const verdict = recovery(history);
       if (hasShare || verdict.valid !== true) return verdict;
-      const problem = untested(history) ?? finalOutage(history, updates);
+      const problem = untested(history) ?? finalOutage(history, ofUpdates);
       return problem === null ? verdict : { ...verdict, valid: 'unknown', ...problem };
     },
     summary,
@@ -69,7 +71,7 @@ function summary({ before, recoveredAfterMs: after }: AvailabilityVerdict): stri
   return `The longest time without an ok was ${duration(before.ms * 1e6)}${healed}.`;
 }
 
-function finalOutage(history: History, updates: AvailabilityOptions['updates']) {
+function finalOutage(history: History, { updates, conditionalUpdates = [] }: AvailabilityOptions) {
   const healed = healingOf(history);
   if (healed === undefined || updates === undefined) return null;
   const outage = new OutageWatch({ fromMs: healed.time / 1e6, limitMs: updates.limitMs });
@@ -85,7 +87,7 @@ function finalOutage(history: History, updates: AvailabilityOptions['updates']) 
       endMs = time / 1e6;
       if (type === 'ok') outage.onSuccess(endMs);
       else outage.onFailure(operation);
-    }
+    } else if (type === 'ok' && conditionalUpdates.includes(operation.f)) outage.onSuccess(time / 1e6);
   }
   if (outage.evidence(endMs).length === 0) return null;
   const reason = `after all faults had ended, none of the last ${count(outage.attempts.length, 'update')} succeeded, in ${duration(outage.lengthMs(endMs) * 1e6)}`;

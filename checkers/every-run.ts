@@ -35,6 +35,7 @@ export interface Observed {
     /** Absent if messages were not counted. */
     readonly traffic?: Traffic;
     readonly updates?: AvailabilityOptions['updates'];
+    readonly conditionalUpdates?: AvailabilityOptions['conditionalUpdates'];
     readonly background?: AvailabilityOptions['background'];
   } | null;
   /** Null if the history is not to be checked against the consistency models. */
@@ -69,6 +70,7 @@ export function everyRun(
             availability({
               hasShare: servers?.availability !== undefined,
               updates: measured.updates,
+              conditionalUpdates: measured.conditionalUpdates,
               background: measured.background,
             }),
             exceptions(),

@@ -25,6 +25,8 @@ export interface Verdict {
   readonly advice?: string;
   /** Something suspicious that is no violation, in a sentence or two. It is shown next to the run's verdict. */
   readonly warning?: string;
+  /** The parts of `warning` that a campaign counts separately, by names that don't vary between runs. */
+  readonly warnings?: Readonly<Record<string, string>>;
   /** The parts that this verdict covers, such as assertions or test commands, each with its own result. */
   readonly checks?: readonly Check[];
   /** See `notChecked`. */

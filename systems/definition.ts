@@ -16,6 +16,7 @@ const serverFields = [
   'excludedFaults',
   'faultCommands',
   'replicaDigest',
+  'startsWithinS',
   'recoversWithinS',
   'everyNodeRecovers',
   'everyCallReturns',

@@ -133,6 +133,7 @@ async function transferLeadership(
 /**
  * Moves through the plan's `steps`, and restores all members at the end. With `isUrgent` it does not list the members first,
  * and takes them to be `from`, or all nodes. With `givesUp` it does not repeat a request whose outcome is unknown.
+ * With `staysChanged` its caller restores the members.
  */
 function changeMembers(target: NemesisTarget, plan: FaultPlan, system: Administered): ActiveFault {
   const requests = membershipRequests(system);
@@ -213,6 +214,7 @@ function changeMembers(target: NemesisTarget, plan: FaultPlan, system: Administe
     },
     async undo() {
       const back = work.stop().then(async () => {
+        if (plan['staysChanged'] === true) return;
         const giveUpAt = target.clock.now() + giveUpAfterMs;
         await reach(target.nodes, async (ms) => {
           await target.clock.sleep(ms);

@@ -49,6 +49,8 @@ export interface DriverOptions {
   readonly beforeRandom: () => void;
   /** Whether the run can afford another scenario. */
   readonly beforeScenario: () => boolean;
+  /** Checks what would be overwritten when the nodes that have left join again. Resolves to whether the run goes on. */
+  readonly beforeRejoin?: () => Promise<boolean>;
   /** Checks the claims, and resolves to whether the run goes on. */
   readonly afterScenario: (stage: Stage) => Promise<boolean>;
 }
@@ -326,6 +328,7 @@ export class ScenarioDriver {
     const hasMissed = !this.#isOver && (await playComposed(stage, name, options)) === false;
     if (hasMissed) this.#missedMs += nowMs() - startMs;
     await releaseOther?.();
+    if (!this.#stage.faults.areAllMembers()) this.#isOver ||= (await this.#options.beforeRejoin?.()) === false;
     this.#isOver ||= !(await restoreMembers(this.#stage)) || !(await afterScenario(stage));
     return !hasMissed;
   }

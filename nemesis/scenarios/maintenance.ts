@@ -94,7 +94,11 @@ async function askForMembers(
   const { view, faults } = stage;
   const before = view.members;
   const plan = { shape: 'majority', steps: steps.map((one) => one.toSorted()), keepsRunning: true, isUrgent: true };
-  await faults.start('membership', { ...plan, ...more });
+  await faults.start('membership', {
+    ...plan,
+    ...more,
+    ...(faults.comparesMembers?.() === true && { staysChanged: true }),
+  });
   for (const node of view.nodes) if (steps[0]?.includes(node) === false) stage.struck.add(node);
   return () => keepCalling(stage, durationsMs.memberChange, () => view.members !== before);
 }

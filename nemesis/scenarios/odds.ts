@@ -76,6 +76,8 @@ export const rapidFaultOdds = {
 
 /** Times are multiples of a failover's duration, and rates are for that duration. */
 export const stormOdds = {
+  /** A change of the members is not undone before the check that follows the storm. */
+  staysChanged: 0.5,
   lengths: [3, 6, 9],
   prelude: 0.5,
   /** A long storm would repair what the prelude has left. */

@@ -41,6 +41,8 @@ export interface Injector {
   readonly transient: readonly TransientFault[];
   /** False while a server has yet to join again. */
   readonly areAllMembers: () => boolean;
+  /** The run compares the nodes' members after a scenario, so a change should last until then. */
+  readonly comparesMembers?: () => boolean;
 }
 
 export interface Sites extends Pick<SiteWatch, 'listen' | 'coverFunctions'> {

@@ -94,6 +94,7 @@ const actions = {
         steps: [othersThan(stage, node).toSorted()],
         isUrgent: true,
         keepsRunning: true,
+        staysChanged: stage.faults.comparesMembers?.() === true && stage.random.next() < stormOdds.staysChanged,
       }),
   },
   burst: {

@@ -73,18 +73,22 @@ export function withMergedThreads(process: ProcessStacks): ProcessStacks {
   return { ...process, threads };
 }
 
-export const programFrames = ({ frames }: ThreadStack): readonly StackFrame[] =>
+export const programFrames = ({ frames }: Pick<ThreadStack, 'frames'>): readonly StackFrame[] =>
   frames.filter(({ isRuntime }) => isRuntime !== true);
 
 /** Outer frames differ with how a request has come in. */
 const comparedFrames = 3;
+
+/** The frames by which stacks are grouped. */
+export const placeOf = (stack: Pick<ThreadStack, 'frames'>): readonly StackFrame[] =>
+  programFrames(stack).slice(0, comparedFrames);
 
 function groupsOf(nodes: readonly NodeStacks[]): readonly StackGroup[] {
   const groups = new Map<string, StackGroup & { readonly counts: Map<string, number> }>();
   for (const { node, processes } of nodes) {
     for (const { program, unit, threads } of processes) {
       for (const thread of threads) {
-        const place = programFrames(thread).slice(0, comparedFrames);
+        const place = placeOf(thread);
         if (place.length === 0) continue;
         const key = JSON.stringify([program, thread.isBlocked, place.map((frame) => [frame.function, frame.at])]);
         const group = groups.get(key) ?? { program, unit, example: thread, counts: new Map<string, number>() };
@@ -122,4 +126,16 @@ export function foldStacks(
   const all = nodes.flatMap(({ node, processes }) => (isHealthy(node) ? [] : processes.flatMap((one) => one.threads)));
   const shown = groups.flatMap(({ counts }) => [...counts.values()]).reduce((sum, count) => sum + count, 0);
   return { groups, omitted: countOf(all) - shown };
+}
+
+const jvmRuntimeClass = /^(?:java|javax|jdk|sun|com\.sun)\./;
+
+/** From the two parts of `at org.example.Log.append(Log.java:12)`. */
+export function jvmFrame(method: string, source: string): StackFrame {
+  return {
+    function: method.split('.').slice(-2).join('.'),
+    // Without its module, as in `java.base@17.0.9/Thread.java:840`.
+    at: source.replace(/.*\//, ''),
+    ...(jvmRuntimeClass.test(method) && { isRuntime: true }),
+  };
 }

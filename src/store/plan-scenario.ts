@@ -7,7 +7,7 @@ const isScenarioField = ([name]: readonly [string, unknown]): boolean => scenari
 /** Leaves the plan as it is if `drawn` has faults of the user's own, since a scenario can't name code. */
 export function withScenario<Plan extends RunPlan>(plan: Plan, drawn: RunPlan): Plan {
   if (drawn.course.kind !== 'drawn' || (drawn.course.faultModules ?? []).length > 0) return plan;
-  const { lastCallMs: _, ...whole } = drawn.course;
+  const { lastCallMs: _, knownStalls: _known, ...whole } = drawn.course;
   const { trials, reactive, scenarios } = whole;
   // The ids of the sites that a campaign has tried belong to one build.
   const course = {

@@ -17,6 +17,8 @@ const features: readonly (readonly [Version, (plan: Unversioned) => boolean])[] 
   [5, ({ course, opening, avoid }) => course.kind === 'drawn' && (opening ?? avoid) !== undefined],
   [5, ({ course }) => course.kind === 'drawn' && course.schedule.some(({ plan }) => plan.shape === mixedKind)],
   [6, ({ course }) => course.kind === 'drawn' && course.scenarios !== undefined],
+  [6, ({ course }) => course.kind === 'drawn' && course.knownStalls !== undefined],
+  [6, ({ simulator: { os } }) => (os?.rarePreemption ?? os?.coarseTimers ?? os?.oneGoProcessor) !== undefined],
 ];
 
 /**

@@ -221,6 +221,7 @@ function drawnCourse(nodes: readonly NodeId[], threads: number): Check {
     mix: optional(only(mixes)),
     timeLimitS: optional(number(planLimits.timeLimitS, 1)),
     lastCallMs: optional(moment),
+    knownStalls: optional(texts),
     asked: optional(texts),
     trials: optional(trialsAt(nodes)),
     reactive: optional(

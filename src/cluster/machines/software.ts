@@ -30,6 +30,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'checkRestarts'
     | 'containerDigests'
     | 'polledRoles'
+    | 'onStatus'
   >;
   /** Preparation that runs while the machines are being created. */
   load(): Promise<void>;

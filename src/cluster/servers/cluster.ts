@@ -124,6 +124,11 @@ const definitionCalls = (
       }),
 });
 
+const statusObservers = (watched: () => Watch | null): Pick<Cluster, 'polledRoles' | 'onStatus'> => ({
+  polledRoles: () => watched()?.roles ?? [],
+  onStatus: (listener) => watched()?.onStatus(listener),
+});
+
 /** The clients of a definition: how to connect one, and the bugs that their results show. */
 function clientsOf(
   { system, module }: ServerOptions['deployment'],
@@ -208,7 +213,7 @@ function servers(
       assertions: () => secretsOf(system.promises).hide(assertions?.results()),
       checkRestarts: (signal) => checkRestarts({ system, site: at(), stateOfNode: life.restartStateOf, signal }),
       clients: clients.about,
-      polledRoles: () => watched?.roles ?? [],
+      ...statusObservers(() => watched),
       containerDigests: () => site?.machines.digests,
       restart: (node, delayMs) => supervisor.crashed(node, delayMs),
       ...resets,

@@ -7,18 +7,12 @@
 import type { Json, NodeId, Response } from '../../../systems/protocol.ts';
 import { canChangeMembers, type ServerSystem } from '../../../systems/server.ts';
 import { messageOf, RunError } from '../../core/errors.ts';
-import type { FaultControl } from '../faults.ts';
+import type { FaultControl, Membership } from '../faults.ts';
 import type { ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
 import { quoted } from '../../core/printed.ts';
 import { CallFailed, type Driver } from './calls.ts';
 import type { Parts } from './parts.ts';
-
-/**
- * `leaving`, `joining`: the change was requested, and its outcome is unknown. `starting`: the node has its new
- * directory, and is not ready yet.
- */
-type Membership = 'member' | 'leaving' | 'out' | 'joining' | 'starting';
 
 const askEveryMs = 100;
 /** How long one request waits for a joining node to become ready. The next request resumes the wait. */
@@ -107,6 +101,7 @@ export class Members {
           ? this.#present()
           : this.#change(control, value as readonly NodeId[], node, 'keepsRunning' in request),
       gather: (timeoutMs) => this.#gather(control, timeoutMs),
+      membershipOf: (node) => this.#membershipOf(node),
       hasLeft: (node) => this.#hasLeft(node),
       areAllMembers: () => this.#nodesIn('member').length === this.#options.nodes.length,
     };

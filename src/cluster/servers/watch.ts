@@ -13,6 +13,7 @@ const statusMs = 1_000;
 const invariantMs = 5_000;
 
 type Status = Readonly<Record<string, Json>>;
+type StatusListener = (node: NodeId, status: Status) => void;
 
 export type Watch = ReturnType<typeof watch>;
 
@@ -25,6 +26,7 @@ export function watch(
 ) {
   const { clock } = site;
   const probes = new Map<NodeId, Status>();
+  const listeners: StatusListener[] = [];
   const roles = new RolePolls();
   /** The last result of each node's invariant; null if the last call got no response. */
   const invariants = new Map<NodeId, 'holds' | 'broken' | null>(nodes.map((node) => [node, null]));
@@ -48,6 +50,7 @@ export function watch(
       reporter = starts;
       probes.set(node, found);
       roles.add(node, found, { starts, sentMs, returnedMs: clock.now() });
+      if (Object.keys(found).length > 0 && !site.isOver()) for (const listener of listeners) listener(node, found);
       await clock.sleep(statusEveryMs);
     }
   };
@@ -69,6 +72,7 @@ export function watch(
   if (hasInvariant) for (const node of nodes) void watchInvariant(node);
   return {
     roles: roles.periods,
+    onStatus: (listener: StatusListener): void => void listeners.push(listener),
     /** The node's last reported status. */
     probes: (node: NodeId): Status => probes.get(node) ?? {},
     /** Waits a few seconds for nodes whose invariant is currently unknown. */

@@ -35,6 +35,9 @@ type Verdicts = Readonly<Record<string, Verdict>>;
 
 export type CheckedRun = Awaited<ReturnType<typeof checkRun>>;
 
+/** These checks fail if nodes stop serving or catching up. */
+export const livenessChecks = ['progress', 'majority-progress', 'replicas-agree'];
+
 /** Failure kinds that are based on unsuccessful operations, not on a wrong result. */
 export const isStall = (kind: string): boolean =>
   ['no-progress', 'stuck'].includes(kind) || kind.startsWith(noResponse) || kind.startsWith(neverReturns);
@@ -113,8 +116,15 @@ function judgeRun(run: Run, earlier: Verdicts) {
   });
   for (const [name, verdict] of Object.entries(coverage)) if (verdict.valid !== true) verdicts[name] = verdict;
   if (hooks.signal?.aborted === true) verdicts['interrupted'] = interrupted;
+  for (const name of livenessChecks) {
+    const verdict = verdicts[name];
+    if (verdict?.valid === false && notes.end.silentNode !== null)
+      verdicts[name] = { ...verdict, reason: `${verdict.reason}; ${notes.end.silentNode}` };
+  }
   noteUnsupported(verdicts, cluster.native?.());
   const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
+  const exceptions = notes.exceptions.verdict();
+  if (exceptions !== null) checked['exceptions'] = exceptions;
   const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
   const failures = failuresOfRun(run, ordered, stuck);
   const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');

@@ -46,6 +46,7 @@ export function historyCheckers(run: Run): readonly Checker[] {
       ? {
           faults: plan.course.asked ?? [],
           updates: { limitMs: healedWithinMs(system), isUpdate: (one) => isAmong(subject.workload.updates ?? [], one) },
+          conditionalUpdates: subject.workload.conditionalUpdates,
           background: subject.workload.background,
           endsEarly: healingOf(history) === undefined,
           ...(messages === undefined ? {} : { traffic: { messages, timeLimitS: plan.course.timeLimitS } }),

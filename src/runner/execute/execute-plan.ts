@@ -21,6 +21,7 @@ import { runTrials } from './trials/run-trials.ts';
 import { stoppedNodes } from '../check/bad-disk.ts';
 import { faultsByRole } from '../check/role-faults.ts';
 import { checkRun, type CheckedRun, type Confirmation } from '../check/check-run.ts';
+import { checkFailedRestarts, describeSilentNode } from '../check/failed-restarts.ts';
 import { listedPlan } from './listed-plan.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
@@ -78,11 +79,14 @@ async function runPhases(run: Run): Promise<void> {
   notes.replication.stop();
   // Schedules of protocols that were stored without this check keep their hashes.
   if (cluster.runsServers !== true) notes.end.hash = cluster.hash();
-  if (hooks.replicas !== 'skip') notes.end.replicas = await checkReplicas(run);
+  await checkFailedRestarts(run);
+  if (hooks.replicas !== 'skip' && notes.end.replicas.valid !== false) notes.end.replicas = await checkReplicas(run);
   if (run.demands.isLess) notes.end.stopped = await stoppedNodes(run);
   notes.lastLines.end(Math.min(cluster.clock.now() - time.startMs(), notes.progress?.unservedAtMs() ?? Infinity));
   if (cluster.checkRestarts !== undefined && !notes.watched.hasFaults()) await cluster.checkRestarts(ending.signal);
   await cluster.settle?.();
+  notes.end.silentNode = describeSilentNode(run);
+  notes.exceptions.stop();
 }
 
 /** Runs the plan's clients and nemesis. */

@@ -4,20 +4,28 @@ import { isTimed, type RunPlan } from '../../store/plan.ts';
 import { operationRecords } from './course.ts';
 import type { Run } from './run.ts';
 import { isIdleHold } from './run-faults.ts';
+import { differentMembers } from '../check/replication/replicas.ts';
 import { withVersion } from '../../store/plan-version.ts';
 
 /** The plan with every operation and fault listed as it happened. */
-export function listedPlan({ plan, faults, notes, time }: Run): RunPlan {
+export function listedPlan(run: Run): RunPlan {
+  const { plan, faults, notes } = run;
   if (plan.course.kind !== 'drawn') return plan;
   const operations = operationRecords(notes.log.history, plan);
   const { faults: all, healMs: healed } = faults.listed();
   const progress = notes.progress?.phase() ?? null;
-  // A list ends with its last operation or healing. That may be before the crash that stopped a test, or the end of an outage.
-  const endsEarly =
-    healed.length === 0 && progress === null && (isTimed(plan.course) || notes.replication.hasMajorityStalled());
-  const healMs = endsEarly ? [Math.floor(time.nowMs()) + 1] : healed;
+  const endMs = healed.length === 0 && progress === null ? earlyEndMs(run) : null;
+  const healMs = endMs === null ? healed : [Math.floor(endMs) + 1];
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
   // Otherwise the list would end at the first violation, and the run did not.
   const goesOn = isTimed(plan.course) && plan.failFast === undefined && { failFast: false };
   return withVersion({ ...plan, ...goesOn, progress, course });
+}
+
+/** A list ends with its last operation or healing. That may be before the violation that stopped a run, or the end of an outage. */
+function earlyEndMs({ plan, notes: { end, replication }, time }: Run): number | null {
+  // Healing would let the nodes join again, and overwrite the members that differ.
+  if (end.replicas.subclass === differentMembers) return null;
+  const isEarly = isTimed(plan.course) || replication.hasMajorityStalled() || replication.digests.proven !== null;
+  return end.violationMs ?? (isEarly ? time.nowMs() : null);
 }

@@ -11,7 +11,7 @@ import { wordsOf } from '../../cluster/node-log.ts';
 import { sometimesPrefix } from '../../cluster/servers/assertions.ts';
 import { RunError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import { fieldsOf } from '../../core/json.ts';
+import { fieldsOf, type Fields } from '../../core/json.ts';
 import { isLeading, restartProbe } from '../../core/roles.ts';
 import { beginsHealing, faultStep } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -32,6 +32,10 @@ import { keysOf } from '../../workloads/reads.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import type { ScenarioPeriod } from '../../store/run.ts';
 import { scenariosOf } from '../plan/read-scenarios.ts';
+import { neededBy } from '../../../systems/server.ts';
+import { ExceptionWatch } from '../check/exceptions.ts';
+import type { DigestWatch } from '../check/replication/digests.ts';
+import { RestartWatch } from '../check/restart-watch.ts';
 
 const defaultBudgetMs = 20_000;
 
@@ -138,6 +142,7 @@ function collectRecords(run: Parts) {
     if (beginsHealing(operation)) subject.workload.onHealing?.(cluster, plan.seed);
   });
   const lastLines = lastLinesWatch();
+  const servers = serverWatches(run, replication.digests);
   const restart = crashRestarter(plan, subject.system, cluster, log.history);
   /** A server still serves after its invariant was broken, so the rest of the run may show other bugs. */
   const outlastsViolations = isServers && plan.version >= 3 && plan.failFast === undefined;
@@ -160,6 +165,7 @@ function collectRecords(run: Parts) {
       lastLines.add(node, name, atMs);
     }
     watched.onNodeEvent(event, atMs);
+    if (isServers) servers.onNodeEvent(event, atMs);
     replication.onNodeEvent(event, atMs);
     progress?.onNodeEvent(event, atMs);
     hooks.onEvent?.(event, atMs);
@@ -177,6 +183,7 @@ function collectRecords(run: Parts) {
     const before = early ?? [];
     early = null;
     for (const event of before) onNodeEvent(event);
+    cluster.onStatus?.(servers.onStatus);
   };
   /** If the nodes could not start, what they printed still goes to the trace and to `--logs`. */
   const finish = (): void => {
@@ -186,20 +193,12 @@ function collectRecords(run: Parts) {
   };
   /** When each trial began, in a run of trials. */
   const trials = { startsMs: [] as number[], sites: null as SiteCoverage | null };
-  /** The hash at the last operation, and what follows it: the comparison of the replicas, and who has stopped on a bad disk. */
-  const end = {
-    hash: null as string | null,
-    /** Where the final reads begin in the history. */
-    finalPhaseIndex: null as number | null,
-    /** Whether every operation was still served before them; null if that was not required. */
-    operations: null as Verdict | null,
-    replicas: notChecked('the run ended before the replicas were compared'),
-    stopped: [] as readonly string[],
-  };
   const played: { readonly name: string; readonly atMs: number }[] = [];
   const scenarios: ScenarioPeriod[] = [];
   return {
-    end,
+    end: finalRecords(),
+    exceptions: servers.exceptions,
+    restarts: servers.restarts,
     scenarios,
     trials,
     played,
@@ -215,6 +214,44 @@ function collectRecords(run: Parts) {
     figures,
     start,
     finish,
+  };
+}
+
+/** The hash at the last operation, and what follows it: the comparison of the replicas, and who has stopped on a bad disk. */
+function finalRecords() {
+  return {
+    hash: null as string | null,
+    /** Where the final reads begin in the history. */
+    finalPhaseIndex: null as number | null,
+    /** Whether every operation was still served before them; null if that was not required. */
+    operations: null as Verdict | null,
+    replicas: notChecked('the run ended before the replicas were compared'),
+    stopped: [] as readonly string[],
+    /** A listed plan has to last until this time, at which a violation showed without any operation. */
+    violationMs: null as number | null,
+    /** See `describeSilentNode`. */
+    silentNode: null as string | null,
+  };
+}
+
+/** Observes the logs and statuses of servers. */
+function serverWatches({ subject: { system }, cluster, time, ending, failsFast }: Parts, digests: DigestWatch) {
+  const exceptions = new ExceptionWatch(cluster.nodes.filter((node) => !neededBy(system).includes(node)));
+  const restarts = new RestartWatch();
+  return {
+    exceptions,
+    restarts,
+    onNodeEvent(event: NodeEvent, atMs: number): void {
+      exceptions.onNodeEvent(event, atMs);
+      restarts.onNodeEvent(event, atMs);
+    },
+    onStatus: (node: string, status: Fields): void => {
+      restarts.onStatus(node);
+      // A node with a bad disk may have wrong data, as long as it does not serve it.
+      if (cluster.faults.mayStop?.(node) === true) return;
+      digests.onStatus(node, status, cluster.clock.now() - time.startMs());
+      if (digests.proven !== null && failsFast && isClaimed(system, 'replicas-agree')) ending.end();
+    },
   };
 }
 

@@ -6,11 +6,9 @@ import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { NodeStacks } from '../../core/stacks.ts';
 import type { StacksRecord } from '../../store/stacks.ts';
 import type { Outcome } from './execute-plan.ts';
-import { isStall } from '../check/check-run.ts';
+import { isStall, livenessChecks } from '../check/check-run.ts';
 
-/** These checks fail if nodes stop serving or catching up. */
-const livenessChecks = ['progress', 'majority-progress', 'replicas-agree'];
-/** These give no verdict then. */
+/** These checks give no verdict if nodes stop serving. */
 const successChecks = ['stats', 'availability'];
 
 const isStuck = ({ verdicts, failures }: Outcome): boolean =>

@@ -26,6 +26,10 @@ const listOf = (is: (value: unknown) => boolean) => (value: unknown) => Array.is
 const text: Kind = { what: 'a text', is: isText };
 const texts: Kind = { what: 'a list of texts', is: listOf(isText) };
 const patterns: Kind = { what: 'a list of regular expressions', is: listOf((value) => value instanceof RegExp) };
+const counterPatterns: Kind = {
+  what: 'a list of regular expressions with a group named "term" or "commit"',
+  is: listOf((value) => value instanceof RegExp && /\(\?<(?:term|commit)>/.test(value.source)),
+};
 const action: Kind = { what: 'a function', is: (value) => typeof value === 'function' };
 const numbers: Kind = { what: 'a list of numbers', is: listOf(isWhole) };
 const object: Kind = { what: 'an object', is: isObject };
@@ -75,6 +79,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   volume: [text, "'/data'"],
   logFiles: [texts, "['logs/*.log']"],
   forbiddenLogs: [patterns, '[/panic/]'],
+  logStatus: [counterPatterns, '[/became leader at term (?<term>\\d+)/]'],
   damage: [object, "{ files: ['data/*.log'], mayRefuse: true }"],
   badDisk: [object, "{ survives: ['errors', 'hangs', 'corruption', 'loss'] }"],
   needs: [object, '{ redis: redis() }'],

@@ -78,6 +78,12 @@ export interface OsOptions {
   readonly nativeGo?: boolean;
   /** Linux programs in Go get `GOGC=1000`, since a collection waits for a thread that is held at a site. */
   readonly rareGoCollections?: boolean;
+  /** They get `GOMAXPROCS=1`. That saves system calls, but a thread that is held at a function then stops all goroutines. */
+  readonly oneGoProcessor?: boolean;
+  /** Threads of Linux programs are seldom preempted, and only at system calls. That is cheaper, and may hide their races. */
+  readonly rarePreemption?: boolean;
+  /** Their event loops wake for timers only every 20 ms. That is cheaper, and may hide races between close timers. */
+  readonly coarseTimers?: boolean;
 }
 
 /** The protocols' `buggify` points, which force rare code paths, as in FoundationDB. */
@@ -161,6 +167,9 @@ export const simulatorDefaults: SimulatorOptions = {
     statusMs: 200,
     nativeGo: false,
     rareGoCollections: false,
+    oneGoProcessor: false,
+    rarePreemption: false,
+    coarseTimers: false,
   },
   pingEveryUs: 100_000,
   codec: false,

@@ -16,7 +16,7 @@ import { releaseFutexes } from './futex.ts';
 import type { Syscalls, Thread } from './kernel.ts';
 import { stackBytesOf } from './limits.ts';
 import { SIG_IGN } from './signals.ts';
-import { withRareCollections } from './sites/go-collector.ts';
+import { withGoVariables } from './go-environment.ts';
 import { Stub } from './stub.ts';
 import { plantForCoverage } from './sites/breakpoints.ts';
 
@@ -84,7 +84,7 @@ export function execute(thread: Thread, path: string, given: readonly Buffer[], 
       program,
       interpreter,
       argv,
-      env: kernel.owner.world.os.rareGoCollections === true ? withRareCollections(program.executable, env) : env,
+      env: withGoVariables(kernel.owner.world.os, program.executable, env),
       credentials,
       path: encodeName(path),
       stackBytes: stackBytesOf(process),

@@ -51,6 +51,12 @@ const preemption = {
   stepShares: [0, 0, 0, 0.02],
   stepsMax: 2048,
 } as const;
+/** With the knob `rarePreemption`. Other events also interrupt a busy machine less often. */
+const rarePreemption = { switchShare: 0.01, delayShare: 0.003, busyAheadNs: 1e6 } as const;
+/** With the knob `coarseTimers`. Go rounds its timeouts down to milliseconds, and without the margin would wait again. */
+const timerGrid = { stepNs: 20e6, marginNs: 1e6 } as const;
+/** Sleeps up to this length wait for another thread's next few instructions. */
+const spinSleepNs = 3000;
 
 const argument = (isInt: readonly boolean[], index: number, register: number): number =>
   index < isInt.length && isInt[index] === true ? lastStop.int(register) : lastStop.long(register);
@@ -78,11 +84,21 @@ function wakeupOf(thread: Thread, wait: Wait): Wakeup | null {
 
 const canRun = (thread: Thread): boolean => thread.wait === null || wakeupOf(thread, thread.wait) !== null;
 
+/** Lets one wake-up of an event loop serve several timers. */
+function alignTimeout(thread: Thread): void {
+  const { isReady, deadlineNs } = thread.wait ?? {};
+  if (isReady === undefined || deadlineNs === undefined) return;
+  const { stepNs, marginNs } = timerGrid;
+  thread.wait = { isReady, deadlineNs: Math.ceil((deadlineNs + marginNs) / stepNs) * stepNs };
+}
+
 export class Scheduler {
   readonly kernel: Kernel;
   readonly #owner: Process;
   readonly #context;
   readonly #memoryWatch: MemoryWatch;
+  #busyAheadNs = aheadNs;
+  #switchShare = 0;
   #delayShare = 0;
   #stepShare = 0;
   #current: Thread | null = null;
@@ -106,10 +122,13 @@ export class Scheduler {
   }
 
   #drawPreemption(): void {
-    const { rng } = this.#owner.world;
+    const { rng, os } = this.#owner.world;
+    const isRare = os.rarePreemption === true;
     const family = rng.family('preemption', this.#owner.host.name);
-    this.#delayShare = choose(preemption.delayShares, rng.draw(family, 0));
-    this.#stepShare = choose(preemption.stepShares, rng.draw(family, 1));
+    this.#busyAheadNs = isRare ? rarePreemption.busyAheadNs : aheadNs;
+    this.#switchShare = (isRare ? rarePreemption : preemption).switchShare;
+    this.#delayShare = isRare ? rarePreemption.delayShare : choose(preemption.delayShares, rng.draw(family, 0));
+    this.#stepShare = isRare ? 0 : choose(preemption.stepShares, rng.draw(family, 1));
   }
   #wake(): void {
     if (this.#isAwake) return;
@@ -159,14 +178,14 @@ export class Scheduler {
       const timerNs = kernel.timers.size === 0 ? Infinity : this.#expireTimers();
       const current = this.#current;
       const mayGoOn = current?.wait === null && current.isAlive && !current.process.isStopped;
-      if (mayGoOn && kernel.nowNs > hostNs + aheadNs) {
+      if (mayGoOn && kernel.nowNs > hostNs + this.#busyAheadNs) {
         this.#setAlarm(kernel.nowNs, hostNs);
         return null;
       }
       if (mayGoOn && !this.#isSwitching) return current;
       const runnable = kernel.runQueue.runnable(kernel.nowNs, canRun);
       const nextNs = runnable.length > 0 ? kernel.nowNs : Math.min(timerNs, kernel.runQueue.dueNs);
-      if (nextNs > hostNs + aheadNs) {
+      if (nextNs > hostNs + (runnable.length > 0 ? this.#busyAheadNs : aheadNs)) {
         this.#setAlarm(nextNs, hostNs);
         return null;
       }
@@ -213,7 +232,7 @@ export class Scheduler {
     const isStepped = mayRace && this.#stepShare > 0 && random.next() < this.#stepShare;
     const steps = isStepped ? 1 + random.int(preemption.stepsMax >> random.int(8)) : 0;
     const delayShare = mayRace ? this.#delayShare : 0;
-    const preemptedShare = 1 - (1 - delayShare) * (1 - preemption.switchShare);
+    const preemptedShare = 1 - (1 - delayShare) * (1 - this.#switchShare);
     // Drawn beforehand, so that a call which the stub could answer is preempted as often as any other.
     const undisturbedCalls = Math.floor(Math.log(1 - random.next()) / Math.log(1 - preemptedShare));
     const isHeld = this.#resume(thread, steps, undisturbedCalls);
@@ -296,6 +315,7 @@ export class Scheduler {
     else if (outcome !== null) this.#continue(thread, outcome, 'ready');
     if (name === 'nanosleep' || name === 'clock_nanosleep') this.#oversleep(thread);
     else if (!isIdling(name, outcome)) thread.shortSleeps = 0;
+    if (this.#owner.world.os.coarseTimers === true && name.startsWith('epoll')) alignTimeout(thread);
     if (thread.wait !== null || !thread.isAlive) return;
     if (name === 'sched_yield') this.#backOff(thread);
     else if (delayShare > 0 && thread.savedMask === null && this.#owner.random.next() < delayShare)
@@ -343,7 +363,9 @@ export class Scheduler {
     const sleepNs = deadlineNs - this.kernel.nowNs;
     if (sleepNs >= shortSleepNs) return;
     const delayMaxNs = sleepNs <= shortestSleep.upToNs ? shortestSleep.delayMaxNs : shortSleepNs;
-    thread.wait = { deadlineNs: deadlineNs + Math.min(delayMaxNs, timerSlackNs * 4 ** thread.shortSleeps++) };
+    const isCoarse = this.#owner.world.os.coarseTimers === true && sleepNs > spinSleepNs;
+    const delayNs = isCoarse ? delayMaxNs : Math.min(delayMaxNs, timerSlackNs * 4 ** thread.shortSleeps++);
+    thread.wait = { deadlineNs: deadlineNs + delayNs };
   }
   /** For a thread that waits by polling. */
   #backOff(thread: Thread): void {

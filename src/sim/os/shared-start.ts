@@ -35,6 +35,7 @@ export class SharedStart {
       syncScope: knobs.os.syncScope,
       nativeGo: knobs.os.nativeGo === true,
       rareGoCollections: knobs.os.rareGoCollections === true,
+      oneGoProcessor: knobs.os.oneGoProcessor === true,
     };
     const lasting = { os, trace: knobs.trace, pingEveryUs: knobs.pingEveryUs };
     this.#options = options;

@@ -69,6 +69,7 @@ export const locks: Workload = {
   mixes: ['reads', 'activeKeys', 'operationsPerKey'],
   refusals: ['not held', 'old token'],
   updates: ['renew', 'release'],
+  conditionalUpdates: ['acquire'],
   generator: (options) => holdings(lock, options),
   finalGenerator: (options, keys) => takenInTheEnd(lock, options, keys),
   open: (cluster, node, process) =>

@@ -69,6 +69,7 @@ export const semaphore: Workload = {
   mixes: ['reads', 'activeKeys', 'operationsPerKey', 'unusual'],
   refusals: ['not held'],
   updates: ['renew', 'release'],
+  conditionalUpdates: ['acquire'],
   generator: (options) => holdings(permits(options), options),
   finalGenerator: (options, keys) => takenInTheEnd(permits(options), options, keys),
   open: (cluster, node, process) =>

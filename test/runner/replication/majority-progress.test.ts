@@ -80,6 +80,8 @@ interface Minute {
   readonly isCut?: (edge: readonly string[]) => boolean;
   /** The result of the update in this second; null if there is none. */
   readonly result?: (s: number) => 'ok' | 'fail' | null;
+  /** The result of a `cas` in each second. */
+  readonly cas?: 'ok' | 'fail';
   readonly areAllMembers?: boolean;
 }
 
@@ -89,13 +91,14 @@ function verdictOf({
   fault = ['partition', {}],
   result = () => 'fail',
   areAllMembers = false,
+  cas,
   ...links
 }: Minute) {
   const { isCut = ([a, b]) => (a === 'n1') !== (b === 'n1') } = links;
   const view = new ClusterView(
     ['n1', 'n2', 'n3'],
     { isCut, state: () => ({ status: 'running' }) as never },
-    () => true,
+    ({ f }) => f === 'write',
   );
   const start = () => ['true'];
   const faults = [
@@ -103,7 +106,11 @@ function verdictOf({
     membership({}),
     ...definedFaults({ faultCommands: { compact: { start }, evict: { start, changesQuorum: true } } }),
   ];
-  const progress = majorityProgress(system, view, { faults, areAllMembers: () => areAllMembers });
+  const progress = majorityProgress(system, view, {
+    faults,
+    conditionalUpdates: ['cas'],
+    areAllMembers: () => areAllMembers,
+  });
   const record = (s: number, types: readonly string[], fields: object) => {
     for (const type of types) {
       const operation = { time: s * 1e9 + (type === 'invoke' ? 0 : 1e6), type, ...fields } as Operation;
@@ -120,6 +127,7 @@ function verdictOf({
   if (earlier) for (const verb of ['start', 'stop']) nemesis(0, verb, earlier);
   nemesis(0, 'start', fault);
   for (let s = 1; s < 60; s++) {
+    if (cas) record(s - 0.5, ['invoke', cas], { process: 1, f: 'cas', node: s % 2 ? 'n2' : 'n3' });
     const type = result(s);
     if (type !== null) record(s, ['invoke', type], { process: 0, f: 'write', node: s % 2 ? 'n2' : 'n3' });
   }
@@ -128,6 +136,8 @@ function verdictOf({
 }
 
 it.each<[string, boolean | 'unknown', Minute]>([
+  ['failing writes between successful cas operations', true, { cas: 'ok' }],
+  ['only refused cas operations', 'unknown', { cas: 'fail', result: () => null }],
   ['an outage after a command', false, { earlier: ['compact'] }],
   ['an outage after a listed command', false, { earlier: ['command', { name: 'compact' }] }],
   ['an outage after a command that changes the quorum', 'unknown', { earlier: ['command', { name: 'evict' }] }],

@@ -44,12 +44,16 @@ interface Period {
   readonly seen: OutageWatch;
   /** The same from the end of TCP's backoff on, which may keep the majority apart. */
   readonly counted: OutageWatch;
+  /** The clients that have begun a conditional update in it. */
+  readonly conditional: Set<Operation['process']>;
 }
 
 interface ProgressOptions {
   /** The tiers without clients. Each needs its own majority. */
   readonly backends?: readonly ClusterView[];
   readonly faults?: readonly FaultKind[];
+  /** See `Workload.conditionalUpdates`. */
+  readonly conditionalUpdates?: readonly string[] | undefined;
   readonly areAllMembers?: () => boolean;
   /** TCP backs off only on such links, and not where messages are queued. */
   readonly losesPackets?: (a: NodeId, b: NodeId) => boolean;
@@ -95,7 +99,7 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
     if (majority.length === nodes.length && !judgesWholeCluster) return null;
     const seen = new OutageWatch({ fromMs: nowMs, limitMs });
     const counted = new OutageWatch({ fromMs: nowMs + backoffMs(nowMs), limitMs });
-    return { majority, sinceMs: nowMs, hasServed: false, seen, counted };
+    return { majority, sinceMs: nowMs, hasServed: false, seen, counted, conditional: new Set() };
   };
 
   return {
@@ -112,6 +116,11 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
         return;
       }
       if (period === undefined) period = begin(nowMs);
+      if (period !== null && options.conditionalUpdates?.includes(operation.f) === true) {
+        if (type === 'invoke') period.conditional.add(process);
+        else if (type === 'ok' && period.conditional.has(process) && view.isAvailable(node))
+          results.onSuccess(period, nowMs);
+      }
       if (period === null || type === 'ok' || !view.isUpdate(operation)) return;
       for (const outage of [period.seen, period.counted]) {
         if (type !== 'invoke') outage.onFailure(operation);

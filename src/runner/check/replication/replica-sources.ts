@@ -1,15 +1,15 @@
 /** The ways to learn what a node holds: the positions that it reports, a server's digest, or reads of each key. */
 
 import type { Replica } from '../../../../checkers/replicas.ts';
-import type { Definition } from '../../../../systems/definition.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
 import { roleOf } from '../../../../systems/roles.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';
-import { canonical, fieldsOf, isList, type Fields, type Json } from '../../../core/json.ts';
+import { canonical, fieldsOf, isList, listOf, type Json } from '../../../core/json.ts';
 import { replicaProbes } from '../../../cluster/protocol-host/replica-probes.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../../execute/run.ts';
 import { recoveryTimeoutMs } from './majority-progress.ts';
+import { positionsIn } from './positions.ts';
 
 /** Reads a node's replicas, except those of the `agreed` groups if that saves work. Rejects with a NoAnswer. */
 export type ReplicaSource = (node: NodeId, agreed: ReadonlySet<string>) => Promise<readonly Replica[]>;
@@ -31,32 +31,29 @@ export function replicaSources(run: Run, keysMax = Infinity): readonly ReplicaSo
   return [reads(run, keysMax), ...reported];
 }
 
-/** The probe `applied`, or else `commit`, of the node and of each of its parts, with the probe `digest` beside it. */
-function positionsIn(probes: Fields, system: Definition, node: NodeId): readonly Replica[] {
-  const parts = new Set(Object.keys(probes).map((name) => name.slice(0, name.lastIndexOf('/') + 1)));
-  return [...parts].flatMap((part) => {
-    const applied = probes[`${part}applied`] ?? probes[`${part}commit`];
-    // The positions of different shards have nothing in common.
-    if (typeof applied !== 'number' || 'leads' in probes) return [];
-    const owner = part === '' ? roleOf(system, node) : part.slice(0, -1);
-    const group = owner === undefined ? 'the log' : `the log of ${owner}`;
-    return [{ node, group, applied, value: probes[`${part}digest`] ?? null }];
-  });
-}
-
 /** The positions in the status that a server has last reported. It sends nothing. */
 export const lastPositions = ({ notes, subject }: Run, node: NodeId): readonly Replica[] =>
   positionsIn(notes.replication.probesOf(node), subject.system, node);
 
-/**
- * The `members` in the status that a server has last reported, in any order. Nothing while a node leaves, is out or joins:
- * a node that was removed may never learn of that.
- */
-export function lastMembers({ notes, subject, cluster }: Run, node: NodeId): readonly Replica[] {
-  const { members = null } = notes.replication.probesOf(node);
-  if (!isList(members) || cluster.faults.areAllMembers?.() === false) return [];
-  const role = roleOf(subject.system, node);
-  return [{ node, group: role === undefined ? 'the members' : `the members of ${role}`, value: sorted(members) }];
+/** The `members` in the status that a server has last reported, in any order. A joint configuration is a list of lists. */
+export function lastMembers(run: Run, node: NodeId): readonly Replica[] {
+  const { members = null } = run.notes.replication.probesOf(node);
+  if (!isList(members) || !mustKnowMembers(run, node)) return [];
+  const sets = members.length > 0 && members.every(isList) ? members.map(sorted) : [sorted(members)];
+  const role = roleOf(run.subject.system, node);
+  const group = role === undefined ? 'the members' : `the members of ${role}`;
+  return [{ node, group, value: sets.length === 1 ? (sets[0] ?? null) : sorted(sets) }];
+}
+
+/** A node that was removed may never learn of that. One that was asked to leave counts while all the others still list it. */
+function mustKnowMembers({ cluster: { faults, nodes }, notes }: Run, node: NodeId): boolean {
+  const membership = faults.membershipOf?.(node) ?? 'member';
+  if (membership !== 'leaving') return membership === 'member';
+  const lists = nodes
+    .filter((other) => faults.membershipOf?.(other) === 'member')
+    .map((other) => listOf(notes.replication.probesOf(other)['members']).flat())
+    .filter(({ length }) => length > 0);
+  return lists.length > 0 && lists.every((list) => list.includes(node));
 }
 
 const sorted = (values: readonly Json[]): Json => values.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));

@@ -17,16 +17,23 @@ import { traitorsOf } from '../../execute/run-faults.ts';
 import type { Run } from '../../execute/run.ts';
 import { roleOf } from '../../../../systems/roles.ts';
 import { exitedNodes, mayStop, stoppedNodes } from '../bad-disk.ts';
+import { withSubclass } from '../../../core/subclass.ts';
+import { recoveryTimeoutMs } from './majority-progress.ts';
 
 const claim = 'replicas-agree';
+export const differentData = 'different data';
+export const differentMembers = 'different members';
 const pauseMs = { first: 50, max: 1_000, maxWithLargeValues: 15_000 };
 /** As long as the final reads of servers that converge. */
 const claimedTimeoutS = 60;
+/** Longer than the interval of any polls. */
+const shortWaitMinMs = 3000;
 
 /** Call it after the last operation. */
 export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promise<Verdict> {
   const { system } = run.subject;
   if (!isChecked(system, claim)) return notApplicable('it is not claimed');
+  if (run.notes.replication.digests.proven !== null) return notChecked('the digests have already differed');
   const sources = replicaSources(run);
   const byWorkload = notApplicable("the workload's final reads compare the nodes instead");
   if (sources.length === 0 && run.cluster.nodes.every((node) => lastMembers(run, node).length === 0)) return byWorkload;
@@ -44,9 +51,8 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
   // Trials poll seldom. Statuses from before the last updates would agree, although a node no longer follows.
   const statusMs = run.plan.simulator.os?.statusMs;
   if (statusMs !== undefined) await run.cluster.clock.sleep(statusMs);
-  const members = await untilAgreed(run, nodes, [(node) => Promise.resolve(lastMembers(run, node))], timeoutMs);
-  if (members.problems.length > 0)
-    return unlessStopped(disagreement(run, { ...members, subclass: 'different members' }));
+  const members = await untilSameMembers(run, nodes);
+  if (members.problems.length > 0) return unlessStopped(disagreement(run, members));
   if (sources.length === 0) return byWorkload;
   const atRest = await untilAgreedAtRest(run, nodes, timeoutMs);
   const result = atRest.problems.length > 0 ? atRest : await untilAgreed(run, nodes, sources, timeoutMs);
@@ -66,16 +72,35 @@ export async function checkReplicas(run: Run, stopped = exitedNodes(run)): Promi
   return notChecked(`the replicas could not be compared: ${remedy}`);
 }
 
-function disagreement(run: Run, { problems, subclass, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>): Verdict {
+function untilSameMembers(run: Run, nodes: readonly NodeId[]) {
+  const statuses: ReplicaSource[] = [(node) => Promise.resolve(lastMembers(run, node))];
+  return untilAgreed(run, nodes, statuses, timeoutMsOf(run), { classify: () => differentMembers });
+}
+
+/** Compares only the members in the statuses, and sends nothing. No fault may be in force. Null if they agree. */
+export async function checkMembers(run: Run): Promise<Verdict | null> {
+  const nodes = (await replicaNodes(run)).filter((node) => !mayStop(run, node));
+  const result = await untilSameMembers(run, nodes);
+  return result.problems.length === 0 ? null : disagreement(run, result, 'a change of the members');
+}
+
+function disagreement(
+  run: Run,
+  { problems, subclass, isCutShort, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
+  since = 'the last operation',
+): Verdict {
   if (run.ending.signal.aborted) return notChecked('the run ended early');
-  const reason = `${timeoutMsOf(run) / 1000} s after the last operation, ${problems[0] ?? ''}${andMore(problems.length)}`;
+  const when = isCutShort
+    ? 'after a short wait, since earlier runs have failed in this way'
+    : `${timeoutMsOf(run) / 1000} s after ${since}`;
+  const reason = `${when}, ${problems[0] ?? ''}${andMore(problems.length)}`;
   return failedClaim(run.subject.system, claim, reason, { subclass, ...(stuckNodes.length > 0 && { stuckNodes }) });
 }
 
 /** A replica that lags also has other data, so a lag goes first. */
 function subclassOf(replicas: readonly Replica[], disagreements: readonly Disagreement[]): string {
   if (disagreements.length === 0) return 'a node does not answer';
-  return disagreements.length > divergences(replicas).length ? 'a node lags' : 'different data';
+  return disagreements.length > divergences(replicas).length ? 'a node lags' : differentData;
 }
 
 /** A node that shows no data while its peers do may be an arbiter, or a replica that has lost everything. */
@@ -102,12 +127,11 @@ function aboutOmitted({ subject: { system } }: Run, nodes: readonly NodeId[]): P
  */
 async function untilAgreedAtRest(run: Run, nodes: readonly NodeId[], timeoutMs: number) {
   const statuses: ReplicaSource[] = [(node) => Promise.resolve(lastPositions(run, node))];
-  const result = await untilAgreed(run, nodes, statuses, timeoutMs, divergences);
+  const result = await untilAgreed(run, nodes, statuses, timeoutMs, { compare: divergences });
   if (result.problems.length > 0 || !run.can.runPrograms) return result;
   if ((await untilAgreed(run, nodes, statuses, 0)).problems.length === 0) return result;
-  const idleMs = run.time.nowMs() - (run.notes.log.history.at(-1)?.time ?? Infinity) / 1e6;
   // One key is read, because a follower may learn of a commit only with the next entry.
-  return untilAgreed(run, nodes, replicaSources(run, 1), timeoutMs - Math.max(0, Math.min(idleMs, timeoutMs / 2)));
+  return untilAgreed(run, nodes, replicaSources(run, 1), timeoutMs - Math.min(idleMs(run), timeoutMs / 2));
 }
 
 /**
@@ -164,6 +188,19 @@ async function membersOf({ subject: { system }, cluster, faults }: Run, nodes: r
 const timeoutMsOf = ({ hooks: { replicas }, subject }: Run): number =>
   typeof replicas === 'object' ? replicas.timeoutMs : 1000 * replicasTimeoutS(subject.system);
 
+/** The time from the last operation to the end of the run. */
+const idleMs = ({ time, notes }: Run): number =>
+  Math.max(0, time.nowMs() - (notes.log.history.at(-1)?.time ?? Infinity) / 1e6);
+
+const isKnownStall = ({ plan: { course } }: Run, subclass: string): boolean =>
+  course.kind === 'drawn' && course.knownStalls?.includes(withSubclass(claim, subclass)) === true;
+
+/** What is left of the time for recovery. After it, a disagreement of a known class is probably that failure again. */
+function shortWaitMs(run: Run): number {
+  const leftMs = recoveryTimeoutMs(run.subject.system) - idleMs(run);
+  return Math.max(shortWaitMinMs, leftMs) + run.notes.replication.backoffMs(run.time.nowMs());
+}
+
 /** How long replicas may take to agree. */
 export function replicasTimeoutS(system: Definition): number {
   if (!abilitiesOfSystem(system).runPrograms) return system.settlesWithinS ?? defaultRecoveryS;
@@ -176,11 +213,12 @@ async function untilAgreed(
   nodes: readonly NodeId[],
   sources: readonly ReplicaSource[],
   timeoutMs: number,
-  compare = replicaComparison(),
+  { compare = replicaComparison(), classify = subclassOf } = {},
 ) {
   const { clock } = run.cluster;
   const { system } = run.subject;
   const deadline = clock.now() + timeoutMs;
+  const shortDeadline = clock.now() + shortWaitMs(run);
   const agreed = new Set<string>();
   /** The nodes that had another node to be compared with. */
   const compared = new Set<NodeId>();
@@ -200,10 +238,11 @@ async function untilAgreed(
       if (errors.length === 0 && !disagreements.some((one) => one.group === group)) agreed.add(group);
     }
     const problems = [...disagreements.map(({ problem }) => problem), ...errors];
-    if (problems.length === 0 || isLast) {
+    const subclass = classify(replicas, disagreements);
+    const isCutShort = !isLast && clock.now() >= shortDeadline && isKnownStall(run, subclass);
+    if (problems.length === 0 || isLast || isCutShort) {
       const stuckNodes = [...new Set([...disagreements.flatMap(({ lagging = [] }) => lagging), ...silent])];
-      const subclass = subclassOf(replicas, disagreements);
-      return { problems, subclass, stuckNodes, compared, omitted: nodes.filter(isOmitted) };
+      return { problems, subclass, isCutShort, stuckNodes, compared, omitted: nodes.filter(isOmitted) };
     }
     await clock.sleep(delayMs);
   }

@@ -2,16 +2,19 @@
 
 import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import type { Claim, NodeId, SystemFace } from '../../../../systems/protocol.ts';
+import type { ServerSystem } from '../../../../systems/server.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { isLeading } from '../../../core/roles.ts';
 import { count, duration } from '../../../history/format.ts';
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
 
-/** What one process of a node has reported. */
-interface Process {
+interface Counters {
   term?: number;
   commit?: number;
 }
+
+/** What one process of a node has reported. A response may arrive after a later line of its log, so the two are not compared. */
+type Process = Readonly<Record<'status' | 'log', Counters>>;
 
 const counters = {
   term: { claim: 'monotonic-terms', label: 'term' },
@@ -22,8 +25,13 @@ const counters = {
  * A node reports a term before it has stored it, and many systems never store their commit index. So both may be lower
  * after a restart; but no node can win a term below one that it has led. Each group has its own terms.
  */
-export function termsWatch(system: SystemFace, ...groups: readonly (readonly NodeId[])[]) {
+export function termsWatch(
+  system: SystemFace & Pick<ServerSystem, 'logStatus'>,
+  ...groups: readonly (readonly NodeId[])[]
+) {
   const nodes = groups.flat();
+  // `exec` keeps a position in a global pattern.
+  const patterns = (system.logStatus ?? []).map((one) => new RegExp(one, one.flags.replaceAll(/[gy]/g, '')));
   const processes = new Map<NodeId, Process>();
   const leaders = new Map<string, NodeId>();
   const problems = new Map<Claim, { readonly text: string; readonly atMs: number }>();
@@ -36,7 +44,7 @@ export function termsWatch(system: SystemFace, ...groups: readonly (readonly Nod
     if (!problems.has(claim))
       problems.set(claim, { text: `${problem}, at ${duration(Math.max(0, atMs) * 1e6)}`, atMs });
   };
-  const onLeader = (node: NodeId, { term }: Process, atMs: number): void => {
+  const onLeader = (node: NodeId, { term }: Counters, atMs: number): void => {
     if (term === undefined) return;
     reported.add('one-leader-per-term');
     const key = `${groups.findIndex((group) => group.includes(node))} ${term}`;
@@ -48,6 +56,13 @@ export function termsWatch(system: SystemFace, ...groups: readonly (readonly Nod
     leaders.set(key, node);
     lastLed.set(node, term);
   };
+  const onCounter = (node: NodeId, known: Counters, name: keyof Counters, value: number, atMs: number): void => {
+    const { claim, label } = counters[name];
+    const before = known[name] ?? value;
+    if (value < before) fail(claim, `the ${label} of ${node} fell from ${before} to ${value}`, atMs);
+    reported.add(claim);
+    known[name] = value;
+  };
   const verdictOf = (claim: Claim, summary: string, needs: string): Verdict => {
     const problem = problems.get(claim);
     const warns = isChecked(system, claim) && !isSharded && problem !== undefined;
@@ -58,19 +73,16 @@ export function termsWatch(system: SystemFace, ...groups: readonly (readonly Nod
 
   return {
     onNodeEvent({ node, kind, name, detail }: NodeEvent, atMs: number): void {
-      if (kind === 'start') processes.set(node, {});
+      if (kind === 'start') processes.set(node, { status: {}, log: {} });
       else if (kind === 'exit') processes.delete(node);
-      const process = kind === 'probe' && nodes.includes(node) ? processes.get(node) : undefined;
+      const process = (kind === 'probe' || kind === 'log') && nodes.includes(node) ? processes.get(node) : undefined;
       if (process === undefined) return;
-      if (name === 'leads') isSharded = true;
-      else if (name === 'role' && isLeading(detail)) onLeader(node, process, atMs);
-      else if ((name === 'term' || name === 'commit') && typeof detail === 'number') {
-        const { claim, label } = counters[name];
-        const before = process[name] ?? detail;
-        if (detail < before) fail(claim, `the ${label} of ${node} fell from ${before} to ${detail}`, atMs);
-        reported.add(claim);
-        process[name] = detail;
-      }
+      if (kind === 'log')
+        for (const [counter, value] of countersIn(name, patterns)) onCounter(node, process.log, counter, value, atMs);
+      else if (name === 'leads') isSharded = true;
+      else if (name === 'role' && isLeading(detail)) onLeader(node, process.status, atMs);
+      else if ((name === 'term' || name === 'commit') && typeof detail === 'number')
+        onCounter(node, process.status, name, detail, atMs);
     },
     verdicts: () => ({
       'one-leader-per-term': verdictOf(
@@ -86,4 +98,12 @@ export function termsWatch(system: SystemFace, ...groups: readonly (readonly Nod
       ),
     }),
   };
+}
+
+function* countersIn(line: string, patterns: readonly RegExp[]): Iterable<readonly [keyof Counters, number]> {
+  for (const pattern of patterns) {
+    const groups = pattern.exec(line)?.groups ?? {};
+    for (const name of ['term', 'commit'] as const)
+      if (/^(?:\d+|0x[\da-f]+)$/i.test(groups[name] ?? '')) yield [name, Number(groups[name])];
+  }
 }

@@ -3,10 +3,13 @@
 import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { isRemoval, removalKinds } from '../../../../nemesis/scenarios/stage.ts';
 import type { Claim } from '../../../../systems/protocol.ts';
+import { duration } from '../../../history/format.ts';
 import { baseName } from '../../../history/nemesis-record.ts';
-import { isClaimed } from '../../resolve/claims.ts';
+import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
 import { plannedFaults } from '../../../store/plan.ts';
 import type { Run } from '../../execute/run.ts';
+import type { DigestConflict } from './digests.ts';
+import { differentData } from './replicas.ts';
 
 /** `liveness` is the verdict of the run's liveness phase. A guarantee that is not claimed is listed only if it was checked. */
 export function claimVerdicts(run: Run, liveness: Verdict | undefined): Readonly<Record<string, Verdict>> {
@@ -14,11 +17,32 @@ export function claimVerdicts(run: Run, liveness: Verdict | undefined): Readonly
   const all: Record<Claim, Verdict> = {
     ...run.notes.replication.termVerdicts(),
     'majority-progress': majorityVerdict(run, liveness),
-    'replicas-agree': run.notes.end.replicas,
+    'replicas-agree': replicasVerdict(run),
   };
   const isListed = ([claim, verdict]: [Claim, Verdict]): boolean =>
     isClaimed(system, claim) || verdict.isChecked !== false;
   return Object.fromEntries((Object.entries(all) as [Claim, Verdict][]).filter(isListed));
+}
+
+const describeConflict = ({ problem, atMs }: DigestConflict): string => `at ${duration(atMs * 1e6)}, ${problem}`;
+
+/** Combines the comparison at the end of the run with the digests that were reported during it. */
+function replicasVerdict({ notes, subject: { system } }: Run): Verdict {
+  const { proven, unresolved, suspected } = notes.replication.digests;
+  const final = notes.end.replicas;
+  if (!isChecked(system, 'replicas-agree')) return final;
+  if (proven !== null)
+    return failedClaim(system, 'replicas-agree', describeConflict(proven), {
+      subclass: differentData,
+      atMs: proven.atMs,
+    });
+  if (final.subclass === differentData && unresolved !== null) {
+    const { atMs } = unresolved;
+    return { ...final, atMs, reason: `${final.reason} (the digests have differed since ${duration(atMs * 1e6)})` };
+  }
+  if (final.valid !== true || final.warning !== undefined || suspected === null) return final;
+  const advice = `If "applied" and "digest" are read together and never rolled back, "atomic: true" in the status makes this a violation. "atomic: false" hides it.`;
+  return { ...final, warning: `The replicas agreed in the end, but ${describeConflict(suspected)}. ${advice}` };
 }
 
 function majorityVerdict({ plan, notes, subject }: Run, liveness: Verdict | undefined): Verdict {

@@ -12,6 +12,7 @@ import { isTimed, type RunPlan } from '../../../store/plan.ts';
 import type { Subject } from '../../resolve/extensions.ts';
 import { isAmong } from '../liveness.ts';
 import { coverageWatch, snapshotProbe } from './coverage.ts';
+import { DigestWatch } from './digests.ts';
 import { majorityProgress, toleratesMinority } from './majority-progress.ts';
 import { termsWatch } from './terms.ts';
 import type { Abilities } from '../../resolve/abilities.ts';
@@ -26,7 +27,7 @@ export interface Election {
 
 export function replicationWatch(
   plan: RunPlan,
-  { system, workload: { updates, reads }, faults }: Subject,
+  { system, workload: { updates, conditionalUpdates, reads }, faults }: Subject,
   cluster: Cluster,
   target: NemesisTarget,
   can: Pick<Abilities, 'runPrograms' | 'readStatus' | 'observeService'>,
@@ -63,6 +64,7 @@ export function replicationWatch(
       ? majorityProgress(system, view, {
           backends,
           faults,
+          conditionalUpdates,
           hasBadDisk,
           hasLivenessPhase: plan.progress !== null,
           areAllMembers: () => cluster.faults.areAllMembers?.() === true,
@@ -79,8 +81,10 @@ export function replicationWatch(
     view,
     groups,
     elections,
+    digests: new DigestWatch(system),
     /** A server's last status. */
     probesOf: (node: NodeId): Fields => probes.get(node) ?? {},
+    reportsMembers: (): boolean => [...probes.values()].some((status) => 'members' in status),
     onNodeEvent(event: NodeEvent, atMs: number): void {
       // As a text, `members` comes from Clew's own changes of membership, and not from the server.
       const isStatus = event.kind === 'probe' && !(event.name === 'members' && typeof event.detail === 'string');

@@ -8,7 +8,9 @@ import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
 import { canonical } from '../../../core/json.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import { recoveryTimeoutMs } from '../../check/replication/majority-progress.ts';
-import { statusAgreement } from '../../check/replication/replicas.ts';
+import { areNodesBack } from '../../check/failed-restarts.ts';
+import { simulatorDefaults } from '../../../sim/engine/knobs.ts';
+import { checkMembers, statusAgreement } from '../../check/replication/replicas.ts';
 import type { Run } from '../run.ts';
 import { recovers } from '../trials/recovery.ts';
 import { isOk } from '../trials/source.ts';
@@ -31,6 +33,7 @@ export async function settle(run: Run, { groups, wait, struck, untilListens }: S
   if (struck.size === 0) return true;
   for (const node of struck) await untilListens(node);
   await wait.recovery();
+  if (!(await areNodesBack(run))) return false;
   await wait.until(statusAgreement(run), Infinity);
   // After a failover the old leader may still report its role, and a new one may not yet.
   for (const { view, wait: own } of groups)
@@ -48,25 +51,49 @@ export async function inspect(
   const { view, wait, struck } = stage;
   if (hasGivenUp(stage)) return 'suspect';
   let serves = false;
-  for (const node of struck) await stage.untilListens(node);
+  for (const node of struck)
+    await stage.untilListens(node, () => run.notes.exceptions.sinceStart(node)?.isUncaught === true);
+  if (!(await areNodesBack(run))) return 'suspect';
   for (const node of view.nodes.filter((one) => struck.has(one))) serves = await load.readBack(node);
   if (!hasFailovers) {
     if (!serves && !(await recovers(directed))) return 'suspect';
     await load.run('any', durationsMs.afterFault);
-    return 'healthy';
+    return run.notes.replication.digests.unresolved === null || (await statusesAgree(run, stage))
+      ? 'healthy'
+      : 'diverged';
   }
   load.nextKey();
   if (!(await load.untilServed(view.nodes))) return 'suspect';
   // A replica that has caught up may still be unable to follow.
   for (const count of [0, updateCounts.afterwards]) {
     await load.write(view.nodes, count);
-    await wait.sleep(run.plan.simulator.os?.statusMs ?? 0);
-    const timeoutMs = recoveryTimeoutMs(run.subject.system) + run.notes.replication.backoffMs(run.time.nowMs());
-    if (!(await wait.until(statusAgreement(run), timeoutMs))) return 'diverged';
+    if (!(await statusesAgree(run, stage))) return 'diverged';
   }
   if (!(await areKeysIntact(directed))) return 'suspect';
   await wait.until(() => !view.hasLeaders || view.leaders().length > 0, wait.electionMs());
   return 'healthy';
+}
+
+async function statusesAgree(run: Run, { wait }: Stage): Promise<boolean> {
+  await wait.sleep(run.plan.simulator.os?.statusMs ?? 0);
+  const timeoutMs = recoveryTimeoutMs(run.subject.system) + run.notes.replication.backoffMs(run.time.nowMs());
+  return wait.until(statusAgreement(run), timeoutMs);
+}
+
+/** Call it before the nodes that have left join again, which would overwrite a wrong configuration. A difference ends the run. */
+export async function haveSameMembers(run: Run, { view, load, wait, faults }: Stage): Promise<boolean> {
+  const { notes, plan, ending } = run;
+  if (faults.comparesMembers?.() !== true) return true;
+  const members = view.nodes.filter((node) => run.cluster.faults.membershipOf?.(node) === 'member');
+  // Without a leader, nothing makes the nodes agree.
+  if (!(await load.untilServed(members))) return true;
+  await wait.sleep(plan.simulator.os?.statusMs ?? simulatorDefaults.os.statusMs);
+  const atMs = run.time.nowMs();
+  const verdict = notes.watched.hasFaults() || wait.isOver() ? null : await checkMembers(run);
+  if (verdict?.valid !== false) return true;
+  notes.end.replicas = { ...verdict, atMs };
+  ending.end();
+  return false;
 }
 
 /** False if the nodes differ on a key of the scenario, or none has a key that was written. */

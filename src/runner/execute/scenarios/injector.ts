@@ -12,6 +12,7 @@ import { fieldsOf, type Fields } from '../../../core/json.ts';
 import { serial, type Serial } from '../../../core/serial.ts';
 import { INTERRUPTED, type Operation } from '../../../history/operation.ts';
 import { isTimed, machinesOf, plannedFaults } from '../../../store/plan.ts';
+import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
 import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
@@ -90,6 +91,9 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     start,
     transient: isPrimitive ? [] : transientKinds(run, kinds),
     areAllMembers: () => !run.can.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
+    // Earlier schedules were recorded without the calls of that check.
+    comparesMembers: () =>
+      plan.version >= 6 && isClaimed(system, 'replicas-agree') && run.notes.replication.reportsMembers(),
     allows: (kind) => kinds.has(kind),
     // An action with `stop` needs its node alive.
     commands: (shape) =>

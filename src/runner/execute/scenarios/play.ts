@@ -19,7 +19,7 @@ import {
 } from '../../check/replication/majority-progress.ts';
 import type { Run } from '../run.ts';
 import { trialFaults, type TrialFaults } from '../trials/faults.ts';
-import { inspect, settle, type Directed } from './after-scenario.ts';
+import { haveSameMembers, inspect, settle, type Directed } from './after-scenario.ts';
 import { directedLoad, measuringFailovers } from './directed-load.ts';
 import { injectorOf, nemesisOperations } from './injector.ts';
 import { harmedDisk, hasGivenUp } from './harmed-disk.ts';
@@ -151,6 +151,7 @@ async function play(
     onPossible: (names) => notes.playable.push(...names),
     onPlay: (name) => notes.played.push({ name, atMs: time.nowMs() }),
     inject: nemesis.inject,
+    beforeRejoin: () => haveSameMembers(run, stage),
     beforeRandom: nemesis.onComposing,
     untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.effective.has(kind)) : []),
     beforeScenario: () =>

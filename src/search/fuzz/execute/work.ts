@@ -162,8 +162,8 @@ function observationsOf({
 }: Outcome): RunObservations {
   const plays = new Map(playable.map((name) => [name, 0]));
   for (const { name } of played) plays.set(name, (plays.get(name) ?? 0) + 1);
-  const warnings = Object.entries(verdicts).flatMap(([name, { warning }]) =>
-    warning === undefined ? [] : [[name, warning] as const],
+  const warnings = Object.entries(verdicts).flatMap(([name, { warning, warnings: parts }]) =>
+    warning === undefined ? [] : Object.entries(parts ?? { [name]: warning }),
   );
   return {
     checks: runChecksOf(checks),

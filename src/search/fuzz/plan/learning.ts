@@ -5,6 +5,7 @@ import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
 import { drawSetup, type SwarmOptions } from './draw-setup.ts';
 import { feedback } from './feedback.ts';
+import { knownStalls } from './known-stalls.ts';
 import { profiles } from './profiles.ts';
 import { steering } from './steering.ts';
 import { openVariations, swarmOptionsOf, type Draw, type LearningStrategy } from './strategy.ts';
@@ -32,7 +33,7 @@ export function strategiesFor(
   const hasSites = profiles.sites.appliesTo(setup);
   if (!hasSites && !isServerCluster(options.system, options.nodes ?? null)) return [];
   const sites = hasSites && hasLayer(setup.policy, 'triedSites') ? triedSites(draw) : undefined;
-  const completed = unplayedScenarios(draw, sites);
+  const completed = unplayedScenarios(draw, hasLayer(setup.policy, 'knownStalls') ? knownStalls(draw, sites) : sites);
   return [
     hasLayer(setup.policy, 'steering') ? steering(draw, isAccepted, completed, openVariations(options)) : completed,
   ];

@@ -8,6 +8,7 @@ import { withVersion } from '../../../store/plan-version.ts';
 import { forBadDisk, withChanges, type ProfileName } from './campaign-policy.ts';
 import { namesBadDisk } from './draw-bad-disk.ts';
 import { withStartFault } from './draw-scenarios.ts';
+import { withCheapEngine } from './cheap-engine.ts';
 import { drawSetup, type Setup, type SwarmOptions } from './draw-setup.ts';
 import { profiles } from './profiles.ts';
 import { swarm } from './swarm.ts';
@@ -21,7 +22,7 @@ export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
     options.isNativeGo === true
       ? { ...drawn, simulator: { ...simulator, os: { ...simulator.os, nativeGo: true } } }
       : drawn;
-  return withVersion(withStart(plan, setup, isOpening));
+  return withVersion(withStart(withCheapEngine(plan, setup, name === 'sites'), setup, isOpening));
 }
 
 export function profileOf(setup: Setup): { readonly name: ProfileName; readonly isOpening: boolean } {

@@ -49,6 +49,8 @@ export const swarm = {
     /** In those, a node may be cut off or paused while the cluster forms. */
     fault: { odds: 0.7, afterMs: [10, 100, 400, 1200], forMs: [500, 1500, 3000] },
   },
+  /** The odds of the knobs that make a cluster of Linux programs cheaper. They may hide races, so some runs must lack them. */
+  cheapEngine: { odds: 0.8, oneGoProcessorOdds: 0.7 },
   /** Trials with failovers have to know the leader, leave many calls in flight, and overwrite little of what may be lost. */
   failoverTrials: { statusMs: 500, clientsPerNode: 16, operationsPerKey: 10 },
   /** In scenarios whose updates overwrite nothing. Each key is read at each node, up to five times. */

@@ -1,6 +1,6 @@
 /** Asks a JVM for its threads with SIGQUIT, and parses the dump that it prints. */
 
-import { withoutStacks, type ProcessStacks, type StackFrame, type ThreadStack } from '../../../core/stacks.ts';
+import { jvmFrame, withoutStacks, type ProcessStacks, type ThreadStack } from '../../../core/stacks.ts';
 import { contextFor } from '../../os/process.ts';
 import { SIG } from '../abi.ts';
 import { LogPipe } from '../fs/devices.ts';
@@ -12,18 +12,8 @@ const pollUs = 20_000;
 const timeoutS = 3;
 /** The line that follows the last thread. A report of deadlocks may come after it. */
 const lastLine = 'JNI global ref';
-const runtimeClass = /^(?:java|javax|jdk|sun|com\.sun)\./;
 
 export const isJvm = ({ memory }: Thread): boolean => memory.mappings.some(({ name }) => name.endsWith('/libjvm.so'));
-
-function frameOf([, method = '', source = '']: readonly string[]): StackFrame {
-  return {
-    function: method.split('.').slice(-2).join('.'),
-    // Without its module, as in `java.base@17.0.9/Thread.java:840`.
-    at: source.replace(/.*\//, ''),
-    ...(runtimeClass.test(method) && { isRuntime: true }),
-  };
-}
 
 /** The threads that run Java code, from a dump of HotSpot. */
 export function parseJvmDump(dump: string): readonly ThreadStack[] {
@@ -41,7 +31,9 @@ export function parseJvmDump(dump: string): readonly ThreadStack[] {
   const holderOf = (lock: string): string | undefined =>
     threads.find(({ text }) => text.includes(`- locked <${lock}>`) && !text.includes(`- waiting on <${lock}>`))?.name;
   return threads.flatMap(({ name, text }): readonly ThreadStack[] => {
-    const frames = [...text.matchAll(/^\tat (\S+)\((.*)\)$/gm)].map(frameOf);
+    const frames = [...text.matchAll(/^\tat (\S+)\((.*)\)$/gm)].map(([, method = '', source = '']) =>
+      jvmFrame(method, source),
+    );
     if (frames.length === 0) return [];
     const [, lock] =
       /- waiting to lock <(\w+)>/.exec(text) ??

@@ -1,0 +1,19 @@
+/** Gives some runs of scenarios the knobs that save system calls. Most bugs of a cluster need no race between threads. */
+
+import { hasLayer } from '../../../runner/plan/policy.ts';
+import type { RunPlan } from '../../../store/plan.ts';
+import type { Setup } from './draw-setup.ts';
+import { swarm } from './swarm.ts';
+
+/** `stallsThreads`: the run is mostly about holding one thread at a function while the others go on. */
+export function withCheapEngine(plan: RunPlan, { options, policy, can, draw }: Setup, stallsThreads: boolean): RunPlan {
+  const { simulator, course } = plan;
+  const isNative = options.hasLinuxPrograms === true || simulator.os?.nativeGo === true;
+  const applies = isNative && can.failOver && course.kind === 'drawn' && course.scenarios !== undefined;
+  const { odds, oneGoProcessorOdds } = swarm.cheapEngine;
+  const prng = draw('cheap engine');
+  if (!applies || !hasLayer(policy, 'cheapEngine') || prng.next() >= odds) return plan;
+  const oneGoProcessor = !stallsThreads && prng.next() < oneGoProcessorOdds;
+  const os = { ...simulator.os, rarePreemption: true, coarseTimers: true, ...(oneGoProcessor && { oneGoProcessor }) };
+  return { ...plan, simulator: { ...simulator, os } };
+}
