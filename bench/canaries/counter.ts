@@ -1,5 +1,5 @@
 /**
- * Records the hits of probes. Each thread of a campaign preloads it as `counter.ts?hits=FILE`. It extends two modules of
+ * Records the hits of probes. Each thread of a campaign preloads it as `counter.ts?hits=FILE&checkout=URL`. It extends two modules of
  * the simulator as they are loaded, so it works with any checkout from 0.6.0 on, and the search has no way to read a hit.
  */
 
@@ -9,7 +9,9 @@ import type { Syscall } from '../../src/sim/linux/kernel.ts';
 import type { makeSimulation } from '../../src/sim/programs/simulation.ts';
 import { probePathPrefix, type Hit } from './canary.ts';
 
-const hitsFile = new URL(import.meta.url).searchParams.get('hits') ?? '';
+const parameters = new URL(import.meta.url).searchParams;
+const hitsFile = parameters.get('hits') ?? '';
+const checkout = parameters.get('checkout') ?? '';
 const accessNumber = 21;
 const ENOENT = -2;
 
@@ -40,6 +42,8 @@ const additions = [
 ];
 
 registerHooks({
+  // All sides share a project. A definition that extends a bundled one must get that of the Clew which runs it.
+  resolve: (specifier, context, next) => next(specifier.replace(/^\.\/node_modules\/clew(?=\/)/, () => checkout), context),
   load(url, context, next) {
     const loaded = next(url, context);
     const addition = additions.find(({ path }) => url.endsWith(path));

@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { writeJson } from '../../src/store/write.ts';
 import { jsonLines, watchCampaign } from '../known-bugs/campaign.ts';
 import { filesOf, foldersOf, type Case, type Failure } from '../known-bugs/cases.ts';
@@ -73,7 +74,8 @@ export async function measure(key: CampaignKey, options: MeasureOptions, signal:
   const { results, checkout, project, budgetSeconds } = options;
   const store = folderOf(results, key);
   const hitsFile = join(store, 'hits.jsonl');
-  const preload = new URL(`counter.ts?hits=${encodeURIComponent(hitsFile)}`, import.meta.url).href;
+  const parameters = new URLSearchParams({ hits: hitsFile, checkout: pathToFileURL(checkout).href });
+  const preload = new URL(`counter.ts?${parameters.toString()}`, import.meta.url).href;
   const campaign = { checkout, project, store, preload, flags: key.flags, firstSeed: key.firstSeed };
   const hits: TimedHit[] = [];
   const runs: TimedRun[] = [];

@@ -1,14 +1,14 @@
 /** How the packages of each registry get into a project. */
 
 import { globSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { cp, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import type { Case, Registry, Versions } from './cases.ts';
 
 export type Side = 'bad' | 'fixed';
 
-/** Changes to the sources of the case's first package, for Go, Maven and crates.io. */
+/** Changes to the sources of a case's `bad` versions: all of its jars, or its first Go module or crate. */
 export interface Patch {
   /** Differs whenever the changes do. */
   readonly id: string;
@@ -54,7 +54,7 @@ async function go({ one, cwd, versions, patch }: Installation): Promise<void> {
 }
 
 /** Copies only the listed jars, since old versions depend on some that Maven Central does not have. */
-async function maven({ side, cwd, versions }: Installation): Promise<void> {
+async function maven({ one, side, cwd, versions, patch }: Installation): Promise<void> {
   const coordinates = (specifier: string): string =>
     specifier.replace(/(.*):(.*):(.*)/, '<groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version>');
   const exclusions = '<exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>';
@@ -65,9 +65,22 @@ async function maven({ side, cwd, versions }: Installation): Promise<void> {
   ];
   await writeFile(join(cwd, 'pom.xml'), pom.join('\n'));
   await execa('mvn', ['-q', '-B', 'dependency:copy-dependencies', '-DoutputDirectory=lib'], { cwd });
+  if (patch !== undefined) await patchJars(Object.keys(one.bad), patch, cwd);
   const sources = globSync(['*.java', `${side}/*.java`], { cwd });
   if (sources.length > 0)
     await execa('javac', ['-encoding', 'UTF-8', '-cp', 'lib/*', '-d', 'classes', ...sources], { cwd });
+}
+
+/** Compiles the changed files into a jar that comes first in the sorted class path. */
+async function patchJars(jars: readonly string[], patch: Patch, cwd: string): Promise<void> {
+  const artifacts = jars.map((name) => name.split(':')[1]).join();
+  const sources = ['-Dclassifier=sources', `-DincludeArtifactIds=${artifacts}`, '-DoutputDirectory=target/sources'];
+  await execa('mvn', ['-q', '-B', 'dependency:unpack-dependencies', ...sources], { cwd });
+  const changed = await patch.apply(join(cwd, 'target/sources'));
+  // The libraries are built for Java 8. Later targets link each string concatenation at run time, which slows a start.
+  await execa('javac', ['--release', '8', '-encoding', 'UTF-8', '-cp', 'lib/*', '-d', 'target/classes', ...changed], { cwd });
+  await execa('jar', ['cf', 'lib/0-patched.jar', '-C', 'target/classes', '.'], { cwd });
+  await rm(join(cwd, 'target'), { recursive: true });
 }
 
 async function condaForge({ one, cwd, versions }: Installation): Promise<void> {
@@ -79,12 +92,26 @@ async function condaForge({ one, cwd, versions }: Installation): Promise<void> {
 }
 
 /** The case's Cargo.lock decides the versions, and `pkgid` fails if those of case.json are not among them. */
-async function cratesIo({ cwd, versions }: Installation): Promise<void> {
+async function cratesIo({ one, cwd, versions, patch }: Installation): Promise<void> {
   for (const crate of specifiers(versions, '@')) await execa('cargo', ['pkgid', '--locked', crate], { cwd });
+  const override = patch === undefined ? [] : await patchCrate(Object.keys(one.bad)[0] ?? '', patch, cwd);
   // Beside the project, the compiled dependencies outlast a change of its sources.
-  await execa('cargo', ['install', '--locked', '--path', '.', '--root', 'env', '--target-dir', `${cwd}.target`], {
+  await execa('cargo', ['install', '--locked', '--path', '.', '--root', 'env', '--target-dir', `${cwd}.target`, ...override], {
     cwd,
   });
+}
+
+/** Changes a copy of the crate, and returns the arguments with which Cargo uses it. */
+async function patchCrate(crate: string, patch: Patch, cwd: string): Promise<readonly string[]> {
+  const { stdout } = await execa('cargo', ['metadata', '--locked', '--format-version', '1'], { cwd });
+  const { packages } = JSON.parse(stdout) as { packages: readonly { name: string; manifest_path: string }[] };
+  const manifest = packages.find(({ name }) => name === crate)?.manifest_path;
+  if (manifest === undefined) throw new Error(`${cwd} does not depend on the crate ${crate}`);
+  const copy = join(cwd, 'patched');
+  await cp(dirname(manifest), copy, { recursive: true });
+  await patch.apply(copy);
+  // Cargo ignores the lints of a crate only if it comes from a registry.
+  return ['--config', `paths=${JSON.stringify([copy])}`, '--config', 'build.rustflags=["--cap-lints=allow"]'];
 }
 
 export const installers: Readonly<Record<Registry, (installation: Installation) => Promise<void>>> = {

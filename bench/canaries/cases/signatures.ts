@@ -10,3 +10,5 @@ export const wrongData: readonly Signature[] = [
 export const laggingReplica: Signature = { class: '^replicas-agree', reason: 'has not caught up' };
 
 export const noProgress: Signature = { class: 'progress', reason: '.' };
+
+export const crash: Signature = { class: '^crashes', reason: '.' };

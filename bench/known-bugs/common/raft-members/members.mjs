@@ -53,11 +53,14 @@ export const listsWithMembers = {
   async status(node) {
     const { voters, ...status } = await request(node, 'status');
     if (voters === undefined) return status;
-    const members = node.nodes.filter(({ host }) => voters.some((address) => address.startsWith(`${host}:`)));
-    return { ...status, members: members.map(({ name }) => name) };
+    const namesOf = (set) =>
+      node.nodes.filter(({ host }) => set.some((address) => address.startsWith(`${host}:`))).map(({ name }) => name);
+    // openraft reports a list of sets, of which a joint configuration has two.
+    const isJoint = voters.length > 1 && Array.isArray(voters[0]);
+    return { ...status, members: isJoint ? voters.map(namesOf) : namesOf(voters.flat()) };
   },
   async replicaDigest(node) {
     const { digest, voters = [] } = await request(node, 'status');
-    return { digest, voters: voters.toSorted() };
+    return { digest, voters: [...new Set(voters.flat())].toSorted() };
   },
 };

@@ -65,7 +65,8 @@ impl Service {
         let metrics = self.metrics();
         metrics.running_state.unwrap();
         let members = metrics.membership_config.membership();
-        let voters: Vec<_> = members.voter_ids().map(|id| &members.get_node(&id).unwrap().addr).collect();
+        let address = |id| &members.get_node(id).unwrap().addr;
+        let voters: Vec<Vec<_>> = members.get_joint_config().iter().map(|set| set.iter().map(address).collect()).collect();
         let state = self.machine.state.lock().unwrap();
         json!({
             "role": format!("{:?}", metrics.state).to_lowercase(),
