@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, JsonReporter, type TestSpecification } from 'vitest/node';
 import { platformTags } from './test/platform.ts';
+import { hasOtherPrng } from './test/seeds.ts';
 import { skipReporter } from './test/skip-reporter.ts';
 import { v8Flags } from './test/v8-flags.ts';
 
@@ -91,6 +92,7 @@ export default defineConfig({
         name: 'exhaustive',
         description: 'costly further cases, which a plain .ci/run leaves to the jobs named more-*',
       },
+      { name: 'pinned', description: 'pins a run, which another PRNG changes', skip: hasOtherPrng },
       ...platformTags,
     ],
     projects: [

@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
 import { skipsFile, type Skip } from '../.ci/expected-skips.ts';
-import { platformTags } from './platform.ts';
 
 /** Null unless the test is left to another command. */
 function whyFiltered(test: TestCase, { config }: Vitest): string | null {
@@ -23,7 +22,7 @@ function reasonOf(test: TestCase, { config }: Vitest): string | null {
   if (result.note !== undefined) return result.note;
   // The caller asked for some tests only.
   if (config.testNamePattern !== undefined) return null;
-  const unmet = platformTags.find(({ name, skip }) => skip && test.tags.includes(name));
+  const unmet = config.tags.find(({ name, skip }) => skip === true && test.tags.includes(name));
   return unmet?.description ?? `this machine lacks what ${relative(config.root, test.module.moduleId)} needs`;
 }
 

@@ -9,11 +9,12 @@ import { realProcesses } from '../../src/cluster/faults.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import type { System } from '../../systems/protocol.ts';
 import { system as benOr } from '../../systems/agreement/ben-or/system.ts';
-import { planOf, subjectOf } from '../search/fuzz/plans.ts';
+import { mixedPlanOf, subjectOf } from '../search/fuzz/plans.ts';
+import { searchSeeds, hasFailed } from '../seeds.ts';
 
-/** The same run each time, with the adversary at work for 2 s. */
-async function underAdversary(mutant: string | null, settings: Readonly<Record<string, string>>) {
-  const { course, ...plan } = planOf(benOr.name, mutant, 3);
+/** A run with the adversary at work for 2 s. */
+async function underAdversary(mutant: string | null, settings: Readonly<Record<string, string>>, seed: number) {
+  const { course, ...plan } = mixedPlanOf(benOr.name, mutant, seed);
   if (course.kind !== 'drawn') throw new Error('a campaign draws a course');
   const scheming = { id: 0, kind: 'adversary', plan: { shape: 'scheduler' }, atMs: 100, forMs: 2000 };
   const alone = { ...course, rate: 50, lasting: [], schedule: [scheming] };
@@ -22,15 +23,24 @@ async function underAdversary(mutant: string | null, settings: Readonly<Record<s
   return simulate(whole, subjectOf(whole));
 }
 
+const seeds = { first: 3, count: 30 };
+
 describe('an adversary that delays messages', () => {
   it.each(['own', 'common'])('can only slow down randomised consensus: %s coin', async (coin) => {
-    const { failures, figures } = await underAdversary(null, { coin });
-    expect(failures).toEqual([]);
-    expect(Math.max(...(figures.get('rounds') ?? new Map<number, number>()).keys())).toBeGreaterThan(2);
+    const mostRounds = async (seed: number): Promise<number> => {
+      const { failures, figures } = await underAdversary(null, { coin }, seed);
+      expect(failures).toEqual([]);
+      return Math.max(...(figures.get('rounds')?.keys() ?? []));
+    };
+    await searchSeeds(seeds, mostRounds, (rounds) => rounds > 2);
   });
 
   it('prevents a decision forever if it knows the coins in advance', async () => {
-    const { failures } = await underAdversary('coins-by-turns', { coin: 'common' });
+    const { failures } = await searchSeeds(
+      seeds,
+      (seed) => underAdversary('coins-by-turns', { coin: 'common' }, seed),
+      hasFailed,
+    );
     expect(failures.map(({ reason }) => reason).join()).toMatch(/no decision on k\d+ after 60 rounds/);
   });
 });
@@ -70,6 +80,8 @@ it('every message is delivered eventually: when the fault ends, or after half a 
       nodes: ['n1', 'n2'],
       seed: 1,
       directory: null,
+      // Neither node may greet before the other has started.
+      simulator: { process: { startUs: [15_000] } },
     });
     return cluster.drive(async () => {
       await cluster.start();

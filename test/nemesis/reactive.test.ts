@@ -13,6 +13,7 @@ import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { situations } from '../../src/store/coverage.ts';
 import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
+import { searchSeeds } from '../seeds.ts';
 
 const planned = async (options: Partial<TestOptions>) =>
   (await prepareTest({ system: 'raft', cluster: 'sim', seed: 1, ...options })).next(0);
@@ -107,13 +108,17 @@ it('a node stays mute until the leader is given up, however long the timeouts ha
 });
 
 it('rapid faults overlap, are of several kinds, and all end', async () => {
-  const { plan, subject } = await planned({ faults: ['partition', 'kill', 'pause'], timeLimitS: 12 });
-  const { history, played, failures } = await simulate({ ...plan, opening: ['rapidFaults'] }, subject);
-  const endNs = (played[1]?.atMs ?? Infinity) * 1e6;
-  const own = nemesisRecord(history).faults.filter(({ fromNs }) => fromNs < endNs);
-  expect(failures).toEqual([]);
+  const play = async (seed: number) => {
+    const { plan, subject } = await planned({ seed, faults: ['partition', 'kill', 'pause'], timeLimitS: 20, rate: 40 });
+    const { history, played, failures } = await simulate({ ...plan, opening: ['rapidFaults'] }, subject);
+    const endNs = (played[1]?.atMs ?? Infinity) * 1e6;
+    const own = nemesisRecord(history).faults.filter(({ fromNs }) => fromNs < endNs);
+    expect(failures).toEqual([]);
+    return { own, endNs, kinds: new Set(own.map(({ kind }) => kind)) };
+  };
+  // The time limit may cut the scenario short.
+  const { own, endNs } = await searchSeeds({ count: 10 }, play, (one) => one.endNs < Infinity && one.kinds.size === 3);
   expect(own.length).toBeGreaterThanOrEqual(10);
-  expect(new Set(own.map(({ kind }) => kind)).size).toBe(3);
   expect(own.some(({ fromNs }, i) => fromNs < (own[i - 1]?.toNs ?? 0))).toBe(true);
   expect(own.filter(({ toNs }) => toNs > endNs)).toEqual([]);
 });

@@ -13,6 +13,7 @@ import { random } from '../../src/core/random.ts';
 import { protocolClient } from '../../src/workloads/protocol-client.ts';
 import { system as oneCopy } from '../../examples/one-copy.ts';
 import { system as raft } from '../../systems/order/raft/system.ts';
+import { searchSeeds } from '../seeds.ts';
 
 const faultKinds = [...bundled, answer, outage(['n3'])];
 
@@ -38,17 +39,18 @@ async function inflict(
   plan: FaultPlan,
   options: {
     readonly nodes?: number;
+    readonly seed?: number;
     readonly forMs?: number;
     readonly simulator?: SimulatorKnobs;
     readonly during?: (target: NemesisTarget, cluster: SimulatedCluster) => Promise<void>;
   } = {},
 ): Promise<Inflicted> {
-  const { nodes = 5, forMs = 1500 } = options;
+  const { nodes = 5, seed = 7, forMs = 1500 } = options;
   const cluster = simulatedCluster({
     deployment: { system: raft, module: '', mutant: null, settings: { snapshotEvery: 50 } },
     runId: 'test',
     nodes: nodesOf(nodes),
-    seed: 7,
+    seed,
     directory: null,
     simulator: options.simulator ?? {},
   });
@@ -122,7 +124,13 @@ describe('every shape of every fault, on a simulated Raft', () => {
     '$name $shape is measured even if it is brief',
     async ({ name, shape }) => {
       const plan = kindOf(name).draw(random(4), nodesOf(5), shape);
-      expect((await inflict(name, plan, { forMs: 0 })).evidence).toMatchObject({ effect: 'observed' });
+      // An immediate power cut tears a record only if one is being written.
+      const { evidence } = await searchSeeds(
+        { first: 7, count: 50 },
+        (seed) => inflict(name, plan, { seed, forMs: 0 }),
+        (run) => shape !== 'torn' || run.evidence.effect !== 'unknown',
+      );
+      expect(evidence).toMatchObject({ effect: 'observed' });
     },
   );
 });

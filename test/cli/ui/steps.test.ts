@@ -8,10 +8,12 @@ import type { TraceAbout, TracePart } from '../../../reports/ui/steps/trace-part
 import { keepRun } from '../../../src/runner/store/keep-run.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { dataIn } from '../../../src/cli/ui/data-file.ts';
 import { packSteps } from '../../../src/cli/ui/steps.ts';
 import { leaderCompletenessPlan } from '../../browser/plan.ts';
 import { addRun, temporaryFolders } from './stores.ts';
+import { searchSeeds, hasFailed } from '../../seeds.ts';
 
 const newFolder = temporaryFolders();
 
@@ -36,8 +38,15 @@ describe('the steps of a small run', () => {
   let run = '';
   beforeAll(async () => {
     run = join(await newFolder(), 'run');
-    const plan = leaderCompletenessPlan();
-    await keepRun(plan, await subjectOf(plan), { directory: run }, silentObserver);
+    const listed = leaderCompletenessPlan();
+    const subject = await subjectOf(listed);
+    // The right nodes have to win four elections.
+    const plan = await searchSeeds(
+      { first: listed.seed, count: 3000 },
+      (seed) => ({ ...listed, seed }),
+      async (one) => hasFailed(await simulate(one, subject)),
+    );
+    await keepRun(plan, subject, { directory: run }, silentObserver);
   });
 
   it('show each event and the state of the nodes after it', async () => {

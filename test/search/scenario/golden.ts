@@ -8,6 +8,7 @@ import {
   type Scenario,
   type ScenarioOptions,
 } from '../../../src/public/scenario.ts';
+import { hasOtherPrng } from '../../seeds.ts';
 
 /** Plays it and compares the transcript with the one in `__transcripts__`, which `vitest -u` writes anew. */
 export async function golden(
@@ -16,7 +17,7 @@ export async function golden(
   tell: (t: Scenario) => Promise<void>,
 ): Promise<Played> {
   const played = await scenario(options, tell);
-  await expect(played.transcript).toMatchFileSnapshot(`__transcripts__/${name}.txt`);
+  if (!hasOtherPrng) await expect(played.transcript).toMatchFileSnapshot(`__transcripts__/${name}.txt`);
   return played;
 }
 

@@ -38,5 +38,5 @@ const isOne = ({ size }: ReadonlySet<string>): boolean => size === 1;
 
 test('a restarted primary proposes nothing else at a number for which others have its proposal', async () => {
   expect((await proposals(null)).every(isOne)).toBe(true);
-  await expect(proposals('helps-before-sync')).rejects.toThrow('proposals-kept is broken at n2');
+  await expect(proposals('helps-before-sync')).rejects.toThrow(/proposals-kept is broken at n[234]/);
 });

@@ -260,8 +260,10 @@ describe('disks', () => {
       const fast = ask('n1', 'sync');
       expect(await slow).toBe(1);
       expect(clock.now() - began).toBeGreaterThanOrEqual(200);
-      expect((await observe('n1')).disk.lastSyncMs).toBeGreaterThanOrEqual(200);
       expect(await fast).toBe(2);
+      await faults.disk('n1', [{ kind: 'slow', syncMs: 200 }]);
+      await ask('n1', 'sync');
+      expect((await observe('n1')).disk.lastSyncMs).toBeGreaterThanOrEqual(200);
     });
   });
 

@@ -81,7 +81,7 @@ describe('a deterministic run', () => {
     expect(looks).toBeGreaterThan(100);
   });
 
-  it('has this pinned hash on every machine', async () => {
+  it('has this pinned hash on every machine', { tags: ['pinned'] }, async () => {
     expect(await course(1)).toMatchInlineSnapshot(`
       {
         "events": 427,

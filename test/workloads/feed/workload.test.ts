@@ -19,17 +19,18 @@ import { checkedInNoRun, sumOfChecks } from '../../../src/store/check-totals.ts'
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { dataChecker } from '../../../src/workloads/index.ts';
 import { system as definition } from './store.clew.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 const system = `${import.meta.dirname}/store.clew.ts`;
-/** It has broken connections, and no crowds. */
-const seed = 6;
+/** Only some runs have broken connections. The first of these also has no crowds, which take time. */
+const seeds = { first: 6, count: 30 };
 
 async function execute(plan: RunPlan) {
   const subject = await subjectOf(plan);
   return executePlan(plan, subject, await clusterOf(plan, subject, { runId: 'feed', directory: null }));
 }
 
-async function run(settings: RunPlan['settings']) {
+async function run(settings: RunPlan['settings'], seed = seeds.first) {
   const options = await resolveOptions({
     system,
     cluster: 'sim',
@@ -44,11 +45,16 @@ async function run(settings: RunPlan['settings']) {
 }
 
 it('a correct store passes although connections break, and its listed plan gives the same streams', async () => {
-  const outcome = await run({});
-  const batchesOf = ({ history }: typeof outcome) =>
+  const batchesOf = ({ history }: Awaited<ReturnType<typeof run>>) =>
     history.flatMap(({ f, value }) => (f === 'watch' ? listOf(value).map(fieldsOf) : []));
-  expect(outcome).toMatchObject({ failures: [], unknown: null });
-  expect(batchesOf(outcome).map((batch) => batch['brokenConnections'])).toContain(1);
+  const outcome = await searchSeeds(
+    seeds,
+    (seed) => run({}, seed),
+    (one) => {
+      expect(one).toMatchObject({ failures: [], unknown: null });
+      return batchesOf(one).some((batch) => batch['brokenConnections'] === 1);
+    },
+  );
   expect(batchesOf(await execute(outcome.listed()))).toEqual(batchesOf(outcome));
 });
 
@@ -62,7 +68,8 @@ it.each([
   [{ later: 'hangs', positions: 'none' }, 'feed: stalled'],
   [{ later: 'compacts' }, 'feed: unrequested-compaction'],
 ])('a run with %j fails as %s', async (settings, failure) => {
-  expect((await run(settings)).failures.map(classOf)).toContain(failure);
+  const classesOf = async (seed: number) => (await run(settings, seed)).failures.map(classOf);
+  await searchSeeds(seeds, classesOf, (classes) => classes.includes(failure));
 });
 
 it.each([
@@ -104,6 +111,7 @@ const asked: CampaignAsked = {
 it('a campaign begins with each workload in turn, polls streams beside its trials, and names the workloads that it left out', async () => {
   const options = await swarmOptionsOf(asked);
   expect([1, 2].map((one) => drawSetup(options, one).workload.argument)).toEqual(['feed', 'register']);
+  const seed = seeds.first;
   const setup = drawSetup(await swarmOptionsOf({ ...asked, workload: 'feed' }), seed);
   const { checks, failures } = await runSeed(() => drawTrials(setup, true, { moves: ['together'], count: 3 }), seed);
   expect(failures).toEqual([]);

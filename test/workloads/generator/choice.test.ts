@@ -8,18 +8,20 @@ import { show } from './show.ts';
 const fs = (operations: readonly Operation[]): string => operations.map(({ f }) => f).join('');
 
 test('mix takes each operation from a random generator until all are exhausted', () => {
-  const generator = mix([repeat(5, { f: 'a' }), repeat(10, { f: 'b' })]);
-  expect(fs(perfect(generator))).toBe('abbaaabbbbbabbb');
-  expect(fs(quick(generator))).toBe('abbaaabbbbbabbb');
-  expect(fs(perfect(generator, { seed: 1 }))).not.toBe('abbaaabbbbbabbb');
+  const generator = mix([repeat(25, { f: 'a' }), repeat(50, { f: 'b' })]);
+  const letters = fs(perfect(generator));
+  expect(letters.split('').sort().join('')).toBe('a'.repeat(25) + 'b'.repeat(50));
+  expect(letters).toMatch(/ab+a+b/);
+  expect(fs(quick(generator))).toBe(letters);
+  expect(fs(perfect(generator, { seed: 1 }))).not.toBe(letters);
 });
 
 test('mix is fair', () => {
-  const letters = fs(perfect(limit(3000, mix(['a', 'b', 'c'].map((f) => repeat({ f }))))));
+  const letters = fs(perfect(limit(9000, mix(['a', 'b', 'c'].map((f) => repeat({ f }))))));
   for (const f of 'abc') {
     const share = letters.split(f).length - 1;
-    // Three standard deviations of a binomial with n = 3000, p = 1/3 are 77.
-    expect(Math.abs(share - 1000)).toBeLessThan(77);
+    // Five standard deviations of a binomial with n = 9000, p = 1/3 are 224.
+    expect(Math.abs(share - 3000)).toBeLessThan(224);
   }
 });
 
@@ -45,7 +47,12 @@ test('mix of nothing ends', () => {
 
 test('any takes whatever comes soonest', () => {
   const slow = (thread: number, f: string) => onThreads((other) => other === thread, delay(20e-9, repeat({ f })));
-  expect(show(perfect(limit(4, any(slow(0, 'a'), slow(1, 'b')))))).toEqual(['0 0 a', '0 1 b', '20 1 b', '20 0 a']);
+  expect(show(perfect(limit(4, any(slow(0, 'a'), slow(1, 'b'))))).sort()).toEqual([
+    '0 0 a',
+    '0 1 b',
+    '20 0 a',
+    '20 1 b',
+  ]);
   const timed = any(
     [
       { f: 'a', time: 30 },
@@ -57,7 +64,11 @@ test('any takes whatever comes soonest', () => {
 });
 
 test('any breaks ties randomly, starves no generator, and ends with its last one', () => {
-  expect(fs(perfect(any(repeat(6, { f: 'a' }), repeat(6, { f: 'b' }))))).toBe('abbbbabbaaaa');
+  const generator = any(repeat(30, { f: 'a' }), repeat(30, { f: 'b' }));
+  const letters = fs(perfect(generator));
+  expect(letters.split('').sort().join('')).toBe('a'.repeat(30) + 'b'.repeat(30));
+  expect(letters).toMatch(/ab+a+b/);
+  expect(fs(perfect(generator, { seed: 1 }))).not.toBe(letters);
   expect(perfect(any())).toEqual([]);
 });
 
@@ -71,7 +82,7 @@ test('any passes events to all of its generators', () => {
 });
 
 test('several staggers in any each keep their own rate', () => {
-  const history = perfect(limit(1000, any(stagger(3, repeat({ f: 'a' })), stagger(5, repeat({ f: 'b' })))));
+  const history = perfect(limit(5000, any(stagger(3, repeat({ f: 'a' })), stagger(5, repeat({ f: 'b' })))));
   const meanS = (f: string) => {
     const times = history.filter((operation) => operation.f === f).map(({ time }) => time / 1e9);
     return ((times.at(-1) ?? 0) - (times[0] ?? 0)) / (times.length - 1);

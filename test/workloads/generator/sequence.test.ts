@@ -39,12 +39,12 @@ test('repeat yields the first operation of a generator repeatedly', () => {
 });
 
 test('repeat makes its random choices anew', () => {
-  const choices = repeat(8, mix([{ f: 'a' }, { f: 'b' }]));
+  const choices = repeat(30, mix([{ f: 'a' }, { f: 'b' }]));
   expect(
     perfect(choices)
       .map(({ f }) => f)
       .join(''),
-  ).toBe('aaaaaabb');
+  ).toMatch(/^(?=.*ab)(?=.*ba)[ab]{30}$/);
 });
 
 test('sleep keeps one process busy, log none; neither is in the history', () => {

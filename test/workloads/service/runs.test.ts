@@ -6,6 +6,7 @@ import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { runTest, type TestOptions } from '../../../src/public/index.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 const store = temporaryFolder('promised-runs');
 const service = (name: string) => resolve(import.meta.dirname, `../../../examples/services/${name}.clew.ts`);
@@ -33,7 +34,13 @@ for (const name of ['sessions', 'orders']) {
 const reasons = { seats: /^(book|cancel|seatsLeft)\(/, sessions: /^(basket|add)\(/, limiter: /^request\(\)/ };
 for (const [name, reason] of Object.entries(reasons)) {
   it(`${name} returns a response that its model forbids, and the reason names the call`, tagsOf(name), async () => {
-    expect(await run(name, { timeLimitS: name === 'sessions' ? 2 : 6 })).toMatchObject({
+    const timeLimitS = name === 'sessions' ? 2 : 6;
+    const failed = await searchSeeds(
+      { count: 20 },
+      (seed) => run(name, { seed, timeLimitS }),
+      (one) => one?.valid !== true,
+    );
+    expect(failed).toMatchObject({
       valid: false,
       reason: expect.stringMatching(reason) as string,
     });

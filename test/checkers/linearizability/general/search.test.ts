@@ -260,7 +260,7 @@ describe('states that the operations of a part cannot distinguish', () => {
 test('stopping the search at every poll does not change its result', () => {
   const part = onlyPart(
     registers,
-    randomRegisterHistory(random(1, 'stops'), { operations: 60, processes: 9, values: 2, unknown: 0.1, lies: 0 }),
+    randomRegisterHistory(random(1, 'stops'), { operations: 200, processes: 9, values: 2, unknown: 0.1, lies: 0 }),
   );
   const way = search(registers, part, hasty);
   let stops = 0;

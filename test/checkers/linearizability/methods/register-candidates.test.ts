@@ -50,9 +50,11 @@ interface Tally {
   tooMany: number;
 }
 
-function compare(trial: Trial<Json>, count: number, purpose: string): Tally {
+function compare(trial: Trial<Json>, count: number, purpose: string, casesMax = Infinity): Tally {
+  let compared = 0;
   const tally: Tally = { admitted: 0, refused: 0, tooMany: 0 };
   for (const { seed, task } of cases(trial, count, purpose)) {
+    if (++compared > casesMax) break;
     settleSome(task, random(seed, `${purpose}, settled`));
     const { operations, loose, source, chains } = task;
     const { admits, all } = candidates(operations, source, chains);
@@ -95,7 +97,8 @@ test.each<[string, Trial<Json>]>([
 test.each(Object.entries(longerTrials))(
   'a block is admitted exactly if it fits, among many chains: %s',
   (name, trial) => {
-    const { admitted, refused, tooMany } = compare(trial, rounds(8), name);
+    // Many of these histories clash from the start, and give no case.
+    const { admitted, refused, tooMany } = compare(trial, rounds(400), name, rounds(8));
     expect(admitted).toBeGreaterThan(rounds(8));
     expect(refused).toBeGreaterThan(rounds(8));
     expect(tooMany).toBeLessThan(admitted / 20);

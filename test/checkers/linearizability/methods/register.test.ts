@@ -26,7 +26,7 @@ test('random histories with repeated values are decided correctly', () => {
 });
 
 test.each(Object.entries(longerTrials))('longer random histories and their prefixes: %s', (name, trial) => {
-  const { valid, invalid, inapplicable } = judgeLonger(trial, rounds(150), name);
+  const { valid, invalid, inapplicable } = judgeLonger(trial, rounds(300), name);
   expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(150) / 8);
   expect(inapplicable).toBeLessThan(3);
 });

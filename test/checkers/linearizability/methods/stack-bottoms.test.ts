@@ -140,18 +140,20 @@ function isGuessedWrong(contents: Contents): boolean {
   return takeApart(known, Int32Array.from(staying(known))).kind === 'conflict';
 }
 
-/** One history in sixty or so: the first of 1,600. */
-const guessedWrong = [
+/** One history in sixty or so has a wrong guess. Trying these seeds first only saves time. */
+const likelySeeds = [
   64, 158, 174, 363, 427, 445, 498, 508, 519, 561, 680, 845, 881, 902, 926, 936, 958, 1012, 1073, 1268, 1317, 1401,
   1409, 1466, 1561,
 ];
 
 test('a guess that fails is corrected', () => {
-  for (const seed of guessedWrong) {
+  let corrected = 0;
+  for (const seed of new Set([...likelySeeds, ...Array.from({ length: 5000 }).keys()])) {
     const history = stackedUnsure.make(random(seed, 'mended'), seed);
     const contents = contentsOf(history);
-    if (contents === null) throw new Error('nothing to decide');
-    expect([seed, isGuessedWrong(contents)]).toEqual([seed, true]);
+    if (contents === null || !isGuessedWrong(contents)) continue;
     expect([seed, answer(stackedUnsure.method, stackedUnsure.model, history)]).toEqual([seed, 'valid']);
+    if (++corrected === likelySeeds.length) break;
   }
+  expect(corrected).toBe(likelySeeds.length);
 });
