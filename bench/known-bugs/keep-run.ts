@@ -10,12 +10,12 @@ import type * as Keeping from '../../src/search/fuzz/store/keep-smallest.ts';
 import type * as Strategy from '../../src/search/fuzz/plan/strategy.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 import type { SeedResult } from '../../src/store/seed-results.ts';
+import { importFrom } from '../lib/checkout.ts';
 import { jsonLines } from './campaign.ts';
 
 const [checkout = '', campaign = '', seedText, folder = ''] = process.argv.slice(2);
-const load = (path: string): Promise<unknown> => import(join(checkout, 'src', path));
-const { keepSmallest } = (await load('search/fuzz/store/keep-smallest.ts')) as typeof Keeping;
-const { drawFor, withProposed } = (await load('search/fuzz/plan/strategy.ts')) as typeof Strategy;
+const { keepSmallest } = (await importFrom(checkout, 'src/search/fuzz/store/keep-smallest.ts')) as typeof Keeping;
+const { drawFor, withProposed } = (await importFrom(checkout, 'src/search/fuzz/plan/strategy.ts')) as typeof Strategy;
 
 const seed = Number(seedText);
 const { asked } = JSON.parse(readFileSync(join(campaign, 'campaign.json'), 'utf8')) as CampaignRecord;

@@ -1,7 +1,7 @@
 /** How the packages of each registry get into a project. */
 
 import { globSync } from 'node:fs';
-import { cp, rm, writeFile } from 'node:fs/promises';
+import { appendFile, cp, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import type { Case, Registry, Versions } from './cases.ts';
@@ -78,7 +78,9 @@ async function patchJars(jars: readonly string[], patch: Patch, cwd: string): Pr
   await execa('mvn', ['-q', '-B', 'dependency:unpack-dependencies', ...sources], { cwd });
   const changed = await patch.apply(join(cwd, 'target/sources'));
   // The libraries are built for Java 8. Later targets link each string concatenation at run time, which slows a start.
-  await execa('javac', ['--release', '8', '-encoding', 'UTF-8', '-cp', 'lib/*', '-d', 'target/classes', ...changed], { cwd });
+  await execa('javac', ['--release', '8', '-encoding', 'UTF-8', '-cp', 'lib/*', '-d', 'target/classes', ...changed], {
+    cwd,
+  });
   await execa('jar', ['cf', 'lib/0-patched.jar', '-C', 'target/classes', '.'], { cwd });
   await rm(join(cwd, 'target'), { recursive: true });
 }
@@ -96,12 +98,16 @@ async function cratesIo({ one, cwd, versions, patch }: Installation): Promise<vo
   for (const crate of specifiers(versions, '@')) await execa('cargo', ['pkgid', '--locked', crate], { cwd });
   const override = patch === undefined ? [] : await patchCrate(Object.keys(one.bad)[0] ?? '', patch, cwd);
   // Beside the project, the compiled dependencies outlast a change of its sources.
-  await execa('cargo', ['install', '--locked', '--path', '.', '--root', 'env', '--target-dir', `${cwd}.target`, ...override], {
-    cwd,
-  });
+  await execa(
+    'cargo',
+    ['install', '--locked', '--path', '.', '--root', 'env', '--target-dir', `${cwd}.target`, ...override],
+    {
+      cwd,
+    },
+  );
 }
 
-/** Changes a copy of the crate, and returns the arguments with which Cargo uses it. */
+/** Changes a copy of the crate, and returns the arguments with which Cargo builds it. */
 async function patchCrate(crate: string, patch: Patch, cwd: string): Promise<readonly string[]> {
   const { stdout } = await execa('cargo', ['metadata', '--locked', '--format-version', '1'], { cwd });
   const { packages } = JSON.parse(stdout) as { packages: readonly { name: string; manifest_path: string }[] };
@@ -110,8 +116,11 @@ async function patchCrate(crate: string, patch: Patch, cwd: string): Promise<rea
   const copy = join(cwd, 'patched');
   await cp(dirname(manifest), copy, { recursive: true });
   await patch.apply(copy);
+  await appendFile(join(cwd, 'Cargo.toml'), `\n[patch.crates-io]\n${crate} = { path = "patched" }\n`);
+  // This puts the copy into Cargo.lock, and keeps all other versions.
+  await execa('cargo', ['update', '--workspace'], { cwd });
   // Cargo ignores the lints of a crate only if it comes from a registry.
-  return ['--config', `paths=${JSON.stringify([copy])}`, '--config', 'build.rustflags=["--cap-lints=allow"]'];
+  return ['--config', 'build.rustflags=["--cap-lints=allow"]'];
 }
 
 export const installers: Readonly<Record<Registry, (installation: Installation) => Promise<void>>> = {

@@ -10,6 +10,7 @@ export const system = defineSystem({
   run: (node, _isRestart, joined) => ({
     command: [`${import.meta.dirname}/env/bin/lists`, ...addressArguments(node, joined)],
   }),
+  status: async (node) => ({ ...(await listsWithMembers.status(node)), atomic: true }),
   faultCommands: {
     snapshot,
     // This release can't transfer leadership.

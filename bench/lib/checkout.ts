@@ -1,0 +1,11 @@
+/** Loads modules from another checkout of Clew, which may be an earlier release. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+/** `path` is that in this checkout. Up to 0.6.0, `src/runner` and `src/search/fuzz` had no folders for their stages. */
+export function importFrom(checkout: string, path: string): Promise<unknown> {
+  const withoutStage = path.replace(/^(src\/(?:runner|search\/fuzz))\/[^/]+\//, '$1/');
+  return import(pathToFileURL(join(checkout, existsSync(join(checkout, path)) ? path : withoutStage)).href);
+}

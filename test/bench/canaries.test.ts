@@ -1,0 +1,165 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import type { Bug, Canary, CanaryCase } from '../../bench/canaries/canary.ts';
+import { canaryCases } from '../../bench/canaries/cases/index.ts';
+import { measure, storedMeasurement, type Measurement } from '../../bench/canaries/measure.ts';
+import { patchOf } from '../../bench/canaries/plant.ts';
+import { firstAt, haveSameRuns, scoreTable } from '../../bench/canaries/scores.ts';
+import { parseSides } from '../../bench/canaries/sides.ts';
+import { jsonLines } from '../../bench/known-bugs/campaign.ts';
+import { readCases } from '../../bench/known-bugs/cases.ts';
+import { importFrom } from '../../bench/lib/checkout.ts';
+import { packageRoot } from '../../src/core/package.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+
+const folder = temporaryFolder('canaries');
+
+function write(name: string, text: string): string {
+  const path = join(folder, name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+  return path;
+}
+
+const caseWith = (more: Partial<CanaryCase>): CanaryCase => ({ name: 'a', base: 'a', fixes: [], bugs: [], ...more });
+
+describe('the cases of canaries', () => {
+  it('have a known service, valid locations, and a name for each canary', () => {
+    const bases = readCases(`${packageRoot}bench/known-bugs`).map(({ name }) => name);
+    for (const one of canaryCases) {
+      const names = [...one.fixes, ...one.bugs].map(({ name }) => name);
+      expect(bases).toContain(one.base);
+      expect([...new Set(names)]).toEqual(names);
+      expect(() => patchOf(one)).not.toThrow();
+    }
+  });
+
+  it('have each bug of BUGS.md, with its mark', () => {
+    const page = readFileSync(`${packageRoot}bench/known-bugs/unseen/BUGS.md`, 'utf8');
+    const listed = [...page.matchAll(/^\| \[(?:RATIS-)?(\w+)\].*\|(.*)\|$/gm)].map(([, id, mark]) => [
+      id,
+      mark?.trim(),
+    ]);
+    const bugs = canaryCases
+      .filter(({ name }) => ['ratis', 'jraft', 'openraft'].includes(name))
+      .flatMap((one) => one.bugs);
+    expect(bugs.map(({ name, mark = '' }) => [name.split('-')[1], mark])).toEqual(listed);
+  });
+});
+
+describe('planting', () => {
+  const source = ['package vote', 'func grant(', 'term int) bool {', 'last := 3', 'return term > last', '}'];
+  async function plant(canary: Canary): Promise<string[]> {
+    const path = write('vote.go', source.join('\n'));
+    await patchOf(caseWith({ fixes: [canary] })).apply(folder);
+    return readFileSync(path, 'utf8').split('\n');
+  }
+
+  it('puts probes at the entry and before the statement, and adds no function and moves no line', async () => {
+    const lines = await plant({ name: 'tie', at: 'vote.go:5 return', when: 'term == last' });
+    expect(lines[3]).toMatch(/"\/clew-canary\/reached\/tie.*; last := 3$/);
+    expect(lines[4]).toMatch(/\(term == last\).*"\/clew-canary\/triggered\/tie.*; return term > last$/);
+    expect(lines.filter((line) => line.includes('func'))).toEqual(['func grant(']);
+  });
+
+  it.each(['vote.go:4 return', 'vote.go:99 return'] as const)('fails for the missing anchor %s', async (at) => {
+    await expect(plant({ name: 'tie', at })).rejects.toThrow(`${at}: that line does not have this anchor`);
+  });
+});
+
+describe('scores', () => {
+  const bug: Bug = { name: 'gap', at: 'a.go:1 a', signatures: [{ class: '^crashes', reason: '.' }] };
+  const campaign = (seed: number, failure: string): Measurement => ({
+    budgetSeconds: 10,
+    hits: [
+      { probe: 'reached/gap', seed: 1, cpuSeconds: 1 },
+      { probe: 'triggered/gap', seed: 2, cpuSeconds: 4 },
+      { probe: 'triggered/lag', seed: 2, cpuSeconds: 5 },
+    ],
+    runs: [{ seed, hash: String(seed), failures: [{ failure, reason: 'any' }], hasVerdict: true, cpuSeconds: 7 }],
+  });
+  const cases = [caseWith({ bugs: [bug, { ...bug, name: 'lag', mark: 'heals itself' }] }), caseWith({ bugs: [bug] })];
+  const side = (label: string, measurement: Measurement) => ({
+    label,
+    samples: [1, 2, 3].map(() => new Map(cases.map((one) => [one, measurement]))),
+  });
+
+  it('count a report only if the run that triggered the bug has its symptom', () => {
+    const levels = ['reached', 'triggered', 'reported'] as const;
+    expect(levels.map((level) => firstAt(bug, level, campaign(2, 'crashes')))).toEqual([1, 4, 7]);
+    expect(firstAt(bug, 'reported', campaign(3, 'crashes'))).toBeUndefined();
+    expect(firstAt(bug, 'reported', campaign(2, 'progress'))).toBeUndefined();
+  });
+
+  it('count a bug of two copies once, with and without the marked bugs', () => {
+    const table = scoreTable(cases, [side('A', campaign(2, 'crashes')), side('B', campaign(3, 'crashes'))]);
+    expect(table).toMatch(/bugs triggered, of 2 .* 2, 2, 2 .*\n.*within the spread/);
+    expect(table).toMatch(/unmarked bugs reported, of 1 .* 1, 1, 1 .*\n.* 0, 0, 0 .*worse/);
+  });
+
+  it('notice two sides that made the same runs', () => {
+    const baseline = side('A', campaign(2, 'crashes'));
+    expect([2, 3].map((seed) => haveSameRuns(baseline, side('B', campaign(seed, 'crashes'))))).toEqual([true, false]);
+  });
+});
+
+it('a module of another checkout is found with and without the folder of its stage', async () => {
+  write('old/src/search/fuzz/a.mjs', 'export const at = "old";');
+  write('new/src/search/fuzz/plan/a.mjs', 'export const at = "new";');
+  for (const at of ['old', 'new'])
+    expect(await importFrom(join(folder, at), 'src/search/fuzz/plan/a.mjs')).toHaveProperty('at', at);
+});
+
+describe.runIf(process.platform === 'linux')('measuring', { tags: ['long'] }, () => {
+  it('gives other seeds only to a side that repeats an earlier one', async () => {
+    const sides = await parseSides(['.', '. --faults kill', './'], [1]);
+    expect(sides.map(({ firstSeeds }) => firstSeeds)).toEqual([[1], [1], [1_000_001]]);
+  });
+
+  it("records each probe once in a run, from this checkout's simulator", async () => {
+    const hits = join(folder, 'hits.jsonl');
+    const script = `import { syscallNumbered } from './src/sim/linux/syscalls.ts';
+      import { makeSimulation } from './src/sim/programs/simulation.ts';
+      const thread = { memory: { readString: () => '/clew-canary/triggered/gap' } };
+      for (const seed of [7, 8]) {
+        try { makeSimulation({ seed }); } catch { /* It has no system to run. */ }
+        for (const node of [1, 2]) syscallNumbered(21).handler(thread, 0);
+      }`;
+    const counter = `${pathToFileURL(packageRoot).href}bench/canaries/counter.ts?hits=${encodeURIComponent(hits)}`;
+    await execa(process.execPath, ['--import', counter, '--input-type=module', '-e', script], { cwd: packageRoot });
+    expect(jsonLines(hits)).toEqual([7, 8].map((seed) => ({ probe: 'triggered/gap', seed })));
+  });
+
+  const keyOf = (code: string) => ({ name: 'a', project: '', code, processor: '', flags: [], firstSeed: 1 });
+  /** Runs `program` in the place of Clew. */
+  function measureWith(program: string, budgetSeconds: number): Promise<void> {
+    write('src/cli/clew.mjs', program);
+    write('system.clew.mjs', '');
+    return measure(
+      keyOf(program),
+      { results: folder, checkout: folder, project: folder, budgetSeconds },
+      new AbortController().signal,
+    );
+  }
+
+  it('stores a campaign for its own key, and for budgets up to its own', async () => {
+    const program = `import fs from 'node:fs';
+      fs.writeFileSync(process.argv.at(-1) + '/hits.jsonl', '{"probe":"reached/gap","seed":1}\\n');
+      for (;;);`;
+    await measureWith(program, 3);
+    const hitsWithin = (seconds: number) => storedMeasurement(folder, keyOf(program), seconds)?.hits.length;
+    expect([-1, 3, 4].map(hitsWithin)).toEqual([0, 1, undefined]);
+    expect(storedMeasurement(folder, { ...keyOf(program), flags: ['--faults'] }, 3)).toBeNull();
+  });
+
+  it.each([
+    ['console.error("no such option")', 1000, 'no such option'],
+    ['for (;;);', 0.1, 'hit no probe'],
+  ])('gives no score to the campaign %s', async (program, seconds, message) => {
+    await expect(measureWith(program, seconds)).rejects.toThrow(message);
+    expect(storedMeasurement(folder, keyOf(program), 0)).toBeNull();
+  });
+});
