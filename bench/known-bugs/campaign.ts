@@ -43,6 +43,8 @@ export interface CampaignOptions {
   readonly store: string;
   readonly budgetSeconds: number;
   readonly firstSeed: number;
+  /** The first seed of an earlier campaign that this one continues. */
+  readonly openingSeed?: number;
   /** The first run may take until this much CPU time is used, if that is more than the budget. */
   readonly firstRunSeconds?: number;
   /** Further arguments of `clew fuzz`. */
@@ -148,19 +150,32 @@ export async function runSharedCampaign(
   return new Map([...outcomes].map(([one, outcome]) => [one, outcome.runs > 0 ? outcome : { ...outcome, error }]));
 }
 
+/** A range from `firstSeed` would begin with an opening of its own. In a shard of the earlier range, each seed keeps its run. */
+export function seedFlags({
+  firstSeed,
+  openingSeed = firstSeed,
+}: Pick<CampaignOptions, 'firstSeed' | 'openingSeed'>): string[] {
+  const shards = firstSeed - openingSeed + 1;
+  return [
+    '--seeds',
+    `${openingSeed}..${firstSeed + seeds * shards}`,
+    ...(shards > 1 ? ['--shard', `${shards}/${shards}`] : []),
+  ];
+}
+
 /**
  * Runs a campaign, and polls its finished runs and its CPU time until `shouldContinue` returns false.
  * Returns the end of Clew's output if Clew exited by itself, and null otherwise.
  */
 export async function watchCampaign(
-  { checkout, project, store, firstSeed, flags: extraFlags = [], preload }: Omit<CampaignOptions, 'budgetSeconds'>,
+  options: Omit<CampaignOptions, 'budgetSeconds'>,
   signal: AbortSignal,
   shouldContinue: (runs: readonly SeedResult[], cpuSeconds: number) => boolean,
 ): Promise<string | null> {
+  const { checkout, project, store, preload } = options;
   await rm(store, { recursive: true, force: true });
   await mkdir(store, { recursive: true });
-  const flags = ['--jobs', '1', '--no-shrink', '--seeds', `${firstSeed}..${firstSeed + seeds}`, '--store', store];
-  flags.push(...extraFlags);
+  const flags = ['--jobs', '1', '--no-shrink', ...seedFlags(options), '--store', store, ...(options.flags ?? [])];
   const log = { file: join(store, 'output.txt'), append: true };
   const imports = preload === undefined ? [] : ['--import', preload];
   const child = execa(process.execPath, [...imports, clew(checkout), 'fuzz', definitionIn(project), ...flags], {

@@ -56,7 +56,7 @@ interface CaseFile {
   readonly signatures?: readonly Signature[];
   /** A regular expression that the faults of its minimal run must match too, as JSON. */
   readonly minimalFaults?: string;
-  /** Why campaigns miss the bug. Without it, a miss fails the benchmark. */
+  /** Why campaigns miss the bug, for the tables. The case counts like any other. */
   readonly miss?: string;
   /** Why a failure with its signature may be another bug. The case then does not count as found. */
   readonly doubt?: string;

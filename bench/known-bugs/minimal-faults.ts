@@ -40,7 +40,7 @@ export async function searchByFaults(campaigns: Campaigns, options: SearchOption
   const faults = await campaigns.minimalFaults(bug);
   if (faults === null ? isFixed : pattern.test(faults)) return outcome;
   const other = { ...bug, failure: `${bug.failure}, with other faults`, runs: 1 };
-  const soFar = { ...outcome, runs: bug.seed - firstSeed + 1, bug: null, others: [...others, other] };
+  const soFar = { ...outcome, bug: null, others: [...others, other] };
   const rest = { ...options, firstSeed: bug.seed + 1, budgetSeconds: budgetSeconds - cpuSeconds };
   return rest.budgetSeconds > 0 ? joined(soFar, await searchByFaults(campaigns, rest)) : soFar;
 }

@@ -2,7 +2,6 @@
 
 import { count } from '../../src/history/format.ts';
 import type { Outcome, Shrunk } from './campaign.ts';
-import { isTraced, type Case } from './cases.ts';
 
 /** A line of `results.jsonl`. A later line for a case replaces an earlier one. */
 export interface Result {
@@ -67,14 +66,6 @@ export function verdictOf({ bad, fixed, hasNoFix }: Campaigns): Verdict {
   if (hasNoFix) return 'found';
   if (fixed === undefined || !hasVerdicts(fixed)) return 'fixed version not checked';
   return fixed.bug === null ? 'found' : 'also in the fixed version';
-}
-
-/** Whether the result fails the benchmark: every case must run, and only one with a `miss`, set aside or traced, may go unfound. */
-export function isRegression({ miss, isSetAside, group }: Case, result: Result): boolean {
-  const verdict = verdictOf(result);
-  return (
-    verdict === 'does not run' || (verdict !== 'found' && miss === undefined && !isSetAside && !isTraced({ group }))
-  );
 }
 
 export const cost = ({ cpuSeconds, runs }: Pick<Outcome, 'cpuSeconds' | 'runs'>): string =>

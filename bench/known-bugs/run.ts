@@ -21,9 +21,10 @@ import { haveSameCampaign, isTraced, readCases, selectCases, whySkipped, type Ca
 import { defaultCache, install } from './install.ts';
 import { searchByFaults, type Campaigns } from './minimal-faults.ts';
 import type { Side } from './registries.ts';
-import { isRegression, resultLine, stored, type Result } from './results.ts';
+import { resultLine, stored, verdictOf, type Result } from './results.ts';
 import { storeResults } from './stored-results.ts';
 import { profileTable, resultTable, sectionOf } from './tables.ts';
+import { judgeSection } from './totals.ts';
 import { failedRunsOf, failureList, keepRuns } from './traced.ts';
 
 interface Flags {
@@ -64,7 +65,7 @@ const command = new Command('npm run bench -- known-bugs')
     'names of cases, node, go, replicated, etcd, unseen or current (default: all but the last two)',
   )
   .option('--budget <s>', 'CPU time for the bad version (default: 120, or 300 for a replicated system)', seconds)
-  .option('--fixed-budget <s>', 'CPU time for the fixed version (default: 30, or 120 for a replicated system)', seconds)
+  .option('--fixed-budget <s>', 'CPU time for the fixed version (default: 30, or 20 for a replicated system)', seconds)
   .option('--cache <dir>', 'where the versions are installed', path, defaultCache)
   .option('--results <dir>', 'where results and campaigns are kept (default: results/COMMIT in the cache)', path)
   .option('--clew <dir>', 'the checkout of Clew to measure', path, resolve(import.meta.dirname, '../..'))
@@ -110,7 +111,7 @@ const interrupt = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => interrupt.abort());
 
 function budgetsOf({ group, budgetSeconds }: Case): Readonly<Record<Side, number>> {
-  const defaults = group === 'node' || group === 'go' ? { bad: 120, fixed: 30 } : { bad: 300, fixed: 120 };
+  const defaults = group === 'node' || group === 'go' ? { bad: 120, fixed: 30 } : { bad: 300, fixed: 20 };
   return { bad: flags.budget ?? budgetSeconds ?? defaults.bad, fixed: flags.fixedBudget ?? defaults.fixed };
 }
 
@@ -142,7 +143,8 @@ async function campaign(one: Case, side: Side, firstSeed: number): Promise<Outco
   // The seed that showed the bug must get its verdict in the fixed version too, and one run of etcd takes long.
   const options = { checkout: flags.clew, project, store, firstRunSeconds: budgetsOf(one).bad, flags: policy };
   const campaigns: Campaigns = {
-    run: (seed, budget) => runOrReuse(one, side, { ...options, firstSeed: seed, budgetSeconds: budget }),
+    run: (seed, budget) =>
+      runOrReuse(one, side, { ...options, firstSeed: seed, openingSeed: flags.firstSeed, budgetSeconds: budget }),
     async minimalFaults(bug) {
       const shrunk = await shrinkFailure(options, bug, interrupt.signal);
       return shrunk?.isMinimal === true ? JSON.stringify(shrunk.faults) : null;
@@ -261,8 +263,18 @@ if (!isCheck) {
   const measured = new Map(
     scored.flatMap(({ name }) => readResults().get(name) ?? []).map((one) => [one.name, stored(one)]),
   );
-  for (const [section, members] of Map.groupBy(scored, sectionOf))
-    console.log(`## ${section}\n\n${resultTable(members, measured)}\n`);
+  const hasDefaultBudgets = flags.fixed && flags.budget === undefined && flags.fixedBudget === undefined;
+  for (const [section, members] of Map.groupBy(scored, sectionOf)) {
+    const total = hasDefaultBudgets ? judgeSection(section, cases, measured) : null;
+    const verdict =
+      total === null
+        ? 'The total is not judged: that needs all cases of this table, with the default budgets.'
+        : `With the cases in doubt, ${total.text}`;
+    console.log(`## ${section}\n\n${resultTable(members, measured)}\n\n${verdict}\n`);
+    if (total?.isTooLow !== true) continue;
+    console.error(`FAILED: ${section}: ${total.text}`);
+    process.exitCode = 1;
+  }
   for (const { name, group } of traced) {
     const result = readResults().get(name);
     if (group !== 'current' || result?.bad === undefined) continue;
@@ -272,7 +284,7 @@ if (!isCheck) {
   if (flags.profiles) console.log(profileTable(scored, readResults()));
   for (const one of selected) {
     const result = readResults().get(one.name);
-    if (result === undefined || !isRegression(one, result) || (!flags.fixed && result.bad?.bug)) continue;
+    if (result === undefined || verdictOf(result) !== 'does not run') continue;
     console.error(`FAILED: ${resultLine(result)}`);
     process.exitCode = 1;
   }

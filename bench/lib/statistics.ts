@@ -30,3 +30,41 @@ export function compareMeans(baseline: readonly number[], other: readonly number
   if (Math.abs(difference) <= margin) return { difference, margin, verdict: 'within the spread' };
   return { difference, margin, verdict: difference > 0 ? 'better' : 'worse' };
 }
+
+/** A measurement that found `found` of its `of` cases. */
+export interface Total {
+  readonly found: number;
+  readonly of: number;
+}
+
+/**
+ * The lowest total that `cases` reach 99 times in 100, if each is found with the pooled rate of `earlier`. Cases whose
+ * rates differ vary less than this binomial does. One find and one miss are added, since no few measurements prove a rate of 1.
+ */
+export function lowestExpected(earlier: readonly Total[], cases: number): number {
+  const rate = (sum(earlier.map(({ found }) => found)) + 1) / (sum(earlier.map(({ of }) => of)) + 2);
+  let probability = (1 - rate) ** cases;
+  let cumulative = 0;
+  for (let total = 0; total < cases; total++) {
+    cumulative += probability;
+    if (cumulative > 0.01) return total;
+    probability *= ((cases - total) / (total + 1)) * (rate / (1 - rate));
+  }
+  return cases;
+}
+
+export interface TotalVerdict {
+  readonly isTooLow: boolean;
+  readonly text: string;
+}
+
+export function judgeTotal(total: Total, earlier: readonly Total[]): TotalVerdict {
+  const describe = ({ found, of }: Total): string => `${found} of ${of}`;
+  const lowest = lowestExpected(earlier, total.of);
+  const isTooLow = total.found < lowest;
+  const range = `${isTooLow ? '**below**' : 'within'} the expected range of ${lowest} to ${total.of}`;
+  return {
+    isTooLow,
+    text: `${describe(total)} is ${range}. Earlier measurements: ${earlier.map(describe).join(', ')}.`,
+  };
+}

@@ -11,7 +11,7 @@ import { jsonLines } from '../known-bugs/campaign.ts';
 import { cases, type Case } from './cases.ts';
 import { products } from './products.ts';
 import { productTable, tableOf, withTable } from './table.ts';
-import { hasRightVerdicts, runTrial, tally, type Trial } from './trials.ts';
+import { judgeAnomalies, judgeProducts, runTrial, tally, type Trial } from './trials.ts';
 
 interface Flags {
   readonly attempts: number;
@@ -55,6 +55,9 @@ const counts = (one: Case) => tally(one, jsonLines<Trial>(file));
 
 const lacksSafeRuns = (one: Case): boolean => one.safe !== undefined && counts(one).valid.length < flags.safeRuns;
 
+/** Unlike a miss, this is never chance. */
+const doesNotRun = (one: Case): boolean => counts(one).unsafe.every(({ valid }) => valid === 'unknown');
+
 async function run(one: Case, side: 'unsafe' | 'safe'): Promise<void> {
   const trial = await runTrial(one, one[side] ?? [], counts(one)[side].length + 1, directory);
   await appendFile(file, `${JSON.stringify(trial)}\n`);
@@ -63,7 +66,7 @@ async function run(one: Case, side: 'unsafe' | 'safe'): Promise<void> {
   console.error(`${one.name}, ${side}, seed ${trial.seed}: ${verdict}`);
 }
 
-/** Resolves to whether each anomaly has shown, and each safe setting was valid. */
+/** Resolves to whether enough anomalies have shown, and each safe setting was valid. */
 async function reproduceAnomalies(): Promise<boolean> {
   for (const one of selected) {
     while (counts(one).shown.length === 0 && counts(one).unsafe.length < flags.attempts) await run(one, 'unsafe');
@@ -75,8 +78,10 @@ async function reproduceAnomalies(): Promise<boolean> {
   if (flags.write !== undefined)
     await writeFile(flags.write, withTable(await readFile(flags.write, 'utf8'), tableOf(cases, trials)));
   const hasFailed = (one: Case): boolean =>
-    counts(one).shown.length === 0 || lacksSafeRuns(one) || counts(one).safe.some(({ valid }) => valid === false);
-  return !selected.some(hasFailed);
+    doesNotRun(one) || lacksSafeRuns(one) || counts(one).safe.some(({ valid }) => valid === false);
+  const total = cases.every((one) => selected.includes(one)) ? judgeAnomalies(cases, trials) : null;
+  console.log(`\n${total?.text ?? 'The total is not judged: that needs all cases.'}`);
+  return total?.isTooLow !== true && !selected.some(hasFailed);
 }
 
 /** No run is replaced here: a user who gets no verdict has not got the right one. */
@@ -86,7 +91,11 @@ async function testProducts(count: number): Promise<boolean> {
   }
   const trials = jsonLines<Trial>(file);
   console.log(productTable(selected, trials));
-  return selected.every((one) => hasRightVerdicts(one, trials));
+  const total = judgeProducts(selected, trials);
+  console.log(`\n${total.text}`);
+  return (
+    !total.isTooLow && !selected.some((one) => doesNotRun(one) || counts(one).safe.some(({ valid }) => valid !== true))
+  );
 }
 
 await mkdir(directory, { recursive: true });

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { quote } from '../../src/core/shell.ts';
+import { judgeTotal, type TotalVerdict } from '../lib/statistics.ts';
 import type { Case } from './cases.ts';
 
 /** One run of one command. */
@@ -34,6 +35,23 @@ export function tally(one: Case, trials: readonly Trial[]) {
 export function hasRightVerdicts(one: Case, trials: readonly Trial[]): boolean {
   const { unsafe, shown, safe, valid } = tally(one, trials);
   return shown.length > 0 && 3 * shown.length >= 2 * unsafe.length && valid.length > 0 && valid.length === safe.length;
+}
+
+/** The totals that RESULTS.md has had. Add each new measurement, whatever it finds. */
+const earlierTotals = [{ date: '2026-12-28', found: 13, of: 14 }];
+
+export function judgeAnomalies(cases: readonly Case[], trials: readonly Trial[]): TotalVerdict {
+  const found = cases.filter((one) => tally(one, trials).shown.length > 0).length;
+  return judgeTotal({ found, of: cases.length }, earlierTotals);
+}
+
+/** No measurement of all products is stored, so their total has a target in place of a range. */
+export function judgeProducts(products: readonly Case[], trials: readonly Trial[]): TotalVerdict {
+  const count = (kind: 'shown' | 'unsafe'): number => products.flatMap((one) => tally(one, trials)[kind]).length;
+  return {
+    isTooLow: 3 * count('shown') < 2 * count('unsafe'),
+    text: `${count('shown')} of ${count('unsafe')} unsafe tests showed their anomaly. The target is two in three.`,
+  };
 }
 
 /** By system: the server's name, and a shell command that prints its version first. */

@@ -7,6 +7,7 @@ import {
   jsonLines,
   runCampaign,
   runSharedCampaign,
+  seedFlags,
   type Outcome,
 } from '../../bench/known-bugs/campaign.ts';
 import {
@@ -20,10 +21,14 @@ import {
 } from '../../bench/known-bugs/cases.ts';
 import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
 import { parseStat } from '../../bench/known-bugs/process-tree.ts';
-import { isRegression, stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
+import { stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
 import { pagesWith, readStoredResults } from '../../bench/known-bugs/stored-results.ts';
 import { currentTable, resultTable, sectionOf, summaryTable, withTable } from '../../bench/known-bugs/tables.ts';
+import { earlierTotals, judgeSection } from '../../bench/known-bugs/totals.ts';
 import { failureList } from '../../bench/known-bugs/traced.ts';
+import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
+import { seedsOf } from '../../src/store/campaign.ts';
+import { placeInOpening } from '../../src/store/opening.ts';
 
 const caseFile = {
   project: 'queue',
@@ -133,11 +138,10 @@ it('a current release shows its failed runs, and says so if they have no cause',
 describe('an unseen case', () => {
   const unsigned = JSON.stringify({ ...caseFile, signatures: undefined });
 
-  it('is the only kind without signatures, runs only when named, and may go unfound', () => {
+  it('is the only kind without signatures, and runs only when named', () => {
     expect(() => readCases(folderWith({ 'node/a/case.json': unsigned }))).toThrow('must have signatures');
     const cases = readCases(folderWith({ 'unseen/a/case.json': unsigned }));
     expect([[], ['a'], ['unseen']].map((names) => selectCases(cases, names).length)).toEqual([0, 1, 1]);
-    expect(cases.map((one) => isRegression(one, result('a', { bad: passed })))).toEqual([false]);
   });
 
   it('lists the failures within its budget, with their stored runs', () => {
@@ -168,6 +172,13 @@ describe('a campaign on a known bug', () => {
       { ...otherCrash, seed: 1, runs: 2 },
       { ...otherClass, seed: 2, runs: 1 },
     ]);
+  });
+
+  it('continues an earlier one with the run that the seed had there', async () => {
+    const [, seeds = '', , shard = ''] = seedFlags({ firstSeed: 104, openingSeed: 101 });
+    const { asked } = await resolveFuzz({ system: 'raft', seeds, shard });
+    expect(seedsOf(asked, new Set()).next().value).toBe(104);
+    expect(placeInOpening(asked, 104)).toBe(3);
   });
 
   it('is read without the line that is being written', () => {
@@ -270,16 +281,27 @@ describe('the table of known bugs', () => {
     expect(verdictOf(result('a', outcomes))).toBe(verdict);
   });
 
-  it('fails for a miss that the case does not expect, and for any case that does not run', () => {
-    const results = [
-      { bad: failed, fixed: passed },
-      { bad: passed },
-      { bad: failed, fixed: failed },
-      { error: 'npm failed' },
-    ];
-    const failsWith = (one: Case) => results.map((outcomes) => isRegression(one, result('a', outcomes)));
-    expect(failsWith(caseCalled('a'))).toEqual([false, true, true, true]);
-    expect(failsWith(caseCalled('a', { miss: 'It is rare.' }))).toEqual([false, false, false, true]);
+  it('fails for a total below its range, to which rare bugs count too, and not for a single miss', () => {
+    const cases = Array.from({ length: 37 }, (_, index) => caseCalled(String(index), { miss: 'It is rare.' }));
+    const resultsWith = (misses: number, miss: Partial<Result>) =>
+      new Map(
+        cases.map(({ name }, index) => [
+          name,
+          stored(result(name, index < misses ? miss : { bad: failed, fixed: passed })),
+        ]),
+      );
+    for (const miss of [{ bad: passed }, { bad: failed, fixed: failed }])
+      expect([1, 5, 12].map((misses) => judgeSection('Libraries', cases, resultsWith(misses, miss))?.isTooLow)).toEqual(
+        [false, false, true],
+      );
+    expect(judgeSection('Libraries', [...cases, caseCalled('unmeasured')], resultsWith(0, {}))).toBeNull();
+  });
+
+  it('has earlier totals for each section, in whose range the published one is', () => {
+    const cases = selectCases(readCases(resolve(import.meta.dirname, '../../bench/known-bugs')), []);
+    expect(new Set(Object.keys(earlierTotals))).toEqual(new Set(cases.map(sectionOf)));
+    for (const section of Object.keys(earlierTotals))
+      expect(judgeSection(section, cases, readStoredResults()), section).toMatchObject({ isTooLow: false });
   });
 
   it('counts unmeasured cases as not found, and gives the causes of misses and the other failures', () => {

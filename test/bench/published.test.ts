@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { cases, type Case } from '../../bench/published/cases.ts';
 import { products } from '../../bench/published/products.ts';
 import { productTable, tableOf, withTable } from '../../bench/published/table.ts';
-import { commandOf, type Trial } from '../../bench/published/trials.ts';
+import { commandOf, judgeProducts, type Trial } from '../../bench/published/trials.ts';
 import { packageRoot } from '../../src/core/package.ts';
 
 const one: Case = {
@@ -45,6 +45,14 @@ it('a product needs the anomaly in two of three unsafe runs, and a valid verdict
   expect(productTable([one], [shown, shown, missed, valid])).toContain('on 1 of these 1');
   for (const trials of [[shown, missed, missed, valid], [shown, valid, trial([], 'unknown')], [shown], [valid]])
     expect(productTable([one], trials)).toContain('on 0 of these 1');
+});
+
+it('products are judged by their unsafe runs together', () => {
+  const other = { ...one, unsafe: ['--other'] };
+  const runs = ({ unsafe }: Case, shown: number) =>
+    [0, 1, 2].map((index) => trial(unsafe, index >= shown, index < shown ? ['lost'] : []));
+  const isTooLow = (shown: number) => judgeProducts([one, other], [...runs(one, shown), ...runs(other, 1)]).isTooLow;
+  expect([3, 2].map(isTooLow)).toEqual([false, true]);
 });
 
 it('the commands of products leave the faults and the load to Clew', () => {
