@@ -37,6 +37,8 @@ export interface Injector {
   readonly inject: (...troubles: readonly AnyTrouble[]) => Promise<Release>;
   /** Starts a fault as a schedule would. */
   readonly start: (kind: string, plan: FaultPlan) => Promise<Release>;
+  /** The faults that begin during `work` are only sampled. One that waits for its measurement would hold up all others. */
+  readonly withoutWaiting: (work: () => Promise<void>) => Promise<void>;
   /** The run's kinds of fault that may begin at any time, with their shapes that leave no damage. */
   readonly transient: readonly TransientFault[];
   /** False while a server has yet to join again. */

@@ -219,8 +219,10 @@ class Storm {
 export async function storm(stage: Stage): Promise<void> {
   const { view, faults, random } = stage;
   const hasPrelude = faults.allows('partition') && view.nodes.length >= 3 && random.next() < stormOdds.prelude;
-  if (hasPrelude) await prelude(stage);
-  await new Storm(stage).run(drawMs(stage, hasPrelude ? stormOdds.lengthsAfterPrelude : stormOdds.lengths));
+  await faults.withoutWaiting(async () => {
+    if (hasPrelude) await prelude(stage);
+    await new Storm(stage).run(drawMs(stage, hasPrelude ? stormOdds.lengthsAfterPrelude : stormOdds.lengths));
+  });
   // The cluster is checked only after a scenario that has hit a node.
   stage.struck.add(leaderOf(stage));
 }

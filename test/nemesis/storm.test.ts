@@ -5,6 +5,7 @@ import { ClusterView } from '../../nemesis/scenarios/view.ts';
 import { Waits } from '../../nemesis/scenarios/waits.ts';
 import { classOf } from '../../src/runner/check/failures.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { prepareTest } from '../../src/runner/run-test.ts';
 import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
 import { withScenarioChanges } from '../../src/store/plan.ts';
 import { run } from '../runner/races/runs.ts';
@@ -17,6 +18,19 @@ it.each([
   const { failures, unknown, played } = await run(await planOfProfile(profile, { system: 'multi-paxos' }));
   expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
   expect(played.map(({ name }) => name)).toContain(scenario);
+});
+
+it('in a test, no fault of a storm waits for its measurement', async () => {
+  const faults = ['partition', 'pause', 'membership'];
+  const { plan } = (await prepareTest({ system: 'raft', cluster: 'sim', seed: 1, faults, rate: 20 })).next(0);
+  const first = Array<string>(5).fill('storm');
+  const { history, played } = await run(withScenarioChanges(plan, { essentials: [], first, weights: {} }));
+  const own = history.filter(({ process, time }) => process === 'nemesis' && time / 1e6 < (played.at(-1)?.atMs ?? 0));
+  const tookMs = own.flatMap(({ type, time }, i) =>
+    type === 'invoke' ? [] : [(time - (own[i - 1]?.time ?? 0)) / 1e6],
+  );
+  expect(own.map(({ f }) => f)).toContain('stop-membership');
+  expect(Math.max(...tookMs)).toBeLessThan(500);
 });
 
 it('a failure in a storm replays from its list, and shrinks to fewer faults', async () => {

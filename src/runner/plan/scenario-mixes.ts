@@ -38,6 +38,7 @@ const firstScenarios: readonly ScenarioName[] = [
   'crashInElection',
   'sharedVoter',
   'crashInRecovery',
+  'storm',
   'leaderHandsOver',
   'leaderLeaves',
   'minorityShrinks',
@@ -45,7 +46,6 @@ const firstScenarios: readonly ScenarioName[] = [
   'lateMessages',
   // A crash may spare what was not synced, so one try is often in vain.
   'sharedVoter',
-  'storm',
   'connectedMinority',
 ];
 

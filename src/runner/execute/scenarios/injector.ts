@@ -89,6 +89,7 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
       return () => nemesis.enqueue(end);
     },
     start,
+    withoutWaiting: nemesis.withoutWaiting,
     transient: isPrimitive ? [] : transientKinds(run, kinds),
     areAllMembers: () => !run.can.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
     // Earlier schedules were recorded without the calls of that check.
@@ -142,6 +143,7 @@ export function nemesisOperations({ cluster, faults: { nemesis }, notes: { log }
   const effective = new Set<string>();
   const enqueue = stepQueue(cluster.clock);
   let isComposing = false;
+  let mayWait = true;
   let pending: Operation | null = null;
   const complete = (completion: Parameters<typeof log.complete>[1]): void => {
     if (pending !== null) log.complete(pending, completion, nowNs());
@@ -159,7 +161,8 @@ export function nemesisOperations({ cluster, faults: { nemesis }, notes: { log }
     return fieldsOf(completion.value);
   };
   const inject = async (kind: string, plan: FaultPlan) => {
-    const id = nemesis.add(kind, plan, !(isComposing && effective.has(kind) && slowToMeasure.includes(kind)));
+    const isOnlySampled = slowToMeasure.includes(kind) && (!mayWait || (isComposing && effective.has(kind)));
+    const id = nemesis.add(kind, plan, !isOnlySampled);
     const { done = null } = await enqueue(() => perform(`start-${kind}`, id));
     let stopped: Promise<Fields> | undefined;
     const release = async (): Promise<void> => {
@@ -168,5 +171,9 @@ export function nemesisOperations({ cluster, faults: { nemesis }, notes: { log }
     };
     return { done, release };
   };
-  return { inject, enqueue, effective, onComposing: (): void => void (isComposing = true) };
+  const withoutWaiting: Injector['withoutWaiting'] = (work) => {
+    mayWait = false;
+    return work().finally(() => (mayWait = true));
+  };
+  return { inject, withoutWaiting, enqueue, effective, onComposing: (): void => void (isComposing = true) };
 }
