@@ -3,6 +3,7 @@
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { extname, join, resolve } from 'node:path';
+import { settled } from '../../src/cluster/settled.ts';
 import { jsonLines, watchCampaign } from '../known-bugs/campaign.ts';
 
 interface RateOptions {
@@ -46,10 +47,10 @@ async function measureRate(checkout: string, firstSeed: number, { definition, se
 export async function compareScenarioRates(other: string, options: RateOptions): Promise<void> {
   const sums = { ours: 0, theirs: 0 };
   for (const firstSeed of options.firstSeeds) {
-    const [ours, theirs] = await Promise.all([
+    const [ours, theirs] = await settled([
       measureRate(resolve(import.meta.dirname, '../..'), firstSeed, options),
       measureRate(resolve(other), firstSeed, options),
-    ]);
+    ] as const);
     sums.ours += ours;
     sums.theirs += theirs;
   }
