@@ -124,7 +124,7 @@ function judgeRun(run: Run, earlier: Verdicts) {
   noteUnsupported(verdicts, cluster.native?.());
   const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
   const exceptions = notes.exceptions.verdict();
-  if (exceptions !== null) checked['exceptions'] = exceptions;
+  if (exceptions !== null) checked['logged-exceptions'] = exceptions;
   const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
   const failures = failuresOfRun(run, ordered, stuck);
   const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');

@@ -7,7 +7,7 @@ import { harmsDisk } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import { nothingPrinted, quoted } from '../../core/printed.ts';
 import type { Run } from '../execute/run.ts';
-import { describeException } from './exceptions.ts';
+import { describeException } from './logged-exceptions.ts';
 import { recoveryTimeoutMs } from './replication/majority-progress.ts';
 
 const pollMs = 250;

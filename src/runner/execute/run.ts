@@ -33,7 +33,7 @@ import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import type { ScenarioPeriod } from '../../store/run.ts';
 import { scenariosOf } from '../plan/read-scenarios.ts';
 import { neededBy } from '../../../systems/server.ts';
-import { ExceptionWatch } from '../check/exceptions.ts';
+import { ExceptionWatch } from '../check/logged-exceptions.ts';
 import type { DigestWatch } from '../check/replication/digests.ts';
 import { RestartWatch } from '../check/restart-watch.ts';
 

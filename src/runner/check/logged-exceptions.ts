@@ -101,7 +101,7 @@ export class ExceptionWatch {
     return {
       valid: true,
       summary,
-      checks: [{ kind: 'checker', name: 'exceptions', isRequired: false, status: 'failed', reason: summary }],
+      checks: [{ kind: 'checker', name: 'logged-exceptions', isRequired: false, status: 'failed', reason: summary }],
       warning: `${quoted.join(' ')} "forbiddenLogs" in the definition makes such a line a violation.`,
       warnings: Object.fromEntries(warnings),
     };
