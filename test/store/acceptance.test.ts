@@ -13,8 +13,12 @@ import { runTest } from '../../src/runner/run-test.ts';
 import { tally } from '../../src/search/fuzz/check/tally.ts';
 import { acceptanceOf, acceptedFor, parseAcceptances } from '../../src/store/acceptance.ts';
 import type { CampaignAsked } from '../../src/store/campaign.ts';
-import { several } from '../runner/several/plans.ts';
+import { planOf, several } from '../runner/several/plans.ts';
 import { system } from '../runner/several/several.clew.ts';
+import { silentObserver } from '../../src/runner/execute/run-events.ts';
+import { subjectOf } from '../../src/runner/resolve/extensions.ts';
+import { keepRun } from '../../src/runner/store/keep-run.ts';
+import { readPlan } from '../../src/store/read-plan.ts';
 
 const known = { failure: 'crashes: *ping*', reason: 'issue 12' };
 const stale = { failure: 'progress: *', reason: 'issue 7' };
@@ -100,6 +104,20 @@ describe('a campaign', () => {
     expect(sum.toShrink(true)).toEqual([lost]);
     expect(text).toContain(`accept: [{ failure: "${lost}", reason: "…" }]`);
   });
+});
+
+it('the stored reason of a run is that of a failure which is not accepted', { tags: ['long'] }, async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'clew-accept-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const plan = planOf('crash+likes', 'ping@10 like@1000 like@1001 likes@1200');
+  const { failures = [] } = await keepRun(plan, await subjectOf(plan), { directory }, silentObserver, {
+    accept: [known],
+  });
+  expect(failures).toMatchObject([{ accepted: known.reason }, { failure: 'promise: wrong answer (like)' }]);
+  expect(JSON.parse(readFileSync(join(directory, 'results.json'), 'utf8'))).toMatchObject({
+    reason: failures[1]?.reason,
+  });
+  expect((await readPlan(join(directory, 'schedule.json'))).found?.failure).toBe(failures[1]?.failure);
 });
 
 it(

@@ -11,7 +11,7 @@ import { frameSeparator } from '../../../cluster/sites.ts';
 import { machinesOf, type ListedCourse, type RunPlan } from '../../../store/plan.ts';
 import { abilitiesOfSystem } from '../../resolve/abilities.ts';
 
-type Plan = RunPlan & { readonly course: ListedCourse };
+export type Plan = RunPlan & { readonly course: ListedCourse };
 
 export interface Factor {
   /** As in the name of a class. */
@@ -23,7 +23,9 @@ export interface Factor {
   readonly remove: (plan: Plan) => Plan;
 }
 
-const timingKinds = new Set(['partition', 'packet', 'pause', 'stall', 'hold', 'quiet', 'adversary']);
+/** About how long a simulated node takes to serve again. */
+const restartMs = 200;
+const timingKinds = new Set(['partition', 'packet', 'answer', 'pause', 'stall', 'hold', 'quiet', 'adversary']);
 const isCrash = ({ kind }: AnyTrouble): boolean => ['kill', 'power', 'reboot'].includes(kind);
 
 /** Null for crashes, and for faults of timing. */
@@ -79,7 +81,8 @@ function faultFactor(
 /** The node misses as much as in the crash, but keeps its memory. A bug that needs only a lagging node then still shows. */
 function outageLike(crash: FaultRecord, plan: Plan): readonly FaultRecord[] {
   if (!('node' in crash)) return [];
-  const { node, atMs, untilMs } = crash;
+  const { node, atMs } = crash;
+  const untilMs = crash.untilMs === null ? null : crash.untilMs + restartMs;
   const edges = machinesOf(plan).flatMap((other): Edge[] =>
     other === node
       ? []

@@ -11,11 +11,11 @@ import { exactCluster, simulatorOf } from '../../build/create-cluster.ts';
 import { executePlan, type Outcome } from '../../execute/execute-plan.ts';
 import { abilitiesOfSystem } from '../../resolve/abilities.ts';
 import type { Subject } from '../../resolve/extensions.ts';
-import { classOf, type RunFailure } from '../failures.ts';
-import { factorsOf, withoutFactors, type Factor } from './factors.ts';
+import { classOf, timeOfFailure, type RunFailure } from '../failures.ts';
+import { factorsOf, withoutFactors, type Factor, type Plan } from './factors.ts';
 import { anomalyOf, isWrongData } from './wrong-data.ts';
 
-type FailingRun = Pick<Outcome, 'failures' | 'history' | 'listed'>;
+type FailingRun = Pick<Outcome, 'failures' | 'history' | 'verdicts' | 'listed'>;
 
 interface ProbeOptions {
   readonly signal?: AbortSignal | undefined;
@@ -23,7 +23,7 @@ interface ProbeOptions {
   readonly onProbe?: () => void;
 }
 
-/** Redraws all random choices from `atMs` on. */
+/** Redraws all random choices, for faults that begin at `atMs`. */
 interface Redraw {
   readonly atMs: number;
   readonly salt: number;
@@ -32,12 +32,16 @@ interface Redraw {
 /** Runs with only these factors. `unknown`: it broke, had no verdict, or had only other wrong data. */
 type Probe = (kept: readonly Factor[], redraw?: Redraw) => Promise<'fails' | 'passes' | 'unknown'>;
 
-/** Probing gives up when the failure has vanished under this many redraws, with all that it seems to need. */
-const missesMax = 8;
+/** Probing gives up when the failure has vanished under this many redraws for each confirmation that it waits for. */
+const missesMax = 7;
 /** A failure that has once vanished by chance needs more evidence. */
 const confirmationsAfter = (misses: number): number => (misses === 0 ? 2 : 3);
 /** A run that seems to need more is merely sensitive to every change. */
 const needsMax = 3;
+/** In a probe, the same violation may show at a later call. */
+const marginMs = 1000;
+/** A fault may matter only for what happened to be in flight, so a redraw begins this much earlier. */
+const inFlightMs = 100;
 
 /** The failures of the run. Those of wrong data are listed with each of their causes, as far as simulated probes show them. */
 export async function withCauses(
@@ -52,30 +56,50 @@ export async function withCauses(
   if (course.kind !== 'listed' || cluster !== 'sim') return failures;
   // A protocol's invariant would end the run before its clients see anything.
   const plan = { ...rest, course, ...(!abilitiesOfSystem(subject.system).runPrograms && { failFast: false }) };
-  const factors = factorsOf(plan, subject.system);
-  const symptoms = symptomsOf(run, subject);
-  const comparesReplicas = wrong.some(({ check }) => check === 'replicas-agree');
-
-  const causes = await causesAmong(factors, async (kept, redraw) => {
-    if (options.signal?.aborted === true) return 'unknown';
-    options.onProbe?.();
-    const smaller = withoutFactors(
-      plan,
-      factors.filter((one) => !kept.includes(one)),
-    );
-    const outcome = await rerun(smaller, subject, { ...options, redraw, comparesReplicas }).catch(() => null);
-    if (outcome === null) return 'unknown';
-    const shown = symptomsOf(outcome, subject);
-    if (shown.some((one) => symptoms.includes(one))) return 'fails';
-    return shown.length === 0 && wrong.every(({ check }) => outcome.verdicts[check]?.valid === true)
-      ? 'passes'
-      : 'unknown';
-  });
+  const whole = await causesOfPlan(plan, run, subject, options);
+  // A frequent bug that needs no factor fails every probe at some time, and would hide the bug that came first.
+  const start = whole[0]?.length === 0 ? untilFirstViolation(plan, run, wrong) : null;
+  const early = start === null ? [] : await causesOfPlan(start, run, subject, options);
+  const causes = [...early.filter((needs) => needs !== null && needs.length > 0), ...whole];
   if (options.signal?.aborted === true) return failures;
   return failures.flatMap((one) => {
     if (!wrong.includes(one)) return one;
     const anomaly = anomalyOf(one, history, subject);
     return causes.map((needs) => (needs === null ? one : { ...one, cause: { anomaly, needs } }));
+  });
+}
+
+/** Null if that leaves out no call. */
+function untilFirstViolation(plan: Plan, { verdicts, history }: FailingRun, wrong: readonly RunFailure[]): Plan | null {
+  const endMs = Math.min(...wrong.map((one) => timeOfFailure(one, verdicts[one.check] ?? { valid: false }, history)));
+  const { course } = plan;
+  const operations = course.operations.filter(({ atMs }) => atMs <= endMs + marginMs);
+  const faults = course.faults.filter(({ atMs }) => atMs <= endMs);
+  const healMs = course.healMs.filter((atMs) => atMs <= endMs + marginMs);
+  return operations.length === course.operations.length
+    ? null
+    : { ...plan, course: { ...course, operations, faults, healMs } };
+}
+
+/** The causes for which this plan shows the wrong data of `run`. */
+function causesOfPlan(plan: Plan, run: FailingRun, subject: Subject, options: ProbeOptions): Promise<readonly Needs[]> {
+  const factors = factorsOf(plan, subject.system);
+  const symptoms = symptomsOf(run, subject);
+  const checks = run.failures.filter((one) => isWrongData(one, subject)).map(({ check }) => check);
+  const comparesReplicas = checks.includes('replicas-agree');
+  return causesAmong(factors, async (kept, redraw) => {
+    if (options.signal?.aborted === true) return 'unknown';
+    options.onProbe?.();
+    const removed = factors.filter((one) => !kept.includes(one));
+    const outcome = await rerun(withoutFactors(plan, removed), subject, { ...options, redraw, comparesReplicas }).catch(
+      () => null,
+    );
+    if (outcome === null) return 'unknown';
+    const shown = symptomsOf(outcome, subject);
+    if (shown.some((one) => symptoms.includes(one))) return 'fails';
+    return shown.length === 0 && checks.every((check) => outcome.verdicts[check]?.valid === true)
+      ? 'passes'
+      : 'unknown';
   });
 }
 
@@ -109,7 +133,8 @@ async function rerun(
     ...omitUndefined({ signal }),
     ...(!comparesReplicas && { replicas: 'skip' }),
     onStart() {
-      if (redraw !== undefined) cluster.clock.after(redraw.atMs, () => cluster.rng.reseed(redraw.salt));
+      if (redraw !== undefined)
+        cluster.clock.after(Math.max(0, redraw.atMs - inFlightMs), () => cluster.rng.reseed(redraw.salt));
     },
   });
 }
@@ -162,7 +187,7 @@ async function neededFactors(all: readonly Factor[], probe: Probe): Promise<Need
     const redraw = { atMs: Math.min(...needs().map(({ fromMs }) => fromMs)), salt: 1 + confirmed + misses };
     if ((await probe(kept, redraw)) === 'fails' && (await reduce(redraw))) confirmed++;
     else if ((await probe([], redraw)) === 'fails') return [];
-    else if (++misses === missesMax) return null;
+    else if (++misses === missesMax * (1 + confirmed)) return null;
   }
   const names = needs().map(({ name }) => name);
   return names.length <= needsMax ? names.sort() : null;

@@ -72,6 +72,9 @@ function registers(env: Env<Message>, settings: Settings = {}): Protocol<Message
   };
 }
 
+/** Majorities can't compare and set, and only the workload of a module may have an operation that always fails. */
+export { register as workload } from '../../../../src/workloads/register.ts';
+
 export const system: System<Message> = {
   name: 'three-bugs',
   description: 'registers on a majority',
