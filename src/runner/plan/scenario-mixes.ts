@@ -266,7 +266,12 @@ export const scenarioMixes = {
   /** A plain failover first measures the timeouts, which the durations follow. */
   storms: { ...directedFailovers, first: ['bareMajority'], weights: { storm: 1 } },
   connectedMinorities: { ...directedFailovers, weights: { connectedMinority: 1 } },
-  stalledSyncs: { ...failoversAtSites, extraStepOdds: [0], conditions: ['stalledSyncs'] },
+  /** Only scenarios with elections. A few catch-ups would use up the run's calls. */
+  stalledSyncs: {
+    ...directedFailovers,
+    weights: { deposedLeader: 2, divergingLogs: 2, laggardLeads: 2, bareMajority: 1, crashInElection: 1 },
+    conditions: ['stalledSyncs'],
+  },
   failoversAtSites,
   plainFailovers: {
     ...failoversAtSites,
