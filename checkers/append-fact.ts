@@ -26,7 +26,7 @@ export type AppendFact =
       readonly read: number;
       readonly append: number | null;
     }
-  /** Two reads of which neither is a prefix of the other; `read` returned later. `position` is the first, from 0, at which they differ. */
+  /** Two reads of which neither is a prefix of the other; `position` is the first, from 0, at which they differ. */
   | {
       readonly kind: 'diverged';
       readonly key: string | null;
@@ -42,6 +42,9 @@ export type AppendFact =
  * them.
  */
 export function findingOf(fact: AppendFact): Finding & AppendFact {
+  // Nothing was wrong until the later of the two reads.
+  if (fact.kind === 'diverged' && fact.other > fact.read)
+    return { ...fact, reason: sentence(fact), operation: fact.other, others: [fact.read] };
   const other = 'append' in fact ? fact.append : 'other' in fact ? fact.other : null;
   return { ...fact, reason: sentence(fact), operation: fact.read, others: other === null ? [] : [other] };
 }

@@ -167,7 +167,7 @@ function againstLongest(
   let deepest = -1;
   let next = 0;
   let firstReads: readonly Read[] | undefined;
-  for (const { index: read, completed, texts } of reads) {
+  for (const { index: read, texts } of reads) {
     for (let append = acknowledged[next]; append !== undefined && append.completed < read;) {
       const position = positions.get(append.text) ?? Infinity;
       expected.push({ ...append, position });
@@ -177,10 +177,7 @@ function againstLongest(
     const differs = texts.findIndex((text, i) => text !== longest.texts[i]);
     if (differs !== -1) {
       firstReads ??= firstReadsOf(longest, reads);
-      const first = firstReads[differs] ?? longest;
-      // Nothing was wrong until the later of the two had returned.
-      const pair = first.completed > completed ? { read: first.index, other: read } : { read, other: first.index };
-      facts.push({ kind: 'diverged', key, ...pair, position: differs });
+      facts.push({ kind: 'diverged', key, read, other: (firstReads[differs] ?? longest).index, position: differs });
     } else if (deepest >= texts.length) {
       for (const { position, index: append, element, text } of expected) {
         if (position < texts.length) continue;

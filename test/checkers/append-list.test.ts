@@ -193,3 +193,9 @@ describe('the linear-time append checks', () => {
     expect(found.onlySearch).toBeLessThan(found.both / 4);
   });
 });
+
+test('a divergence is blamed on the first read that contradicts an earlier one', () => {
+  const appends = [1, 2, 3].map((element): Line => [element, 'invoke', 'append', element]);
+  const { findings } = plain(history(...appends, ...read(0, [1]), ...read(0, [2]), ...read(0, [2, 3])));
+  expect(findings).toMatchObject([{ kind: 'diverged', operation: 5, others: [3] }]);
+});
