@@ -7,6 +7,7 @@ import { appendFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import type { Syscall } from '../../src/sim/linux/kernel.ts';
 import type { makeSimulation } from '../../src/sim/programs/simulation.ts';
+import { extendModules } from '../lib/extend-modules.ts';
 import { probePathPrefix, type Hit } from './canary.ts';
 
 const parameters = new URL(import.meta.url).searchParams;
@@ -43,15 +44,10 @@ const additions = [
 
 registerHooks({
   // All sides share a project. A definition that extends a bundled one must get that of the Clew which runs it.
-  resolve: (specifier, context, next) => next(specifier.replace(/^\.\/node_modules\/clew(?=\/)/, () => checkout), context),
-  load(url, context, next) {
-    const loaded = next(url, context);
-    const addition = additions.find(({ path }) => url.endsWith(path));
-    if (addition === undefined) return loaded;
-    const source = typeof loaded.source === 'string' ? loaded.source : new TextDecoder().decode(loaded.source);
-    return {
-      ...loaded,
-      source: `${source}\nimport * as counter from ${JSON.stringify(import.meta.url)};\n${addition.code}`,
-    };
-  },
+  resolve: (specifier, context, next) =>
+    next(
+      specifier.replace(/^\.\/node_modules\/clew(?=\/)/, () => checkout),
+      context,
+    ),
 });
+extendModules(import.meta.url, additions);
