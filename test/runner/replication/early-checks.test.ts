@@ -106,6 +106,11 @@ it('an exception that a node survives is a warning of the campaign', async () =>
   );
 });
 
+it('the failure of a node that stays silent quotes the exception that it has caught', async () => {
+  const { failures } = await run(await listedRun({ bug: 'failed start' }));
+  expect(failures[0]?.reason).toContain('no status since its restart, after which it logged java.lang.IllegalState');
+});
+
 it('a term may not fall in the log of one process', async () => {
   const { failures } = await run(await listedRun({ bug: 'falling term' }));
   expect(failures.map(({ reason }) => reason).join()).toContain('the term of n3 fell from 3 to 2');

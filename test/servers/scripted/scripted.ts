@@ -8,6 +8,7 @@ const stack = 'java.lang.IllegalStateException: gap in the log\n\tat org.example
 const restarts: Readonly<Record<string, readonly string[]>> = {
   'dead main thread': [`Exception in thread "main" ${stack}`, 'deaf'],
   'dead helper thread': [`Exception in thread "metrics" ${stack}`],
+  'failed start': [stack, 'deaf'],
   'falling term': ['now in term 3\nnow in term 2\nnow in term 3'],
 };
 
@@ -56,6 +57,7 @@ export const system = defineSystem({
     const role = node.name === members[0] ? 'leader' : 'follower';
     return { role, members: membersAt(node), ...positionAt(node), ...(atomic !== undefined && { atomic }) };
   },
+  replicaDigest: ping,
   leave: ({ name }) => Promise.resolve(void (members = members.filter((one) => one !== name))),
   join: ({ name }) => Promise.resolve(void (members = [...new Set([...members, name])])),
 });

@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
+import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { withVersion } from '../../../src/store/plan-version.ts';
+
+async function plansWithout(...off: readonly string[]) {
+  const { asked } = await resolveFuzz({ system: './test/servers/scripted/scripted.ts' });
+  const options = { ...(await swarmOptionsOf({ ...asked, policy: { off } })), hasLinuxPrograms: true, hasSites: true };
+  return Array.from({ length: 100 }, (_, index) => planOfSeed(options, 1 + index)).filter(
+    ({ course }) => course.kind === 'drawn' && course.scenarios !== undefined,
+  );
+}
+
+it('only some runs get the cheaper knobs, and their listed plans need version 6', async () => {
+  const plans = await plansWithout();
+  const cheap = plans.filter(({ simulator }) => simulator.os?.rarePreemption === true);
+  const course = { kind: 'listed', operations: [], faults: [], healMs: [] } as const;
+  expect(cheap.length).toBeLessThan(plans.length);
+  expect(new Set(cheap.map((plan) => withVersion({ ...plan, course }).version))).toEqual(new Set([6]));
+});
+
+it('no run gets them if the layer is off', async () => {
+  expect(JSON.stringify(await plansWithout('cheapEngine'))).not.toMatch(/rarePreemption|coarseTimers|oneGoProcessor/);
+});
