@@ -6,7 +6,7 @@ on:
   workflow_dispatch:
     inputs:
       night:
-        description: The number of the night, which selects its systems, jobs and seeds
+        description: The number of the night, which selects its systems and jobs
 permissions:
   contents: read
 env:
@@ -358,16 +358,20 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
-      # Exit codes 1 and 2: some runs failed, or could not be decided. The merged campaign says which.
+      - uses: actions/cache/restore@v5
+        with:
+          path: ${{ runner.temp }}/nights
+          key: clew-nights/${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: clew-nights/
       - name: Seeds that no night had before
         run: >-
           npx clew fuzz ${{ matrix.system.name }}
-          --seeds "${NIGHT}000001..${NIGHT}999999"
+          --nights "$RUNNER_TEMP/nights/${{ matrix.system.name }}.json"
           --shard ${{ matrix.shard }}/2
           --budget 10m
           --no-shrink
-          || test $? -le 2
       - uses: actions/upload-artifact@v7
+        if: always()
         with:
           name: shard-${{ matrix.shard }}-of-${{ matrix.system.name }}
           path: store/
@@ -385,18 +389,34 @@ jobs:
         system: ${{ fromJson(needs.plan.outputs.systems) }}
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
       - uses: ./.github/actions/setup
+      - uses: actions/cache/restore@v5
+        with:
+          path: ${{ runner.temp }}/nights
+          key: clew-nights/${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: clew-nights/
       - uses: actions/download-artifact@v8
         with:
           pattern: shard-*-of-${{ matrix.system.name }}
-          path: shards/
-      # Exit code 2: nothing failed, and some runs could not be decided. Their report says which.
-      - name: Merge the shards, and shrink what failed
+          path: ${{ runner.temp }}/shards
+      # Exit code 2: nothing failed, but runs had no verdict, or a shard is missing, whose own job has failed.
+      - name: Merge the shards, and say what is new
+        timeout-minutes: 9
         run: >-
-          npx clew fuzz
-          --merge $(find shards -type d -name 'campaign-*')
-          --shrink-budget 120
+          npx clew fuzz ${{ matrix.system.name }}
+          --nights "$RUNNER_TEMP/nights/${{ matrix.system.name }}.json"
+          --merge "$RUNNER_TEMP/shards"
+          --shrink-budget 60
+          --check-budget 2m
           || test $? -eq 2
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: nights-${{ matrix.system.name }}
+          path: ${{ runner.temp }}/nights/${{ matrix.system.name }}.json
+          retention-days: 30
       - run: npx clew pack store --refuse-secrets
         if: failure()
       - uses: actions/upload-artifact@v7
@@ -424,6 +444,21 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
+      # One cache for all systems: GitHub drops a cache after a week without use, and a system may wait longer for its turn.
+      - uses: actions/cache/restore@v5
+        with:
+          path: ${{ runner.temp }}/nights
+          key: clew-nights/${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: clew-nights/
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: nights-*
+          merge-multiple: true
+          path: ${{ runner.temp }}/nights
+      - uses: actions/cache/save@v5
+        with:
+          path: ${{ runner.temp }}/nights
+          key: clew-nights/${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/cache@v5
         with:
           path: nights/before

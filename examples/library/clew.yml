@@ -1,9 +1,7 @@
-# For .github/workflows of a library: five minutes of campaign on each pull request, and an hour with new seeds at night.
+# For .github/workflows of a library: five minutes of campaign on each pull request. "clew init --ci" writes a nightly workflow.
 name: clew
 on:
   pull_request:
-  schedule:
-    - cron: '17 2 * * *'
 permissions:
   contents: read
   pull-requests: write
@@ -12,9 +10,6 @@ jobs:
     runs-on: ubuntu-latest
     # More than the limits of the steps together. A step that times out fails, so its runs are still uploaded.
     timeout-minutes: 120
-    env:
-      BUDGET: ${{ github.event_name == 'schedule' && '60m' || '5m' }}
-      NIGHT: ${{ github.event_name == 'schedule' && github.run_number || 0 }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -27,9 +22,7 @@ jobs:
       - name: Campaign
         # Outside the budget, each regression file may take 10 minutes, and failures are shrunk.
         timeout-minutes: 100
-        run: |
-          seeds=$((NIGHT * 100000 + 1))..$((NIGHT * 100000 + 100000))
-          GITHUB_STEP_SUMMARY=clew.md npx clew fuzz ./test/library.clew.mjs --seeds "$seeds" --budget "$BUDGET"
+        run: GITHUB_STEP_SUMMARY=clew.md npx clew fuzz ./test/library.clew.mjs --seeds 1..100000 --budget 5m
       - if: always() && hashFiles('clew.md') != ''
         run: cat clew.md >> "$GITHUB_STEP_SUMMARY"
       # One file for each failure, which replays on another machine: clew replay run.clewpack --trust

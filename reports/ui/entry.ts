@@ -22,6 +22,8 @@ export interface Entry {
   readonly startedAt: string;
   /** The day on which its night ends, such as `2026-12-21`: nights go from noon to noon. Empty where it is not known. */
   readonly night: string;
+  /** Present if it was run with `--nights`, so that a nights file counts its failures. */
+  readonly isTracked?: true;
   /** Wall-clock duration. */
   readonly tookMs: number | null;
   /** `5`, or `1 to 1000` for a campaign. */

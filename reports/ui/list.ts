@@ -1,16 +1,20 @@
 /** The front page: the runs and campaigns of a store that match the filter, newest first. */
 
+import type { Nights } from '../../src/store/nights.ts';
+import { headlineOf, summariseNight, type Headline } from '../nights/summary.ts';
+import { causesByDate, datesSection, headlineByDate } from './by-date.ts';
 import { html, type Html } from '../html/html.ts';
 import { count, duration, number, sentence, shorten } from '../format/values.ts';
 import { entryStates, minuteOf, stateMark, describeSystem, type Entry } from './entry.ts';
 import { choicesIn, everything, filterProblem, isShown, type Filter } from './filter.ts';
 import type { Page } from './frame.ts';
-import { newsOf, nightsOf, nightsTable, type Nights } from './nights.ts';
+import { nightsSection } from './nights.ts';
 import { listAt, pageAt, type Site } from './site.ts';
 
 export interface ListInput {
   /** Newest first. */
   readonly entries: readonly Entry[];
+  readonly nights: readonly Nights[];
   readonly filter: Filter;
   /** From 1. */
   readonly page: number;
@@ -23,16 +27,33 @@ const reasonMax = 220;
 export function listPage(input: ListInput): Page {
   const own = input.entries.filter(isOnItsOwn);
   const { system, fault } = input.filter;
-  // The nightly table uses only the system and fault filters.
-  const nights = nightsOf(own.filter((entry) => isShown(entry, { ...everything, system, fault })));
-  const body = html`${nightsTable(nights, input.site)} ${listBody({ ...input, entries: own })}`;
-  return { title: 'Runs', header: listHeader(own, nights), body };
+  const tracked = input.nights
+    .map((nights) => ({ nights, summary: summariseNight(nights) }))
+    .sort((a, b) => worstFirst(a.summary.headline, b.summary.headline));
+  const untracked = tracked.length === 0 ? own : own.filter(({ isTracked }) => isTracked !== true);
+  // This table uses only the system and fault filters.
+  const byDate = causesByDate(untracked.filter((entry) => isShown(entry, { ...everything, system, fault })));
+  const failures = tracked.flatMap(({ summary }) => summary.failures);
+  const ofNights =
+    tracked.length === 0
+      ? null
+      : headlineOf(
+          failures,
+          tracked.every(({ summary }) => summary.isComplete),
+        );
+  const [headline] = [ofNights, headlineByDate(byDate)].filter((one) => one !== null).sort(worstFirst);
+  const body = html`${tracked.map(({ nights, summary }) => nightsSection(nights, summary))}
+  ${datesSection(byDate, input.site)} ${listBody({ ...input, entries: own })}`;
+  return { title: 'Runs', header: listHeader(own, headline), body };
 }
+
+const severities = { invalid: 2, unknown: 1, valid: 0 } as const;
+const worstFirst = (a: Headline, b: Headline): number => severities[b.colour] - severities[a.colour];
 
 /** Runs that a campaign has shrunk are shown with that campaign. */
 const isOnItsOwn = ({ campaign }: Entry): boolean => campaign === null;
 
-function listHeader(own: readonly Entry[], nights: Nights): Html {
+function listHeader(own: readonly Entry[], headline: Headline | undefined): Html {
   const runs = own.filter(({ kind }) => kind === 'run');
   const done = runs.reduce((sum, entry) => sum + entry.runs, 0);
   const wrong = own.filter(({ state }) => state === 'invalid').length;
@@ -44,12 +65,10 @@ function listHeader(own: readonly Entry[], nights: Nights): Html {
         ? 'none of them violated a guarantee'
         : `${number(wrong)} of them violated a guarantee`;
   const all = `${count(done, 'run')}${campaigns > 0 ? ` and ${count(campaigns, 'campaign')}` : ''}`;
-  const news = newsOf(nights);
-  return html`<header class="banner front ${news?.colour ?? 'unfinished'}">
+  return html`<header class="banner front ${headline?.colour ?? 'unfinished'}">
     <div>
-      <h1>${news === null ? all : news.headline}</h1>
-      ${typeof news?.worst === 'string' && html`<p class="reason">${sentence(news.worst)}</p>`}
-      <p class="subject">${news === null ? sentence(broken) : sentence(`${all}; ${broken}`)}</p>
+      <h1>${headline?.text ?? all}</h1>
+      <p class="subject">${sentence(headline === undefined ? broken : `${all}; ${broken}`)}</p>
     </div>
   </header>`;
 }

@@ -73,7 +73,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
   },
   'Set up': {
     init: {
-      about: 'write a definition for a cluster or an existing service, or create a sample project',
+      about: 'write a definition for a cluster or an existing service, a nightly workflow, or a sample project',
       load: async () => (await import('./init.ts')).initCommand(),
     },
     doctor: {

@@ -2,6 +2,7 @@
 
 import { basename, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import type { CampaignAnswer } from '../../reports/campaign/summary.ts';
 import type { Settings } from '../../systems/protocol.ts';
 import { exitCodes, messageOf, UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
@@ -12,12 +13,15 @@ import type { FuzzOptions, ResolvedFuzz } from '../search/fuzz/resolve/campaign-
 import { withoutConfig } from '../runner/resolve/config-file.ts';
 import { nameNow } from '../runner/check/failures.ts';
 import { clewCommand } from '../core/shell.ts';
-import type { ReadCampaign } from '../store/campaign.ts';
-import type { CampaignsRead } from '../store/merge.ts';
+import type { CampaignAsked, ReadCampaign } from '../store/campaign.ts';
 import type { Losses } from '../store/recording.ts';
 import type { campaignProgress } from './campaign-text.ts';
 import { coloursOf } from './colours.ts';
 import { optionArgs } from './config-defaults.ts';
+import type { Regression } from '../search/fuzz/fixes/regressions.ts';
+import type { Earlier } from './fuzz-earlier.ts';
+import type { StartedNight } from './nights/campaign.ts';
+import type { RecordedNight } from './nights/night.ts';
 import { interruptible } from './interrupt.ts';
 import { printError } from './error-line.ts';
 import { onStderr } from './live-line.ts';
@@ -32,7 +36,7 @@ import {
   parseTrials,
   requiredSystem,
 } from './option-values.ts';
-import { stderr, stdout } from './terminal.ts';
+import { joinLines, stderr, stdout } from './terminal.ts';
 import { twice } from './determinism.ts';
 
 /** The options below, as commander parses them. */
@@ -46,6 +50,10 @@ export interface FuzzFlags extends Omit<FuzzOptions, 'system' | 'settings' | 'sh
   readonly resume?: string;
   readonly merge?: readonly string[];
   readonly queue?: QueueAddress;
+  readonly nights?: string;
+  readonly allowKnown?: boolean;
+  readonly checkBudget?: number;
+  readonly bisectBuild?: string;
   readonly json?: boolean;
   readonly store?: string;
   readonly campaigns?: number;
@@ -119,12 +127,26 @@ export function fuzzCommand(): Command {
     .option('--check-determinism', 'run each seed twice and report the first divergence')
     .option('--resume <campaign>', 'continue the stopped campaign in this directory')
     .option('--shard <n/of>', 'run one of several equal parts of the seeds, such as 3/20; see --merge')
-    .option('--merge <campaigns...>', 'join the campaigns in these directories into a new one, and shrink its failures')
+    .option(
+      '--merge <campaigns...>',
+      'join the campaigns in or below these directories into a new one, and shrink its failures',
+    )
     .option(
       '--queue <url>',
       `distribute the runs to machines that run "${clewCommand()} work <url>": redis://host or postgres://host/database`,
       parseQueue,
     )
+    .option(
+      '--nights <file>',
+      'continue the campaigns in this JSON file with new seeds, and say which failures are new, known, fixed or back',
+    )
+    .option('--allow-known', 'with --nights: only a failure that is new or back gives exit code 1')
+    .option(
+      '--check-budget <time>',
+      'with --nights: CPU time to check fixes and to measure new failures (default: 10m)',
+      parseSeconds,
+    )
+    .option('--bisect-build <command>', 'with --nights: the build command for the "git bisect" line of a new failure')
     .option('--campaigns <count>', 'with --mutant all: number of campaigns per mutant (default: 10)', parseCount)
     .option('--kill-budget <time>', 'with --mutant all: CPU time of one campaign (default: 60s)')
     .option(
@@ -187,6 +209,7 @@ const notInMatrix = [
   'resume',
   'merge',
   'queue',
+  'nights',
 ] as const;
 
 /** Turns `killBudget` into `--kill-budget`. */
@@ -220,30 +243,59 @@ function optionsOf(system: string, flags: FuzzFlags): FuzzOptions {
 async function campaign(system: string | undefined, flags: FuzzFlags): Promise<void> {
   const { resolveFuzz } = await import('../search/fuzz/resolve/campaign-options.ts');
   const text = await import('./campaign-text.ts');
-  const earlier = await earlierOf(flags);
-  const chosen =
+  const { codeWarnings, earlierOf, missingShards } = await import('./fuzz-earlier.ts');
+  const earlier = await earlierOf(flags.resume, flags.merge);
+  const given =
     earlier === null
       ? optionsOf(requiredSystem('fuzz', system), flags)
       : await optionsToResume(earlier, earlier.directories[0] ?? '', system, flags);
+  const { nights: path, json = false } = flags;
+  const chosen = path === undefined ? given : await (await loadNights()).optionsOfNight(given, path, earlier !== null);
   const resolved = await resolveFuzz(chosen);
+  const asked = askedOf(resolved, earlier);
   const shown = text.campaignProgress(onStderr(), flags.queue);
   if (resolved.warning !== null) shown.say(resolved.warning);
-  if (earlier !== null) for (const warning of await codeWarnings(earlier)) shown.say(warning);
-  const isFirst = earlier === null && flags.regressions !== false;
-  const { runRegressions } = await import('./fuzz-regressions.ts');
-  const regressions = isFirst
-    ? await runRegressions(chosen, resolved.storeDirectory, flags.json === true)
-    : exitCodes.valid;
-  process.exitCode = regressions;
-  if (regressions === exitCodes.invalid) return;
-  await search(resolved, earlier, flags, shown);
-  if (process.exitCode === exitCodes.valid) process.exitCode = regressions;
+  const isMerge = flags.merge !== undefined;
+  const missing = earlier !== null && isMerge ? missingShards(earlier) : [];
+  if (earlier !== null) for (const warning of [...(await codeWarnings(earlier)), ...missing]) shown.say(warning);
+  const parts = { directories: earlier?.directories ?? [], isMerge, missing };
+  const night = path === undefined ? null : await (await loadNights()).startNight(path, asked, parts);
+
+  const { printFailingRun, runRegressions, storeFailingRuns } = await import('./fuzz-regressions.ts');
+  // A merge runs them too, since it gives the verdict for its shards.
+  const needsRegressions =
+    flags.regressions !== false && (night === null ? flags.resume === undefined : asked.shard === undefined);
+  const stored = earlier && {
+    failFast: false,
+    settings: asked.settings,
+    ...omitUndefined({ mutant: asked.mutant ?? undefined }),
+  };
+  const regressions = needsRegressions ? await runRegressions({ ...chosen, ...stored }) : [];
+  const failing = regressions.at(-1)?.failing ?? null;
+  if (failing !== null && resolved.failFast && !isMerge) {
+    await printFailingRun(failing, resolved.storeDirectory, json);
+    process.exitCode = exitCodes.invalid;
+    return;
+  }
+  // A night lists them among its failures.
+  const lines = night === null ? await storeFailingRuns(regressions, resolved.storeDirectory) : [];
+  await search(resolved, { earlier, night, regressions }, flags, shown);
+  if (lines.length > 0) (json ? stderr : stdout).write(`\n${joinLines(lines)}\n`);
+}
+
+const loadNights = () => import('./nights/campaign.ts');
+
+/** What precedes the search. */
+interface Preparation {
+  readonly earlier: Earlier | null;
+  readonly night: StartedNight | null;
+  readonly regressions: readonly Regression[];
 }
 
 /** Runs the campaign, prints its result, and sets the exit code. */
 async function search(
   resolved: ResolvedFuzz,
-  earlier: Earlier | null,
+  { earlier, night, regressions }: Preparation,
   flags: FuzzFlags,
   shown: ReturnType<typeof campaignProgress>,
 ): Promise<void> {
@@ -252,7 +304,8 @@ async function search(
   const { campaignText, whyAllBroke } = await import('./campaign-text.ts');
   const connection =
     flags.queue === undefined ? null : await (await import('../search/farm/queue.ts')).connect(flags.queue, shown.say);
-  const options = await begin(resolved, earlier, flags.resume ?? null);
+  const options = { ...(await begin(resolved, earlier, flags.resume ?? null)), triedSites: night?.triedSites ?? [] };
+  await night?.begin(options.directory);
   const interrupted = new AbortController();
   const { result, stray } = await resultOf(async (signal) => {
     signal.addEventListener('abort', () => interrupted.abort());
@@ -273,9 +326,27 @@ async function search(
   const directory = shortPath(options.directory);
   const isInterrupted = interrupted.signal.aborted;
   if (stray !== null) printError(stray, (line) => stderr.write(`${line}\n`));
+  const { checkBudget: checkBudgetS, bisectBuild } = flags;
+  const isCut = isInterrupted || lost.first() !== null;
+  const recorded = await night?.finish(result, {
+    campaign: options,
+    store: resolved.storeDirectory,
+    regressions,
+    checkBudgetS,
+    bisectBuild,
+    isCut,
+  });
+  const checked =
+    regressions.length === 0 ? undefined : regressions.map(({ file, failure, valid }) => ({ file, failure, valid }));
   const text =
     flags.json === true
-      ? JSON.stringify({ ...result.record, timing: result.timing, directory })
+      ? JSON.stringify({
+          ...result.record,
+          timing: result.timing,
+          directory,
+          regressions: checked,
+          night: recorded?.json,
+        })
       : campaignText(
           result,
           { directory, report: describeReport(options.directory), isInterrupted },
@@ -285,19 +356,43 @@ async function search(
   const hopeless = flags.json === true || isInterrupted ? null : whyAllBroke(record);
   if (hopeless === null) stdout.write(`${text}\n`);
   else stderr.write(`${hopeless}\n`);
-  await lost.attempt(() =>
-    addToStepSummary(async () => (await import('../../reports/text/github.ts')).renderGithubCampaign(record, timing)),
-  );
+  if (flags.json !== true) recorded?.print();
+  // The summaries of shards would stand above that of their night.
+  const isShardOfNight = night !== null && options.asked.shard !== undefined;
+  if (!isShardOfNight)
+    await lost.attempt(() =>
+      addToStepSummary(async () => (await import('../../reports/text/github.ts')).renderGithubCampaign(record, timing)),
+    );
   if (lost.first() !== null) printLoss(lost.first(), options.directory, (line) => stderr.write(`${line}\n`));
   const isWrong = timing.farm !== undefined && files.farmProblems(timing.farm).length > 0;
   const { answerOf } = await import('../../reports/campaign/summary.ts');
-  const code = exitCodes[isWrong ? 'invalid' : answerOf(record)];
-  const isBroken = isInterrupted || stray !== null || lost.first() !== null || (record.broke ?? 0) > 0;
+  const answers = isShardOfNight
+    ? []
+    : answersOf(answerOf(record), regressions, recorded ?? null, flags.allowKnown === true);
+  const code =
+    exitCodes[isWrong || answers.includes('invalid') ? 'invalid' : answers.includes('unknown') ? 'unknown' : 'valid'];
+  const isBroken =
+    isInterrupted ||
+    night?.isInterrupted() === true ||
+    stray !== null ||
+    lost.first() !== null ||
+    (record.broke ?? 0) > 0;
   process.exitCode = isBroken ? exitCodes.crash : code;
   if (isInterrupted || record.runs === 0 || answerOf(record) !== 'unknown') return;
   const { doctorCommandFor } = await import('../runner/doctor/command.ts');
   const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
   pointToDoctor(doctorCommandFor(options.asked, (await loadAnySystem(options.asked.system)).system));
+}
+
+/** The verdicts of which the worst gives the exit code. */
+function answersOf(
+  ofSearch: CampaignAnswer,
+  regressions: readonly Regression[],
+  night: RecordedNight | null,
+  allowsKnown: boolean,
+): readonly CampaignAnswer[] {
+  if (night !== null) return allowsKnown ? [night.answer(true)] : [ofSearch, night.answer(false)];
+  return [ofSearch, ...regressions.map(({ valid }) => (valid === 'unknown' ? valid : valid ? 'valid' : 'invalid'))];
 }
 
 /** Keeps the campaign's result even if a stray error follows, such as one from a leftover callback of a program. */
@@ -355,35 +450,12 @@ async function optionsToResume(
   };
 }
 
-/** The earlier campaigns that are resumed or merged. */
-interface Earlier extends CampaignsRead {
-  readonly directories: readonly string[];
-}
-
-/** The campaign to resume, or those to merge; null for a new one. */
-async function earlierOf({ resume, merge }: FuzzFlags): Promise<Earlier | null> {
-  if (merge !== undefined) {
-    if (resume !== undefined) throw new UsageError('--resume and --merge do not go together: merge first');
-    const { readToMerge } = await import('../store/merge.ts');
-    return { ...(await readToMerge(merge)), directories: merge };
-  }
-  if (resume === undefined) return null;
-  const { readCampaign } = await import('../store/campaign.ts');
-  const earlier = await readCampaign(resume);
-  return { ...earlier, directories: [resume], records: [earlier.record] };
-}
-
-/** Warns if a campaign mixes results from several versions of Clew, since they say little about any one version. */
-async function codeWarnings({ records, directories }: Earlier): Promise<readonly string[]> {
-  const { clewCode } = await import('../core/code.ts');
-  const codes = records.map(({ clew, code = clew }) => code);
-  const now = await clewCode();
-  const other = codes.findIndex((code) => code !== codes[0]);
-  if (other > 0) {
-    const [one, two] = [0, other].map((at) => `${directories[at] ?? ''} by Clew ${codes[at] ?? ''}`);
-    return [`${one} and ${two} were made by different code: what failed in one may be fixed in the other`];
-  }
-  return codes[0] === now ? [] : [`its runs so far were made by Clew ${codes[0] ?? ''}, and this is ${now}`];
+/** A campaign keeps its options, but its modules are those that were found to be trusted. */
+function askedOf({ asked }: ResolvedFuzz, earlier: Earlier | null): CampaignAsked {
+  const { system, workload, faults, modules } = asked;
+  return earlier === null
+    ? asked
+    : { ...earlier.record.asked, system, workload, faults, ...omitUndefined({ modules }) };
 }
 
 /**
@@ -396,10 +468,8 @@ async function begin(
   resumed: string | null,
 ): Promise<CampaignOptions & { readonly lost: Losses }> {
   const { inStoreOrElsewhere, losses } = await import('../store/recording.ts');
-  const { asked: named, storeDirectory, warning: _warning, ...how } = resolved;
-  const { system, workload, faults, modules } = named;
-  const again = { system, workload, faults, ...(modules === undefined ? {} : { modules }) };
-  const asked = earlier === null ? named : { ...earlier.record.asked, ...again };
+  const { storeDirectory, warning: _warning, ...how } = resolved;
+  const asked = askedOf(resolved, earlier);
   const timing = earlier?.timing ?? null;
   if (resumed !== null) {
     const failures = earlier?.record.failures ?? [];
@@ -411,7 +481,7 @@ async function begin(
 
   const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
   const { createDirectory } = await import('../store/layout.ts');
-  const { name } = (await loadAnySystem(system)).system;
+  const { name } = (await loadAnySystem(asked.system)).system;
   const { directory, problem } = await inStoreOrElsewhere(storeDirectory, (store) =>
     createDirectory(store, name, 'campaign'),
   );

@@ -16,6 +16,7 @@ const testGroups = {
   Checks: 'consistency at-least without',
   Debugging: 'logs watch keep keep-files capture',
   'Other machines': 'hosts ssh-config queue',
+  'Nightly runs': 'nights allow-known',
 };
 
 const changedModules = { 'If a module has changed': 'system workload faults' };
@@ -36,6 +37,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
       'Checks and shrinking': 'consistency without check-determinism no-regressions no-shrink shrink-budget',
       'Planted bugs': 'mutant no-hints campaigns kill-budget control write',
       'Other machines': 'shard merge queue',
+      'Nightly runs': 'nights allow-known check-budget bisect-build',
     },
     examples: ['./examples/services/seats.clew.ts --fail-fast', 'raft --seeds 1..10000 --budget 10m'],
   },
@@ -83,7 +85,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
   replay: {
     groups: {
       'Usual options': 'runs fail-fast trust',
-      'After a fix': 'variations no-variations budget current-files',
+      'After a fix': 'variations no-variations budget current-files bisect',
       ...changedModules,
       'Other machines': 'hosts ssh-config',
     },
@@ -107,7 +109,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
   },
   report: { examples: ['store/latest', 'store/latest --json'] },
   ui: { examples: ['--port 8000', '--export pages'] },
-  init: { examples: ['./backend', '--cluster'] },
+  init: { groups: { 'Usual options': 'cluster service ci build real' }, examples: ['./backend', '--cluster'] },
   record: { examples: ['-- npm test', '--proxy 3000:8080 -- pytest'] },
   list: { examples: ['systems', 'workloads etcd'] },
   doctor: {

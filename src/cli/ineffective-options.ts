@@ -26,6 +26,29 @@ const withoutFiles: Rule = {
   applies: ({ cluster }) => cluster === 'sim' || cluster === 'existing',
 };
 
+const nightRules: readonly Rule[] = [
+  {
+    flags: ['--fail-fast'],
+    reason: 'with --nights: a known failure would end the search',
+    applies: ({ nights }) => nights !== undefined,
+  },
+  {
+    flags: ['--allow-known', '--check-budget', '--bisect-build'],
+    reason: 'without --nights',
+    applies: ({ nights }) => nights === undefined,
+  },
+  {
+    flags: ['--allow-known', '--check-budget', '--bisect-build'],
+    reason: 'on a shard: give it to the merge',
+    applies: ({ shard }) => shard !== undefined,
+  },
+  {
+    flags: ['--nights'],
+    reason: 'with --check-determinism',
+    applies: ({ checkDeterminism }) => checkDeterminism === true,
+  },
+];
+
 const hasCheck: Rule['applies'] = ({ model, checker, consistency }) => (model ?? checker ?? consistency) !== undefined;
 
 /** What a campaign stores of its command line. */
@@ -51,12 +74,14 @@ const hasModule = (names: unknown): boolean => [names].flat().some((name) => isM
 
 const rules: Readonly<Record<string, readonly Rule[]>> = {
   test: [
+    ...nightRules,
     withoutFaults,
     withoutFiles,
     { flags: ['--logs'], reason: 'with --queue', applies: ({ queue }) => queue !== undefined },
   ],
   'test-all': [withoutFaults, withoutFiles],
   fuzz: [
+    ...nightRules,
     {
       flags: ['--jobs', '--json', '--feedback', '--no-shrink', '--shrink-budget', '--resume', '--merge', '--store'],
       reason: 'with --check-determinism',
@@ -103,7 +128,14 @@ const rules: Readonly<Record<string, readonly Rule[]>> = {
     { flags: ['--latency-dist'], reason: 'without --latency', applies: ({ latency }) => latency === undefined },
     { flags: ['--topology'], reason: 'without -w broadcast', applies: ({ workload }) => workload !== 'broadcast' },
   ],
-  replay: [{ flags: ['--fail-fast'], reason: 'on a single run', applies: ({ runs = 1 }) => runs === 1 }],
+  replay: [
+    {
+      flags: ['--runs', '--no-variations', '--accept', '--store', '--json'],
+      reason: 'with --bisect',
+      applies: ({ bisect }) => bisect !== undefined,
+    },
+    { flags: ['--fail-fast'], reason: 'on a single run', applies: ({ runs = 1 }) => runs === 1 },
+  ],
   ui: [{ flags: ['--port'], reason: 'with --export', applies: (values) => values['export'] !== undefined }],
 };
 

@@ -6,7 +6,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { execa } from 'execa';
-import { parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
+import { parseDocument, type Document, type YAMLMap, type YAMLSeq } from 'yaml';
 import { isWorkspace, manifestIn } from '../core/workspaces.ts';
 
 /** The commands of a package manager. */
@@ -73,11 +73,11 @@ export async function surroundingsOf(directory: string): Promise<Surroundings> {
   return { project, root, installed, manager: workspaces === undefined ? npm : managerOf(workspaces) };
 }
 
-const upFrom = (folder: string): readonly string[] =>
+export const upFrom = (folder: string): readonly string[] =>
   dirname(folder) === folder ? [folder] : [folder, ...upFrom(dirname(folder))];
 
 /** Uses `/` on every platform, as globs and workflows do. */
-const pathFrom = (folder: string, path: string): string => relative(folder, path).replaceAll(sep, '/') || '.';
+export const pathFrom = (folder: string, path: string): string => relative(folder, path).replaceAll(sep, '/') || '.';
 
 /** GitHub never sees an ignored folder. A repository in a home directory often ignores almost everything. */
 async function isIgnored(project: string, repository: string): Promise<boolean> {
@@ -85,7 +85,7 @@ async function isIgnored(project: string, repository: string): Promise<boolean> 
   return project !== repository && (await execa('git', words, { cwd: repository, reject: false })).exitCode === 0;
 }
 
-function managerOf(folder: string): Manager {
+export function managerOf(folder: string): Manager {
   const { packageManager } = manifestIn(folder);
   const has = (file: string): boolean => existsSync(join(folder, file));
   return (
@@ -106,15 +106,20 @@ export function workflowPath({ project, root }: Surroundings): string {
 }
 
 /** Adapts the workflow `text`, written for a project at the repository root, to this project. */
-export function workflowFor(text: string, { project, root, installed, manager }: Surroundings): string {
-  if (project === root) return text;
-  const folder = pathFrom(root, project);
+export function workflowFor(text: string, around: Surroundings): string {
+  if (around.project === around.root) return text;
   const workflow = parseDocument(text);
-  workflow.set('name', `test ${folder}`);
-  const job = workflow.getIn(['jobs', 'test']) as YAMLMap;
+  workflow.set('name', `test ${pathFrom(around.root, around.project)}`);
+  adaptJob(workflow, workflow.getIn(['jobs', 'test']) as YAMLMap, around);
+  return workflow.toString({ lineWidth: 0 });
+}
+
+/** Gives a job, written for npm at the repository root, the project's folder and package manager. */
+export function adaptJob(workflow: Document, job: YAMLMap, { project, root, installed, manager }: Surroundings): void {
   const steps = job.get('steps') as YAMLSeq<YAMLMap>;
+  const defaults = { run: { 'working-directory': pathFrom(root, project) } };
   // Before the steps, which come last.
-  job.items.splice(-1, 0, workflow.createPair('defaults', { run: { 'working-directory': folder } }));
+  if (project !== root) job.items.splice(-1, 0, workflow.createPair('defaults', defaults));
 
   const [lockfile = ''] = [
     ...manager.lockfiles.filter((file) => existsSync(join(installed, file))),
@@ -130,7 +135,8 @@ export function workflowFor(text: string, { project, root, installed, manager }:
     if (run !== undefined && manager !== npm)
       step.set('run', run.replace(/^npm (?:run )?/, `${manager.name} run `).replace(/^npx/, manager.exec));
     // Actions take their paths from the root, whatever the working directory is.
-    if (uses.startsWith('actions/upload-artifact')) step.setIn(['with', 'path'], `${folder}/store`);
+    if (uses.startsWith('actions/upload-artifact'))
+      step.setIn(['with', 'path'], pathFrom(root, join(project, 'store')));
     if (uses.startsWith('actions/setup-node')) {
       // To cache for another manager, the action would have to run it before it is installed.
       if (manager === npm) step.setIn(['with', 'cache-dependency-path'], pathFrom(root, join(installed, lockfile)));
@@ -138,5 +144,4 @@ export function workflowFor(text: string, { project, root, installed, manager }:
     }
     return [step];
   });
-  return workflow.toString({ lineWidth: 0 });
 }

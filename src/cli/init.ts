@@ -1,6 +1,6 @@
 /**
  * `clew init [folder]`: makes a project with a small system or service, its tests, and a workflow for CI. In an existing
- * project, and with `--cluster`, it writes only a definition.
+ * project, and with `--cluster`, it writes only a definition. With `--ci`, it writes only a nightly workflow.
  */
 
 import { existsSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { seenFromHere } from './config-defaults.ts';
 import { writeDefinition } from './init-existing/definition.ts';
 import { isProject } from './init-existing/find-service.ts';
 import { surroundingsOf, workflowFor, workflowPath } from './init-workflow.ts';
-import { stderr, stdout } from './terminal.ts';
+import { joinLines, stderr, stdout } from './terminal.ts';
 
 /** Files of a new project, and where they are among the examples. */
 const shared = {
@@ -40,13 +40,26 @@ const service = {
   ...shared,
 };
 
+interface Flags {
+  readonly service?: true;
+  readonly cluster?: true;
+  readonly ci?: string;
+  readonly build?: string;
+  readonly real?: true;
+}
+
 export function initCommand(): Command {
   return new Command('init')
     .argument('[folder]', 'the folder of an existing service, or a new or empty one', '.')
     .option('--service', 'create an example Node.js service instead of a protocol')
     .option('--cluster', 'write a commented definition of replicated servers, to fill in')
-    .action(async (folder: string, flags: { readonly service?: true; readonly cluster?: true }) => {
+    .option('--ci <definition>', 'write a nightly workflow for GitHub Actions that tests this definition')
+    .option('--build <command>', 'with --ci: the shell command that builds your programs')
+    .option('--real', 'with --ci: test on a real cluster instead of in the simulator')
+    .action(async (folder: string, flags: Flags) => {
       const directory = resolve(folder);
+      if (flags.ci !== undefined) return writeNightly(directory, flags.ci, flags);
+      if ((flags.build ?? flags.real) !== undefined) throw new UsageError('--build and --real go with --ci');
       if (flags.cluster === true) {
         if (flags.service === true) throw new UsageError('--cluster and --service do not go together');
         stdout.write(`${(await writeClusterDefinition(directory)).join('\n')}\n`);
@@ -61,6 +74,19 @@ export function initCommand(): Command {
       if ((await usersNode()) < leastNode) await addNode(directory);
       stdout.write(`${lines.join('\n')}\n`);
     });
+}
+
+async function writeNightly(directory: string, definition: string, { build, real, ...flags }: Flags): Promise<void> {
+  if ((flags.cluster ?? flags.service) === true) throw new UsageError('--ci does not go with --cluster or --service');
+  const { nightlyWorkflow } = await import('./init-nightly.ts');
+  const { path, text, notes } = await nightlyWorkflow(directory, {
+    definition,
+    build,
+    isReal: real === true,
+    dependency,
+  });
+  await write(path, text);
+  stdout.write(`${joinLines([`wrote ${relative('.', path)}`, ...notes])}\n`);
 }
 
 /** Returns the lines to print. The definition needs no package.json, since Clew provides its own imports. */

@@ -79,13 +79,11 @@ async function measure(
   signal: AbortSignal,
 ): Promise<Measurement | null> {
   if (plan.course.kind === 'steps') return null;
-  const { isServerCluster } = await import('../runner/resolve/abilities.ts');
   const { subjectOf } = await import('../runner/resolve/extensions.ts');
-  const { measureFailure } = await import('../search/fuzz/fixes/measure.ts');
+  const { defaultMeasureMs, measureFailure } = await import('../search/fuzz/fixes/measure.ts');
   const subject = await subjectOf(plan);
-  const nodes = (plan.scenario ?? plan).nodes.length;
   return measureFailure(plan, subject, failure, {
-    budgetMs: 1000 * (budget ?? (isServerCluster(subject.system, nodes) ? 300 : 60)),
+    budgetMs: budget === undefined ? defaultMeasureMs(plan, subject) : 1000 * budget,
     signal,
     onProgress: (runs, failures) => line.show(() => `measuring: ${failures} of ${count(runs, 'variation')} failed`),
   });

@@ -17,6 +17,7 @@ interface Flags extends OpenOptions {
   readonly variations?: number | false;
   readonly budget?: number;
   readonly accept?: readonly string[];
+  readonly bisect?: string | true;
   readonly store?: string;
   readonly json?: boolean;
 }
@@ -39,6 +40,10 @@ export function replayCommand(): Command {
       'CPU time for the variations (default: 10m for a kept failure, otherwise 2m)',
       parseSeconds,
     )
+    .option(
+      '--bisect [build]',
+      'for "git bisect run": run this build command, and exit with 0 (good), 1 (has this failure) or 125 (skip)',
+    )
     .option('--store <dir>', 'directory for the files of the new runs (default: store)')
     .option(
       '--accept <class>',
@@ -49,8 +54,15 @@ export function replayCommand(): Command {
     .action(replayRun);
 }
 
-async function replayRun(run: string, flags: Flags): Promise<void> {
+async function replayRun(run: string, { bisect, ...flags }: Flags): Promise<void> {
   const { hosts, sshConfig, runs, failFast, variations, budget, accept = [], store, json = false, ...named } = flags;
+  if (bisect !== undefined) {
+    const { bisectStep } = await import('./replay-bisect.ts');
+    return bisectStep(run, named, bisect === true ? null : bisect, {
+      variations: variations === false ? undefined : variations,
+      budgetS: budget,
+    });
+  }
   const { replayFix } = await import('../search/fuzz/fixes/replay-fix.ts');
   const { describeFix } = await import('../search/fuzz/fixes/describe-fix.ts');
   const options = { run, named, ...omitUndefined({ hosts, sshConfig, runs, failFast, storeDirectory: store }) };

@@ -15,6 +15,7 @@ import {
 import { clewCommand } from '../core/shell.ts';
 import type { Acceptance } from '../store/acceptance.ts';
 import { isKeeper } from './keeper.ts';
+import type { SeriesRunner } from './nights/series.ts';
 import {
   parseFaults,
   parseList,
@@ -67,7 +68,15 @@ export const optionsOf = (): readonly (readonly [name: string, option: Option])[
 /** @internal */
 export function toTestOptions(system: string, flags: TestFlags): TestOptions {
   const all = optionsOf().map(([name, option]) => [name, flags[option.attributeName() as keyof TestFlags]] as const);
-  const { watch: _watch, keep: _keep, queue: _queue, json: _json, ...options } = Object.fromEntries(all);
+  const {
+    watch: _watch,
+    keep: _keep,
+    queue: _queue,
+    json: _json,
+    nights: _nights,
+    allowKnown: _allowKnown,
+    ...options
+  } = Object.fromEntries(all);
   const { mix, consistency, atLeast, accept } = flags;
   return {
     ...omitUndefined(options),
@@ -107,6 +116,8 @@ export function testCommand(): Command {
     const system = requiredSystem('test', argument ?? flags.system);
     if (flags.queue !== undefined && (flags.keep === true || flags.capture === true))
       throw new UsageError('--keep and --capture are for runs on this machine: leave out --queue');
+    if (flags.nights !== undefined && (flags.keep === true || flags.watch === true))
+      throw new UsageError('--nights does not go with --keep or --watch');
     if (flags.keep === true) return testAndKeep(system, flags);
     if (flags.watch === true) {
       const [{ watchSystem }, { systemModule }] = await Promise.all([
@@ -119,19 +130,19 @@ export function testCommand(): Command {
       return;
     }
     const options = toTestOptions(system, flags);
-    const { queue } = flags;
-    if (queue !== undefined) {
-      const [{ connect }, { runTestElsewhere }] = await Promise.all([
-        import('../search/farm/queue.ts'),
-        import('../search/farm/runs.ts'),
-      ]);
-      const connection = await connect(queue, (line) => stderr.write(`${line}\n`));
-      await runAndReport((observer, signal) => runTestElsewhere(connection, options, observer, signal), {
-        json: flags.json === true,
-      });
-      return;
-    }
-    const { runTest } = await import('../runner/run-test.ts');
-    await runAndReport((observer, signal) => runTest(options, observer, signal), { json: flags.json === true });
+    const { nights: path, allowKnown: allowsKnown = false, json = false } = flags;
+    const run = await runnerFor(flags.queue);
+    if (path === undefined) await runAndReport((observer, signal) => run(options, observer, signal), { json });
+    else await (await import('./nights/series.ts')).runSeriesNight(options, { path, allowsKnown, json }, run);
   });
+}
+
+async function runnerFor(queue: QueueAddress | undefined): Promise<SeriesRunner> {
+  if (queue === undefined) return (await import('../runner/run-test.ts')).runTest;
+  const [{ connect }, { runTestElsewhere }] = await Promise.all([
+    import('../search/farm/queue.ts'),
+    import('../search/farm/runs.ts'),
+  ]);
+  const connection = await connect(queue, (line) => stderr.write(`${line}\n`));
+  return (options, observer, signal) => runTestElsewhere(connection, options, observer, signal);
 }

@@ -123,7 +123,7 @@ export const objects =
     let number = 0;
     const isRight = (item: unknown): boolean => {
       const name = `${what} ${++number}`;
-      demand(check, item, { path: place.path, name, before: `${name}: ` });
+      demand(check, item, { ...place, name, before: `${name}: ` });
       return true;
     };
     return list('', isRight)(found, place);

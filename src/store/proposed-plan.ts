@@ -65,7 +65,7 @@ export function completePlan(proposed: unknown, draw: Draw, where: string): RunP
   return withVersion({ ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) });
 }
 
-function withFaultModules(course: RunPlan['course'], faultModules: readonly string[]): RunPlan['course'] {
+export function withFaultModules(course: RunPlan['course'], faultModules: readonly string[]): RunPlan['course'] {
   if (course.kind !== 'drawn') return course;
   const { faultModules: _named, ...rest } = course;
   return faultModules.length === 0 ? rest : { ...rest, faultModules };

@@ -11,7 +11,7 @@ import { groups, planNight } from '../../.ci/night.ts';
 import { systems } from '../../systems/index.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const folders = ['.github/workflows', 'examples/*/.github/workflows', 'examples/library'];
+const folders = ['.github/workflows', 'examples/*/.github/workflows', 'examples/library', 'examples/nightly'];
 const workflows = folders.flatMap((folder) => globSync(`${root}/${folder}/*.yml`)).map((path) => relative(root, path));
 const read = (path: string): string => readFileSync(resolve(root, path), 'utf8');
 
@@ -23,6 +23,8 @@ const leastVersions: Readonly<Record<string, number>> = {
   'actions/download-artifact': 7,
   'actions/setup-go': 6,
   'actions/cache': 5,
+  'actions/cache/restore': 5,
+  'actions/cache/save': 5,
 };
 
 // GitHub's own parser imports JSON as only bundlers can.
@@ -90,7 +92,10 @@ it.each(workflows.filter((path) => path.startsWith('examples')))('%s uploads its
     const long = steps.filter(({ run = '' }) => /npx clew|npm test/.test(run));
     const stepMinutes = long.reduce((sum, step) => sum + (step['timeout-minutes'] ?? Infinity), 0);
     expect(jobMinutes).toBeGreaterThanOrEqual(stepMinutes + setUpAndUploadMinutes);
-    expect(steps.find(({ uses = '' }) => uses.includes('upload-artifact'))?.if).toBe('failure() || cancelled()');
+    expect(steps.find(({ uses = '' }) => uses.includes('upload-artifact'))?.if).toBeOneOf([
+      'failure() || cancelled()',
+      'always()',
+    ]);
   }
 });
 

@@ -72,9 +72,9 @@ describe('the schemas describe', () => {
   it('every field of the types, and no other', () => {
     expectTypeOf<keyof typeof operationSchema.properties>().toEqualTypeOf<keyof Operation>();
     expectTypeOf<keyof typeof resultsSchema.properties>().toEqualTypeOf<keyof ResultsRecord>();
-    // A replay adds `same`, `outcome` and `variations`.
+    // A replay adds `same`, `outcome` and `variations`, and --nights adds `night`.
     expectTypeOf<keyof typeof outputSchema.properties>().toEqualTypeOf<
-      keyof ResultJson | 'same' | 'outcome' | 'variations'
+      keyof ResultJson | 'same' | 'outcome' | 'variations' | 'night'
     >();
     expectTypeOf<keyof typeof outputSchema.properties.runs.items.properties>().toEqualTypeOf<
       keyof ResultJson['runs'][number]

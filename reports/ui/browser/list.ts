@@ -3,6 +3,7 @@
  * the browser.
  */
 
+import type { Nights } from '../../../src/store/nights.ts';
 import type { Entry } from '../entry.ts';
 import { filterFrom } from '../filter.ts';
 import { listPage } from '../list.ts';
@@ -14,9 +15,10 @@ export async function startList(): Promise<void> {
   const { document, location } = browser;
   if (location.search === '') return;
   const entries = await load<readonly Entry[]>('', 'runs');
+  const nights = document.querySelector('.tracked') === null ? [] : await load<readonly Nights[]>('', 'nights');
   const asked = new URLSearchParams(location.search);
   const filter = filterFrom((name) => asked.get(name));
-  const { header, body } = listPage({ entries, filter, page: pageFrom(asked.get('page')), site: exported(0) });
+  const { header, body } = listPage({ entries, nights, filter, page: pageFrom(asked.get('page')), site: exported(0) });
   const [top, main] = [document.querySelector('header'), document.querySelector('main')];
   if (top !== null) top.outerHTML = header.markup;
   if (main !== null) main.innerHTML = body.markup;

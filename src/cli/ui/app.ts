@@ -17,6 +17,8 @@ import { keptFilesOf, linkedFileOf, reportOf, runFilesToRead } from './run-page.
 import { diffOf } from './diff-page.ts';
 import { browserScript } from './browser-script.ts';
 import { campaignPage } from './campaign-page.ts';
+import { readStoredNights } from './nights.ts';
+import { placesIn } from './places.ts';
 import { packSteps } from './steps.ts';
 import { readIndex, type Found, type StoreIndex } from './store-index.ts';
 
@@ -52,7 +54,8 @@ export function uiApp(store: string): Hono {
     const entries = [...(await runs.read()).values()].map(({ entry }) => entry);
     const filter = filterFrom((name) => c.req.query(name));
     const page = Math.max(1, Math.trunc(Number(c.req.query('page') ?? 1)) || 1);
-    return c.html(framed(listPage({ entries, filter, page, site: served })));
+    const nights = await readStoredNights(placesIn(store));
+    return c.html(framed(listPage({ entries, nights, filter, page, site: served })));
   });
 
   app.get('/run/:id', async (c) => {

@@ -10,6 +10,7 @@ import { generalized } from '../../core/cause.ts';
 import { classOf, failureOf, nameNow } from '../../runner/check/failures.ts';
 import { campaignFile, seedCount, type CampaignAsked, type Suspect, type Undecided } from '../../store/campaign.ts';
 import { readIfThere, runFile } from '../../store/layout.ts';
+import { readRevision } from '../../store/nights-file.ts';
 import type { Place } from './places.ts';
 import type { CheckTotal } from '../../store/check-totals.ts';
 
@@ -22,7 +23,8 @@ export async function entryOf(place: Place): Promise<Entry> {
   } catch (thrown) {
     fields = { state: 'unreadable', reason: messageOf(thrown) };
   }
-  return entryFrom({ ...fields, kind, campaign, night: nightOf(fields['startedAt']) }, id);
+  const isTracked = (await readRevision(place.directory))?.isFinished === true;
+  return entryFrom({ ...fields, isTracked, kind, campaign, night: nightOf(fields['startedAt']) }, id);
 }
 
 const halfDayMs = 12 * 3_600_000;
@@ -62,6 +64,7 @@ export function entryFrom(fields: Fields, id: string): Entry {
     reason: textOrNull('reason'),
     startedAt: text('startedAt'),
     night: text('night'),
+    ...(fields['isTracked'] === true && { isTracked: true }),
     tookMs: typeof fields['tookMs'] === 'number' ? fields['tookMs'] : null,
     seeds: text('seeds'),
     runs: numberOr(fields['runs'], fields['kind'] === 'campaign' ? 0 : 1),

@@ -19,6 +19,7 @@ import { browserScript } from './browser-script.ts';
 import { campaignPage } from './campaign-page.ts';
 import { dataFile } from './data-file.ts';
 import { takeOver } from './earlier-exports.ts';
+import { exportedNights, readStoredNights } from './nights.ts';
 import { exportedList, placesIn } from './places.ts';
 import { folded } from './fold.ts';
 import { reportOf, runFilesToRead } from './run-page.ts';
@@ -26,7 +27,15 @@ import { packSteps } from './steps.ts';
 import { newestFirst, readIndex, type Found, type StoreIndex } from './store-index.ts';
 
 /** The top-level names in an exported folder. */
-const ours: ReadonlySet<string> = new Set(['index.html', 'compare.html', 'clew.js', exportedList, 'run', 'campaign']);
+const ours: ReadonlySet<string> = new Set([
+  'index.html',
+  'compare.html',
+  'clew.js',
+  exportedList,
+  exportedNights,
+  'run',
+  'campaign',
+]);
 
 /**
  * Returns the number of runs and campaigns listed. Earlier exports inside the store are merged into the new one. Throws
@@ -34,7 +43,8 @@ const ours: ReadonlySet<string> = new Set(['index.html', 'compare.html', 'clew.j
  */
 export async function exportStore(store: string, folder: string, onPage: (done: number) => void): Promise<number> {
   const index = await readIndex(store);
-  const earlier = placesIn(store).exports.filter((one) => resolve(one) !== resolve(folder));
+  const places = placesIn(store);
+  const earlier = places.exports.filter((one) => resolve(one) !== resolve(folder));
   await emptyFolder(folder);
   // Write this first, so that the next export recognises the folder if this one is interrupted.
   await write(folder, exportedList, dataFile('runs', []));
@@ -46,7 +56,9 @@ export async function exportStore(store: string, folder: string, onPage: (done: 
   const all = [...entries, ...(await takeOver(earlier, folder, entries))].sort(newestFirst);
   const lines = folded(all);
   const site = exported(0);
-  const list = listPage({ entries: lines, filter: everything, page: 1, site });
+  const nights = await readStoredNights({ ...places, exports: earlier });
+  if (nights.length > 0) await write(folder, exportedNights, dataFile('nights', nights));
+  const list = listPage({ entries: lines, nights, filter: everything, page: 1, site });
   await write(folder, 'index.html', framed(list, { site, page: 'list' }));
   await write(folder, 'compare.html', framed(comparePage(site), { site, page: 'compare' }));
   await write(folder, 'clew.js', await browserScript());

@@ -12,7 +12,9 @@ export function folded(entries: readonly Entry[]): readonly Entry[] {
   for (const entry of entries) {
     const { id, kind, state, hasPage, system, mutant, workload, cluster, faults, night, campaign } = entry;
     const isPlain = kind === 'run' && state === 'valid' && !hasPage;
-    const key = JSON.stringify(isPlain ? [system, mutant, workload, cluster, faults, night, campaign] : id);
+    const key = JSON.stringify(
+      isPlain ? [system, mutant, workload, cluster, faults, night, campaign, entry.isTracked] : id,
+    );
     const known = lines.get(key);
     lines.set(key, known === undefined ? entry : together(known, entry));
   }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { attempt } from '../../core/errors.ts';
 import { campaignFile } from '../../store/campaign.ts';
 import { fileName, runFile } from '../../store/layout.ts';
+import { nightsSuffix } from '../../store/nights-file.ts';
 
 export interface Place {
   readonly id: string;
@@ -28,12 +29,15 @@ export interface Places {
   readonly places: readonly Place[];
   /** Folders that `clew ui --export` has written. */
   readonly exports: readonly string[];
+  /** The paths of nights files. */
+  readonly nights: readonly string[];
 }
 
 /** Does not follow symbolic links, such as `latest`. */
 export function placesIn(store: string): Places {
   const found: Place[] = [];
   const exports: string[] = [];
+  const nights: string[] = [];
   const taken = new Set<string>();
   const idFor = (path: readonly string[]): string => {
     const id = path.map(fileName).join('~');
@@ -60,12 +64,13 @@ export function placesIn(store: string): Places {
       for (const folder of isCampaign ? ['failures', 'suspects'] : []) look([...path, folder], id);
       return;
     }
+    for (const name of files) if (name.endsWith(nightsSuffix)) nights.push(join(directory, name));
     if (path.length === depthMax) return;
     const folders = entries.filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'));
     for (const { name } of folders.sort((a, b) => (a.name < b.name ? -1 : 1))) look([...path, name], campaign);
   };
   look([], null);
-  return { places: found, exports };
+  return { places: found, exports, nights };
 }
 
 /** Atomic writes rename a file into the folder, which changes its mtime. The other files only grow. */

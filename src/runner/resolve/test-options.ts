@@ -208,6 +208,8 @@ interface CommandOptions {
   readonly watch?: boolean;
   readonly keep?: boolean;
   readonly queue?: object;
+  readonly nights?: string;
+  readonly allowKnown?: boolean;
   readonly json?: boolean;
 }
 
@@ -387,6 +389,14 @@ export const testOptions = {
     flag: '--queue <url>',
     help: `distribute the runs to machines that run "${clewCommand()} work <url>": redis://host or postgres://host/database`,
     takes: 'queue',
+  },
+  nights: {
+    flag: '--nights <file>',
+    help: 'continue the series in this JSON file with new seeds, and say which failures are new',
+  },
+  allowKnown: {
+    flag: '--allow-known',
+    help: 'with --nights: only a new failure gives exit code 1',
   },
   storeDirectory: {
     flag: '--store <dir>',

@@ -19,6 +19,8 @@ export interface CampaignOptions {
   readonly farm?: Farm;
   /** They come before the strategies that draw plans from seeds. Absent: those that `asked` names. */
   readonly strategies?: readonly LearningStrategy[];
+  /** The sites that earlier nights have tried. */
+  readonly triedSites?: readonly number[];
   /** How many threads. */
   readonly jobs: number;
   /** No runs are started after this time; null: run all seeds. */

@@ -266,7 +266,15 @@ function declaredOperations(system: Definition, workload: string | null): readon
 }
 
 /** The tally and the seeds of the results from earlier sessions. */
-async function earlierResults({ asked, directory, farm, budgetMs, strategies, accept = [] }: CampaignOptions) {
+async function earlierResults({
+  asked,
+  directory,
+  farm,
+  budgetMs,
+  strategies,
+  triedSites,
+  accept = [],
+}: CampaignOptions) {
   const { system } = await loadSimulated(asked.system, asked.settings);
   const sum = tally(
     expectedCoverage(system),
@@ -279,7 +287,8 @@ async function earlierResults({ asked, directory, farm, budgetMs, strategies, ac
   const suspects = suspectList(sum.isAccepted);
   const done = new Set<number>();
   const draw = await drawFor(asked);
-  const learning = budgetMs === 0 ? [] : (strategies ?? (await learningStrategies(asked, draw, sum.isAccepted)));
+  const learning =
+    budgetMs === 0 ? [] : (strategies ?? (await learningStrategies(asked, draw, sum.isAccepted, triedSites)));
   const proposals = proposalsOf(asked, draw, learning);
   const add = (found: SeedResult, source: string): SeedResult => {
     const result = proposals.restored(found, source);

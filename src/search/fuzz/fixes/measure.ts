@@ -3,6 +3,7 @@
 import { conditions } from '../../../../nemesis/scenarios/conditions.ts';
 import { isScenarioName, scenarios } from '../../../../nemesis/scenarios/library.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
+import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { isOfClass, nameNow } from '../../../runner/check/failures.ts';
 import { scenarioPlan, withScenario } from '../../../store/plan-scenario.ts';
@@ -57,6 +58,9 @@ const triedMax = 2000;
 const headStart = 20;
 /** If the plan itself passes, the bug is probably fixed. Then the first failure has to come within this share of the budget. */
 const doubtfulShare = 0.25;
+
+export const defaultMeasureMs = (plan: RunPlan, { system }: Subject): number =>
+  isServerCluster(system, (plan.scenario ?? plan).nodes.length) ? 300_000 : 60_000;
 
 const broken = { counts: false, fails: false };
 const checkMsOf = (one: Candidate): number => (runsNeeded(one) * one.cpuMs) / one.runs;

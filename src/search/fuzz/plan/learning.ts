@@ -18,9 +18,12 @@ export async function learningStrategies(
   asked: CampaignAsked,
   draw: Draw,
   isAccepted?: IsAccepted,
+  earlierSites?: readonly number[],
 ): Promise<readonly LearningStrategy[]> {
   const options = await swarmOptionsOf(asked);
-  return asked.feedback === undefined ? strategiesFor(options, draw, isAccepted) : [feedback(options, draw)];
+  return asked.feedback === undefined
+    ? strategiesFor(options, draw, isAccepted, earlierSites)
+    : [feedback(options, draw)];
 }
 
 /** Only for servers, whose runs are costly. Other systems get through so many runs that chance does the same. */
@@ -28,11 +31,12 @@ export function strategiesFor(
   options: SwarmOptions,
   draw: Draw,
   isAccepted: IsAccepted = () => false,
+  earlierSites: readonly number[] = [],
 ): readonly LearningStrategy[] {
   const setup = drawSetup(options, options.firstSeed ?? 1);
   const hasSites = profiles.sites.appliesTo(setup);
   if (!hasSites && !isServerCluster(options.system, options.nodes ?? null)) return [];
-  const sites = hasSites && hasLayer(setup.policy, 'triedSites') ? triedSites(draw) : undefined;
+  const sites = hasSites && hasLayer(setup.policy, 'triedSites') ? triedSites(draw, earlierSites) : undefined;
   const completed = unplayedScenarios(draw, hasLayer(setup.policy, 'knownStalls') ? knownStalls(draw, sites) : sites);
   return [
     hasLayer(setup.policy, 'steering') ? steering(draw, isAccepted, completed, openVariations(options)) : completed,

@@ -5,8 +5,9 @@ import { siteIdsIn } from '../../../store/observations.ts';
 import { withScenarioChanges } from '../../../store/plan.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 
-export function triedSites(draw: Draw): LearningStrategy {
-  const tried = new Set<number>();
+/** `earlier` are those of earlier nights. */
+export function triedSites(draw: Draw, earlier: readonly number[] = []): LearningStrategy {
+  const tried = new Set(earlier);
   return {
     next(seed) {
       if (tried.size === 0) return null;

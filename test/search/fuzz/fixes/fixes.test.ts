@@ -135,7 +135,9 @@ describe('a regression file', () => {
     await checkRegressions(system, { settings: { variant: 'locked' }, variations: 1 });
     await expect(checkRegressions(system, { settings: { variant: 'crashes' } })).rejects.toThrow('"crashes: ');
     await checkRegressions(system, { accept: [{ failure: 'promise: *', reason: 'known' }] });
-    expect(await fuzz('wrong')).toMatchObject({ code: 1, stderr: expect.stringContaining('is not fixed') as string });
+    const failing = await fuzz('wrong');
+    expect(failing).toMatchObject({ code: 1, stderr: expect.stringContaining('is not fixed') as string });
+    expect(failing.stdout).toMatch(/1 run.*the regression file .* fails/s);
     expect(await fuzz('locked')).toMatchObject({ code: 0, stderr: expect.stringContaining('is gone') as string });
     expect((await fuzz('wrong', '--no-regressions')).stderr).not.toContain('clew-regressions');
   });

@@ -1,0 +1,228 @@
+/** `clew fuzz --nights`: a campaign that continues earlier ones. Shards only read the file, and their merge writes it. */
+
+import { join } from 'node:path';
+import { answerOf } from '../../../reports/campaign/summary.ts';
+import { shortHash, type NextSteps } from '../../../reports/nights/summary.ts';
+import { UsageError } from '../../core/errors.ts';
+import { clewCommand, quote } from '../../core/shell.ts';
+import { isSameFailure } from '../../core/subclass.ts';
+import { extensionOptions } from '../../runner/resolve/modules.ts';
+import type { CampaignOptions } from '../../search/fuzz/campaign-api.ts';
+import type { Campaign } from '../../search/fuzz/campaign.ts';
+import { ratesOf } from '../../search/fuzz/fixes/failure-rate.ts';
+import { saveRegression, type Regression } from '../../search/fuzz/fixes/regressions.ts';
+import { attributedRuns, occurrenceOf, triedSitesOf } from '../../search/fuzz/nights/campaign-results.ts';
+import { checkFailures, occurrenceIn } from '../../search/fuzz/nights/check-failures.ts';
+import { commitsBetween, currentRevision } from './revision.ts';
+import { planOfSchedule } from '../../search/fuzz/nights/schedules.ts';
+import {
+  addOccurrence,
+  nextNumber,
+  nightsBefore,
+  statesBefore,
+  withNight,
+  type FailureState,
+  type Occurrence,
+} from '../../search/fuzz/nights/tracking.ts';
+import { fuzzDefaults, seedRange, type FuzzOptions } from '../../search/fuzz/resolve/campaign-options.ts';
+import { keepSmallest } from '../../search/fuzz/store/keep-smallest.ts';
+import { acceptedFor } from '../../store/acceptance.ts';
+import type { CampaignAsked, CampaignRecord } from '../../store/campaign.ts';
+import { readRevision, writeRevision } from '../../store/nights-file.ts';
+import type { Nights, Revision, TrackedFailure } from '../../store/nights.ts';
+import { extensionsOf } from '../../store/plan.ts';
+import { interruptible } from '../interrupt.ts';
+import { describeReport, shortPath } from '../run-output.ts';
+import { say } from '../terminal.ts';
+import { openNightsOf, saveNight, type RecordedNight } from './night.ts';
+
+/** More than any budget gets through. */
+const openEndedSeeds = '1..1000000';
+const defaultCheckBudgetS = 600;
+
+export type StartedNight = Awaited<ReturnType<typeof startNight>>;
+
+interface NightStart {
+  readonly path: string;
+  readonly revision: Revision;
+  readonly gaps: readonly string[];
+}
+
+/** The campaigns that are merged or resumed. */
+interface Parts {
+  readonly directories: readonly string[];
+  readonly isMerge: boolean;
+  /** Sentences about shards that are not among them. */
+  readonly missing: readonly string[];
+}
+
+/** Moves the range of seeds behind those of earlier nights, unless the campaign has its seeds already. */
+export async function optionsOfNight(given: FuzzOptions, path: string, hasSeeds: boolean): Promise<FuzzOptions> {
+  const options = { ...given, failFast: false };
+  if (hasSeeds) return options;
+  const { nights } = await openNightsOf(path, 'fuzz', options);
+  const [first, last] = seedRange(
+    options.seeds ?? (options.budget === undefined ? fuzzDefaults.seeds : openEndedSeeds),
+  );
+  const shift = Math.max(0, nights.nextSeed - first);
+  return { ...options, seeds: `${first + shift}..${last + shift}` };
+}
+
+/** Throws a UsageError if a part has tested another commit. */
+export async function startNight(path: string, asked: CampaignAsked, { directories: parts, isMerge, missing }: Parts) {
+  const { nights, problem } = await openNightsOf(path, 'fuzz', asked);
+  if (problem !== null) say(`note: ${problem}`);
+  const revision = await currentRevision(asked.system, asked.settings);
+  const records = await Promise.all(parts.map(readRevision));
+  for (const [index, record] of records.entries()) {
+    const [part, hash] = [parts[index] ?? '', record?.commit?.hash];
+    if (hash !== undefined && hash !== revision.commit?.hash)
+      throw new UsageError(
+        `the campaign in ${part} has tested commit ${shortHash(hash)}: check that out, or leave out --nights`,
+      );
+    if (record !== null && record.programs !== revision.programs)
+      say(`warning: the campaign in ${part} had other programs, so its failures may not repeat here`);
+  }
+  const unfinished = isMerge ? records.filter((record) => record?.isFinished === false).length : 0;
+  const gaps = unfinished === 0 ? missing : [...missing, `${unfinished} of ${parts.length} shards did not finish`];
+  let isInterrupted = false;
+  return {
+    triedSites: nights.triedSites,
+    begin: (directory: string) => writeRevision(directory, { ...revision, isFinished: false }),
+    /** Null if the night is not recorded, for a reason that it prints. */
+    finish: (result: Campaign, options: Omit<FinishOptions, 'signal'>) =>
+      interruptible((signal) => {
+        signal.addEventListener('abort', () => (isInterrupted = true));
+        return finishNight({ path, revision, gaps }, result, { ...options, signal });
+      }, say),
+    isInterrupted: () => isInterrupted,
+  };
+}
+
+interface FinishOptions {
+  readonly campaign: CampaignOptions;
+  readonly store: string;
+  readonly regressions: readonly Regression[];
+  readonly checkBudgetS: number | undefined;
+  readonly bisectBuild: string | undefined;
+  /** The search was interrupted, or has lost files. */
+  readonly isCut: boolean;
+  readonly signal: AbortSignal;
+}
+
+async function finishNight(
+  started: NightStart,
+  { record, timing }: Campaign,
+  options: FinishOptions,
+): Promise<RecordedNight | null> {
+  const { path, revision } = started;
+  const { campaign, regressions, signal, checkBudgetS = defaultCheckBudgetS } = options;
+  const { asked, directory } = campaign;
+  const skip = (why: string): null => {
+    say(`${why}, so ${path} is unchanged`);
+    return null;
+  };
+  const isInterrupted = (): boolean => signal.aborted;
+  if (options.isCut || record.runs === (record.broke ?? 0)) return skip('this night did not finish');
+  const markFinished = (): Promise<void> => writeRevision(directory, { ...revision, isFinished: true });
+  if (asked.shard !== undefined) {
+    await markFinished();
+    return skip('the merge of the shards gives the verdict and records the night');
+  }
+  // Another night may have ended meanwhile.
+  const opened = await openNightsOf(path, 'fuzz', asked);
+  const before = nightsBefore(opened.nights, asked.firstSeed, revision);
+  if (before === null) return skip('these runs belong to an earlier night');
+
+  const states = statesAfterSearch(before, record, options);
+  const accept = acceptedFor(campaign.accept ?? [], before.system);
+  await checkFailures(states, {
+    asked,
+    before,
+    revision,
+    accept,
+    budgetMs: 1000 * checkBudgetS,
+    signal,
+    onProgress: say,
+  });
+  const nights = withNight(before, {
+    night: {
+      ...revision,
+      startedAt: timing.startedAt,
+      firstSeed: asked.firstSeed,
+      lastSeed: asked.lastSeed,
+      runs: record.runs,
+      undecided: record.unknown,
+      unattributed: record.failures.reduce((sum, one) => sum + one.count - attributedRuns(one), 0),
+      gaps: [...started.gaps, ...gapsIn(record, regressions)],
+    },
+    states,
+    range: await commitsBetween(before.nights.at(-1), revision),
+    accept,
+    triedSites: await triedSitesOf(record, directory),
+  });
+  const steps = new Map<number, NextSteps>();
+  for (const tracked of nights.failures) {
+    const occurrence = states.find((state) => state.tracked.id === tracked.id)?.occurrences[0];
+    if (occurrence !== undefined && !isInterrupted())
+      steps.set(tracked.id, await writeEvidence(tracked, occurrence, options));
+  }
+  if (isInterrupted()) return skip('this night did not finish');
+  await markFinished();
+  return saveNight(opened, nights, steps, options.store);
+}
+
+function statesAfterSearch(
+  before: Nights,
+  record: CampaignRecord,
+  { campaign, regressions, signal }: FinishOptions,
+): FailureState[] {
+  const states = statesBefore(before);
+  const isTracked = (name: string): boolean => before.failures.some(({ failure }) => isSameFailure(failure, name));
+  // A class that has only followed another one is probably its consequence.
+  const classes = record.failures.filter(
+    ({ failure, follows, ...one }) => attributedRuns(one) > 0 && (follows === undefined || isTracked(failure)),
+  );
+  for (const one of classes) addOccurrence(states, occurrenceOf(one, record, campaign, signal), nextNumber(before));
+  for (const { failing, file } of regressions) {
+    if (failing === null) continue;
+    const state = addOccurrence(states, occurrenceIn(failing), nextNumber(before));
+    state.tracked = { ...state.tracked, evidence: `the regression file ${file} fails` };
+  }
+  return states;
+}
+
+function* gapsIn(record: CampaignRecord, regressions: readonly Regression[]): Generator<string> {
+  if (answerOf({ ...record, failed: 0, unknown: 0 }) === 'unknown')
+    yield 'a required check never ran, or a suspect was not confirmed';
+  const undecided = regressions.filter(({ valid }) => valid === 'unknown').length;
+  if (undecided > 0) yield `${undecided} of ${regressions.length} regression files had no verdict`;
+}
+
+/** Writes the failure's measured schedule into the campaign, and a run if the search has missed the failure. */
+async function writeEvidence(
+  { id, schedule, range }: TrackedFailure,
+  occurrence: Occurrence,
+  { campaign, bisectBuild }: FinishOptions,
+): Promise<NextSteps> {
+  let { directory } = occurrence;
+  if (occurrence.runs === 0 && occurrence.plan !== undefined) {
+    directory = join(campaign.directory, 'failures', `schedule-${id}`);
+    await keepSmallest(await occurrence.plan(0), directory);
+  }
+  const report = directory === undefined ? {} : { report: describeReport(directory) };
+  const plan = schedule && (await planOfSchedule(schedule, campaign.asked).catch(() => undefined));
+  if (plan === undefined) return report;
+  const file = join(campaign.directory, 'schedules', `${id}.json`);
+  await saveRegression(plan, file);
+  const again = `${clewCommand()} replay ${quote(shortPath(file))}${extensionOptions(extensionsOf(plan))}`;
+  if (range === undefined || ratesOf(plan).length === 0) return { ...report, again };
+  const [good = '', bad = ''] = [range.good, range.bad].map((hash) => hash.slice(0, 12));
+  const run = `${again} --bisect${bisectBuild === undefined ? '' : ` ${quote(bisectBuild)}`}`;
+  // The night before may have missed the bug, and git would then blame the first commit. So its commit is tested first.
+  return {
+    ...report,
+    again,
+    bisect: `git bisect start ${bad} ${good} && git checkout -q ${good} && git bisect run ${run}`,
+  };
+}

@@ -1,0 +1,93 @@
+/** What the nights of `fuzz` and `test` share: opening the file, storing and printing a night, and its exit code. */
+
+import { renderGithubNight } from '../../../reports/nights/github.ts';
+import { summariseNight, type NextSteps, type NightSummary } from '../../../reports/nights/summary.ts';
+import { framed } from '../../../reports/ui/frame.ts';
+import { nightsPage } from '../../../reports/ui/nights.ts';
+import type { CampaignAnswer } from '../../../reports/campaign/summary.ts';
+import { loadAnySystem } from '../../runner/resolve/extensions.ts';
+import { copyInStore, forPages, openNights, writeNights, type OpenedNights } from '../../store/nights-file.ts';
+import { isNews, isPresent, resultIn, type Night, type Nights, type NightsSubject } from '../../store/nights.ts';
+import { writeAtomically } from '../../store/write.ts';
+import { coloursOf } from '../colours.ts';
+import { addToStepSummary, shortPath } from '../run-output.ts';
+import { joinLines, stdout } from '../terminal.ts';
+
+export interface RecordedNight {
+  /** The field `night` of `--json`. */
+  readonly json: object;
+  readonly print: () => void;
+  readonly answer: (allowsKnown: boolean) => CampaignAnswer;
+}
+
+type StepsById = ReadonlyMap<number, NextSteps>;
+
+export async function openNightsOf(
+  path: string,
+  command: NightsSubject['command'],
+  { system, mutant = null }: { readonly system: string; readonly mutant?: string | null },
+): Promise<OpenedNights> {
+  return openNights(path, { system: (await loadAnySystem(system)).system.name, mutant, command });
+}
+
+/** Writes the nights file, the store's copy and overview, and the top of the job summary. */
+export async function saveNight(
+  opened: OpenedNights,
+  nights: Nights,
+  steps: StepsById,
+  store: string,
+): Promise<RecordedNight> {
+  const found = summariseNight(nights, steps);
+  const summary = {
+    ...found,
+    warnings: opened.problem === null ? found.warnings : [opened.problem, ...found.warnings],
+  };
+  const copy = copyInStore(store, nights);
+  const page = copy.replace(/json$/, 'html');
+  await writeNights({ path: copy, isDamaged: false }, forPages(nights));
+  await writeAtomically(page, framed(nightsPage(nights, summary)));
+  await addToStepSummary(() => renderGithubNight(summary));
+  // Last, so that a failure does not become known before it was reported as new.
+  await writeNights(opened, nights);
+  return {
+    json: nightJson(nights, steps),
+    print: () => printNight(summary, page),
+    answer: (allowsKnown) => answerOfNight(summary, allowsKnown),
+  };
+}
+
+function answerOfNight({ failures, isComplete }: NightSummary, allowsKnown: boolean): CampaignAnswer {
+  const counts = allowsKnown ? isNews : isPresent;
+  if (failures.some(({ status, isAccepted }) => counts(status) && !isAccepted)) return 'invalid';
+  return isComplete ? 'valid' : 'unknown';
+}
+
+function nightJson(nights: Nights, steps: StepsById): object {
+  const night = nights.nights.at(-1) as Night;
+  const { results: _, ...rest } = night;
+  const failures = forPages(nights).failures.flatMap((tracked) => {
+    const result = resultIn(night, tracked.id);
+    return result === undefined ? [] : [{ ...tracked, ...result, ...steps.get(tracked.id) }];
+  });
+  return { ...rest, failures };
+}
+
+function printNight({ headline, subject, warnings, failures }: NightSummary, page: string): void {
+  const { bold, dim, green, red, yellow } = coloursOf(process.stdout);
+  const row = (label: string, text: string): string => `  ${dim(label.padEnd(10))}${text}`;
+  const lines = [
+    '',
+    `${bold({ valid: green, invalid: red, unknown: yellow }[headline.colour](headline.text))}  ${dim(subject)}`,
+    ...warnings.map((warning) => `${yellow('!')} ${warning}`),
+    ...failures.flatMap(({ failure, status, rate, details, commits, steps }) => [
+      '',
+      `${(isNews(status) ? red : status === 'fixed' ? green : yellow)(status)}: ${bold(failure)}  ${rate}`,
+      ...details.map(([label, text]) => row(label, text)),
+      ...commits.map((commit) => row('', commit)),
+      ...Object.entries(steps).map(([label, text]) => row(label, text)),
+    ]),
+    '',
+    row('nights', shortPath(page)),
+  ];
+  stdout.write(`${joinLines(lines)}\n`);
+}

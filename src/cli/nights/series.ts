@@ -1,0 +1,90 @@
+/** `clew test --nights`: a series that continues earlier ones. It checks no fixes, so a failure can only be "not seen". */
+
+import { resolve } from 'node:path';
+import { exitCodes } from '../../core/errors.ts';
+import type { RunObserver } from '../../runner/execute/run-events.ts';
+import { defaults, type TestOptions } from '../../runner/resolve/test-options.ts';
+import type { RunResult } from '../../runner/run-test.ts';
+import { commitsBetween, currentRevision } from './revision.ts';
+import { addOccurrence, nextNumber, statesBefore, withNight } from '../../search/fuzz/nights/tracking.ts';
+import { acceptedFor } from '../../store/acceptance.ts';
+import { writeRevision } from '../../store/nights-file.ts';
+import type { Revision } from '../../store/nights.ts';
+import { describeReport, runAndReport } from '../run-output.ts';
+import { say } from '../terminal.ts';
+import { openNightsOf, saveNight, type RecordedNight } from './night.ts';
+
+export type SeriesRunner = (options: TestOptions, observer: RunObserver, signal: AbortSignal) => Promise<RunResult>;
+
+interface SeriesFlags {
+  readonly path: string;
+  readonly allowsKnown: boolean;
+  readonly json: boolean;
+}
+
+export async function runSeriesNight(
+  asked: TestOptions,
+  { path, allowsKnown, json }: SeriesFlags,
+  run: SeriesRunner,
+): Promise<void> {
+  const { nights, problem } = await openNightsOf(path, 'test', asked);
+  if (problem !== null) say(`note: ${problem}`);
+  const options = { ...asked, seed: Math.max(asked.seed ?? 0, nights.nextSeed), failFast: false };
+  const start = {
+    revision: await currentRevision(asked.system, asked.settings ?? {}),
+    startedAt: new Date().toISOString(),
+  };
+  const { night } = await runAndReport(
+    async (observer, signal): Promise<RunResult & { readonly night?: RecordedNight }> => {
+      const result = await run(options, observer, signal);
+      const { runs, exitCode } = result;
+      if (signal.aborted || runs.every(({ broke }) => broke !== null) || runs.some(({ lost }) => lost !== undefined))
+        return result;
+      const recorded = await recordSeries(path, options, result, start);
+      return {
+        ...result,
+        night: recorded,
+        exitCode: exitCode === exitCodes.crash ? exitCode : exitCodes[recorded.answer(allowsKnown)],
+      };
+    },
+    { json, jsonFields: (result) => ({ night: result.night?.json }) },
+  );
+  if (night === undefined) say(`this night did not finish, so ${path} is unchanged`);
+  else if (!json) night.print();
+}
+
+async function recordSeries(
+  path: string,
+  options: TestOptions & { readonly seed: number },
+  { runs, asked }: RunResult,
+  { revision, startedAt }: { readonly revision: Revision; readonly startedAt: string },
+): Promise<RecordedNight> {
+  // Another night may have ended meanwhile.
+  const opened = await openNightsOf(path, 'test', options);
+  const before = opened.nights;
+  const states = statesBefore(before);
+  for (const { directory, failures = [], isVerdictOnly } of runs) {
+    if (isVerdictOnly !== true) await writeRevision(directory, { ...revision, isFinished: true });
+    for (const { failure, reason } of failures)
+      addOccurrence(states, { failure, reason, runs: 1, directory }, nextNumber(before));
+  }
+  const nights = withNight(before, {
+    night: {
+      ...revision,
+      startedAt,
+      firstSeed: options.seed,
+      lastSeed: options.seed + asked - 1,
+      runs: runs.length,
+      undecided: runs.filter(({ valid }) => valid === 'unknown').length,
+      unattributed: 0,
+      gaps: runs.length < asked ? [`the series ended after ${runs.length} of ${asked} runs`] : [],
+    },
+    states,
+    range: await commitsBetween(before.nights.at(-1), revision),
+    accept: acceptedFor(options.accept ?? [], before.system),
+  });
+  const steps = states.flatMap(({ tracked, occurrences: [first] }) =>
+    first?.directory === undefined ? [] : [[tracked.id, { report: describeReport(first.directory) }] as const],
+  );
+  return saveNight(opened, nights, new Map(steps), resolve(options.storeDirectory ?? defaults.storeDirectory));
+}

@@ -1,0 +1,117 @@
+/** The nights file: what earlier campaigns or series of one system have found. schemas/nights.json describes it for other tools. */
+
+import type { Fields } from '../core/checks.ts';
+
+export interface Commit {
+  readonly hash: string;
+  readonly subject: string;
+}
+
+/** What was tested. */
+export interface Revision {
+  /** Null outside a git repository. */
+  readonly commit: Commit | null;
+  /** Tracked files differed from the commit. */
+  readonly isDirty: boolean;
+  /** A hash of the definition, its programs and the chosen settings. */
+  readonly programs: string;
+}
+
+/** In the order in which reports list them. */
+export const failureStatuses = ['new', 'back', 'fixed', 'known', 'not seen'] as const;
+export type FailureStatus = (typeof failureStatuses)[number];
+
+export interface NightResult {
+  readonly id: number;
+  readonly status: FailureStatus;
+  /** The runs of the search that had the failure. */
+  readonly runs: number;
+}
+
+export interface Night extends Revision {
+  /** From 1. */
+  readonly number: number;
+  /** ISO 8601. */
+  readonly startedAt: string;
+  readonly firstSeed: number;
+  readonly lastSeed: number;
+  readonly runs: number;
+  readonly undecided: number;
+  /** Failing runs whose cause was not probed, and which no result counts. */
+  readonly unattributed: number;
+  /** Why the night has tested less than it should, such as a missing shard. */
+  readonly gaps: readonly string[];
+  /** One for each failure, except those that an earlier night has found fixed and that are not back. */
+  readonly results: readonly NightResult[];
+}
+
+/** The commits between the night in which a failure appeared and the night before it. */
+export interface CommitRange {
+  readonly good: string;
+  readonly bad: string;
+  /** Null if the clone lacks some of them. */
+  readonly count: number | null;
+  /** The newest of them. */
+  readonly commits: readonly Commit[];
+}
+
+export interface TrackedFailure {
+  readonly id: number;
+  /** Its class. Another bug of the same class has another id. */
+  readonly failure: string;
+  readonly reason: string;
+  readonly firstNight: number;
+  /** The project's reason for accepting it. */
+  readonly accepted?: string | undefined;
+  /** The evidence for its status in the last night. */
+  readonly evidence?: string | undefined;
+  readonly range?: CommitRange | undefined;
+  /** A plan without the fields that name code. It is validated when it is used. */
+  readonly schedule?: Fields | undefined;
+}
+
+/** Whose nights they are. */
+export interface NightsSubject {
+  /** The `name` in the definition. It is only compared, and never loaded. */
+  readonly system: string;
+  readonly mutant: string | null;
+  readonly command: 'fuzz' | 'test';
+}
+
+export interface Nights extends NightsSubject {
+  readonly format: 'clew-nights';
+  readonly version: 1;
+  readonly nextSeed: number;
+  readonly triedSites: readonly number[];
+  /** Oldest first. */
+  readonly nights: readonly Night[];
+  readonly failures: readonly TrackedFailure[];
+}
+
+export const emptyNights = (subject: NightsSubject): Nights => ({
+  format: 'clew-nights',
+  version: 1,
+  ...subject,
+  nextSeed: 1,
+  triedSites: [],
+  nights: [],
+  failures: [],
+});
+
+/** Whether the failure has shown in that night, in the search or in the check of its schedule. */
+export const isPresent = (status: FailureStatus | undefined): boolean => isNews(status) || status === 'known';
+
+export const isNews = (status: FailureStatus | undefined): boolean => status === 'new' || status === 'back';
+
+export const resultIn = (night: Night | undefined, id: number): NightResult | undefined =>
+  night?.results.find((result) => result.id === id);
+
+export const lastSeenIn = (nights: readonly Night[], id: number): Night | undefined =>
+  nights.findLast((night) => isPresent(resultIn(night, id)?.status));
+
+/** The hash alone is not enough, since it misses files that programs load by themselves. */
+export const isSameCode = (a: Revision, b: Revision): boolean =>
+  a.commit !== null && a.commit.hash === b.commit?.hash && !a.isDirty && !b.isDirty && a.programs === b.programs;
+
+export const describeSubject = ({ command, system, mutant }: NightsSubject): string =>
+  `${command} ${system}${mutant === null ? '' : ` --mutant ${mutant}`}`;

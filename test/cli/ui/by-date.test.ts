@@ -1,0 +1,74 @@
+import { expect, it } from 'vitest';
+import type { Cause, Entry } from '../../../reports/ui/entry.ts';
+import { headlineByDate, causesByDate } from '../../../reports/ui/by-date.ts';
+
+const entry = (night: string, causes: readonly Cause[] = [], more: Partial<Entry> = {}): Entry => ({
+  id: '',
+  kind: 'run',
+  state: 'valid',
+  system: 'raft',
+  mutant: null,
+  workload: null,
+  cluster: null,
+  faults: null,
+  causes,
+  reason: null,
+  startedAt: '',
+  night,
+  tookMs: null,
+  seeds: '',
+  runs: 1,
+  campaign: null,
+  hasPage: true,
+  hasSteps: false,
+  ...more,
+});
+const once = (cause: string): readonly Cause[] => [{ cause, times: 1 }];
+
+it('a cause is new if no earlier night had it, also in the first night of a system', () => {
+  const nights = causesByDate([
+    entry('2026-12-19', once('old')),
+    entry('2026-12-20'),
+    entry('2026-12-21', once('old')),
+    entry('2026-12-21', once('fresh')),
+    entry('2026-12-21', [{ cause: 'first', times: 2 }], { system: 'paxos', runs: 8 }),
+    // With a bug planted in it, it is another system.
+    entry('2026-12-20', once('fresh'), { mutant: 'stale-read' }),
+  ]);
+  expect(nights.rows.map(({ cause, status }) => [cause, status])).toEqual([
+    ['first', 'new'],
+    ['fresh', 'new'],
+    ['old', null],
+    ['fresh', 'not seen'],
+  ]);
+  expect(headlineByDate(nights)).toEqual({
+    text: '✗ Classes of failures: 2 new, 1 seen before, 1 not seen',
+    colour: 'invalid',
+  });
+});
+
+it('a passing run does not show that a failure is gone', () => {
+  const nights = causesByDate([entry('2026-12-20', once('rare')), entry('2026-12-21')]);
+  expect(headlineByDate(nights)).toEqual({ text: '! Classes of failures: 1 not seen', colour: 'unknown' });
+});
+
+it('runs are counted by night, including those of campaigns', () => {
+  const campaign = { kind: 'campaign', runs: 1000 } as const;
+  const { dates, rows } = causesByDate([
+    entry('2026-12-21', [{ cause: 'lost', times: 12 }], campaign),
+    entry('2026-12-21', once('lost')),
+    entry('2026-12-19'),
+    entry('2026-12-20', [], { system: 'paxos' }),
+  ]);
+  expect(dates).toEqual(['2026-12-21', '2026-12-20', '2026-12-19']);
+  expect(rows.map(({ rates }) => rates)).toEqual([[{ runs: 1001, failed: 13 }, null, { runs: 1, failed: 0 }]]);
+});
+
+it('a night with remaining failures, or the very first night, is not reported as fine', () => {
+  const still = causesByDate([entry('2026-12-20', once('a')), entry('2026-12-21', once('a'))]);
+  expect(headlineByDate(still)).toMatchObject({ text: '✗ Classes of failures: 1 seen before', colour: 'invalid' });
+  expect(headlineByDate(causesByDate([entry('2026-12-21', once('a'))]))).toMatchObject({
+    text: '✗ Classes of failures: 1 new',
+  });
+  expect(headlineByDate(causesByDate([entry('2026-12-21')]))).toBeNull();
+});
