@@ -47,6 +47,8 @@ export interface DriverOptions {
   readonly onPossible: (names: readonly string[]) => void;
   readonly onPlay: (name: string) => void;
   readonly beforeRandom: () => void;
+  /** A scenario begins, other than as an extra step. The result is called when all of its faults have ended. */
+  readonly onScenario?: (name: ScenarioName) => () => void;
   /** Whether the run can afford another scenario. */
   readonly beforeScenario: () => boolean;
   /** Checks what would be overwritten when the nodes that have left join again. Resolves to whether the run goes on. */
@@ -325,7 +327,9 @@ export class ScenarioDriver {
     };
     const startMs = nowMs();
     this.#isOver = !beforeScenario();
+    const onEnd = this.#isOver ? undefined : this.#options.onScenario?.(name);
     const hasMissed = !this.#isOver && (await playComposed(stage, name, options)) === false;
+    onEnd?.();
     if (hasMissed) this.#missedMs += nowMs() - startMs;
     await releaseOther?.();
     if (!this.#stage.faults.areAllMembers()) this.#isOver ||= (await this.#options.beforeRejoin?.()) === false;

@@ -150,6 +150,7 @@ async function play(
     schedule: later.filter(({ kind }) => plan.avoid?.includes(kind) !== true),
     onPossible: (names) => notes.playable.push(...names),
     onPlay: (name) => notes.played.push({ name, atMs: time.nowMs() }),
+    onScenario: (name) => recordScenario(run, name),
     inject: nemesis.inject,
     beforeRejoin: () => haveSameMembers(run, stage),
     beforeRandom: nemesis.onComposing,
@@ -160,6 +161,13 @@ async function play(
   for (const release of releases) await release();
   unlisten?.();
   if (triedSites !== undefined) notes.trials.sites = catalog.coverage();
+}
+
+/** Returns a function that records the scenario's end. */
+function recordScenario({ notes, time }: Run, name: string): () => void {
+  const period = { name, fromMs: time.nowMs(), toMs: null as number | null };
+  notes.scenarios.push(period);
+  return () => void (period.toMs = time.nowMs());
 }
 
 interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
