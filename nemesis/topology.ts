@@ -66,16 +66,5 @@ export function someEdges(random: Random, nodes: readonly NodeId[], p: number): 
   return chosen.length > 0 ? chosen : [random.pick(edges)];
 }
 
-/**
- * For each node, the nodes that it still receives from when `edges` are cut, including itself, in the order of `nodes`.
- */
-export function incomingPeers(
-  nodes: readonly NodeId[],
-  edges: readonly Edge[],
-): Readonly<Record<NodeId, readonly NodeId[]>> {
-  const silent = new Set(edges.map(edgeKey));
-  return Object.fromEntries(nodes.map((to) => [to, nodes.filter((from) => !silent.has(edgeKey([from, to])))]));
-}
-
 /** The edge as a map key and for messages: `n1→n2`. */
 export const edgeKey = ([from, to]: Edge): string => `${from}→${to}`;

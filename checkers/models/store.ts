@@ -167,16 +167,18 @@ function storeOf(one: Model<Json>, traits: Traits): Model<Store> {
   };
 }
 
+const returnsExistence = (f: string): boolean => ['contains', 'delete-if-there'].includes(storeCalls.known(f));
+
 /** Redis responds with 1 and 0 for true and false. Only its own name for a put says that a number is no existing value. */
 function resultOf({ f, output }: ModelOperation): Json {
   if (output !== 0 && output !== 1) return output;
-  return ['contains', 'delete-if-there'].includes(storeCalls.known(f)) || /^set.?nx$/i.test(f) ? output === 1 : output;
+  return returnsExistence(f) || /^set.?nx$/i.test(f) ? output === 1 : output;
 }
 
 /** An objection to a result that does not say whether the key existed, or null. */
 function resultObjection(operation: ModelOperation): string | null {
   const { f, output, outcome } = operation;
-  if (outcome !== 'ok' || !['contains', 'delete-if-there'].includes(storeCalls.known(f))) return null;
+  if (outcome !== 'ok' || !returnsExistence(f)) return null;
   return typeof resultOf(operation) === 'boolean' ? null : `${f} returns true or false, not ${formatValue(output)}`;
 }
 

@@ -3,7 +3,7 @@
  * Positions follow the order of events and leave room for labels. They are not to scale, since only the order matters.
  */
 
-import type { History, Operation } from '../../src/history/operation.ts';
+import type { Operation } from '../../src/history/operation.ts';
 import { operationAbout } from '../format/truncate.ts';
 import { html, type Html } from '../html/html.ts';
 import { answeringNode, type Call } from './operations.ts';
@@ -410,18 +410,6 @@ export function laneFrame({ names, drawing, width }: Lanes, label: string): Html
       <div>${drawing}</div>
     </div>
   </div>`;
-}
-
-/** The calls that a failure names, in history order, with the failed one among them. */
-export function callsAround(
-  history: History,
-  all: readonly Call[],
-  invocation: number,
-  around: readonly number[],
-): { readonly shown: readonly Call[]; readonly failed: Call | null } {
-  const wanted = new Set([...around, invocation].filter((index) => history[index] !== undefined));
-  const shown = all.filter((call) => wanted.has(call.invocation.index));
-  return { shown, failed: shown.find((call) => call.invocation.index === invocation) ?? null };
 }
 
 // Lays out operations by causal order: each goes in the first column to the right of everything that it depends on.

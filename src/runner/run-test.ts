@@ -1,4 +1,7 @@
-/** Executes one or more runs of a test, and combines their results. */
+/**
+ * The main path of a test. `prepareTest` resolves its options, builds its programs and plans its runs. `runAll` has
+ * `keepRun` execute, check and store each of them, and combines their results.
+ */
 
 import { type Valid, mergeValid } from '../../checkers/verdict.ts';
 import { lacksHere, settingsHere } from '../../systems/server.ts';
@@ -15,6 +18,7 @@ import { tooFewNodes, type TestOptions } from './resolve/test-options.ts';
 import { selectCluster, type Selection } from './resolve/select-cluster.ts';
 import { capabilitiesOn } from './build/create-cluster.ts';
 import { planTest, type PlannedRun } from './plan/test-plan.ts';
+import { buildPrograms } from './build/programs.ts';
 
 export interface RunResult {
   readonly valid: Valid;
@@ -29,22 +33,16 @@ export interface RunResult {
   readonly doctor?: string;
 }
 
-/** Adds the programs of this machine that the system needs to the plan, so that a repeated run uses the same ones. */
-const withPrograms = (options: ResolvedOptions): ResolvedOptions => ({
-  ...options,
-  plan: { ...options.plan, settings: settingsHere(options.system, options.plan.settings) },
-});
-
 /**
  * Runs a test as often as asked; the seed grows by one with each run. Stops at the first invalid run when `failFast`
  * says so, and after the present run when `signal` aborts. Throws a UsageError or RunError when nothing could start.
  */
 export async function runTest(
-  asked: TestOptions,
+  request: TestOptions,
   observer: RunObserver = silentObserver,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<RunResult> {
-  return (await prepareTest(asked)).run(observer, signal);
+  return (await prepareTest(request)).run(observer, signal);
 }
 
 /** A test whose options are checked, and whose cluster is chosen. Nothing has been started. */
@@ -56,17 +54,21 @@ export interface PreparedTest {
 }
 
 /** With `leave`, the series ends at its first invalid run, and `leave` gets the last cluster. */
-export async function prepareTest(asked: TestOptions, leave?: EvidenceOptions['leave']): Promise<PreparedTest> {
-  const resolved = await resolveOptions(asked);
+export async function prepareTest(request: TestOptions, leave?: EvidenceOptions['leave']): Promise<PreparedTest> {
+  const resolved = await resolveOptions(request);
   const selection = await selectCluster(resolved.cluster, resolved.faults);
   const evidence = { keepFilesMb: resolved.keepFilesMb, capture: resolved.capture, ...omitUndefined({ leave }) };
   await checkEvidence(evidence, selection.kind);
+
+  await buildPrograms(resolved, selection.kind, request.settings);
   const options = selection.kind === 'sim' ? withPrograms(resolved) : resolved;
   const { plan, runs: total, storeDirectory: store, logs, accept } = options;
-  const machines = await capabilitiesOn({ ...plan, cluster: selection.kind }, options, options.faults);
-  const next = (i: number): PlannedRun => planTest(options, selection, machines, plan.seed + i);
+  const capabilities = await capabilitiesOn({ ...plan, cluster: selection.kind }, options, options.faults);
+
+  const next = (i: number): PlannedRun => planTest(options, selection, capabilities, plan.seed + i);
   // A fault that can't be injected is a mistake in the options, so it has to show before anything starts.
   next(0);
+
   const series = { total, store, failFast: plan.failFast === true, logs, accept, evidence };
   return {
     options,
@@ -77,6 +79,12 @@ export async function prepareTest(asked: TestOptions, leave?: EvidenceOptions['l
     },
   };
 }
+
+/** Adds the programs of this machine that the system needs to the plan, so that a repeated run uses the same ones. */
+const withPrograms = (options: ResolvedOptions): ResolvedOptions => ({
+  ...options,
+  plan: { ...options.plan, settings: settingsHere(options.system, options.plan.settings) },
+});
 
 function announce(options: ResolvedOptions, selection: Selection, observer: RunObserver): void {
   const where = `${selection.kind} (${selection.reason})`;
@@ -147,10 +155,10 @@ export async function runAll(
   return { ...sumUp(runs, total, signal.aborted, accept), ...omitUndefined({ doctor }) };
 }
 
-/** Combines the results of the completed runs, out of `asked` requested ones. */
+/** Combines the results of the completed runs, out of `total` requested ones. */
 export function sumUp(
   runs: readonly RunSummary[],
-  asked: number,
+  total: number,
   isInterrupted: boolean,
   accept: readonly Acceptance[] = [],
 ): RunResult {
@@ -166,7 +174,7 @@ export function sumUp(
   return {
     valid,
     exitCode: crashed ? exitCodes.crash : code,
-    asked,
+    asked: total,
     runs,
     ...(unused.length === 0 ? {} : { unmatched: unused }),
   };

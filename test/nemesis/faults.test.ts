@@ -3,7 +3,7 @@ import { random } from '../../src/core/random.ts';
 import type { Evidence, FaultPlan, NemesisTarget } from '../../nemesis/fault.ts';
 import { faultKinds } from '../../nemesis/index.ts';
 import { nemesisTarget } from '../../nemesis/target/target.ts';
-import { incomingPeers } from '../../nemesis/topology.ts';
+import { incomingPeers } from './incoming-peers.ts';
 import { fakeCluster, realCapabilities as able, type FakeCluster } from './fake-cluster.ts';
 
 const kindOf = (name: string) => {

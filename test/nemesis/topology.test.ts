@@ -10,8 +10,8 @@ import {
   mute,
   someEdges,
   split,
-  incomingPeers,
 } from '../../nemesis/topology.ts';
+import { incomingPeers } from './incoming-peers.ts';
 
 const nodesOf = (n: number) => Array.from({ length: n }, (_, i) => `n${i + 1}`);
 const sizes = [3, 4, 5, 6, 7, 8, 9, 10];

@@ -5,6 +5,7 @@ import { selectCluster } from '../../src/runner/resolve/select-cluster.ts';
 import { capabilitiesOn } from '../../src/runner/build/create-cluster.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { planTest } from '../../src/runner/plan/test-plan.ts';
+import { buildPrograms } from '../../src/runner/build/programs.ts';
 
 type Outcome = Awaited<ReturnType<typeof simulate>>;
 
@@ -18,6 +19,7 @@ export async function simulated(
 ): Promise<readonly (Outcome & { readonly seed: number })[]> {
   const options = await resolveOptions({ ...asked, cluster: 'sim' });
   const selection = await selectCluster(options.cluster);
+  await buildPrograms(options, 'sim', asked.settings);
   const machines = await capabilitiesOn({ ...options.plan, cluster: 'sim' }, options, options.faults);
   const outcomes: (Outcome & { readonly seed: number })[] = [];
   for (let i = 0; i < options.runs; i++) {

@@ -99,7 +99,7 @@ export function netnsPlatform(
           network,
           notices: (await started.orders.seesProcesses()) ? [] : [noProcNotice],
           bridge: () => Promise.resolve({ enter: [...enter, '--net'], name: bridgeName }),
-          access: `a shell beside them: ${enter.join(' ')} --net --mount; "ip netns exec ${nodes[0]} sh" there enters a node`,
+          access: `to open a shell in the cluster: ${enter.join(' ')} --net --mount; "ip netns exec ${nodes[0]} sh" there enters a node`,
           startClients: startDriver({
             home,
             runClients: (command, clientListener) => started.spawn(clientListener, 'clients', command),

@@ -16,6 +16,7 @@ import { machinesOf, type RunPlan } from '../../store/plan.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { isRemote, namedHosts } from '../resolve/remote-clusters.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
+import { buildPrograms } from './programs.ts';
 
 /** The fields of a plan that describe its cluster. */
 type ClusterPlan = Pick<RunPlan, 'cluster' | 'mutant' | 'settings' | 'nodes' | 'needs' | 'seed' | 'simulator'> &
@@ -109,7 +110,7 @@ export async function exactCluster(
     const { loadNeeds } = await import('../../sim/programs/scripts.ts');
     await loadNeeds(system, settings);
     if (own.simulator?.os?.nativeGo === true && plan.pack === undefined)
-      await (await import('../../sim/programs/kinds.ts')).buildSimulated(system, module, settings, true);
+      await buildPrograms({ system, module }, 'sim', settings, { isNativeGo: true });
     if (system.compose !== undefined)
       await (await import('../../sim/programs/containers/load.ts')).loadContainers(system.compose, module);
     return simulatedServices({

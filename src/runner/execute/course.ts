@@ -114,7 +114,7 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
       ? unless(() => mayBeLate && run.time.nowMs() >= healAtMs, faults.nemesis.generator())
       : sleepUntil(playUnderSteadyLoad(run, scenarios, course, reads));
   const isEverQuiet = course.schedule.some(({ kind }) => kind === 'quiet');
-  const gatedCalls = isEverQuiet ? gated(() => (faults.mortals.isQuiet() ? 'shut' : 'open'), calls) : calls;
+  const gatedCalls = isEverQuiet ? gated(() => (faults.clientFaults.isQuiet() ? 'shut' : 'open'), calls) : calls;
   return phases(
     any(clients(gatedCalls), onNemesis(phases(broken, scheduled([{ atMs: healAtMs, template: heal }])))),
     ...(isTimed(course) ? [] : [onNemesis(lift([heal]))]),

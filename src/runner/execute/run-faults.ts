@@ -18,83 +18,95 @@ import { neededBy } from '../../../systems/server.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ListedCourse, type RunPlan, isTimed, reactiveOf } from '../../store/plan.ts';
 import { administered } from '../../workloads/protocol-client.ts';
-import { MortalClients } from './interpreter.ts';
+import { ClientFaults } from './interpreter.ts';
 import type { CheckResult } from '../../../checkers/checks.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 
+interface RunTime {
+  readonly startMs: () => number;
+  readonly nowMs: () => number;
+}
+
 export function runFaults(
   plan: RunPlan,
   { system, faults: kinds }: { readonly system: SystemFace; readonly faults: readonly FaultKind[] },
   cluster: Cluster,
-  { startMs, nowMs }: { readonly startMs: () => number; readonly nowMs: () => number },
+  time: RunTime,
 ) {
-  const { course, nodes, concurrency } = plan;
+  const { course } = plan;
   const { schedule, lasting } = course.kind === 'drawn' ? course : { schedule: [], lasting: [] };
+  const isMeasured = isTimed(course);
+  const isReactive = reactiveOf(plan) !== undefined;
+  const { target, ...state } = faultTarget(plan, system, cluster, time);
+  const { healMs } = state;
+  // Only scenarios have faults that can't wait for a measurement.
+  const sampler = isMeasured && isReactive ? effectSampler(target, cluster.faults, () => healMs.length > 0) : undefined;
+  const nemesis = makeNemesis(target, kinds, isReactive ? [] : schedule, {
+    measures: isMeasured,
+    nowMs: time.nowMs,
+    sampler,
+  });
+  let healings = 0;
+  /** The faults that last through the liveness phase begin after the first healing. */
+  const invoke: Nemesis['invoke'] = async (operation) => {
+    if (operation.f !== 'heal') return nemesis.invoke(operation);
+    if (!isMeasured) healMs.push(time.nowMs());
+    const completion = await nemesis.invoke(operation);
+    if (healings++ === 0) for (const fault of lasting) await begin(fault, target);
+    return completion;
+  };
+  return {
+    ...state,
+    target,
+    sampler,
+    nemesis: { ...nemesis, invoke },
+    /** The faults injected so far, and the times of healing. */
+    listed(): Pick<ListedCourse, 'faults' | 'healMs'> {
+      const byzantine = Object.entries(traitorsOf(plan)).map(([node, traitor]): FaultRecord => {
+        return { kind: 'byzantine', node, traitor, atMs: 0, untilMs: null };
+      });
+      return { faults: [...byzantine, ...target.records()], healMs };
+    },
+  };
+}
+
+/** What every fault goes through: it is recorded, merged with the other active ones, and then applied to the cluster. */
+function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { startMs, nowMs }: RunTime) {
+  const { course, nodes, concurrency } = plan;
   const isMeasured = isTimed(course);
   const healMs: number[] = [];
   /** Tracks which nodes have lost their state. */
   const memory = memoryBudget(system.budget, nodes.length);
-  /** The clients, which faults may kill. */
-  const mortals = new MortalClients(concurrency);
+  const clientFaults = new ClientFaults(concurrency);
   /** By kind of fault, the results that the history does not show. */
   const effects = new Map<string, CheckResult>();
-  const recorded = recordingTarget(
-    nemesisTarget(notingActions(administered(cluster), effects), memory, mortals),
-    startMs,
-    // The listed plan of a reactive test has to give the same run. Timed tests keep the times of earlier releases.
-    { waits: !isMeasured || (reactiveOf(plan) !== undefined && cluster.faults.capabilities.real !== true) },
-  );
+
+  const control = withActionResults(administered(cluster), effects);
+  const merging = nemesisTarget(control, memory, clientFaults);
+  // The listed plan of a reactive test has to give the same run. Timed tests keep the times of earlier releases.
+  const waits = !isMeasured || (reactiveOf(plan) !== undefined && cluster.faults.capabilities.real !== true);
+  const recording = recordingTarget(merging, startMs, { waits });
   const target: RecordingTarget = {
-    ...recorded,
-    strikes: strikesOf(recorded, {
-      selected: course.kind === 'drawn' ? [...(course.asked ?? []), ...schedule.map(({ kind }) => kind)] : [],
+    ...recording,
+    // The faults with which another, such as an upgrade, may interrupt its own work.
+    strikes: strikesOf(recording, {
+      selected: course.kind === 'drawn' ? [...(course.asked ?? []), ...course.schedule.map(({ kind }) => kind)] : [],
       nodes: cluster.nodes.filter((node) => !neededBy(system).includes(node)),
       system,
     }),
     clear(timeoutMs) {
       // Measured faults have each ended by themselves before this.
       if (isMeasured) healMs.push(nowMs());
-      return recorded.clear(timeoutMs);
+      return recording.clear(timeoutMs);
     },
   };
-  // Only scenarios have faults that can't wait for a measurement.
-  const isSampled = isMeasured && reactiveOf(plan) !== undefined;
-  const sampler = isSampled ? effectSampler(target, cluster.faults, () => healMs.length > 0) : undefined;
-  const nemesis = makeNemesis(target, kinds, reactiveOf(plan) === undefined ? schedule : [], {
-    measures: isMeasured,
-    nowMs,
-    sampler,
-  });
-  let heals = 0;
-  const invoke: Nemesis['invoke'] = async (operation) => {
-    if (operation.f !== 'heal') return nemesis.invoke(operation);
-    if (!isMeasured) healMs.push(nowMs());
-    const completion = await nemesis.invoke(operation);
-    if (heals++ === 0) for (const trouble of lasting) await begin(trouble, target);
-    return completion;
-  };
-  return {
-    target,
-    sampler,
-    mortals,
-    memory,
-    effects,
-    healMs,
-    nemesis: { ...nemesis, invoke },
-    /** The faults injected so far, and the times of healing. */
-    listed(): Pick<ListedCourse, 'faults' | 'healMs'> {
-      const traitors = Object.entries(traitorsOf(plan)).map(([node, traitor]): FaultRecord => {
-        return { kind: 'byzantine', node, traitor, atMs: 0, untilMs: null };
-      });
-      return { faults: [...traitors, ...target.records()], healMs };
-    },
-  };
+  return { target, clientFaults, memory, effects, healMs };
 }
 
 /** An administrator's action may end long after its fault, which does not wait for it. */
-function notingActions(control: FaultControl, effects: Map<string, CheckResult>): FaultControl {
+function withActionResults(control: FaultControl, effects: Map<string, CheckResult>): FaultControl {
   const { beginAction } = control;
   if (beginAction === undefined) return control;
   return {

@@ -28,7 +28,7 @@ import { namedHosts } from '../resolve/remote-clusters.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { runAll, type RunResult } from '../run-test.ts';
 import { clusterFor, selectCluster } from '../resolve/select-cluster.ts';
-import { buildFor } from '../build/programs.ts';
+import { buildPrograms } from '../build/programs.ts';
 import { capabilitiesOn } from '../build/create-cluster.ts';
 import { defaults } from '../resolve/test-options.ts';
 import { measurable, type PlannedRun } from '../plan/test-plan.ts';
@@ -172,7 +172,7 @@ export async function checkPlan(plan: RunPlan, path: string): Promise<void> {
   // A pack has its programs, built already.
   if (plan.pack === undefined) {
     await clusterFor(subject, cluster, plan.settings);
-    await buildFor(subject, cluster, plan.settings);
+    await buildPrograms(subject, cluster, plan.settings);
   }
   const services = subject.system.compose?.nodes ?? nodes;
   if (services.join() !== nodes.join()) throw new UsageError(`the nodes of ${plan.system} are ${services.join(', ')}`);

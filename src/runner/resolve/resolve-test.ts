@@ -16,7 +16,6 @@ import type { FaultRequest } from './fault-selection.ts';
 import { moduleRecords } from './modules.ts';
 import { isRemote, namedHosts } from './remote-clusters.ts';
 import { clusterFor, clusterKinds } from './select-cluster.ts';
-import { buildFor } from '../build/programs.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { defaults, partsOf, defaultNodes, within, type CommonPlan, type TestOptions } from './test-options.ts';
 import { withVersion } from '../../store/plan-version.ts';
@@ -68,7 +67,6 @@ export async function resolveOptions(asked: TestOptions) {
     throw unknownName('cluster', cluster.kind, ['auto', ...clusterKinds, 'ssh', 'existing']);
   const hosts = namedHosts(cluster.kind, asked);
   const nodes = nodesOf(system, asked);
-  await buildFor(loaded, cluster.kind, asked.settings ?? {});
   const needs = machinesWithoutClients(system, asked.settings ?? {});
   const needed = mutant?.faults ?? [];
   const wanted = asked.faults ?? (needed.length > 0 ? needed : ['all']);

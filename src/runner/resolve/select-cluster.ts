@@ -7,7 +7,6 @@ import type { Settings } from '../../../systems/protocol.ts';
 import { definitionsOf } from '../../../systems/roles.ts';
 import { sampleParts, settingsHere } from '../../../systems/server.ts';
 import { localCluster, type ClusterKind } from '../../cluster/cluster.ts';
-import type { RunPlan } from '../../store/plan.ts';
 import { checkRemote, isRemote } from './remote-clusters.ts';
 
 export const clusterKinds: readonly ClusterKind[] = ['docker', 'netns', 'sim'];
@@ -140,7 +139,3 @@ export async function clusterFor(
   const because = why === null ? '' : `: ${why}`;
   throw new UsageError(`${name} runs servers: they need --cluster ${possible.join(' or ')}, not ${asked}${because}`);
 }
-
-/** For a new plan in the simulator. Protocols and containers see no real files. */
-export const portableFor = (system: Definition): Pick<RunPlan, 'portable'> =>
-  system.systemKind === 'servers' && system.compose === undefined ? { portable: true } : {};

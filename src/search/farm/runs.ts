@@ -30,6 +30,7 @@ import { giveTasks, type Task } from './exchange.ts';
 import type { Connection } from './queue.ts';
 import { packRun, unpackRun } from './run-files.ts';
 import type { RunEnd } from './run-process.ts';
+import { buildPrograms } from '../../runner/build/programs.ts';
 
 /** The queue of all test runs. A machine executes one at a time, because real clusters are sensitive to timing. */
 export const runTasks = 'clew-runs';
@@ -54,6 +55,7 @@ export async function runTestElsewhere(
   if (asked.hosts !== undefined)
     throw new UsageError('--queue does not go with --hosts: workers connect to no hosts of yours');
   const options = await resolveOptions(asked);
+  await buildPrograms(options, options.cluster.kind, asked.settings);
   const { plan, runs: total, storeDirectory } = options;
   const named = extensionsOf(plan);
   const names = [named.system, named.workload, ...named.faults].filter(isModulePath);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { callsAround, lanes, inColumns } from '../../../reports/run/lanes.ts';
+import { lanes, inColumns } from '../../../reports/run/lanes.ts';
 import { pairs } from '../../../src/history/pairs.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { did, history as timed } from '../../checkers/build.ts';
@@ -16,9 +16,10 @@ const entries: readonly Omit<Operation, 'index'>[] = [
   { process: 0, type: 'ok', f: 'read', value: 3, time: 30_001e6, node: 'n1' },
 ];
 const history = entries.map((entry, index): Operation => ({ index, ...entry }));
-const around = () => {
-  const { shown, failed } = callsAround(history, pairs(history), 6, [0, 1, 4]);
-  if (failed === null) throw new Error('the read is there');
+const around = (operations = history) => {
+  const shown = pairs(operations);
+  const failed = shown.at(-1);
+  if (failed === undefined) throw new Error('the read is there');
   return { shown, failed };
 };
 
@@ -85,8 +86,7 @@ describe('lanes', () => {
     const long = (value: Operation['value']): Operation['value'] =>
       value === null ? null : `a long value that some client wrote, number ${JSON.stringify(value)}`;
     const wordy = history.map((operation) => ({ ...operation, value: long(operation.value) }));
-    const { shown, failed } = callsAround(wordy, pairs(wordy), 6, [0, 1, 4]);
-    if (failed === null) throw new Error('the read is there');
+    const { shown, failed } = around(wordy);
     const { drawing, width } = lanes(shown, failed);
     expect(width).toBeLessThanOrEqual(1150);
     const labels = [...bars(drawing.markup).keys()];
@@ -113,8 +113,7 @@ describe('lanes', () => {
 
   it('name the node in each bar if several nodes responded to one process', () => {
     const moved = history.map((operation) => (operation.index === 7 ? { ...operation, node: 'n3' } : operation));
-    const { shown, failed } = callsAround(moved, pairs(moved), 6, [0, 1, 4]);
-    if (failed === null) throw new Error('the read is there');
+    const { shown, failed } = around(moved);
     const answeredBy = () => 'n3, leader of term 15, while n2 led term 16';
     const { names, drawing } = lanes(shown, failed, { answeredBy });
     expect([...bars(drawing.markup).keys()]).toEqual(['write 7 at n1', '✗ read → 3 at n3', '? write 9', '⊘ cas 3→4']);
@@ -130,11 +129,6 @@ describe('lanes', () => {
     const times = timesOf(lanes(shown, failed).drawing.markup);
     expect(times.length).toBeGreaterThan(1);
     expect(new Set(times).size).toBe(times.length);
-  });
-
-  it('leave out operations that the history does not have', () => {
-    const { shown, failed } = callsAround(history, pairs(history), 99, [0, 1234]);
-    expect([shown.length, failed]).toEqual([1, null]);
   });
 });
 

@@ -4,9 +4,7 @@
  */
 
 import type { NodeId } from '../../../../systems/protocol.ts';
-
-/** Linux's `TCP_RTO_MIN` and `TCP_RTO_MAX`. */
-const rtoMs = { min: 200, max: 120_000 } as const;
+import { rtoMaxUs, rtoMinUs } from '../../../cluster/network-model/tcp.ts';
 
 export function tcpBackoff(all: readonly NodeId[], losesPackets: (a: NodeId, b: NodeId) => boolean) {
   /** `untilMs` is infinite while the link is cut. */
@@ -20,7 +18,7 @@ export function tcpBackoff(all: readonly NodeId[], losesPackets: (a: NodeId, b: 
           if (atMs > link.untilMs) link.sinceMs = atMs;
           link.untilMs = Infinity;
         } else if (link.untilMs === Infinity) {
-          link.untilMs = atMs + Math.min(rtoMs.max, atMs - link.sinceMs + rtoMs.min);
+          link.untilMs = atMs + Math.min(rtoMaxUs / 1000, atMs - link.sinceMs + rtoMinUs / 1000);
         }
       }
     },

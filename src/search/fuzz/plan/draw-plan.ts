@@ -18,7 +18,7 @@ import { simulatedCapabilities, simulatedWorld } from '../../../sim/programs/cap
 import type { SimulatorKnobs } from '../../../sim/engine/knobs.ts';
 import { drawKnobs } from '../../../sim/engine/draw-knobs.ts';
 import { packageVersion } from '../../../core/package.ts';
-import { portableFor } from '../../../runner/resolve/select-cluster.ts';
+import { portableFor } from '../../../runner/plan/portable.ts';
 import { concurrencyOf } from '../../../runner/resolve/test-options.ts';
 import type { Random } from '../../../core/random.ts';
 import type { DrawnCourse, RunPlan } from '../../../store/plan.ts';

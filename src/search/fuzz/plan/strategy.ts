@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, Settings } from '../../../../systems/protocol.ts';
 import { UsageError } from '../../../core/errors.ts';
-import { runsGo } from '../../../../systems/server.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { completePlan, type ProposedPlans } from '../../../store/proposed-plan.ts';
@@ -11,9 +10,8 @@ import type { SeedResult } from '../../../store/seed-results.ts';
 import { chooseFaults, loadSimulated, loadWorkload } from '../../../runner/resolve/extensions.ts';
 import type { SwarmOptions } from './draw-setup.ts';
 import { planOfSeed } from './plan-of-seed.ts';
-import { baseName } from '../../../history/nemesis-record.ts';
-import { abilitiesOf, isServerCluster } from '../../../runner/resolve/abilities.ts';
 import { campaignPolicy, withChanges } from './campaign-policy.ts';
+import { buildForCampaign } from '../../../runner/build/programs.ts';
 
 /**
  * Proposes plans from earlier results. It runs where the campaign does, and its plans travel with the seeds. `next` must
@@ -39,24 +37,6 @@ export type Variations = Readonly<Record<string, readonly Json[]>>;
 export const openVariations = ({ system, settings = {} }: SwarmOptions): Variations =>
   Object.fromEntries(Object.entries(system.variations).filter(([name]) => !Object.hasOwn(settings, name)));
 
-/** Builds the programs, and says how they run. Most runs of a cluster in Go need its Linux build, so it gets no other unless `stall` is named. */
-export async function buildPrograms(
-  { system, module }: Awaited<ReturnType<typeof loadSimulated>>,
-  { settings, nodes, faults, trials, hasAllFaults }: CampaignAsked,
-) {
-  if (system.systemKind === 'protocol') return {};
-  const programs = await import('../../../sim/programs/kinds.ts');
-  const hasSites = programs.hasSites(system, module, settings);
-  const needsWasm = trials === 'none' || (hasAllFaults !== true && faults?.map(baseName).includes('stall') === true);
-  const isNativeGo = hasSites && !needsWasm && runsGo(system, settings) && isServerCluster(system, nodes);
-  await programs.buildSimulated(system, module, settings, isNativeGo);
-  // A single node needs both builds, and a worker can't make one after its first run.
-  const target = { system, workload: { name: '' }, nodes: 1, cluster: 'sim', isNative: hasSites } as const;
-  if (trials !== 'none' && abilitiesOf(target).stopAtSites)
-    await programs.buildSimulated(system, module, settings, true);
-  return { hasSites, isNativeGo, hasLinuxPrograms: programs.hasLinuxPrograms(system, module, settings) };
-}
-
 /** Loads the modules that the options of a campaign name. */
 export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions> {
   const { system, module } = await loadSimulated(asked.system, asked.settings);
@@ -66,7 +46,7 @@ export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions
     policy: withChanges(campaignPolicy, asked.policy ?? {}),
     systemArgument: asked.system,
     system,
-    ...(await buildPrograms({ system, module }, asked)),
+    ...(await buildForCampaign({ system, module }, asked)),
     workload: workload === null ? null : { argument: workload, workload: await loadWorkload(workload, system) },
     faults: faults === null ? null : await chooseFaults(faults, system),
   };

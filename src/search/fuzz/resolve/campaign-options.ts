@@ -22,7 +22,7 @@ import { seedCount, type CampaignAsked, type PolicyChanges, type Shard } from '.
 import type { Workload } from '../../../workloads/workload.ts';
 import { testsWorkload } from '../../../core/tests-workload.ts';
 import { isServerCluster, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
-import { buildPrograms } from '../plan/strategy.ts';
+import { buildForCampaign } from '../../../runner/build/programs.ts';
 import { checkPolicyChanges } from '../plan/campaign-policy.ts';
 import { faultKindsOf } from '../../../../nemesis/index.ts';
 
@@ -132,7 +132,7 @@ export async function resolveFuzz(options: FuzzOptions) {
     lastSeed,
     ...shard,
   };
-  await buildPrograms(loaded, asked);
+  await buildForCampaign(loaded, asked);
   const shrinkBudgetS = fuzzDefaults[isServerCluster(system, nodes) ? 'clusterShrinkBudgetS' : 'shrinkBudgetS'];
   return {
     asked,

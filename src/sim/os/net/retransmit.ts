@@ -7,10 +7,8 @@ import { addTo } from '../../../core/arrays.ts';
 import type { Link, SimulatedNetwork } from '../../../cluster/network-model/network.ts';
 import type { Timeline } from '../../engine/timeline.ts';
 import type { Cause, Causes } from '../causes.ts';
+import { rtoMaxUs, rtoMinUs } from '../../../cluster/network-model/tcp.ts';
 
-/** `TCP_RTO_MIN` and `TCP_RTO_MAX`. The retransmission timeout doubles with each retry. */
-const rtoMinUs = 200_000;
-const rtoMaxUs = 120_000_000;
 /** `tcp_retries2`, and `tcp_orphan_retries` for a socket that its program has closed. */
 const retriesMax = 15;
 const orphanRetriesMax = 8;
