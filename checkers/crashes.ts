@@ -6,12 +6,15 @@
 import type { Check } from './checks.ts';
 import { notApplicable, type Checker, type Verdict } from './verdict.ts';
 import { andMore, count } from '../src/history/format.ts';
+import { serverInvariantName } from '../src/history/server-invariant.ts';
 
 /** An exception in a node's protocol. `atMs` is the time since the test started. */
 export interface Crash {
   readonly node: string;
   readonly atMs: number;
   readonly message: string;
+  /** The server had not become ready yet. */
+  readonly isStarting?: true;
   /** The top frames of a simulated Linux program that has had a fatal signal, or else an error that was logged just before. */
   readonly subclass?: string;
   /** All its frames. */
@@ -83,7 +86,7 @@ export interface ServerInvariants {
 
 /** Whether a server's violation is of its definition's `invariant`, and not of an assertion in its program. */
 export const isPolled = ({ name, node }: Pick<BrokenInvariant, 'name' | 'node'>): boolean =>
-  name === `the invariant at ${node}`;
+  name === serverInvariantName(node);
 
 function polledCheck(
   broken: readonly BrokenInvariant[],

@@ -13,6 +13,8 @@ export interface Finding {
   readonly about?: string;
   /** The violation, in one sentence. */
   readonly reason: string;
+  /** The reason without what `possible` or `steps` repeat, for a headline. */
+  readonly brief?: string;
   /** The operation with the wrong result. */
   readonly operation: number;
   /** The operations that prove it. */

@@ -5,6 +5,7 @@ import type { Failure } from './verdict.ts';
 export function findingOf({
   key,
   explanation,
+  brief,
   invocation,
   states,
   statesComplete,
@@ -15,6 +16,7 @@ export function findingOf({
   return {
     kind: 'not linearizable',
     reason: explanation,
+    ...(brief !== undefined && { brief }),
     operation: invocation,
     others: invocationsOf(shrunk).filter((index) => index !== invocation),
     key,

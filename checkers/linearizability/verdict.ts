@@ -66,6 +66,8 @@ export interface Failure {
   };
   /** One sentence in terms of the operations: which process read what, and which states were possible. */
   readonly explanation: string;
+  /** The same without the states, if it has any. */
+  readonly brief?: string;
   /** The states possible just before the operation had to take effect, as the model describes them. At most 10. */
   readonly states: readonly string[];
   /** Whether `states` are all that were possible. */

@@ -91,6 +91,8 @@ export interface SpectrumResult {
   readonly valid: Valid;
   /** Why, in one sentence, unless it holds. */
   readonly reason?: string;
+  /** For transactions: the reason without the name of the violated level, if it begins with that. */
+  readonly anomaly?: string;
   /** Set if the model was not checked, because its result follows from the result of the model named here. */
   readonly follows?: SpectrumModel;
   /** The title of that model, if it was not requested. */
@@ -196,12 +198,12 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
     isOpen: (model) => requested.has(model) && !results.has(model),
     get: (model) => results.get(model)?.valid,
     set(model, verdict, more = {}) {
-      const { valid, reason } = verdict;
-      results.set(model, { model, valid, ...(reason === undefined ? {} : { reason }), ...more });
+      const { valid, reason, anomaly } = verdict;
+      results.set(model, { model, valid, ...omitUndefined({ reason, anomaly }), ...more });
       if (valid === true) follow(model, implied(entries, model));
       if (valid === false) {
         const stronger = entries.filter((one) => implied(entries, one.model).has(model)).map((one) => one.model);
-        refute(model, stronger, reason ?? '');
+        refute(model, stronger, { reason: reason ?? '', ...omitUndefined({ anomaly }) });
       }
     },
   };
@@ -240,9 +242,9 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
     for (const model of models)
       if (results.get(model)?.valid !== true) results.set(model, { model, valid: true, follows: from });
   }
-  function refute(from: SpectrumModel, models: readonly SpectrumModel[], reason: string): void {
+  function refute(from: SpectrumModel, models: readonly SpectrumModel[], why: Pick<SpectrumResult, 'reason' | 'anomaly'>): void {
     for (const model of models) {
-      if (results.get(model)?.valid !== false) results.set(model, { model, valid: false, reason, follows: from });
+      if (results.get(model)?.valid !== false) results.set(model, { model, valid: false, ...why, follows: from });
     }
   }
 }
@@ -605,7 +607,7 @@ function placeOthers(
       const limits = { timeBudgetMs: Math.max(1, deadline - now()), memoryBudgetBytes: bytesMax, now };
       const evidence = checkLinearizable(columns, options.model ?? openRegisters(init), limits);
       if (evidence.valid !== 'unknown' || options.model !== undefined)
-        board.set('strict-serializable', evidence, { evidence });
+        board.set('strict-serializable', { ...evidence, ...omitUndefined({ anomaly: evidence.failures[0]?.explanation }) }, { evidence });
     }
     const reason = `operation ${columns.invoked[rows.row] ?? '?'}: ${rows.objection}`;
     for (const level of levels.filter(board.isOpen)) board.set(level, { valid: 'unknown', reason });
@@ -692,12 +694,10 @@ export function spectrumSummary(verdict: SpectrumVerdict): string {
  * Describes the anomaly of a stronger model. For transactions it says that the anomaly is allowed, or its name would
  * read like a violation.
  */
-function beyondPromise({ title, reason }: SpectrumResult, of: SpectrumVerdict['of']): string {
+function beyondPromise({ title, reason, anomaly = reason }: SpectrumResult, of: SpectrumVerdict['of']): string {
   if (of === 'operations') return `; ${reason ?? `not ${title}`}`;
-  // Drops the level that the reason may start with, since it includes session order, unlike Elle's level of the same
-  // name.
-  const anomaly = reason === undefined ? '' : `: ${reason.replace(/^not [^:]*: /, '')}`;
-  return `. Allowed at that level, though not ${title}${anomaly}`;
+  // The level that a reason names includes session order, unlike Elle's level of the same name.
+  return `. Allowed at that level, though not ${title}${anomaly === undefined ? '' : `: ${anomaly}`}`;
 }
 
 /** Says which models the history satisfies; invalid only where `atLeast` does not hold. */

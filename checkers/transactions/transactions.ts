@@ -21,11 +21,14 @@ import { transactionAccesses, type TransactionAccesses } from './transaction-acc
 import { isTransaction } from '../models/micro-operations.ts';
 import { transactionColumns } from './transaction-columns.ts';
 import type { Init } from '../models/init.ts';
+import { omitUndefined } from '../../src/core/omit-undefined.ts';
 
 export interface TransactionModelVerdict extends ModelVerdict {
   readonly model: TransactionModel['model'];
   /** The display name of the model, with the variant. */
   readonly title: string;
+  /** The reason, without the name of the model. */
+  readonly anomaly?: string;
 }
 
 /** The shared input of all isolation checks on registers, and the verdicts for the three models of this file. */
@@ -88,9 +91,12 @@ export function transactionAnalysis(columns: HistoryColumns, init: Init = null):
     const { model, title } = judged;
     causal ??= causality(relations);
     const causes = [...single.causes, ...orderCauses(judged, causal).filter(isKept)];
-    return verdictFor({ model, title }, { ...relations, ambiguity }, causes, null, (first, found) =>
-      describeTransactionViolation(judged, relations.columns, first, found),
-    );
+    let anomaly: string | undefined;
+    const verdict = verdictFor({ model, title }, { ...relations, ambiguity }, causes, null, (first, found) => {
+      anomaly = describeTransactionViolation(judged, relations.columns, first, found);
+      return `not ${title} (${first.pattern}): ${anomaly}`;
+    });
+    return { ...verdict, ...omitUndefined({ anomaly }) };
   };
   return {
     relations,
@@ -130,7 +136,7 @@ const conflictsOf: Readonly<Record<TransactionModel['model'], (causal: Causality
 
 /** Why a model is violated: the first violation, and how many there are. */
 function describeTransactionViolation(
-  { title, premise }: TransactionModel,
+  { premise }: TransactionModel,
   columns: HistoryColumns,
   { pattern, core, key }: Violation,
   found: number,
@@ -138,7 +144,7 @@ function describeTransactionViolation(
   const who = core.map((row) => operationSentence(columns, row));
   const [a = '', b = '', c = ''] = who;
   const more = found === 1 ? '' : `; ${found} violations in all`;
-  return `not ${title} (${pattern}): ${clause()}${more}`;
+  return `${clause()}${more}`;
 
   function clause(): string {
     const anomaly = internalAnomalies.find((known) => known.pattern === pattern);

@@ -53,6 +53,7 @@ const usable: { readonly [Name in Exclude<keyof Finding, Needed>]-?: (value: unk
   smallest: partOf,
   key: (value) => (isText(value) ? value : null),
   about: only(isText),
+  brief: only(isText),
   breaks: only(isText),
   unmet: only(isText),
   steps: only((value) => isListOf(value, isText)),

@@ -10,6 +10,8 @@ import type { FailureContext } from './failures.ts';
 import { html, type Html } from '../html/html.ts';
 import type { CheckerLine } from './summary.ts';
 import { count, moment, number } from '../format/values.ts';
+import { serverInvariantName } from '../../src/history/server-invariant.ts';
+import { earlierIsStarting } from '../../src/store/earlier-sentences.ts';
 
 interface NodeViolation {
   readonly node: string;
@@ -17,6 +19,7 @@ interface NodeViolation {
   readonly message: string;
   /** The name of the invariant; null for a crash. */
   readonly name: string | null;
+  readonly isStarting: boolean;
 }
 
 const moreMax = 20;
@@ -29,7 +32,8 @@ function nodeViolationsIn(verdict: Verdict): readonly NodeViolation[] {
       if (!isObject(one)) return [];
       const { node, atMs, message, name } = one;
       if (typeof node !== 'string' || typeof atMs !== 'number' || typeof message !== 'string') return [];
-      return [{ node, atMs, message, name: typeof name === 'string' ? name : null }];
+      const isStarting = one['isStarting'] === true || earlierIsStarting(message);
+      return [{ node, atMs, message, isStarting, name: typeof name === 'string' ? name : null }];
     }),
   );
 }
@@ -41,7 +45,7 @@ export const isNodeViolation = ({ answer, verdict }: CheckerLine): boolean =>
 /** Each server has a single invariant, which has no name of its own. */
 function whatItDid({ name, node }: NodeViolation): Html | string {
   if (name === null) return 'crashed';
-  return name === `the invariant at ${node}`
+  return name === serverInvariantName(node)
     ? 'violated its invariant'
     : html`violated the invariant <code>${name}</code>`;
 }
@@ -75,7 +79,7 @@ export function nodeViolationCard(
   if (first === undefined) return null;
   // Time 0 of a run is when all nodes are ready.
   const at = first.atMs < 0 ? 'before the first client operation' : `at ${moment(first.atMs * 1e6)}`;
-  const when = first.message.includes(' while it was still starting') ? `during its start-up, ${at}` : at;
+  const when = first.isStarting ? `during its start-up, ${at}` : at;
   return html`<article class="failure-card">
     <h3>${first.node} ${whatItDid(first)} ${when}</h3>
     ${!alreadyShown.includes(first.message) && html`<p class="explanation">${first.message}</p>`}

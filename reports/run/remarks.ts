@@ -10,6 +10,7 @@ import type { FaultInterval } from './fault-intervals.ts';
 import type { NodeStory } from '../protocols/timeline.ts';
 import { duration, moment } from '../format/values.ts';
 import { fieldsOf } from '../../src/core/json.ts';
+import { simulatorNotice } from '../../src/core/printed.ts';
 
 /**
  * Reports nodes that stayed down long after the fault that stopped them: `n1 was down for 53 s of 10 min, from 9 min 7
@@ -79,7 +80,7 @@ function excusedUntil(ns: number, faults: readonly FaultInterval[]): number {
  */
 export function stoodIn(trace: readonly TraceRecord[]): string | null {
   const isShimNote = ({ kind, name }: TraceRecord): boolean =>
-    kind === 'log' && / stands in for (?:the native addon of |node:)| differs in the simulator: /.test(name);
+    kind === 'log' && simulatorNotice.test(name);
   const all = new Set(trace.filter(isShimNote).map(({ name }) => name));
   return all.size === 0 ? null : `${[...all].join('; ')}.`;
 }

@@ -1,7 +1,6 @@
 /** Shortens the sentence at the top of a report. The card of the finding then has all of it. */
 
 import { whyEnded } from '../../src/core/printed.ts';
-import { quotedFinding } from './evidence.ts';
 import type { Summary } from './summary.ts';
 
 /** About two lines. */
@@ -22,14 +21,9 @@ export function shortCrash(sentence: string): string {
   return ended?.isError === true ? `${ended.how}: ${ended.line}` : sentence;
 }
 
-export function shortReason({ reason, checkers }: Pick<Summary, 'reason' | 'checkers'>): string {
-  const finding = quotedFinding(checkers.map(({ verdict }) => verdict));
-  if (finding === null) return shortCrash(reason);
+export function shortReason({ reason, briefReason: claim }: Pick<Summary, 'reason' | 'briefReason'>): string {
+  if (claim === null) return shortCrash(reason);
   if (reason.length <= reasonMax) return reason;
-  // Its steps repeat the roles and errors that follow the colon.
-  if (finding.kind === 'no-progress' && finding.steps?.length) return reason.replace(/(?<= healed): .*/s, '');
-  // Stored verdicts have the legal results only as a part of their sentence.
-  const claim = reason.replace(/; possible states?: .*/s, '');
   if (claim.length <= reasonMax) return claim;
   const lists = /\[[^[\]{}]*\]/g;
   const named = new Set(claim.replaceAll(lists, ' ').split(/[\s,;]+/));

@@ -7,7 +7,7 @@ import { describeUnseen } from '../../src/history/nemesis-record.ts';
 import { pairs } from '../../src/history/pairs.ts';
 import { acceptedIn } from '../../src/store/acceptance.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import { evidenceOf, findingsIn, isLinearizable } from './evidence.ts';
+import { evidenceOf, findingsIn, isLinearizable, quotedFinding } from './evidence.ts';
 import { fateOf, faultIntervals, type FaultInterval } from './fault-intervals.ts';
 import { leadOf, type Lead } from './lead.ts';
 import {
@@ -29,6 +29,7 @@ import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
 import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
 import type { PolledRole } from '../../src/core/roles.ts';
+import { earlierBrief } from '../../src/store/earlier-sentences.ts';
 
 /**
  * `unfinished`: the run ended before there was a verdict. `placed`: the history was only classified among the
@@ -52,6 +53,8 @@ export interface Summary {
   readonly lead: Lead;
   /** Why, in one sentence. */
   readonly reason: string;
+  /** The same without what the card of its finding repeats; null without a finding. */
+  readonly briefReason: string | null;
   /**
    * Which node gave the first wrong response, and which was leader then; or, after a node's violation, what clients
    * observed. Null if neither is known.
@@ -271,7 +274,10 @@ export function summarise(run: Summarised): Summary {
   const stories = nodeStories(run.nodes, run.trace, faults, endNs).map((story) =>
     run.polledRoles === undefined ? story : withPolls(story, run.polledRoles),
   );
-  const reason = inLines(reasonOf(run, answer, checkers, faults, all.length), run.lineOf);
+  const fullReason = reasonOf(run, answer, checkers, faults, all.length);
+  const reason = inLines(fullReason, run.lineOf);
+  const finding = quotedFinding(checkers.map(({ verdict }) => verdict));
+  const brief = finding && fullReason.replace(finding.reason, () => finding.brief ?? earlierBrief(finding));
   // Even after a violation, a client that misreports failures has to be investigated first.
   const doubt = checkers.find(({ name, answer: verdict }) => name === 'refusals' && verdict === 'unknown');
   const remarks = [
@@ -303,6 +309,7 @@ export function summarise(run: Summarised): Summary {
         : headlines[answer],
     lead: leadOf(Object.values(run.results?.checkers ?? {})),
     reason,
+    briefReason: brief === null ? null : inLines(brief, run.lineOf),
     answered: answer === 'invalid' ? describeAnswered(checkers, byIndex, stories, run) : null,
     advice: cause === undefined ? null : adviceOf(cause, run.checkCommand),
     remarks: remarks.filter((remark) => remark !== null),

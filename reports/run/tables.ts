@@ -11,6 +11,7 @@ import { duration, moment, number, shorten } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { truncateNames } from '../format/truncate.ts';
 import { hasScenarios } from './fault-lanes.ts';
+import type { Setting } from './subject.ts';
 
 export function swatch(fill: string): Html {
   return html`<svg class="swatch" width="11" height="11" aria-hidden="true">
@@ -146,7 +147,7 @@ export function latencyTable(rows: readonly Row[], hasTimes: boolean): Html {
   );
 }
 
-export function settingsTable(settings: readonly (readonly [name: string, text: string])[]): Html {
+export function settingsTable(settings: readonly Setting[]): Html {
   return html`<table class="settings">
     <tbody>
       ${settings.map(

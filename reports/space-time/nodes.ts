@@ -65,13 +65,11 @@ export function nodePeriods(node: string, records: readonly TraceRecord[]): read
 const detailText = (detail: Json | undefined): string =>
   detail === undefined || detail === null ? '' : ` ${value(detail)}`;
 
-const isCommit = (note: Note | undefined, node: string, ns: number): boolean =>
-  note?.node === node && note.at.ns === ns && note.text.startsWith('commits up to ');
-
 /** The notable events in trace order. A node's first start is not one. */
 export function notesOf(records: readonly TraceRecord[]): readonly Note[] {
   const notes: Note[] = [];
   const started = new Set<string>();
+  let lastCommit: Note | undefined;
   const commits = new Map<string, Json>();
   for (const [seq, { time: ns, node, kind, name, detail }] of records.entries()) {
     const note = (noted: Note['kind'], text: string, title = text): void => {
@@ -96,8 +94,9 @@ export function notesOf(records: readonly TraceRecord[]): readonly Note[] {
         if (name !== 'commit' || detail === undefined || detail === (commits.get(node) ?? 0)) break;
         commits.set(node, detail);
         // A node that catches up commits many entries at once, and the last note covers them all.
-        if (isCommit(notes.at(-1), node, ns)) notes.pop();
+        if (lastCommit === notes.at(-1) && lastCommit?.node === node && lastCommit.at.ns === ns) notes.pop();
         note('note', `commits up to ${value(detail)}`);
+        lastCommit = notes.at(-1);
         break;
       case 'log':
       case 'probe':

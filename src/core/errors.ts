@@ -17,10 +17,15 @@ export class RunError extends Error {
 
 /** `unknown fault "partion"; did you mean "partition"? (known: …)` */
 export function unknownName(what: string, name: string, known: readonly string[]): UsageError {
-  const nearest = [...known].sort((a, b) => distance(name, a) - distance(name, b))[0];
-  const close = nearest !== undefined && distance(name, nearest) <= Math.max(2, nearest.length / 3);
+  const nearest = nearestName(name, known);
   const list = known.length > 0 ? known.join(', ') : 'none';
-  return new UsageError(`unknown ${what} "${name}"${close ? `; did you mean "${nearest}"?` : ''} (known: ${list})`);
+  return new UsageError(`unknown ${what} "${name}"${nearest !== undefined ? `; did you mean "${nearest}"?` : ''} (known: ${list})`);
+}
+
+/** The known name of which this one may be a misspelling. */
+export function nearestName(name: string, known: readonly string[]): string | undefined {
+  const [nearest] = [...known].sort((a, b) => distance(name, a) - distance(name, b));
+  return nearest !== undefined && distance(name, nearest) <= Math.max(2, nearest.length / 3) ? nearest : undefined;
 }
 
 /** The message of anything that was thrown. */

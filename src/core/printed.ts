@@ -105,7 +105,7 @@ function lastErrorIn(lines: readonly string[]): string | undefined {
 
 /** Lines that the simulator writes into a program's log. */
 const refusal = /^the program gets an error for (.+)$/;
-const notice = /^.+ differs in the simulator: |^\S+ stands in for (?:the native addon of |node:)/;
+export const simulatorNotice = /^.+ differs in the simulator: |^\S+ stands in for (?:the native addon of |node:)/;
 /** What package managers and `go run` print after the program has ended. */
 const epilogue = /^(?:npm (?:error|ERR!)|\s*ELIFECYCLE\b|error Command failed|info Visit |exit status \d+$)/;
 
@@ -125,7 +125,7 @@ export function withLine(printed: Printed, text: string): Printed {
   }
   const [, refused] = refusal.exec(line) ?? [];
   if (refused !== undefined) return { ...printed, refusals: [...(printed.refusals ?? []), refused] };
-  if (notice.test(line) || (printed.uncaught !== undefined && epilogue.test(line))) return printed;
+  if (simulatorNotice.test(line) || (printed.uncaught !== undefined && epilogue.test(line))) return printed;
   if (printed.isInFields === true && /^[\s}]/.test(line)) return { ...printed, isInFields: !line.startsWith('}') };
   if (line.trim() === '' || omittedFrames.test(line)) return printed;
   // Node.js ends the report of an uncaught error with its version.

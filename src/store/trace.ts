@@ -6,6 +6,8 @@ import { RunError } from '../core/errors.ts';
 import { isFull } from '../history/writer.ts';
 import { storeError, codeOf, runFile } from './layout.ts';
 import type { TraceRecord } from './run.ts';
+import { fieldsOf } from '../core/json.ts';
+import { earlierVerb } from './earlier-sentences.ts';
 
 const bufferCharacters = 64 * 1024;
 const flushEveryNs = 1e9;
@@ -96,8 +98,8 @@ export const isNetworkRecord = isOneOf('send', 'deliver', 'drop', 'request', 're
 /** A report of a command's dependencies. */
 export const isDecision = ({ kind, name }: TraceRecord): boolean => kind === 'gauge' && name === 'comes-after';
 /** What a node's disk lost when the node went down. The name says what, as in `loses all 57 unsynced bytes of log`. */
-export const isDiskLoss = ({ kind, name, origin }: TraceRecord): boolean =>
-  kind === 'file' && origin === undefined && name.startsWith('loses ');
+export const isDiskLoss = ({ kind, name, detail, origin }: TraceRecord): boolean =>
+  kind === 'file' && origin === undefined && (fieldsOf(detail)['verb'] ?? earlierVerb(name)) === 'loses';
 /** Something that a restarted node has read from its disk. */
 export const isRecovery = isOneOf('recovery');
 /** One of the last changes to its files that a restarting node has made. */

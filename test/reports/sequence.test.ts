@@ -138,7 +138,7 @@ it('a kill during an action shows its name, the last changes to files, and the d
 it('the headline of a crash has its error, and not all its last output', () => {
   const error = 'RangeError: no entry at read (log.js:4:1)';
   const reason = `n1 crashed: db ended by itself with code 1: its last words: ${'loading '.repeat(20)}| ${error} | bye`;
-  expect(shortReason({ reason, checkers: [] })).toBe(`n1 crashed: db ended by itself with code 1: ${error}`);
+  expect(shortReason({ reason, briefReason: null })).toBe(`n1 crashed: db ended by itself with code 1: ${error}`);
 });
 
 it('a long run keeps the events after the write and before the read, and counts the others', () => {

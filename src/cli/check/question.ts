@@ -12,6 +12,7 @@ import { readWithin, type Budgets } from './read-within.ts';
 import type { ColumnsRead, ReadColumnsOptions } from '../../history/read-columns.ts';
 import { unpacked } from '../../history/packed-transactions.ts';
 import { UsageError } from '../../core/errors.ts';
+import { InitialStateError } from '../../../checkers/models/model.ts';
 
 export type CheckProgress = { readonly phase: 'read' } | ({ readonly phase: 'check' } & Progress);
 
@@ -110,7 +111,6 @@ async function decide(question: Question, read: ColumnsRead, asker: Asker): Prom
   try {
     return await question.decide(read, asker);
   } catch (thrown) {
-    const isUnfit = thrown instanceof TypeError && thrown.message.startsWith('the model ');
-    throw isUnfit ? new UsageError(thrown.message, { cause: thrown }) : thrown;
+    throw thrown instanceof InitialStateError ? new UsageError(thrown.message, { cause: thrown }) : thrown;
   }
 }

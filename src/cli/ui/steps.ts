@@ -126,7 +126,7 @@ function aboutRun(run: RunData): Omit<TraceAbout, 'fields' | 'steps' | 'perPart'
     faults: faultSpans(test, intervals),
     traitors: intervals.flatMap(({ kind, nodes }) => (kind === 'byzantine' ? nodes : [])),
     checkers: summarise(subject).checkers.map(({ name, answer, says }) => [name, `${answer}: ${says}`]),
-    settings: subject.settings.filter(([name]) => !/^(Run$|Time for |Hash )/.test(name)),
+    settings: subject.settings.flatMap(([name, text, varies]) => (varies === undefined ? [[name, text] as const] : [])),
     failed: found.map(({ operation }) => byIndex.get(operation)?.invocation.index ?? operation),
   };
 }

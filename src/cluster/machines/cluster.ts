@@ -64,10 +64,8 @@ function noteOutput<Own extends Machines>(state: NodeState<Own>, text: string, a
 function explainCrash<Own extends Machines>({ printed, recent, errors }: NodeState<Own>, crash: string, nowMs: number) {
   const output = quotedAtExit(printed, recent, nowMs);
   const endMs = recent?.isUncaught === true ? recent.atMs : nowMs;
-  return [
-    output,
-    printed.uncaught === undefined ? firstError(errors, `${crash}: ${output}`, endMs) : undefined,
-  ] as const;
+  const subclass = printed.uncaught === undefined ? firstError(errors, `${crash}: ${output}`, endMs) : undefined;
+  return { name: crash, detail: output, ...omitUndefined({ subclass }) };
 }
 
 /** All nodes are killed with the `culprit`. That is no crash of theirs, and a failed start has to name the reason. */
@@ -130,11 +128,13 @@ export function machineCluster<Own extends Machines>(
       exit(node, program, how, uncaught) {
         const state = stateOf(node);
         if (uncaught !== undefined) state.printed = { ...state.printed, uncaught: errorLine(hide(uncaught)) };
-        const { exit, crash } = software.ended(program, how, node);
+        const { exit, crash, ...facts } = software.ended(program, how, node);
         emit(node, 'exit', exit);
         const isCrash = crash !== null && !state.isKilled && !isOver && !isExcused(platform, software, node);
         state.isRestarting = isCrash && software.restarts?.(node, how) === true;
-        if (isCrash && !state.isRestarting) emit(node, 'crash', crash, ...explainCrash(state, crash, clock.now()));
+        const at = clock.now();
+        if (isCrash && !state.isRestarting)
+          events.emit({ node, at, kind: 'crash', ...facts, ...hide(explainCrash(state, crash, at)) });
         if (state.machine.runs()) return;
         state.status = 'down';
         state.onEnd(how);

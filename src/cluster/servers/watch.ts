@@ -5,6 +5,7 @@ import type { Site } from '../machines/software.ts';
 import type { Driver } from './calls.ts';
 import { isLeading } from '../../core/roles.ts';
 import { RolePolls } from './role-polls.ts';
+import { serverInvariantName } from '../../history/server-invariant.ts';
 
 const everyMs = 200;
 /** The timeout of a `status` call. */
@@ -61,7 +62,7 @@ export function watch(
       const found = wrong === false ? null : wrong === null ? 'holds' : 'broken';
       if (found !== invariants.get(node)) {
         site.emit(node, 'probe', 'invariant', found);
-        if (found === 'broken') site.emit(node, 'violation', `the invariant at ${node}`, wrong);
+        if (found === 'broken') site.emit(node, 'violation', serverInvariantName(node), wrong);
       }
       invariants.set(node, found);
       await clock.sleep(everyMs);

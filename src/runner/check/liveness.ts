@@ -23,6 +23,8 @@ export type ProgressFailure =
       /** The state in which the cluster is stuck. Absent if no node has ever led. */
       readonly subclass?: string;
       readonly reason: string;
+      /** The reason without what the steps repeat. */
+      readonly brief?: string;
       /** The history index of the last operation that did not succeed. */
       readonly operation?: number;
       /** One sentence each: when progress ended, which node waits for which, and the errors that clients got. */
@@ -333,7 +335,8 @@ export function progressWatch(phase: ProgressPhase, options: ProgressOptions = {
           isServers && lastOk === null
             ? '; none succeeded before, either: "test --faults none --logs" shows what the nodes print'
             : '';
-        const reason = `${describeAttempts(stalled.late, update)} ${span}: ${statuses.describe().join(', ')}${refused.describe()}${never}`;
+        const brief = `${describeAttempts(stalled.late, update)} ${span}`;
+const reason = `${brief}: ${statuses.describe().join(', ')}${refused.describe()}${never}`;
         const ended = noneSucceeded ? [endOfProgress(lastOk), ...leaders.describe()] : [];
         const steps = [...ended, ...statuses.describe(), ...refused.each()];
         const others = lastOk === null || !noneSucceeded ? [] : [lastOk.invocation.index];
@@ -341,6 +344,7 @@ export function progressWatch(phase: ProgressPhase, options: ProgressOptions = {
         return {
           kind: 'no-progress',
           reason,
+          brief,
           steps,
           others,
           ...omitUndefined({ operation, subclass: statuses.state() }),

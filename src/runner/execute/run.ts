@@ -342,14 +342,14 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
     /** `atMs` since the test started. */
     onNodeEvent(event: NodeEvent, atMs: number): void {
       const { node, kind, name, detail } = event;
-      const { subclass } = event;
+      const { subclass, isStarting } = event;
       if (kind === 'crash') {
         const native = cluster.native?.();
         const stack = {
           subclass: native?.crashStack?.(node, event.at) ?? subclass,
           frames: native?.crashFrames?.(node, event.at),
         };
-        crashes.push({ node, atMs, message: wordsOf(event), ...omitUndefined(stack) });
+        crashes.push({ node, atMs, message: wordsOf(event), ...omitUndefined({ ...stack, isStarting }) });
       }
       if (kind === 'violation')
         broken.push({

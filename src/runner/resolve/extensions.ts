@@ -15,17 +15,10 @@ import { SettingError } from '../../../systems/parts/settings.ts';
 import type { Mutant, Settings, System, SystemFace } from '../../../systems/protocol.ts';
 import { definedIn } from '../../../systems/define.ts';
 import { roleOf, rolesOf } from '../../../systems/roles.ts';
-import {
-  isServerSystem,
-  runsGo,
-  neededBy,
-  serviceOf,
-  settingsHere,
-  type ServerSystem,
-} from '../../../systems/server.ts';
+import { isServerSystem, runsGo, neededBy, serviceOf, settingsHere, type ServerSystem } from '../../../systems/server.ts';
 import { normalize, type Definition } from '../../../systems/definition.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
-import { unknownName, UsageError } from '../../core/errors.ts';
+import { unknownName, UsageError, nearestName } from '../../core/errors.ts';
 import { onceEach } from '../../core/memoize.ts';
 import { isObject } from '../../core/json.ts';
 import { modulePath } from '../../core/package.ts';
@@ -210,13 +203,6 @@ export async function systemModule(argument: string): Promise<string> {
   return isModulePath(argument) ? moduleAt(argument, 'system') : (await loadAnySystem(argument)).module;
 }
 
-const unknownWorkload = (name: string): UsageError =>
-  unknownName(
-    'workload',
-    name,
-    workloads.map((one) => one.name),
-  );
-
 /** Refuses a bundled workload that relies on requests or timing which only protocols have. */
 function forServer(workload: Workload, system: ServerSystem): Workload {
   if (workload.needs !== undefined || !workloads.includes(workload)) return workload;
@@ -239,8 +225,8 @@ export async function loadWorkload(argument: string, system: SystemFace): Promis
   if (system.workloads.includes(argument)) {
     const served = workloadOf(system, argument);
     if (served !== undefined) return isServerSystem(system) ? forServer(served, system) : served;
-    const [, near] = /did you mean ("[^"]+")/.exec(unknownWorkload(argument).message) ?? [];
-    const typo = near === undefined ? '' : `; or did you mean ${near}?`;
+    const near = nearestName(argument, workloads.map(({ name }) => name));
+    const typo = near === undefined ? '' : `; or did you mean "${near}"?`;
     throw new UsageError(
       `the workload ${argument} of ${system.name} does not come with Clew: name its module, as in --workload ./${argument}.ts${typo}`,
     );

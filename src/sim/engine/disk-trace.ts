@@ -5,6 +5,7 @@ import { fileEvent, recoveryEvent } from '../../cluster/cluster.ts';
 import type { DiskWrite } from '../../cluster/protocol-host/disk-image.ts';
 import { jsonText } from '../../core/json.ts';
 import type { NodeWorld } from './node-world.ts';
+import { describeEvent } from '../../core/program-event.ts';
 
 /** A store may have a value for each key. */
 const namesMax = 8;
@@ -18,7 +19,8 @@ export function traceLoss(world: NodeWorld, id: NodeId, lost: readonly DiskWrite
     const amounts = [...Map.groupBy(writes, ([kind]) => kind)].map(([kind, { length }]) =>
       plural(length, `unsynced ${nouns[kind]}`),
     );
-    world.emit(id, fileEvent, `loses ${amounts.join(' and ')} of ${name}`);
+    const loss = { verb: 'loses', file: name, lost: amounts.join(' and ') } as const;
+    world.emit(id, fileEvent, describeEvent(loss), loss);
   }
 }
 

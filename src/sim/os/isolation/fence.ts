@@ -60,7 +60,8 @@ const others = (what: string): void => {
 /** Installs the guards. Returns a function that removes them. */
 export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): () => void {
   const undo: (() => void)[] = [];
-  const guard = (target: Record<string, Call>, method: string, simulated: Call | null, what: string): void => {
+  const guard = (target: Record<string, Call>, method: string, simulated: Call | null, binding: string, name = method): void => {
+    const what = `the real machine (${binding}.${name})`;
     const real = target[method];
     // Other versions of Node may not have this method.
     if (real === undefined) return;
@@ -72,7 +73,7 @@ export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): ()
         if (simulated !== null) return Reflect.apply(simulated, this, given);
         refuse(what);
       }
-      if (!what.startsWith('the real machine (fs.')) others(what);
+      if (binding !== 'fs') others(what);
       return Reflect.apply(real, this, given);
     };
     undo.push(() => void (target[method] = real));
@@ -86,7 +87,7 @@ export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): ()
       const simulated = (owner === 'UDP' ? datagrams : {}) as Readonly<Record<string, Call>>;
       const methods = Object.getOwnPropertyNames(target).filter((method) => reachesOut.test(method));
       for (const method of new Set([...methods, ...Object.keys(simulated)]))
-        guard(target, method, simulated[method] ?? null, `the real machine (${name.replace('_wrap', '')}.${method})`);
+        guard(target, method, simulated[method] ?? null, name.replace('_wrap', ''));
     }
   }
   const kernel = bindingOf('fs') as Record<string, Call>;
@@ -94,8 +95,8 @@ export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): ()
     if (typeof value !== 'function') continue;
     // Later versions of Node have job classes, which access the disk in `run`.
     if (/^[A-Z]/.test(name))
-      guard(value.prototype as Record<string, Call>, 'run', null, `the real machine (fs.${name})`);
-    else guard(kernel, name, files[name] ?? null, `the real machine (fs.${name})`);
+      guard(value.prototype as Record<string, Call>, 'run', null, 'fs', name);
+    else guard(kernel, name, files[name] ?? null, 'fs');
   }
   return () => {
     for (const one of undo) one();
