@@ -242,7 +242,11 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
     for (const model of models)
       if (results.get(model)?.valid !== true) results.set(model, { model, valid: true, follows: from });
   }
-  function refute(from: SpectrumModel, models: readonly SpectrumModel[], why: Pick<SpectrumResult, 'reason' | 'anomaly'>): void {
+  function refute(
+    from: SpectrumModel,
+    models: readonly SpectrumModel[],
+    why: Pick<SpectrumResult, 'reason' | 'anomaly'>,
+  ): void {
     for (const model of models) {
       if (results.get(model)?.valid !== false) results.set(model, { model, valid: false, ...why, follows: from });
     }
@@ -269,7 +273,11 @@ interface Board {
   /** Whether the model was requested and is still undecided. */
   isOpen(model: SpectrumModel): boolean;
   get(model: SpectrumModel): Valid | undefined;
-  set(model: SpectrumModel, verdict: Verdict, evidence?: Pick<SpectrumResult, 'explanations' | 'evidence'>): void;
+  set(
+    model: SpectrumModel,
+    verdict: Verdict & Pick<SpectrumResult, 'anomaly'>,
+    evidence?: Pick<SpectrumResult, 'explanations' | 'evidence'>,
+  ): void;
 }
 
 const defaults = { timeBudgetMs: 60_000, memoryBudgetBytes: 1_000_000_000 } as const;
@@ -607,7 +615,11 @@ function placeOthers(
       const limits = { timeBudgetMs: Math.max(1, deadline - now()), memoryBudgetBytes: bytesMax, now };
       const evidence = checkLinearizable(columns, options.model ?? openRegisters(init), limits);
       if (evidence.valid !== 'unknown' || options.model !== undefined)
-        board.set('strict-serializable', { ...evidence, ...omitUndefined({ anomaly: evidence.failures[0]?.explanation }) }, { evidence });
+        board.set(
+          'strict-serializable',
+          { ...evidence, ...omitUndefined({ anomaly: evidence.failures[0]?.explanation }) },
+          { evidence },
+        );
     }
     const reason = `operation ${columns.invoked[rows.row] ?? '?'}: ${rows.objection}`;
     for (const level of levels.filter(board.isOpen)) board.set(level, { valid: 'unknown', reason });

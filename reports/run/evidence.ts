@@ -10,6 +10,7 @@ import { pairs, type Pair } from '../../src/history/pairs.ts';
 import { isObject } from '../../src/core/json.ts';
 import type { ReadOptions, RunData } from '../../src/store/read.ts';
 import { callsByIndex } from './operations.ts';
+import { withEarlierBrief } from '../../src/store/earlier-sentences.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -40,7 +41,7 @@ function validFinding(found: unknown): readonly Finding[] {
     const value = found[name] === undefined ? undefined : read(found[name]);
     return value === undefined ? [] : [[name, value] as const];
   });
-  return [{ kind, reason, operation, others, ...(Object.fromEntries(more) as Partial<Finding>) }];
+  return [withEarlierBrief({ kind, reason, operation, others, ...(Object.fromEntries(more) as Partial<Finding>) })];
 }
 
 const only =

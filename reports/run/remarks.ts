@@ -79,8 +79,7 @@ function excusedUntil(ns: number, faults: readonly FaultInterval[]): number {
  * Lists the packages that replaced native addons in simulated programs, and the features used that differ from Node.js.
  */
 export function stoodIn(trace: readonly TraceRecord[]): string | null {
-  const isShimNote = ({ kind, name }: TraceRecord): boolean =>
-    kind === 'log' && simulatorNotice.test(name);
+  const isShimNote = ({ kind, name }: TraceRecord): boolean => kind === 'log' && simulatorNotice.test(name);
   const all = new Set(trace.filter(isShimNote).map(({ name }) => name));
   return all.size === 0 ? null : `${[...all].join('; ')}.`;
 }

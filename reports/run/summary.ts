@@ -29,7 +29,6 @@ import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
 import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
 import type { PolledRole } from '../../src/core/roles.ts';
-import { earlierBrief } from '../../src/store/earlier-sentences.ts';
 
 /**
  * `unfinished`: the run ended before there was a verdict. `placed`: the history was only classified among the
@@ -277,7 +276,7 @@ export function summarise(run: Summarised): Summary {
   const fullReason = reasonOf(run, answer, checkers, faults, all.length);
   const reason = inLines(fullReason, run.lineOf);
   const finding = quotedFinding(checkers.map(({ verdict }) => verdict));
-  const brief = finding && fullReason.replace(finding.reason, () => finding.brief ?? earlierBrief(finding));
+  const brief = finding && fullReason.replace(finding.reason, () => finding.brief ?? finding.reason);
   // Even after a violation, a client that misreports failures has to be investigated first.
   const doubt = checkers.find(({ name, answer: verdict }) => name === 'refusals' && verdict === 'unknown');
   const remarks = [

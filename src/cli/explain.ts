@@ -121,8 +121,9 @@ async function keep(
     import('../store/recording.ts'),
     import('../runner/execute/run-events.ts'),
   ]);
-  const [{ keepRun, report }, { subjectOf }, { defaults }] = await Promise.all([
+  const [{ keepRun }, { report }, { subjectOf }, { defaults }] = await Promise.all([
     import('../runner/store/keep-run.ts'),
+    import('../runner/store/write-run.ts'),
     import('../runner/resolve/extensions.ts'),
     import('../runner/resolve/test-options.ts'),
   ]);

@@ -12,7 +12,7 @@ export function reportCommand(): Command {
       const [{ readRun }, { runFile }, { report }] = await Promise.all([
         import('../store/read.ts'),
         import('../store/layout.ts'),
-        import('../runner/store/keep-run.ts'),
+        import('../runner/store/write-run.ts'),
       ]);
       const { silentObserver } = await import('../runner/execute/run-events.ts');
       const data = await readRun(run);

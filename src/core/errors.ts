@@ -19,7 +19,9 @@ export class RunError extends Error {
 export function unknownName(what: string, name: string, known: readonly string[]): UsageError {
   const nearest = nearestName(name, known);
   const list = known.length > 0 ? known.join(', ') : 'none';
-  return new UsageError(`unknown ${what} "${name}"${nearest !== undefined ? `; did you mean "${nearest}"?` : ''} (known: ${list})`);
+  return new UsageError(
+    `unknown ${what} "${name}"${nearest !== undefined ? `; did you mean "${nearest}"?` : ''} (known: ${list})`,
+  );
 }
 
 /** The known name of which this one may be a misspelling. */

@@ -2,9 +2,13 @@
 
 import type { Finding } from '../../checkers/finding.ts';
 
-/** `Finding.brief`. */
-export function earlierBrief({ kind, reason, steps = [] }: Finding): string {
-  return reason.replace(kind === 'no-progress' && steps.length > 0 ? /(?<= healed): .*/s : /; possible states?: .*/s, '');
+/** Adds `brief` to a finding that needs one. */
+export function withEarlierBrief(finding: Finding): Finding {
+  const { kind, reason, steps = [] } = finding;
+  const repeated = kind === 'no-progress' && steps.length > 0 ? /(?<= healed): .*/s : /; possible states?: .*/s;
+  return finding.brief === undefined && repeated.test(reason)
+    ? { ...finding, brief: reason.replace(repeated, '') }
+    : finding;
 }
 
 /** `Crash.isStarting`. */

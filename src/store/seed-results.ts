@@ -47,6 +47,8 @@ export interface SeedResult extends RunObservations {
   readonly advice?: string;
   /** Present if the run ended with an error, which `unknown` describes. The other fields are empty then. */
   readonly broke?: true;
+  /** Why it broke. */
+  readonly error?: string;
   readonly hash: string;
   readonly events: number;
   readonly operations: number;
@@ -74,6 +76,7 @@ export const brokenRun = (seed: number, thrown: unknown): SeedResult => ({
   failures: [],
   unknown: `the run broke: ${messageWithPlace(thrown)}`,
   broke: true,
+  error: messageWithPlace(thrown),
   hash: '',
   events: 0,
   operations: 0,

@@ -14,6 +14,7 @@ import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { situations } from '../../src/store/coverage.ts';
 import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
 import { searchSeeds } from '../seeds.ts';
+import { scenarioAt } from '../../reports/run/fault-lanes.ts';
 
 const planned = async (options: Partial<TestOptions>) =>
   (await prepareTest({ system: 'raft', cluster: 'sim', seed: 1, ...options })).next(0);
@@ -46,6 +47,14 @@ it.each([3, 4, 6])('each scenario of the opening can inject its faults on %i nod
   const { failures, unknown, played } = await run({ system: 'multi-paxos', nodes, timeLimitS: 40 });
   expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
   expect(played.map(({ name }) => name)).toContain('lateMessages');
+});
+
+it('a run records when each scenario was played, so that its faults get their lanes', async () => {
+  const { scenarios, faults } = await run({ timeLimitS: 15, faults: ['partition', 'kill'] });
+  const names = new Set(faults.map(({ fromNs }) => scenarioAt(scenarios, fromNs)));
+  expect([...names]).toEqual(expect.arrayContaining(['deposed leader', 'majority crash']));
+  for (const [i, { toMs }] of scenarios.entries())
+    expect(toMs).toBeLessThanOrEqual(scenarios[i + 1]?.fromMs ?? Infinity);
 });
 
 it('a run without faults covers nothing', async () => {

@@ -52,7 +52,11 @@ export interface Software<Own extends Machines = Machines> {
   /** Parses a line of output into an event. */
   said(node: NodeId, line: string): NodeEvent;
   /** Texts for the end of a program: `exit` for any, `crash` for an unexpected one; null if the program reports its crashes itself. */
-  ended(program: string, how: string, node: NodeId): { readonly exit: string; readonly crash: string | null } & Pick<NodeEvent, 'isStarting'>;
+  ended(
+    program: string,
+    how: string,
+    node: NodeId,
+  ): { readonly exit: string; readonly crash: string | null } & Pick<NodeEvent, 'isStarting'>;
   /** Called for an unexpected end. Returns true if the software restarts the node, and the end is no crash. */
   restarts?(node: NodeId, how: string): boolean;
   /** The patterns of the node's log files. */

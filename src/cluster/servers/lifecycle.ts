@@ -87,7 +87,9 @@ export function lifecycle({
     ended(program, how, node) {
       const name = labels.get(node) ?? program;
       const isStarting = !serving.has(node) || supervisor.isStarting(node);
-      const crash = members.mayEnd(node) ? null : `${name} ended by itself with ${how}${isStarting ? whileStarting : ''}`;
+      const crash = members.mayEnd(node)
+        ? null
+        : `${name} ended by itself with ${how}${isStarting ? whileStarting : ''}`;
       return { exit: `${name}: ${how}`, crash, ...(isStarting && { isStarting }) };
     },
     restarts(node, how) {

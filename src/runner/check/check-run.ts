@@ -165,7 +165,10 @@ function progressVerdict(run: Run, stuck: ProgressFailure | null, hasCrashedLate
   const { kind, reason, operation, subclass } = stuck;
   const { steps, others, stuckNodes, brief } = stuck.kind === 'no-progress' ? stuck : { steps: [], others: [] };
   // The evidence for a stall is the last operation that got no result.
-  const findings = operation === undefined ? {} : { findings: [{ kind, reason, operation, others, steps, ...omitUndefined({ brief }) }] };
+  const findings =
+    operation === undefined
+      ? {}
+      : { findings: [{ kind, reason, operation, others, steps, ...omitUndefined({ brief }) }] };
   return { valid: false, reason, ...omitUndefined({ subclass, stuckNodes }), ...findings };
 }
 

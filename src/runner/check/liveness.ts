@@ -336,7 +336,7 @@ export function progressWatch(phase: ProgressPhase, options: ProgressOptions = {
             ? '; none succeeded before, either: "test --faults none --logs" shows what the nodes print'
             : '';
         const brief = `${describeAttempts(stalled.late, update)} ${span}`;
-const reason = `${brief}: ${statuses.describe().join(', ')}${refused.describe()}${never}`;
+        const reason = `${brief}: ${statuses.describe().join(', ')}${refused.describe()}${never}`;
         const ended = noneSucceeded ? [endOfProgress(lastOk), ...leaders.describe()] : [];
         const steps = [...ended, ...statuses.describe(), ...refused.each()];
         const others = lastOk === null || !noneSucceeded ? [] : [lastOk.invocation.index];

@@ -15,7 +15,14 @@ import { SettingError } from '../../../systems/parts/settings.ts';
 import type { Mutant, Settings, System, SystemFace } from '../../../systems/protocol.ts';
 import { definedIn } from '../../../systems/define.ts';
 import { roleOf, rolesOf } from '../../../systems/roles.ts';
-import { isServerSystem, runsGo, neededBy, serviceOf, settingsHere, type ServerSystem } from '../../../systems/server.ts';
+import {
+  isServerSystem,
+  runsGo,
+  neededBy,
+  serviceOf,
+  settingsHere,
+  type ServerSystem,
+} from '../../../systems/server.ts';
 import { normalize, type Definition } from '../../../systems/definition.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { unknownName, UsageError, nearestName } from '../../core/errors.ts';
@@ -225,7 +232,10 @@ export async function loadWorkload(argument: string, system: SystemFace): Promis
   if (system.workloads.includes(argument)) {
     const served = workloadOf(system, argument);
     if (served !== undefined) return isServerSystem(system) ? forServer(served, system) : served;
-    const near = nearestName(argument, workloads.map(({ name }) => name));
+    const near = nearestName(
+      argument,
+      workloads.map(({ name }) => name),
+    );
     const typo = near === undefined ? '' : `; or did you mean "${near}"?`;
     throw new UsageError(
       `the workload ${argument} of ${system.name} does not come with Clew: name its module, as in --workload ./${argument}.ts${typo}`,

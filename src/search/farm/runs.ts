@@ -17,7 +17,7 @@ import { clewCommand } from '../../core/shell.ts';
 import { sumUp, type RunResult } from '../../runner/run-test.ts';
 import { resolveOptions } from '../../runner/resolve/resolve-test.ts';
 import type { TestOptions } from '../../runner/resolve/test-options.ts';
-import { markLatest } from '../../runner/store/keep-run.ts';
+import { markLatest } from '../../runner/store/open-run.ts';
 import { createRunDirectory, runFile } from '../../store/layout.ts';
 import { extensionsOf, type ModuleRecords } from '../../store/plan.ts';
 import { readPlan } from '../../store/read-plan.ts';

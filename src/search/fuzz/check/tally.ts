@@ -49,12 +49,12 @@ export function tally(
 
   const observations = sumOfObservations(expectedChecks);
   const functions = sumOfFunctions();
-  const notJudged = (seed: number, reason: string): void => {
+  const notJudged = ({ seed, error }: SeedResult, reason: string): void => {
     sums.unknown++;
     const name = generalized(reason);
-    const known = undecided.get(name) ?? { reason, count: 0, seed };
-    const first = seed < known.seed ? { reason, seed } : known;
-    undecided.set(name, { ...known, ...first, count: known.count + 1 });
+    const known = undecided.get(name);
+    const first = known === undefined || seed < known.seed ? { reason, seed, ...omitUndefined({ error }) } : known;
+    undecided.set(name, { ...first, count: (known?.count ?? 0) + 1 });
   };
 
   return {
@@ -68,7 +68,7 @@ export function tally(
     failed,
     functions: functions.all,
     add(result: SeedResult): void {
-      const { seed, failures, unknown, broke, events, operations, virtualMs, coverage } = result;
+      const { failures, unknown, broke, events, operations, virtualMs, coverage } = result;
       observations.add(result);
       functions.add(result.functions);
       distributions.add(result.figures);
@@ -81,7 +81,7 @@ export function tally(
       sums.virtualMs += virtualMs;
       const hasFailed = failures.some(({ failure }) => !isAccepted(failure));
       const doubt = unknown ?? (hasFailed ? undefined : doubtAbout(comparison));
-      if (doubt !== undefined) notJudged(seed, doubt);
+      if (doubt !== undefined) notJudged(result, doubt);
       if (broke === true) sums.broke++;
       for (const [probe, times] of Object.entries(coverage)) {
         if (isStateProbe(probe)) continue;

@@ -60,7 +60,13 @@ const others = (what: string): void => {
 /** Installs the guards. Returns a function that removes them. */
 export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): () => void {
   const undo: (() => void)[] = [];
-  const guard = (target: Record<string, Call>, method: string, simulated: Call | null, binding: string, name = method): void => {
+  const guard = (
+    target: Record<string, Call>,
+    method: string,
+    simulated: Call | null,
+    binding: string,
+    name = method,
+  ): void => {
     const what = `the real machine (${binding}.${name})`;
     const real = target[method];
     // Other versions of Node may not have this method.
@@ -94,8 +100,7 @@ export function fence({ isProgram, files, datagrams, refuse }: FenceOptions): ()
   for (const [name, value] of Object.entries(kernel)) {
     if (typeof value !== 'function') continue;
     // Later versions of Node have job classes, which access the disk in `run`.
-    if (/^[A-Z]/.test(name))
-      guard(value.prototype as Record<string, Call>, 'run', null, 'fs', name);
+    if (/^[A-Z]/.test(name)) guard(value.prototype as Record<string, Call>, 'run', null, 'fs', name);
     else guard(kernel, name, files[name] ?? null, 'fs');
   }
   return () => {

@@ -1,0 +1,110 @@
+/** Executes a plan, and writes its history and trace to the run's directory as they grow. */
+
+import { rm } from 'node:fs/promises';
+import type { FaultKind } from '../../../nemesis/fault.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { SettingError } from '../../../systems/parts/settings.ts';
+import { UsageError } from '../../core/errors.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { runFile } from '../../store/layout.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import { openRecording } from '../../store/recording.ts';
+import { openTrace } from '../../store/trace.ts';
+import { outlasting } from '../execute/evidence.ts';
+import { executePlan, type Outcome } from '../execute/execute-plan.ts';
+import { agreementWatch, type AgreementWatch } from '../check/agreement.ts';
+import type { Subject } from '../resolve/extensions.ts';
+import type { RunHooks, RunObserver } from '../execute/run-events.ts';
+import { clusterOf, disksFor } from '../build/create-cluster.ts';
+import { stackRecorder } from '../execute/stuck-nodes.ts';
+import { traceRecords } from './trace-record.ts';
+import { faultsOfClasses } from '../../../systems/bad-disk.ts';
+import type { OpenedRun } from './open-run.ts';
+
+/** Time for all checkers together; beyond it they answer `unknown`. */
+const checkBudgetMs = 60_000;
+
+export type Execution = Awaited<ReturnType<typeof recordRun>>;
+
+/** If the run itself breaks, it has an `error` and no `outcome`. A real cluster stays until `finish`, which may copy its files. */
+export async function recordRun(run: OpenedRun) {
+  const { plan, subject, observer, place, signal, confirms, logs = false, evidence = {} } = run;
+  const hasFullTrace = place.total === 1;
+  const cluster = await createCluster(run, hasFullTrace ? 'full' : 'state');
+  const stuck = stackRecorder(cluster);
+  const { during, finish } = outlasting(stuck.during, evidence, signal);
+  let isRecording = true;
+  const recording = openRecording(run.directory, run.writes);
+  const recordsOf = traceRecords(subject.system, () => (hasFullTrace ? (cluster.state ?? null) : null));
+  const agreement = agreementWatch(subject.system, cluster.state ?? null);
+  const hooks: RunHooks = {
+    observer: comparingReplicas(agreement, observer),
+    place,
+    checkBudgetMs,
+    ...omitUndefined({ signal, confirms }),
+    onOperation: recording.operation,
+    onStall: stuck.onStall,
+    onEvent(event, atMs) {
+      if (!isRecording) return;
+      for (const record of recordsOf(event, atMs)) recording.event(record);
+      if (logs && event.kind === 'log')
+        observer.onEvent({ kind: 'message', level: 'info', text: `${event.node}: ${event.name}` });
+    },
+  };
+  const began = performance.now();
+  let outcome: Outcome | null = null;
+  let error: unknown = null;
+  try {
+    outcome = await executePlan(plan, subject, during, hooks);
+  } catch (thrown) {
+    error = thrown instanceof SettingError ? new UsageError(thrown.message) : thrown;
+  } finally {
+    isRecording = false;
+    recording.close();
+  }
+  const tookMs = outcome?.tookMs ?? { run: Math.round(performance.now() - began) };
+  const stacks = await stuck.finish(outcome);
+  return { cluster, outcome, error, tookMs, stacks, agreement: agreement.measured, finish };
+}
+
+/** Repeats a simulated run to rewrite its trace with messages, which only the failing runs of a series need. */
+export async function recordMessages(run: OpenedRun): Promise<void> {
+  const { plan, subject, directory } = run;
+  const cluster = await createCluster(run, 'full');
+  await rm(runFile(directory, 'trace'), { force: true });
+  const trace = openTrace(directory);
+  const recordsOf = traceRecords(subject.system, () => cluster.state ?? null);
+  try {
+    await executePlan(plan, subject, cluster, {
+      races: 'skip',
+      onEvent(event, atMs) {
+        for (const record of recordsOf(event, atMs)) trace.write(record);
+      },
+    });
+  } finally {
+    trace.close();
+  }
+}
+
+function createCluster(
+  { plan, subject, runId, directory, evidence }: OpenedRun,
+  trace: 'full' | 'state',
+): Promise<Cluster> {
+  const disks = disksFor(scheduledFaults(plan, subject));
+  return clusterOf(plan, subject, { runId, directory, ...disks, capturesPackets: evidence?.capture === true, trace });
+}
+
+/** The fault kinds of the plan. */
+function scheduledFaults({ course, badDisk }: RunPlan, { faults }: Pick<Subject, 'faults'>): readonly FaultKind[] {
+  const all = course.kind === 'drawn' ? course.schedule : course.kind === 'listed' ? course.faults : [];
+  const scheduled = new Set([...all.map(({ kind }) => kind), ...faultsOfClasses(badDisk)]);
+  return faults.filter(({ name }) => scheduled.has(name));
+}
+
+/** Compares the replicas at each progress tick. */
+const comparingReplicas = (agreement: AgreementWatch, observer: RunObserver): RunObserver => ({
+  onEvent(event) {
+    if (event.kind === 'tick') agreement.look(event.timeS);
+    observer.onEvent(event);
+  },
+});

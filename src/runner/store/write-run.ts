@@ -1,0 +1,119 @@
+/** Writes the files of a finished run: its results, its final plan, its evidence and its report. */
+
+import { join } from 'node:path';
+import { compose } from '../../../checkers/verdict.ts';
+import { failingHistory, forReport } from '../../../reports/run/evidence.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { formatOperation } from '../../history/writer.ts';
+import { runFile } from '../../store/layout.ts';
+import { formatPlan, reactiveOf, type RunPlan } from '../../store/plan.ts';
+import type { ResultsRecord, KeptFiles } from '../../store/run.ts';
+import type { StacksRecord } from '../../store/stacks.ts';
+import { writeAtomically, writeJson, writePlan } from '../../store/write.ts';
+import type { Outcome } from '../execute/execute-plan.ts';
+import { picturesBy } from './render-pictures.ts';
+import { classOf, type RunFailure } from '../check/failures.ts';
+import { withContainers, withInstallation } from '../replay/native-programs.ts';
+import type { RunObserver } from '../execute/run-events.ts';
+import { writeFullTrace } from '../check/reexecution.ts';
+import type { OpenedRun } from './open-run.ts';
+import { type Execution, recordMessages } from './record-run.ts';
+import type { FinalVerdict } from '../check/final-verdict.ts';
+
+/** `kept` lists the files that were copied from real nodes. Errors are collected in `run.writes`. */
+export async function writeRun(
+  run: OpenedRun,
+  execution: Execution,
+  verdict: FinalVerdict,
+  kept: KeptFiles | undefined,
+): Promise<ResultsRecord> {
+  const { subject, observer, directory, writes, warn } = run;
+  const { cluster, outcome, stacks } = execution;
+  const results = { ...resultsOf(run, execution, verdict), ...omitUndefined({ kept }) };
+  const finished = withOutcome(run.plan, outcome, verdict.firstFailure, run.signal?.aborted === true);
+  const installed = withInstallation(finished, cluster.native?.(), warn);
+  const plan = withContainers(installed, cluster.containerDigests?.(), warn);
+  if (plan !== run.plan) await writes.attempt(() => writePlan(directory, plan));
+  await writes.attempt(() => writeJson(runFile(directory, 'results'), results));
+  await writes.attempt(() => writeEvidence(directory, results, stacks));
+
+  const isOfSeries = run.place.total > 1;
+  const isOfSimulatedSeries = isOfSeries && cluster.kind === 'sim';
+  if (isOfSimulatedSeries && results.valid === true) return results;
+  if (isOfSimulatedSeries && results.valid === false) await writes.attempt(() => recordMessages(run));
+  if (outcome !== null && (!isOfSeries || results.valid === false)) {
+    const recorded = { system: subject.system, cluster, startMs: outcome.startMs };
+    await writes.attempt(() => writeFullTrace(recorded, outcome.verdicts['invariants'], directory, warn));
+  }
+  if (outcome !== null) await writes.attempt(() => writeListed(directory, plan, outcome));
+  await writes.attempt(() => report(directory, observer));
+  return results;
+}
+
+function resultsOf(
+  { subject, warn }: OpenedRun,
+  { outcome, tookMs, agreement }: Execution,
+  { verdicts, checks, accepted }: FinalVerdict,
+): ResultsRecord {
+  const { hash = null, situations, roles, polledRoles, scenarios = [] } = outcome ?? {};
+  const pictures = outcome === null ? [] : picturesBy(subject.workload, outcome.history, verdicts, warn);
+  return {
+    version: 1,
+    ...compose(verdicts),
+    checks,
+    tookMs,
+    hash,
+    ...(accepted.failures.length > 0 && { accepted }),
+    ...omitUndefined({ coverage: situations ?? undefined, roles, polledRoles }),
+    ...(scenarios.length > 0 && { scenarios }),
+    ...(pictures.length > 0 && { pictures }),
+    ...(agreement.length > 0 && { agreement }),
+  };
+}
+
+/** Adds to the plan what only the run could show: its failure, and when it was interrupted. */
+function withOutcome(
+  plan: RunPlan,
+  outcome: Outcome | null,
+  first: RunFailure | undefined,
+  isInterrupted: boolean,
+): RunPlan {
+  if (outcome === null) return plan;
+  const { course } = plan;
+  const failure = plan.found === undefined ? first : undefined;
+  const last = isInterrupted ? outcome.history.findLast(({ type }) => type === 'invoke') : undefined;
+  if (failure === undefined && last === undefined) return plan;
+  return {
+    ...plan,
+    ...(last === undefined || course.kind !== 'drawn' ? {} : { course: { ...course, lastCallMs: last.time / 1e6 } }),
+    ...(failure === undefined ? {} : { found: { failure: classOf(failure), reason: failure.reason } }),
+  };
+}
+
+/** Stores what a reactive nemesis did. The run's own plan would react again, and differently if the program has changed. */
+async function writeListed(directory: string, plan: RunPlan, outcome: Outcome): Promise<void> {
+  if (reactiveOf(plan) === undefined) return;
+  await writeAtomically(runFile(directory, 'listed'), formatPlan({ ...plan, ...outcome.listed() }));
+}
+
+/** The stacks of stuck nodes, and a failing history that can be checked on its own. */
+async function writeEvidence(directory: string, results: ResultsRecord, stacks: StacksRecord | null): Promise<void> {
+  if (stacks !== null) await writeJson(runFile(directory, 'stacks'), stacks);
+  const failing = failingHistory(results)?.map(formatOperation).join('');
+  if (failing !== undefined) await writeAtomically(runFile(directory, 'failing'), failing);
+}
+
+/** Renders the report, the files that it links to, and junit.xml from what the run directory holds. */
+export async function report(directory: string, observer: RunObserver): Promise<void> {
+  observer.onEvent({ kind: 'phase', phase: 'report' });
+  const [{ readRun }, { renderReport }, { renderJunit }, { linkedFiles }] = await Promise.all([
+    import('../../store/read.ts'),
+    import('../../../reports/run/page.ts'),
+    import('../../../reports/text/junit.ts'),
+    import('../../../reports/run/linked-files.ts'),
+  ]);
+  const data = await readRun(directory, forReport);
+  await writeAtomically(runFile(directory, 'report'), renderReport(data));
+  await writeAtomically(runFile(directory, 'junit'), renderJunit(data));
+  for (const [name, render] of linkedFiles(data)) await writeAtomically(join(directory, name), render());
+}
