@@ -275,6 +275,7 @@ describe('the verdict', () => {
     expect(failures).toEqual([
       {
         key: 'b',
+        brief: why,
         method: 'wing-gong-lowe',
         completion: 6,
         invocation: 5,
