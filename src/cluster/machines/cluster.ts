@@ -65,7 +65,7 @@ function explainCrash<Own extends Machines>({ printed, recent, errors }: NodeSta
   const output = quotedAtExit(printed, recent, nowMs);
   const endMs = recent?.isUncaught === true ? recent.atMs : nowMs;
   const subclass = printed.uncaught === undefined ? firstError(errors, `${crash}: ${output}`, endMs) : undefined;
-  return { name: crash, detail: output, ...omitUndefined({ subclass }) };
+  return { at: nowMs, name: crash, detail: output, ...omitUndefined({ subclass }) };
 }
 
 /** All nodes are killed with the `culprit`. That is no crash of theirs, and a failed start has to name the reason. */
@@ -132,9 +132,8 @@ export function machineCluster<Own extends Machines>(
         emit(node, 'exit', exit);
         const isCrash = crash !== null && !state.isKilled && !isOver && !isExcused(platform, software, node);
         state.isRestarting = isCrash && software.restarts?.(node, how) === true;
-        const at = clock.now();
         if (isCrash && !state.isRestarting)
-          events.emit({ node, at, kind: 'crash', ...facts, ...hide(explainCrash(state, crash, at)) });
+          events.emit({ node, ...facts, kind: 'crash', ...hide(explainCrash(state, crash, clock.now())) });
         if (state.machine.runs()) return;
         state.status = 'down';
         state.onEnd(how);
