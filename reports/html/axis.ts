@@ -8,6 +8,9 @@ export type Width = keyof typeof widths;
 
 export const margin = { left: 54, right: 12 } as const;
 
+/** Rounds a coordinate to a tenth of a pixel. */
+export const px = (n: number): string => String(Math.round(n * 10) / 10);
+
 export interface TimeAxis {
   readonly width: number;
   readonly endNs: number;

@@ -2,9 +2,8 @@
 
 import type { ScenarioPeriod } from '../../src/store/run.ts';
 import { count, moment, number, shorten, spacedName } from '../format/values.ts';
-import { bothWidths, spansOf, timeAxis, type Span, type TimeAxis } from '../html/axis.ts';
+import { bothWidths, spansOf, timeAxis, type Span, type TimeAxis, px } from '../html/axis.ts';
 import { html, type Html } from '../html/html.ts';
-import { px } from '../space-time/svg.ts';
 import { faultLabel, faultName, type ColouredFault } from './fault-intervals.ts';
 
 /** The faults by the name of their lane. */

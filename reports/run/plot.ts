@@ -1,8 +1,7 @@
 /** The frame of a chart over time, its value axis, and the paths that are drawn into it. */
 
-import { axisMarks, faultShades, margin, timeAxis, type Width, type Interval } from '../html/axis.ts';
+import { axisMarks, faultShades, margin, timeAxis, type Width, type Interval, px } from '../html/axis.ts';
 import { html, type Html } from '../html/html.ts';
-import { px } from '../space-time/svg.ts';
 
 export interface ChartOptions {
   readonly endNs: number;

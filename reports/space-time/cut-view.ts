@@ -1,12 +1,12 @@
 /** The report section that draws the cut of a global snapshot as a line across a space-time diagram. */
 
-import { bothWidths, widths, type Width } from '../html/axis.ts';
+import { bothWidths, widths, type Width, px } from '../html/axis.ts';
 import { column } from '../html/column.ts';
 import { html, type Html } from '../html/html.ts';
 import { legend } from '../run/tables.ts';
 import { number } from '../format/values.ts';
 import type { Cut, CutMessage } from './cut.ts';
-import { seconds, px } from './svg.ts';
+import { seconds } from './svg.ts';
 import { gap } from './layout.ts';
 import type { Moment } from './messages.ts';
 

@@ -10,6 +10,7 @@ import { bandWidth, barWidth } from './labels.ts';
 import { layoutOf, lineHeight, type Layout, type LaneLabel } from './layout.ts';
 import { compare } from './messages.ts';
 import type { Note, NodePeriod } from './nodes.ts';
+import { px } from '../html/axis.ts';
 
 export interface Drawing {
   readonly width: number;
@@ -19,8 +20,6 @@ export interface Drawing {
 }
 
 const headHeight = 34;
-/** Rounds a coordinate to a tenth of a pixel. */
-export const px = (n: number): string => String(Math.round(n * 10) / 10);
 
 /** Seconds since the start of the test: `1.1492`. */
 export const seconds = (ns: number): string => (ns / 1e9).toFixed(4);
