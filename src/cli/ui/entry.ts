@@ -13,6 +13,7 @@ import { readIfThere, runFile } from '../../store/layout.ts';
 import { readRevision } from '../../store/nights-file.ts';
 import type { Place } from './places.ts';
 import type { CheckTotal } from '../../store/check-totals.ts';
+import { earlierError } from '../../store/earlier-sentences.ts';
 
 /** Never rejects: an unreadable folder gets the state `unreadable`. */
 export async function entryOf(place: Place): Promise<Entry> {
@@ -118,9 +119,9 @@ function judged(results: Fields): Fields {
     return { state: 'invalid', causes: causedBy(...classes), reason: first.reason };
   }
   if (valid === true) return { state: 'valid' };
-  const broke = verdicts.find(([name]) => name === 'run')?.[1].reason;
-  if (broke !== undefined) {
-    const why = broke.replace(/^the run broke: /, '');
+  const broke: (Verdict & { readonly error?: unknown }) | undefined = verdicts.find(([name]) => name === 'run')?.[1];
+  if (broke?.reason !== undefined) {
+    const why = typeof broke.error === 'string' ? broke.error : earlierError(broke.reason);
     return { state: 'broke', causes: causedBy(`broke: ${generalized(why)}`), reason: why };
   }
   if (verdicts.some(([name]) => name === 'interrupted')) return { state: 'interrupted', reason };
