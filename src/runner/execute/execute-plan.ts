@@ -107,7 +107,7 @@ function operate(run: Run): Promise<void> {
         return faults.nemesis.invoke(operation);
       },
     },
-    clientFaults: faults.clientFaults,
+    mortals: faults.clientFaults,
     seed,
     record: notes.log,
     log: run.say,
