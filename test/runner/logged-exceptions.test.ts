@@ -5,7 +5,7 @@ function warningsAbout(output: string, exits = false) {
   const watch = new ExceptionWatch(['n1']);
   watch.onNodeEvent({ node: 'n1', at: 0, kind: 'start', name: 'start' }, 0);
   for (const name of output.split('\n')) watch.onNodeEvent({ node: 'n1', at: 0, kind: 'log', name }, 1000);
-  if (exits) watch.onNodeEvent({ node: 'n1', at: 0, kind: 'exit', name: 'code 1' }, 1001);
+  if (exits) watch.onNodeEvent({ node: 'n1', at: 0, kind: 'exit', name: 'code 1' }, 1400);
   watch.stop();
   return watch.verdict()?.warnings ?? {};
 }

@@ -16,7 +16,7 @@ const programmingErrors = [
 /** `fetch` reports errors of the network with this type. */
 const fetchError = /^TypeError: (?:fetch failed|terminated)/;
 /** An exception so shortly before an exit is reported with the crash, or excused with the exit. */
-const exitWithinMs = 100;
+const exitWithinMs = 1000;
 const groupsMax = 20;
 const quotedMax = 3;
 
