@@ -70,6 +70,7 @@ function isAnswered(space: Space, run: Run, good: Set<string>): boolean {
   const faultFree = new FaultFreeRun(space, run, []);
   const way: string[] = [];
   const count = run.nodes.length;
+  const requests = space.subject.requests.length;
   for (let asked = 0; faultFree.nowMs < livenessTimeoutMs && run.events.length < eventsMost;) {
     const askMs = Math.floor(asked / count) * roundMs;
     let isReached = false;
@@ -79,7 +80,9 @@ function isAnswered(space: Space, run: Run, good: Set<string>): boolean {
       way.push(here);
     }
     const isTime = faultFree.isQuiet && faultFree.nowMs >= askMs;
-    const step = isTime ? faultFree.ask(asked % count, space.subject.requests.length + asked++) : faultFree.next(askMs);
+    // Requests also take turns. Without the shift, a node might only ever get one that it has to refuse.
+    const node = (asked + Math.floor(asked / (count * requests))) % count;
+    const step = isTime ? faultFree.ask(node, requests + asked++) : faultFree.next(askMs);
     if (step === null) faultFree.wait(askMs);
     if (!isReached && step?.replies.some(({ response }) => response.type === 'ok') !== true) continue;
     for (const each of way) good.add(each);

@@ -14,6 +14,7 @@ import { randomWalks } from '../../../src/search/explore/walks.ts';
 import { scenario, ScenarioError } from '../../../src/public/scenario.ts';
 import { loadSubject } from '../../../src/runner/resolve/extensions.ts';
 import type { Invariant, System } from '../../../systems/protocol.ts';
+import { system as sharded } from './sharded.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const unbounded = { crashes: Infinity, timers: Infinity, slowSyncs: 1 };
@@ -131,6 +132,14 @@ it(
     expect((await stuckAfterOne('strictly-up-to-date'))?.suspicion).not.toBeNull();
   },
 );
+
+it('a system is not stuck if each request has a node that serves it', async () => {
+  const module = `${import.meta.dirname}/sharded.ts`;
+  const requests = ['n2', 'n3', 'n1'].map((key) => ({ f: 'read', key }));
+  const space = await spaceOf({ system: sharded, module, mutant: null, settings: {}, nodes, requests, checkers: [] });
+  const { reached } = until(deviations(space, unbounded), 0);
+  expect([...stuckStates(space, reached)].at(-1)).toMatchObject({ suspicion: null });
+});
 
 it('a system that assumes bounded clock drift is rejected', async () => {
   const { system } = await loadSubject({ system: 'quorum-lock', mutant: null, workload: null });
