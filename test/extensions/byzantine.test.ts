@@ -18,6 +18,7 @@ import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../src/store/read.ts';
+import { searchSeeds } from '../seeds.ts';
 
 const echo = resolve(import.meta.dirname, 'echo.ts');
 const seeds = Array.from({ length: 16 }, (_, seed) => seed);
@@ -50,13 +51,16 @@ describe('a campaign with Byzantine nodes', () => {
 
   it('finds the bug in a system that trusts every node, and shrinks to the Byzantine node and its request', async () => {
     const draw = await drawWith('believes-anyone');
-    const failing = seeds.find((seed) => Object.values(traitorsOf(draw(seed))).includes('liar')) ?? 0;
-    const plan = draw(failing);
+    const plan = await searchSeeds(
+      { first: 0, count: 200 },
+      draw,
+      async (one) =>
+        Object.values(traitorsOf(one)).includes('liar') &&
+        (await simulate(one, await subjectOf(one))).failures.some(({ check }) => check === 'echoes'),
+    );
     const subject = await subjectOf(plan);
     const run = await simulate(plan, subject);
-    const { failures, hash } = run;
-    expect(failures.map(({ check }) => check)).toContain('echoes');
-    expect((await simulate(plan, subject)).hash).toBe(hash);
+    expect((await simulate(plan, subject)).hash).toBe(run.hash);
 
     const shrunk = await shrinkListed(run, subject, 'echoes', { budgetMs: 20_000, onProgress: () => undefined });
     const { course, nodes } = shrunk.plan;

@@ -12,6 +12,7 @@ import { run } from '../runner/races/runs.ts';
 import { planOfProfile } from '../search/fuzz/plans.ts';
 import { canSimulate } from '../sim/linux/compile.ts';
 import { inRepository, withGo } from './go.ts';
+import { searchSeeds, hasFailed } from '../seeds.ts';
 
 const folder = temporaryFolder('go-sites');
 const system = inRepository('test/go/programs/checkpoint.clew.ts');
@@ -20,9 +21,11 @@ const lineOf = (code: string): string => `checkpoint/main.go:${source.findIndex(
 
 withGo('sites of a program that starts with "go run"', () => {
   it.runIf(canSimulate)('show a bug that needs a stall between two statements, and then a kill', async () => {
-    let outcome = await run(await planOfProfile('sites', { system }));
-    for (let seed = 2; seed < 10 && outcome.failures.length === 0; seed++)
-      outcome = await run(await planOfProfile('sites', { system }, seed));
+    const outcome = await searchSeeds(
+      { count: 20 },
+      async (seed) => run(await planOfProfile('sites', { system }, seed)),
+      hasFailed,
+    );
     expect(outcome.failures).toMatchObject([{ kind: 'duplicate' }]);
     const at = `${lineOf('func advance')} < ${lineOf('The gap')}`;
     expect(siteHoldsIn(outcome.injected())).toContainEqual(
@@ -47,7 +50,7 @@ withGo('sites of a program that starts with "go run"', () => {
       const { stdout } = await clew([
         'fuzz',
         definition,
-        ...'--seeds 3..4 --jobs 1 --no-shrink --store'.split(' '),
+        ...'--seeds 1..2 --policy {"opening":["mixed","sites"]} --jobs 1 --no-shrink --store'.split(' '),
         folder,
       ]);
       expect(stdout).toMatch(/sites: tried [1-9]/);

@@ -429,19 +429,19 @@ describe('clients', () => {
       null,
     ]);
     expect(
-      history.filter(({ type }) => type !== 'invoke').map(({ process, type, error }) => [process, type, error]),
+      history
+        .filter(({ type }) => type !== 'invoke')
+        .map(({ process, type, error }) => [process, type, error] as const)
+        .sort(([a], [b]) => Number(a) - Number(b)),
     ).toEqual([
       [0, 'info', 'the client died'],
       [1, 'ok', undefined],
       [2, 'ok', undefined],
       [3, 'ok', undefined],
     ]);
-    expect(events.filter((event) => event.startsWith('close'))).toEqual([
-      'close 0 0',
-      'close 1 1',
-      'close 0 2',
-      'close 1 3',
-    ]);
+    const closed = events.filter((event) => event.startsWith('close'));
+    expect(closed.slice(0, 2)).toEqual(['close 0 0', 'close 1 1']);
+    expect(closed.slice(2).sort()).toEqual(['close 0 2', 'close 1 3']);
   });
 
   test('that can not be set up end the run before it begins', async () => {

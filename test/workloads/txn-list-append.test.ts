@@ -7,17 +7,19 @@ import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { readRun, type RunData } from '../../src/store/read.ts';
+import { isReader } from '../../src/workloads/mix.ts';
 import { txnListAppend } from '../../src/workloads/txn-list-append.ts';
 import type { WorkloadMix } from '../../src/workloads/workload.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { searchSeeds } from '../seeds.ts';
 
 const storeDirectory = temporaryFolder('txn');
 
 type Micro = readonly [f: string, key: string, value: number | null];
 
-function transactionsOf(count: number, mix: WorkloadMix = {}): readonly (readonly Micro[])[] {
+function transactionsOf(count: number, mix: WorkloadMix = {}, seed = 3): readonly (readonly Micro[])[] {
   const context = initialContext(5, 1);
-  let rest: Generator | null = txnListAppend.generator({ seed: 3, concurrency: 5, nodes: ['n1'], mix });
+  let rest: Generator | null = txnListAppend.generator({ seed, concurrency: 5, nodes: ['n1'], mix });
   return Array.from({ length: count }, (_, i) => {
     const step = rest?.next(atTime(context, i));
     if (step?.kind !== 'operation') throw new Error('the generator has ended');
@@ -40,9 +42,15 @@ describe('transactions on lists', () => {
     expect(all.filter(([f]) => f === 'r').length / all.length).toBeCloseTo(0.5, 1);
   });
 
-  it('only read if the mix says so, of all threads or of this one', () => {
+  it('only read if the mix says so, of all threads or of this one', async () => {
+    // One thread always writes.
+    const { seed } = await searchSeeds(
+      { count: 20 },
+      (one) => ({ seed: one, concurrency: 5, nodes: ['n1'], mix: { readers: 1 } }),
+      (options) => isReader(options, 0),
+    );
     for (const mix of [{ reads: 1 }, { reads: 0, readers: 1 }]) {
-      const all = transactionsOf(100, mix).flat();
+      const all = transactionsOf(100, mix, seed).flat();
       expect(all.every(([f]) => f === 'r')).toBe(true);
     }
   });

@@ -175,7 +175,7 @@ const definitions: Partial<Record<DataKindName, Definition>> = {
     },
   },
   'causal-reverse': {
-    call: (draw) => (draw.int(2) === 0 ? { f: 'read', input: null } : { f: 'write', input: draw.int(1000) }),
+    call: (draw) => (draw.int(2) === 0 ? { f: 'read', input: null } : { f: 'write', input: draw.int(30) }),
     effect: (state, f, value) =>
       f === 'read'
         ? { state, output: list(state), failed: false }
@@ -187,7 +187,9 @@ const definitions: Partial<Record<DataKindName, Definition>> = {
         writes.every((seen) =>
           writes.every((earlier) => {
             const isSeen = (write: Pair): boolean => list(output(read)).includes(input(write));
-            return !isSeen(seen) || isSeen(earlier) || !(ack(earlier) < start(seen));
+            // A value that was written twice may come from either write.
+            const sources = writes.filter((write) => input(write) === input(seen));
+            return !isSeen(seen) || isSeen(earlier) || !sources.every((write) => ack(earlier) < start(write));
           }),
         ),
       );

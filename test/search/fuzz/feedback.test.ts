@@ -39,12 +39,14 @@ describe('feedback', () => {
     expect(before.length).toBeGreaterThan(2);
     strategy.observe({ ...whole, milestones: before.slice(-1) });
     const hashes = new Set([whole.hash]);
-    for (const plan of proposed(8).slice(0, 3)) {
+    // Two proposals may happen to be the same.
+    for (const plan of proposed(20)) {
       const varied = await runSeed(() => plan, 1000, { hasFeedback: true });
       expect(varied).toMatchObject({ failures: [], unknown: null });
       const earlier = ({ milestones: all = [] }: SeedResult) => all.filter(([, atMs]) => atMs < (moment?.[1] ?? 0));
       expect(earlier(varied)).toEqual(earlier(whole));
-      hashes.add(varied.hash);
+      expect(varied.hash).not.toBe(whole.hash);
+      if (hashes.add(varied.hash).size === 4) break;
     }
     expect(hashes.size).toBe(4);
   });

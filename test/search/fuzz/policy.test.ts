@@ -81,7 +81,7 @@ describe('choices by name', () => {
 
 describe('switches', () => {
   const failing = (): Partial<SeedResult> => ({
-    failures: [{ failure: 'linearizable', reason: '', after: ['deposedLeader'] }],
+    failures: [{ failure: 'replicas-agree', reason: '', after: ['deposedLeader'] }],
     sites: { calls: [1], functions: [], tried: [1] },
   });
   const usual = campaign(etcd, 40, failing);

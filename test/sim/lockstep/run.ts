@@ -24,6 +24,6 @@ export async function run(path: string, { faults: named, seed, settings: given =
     drawSetup({ systemArgument: system, system: subject.system, mutant: null, faults, settings }, seed),
   );
   const { failures, hash } = await simulate(plan, await subjectOf(plan));
-  return { hash, failed: failures.map(({ check }) => check), settings: plan.settings };
+  return { seed, hash, failed: failures.map(({ check }) => check), settings: plan.settings };
 }
 export const tours = '../../../examples/services/tours.clew.ts';

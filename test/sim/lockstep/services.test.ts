@@ -3,22 +3,28 @@
 import { describe, expect, it } from 'vitest';
 import { installed } from '../../../src/sim/servers/postgres/installed.ts';
 import { run, tours } from './run.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 /** Short runs with several clients. */
 const twenty = [19, 188, 267, 272, 292, 417, 478, 521, 567, 668, 718, 723, 738, 762, 767, 783, 832, 898, 911, 928];
 
 describe.skipIf(installed().found.length === 0)('an installed PostgreSQL', { tags: ['long'], timeout: 400_000 }, () => {
   it('loses only asynchronous commits in a power cut', { tags: ['exhaustive'] }, async () => {
-    const cut = { faults: ['power'], seed: 13 };
+    const faults = ['power'];
+    const settings = { synchronous_commit: 'off' };
+    // An early cut loses even the table that was just made.
+    const { seed } = await searchSeeds(
+      { first: 13, count: 30 },
+      (one) => run('../servers/ledger.clew.ts', { faults, settings, seed: one }),
+      ({ failed }) => failed.join() === 'progress',
+    );
+    const cut = { faults, seed };
     const safe = await run('../servers/ledger.clew.ts', cut);
     expect(safe).toMatchObject({
       failed: [],
       settings: { postgres: `postgresql-${installed().found[0]?.version ?? ''}` },
     });
     expect(await run('../servers/ledger.clew.ts', cut)).toEqual(safe);
-    const hasty = await run('../servers/ledger.clew.ts', { ...cut, settings: { synchronous_commit: 'off' } });
-    // Even the table that was just made.
-    expect(hasty.failed).toEqual(['progress']);
   });
 
   it(

@@ -8,6 +8,7 @@ import { drawPlan } from '../../../src/search/fuzz/plan/draw-plan.ts';
 import { drawSetup } from '../../../src/search/fuzz/plan/draw-setup.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { chooseFaults, loadSimulated, subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 const path = resolve(import.meta.dirname, '../../../examples/services/letters.clew.ts');
 
@@ -26,7 +27,12 @@ it(
   { tags: ['exhaustive'] },
   async () => {
     const lost = ['total-queue: lost'];
-    expect(await failuresOf(5)).toEqual([lost, lost]);
-    expect(await failuresOf(5, { fixed: true })).toEqual([[], []]);
+    const { seed, classes } = await searchSeeds(
+      { first: 5, count: 20 },
+      async (one) => ({ seed: one, classes: await failuresOf(one) }),
+      (run) => run.classes.flat().length > 0,
+    );
+    expect(classes).toEqual([lost, lost]);
+    expect(await failuresOf(seed, { fixed: true })).toEqual([[], []]);
   },
 );

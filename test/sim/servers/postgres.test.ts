@@ -11,11 +11,9 @@ import { chooseFaults, loadSubject } from '../../../src/runner/resolve/extension
 import { postgres } from '../../../src/sim/servers/postgres.ts';
 import type { ServerNode } from '../../../systems/server.ts';
 import { simulated } from '../nodejs/programs.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 const system = resolve(import.meta.dirname, 'ledger.clew.ts');
-
-/** In this run the power of the database is cut while clients write. */
-const seed = 13;
 
 /** Commands make a new database before the first run; `simulate` does not. */
 beforeAll(() => postgres().simulated?.load?.({}));
@@ -38,23 +36,28 @@ it("clients connect over TLS with each of their libraries' options", async () =>
   });
 });
 
-async function run(settings: Readonly<Record<string, string>> = {}) {
+async function run(seed: number, settings: Readonly<Record<string, string>> = {}) {
   const subject = await loadSubject({ system, mutant: null, workload: null, settings });
   const faults = await chooseFaults(['power'], subject.system);
   const plan = drawPlan(
     drawSetup({ systemArgument: system, system: subject.system, mutant: null, faults, settings }, seed),
   );
-  return simulate(plan, { ...subject, faults: faults.kinds });
+  return { seed, ...(await simulate(plan, { ...subject, faults: faults.kinds })) };
 }
 
 it(
   'a power cut loses no committed transaction, unless commits are asynchronous',
   { tags: ['long', 'exhaustive'] },
   async () => {
-    const safe = await run();
+    // The power of the database has to be cut while clients write.
+    const { seed } = await searchSeeds(
+      { first: 13, count: 20 },
+      (one) => run(one, { synchronous_commit: 'off' }),
+      ({ failures }) => failures.some(({ check }) => check === 'counter'),
+    );
+    const safe = await run(seed);
     expect(safe.failures).toEqual([]);
-    expect((await run()).hash).toBe(safe.hash);
-    expect((await run({ synchronous_commit: 'off' })).failures.map(({ check }) => check)).toContain('counter');
+    expect((await run(seed)).hash).toBe(safe.hash);
   },
 );
 

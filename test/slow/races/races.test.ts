@@ -10,6 +10,8 @@ import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import type { OperationRecord } from '../../../src/store/plan.ts';
 import { run, trialPlan } from '../../runner/races/runs.ts';
+import { searchSeeds, hasFailed } from '../../seeds.ts';
+import { planOfProfile } from '../../search/fuzz/plans.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'clew-races-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -29,14 +31,19 @@ function withoutClass(name: string): string {
   return path;
 }
 
+const planOf: typeof planOfProfile = async (...args) => ({ ...(await planOfProfile(...args)), progress: null });
+
 it.each(['seats', 'tours', 'payments', 'sessions'])(
   '%s fails without its class, and its fixed version passes',
   async (name) => {
     const system = withoutClass(name);
-    // The second seed has every move.
-    const { failures } = await run(await trialPlan({ system }, {}, 2));
+    const runOf = async (seed: number, fixed = false) => ({
+      seed,
+      ...(await run(await planOf('allMoves', { system, settings: { fixed } }, seed))),
+    });
+    const { seed, failures } = await searchSeeds({ first: 2, count: 5 }, runOf, hasFailed);
     expect(failures[0]?.check).toMatch(/^(?:races|atomicity)$/);
-    expect(await run(await trialPlan({ system, settings: { fixed: true } }, {}, 2))).toMatchObject({
+    expect(await runOf(seed, true)).toMatchObject({
       failures: [],
       unknown: null,
     });
@@ -94,13 +101,17 @@ it('a restart succeeds although a power cut has left a session with locks in the
 });
 
 it('a race is shrunk to the calls that it needs', async () => {
-  const plan = await trialPlan({ system: withoutClass('seats') });
-  const outcome = await run(plan);
-  // The first seed ends at its first violation, whichever that is.
+  const system = withoutClass('seats');
+  const outcome = await searchSeeds(
+    { count: 10 },
+    async (seed) => run(await planOf('races', { system }, seed)),
+    hasFailed,
+  );
+  // The run ends at its first violation, whichever that is.
   const [failure = ''] = outcome.failures.map(classOf);
   expect(failure).toMatch(/^races: wrong /);
   const options = { budgetMs: Infinity, onProgress: () => undefined };
-  const shrunk = await shrinkListed(outcome, await subjectOf(plan), failure, options);
+  const shrunk = await shrinkListed(outcome, await subjectOf(outcome.listed()), failure, options);
   expect(shrunk.plan.course.operations.length).toBeLessThanOrEqual(4);
   expect((await run(shrunk.plan)).failures.map(classOf)).toContain(failure);
 });

@@ -38,7 +38,7 @@ function tally(trial: Trial<Json>, count: number, purpose: string): Tally {
 }
 
 test.each<[string, Trial<Json>, number]>([
-  ['values that come up again', repeated, 2000],
+  ['values that come up again', repeated, 6000],
   ['chains of cas', distinct['chains of cas'], 1000],
   ['deletes', kvTrials.deletes, 1000],
   ...Object.entries(longerTrials).map(([name, trial]): [string, Trial<Json>, number] => [

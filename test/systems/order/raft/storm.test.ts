@@ -2,18 +2,17 @@ import { expect, it } from 'vitest';
 import { watchedRaft } from './cluster.ts';
 import { storm } from './storm.ts';
 
-const seeds = Array.from({ length: 12 }, (_, i) => i + 1);
-
 it('Raft stays safe under heavy loss, delay, duplication, partitions and crashes, and recovers afterwards', () => {
   const coverage = new Map<string, number>();
-  for (const seed of seeds) {
+  const unreached = () => points.filter((name) => coverage.get(name) === 0);
+  for (let seed = 1; seed <= 12 || (seed <= 100 && unreached().length > 0); seed++) {
     const { violation, operations, coverage: passed } = storm(seed, watchedRaft().create, 15_000);
     expect(violation, `seed ${seed}`).toBeNull();
     expect(operations, `seed ${seed}`).toBeGreaterThan(50);
     for (const name of points) coverage.set(name, (coverage.get(name) ?? 0) + passed(name));
   }
   // What no storm has met is not tested.
-  expect(points.filter((name) => coverage.get(name) === 0)).toEqual([]);
+  expect(unreached()).toEqual([]);
 });
 
 const points = [

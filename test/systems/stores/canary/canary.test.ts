@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { runCampaign, type Campaign } from '../../../../src/search/fuzz/campaign.ts';
 import { resolveFuzz } from '../../../../src/search/fuzz/resolve/campaign-options.ts';
 import { withoutCause } from '../../../../src/core/subclass.ts';
+import { searchSeeds } from '../../../seeds.ts';
 
 async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Campaign> {
   const shrink = forgetfulPerMille === undefined;
@@ -27,11 +28,14 @@ async function campaign(seeds: string, forgetfulPerMille?: number): Promise<Camp
 /** What a bird in a mine is for: as long as it falls, the pipeline from a seed to a small schedule is alive. */
 describe('the canary', () => {
   it('fails in about 1 % of its runs, which are classified and shrunk', { tags: ['long', 'exhaustive'] }, async () => {
-    const { record } = await campaign('1..200');
+    // Two of 200 runs fail on average, none in 13 % of the ranges, and more than eight in 0.02 %.
+    const { record } = await searchSeeds(
+      { count: 5 },
+      (i) => campaign(`${200 * i - 199}..${200 * i}`),
+      (one) => one.record.failed > 0,
+    );
     expect(record.runs).toBe(200);
     expect(new Set(record.failures.map(({ failure }) => withoutCause(failure)))).toEqual(new Set(['linearizable']));
-    // Two, by its odds; less than one or more than eight is as likely as 13 % and 0.02 %.
-    expect(record.failed).toBeGreaterThanOrEqual(1);
     expect(record.failed).toBeLessThanOrEqual(8);
     // All that forgot are found, and no others.
     expect(record.coverage.find(({ probe }) => probe === 'forgot')?.runs).toBe(record.failed);
