@@ -326,6 +326,9 @@ jobs:
       - run: >-
           sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" CI=true
           npm run test:slow -- --exclude 'test/slow/{compose,findings,servers,ssh}/**'
+      - name: No quick test needs a lucky seed
+        if: ${{ !cancelled() }}
+        run: sudo env "PATH=$PATH" CI=true npm run test:other-prng -- "$NIGHT"
   # Node's own tests as simulated programs: none of test/node-suite/passes.txt may fail.
   node-conformance:
     needs: plan

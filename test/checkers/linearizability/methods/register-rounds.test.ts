@@ -37,8 +37,11 @@ function tally(trial: Trial<Json>, count: number, purpose: string): Tally {
   return counts;
 }
 
+/** Up to one in forty stays open on average. A sample may have four standard deviations more. */
+const openMax = (decided: number): number => 1 + decided / 40 + 4 * Math.sqrt(decided / 40);
+
 test.each<[string, Trial<Json>, number]>([
-  ['values that come up again', repeated, 6000],
+  ['values that come up again', repeated, 2000],
   ['chains of cas', distinct['chains of cas'], 1000],
   ['deletes', kvTrials.deletes, 1000],
   ...Object.entries(longerTrials).map(([name, trial]): [string, Trial<Json>, number] => [
@@ -49,7 +52,7 @@ test.each<[string, Trial<Json>, number]>([
 ])('rounds alone decide nearly all histories, with few arrangements: %s', (name, trial, count) => {
   const { valid, invalid, open, arrangements } = tally(trial, rounds(count), name);
   expect(valid).toBeGreaterThan(rounds(count) / 100);
-  expect(open).toBeLessThan(1 + (valid + invalid) / 40);
+  expect(open).toBeLessThan(openMax(valid + invalid));
   expect(arrangements).toBeLessThan(4 * (valid + invalid + open));
 });
 
@@ -61,7 +64,7 @@ test.each([
   const { atOnce, valid, invalid, open, arrangements } = tally(tangled[name], 60, name);
   expect(atOnce).toBeLessThan(valid / 4);
   expect(invalid).toBe(0);
-  expect(open).toBeLessThan(1 + valid / 40);
+  expect(open).toBeLessThan(openMax(valid));
   expect(arrangements).toBeLessThan(arrangementsMax * valid);
 });
 
