@@ -83,7 +83,7 @@ jobs:
       - name: Simulate official images
         if: ${{ !cancelled() }}
         run: CLEW_PULLS_IMAGES=1 npm run test:slow -- slow/compose
-  # Default campaigns on the bugs that real projects had: bench/known-bugs. Fails if a bug is no longer found.
+  # Default campaigns on the bugs that real projects had: bench/known-bugs. Fails if the total is below its expected range.
   known-bugs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
