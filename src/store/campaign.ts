@@ -169,8 +169,6 @@ export interface FailureClass {
   readonly count: number;
   /** The reason for the first seed. */
   readonly reason: string;
-  /** Its error, if that run broke. */
-  readonly error?: string;
   /** Present if the first seed has a power cut on the stricter file system. */
   readonly syncScope?: 'file';
   /** Present if each of its runs had an earlier failure that is not accepted: the earliest class of its first run. */
