@@ -105,7 +105,7 @@ describe('steering', () => {
     expect(plans.flatMap(plannedFaults)).not.toContain('kill');
   });
 
-  it('leaves out at most three names, and keeps a scenario and a way to take a node out', () => {
+  it('leaves out at most three names, and keeps a scenario and a way to take a node out', { tags: ['long'] }, () => {
     const strategy = steering(draw, () => false);
     for (const seed of seeds(40)) {
       const names = [...plannedFaults(draw(seed)), ...Object.keys(scenariosOf(draw(seed))?.weights ?? {})];
@@ -140,7 +140,7 @@ describe('steering', () => {
     expect(seeds(100).flatMap((seed) => strategy.next(seed) ?? []).length).toBeLessThan(35);
   });
 
-  it('changes a setting that the failures share, and then keeps the faults', async () => {
+  it('changes a setting that the failures share, and then keeps the faults', { tags: ['long'] }, async () => {
     const [strategy] = await learningStrategies(asked, draw);
     const affected = seeds(300).filter((seed) => draw(seed).settings['range'] === 1e7);
     for (const seed of affected.slice(0, 10)) strategy?.observe(resultOf(seed, { failure: 'a', after: ['kill'] }));
