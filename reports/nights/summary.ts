@@ -51,7 +51,7 @@ const describeCommit = ({ hash, subject }: Commit): string => `${shortHash(hash)
 
 export function describeRevision({ commit, isDirty, programs }: Revision): string {
   if (commit === null) return `programs ${shortHash(programs)}, without a git commit`;
-  return `${describeCommit(commit)}${isDirty ? ' (with uncommitted changes)' : ''}`;
+  return `${shortHash(commit.hash)} "${commit.subject}"${isDirty ? ' (with uncommitted changes)' : ''}`;
 }
 
 export const byStatus = (a: { readonly status: FailureStatus }, b: { readonly status: FailureStatus }): number =>

@@ -3,7 +3,10 @@ import { expect, it } from 'vitest';
 import { packageRoot } from '../../src/core/package.ts';
 import { testOptions, type TestOptions } from '../../src/runner/resolve/test-options.ts';
 
-const commandOnly = ['keep', 'watch', 'queue', 'json'] satisfies Exclude<keyof typeof testOptions, keyof TestOptions>[];
+const commandOnly = ['keep', 'watch', 'queue', 'json', 'nights', 'allowKnown'] satisfies Exclude<
+  keyof typeof testOptions,
+  keyof TestOptions
+>[];
 
 it('docs/reference/api.md lists each option of runTest with its flag', () => {
   const page = readFileSync(`${packageRoot}docs/reference/api.md`, 'utf8');

@@ -57,6 +57,8 @@ const protocol = inCheckout('examples/one-copy.ts');
 
 /** What takes the place of the reader's own files. */
 const standIns: (readonly [RegExp, string])[] = [
+  // A workflow can't name a definition outside its project.
+  [/(?<=--ci )\S+/, 'raft'],
   [/(?<=--workload )\.\/mine\.ts/, inCheckout('examples/take-tickets.ts')],
   [/\.\/(mine|system|my-system)\.ts|<system>|(?<=^fuzz )…/, protocol],
   [/\.\/(seats|notes|shop|test\/library|examples\/services\/NAME)\.clew\.\w+/, './examples/services/seats.clew.ts'],

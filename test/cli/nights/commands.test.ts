@@ -71,6 +71,18 @@ it('without git a failure is new and then known, and is not fixed without a chec
   expect(new Set(nights().nights.map(({ programs }) => programs)).size).toBe(2);
 });
 
+it('another bug of a known class is new, once the earlier schedule passes', { tags: ['exhaustive'] }, async () => {
+  const { folder, plant, write, runAlone } = projectWith('same-class');
+  const night = `${fuzz} --seeds 1..3 --faults none --allow-known`;
+  plant({ cachesReads: true });
+  await runAlone(night);
+  const program = readFileSync(join(folder, 'registers.mjs'), 'utf8');
+  write('registers.mjs', program.replace("'write') cache.set(key, value)", "'cas') cache.set(key, value[1])"));
+  const { code, stdout } = await runAlone(night);
+  expect(stdout).toMatch(/new: .*another bug, or the fix is incomplete.*fixed: /s);
+  expect(code).toBe(1);
+});
+
 it('a series names its commits as far as the clone has them, and never says "fixed"', async () => {
   const { folder, commit, plant, runAlone, nights } = projectWith('series');
   const night = 'test registers.clew.mjs --cluster sim --nights nights.json --runs 2 --time-limit 3 --faults none';
