@@ -7,7 +7,7 @@ import { count } from '../../reports/format/values.ts';
 import { UsageError } from '../core/errors.ts';
 import type { NamedExtensions } from '../runner/resolve/modules.ts';
 import type { Measurement } from '../search/fuzz/fixes/measure.ts';
-import { withScenario } from '../store/plan-scenario.ts';
+import { withOriginal } from '../store/original-plan.ts';
 import type { RunPlan } from '../store/plan.ts';
 import { interruptible } from './interrupt.ts';
 import { liveLine, onStderr } from './live-line.ts';
@@ -36,7 +36,7 @@ export function keepCommand(): Command {
 async function keep(run: string, flags: Flags): Promise<void> {
   const { planAt } = await import('../runner/replay/replay.ts');
   const { readPlan } = await import('../store/read-plan.ts');
-  const { checkScenario, regressionPath, saveRegression } = await import('../search/fuzz/fixes/regressions.ts');
+  const { checkOriginal, regressionPath, saveRegression } = await import('../search/fuzz/fixes/regressions.ts');
   const { describeMeasurement } = await import('../search/fuzz/fixes/describe-fix.ts');
   const { ratesOf } = await import('../search/fuzz/fixes/failure-rate.ts');
   if (flags.trust === true && flags.system === undefined)
@@ -46,14 +46,14 @@ async function keep(run: string, flags: Flags): Promise<void> {
   if (cluster !== 'sim')
     throw new UsageError(`can't keep ${run}, a run on ${cluster}: only a simulated run can be repeated exactly`);
   if (found === undefined) throw new UsageError(`${run} did not fail, so there is nothing to keep`);
-  await checkScenario(plan, run, flags);
+  await checkOriginal(plan, run, flags);
   const path = await regressionPath(plan, found.failure);
   // A regression file is measured again in its place.
   const file = resolve(dirname(run)) === resolve(dirname(path)) && run.endsWith('.json') ? run : path;
   const earlier = existsSync(file) ? await readPlan(file).catch(() => null) : null;
   const line = liveLine(onStderr());
   await interruptible(async (signal) => {
-    const short = withScenario(file === run ? plan : await shortPlan(plan, found.failure, flags, line, signal), plan);
+    const short = withOriginal(file === run ? plan : await shortPlan(plan, found.failure, flags, line, signal), plan);
     const measured = signal.aborted ? null : await measure(short, found.failure, flags, line, signal).finally(line.end);
     const isWorse = signal.aborted || measured === null || ratesOf(measured.plan).length === 0;
     if (isWorse && earlier !== null && ratesOf(earlier).length > 0) {

@@ -8,7 +8,7 @@ import { subjectOf } from '../runner/resolve/extensions.ts';
 import { checkFix, type CheckFixOptions } from '../search/fuzz/fixes/check-fix.ts';
 import { describeFix } from '../search/fuzz/fixes/describe-fix.ts';
 import { ratesOf } from '../search/fuzz/fixes/failure-rate.ts';
-import { checkScenario } from '../search/fuzz/fixes/regressions.ts';
+import { checkOriginal } from '../search/fuzz/fixes/regressions.ts';
 import { readPlan } from '../store/read-plan.ts';
 import { interruptible } from './interrupt.ts';
 import { joinLines, say, stdout } from './terminal.ts';
@@ -36,7 +36,7 @@ export async function bisectStep(
   const judge = async (signal: AbortSignal): Promise<readonly [keyof typeof codes, string]> => {
     if (build !== null) await execa(build, { shell: true, stdio: 'inherit', cancelSignal: signal });
     const plan = await planAt(file, { ...named, currentFiles: true });
-    await checkScenario(plan, file, named);
+    await checkOriginal(plan, file, named);
     const check = await checkFix(plan, await subjectOf(plan), failure, { ...options, accept: otherFailures, signal });
     return [
       check.valid === 'unknown' ? 'skip' : check.valid ? 'good' : 'bad',

@@ -5,7 +5,7 @@
 
 import type { FaultRecord, Trouble } from '../../nemesis/target/troubles.ts';
 import type { DiskTrouble } from '../cluster/faults.ts';
-import type { DrawnCourse, ListedCourse, PlanScenario, RunPlan } from './plan.ts';
+import type { DrawnCourse, ListedCourse, OriginalPlan, RunPlan } from './plan.ts';
 
 const firstTroubles = ['partition', 'packet', 'kill', 'pause', 'clock', 'disk', 'client', 'move', 'byzantine'] as const;
 const laterDiskTroubles = ['write-error', 'full'] as const;
@@ -42,7 +42,7 @@ export function isFirstPlan(plan: RunPlan): plan is FirstPlan {
 export interface LaterPlan extends RunPlan {
   readonly version: 1 | 2;
   /** Like `planVersion`, its version keeps the type that was released, and may be higher. */
-  readonly scenario?: Omit<PlanScenario, 'version'> & { readonly version: 1 | 2 | 3 | 4 | 5 };
+  readonly scenario?: Omit<OriginalPlan, 'version'> & { readonly version: 1 | 2 | 3 | 4 | 5 };
 }
 
 /**

@@ -34,7 +34,7 @@ import {
   type Place,
 } from '../core/checks.ts';
 import type { WorkloadMix } from '../workloads/workload.ts';
-import { scenarioPlan } from './plan-scenario.ts';
+import { originalPlan } from './original-plan.ts';
 import { extensionsOf, machinesOf, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
 import { scenarioPlanCheck } from './read-scenario-plan.ts';
 
@@ -96,7 +96,7 @@ export function planFrom(value: unknown, path: string): RunPlan {
   object({ progress, course: oneOfKinds('kind', courses) })(value, place);
   if (plan.course.kind === 'steps' && cluster !== 'sim')
     throw wrong(fieldOf(place, 'cluster'), '"sim", since its "course" has the kind "steps"', cluster);
-  const scenario = scenarioPlan(plan);
+  const scenario = originalPlan(plan);
   if (scenario !== null) {
     planFrom(scenario, `the scenario of ${path}`);
     if (scenario.course.kind !== 'drawn' || extensionsOf(scenario).faults.length > 0)

@@ -20,7 +20,7 @@ import { delay, log, onUpdate, untilOk } from '../workloads/generator/tools.ts';
 import type { Generator, Invocation } from '../../src/workloads/generator/generator.ts';
 import { simulate } from '../workloads/generator/simulate.ts';
 import type { Operation } from '../../src/history/operation.ts';
-import { interpret, MortalClients, type InterpretOptions } from '../../src/runner/execute/interpreter.ts';
+import { interpret, ClientFaults, type InterpretOptions } from '../../src/runner/execute/interpreter.ts';
 import { recorder } from '../../src/runner/execute/recorder.ts';
 import type { Client, Completion } from '../../src/workloads/workload.ts';
 import { numbered, show } from '../workloads/generator/show.ts';
@@ -415,14 +415,14 @@ describe('clients', () => {
 
   test('that are killed never get their response, and are replaced', async () => {
     const { run, history, events, clock } = rig();
-    const mortals = new MortalClients(2);
+    const clientFaults = new ClientFaults(2);
     const deaths = Promise.all([
       // In an operation, which takes 10 ms; while nothing is asked of it; and a thread that is none.
-      clock.sleep(4).then(() => mortals.killClient(0)),
-      clock.sleep(12).then(() => mortals.killClient(1)),
-      clock.sleep(12).then(() => mortals.killClient(7)),
+      clock.sleep(4).then(() => clientFaults.killClient(0)),
+      clock.sleep(12).then(() => clientFaults.killClient(1)),
+      clock.sleep(12).then(() => clientFaults.killClient(7)),
     ]);
-    await run(clients(phases(limit(2, numbered('a')), sleep(0.02), eachThread(lift([{ f: 'b' }])))), { mortals });
+    await run(clients(phases(limit(2, numbered('a')), sleep(0.02), eachThread(lift([{ f: 'b' }])))), { clientFaults });
     expect(await deaths).toEqual([
       { process: 0, successor: 2, wasBusy: true },
       { process: 1, successor: 3, wasBusy: false },

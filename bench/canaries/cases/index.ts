@@ -5,4 +5,12 @@ import { openraft, repairedOpenraft } from './openraft.ts';
 import { ratis } from './ratis.ts';
 import { zookeeper } from './zookeeper.ts';
 
-export const canaryCases: readonly CanaryCase[] = [hashicorpRaft, ratis, jraft, repairedJraft, openraft, repairedOpenraft, zookeeper];
+export const canaryCases: readonly CanaryCase[] = [
+  hashicorpRaft,
+  ratis,
+  jraft,
+  repairedJraft,
+  openraft,
+  repairedOpenraft,
+  zookeeper,
+];

@@ -8,15 +8,43 @@ const protoFile = `${folder}/storage/io/ProtoBufFile.java`;
 const executor = `${folder}/storage/snapshot/SnapshotExecutorImpl.java`;
 
 /** The index in the name of the snapshot's folder. Its metadata may be unreadable, by 481. */
-const noteSnapshot: Insertion = { at: `${executor}:253 reader`, code: 'System.setProperty("canary.snapshot", "" + tmp.getLastSnapshotIndex());' };
+const noteSnapshot: Insertion = {
+  at: `${executor}:253 reader`,
+  code: 'System.setProperty("canary.snapshot", "" + tmp.getLastSnapshotIndex());',
+};
 
 export const jraft: CanaryCase = {
-  name: 'jraft', base: 'jraft-1.2.5', fixes: [],
+  name: 'jraft',
+  base: 'jraft-1.2.5',
+  fixes: [],
   bugs: [
-    { name: 'jraft-227', reached: { at: `${folder}/storage/snapshot/remote/RemoteFileCopier.java:133 OutputStream` }, at: `${folder}/core/FSMCallerImpl.java:627 done`, signatures: [crash] },
-    { name: 'jraft-481', reached: { at: `${protoFile}:120 renameTo` }, at: `${protoFile}:87 throw`, signatures: [crash] },
-    { name: 'jraft-606', reached: { at: `${executor}:565 downloadingSnapshot` }, at: `${executor}:589 saved`, when: '!loadingSnapshot', signatures: [laggingReplica, noProgress] },
-    { name: 'jraft-745', reached: { at: `${folder}/storage/snapshot/local/LocalSnapshotStorage.java:232 renameTo` }, at: `${folder}/storage/impl/LogManagerImpl.java:1031 lastSnapshotId`, when: 'Long.getLong("canary.snapshot", 0) < firstLogIndex - 1', signatures: [crash], mark: 'not reproduced' },
+    {
+      name: 'jraft-227',
+      reached: { at: `${folder}/storage/snapshot/remote/RemoteFileCopier.java:133 OutputStream` },
+      at: `${folder}/core/FSMCallerImpl.java:627 done`,
+      signatures: [crash],
+    },
+    {
+      name: 'jraft-481',
+      reached: { at: `${protoFile}:120 renameTo` },
+      at: `${protoFile}:87 throw`,
+      signatures: [crash],
+    },
+    {
+      name: 'jraft-606',
+      reached: { at: `${executor}:565 downloadingSnapshot` },
+      at: `${executor}:589 saved`,
+      when: '!loadingSnapshot',
+      signatures: [laggingReplica, noProgress],
+    },
+    {
+      name: 'jraft-745',
+      reached: { at: `${folder}/storage/snapshot/local/LocalSnapshotStorage.java:232 renameTo` },
+      at: `${folder}/storage/impl/LogManagerImpl.java:1031 lastSnapshotId`,
+      when: 'Long.getLong("canary.snapshot", 0) < firstLogIndex - 1',
+      signatures: [crash],
+      mark: 'not reproduced',
+    },
   ],
   insertions: [noteSnapshot],
 };
@@ -32,5 +60,9 @@ export const repairedJraft: CanaryCase = {
   ...jraft,
   name: 'jraft-repaired',
   bugs: jraft.bugs.filter(({ name }) => name !== 'jraft-481'),
-  insertions: [noteSnapshot, { at: `${protoFile}:115 sync`, code: 'output.flush();' }, { at: `${protoFile}:120 renameTo`, code: renameDurably }],
+  insertions: [
+    noteSnapshot,
+    { at: `${protoFile}:115 sync`, code: 'output.flush();' },
+    { at: `${protoFile}:120 renameTo`, code: renameDurably },
+  ],
 };

@@ -22,13 +22,41 @@ const members = 'self.state.membership_state';
 const effective = `${members}.effective().log_id()`;
 
 export const openraft: CanaryCase = {
-  name: 'openraft', base: 'openraft-0.9.0', fixes: [],
+  name: 'openraft',
+  base: 'openraft-0.9.0',
+  fixes: [],
   bugs: [
-    { name: 'openraft-fd5c657f', reached: { at: `${transport}:202 curr_id`, when: 'req.offset > 0' }, at: `${transport}:206 mismatch`, signatures: [{ class: '.', reason: 'SnapshotMismatch' }], mark: 'heals itself' },
-    { name: 'openraft-8b62c797', reached: { at: `${follower}:250 snap_last_log_id` }, at: `${follower}:258 return`, signatures: [{ class: '^replicas-agree', reason: '.' }, noProgress] },
-    { name: 'openraft-7d8bf714', reached: { at: `${progress}:307 prev_le_granted`, when: `${tracksLog} && !prev_le_granted && index > 0 && self.voter_count > 3` }, at: `${progress}:325 granted`, when: `${tracksLog} && ${lacksQuorum}`, signatures: [...wrongData, crash], mark: 'not reproduced' },
-    { name: 'openraft-7b66adf2', reached: { at: `${follower}:274 local`, when: `${effective} != ${members}.committed().log_id()` }, at: `${follower}:288 push_command`,
-      when: `${effective} != meta.last_membership.log_id() && matches!(${effective}, Some(id) if id.index <= snap_last_log_id.index)`, signatures: [{ class: '^replicas-agree', reason: 'members|voters' }] },
+    {
+      name: 'openraft-fd5c657f',
+      reached: { at: `${transport}:202 curr_id`, when: 'req.offset > 0' },
+      at: `${transport}:206 mismatch`,
+      signatures: [{ class: '.', reason: 'SnapshotMismatch' }],
+      mark: 'heals itself',
+    },
+    {
+      name: 'openraft-8b62c797',
+      reached: { at: `${follower}:250 snap_last_log_id` },
+      at: `${follower}:258 return`,
+      signatures: [{ class: '^replicas-agree', reason: '.' }, noProgress],
+    },
+    {
+      name: 'openraft-7d8bf714',
+      reached: {
+        at: `${progress}:307 prev_le_granted`,
+        when: `${tracksLog} && !prev_le_granted && index > 0 && self.voter_count > 3`,
+      },
+      at: `${progress}:325 granted`,
+      when: `${tracksLog} && ${lacksQuorum}`,
+      signatures: [...wrongData, crash],
+      mark: 'not reproduced',
+    },
+    {
+      name: 'openraft-7b66adf2',
+      reached: { at: `${follower}:274 local`, when: `${effective} != ${members}.committed().log_id()` },
+      at: `${follower}:288 push_command`,
+      when: `${effective} != meta.last_membership.log_id() && matches!(${effective}, Some(id) if id.index <= snap_last_log_id.index)`,
+      signatures: [{ class: '^replicas-agree', reason: 'members|voters' }],
+    },
   ],
 };
 

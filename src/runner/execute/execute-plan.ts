@@ -107,7 +107,7 @@ function operate(run: Run): Promise<void> {
         return faults.nemesis.invoke(operation);
       },
     },
-    mortals: faults.clientFaults,
+    clientFaults: faults.clientFaults,
     seed,
     record: notes.log,
     log: run.say,

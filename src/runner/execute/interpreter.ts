@@ -22,7 +22,7 @@ import type { Completion } from '../../workloads/workload.ts';
 import { clientPool, threadsAtWork, type ClientPool, type ThreadsOptions } from './threads.ts';
 
 /** Lets the nemesis kill or silence the clients while `interpret` runs them. */
-export class MortalClients implements ClientControl {
+export class ClientFaults implements ClientControl {
   readonly clients: number;
   #kill: (thread: number) => ClientDeath | null = () => null;
   /** One token for each fault that currently silences the clients. */
@@ -50,7 +50,7 @@ export class MortalClients implements ClientControl {
   }
 
   /** The interpreter registers its kill function here. */
-  obey(kill: (thread: number) => ClientDeath | null): void {
+  onKill(kill: (thread: number) => ClientDeath | null): void {
     this.#kill = kill;
   }
 }
@@ -62,7 +62,7 @@ export interface InterpretOptions extends ThreadsOptions {
   /** Client threads. */
   readonly concurrency: number;
   /** Lets the nemesis kill clients. */
-  readonly mortals?: MortalClients;
+  readonly clientFaults?: ClientFaults;
   readonly seed: number;
   /** Ends the run early. Operations in flight get one more second, and then complete as `info`, "interrupted". */
   readonly signal?: AbortSignal;
@@ -171,9 +171,9 @@ class Interpreter {
 
   /** Resolves to the final context. */
   run(): Promise<Context> {
-    const { signal, mortals } = this.#options;
+    const { signal, clientFaults } = this.#options;
     signal?.addEventListener('abort', this.#wake);
-    mortals?.obey((thread) => this.#kill(thread));
+    clientFaults?.onKill((thread) => this.#kill(thread));
     this.#advance();
     return this.#over.promise;
   }

@@ -18,7 +18,7 @@ import { neededBy } from '../../../systems/server.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ListedCourse, type RunPlan, isTimed, reactiveOf } from '../../store/plan.ts';
 import { administered } from '../../workloads/protocol-client.ts';
-import { MortalClients } from './interpreter.ts';
+import { ClientFaults } from './interpreter.ts';
 import type { CheckResult } from '../../../checkers/checks.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
 import { messageOf } from '../../core/errors.ts';
@@ -79,7 +79,7 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
   const healMs: number[] = [];
   /** Tracks which nodes have lost their state. */
   const memory = memoryBudget(system.budget, nodes.length);
-  const clientFaults = new MortalClients(concurrency);
+  const clientFaults = new ClientFaults(concurrency);
   /** By kind of fault, the results that the history does not show. */
   const effects = new Map<string, CheckResult>();
 

@@ -9,7 +9,7 @@ import { userCache } from '../../core/cache-folders.ts';
 import { UsageError } from '../../core/errors.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { runFile, storeError } from '../../store/layout.ts';
-import { scenarioPlan } from '../../store/plan-scenario.ts';
+import { originalPlan } from '../../store/original-plan.ts';
 import { extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { readPlan } from '../../store/read-plan.ts';
 import { loadAnySystem } from '../resolve/extensions.ts';
@@ -98,7 +98,7 @@ async function choosesCode(plan: RunPlan, named: string | undefined): Promise<bo
   if (loaded.system.systemKind === 'protocol') return false;
   if (named === undefined || system === 'maelstrom') return true;
   try {
-    for (const one of [plan, scenarioPlan(plan) ?? plan])
+    for (const one of [plan, originalPlan(plan) ?? plan])
       await refuseChosenCommands({ ...one, system }, loaded, 'the pack');
     return false;
   } catch (thrown) {

@@ -13,7 +13,7 @@ import { knownStalls } from '../../../src/search/fuzz/plan/known-stalls.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
-import { withScenario } from '../../../src/store/plan-scenario.ts';
+import { withOriginal } from '../../../src/store/original-plan.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import { run } from '../races/runs.ts';
 
@@ -127,7 +127,7 @@ it('a campaign waits briefly only for a class that it has confirmed twice', asyn
   const brief = await run(known);
   expect(classesOf(brief)).toEqual(['replicas-agree › a node lags']);
   expect(brief.events).toBeLessThan(full.events);
-  expect(JSON.stringify(withScenario(brief.listed(), known))).not.toContain('knownStalls');
+  expect(JSON.stringify(withOriginal(brief.listed(), known))).not.toContain('knownStalls');
   const other = await run({ ...known, settings: { bug: 'lasting digest' } });
   expect(other.failures[0]?.reason).toContain('20 s after the last operation');
 });

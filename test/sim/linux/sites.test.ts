@@ -13,7 +13,7 @@ import { classOf } from '../../../src/runner/check/failures.ts';
 import { checkFix } from '../../../src/search/fuzz/fixes/check-fix.ts';
 import { withRates } from '../../../src/search/fuzz/fixes/failure-rate.ts';
 import { measureFailure } from '../../../src/search/fuzz/fixes/measure.ts';
-import { withScenario } from '../../../src/store/plan-scenario.ts';
+import { withOriginal } from '../../../src/store/original-plan.ts';
 import { keepSmallest } from '../../../src/search/fuzz/store/keep-smallest.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
@@ -106,7 +106,7 @@ describe.runIf(canCompile)('trials at sites', () => {
 
   it('check a fix with their scenario where a site is lost', { tags: ['long', 'exhaustive'] }, async () => {
     const subject = await subjectOf(minimal);
-    const { plan } = await measureFailure(withScenario(minimal, drawn), subject, failure, { budgetMs: Infinity });
+    const { plan } = await measureFailure(withOriginal(minimal, drawn), subject, failure, { budgetMs: Infinity });
     expect(plan.measured?.rates.map(({ of }) => of).sort()).toEqual(['scenario', 'schedule']);
     // The stored site has another name, as after an edit.
     const faults = minimal.course.faults.map((fault) => (isSiteHold(fault) ? { ...fault, site: 'elsewhere' } : fault));

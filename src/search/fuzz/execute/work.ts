@@ -20,7 +20,7 @@ import { runChecksOf } from '../../../store/check-totals.ts';
 import { seedFailures } from '../check/seed-failures.ts';
 import type { FunctionCoverage } from '../../../cluster/sites.ts';
 import { encodeFunctions } from '../../../store/function-coverage.ts';
-import { withScenario } from '../../../store/plan-scenario.ts';
+import { withOriginal } from '../../../store/original-plan.ts';
 import { machinesOf } from '../../../store/plan.ts';
 import { causeIn, withoutCause } from '../../../core/subclass.ts';
 import { isWrongData } from '../../../runner/check/causes/wrong-data.ts';
@@ -206,8 +206,8 @@ export async function shrinkSeed(
   const ofSeed = (shrunk: ShrunkPlan): ShrunkSeed => ({
     seed,
     ...shrunk,
-    plan: withScenario(shrunk.plan, plan),
-    ...(shrunk.fallback && { fallback: withScenario(shrunk.fallback, plan) }),
+    plan: withOriginal(shrunk.plan, plan),
+    ...(shrunk.fallback && { fallback: withOriginal(shrunk.fallback, plan) }),
   });
   try {
     const report = (progress: ShrinkProgress, smallest: ShrunkPlan): void => onProgress(progress, ofSeed(smallest));

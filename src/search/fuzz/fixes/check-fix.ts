@@ -9,7 +9,7 @@ import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { checkOf, classOf, nameNow, isOfClass, type RunFailure } from '../../../runner/check/failures.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
-import { scenarioPlan } from '../../../store/plan-scenario.ts';
+import { originalPlan } from '../../../store/original-plan.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
 import { withNamedHolds } from '../shrink/name-holds.ts';
@@ -138,7 +138,7 @@ export async function checkFix(
     const moved = hasHolds
       ? await varyHolds(atSites?.plan ?? plan, executeOnce)
       : { plan: atSites?.plan ?? plan, placements: [atSites?.plan ?? plan], holds: [] };
-    const scenario = scenarioPlan(plan);
+    const scenario = originalPlan(plan);
     // At another site, the schedule may fail far more rarely than it did in the measurement.
     const plans = {
       schedule: sites.length === 0 ? moved.placements : [],

@@ -6,7 +6,7 @@ import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { isOfClass, nameNow } from '../../../runner/check/failures.ts';
-import { scenarioPlan, withScenario } from '../../../store/plan-scenario.ts';
+import { originalPlan, withOriginal } from '../../../store/original-plan.ts';
 import { type FailureRate, type RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
 import { seedFailures } from '../check/seed-failures.ts';
@@ -123,7 +123,7 @@ export async function measureFailure(
     };
     if (own !== null) while (isOpen(own) && own.tried < headStart && hasTime()) await sample(own);
 
-    const scenario = scenarioPlan(stored);
+    const scenario = originalPlan(stored);
     if (scenario !== null && !isDone() && hasTime()) {
       if (scenariosOf(scenario) !== null) {
         const original = seedFailures(scenario, subject.system, (await run(scenario)).outcome);
@@ -147,7 +147,7 @@ export async function measureFailure(
     const best = ranked.filter((one) => one === ranked.find(({ of }) => of === one.of));
     const chosen = best.find(({ of }) => of === 'scenario');
     const plan = withRates(
-      chosen === undefined ? stored : withScenario(stored, chosen.plan),
+      chosen === undefined ? stored : withOriginal(stored, chosen.plan),
       best.map(({ of, failures, runs }) => ({ of, failures, runs })),
       isListed(schedule) && failingRuns.length > 0 ? expectedCalls(schedule, failingRuns) : undefined,
     );

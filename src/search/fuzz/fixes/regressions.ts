@@ -12,7 +12,7 @@ import { isModulePath, moduleRecords, type NamedExtensions } from '../../../runn
 import { refuseChosenCommands } from '../../../runner/replay/native-programs.ts';
 import { checkPlan, planAt } from '../../../runner/replay/replay.ts';
 import { acceptanceOf, acceptedFor } from '../../../store/acceptance.ts';
-import { scenarioPlan } from '../../../store/plan-scenario.ts';
+import { originalPlan } from '../../../store/original-plan.ts';
 import { extensionsOf, formatPlan, type RunPlan } from '../../../store/plan.ts';
 import { readPlan } from '../../../store/read-plan.ts';
 import { writeAtomically } from '../../../store/write.ts';
@@ -58,13 +58,13 @@ export async function readRegression(file: string, system: string, workload?: st
     ...(workload !== undefined && [workload, recorded.workload].every(isModulePath) && { workload }),
   };
   const plan = await planAt(file, named);
-  await checkScenario(plan, file, named);
+  await checkOriginal(plan, file, named);
   return { ...plan, found };
 }
 
 /** A scenario needs the same checks as its plan, but only before it is run. Throws a UsageError. */
-export async function checkScenario(plan: RunPlan, path: string, named: NamedExtensions = {}): Promise<void> {
-  const scenario = scenarioPlan(plan);
+export async function checkOriginal(plan: RunPlan, path: string, named: NamedExtensions = {}): Promise<void> {
+  const scenario = originalPlan(plan);
   if (scenario === null) return;
   const source = `the scenario of ${path}`;
   if (named.system === undefined) await refuseChosenCommands(scenario, await subjectOf(scenario), source);

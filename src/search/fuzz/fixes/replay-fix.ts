@@ -12,7 +12,7 @@ import { defaults } from '../../../runner/resolve/test-options.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { checkFix, hasVariations, type CheckFixOptions, type FixCheck } from './check-fix.ts';
 import { ratesOf } from './failure-rate.ts';
-import { checkScenario, readRegression, regressionPath } from './regressions.ts';
+import { checkOriginal, readRegression, regressionPath } from './regressions.ts';
 
 export type ReplayedFix = Awaited<ReturnType<typeof replayPlan>> & { readonly fix?: FixCheck };
 
@@ -36,7 +36,7 @@ export async function replayFix(
   say('the stored schedule no longer fails: trying variations');
   const subject = await subjectOf(plan);
   let saidMs = performance.now();
-  await checkScenario(plan, options.run, options.named);
+  await checkOriginal(plan, options.run, options.named);
   const kept = ratesOf(plan).length > 0 ? null : await keptPlan(plan, plan.found.failure, subject);
   if (kept !== null) say(`using the failure rate in ${kept.file}`);
   const checked = await checkFix(

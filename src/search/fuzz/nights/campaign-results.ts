@@ -5,7 +5,7 @@ import { subjectOf } from '../../../runner/resolve/extensions.ts';
 import { proposedFile, reasonToShow, type CampaignRecord, type FailureClass } from '../../../store/campaign.ts';
 import { runFile } from '../../../store/layout.ts';
 import { siteIdsIn } from '../../../store/observations.ts';
-import { withScenario } from '../../../store/plan-scenario.ts';
+import { withOriginal } from '../../../store/original-plan.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { completePlan } from '../../../store/proposed-plan.ts';
 import { readPlan } from '../../../store/read-plan.ts';
@@ -44,7 +44,7 @@ export function occurrenceOf(
     const subject = await subjectOf(drawn);
     const options = { budgetMs: Math.min(budgetMs, shrinkMs), signal, onProgress: () => undefined };
     try {
-      return withScenario(
+      return withOriginal(
         (await shrinkListed(await simulate(drawn, subject, { signal }), subject, failure, options)).plan,
         drawn,
       );

@@ -103,7 +103,7 @@ async function check(state: FailureState, options: CheckOptions, states: Failure
   const isAmbiguous = states.some(
     ({ tracked, occurrences }) => occurrences.length > 0 && isSameFailure(tracked.failure, failure),
   );
-  const result = await checkAmongOthers(isAmbiguous ? withoutScenario(plan) : plan, failure, states, options);
+  const result = await checkAmongOthers(isAmbiguous ? withoutOriginal(plan) : plan, failure, states, options);
   const { failing, valid, evidence, passed } = result;
   if (failing !== null && isSameFailure(failing.found?.failure ?? '', failure)) {
     if (hasOccurred) return;
@@ -126,7 +126,7 @@ async function check(state: FailureState, options: CheckOptions, states: Failure
   } else if (!hasOccurred) addEvidence(state, whyNotFixed(result));
 }
 
-function withoutScenario(plan: RunPlan): RunPlan {
+function withoutOriginal(plan: RunPlan): RunPlan {
   const { scenario: _, ...alone } = plan;
   return withRates(
     alone,

@@ -12,13 +12,13 @@ import { checkPlan } from '../../../runner/replay/replay.ts';
 import { loadAnySystem } from '../../../runner/resolve/extensions.ts';
 import { isModulePath } from '../../../runner/resolve/module-path.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
-import { scenarioFields, type RunPlan } from '../../../store/plan.ts';
+import { originalFields, type RunPlan } from '../../../store/plan.ts';
 import { withFaultModules } from '../../../store/proposed-plan.ts';
 import { planFrom } from '../../../store/read-plan.ts';
-import { checkScenario } from '../fixes/regressions.ts';
+import { checkOriginal } from '../fixes/regressions.ts';
 
 const storedFields: readonly string[] = [
-  ...scenarioFields,
+  ...originalFields,
   ...([
     'format',
     'clew',
@@ -67,7 +67,7 @@ export async function planOfSchedule(schedule: Fields, asked: CampaignAsked): Pr
     course: withFaultModules(stored.course, asked.faults?.filter(isModulePath) ?? []),
   };
   await checkPlan(plan, source);
-  await checkScenario(plan, source, { system });
+  await checkOriginal(plan, source, { system });
   return plan;
 }
 

@@ -23,8 +23,8 @@ export function knownStalls(draw: Draw, inner?: LearningStrategy): LearningStrat
       if (plan.course.kind !== 'drawn') return proposed;
       return withVersion({ ...plan, course: { ...plan.course, knownStalls: known } });
     },
-    observe(result) {
-      inner?.observe(result);
+    observe(result, unplanned) {
+      inner?.observe(result, unplanned);
       const failure = result.failures[0]?.failure ?? '';
       if (checkOf(failure) === 'replicas-agree') counts.set(failure, 1 + (counts.get(failure) ?? 0));
     },

@@ -3,7 +3,7 @@ import { random } from '../../../../src/core/random.ts';
 import { lowerBound, ratesOf, runsNeeded, withRates } from '../../../../src/search/fuzz/fixes/failure-rate.ts';
 import { perturbations } from '../../../../src/search/fuzz/fixes/variations.ts';
 import { isListed } from '../../../../src/search/shrink/edits.ts';
-import { scenarioPlan, withScenario } from '../../../../src/store/plan-scenario.ts';
+import { originalPlan, withOriginal } from '../../../../src/store/original-plan.ts';
 import { formatPlan, type RunPlan } from '../../../../src/store/plan.ts';
 import { planFrom } from '../../../../src/store/read-plan.ts';
 
@@ -62,7 +62,7 @@ describe('a measured rate', () => {
 
   it('outlasts a file and a change of settings, but no change of the course', () => {
     const rates = [{ of: 'schedule', failures: 3, runs: 9 }] as const;
-    const plan = reread(withRates(withScenario(listed, drawn), rates));
+    const plan = reread(withRates(withOriginal(listed, drawn), rates));
     expect(ratesOf({ ...plan, settings: { chosen: 2 } })).toEqual(rates);
     expect([...perturbations(plan, 'check', 1)].flatMap(ratesOf)).toEqual([]);
     expect(() => reread(withRates(listed, [{ of: 'schedule', failures: 10, runs: 9 }]))).toThrow('"failures"');
@@ -70,10 +70,10 @@ describe('a measured rate', () => {
 });
 
 describe('a scenario', () => {
-  const plan = reread(withScenario(listed, drawn));
+  const plan = reread(withOriginal(listed, drawn));
 
   it('is the drawn plan, with the current settings and mutant', () => {
-    expect(scenarioPlan({ ...plan, mutant: 'bug', settings: { chosen: 3 } })).toEqual({
+    expect(originalPlan({ ...plan, mutant: 'bug', settings: { chosen: 3 } })).toEqual({
       ...drawn,
       mutant: 'bug',
       settings: { chosen: 3, drawn: 2 },
@@ -86,7 +86,7 @@ describe('a scenario', () => {
     expect(() => changed({ course: { ...drawn.course, faultModules: ['./mine.ts'] } })).toThrow(
       'without fault modules',
     );
-    expect(scenarioPlan(changed({ system: './mine.ts' }))?.system).toBe('raft');
+    expect(originalPlan(changed({ system: './mine.ts' }))?.system).toBe('raft');
   });
 });
 
