@@ -175,6 +175,8 @@ it('a node that exited on a failed sync is restarted, even if a pause outlasts t
     'disk',
     { shape: 'io-error', nodes: ['n3'] },
     {
+      // The node has 200 ms to start after the pause.
+      simulator: { process: { startUs: [15_000] } },
       async during(target, { clock }) {
         await clock.sleep(200);
         const release = await target.holdPaused('n3');

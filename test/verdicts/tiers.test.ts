@@ -37,7 +37,7 @@ it('a default test outlasts the lease, and gives each role each fault', async ()
 it('a test keeps a given time limit, and names the roles that it had no time for', async () => {
   const { stdout, file } = await run(`${test} --faults partition --time-limit 6`);
   expect(stdout).toContain('not checked: fault partition:store');
-  expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 4 });
+  expect(JSON.parse(file('schedule.json'))).toMatchObject({ version: 6, course: { timeLimitS: 6 } });
 });
 
 it('a default test cuts a leader from its coordinator while the proxy still reaches it', async () => {

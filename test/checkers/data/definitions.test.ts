@@ -180,7 +180,7 @@ const definitions: Partial<Record<DataKindName, Definition>> = {
       f === 'read'
         ? { state, output: list(state), failed: false }
         : { state: [...list(state), value], output: value, failed: false },
-    lie: (draw, value) => list(value).slice(1 + draw.int(2)),
+    lie: (draw, value) => list(value).slice(1 + draw.int(Math.max(1, list(value).length - 1))),
     holds(operations) {
       const writes = named(operations, 'write').filter(isPossible);
       return okReads(operations).every((read) =>

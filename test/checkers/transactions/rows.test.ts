@@ -7,6 +7,7 @@ import { columnsOf } from '../../../src/history/columns-builder.ts';
 import type { Json, Operation } from '../../../src/history/operation.ts';
 import { rounds } from '../rounds.ts';
 import { caseOf, historyOf, judgeRows } from './row-trial.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 type Micros = readonly Json[];
 
@@ -266,28 +267,35 @@ describe('repeated values', () => {
     expect(outcome('read-uncommitted', history)).toBe('G0');
   });
 
-  test('a search that runs out of time or memory is unknown', () => {
-    const run = caseOf(random(1, 'budget'), {
-      transactions: 200,
-      clients: 6,
-      keys: 4,
-      values: 3,
-      hasRows: true,
-      store: 'serial',
-    });
+  test('a search that runs out of time or memory is unknown', async () => {
+    const draw = (seed: number) =>
+      caseOf(random(seed, 'budget'), {
+        transactions: 200,
+        clients: 6,
+        keys: 4,
+        values: 3,
+        hasRows: true,
+        store: 'serial',
+      });
     let time = 0;
-    const reasonWith = (budget: object) =>
+    const reasonWith = (run: ReturnType<typeof draw>, budget: object) =>
       checkSpectrum(columnsOf(historyOf(run)), {
         only: ['strict-serializable'],
         init: run.initial,
         now: () => time++,
         ...budget,
       }).models[0];
-    expect(reasonWith({ timeBudgetMs: 2 })).toMatchObject({
+    // Some histories are decided before the search looks at its budget.
+    const run = await searchSeeds(
+      { count: 10 },
+      draw,
+      (one) => reasonWith(one, { timeBudgetMs: 2 })?.valid !== true,
+    );
+    expect(reasonWith(run, { timeBudgetMs: 2 })).toMatchObject({
       valid: 'unknown',
       reason: expect.stringContaining('--time-budget') as unknown,
     });
-    expect(reasonWith({ memoryBudgetBytes: 1000 })).toMatchObject({
+    expect(reasonWith(run, { memoryBudgetBytes: 1000 })).toMatchObject({
       valid: 'unknown',
       reason: expect.stringContaining('--memory-budget') as unknown,
     });

@@ -30,7 +30,7 @@ it('a nondeterministic protocol is reported with its first differing event and t
   expect(difference?.first).toMatch(/^-?\d+\.\d{3} ms {2}n\d {2}\w+ /);
 });
 
-it('these seeds give the pinned hashes on every machine', async () => {
+it('these seeds give the pinned hashes on every machine', { tags: ['pinned'] }, async () => {
   const hashes: Record<string, string> = {};
   for (const [system, seed] of [
     ['raft', 1],
@@ -42,9 +42,9 @@ it('these seeds give the pinned hashes on every machine', async () => {
   }
   expect(hashes).toMatchInlineSnapshot(`
     {
-      "causal-store 3": "915e0dff04873603",
-      "raft 1": "65fa49d9b250458a",
-      "raft 2": "8e21bb004c16e0ed",
+      "causal-store 3": "8c926bf633b2b524",
+      "raft 1": "86eac3684f22c48a",
+      "raft 2": "1b0e5ef1eb12ece0",
     }
   `);
 });

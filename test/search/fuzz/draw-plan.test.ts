@@ -8,10 +8,11 @@ import { defaultWorkloads } from '../../../src/workloads/index.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { drawFor, runSeed } from '../../../src/search/fuzz/execute/work.ts';
 import { readLevels } from '../../../src/workloads/read-levels/workload.ts';
-import { planOf, systemNamed } from './plans.ts';
+import { mixedPlanOf, planOf, systemNamed } from './plans.ts';
 
 const seeds = Array.from({ length: 300 }, (_, index) => index + 1);
-const plansOf = (system: string): readonly RunPlan[] => seeds.map((seed) => planOf(system, null, seed));
+const plansOf = (system: string, length = seeds.length, draw = planOf): readonly RunPlan[] =>
+  Array.from({ length }, (_, i) => draw(system, null, i + 1));
 const kindsOf = ({ course }: RunPlan): ReadonlySet<string> =>
   new Set(course.kind === 'drawn' ? course.schedule.map(({ kind }) => kind) : []);
 
@@ -36,11 +37,12 @@ describe('plans drawn for many seeds', () => {
   });
 
   it('often omit each kind of fault, and sometimes all of them', () => {
-    const plans = plansOf('raft');
+    // A run with scenarios lists all the kinds that they may use.
+    const plans = plansOf('raft', 1000, mixedPlanOf);
     for (const { name, isLate = false } of survivedFaults(systemNamed('raft'), { name: 'register' })) {
       const having = plans.filter((plan) => kindsOf(plan).has(name)).length;
-      const isRight = isLate ? having > 30 && having < 75 : having > 60 && having < 240;
-      expect([name, isRight]).toEqual([name, true]);
+      const isRight = isLate ? having > 100 && having < 330 : having > 200 && having < 800;
+      expect(isRight, `${having} plans have ${name}`).toBe(true);
     }
     expect(plans.some((plan) => kindsOf(plan).size === 0)).toBe(true);
   });
@@ -57,12 +59,13 @@ describe('plans drawn for many seeds', () => {
   });
 
   it('sometimes have only targeted kills, if the system survives their effects', () => {
-    const aimed = (system: string) =>
-      plansOf(system).filter(
+    const aimed = (system: string, count?: number) =>
+      plansOf(system, count).filter(
         ({ course }) => course.kind === 'drawn' && course.schedule.some(({ plan }) => plan.shape === 'last-words'),
       );
-    expect(aimed('raft').length).toBeGreaterThan(25);
-    for (const { course } of aimed('raft')) expect(course).toMatchObject({ schedule: [{ kind: 'kill' }] });
+    const ofRaft = aimed('raft', 1800);
+    expect(ofRaft.length).toBeGreaterThan(150);
+    for (const { course } of ofRaft) expect(course).toMatchObject({ schedule: [{ kind: 'kill' }] });
     expect(aimed('canary')).toEqual([]);
   });
 

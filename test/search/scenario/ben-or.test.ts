@@ -33,7 +33,7 @@ test('once a node has decided, the others decide the same in the next round, eve
 
 test('the scenario catches nodes that toss a coin though they have received a proposal', async () => {
   const failures = [];
-  for (const seed of [1, 2, 3, 4]) {
+  for (let seed = 1; seed <= 4 || (seed <= 50 && failures.length === 0); seed++) {
     const failure = await failureOf({ ...three, seed, mutant: 'tosses-anyway' }, onlyOneDecides);
     if (failure !== null) failures.push(failure.message);
   }

@@ -58,6 +58,8 @@ function proposesAgain(beforeTheCrash: (t: Scenario, late: HeldMessages) => Prom
 const crashesEarly = proposesAgain(async (t, late) => {
   t.note('n1 crashes as soon as it has asked the others to accept soup');
   await t.until(() => late.held() === 2);
+  // Otherwise n1 may keep its own acceptance, which it is still writing.
+  await t.faults.disk?.('n1', [{ kind: 'torn' }]);
 });
 
 const crashesUnsynced = proposesAgain(async (t) => {

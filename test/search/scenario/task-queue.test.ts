@@ -14,7 +14,7 @@ async function workerDies(t: Scenario): Promise<void> {
   await shop.ask('enqueue', 'mails', 'hello').isAcknowledged();
   await anna.ask('take', 'mails', { leaseMs }).returns({ id: 1, lease: 1, attempt: 1, value: 'hello' });
   t.note('anna falls silent, and the leader dies; n2 has measured her lease, too');
-  await t.runFor('100ms');
+  await t.runFor('350ms');
   t.crash(1);
   await t.elect(2);
   t.note('the first request finds the lease expired, and the next one gets the task');

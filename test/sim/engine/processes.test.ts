@@ -89,7 +89,7 @@ describe('a slow node', () => {
     const { run, faults, ask, write, clock } = probeCluster({ process: { killWaitMs: 300 } });
     const diedAfter = new Set<string>();
     await run(async () => {
-      for (let i = 0; i < 12; i++) {
+      for (let i = 0; i < 100 && diedAfter.size < 2; i++) {
         const killed = faults.kill('n1').then(() => true);
         await write('n1', ['append', 'log', i]).catch(() => null);
         const isDead = await Promise.race([killed, clock.sleep(5).then(() => false)]);

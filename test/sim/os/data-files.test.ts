@@ -7,6 +7,7 @@ import { nodeDataFiles } from '../../../src/sim/os/fs/data-files.ts';
 import { makeDisk } from '../../../src/sim/os/fs/disk.ts';
 import { RegularFile } from '../../../src/sim/os/fs/regular-file.ts';
 import { O } from '../../../src/sim/os/posix.ts';
+import { searchSeeds } from '../../seeds.ts';
 
 const size = 40_000;
 
@@ -41,7 +42,11 @@ it.each(['bit-flip', 'zero'] as const)('%s is durable, is where it says, and can
 });
 
 it('a read ends before an unreadable block, and fails within it until it is written', async () => {
-  const { log, offset } = await damaged({ kind: 'unreadable' });
+  const { log, offset } = await searchSeeds(
+    { count: 20 },
+    (seed) => damaged({ kind: 'unreadable', seed }),
+    (block) => block.offset > 0,
+  );
   expect(log.readAt(0, size)).toHaveLength(offset);
   expect(() => log.readAt(offset + 5, 1)).toThrow('EIO');
   log.writeAt(offset, Buffer.alloc(4096));

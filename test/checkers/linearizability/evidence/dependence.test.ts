@@ -214,7 +214,15 @@ test.each(judged)(
         const verdict = (others: readonly number[]) =>
           decidePart(model, withUnknown(part, kept, others), () => false)?.kind;
         const expected = verdict(all);
-        expect([seed, verdict(some)]).toEqual([seed, expected]);
+        const actual = verdict(some);
+        if (actual !== expected) {
+          // With an unknown outcome, an overwritten write may take effect later than it could have.
+          expect([seed, depends.kind, actual]).toEqual([seed, 'cell', 'invalid']);
+          for (let bits = 0; bits < 1 << all.length; bits++) {
+            const restored = [...kept, ...all.filter((_, i) => (bits >> i) & 1)].sort((a, b) => a - b);
+            expect([seed, decidePart(model, subPart(part, restored), () => false)?.kind]).toEqual([seed, 'invalid']);
+          }
+        }
         split[expected ?? 'invalid']++;
         split.fewer += all.length - some.length;
         split.some += some.length;

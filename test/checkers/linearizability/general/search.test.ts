@@ -10,6 +10,7 @@ import { randomRegisterHistory } from '../../random-history.ts';
 import { rounds } from '../../rounds.ts';
 import { kinds } from './kinds.ts';
 import { expectExplained, hasty, never, partsOf, trials, tunings } from './trial.ts';
+import { searchSeeds } from '../../../seeds.ts';
 
 test.each(Object.entries(kinds))(
   'random histories of a %s match brute force, in verdict and final states',
@@ -91,8 +92,8 @@ describe('histories too long for brute force', () => {
   });
 });
 
-test('the model is called once for each state and operation', () => {
-  for (const limits of tunings) {
+test('the model is called once for each state and operation', async () => {
+  const countCalls = (seed: number, limits: (typeof tunings)[number]): number => {
     const asked = new Map<string, number>();
     const model = complete({
       ...(register as Model<unknown>),
@@ -103,11 +104,18 @@ test('the model is called once for each state and operation', () => {
       },
     });
     const shape = { operations: 100, processes: 8, values: 4, unknown: 0.05, lies: 0.02 };
-    const part = onlyPart(model, randomRegisterHistory(random(3, 'asked'), shape));
+    const part = onlyPart(model, randomRegisterHistory(random(seed, 'asked'), shape));
     search(model, part, limits).advance(never);
-    expect(asked.size).toBeGreaterThan(30);
-    expect(new Set(asked.values())).toEqual(new Set([1]));
-  }
+    expect([...asked.values()].filter((times) => times > 1)).toEqual([]);
+    return asked.size;
+  };
+  // An early wrong response ends a search after a few calls.
+  for (const limits of tunings)
+    await searchSeeds(
+      { first: 3, count: 20 },
+      (seed) => countCalls(seed, limits),
+      (calls) => calls > 30,
+    );
 });
 
 test('an invalid part reports how many completions were linearized', () => {

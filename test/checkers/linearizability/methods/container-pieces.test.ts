@@ -47,7 +47,7 @@ test('presence counts the values inside each gap, and the next empty gap is foun
 
 test('a chain covers every gap with as few values as possible', () => {
   let found = 0;
-  for (const { contents, source } of contentsOf(rounds(300), 'chain')) {
+  for (const { contents, source } of contentsOf(rounds(600), 'chain')) {
     const odd = source.int(2);
     for (const counts of [() => true, (v: number) => v % 2 === odd]) {
       const from = source.int(contents.end);

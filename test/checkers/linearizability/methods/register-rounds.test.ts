@@ -79,11 +79,11 @@ test.each([
 
 test('a single round places what fits, and no more', () => {
   let tooFew = 0;
-  for (const { task } of cases(repeated, rounds(300), 'one round')) {
+  for (const { task } of cases(repeated, rounds(2000), 'one round')) {
     const isEasy = tryToPlace(task).placement.failing.length === 0;
     const { settled } = inRounds(task, { roundsMax: 1, workMax: Infinity });
     if (settled.kind === 'valid') expect(isEasy).toBe(true);
     else if (settled.kind === 'open') tooFew++;
   }
-  expect(tooFew).toBeGreaterThan(rounds(300) / 30);
+  expect(tooFew).toBeGreaterThan(rounds(2000) / 30);
 });
