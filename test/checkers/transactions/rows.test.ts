@@ -285,11 +285,11 @@ describe('repeated values', () => {
         now: () => time++,
         ...budget,
       }).models[0];
-    // Some histories are decided before the search looks at its budget.
+    // Some histories are ambiguous, and so unknown with any budget.
     const run = await searchSeeds(
       { count: 10 },
       draw,
-      (one) => reasonWith(one, { timeBudgetMs: 2 })?.valid !== true,
+      (one) => reasonWith(one, { timeBudgetMs: 2 })?.reason?.includes('budget') === true,
     );
     expect(reasonWith(run, { timeBudgetMs: 2 })).toMatchObject({
       valid: 'unknown',
