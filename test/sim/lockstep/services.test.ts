@@ -12,11 +12,11 @@ describe.skipIf(installed().found.length === 0)('an installed PostgreSQL', { tag
   it('loses only asynchronous commits in a power cut', { tags: ['exhaustive'] }, async () => {
     const faults = ['power'];
     const settings = { synchronous_commit: 'off' };
-    // An early cut loses even the table that was just made.
+    // An early cut loses even the table that was just made, which stops all progress.
     const { seed } = await searchSeeds(
       { first: 13, count: 30 },
       (one) => run('../servers/ledger.clew.ts', { faults, settings, seed: one }),
-      ({ failed }) => failed.join() === 'progress',
+      ({ failed }) => failed.includes('counter') || failed.includes('progress'),
     );
     const cut = { faults, seed };
     const safe = await run('../servers/ledger.clew.ts', cut);
