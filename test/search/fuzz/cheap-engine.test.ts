@@ -3,6 +3,7 @@ import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { withVersion } from '../../../src/store/plan-version.ts';
+import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
 
 async function plansWithout(...off: readonly string[]) {
   const { asked } = await resolveFuzz({ system: './test/servers/scripted/scripted.ts' });
@@ -22,4 +23,12 @@ it('only some runs get the cheaper knobs, and their listed plans need version 6'
 
 it('no run gets them if the layer is off', async () => {
   expect(JSON.stringify(await plansWithout('cheapEngine'))).not.toMatch(/rarePreemption|coarseTimers|oneGoProcessor/);
+});
+
+it('runs that hold a thread at a function keep all their processors', async () => {
+  const single = (await plansWithout()).filter(({ simulator }) => simulator.os?.oneGoProcessor === true);
+  const names = single.flatMap((plan) => Object.keys(scenariosOf(plan)?.weights ?? {}));
+  expect(names).toContain('storm');
+  expect(names).not.toContain('deposedLeader');
+  expect(names).not.toContain('atFunction');
 });

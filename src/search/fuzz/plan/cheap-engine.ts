@@ -4,16 +4,20 @@ import { hasLayer } from '../../../runner/plan/policy.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import type { Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
+import type { ScenarioName } from '../../../../nemesis/scenarios/library.ts';
 
-/** `stallsThreads`: the run is mostly about holding one thread at a function while the others go on. */
-export function withCheapEngine(plan: RunPlan, { options, policy, can, draw }: Setup, stallsThreads: boolean): RunPlan {
+/** These hold one thread at a function while the others go on. With one processor, that would pause the whole program. */
+const holdingFunctions: readonly ScenarioName[] = ['atFunction', 'deposedLeader'];
+
+export function withCheapEngine(plan: RunPlan, { options, policy, can, draw }: Setup): RunPlan {
   const { simulator, course } = plan;
   const isNative = options.hasLinuxPrograms === true || simulator.os?.nativeGo === true;
   const applies = isNative && can.failOver && course.kind === 'drawn' && course.scenarios !== undefined;
   const { odds, oneGoProcessorOdds } = swarm.cheapEngine;
   const prng = draw('cheap engine');
   if (!applies || !hasLayer(policy, 'cheapEngine') || prng.next() >= odds) return plan;
-  const oneGoProcessor = !stallsThreads && prng.next() < oneGoProcessorOdds;
+  const { weights } = course.scenarios;
+  const oneGoProcessor = !holdingFunctions.some((name) => name in weights) && prng.next() < oneGoProcessorOdds;
   const os = { ...simulator.os, rarePreemption: true, coarseTimers: true, ...(oneGoProcessor && { oneGoProcessor }) };
   return { ...plan, simulator: { ...simulator, os } };
 }

@@ -22,7 +22,7 @@ export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
     options.isNativeGo === true
       ? { ...drawn, simulator: { ...simulator, os: { ...simulator.os, nativeGo: true } } }
       : drawn;
-  return withVersion(withStart(withCheapEngine(plan, setup, name === 'sites'), setup, isOpening));
+  return withVersion(withStart(withCheapEngine(plan, setup), setup, isOpening));
 }
 
 export function profileOf(setup: Setup): { readonly name: ProfileName; readonly isOpening: boolean } {
