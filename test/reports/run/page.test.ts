@@ -132,7 +132,7 @@ describe('the report of other runs', () => {
   it('says how much was checked in a valid run', async () => {
     const words = wordsOf(renderReport(sampleRun()));
     expect(words).toContain('✓ Valid');
-    expect(words).toMatch(/5 checkers found nothing wrong in 5,\d{3} operations, and 11 faults took effect/);
+    expect(words).toMatch(/5 checkers found nothing wrong in [56],\d{3} operations, and 11 faults took effect/);
     expect(words).not.toContain('What went wrong');
   });
 

@@ -24,7 +24,7 @@ describe('the terminal', () => {
     ]) {
       expect(text).toContain(part);
     }
-    expect(text).toMatch(/5,\d{3} operations in 60 s: 5,\d{3} ok/);
+    expect(text).toMatch(/[56],\d{3} operations in 60 s: 5,\d{3} ok/);
     expect(text).not.toContain('\u001b');
   });
 

@@ -69,6 +69,8 @@ function lineOf(response: Response): object {
 }
 
 createServer((socket) => {
+  // The interface stops listening at the end of its input, and a response may come later.
+  socket.on('error', () => socket.destroy());
   createInterface(socket)
     .on('error', () => socket.destroy())
     .on('line', (line) => {

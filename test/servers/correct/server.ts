@@ -166,6 +166,8 @@ async function respond(session: Session, line: string): Promise<object> {
 createServer((socket) => {
   const session = { isOpen: true };
   socket.on('close', () => (session.isOpen = false));
+  // The interface stops listening at the end of its input, and a response may come later.
+  socket.on('error', () => socket.destroy());
   createInterface(socket)
     .on('error', () => socket.destroy())
     .on('line', (line) => {
