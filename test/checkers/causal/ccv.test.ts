@@ -6,7 +6,7 @@ import { rounds } from '../rounds.ts';
 const patterns = ['ThinAirRead', 'AbortedRead', 'CyclicCO', 'WriteCOInitRead', 'WriteCORead', 'CyclicCF'] as const;
 
 test('on random histories the verdicts for CC and CCv match the definitions', async ({ annotate }) => {
-  const tally = judgeCausal(rounds(3000), 'causal');
+  const tally = judgeCausal(rounds(6000), 'causal');
   await annotate(JSON.stringify(tally));
   for (const { valid, invalid } of [tally.CC, tally.CCv]) expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(600));
   expect(tally.CC.valid - tally.CCv.valid).toBeGreaterThan(rounds(40));

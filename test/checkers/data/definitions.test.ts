@@ -227,7 +227,7 @@ it.each(Object.entries(definitions) as [DataKindName, Definition][])(
   (name, { options = {}, call, effect, lie, holds }) => {
     const checker = dataChecker(name, options);
     const verdicts = { true: 0, false: 0 };
-    for (let seed = 1; seed <= rounds(3000); seed++) {
+    for (let seed = 1; seed <= rounds(4500); seed++) {
       const draw = random(seed, name);
       const shape = { operations: 2 + draw.int(7), processes: 1 + draw.int(4), values: 3, unknown: 0.15, lies: 0.3 };
       const drawn = randomHistory(

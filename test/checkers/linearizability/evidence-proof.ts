@@ -58,11 +58,11 @@ export function proveEvidence(kind: Kind, purpose: string, count: number): Split
 }
 
 /** The proof for one kind, with both verdicts well represented and hardly any removal that needs its context. */
-export function proveKind(name: string, kind: Kind, count: number): void {
+export function proveKind(name: string, kind: Kind, count: number, ofEachMin = count / 6): void {
   const split = proveEvidence(kind, name, count);
   tell(name, split);
-  expect(split.valid).toBeGreaterThan(count / 6);
-  expect(split.invalid).toBeGreaterThan(count / 6);
+  expect(split.valid).toBeGreaterThan(ofEachMin);
+  expect(split.invalid).toBeGreaterThan(ofEachMin);
   expect(split.needed).toBeGreaterThan(5 * split.neededInContext);
 }
 

@@ -13,7 +13,7 @@ import { kinds } from './kinds.ts';
 
 test.each(Object.entries(kinds))(
   'verdict, prefix, states, orders and sub-history of random histories of a %s match the definitions',
-  (name, kind) => proveKind(name, kind, rounds(400)),
+  (name, kind) => proveKind(name, kind, rounds(1000), rounds(70)),
 );
 
 function failureOf<State>(model: Model<State>, ...lines: Line[]): Failure {

@@ -82,7 +82,7 @@ function historyOf(calls: readonly Call[]): readonly Operation[] {
 
 test.each(Object.entries(kinds))('%s agrees with brute force', (name, kind) => {
   const counts = { true: 0, false: 0 };
-  for (let seed = 0; seed < rounds(1000); seed++) {
+  for (let seed = 0; seed < rounds(2000); seed++) {
     const calls = drawCalls(kind, random(seed, name));
     const puts = calls.filter(({ f, end }) => f === 'put' && end !== Infinity);
     // Without both, nothing shows that the results of puts are previous values.

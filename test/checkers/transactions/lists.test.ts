@@ -115,7 +115,7 @@ describe('anomalies of transactions on lists', () => {
 describe('explanations of transactions on lists', () => {
   it('are histories that fail by themselves, and not without any of their reads and writes', () => {
     let explained = 0;
-    for (let seed = 0; seed < rounds(250); seed++) {
+    for (let seed = 0; seed < rounds(500); seed++) {
       for (const { model, explanations = [] } of judged(randomLists(random(seed, 'explained'))).models) {
         for (const { smallest, steps, core } of explanations) {
           expect([seed, model, smallest?.minimal]).toEqual([seed, model, true]);

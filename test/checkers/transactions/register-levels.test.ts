@@ -34,7 +34,7 @@ test('the history of a snapshot store has snapshot isolation, and is usually not
 
 test('the history of a multi-site store has parallel snapshot isolation, and usually not snapshot isolation', () => {
   let hasSnapshots = 0;
-  for (let seed = 0; seed < rounds(40); seed++) {
+  for (let seed = 0; seed < rounds(160); seed++) {
     const of = random(seed, 'places');
     const answers = levelsOf(ofPlaces(of, 300, 2 + of.int(3), 4 + of.int(8), 1 + of.int(20)));
     expect([seed, answers.get('parallel-snapshot-isolation'), answers.get('cursor-stability')]).toEqual([
@@ -44,5 +44,5 @@ test('the history of a multi-site store has parallel snapshot isolation, and usu
     ]);
     if (answers.get('snapshot-isolation') === true) hasSnapshots++;
   }
-  expect(hasSnapshots).toBeLessThan(rounds(20));
+  expect(hasSnapshots).toBeLessThan(rounds(80));
 });

@@ -179,7 +179,7 @@ describe('the possible states', () => {
     ['list', kinds.list],
   ])('of a %s are the same with and without a search', (name, kind) => {
     let several = 0;
-    for (const one of invalidParts(kind, rounds(600), `states, ${name}`)) {
+    for (const one of invalidParts(kind, rounds(1200), `states, ${name}`)) {
       const texts = ({ states }: PossibleStates): readonly string[] => states.map(({ description }) => description);
       const [asked, searched] = [statesOf(one, -1), statesOf(one, Infinity)];
       expect([one.seed, asked.complete, texts(asked)]).toEqual([one.seed, searched.complete, texts(searched)]);

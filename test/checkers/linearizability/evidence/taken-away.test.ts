@@ -54,7 +54,7 @@ describe('the relevant removed operations of a register', () => {
     { operations: 60, processes: 2, values: 10, unknown: 0, lies: 0 },
   ])('are the producers of observed values that were not certainly overwritten: %j', (shape) => {
     let [some, replaced] = [0, 0];
-    for (let seed = 0; seed < rounds(200); seed++) {
+    for (let seed = 0; seed < rounds(400); seed++) {
       const source = random(seed, 'taken away', shape.operations);
       const [part] = partsOf(model, columnsOf(randomRegisterHistory(source, shape)));
       if (part === undefined) continue;

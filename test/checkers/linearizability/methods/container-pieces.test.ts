@@ -173,7 +173,7 @@ test('removals of unknown outcome are assigned to all values that must be gone, 
 test('guessed deadlines are applied one after the other, the earliest first, as far as there are removals', () => {
   let granted = 0;
   let denied = 0;
-  for (const one of contentsOf(rounds(1500), 'wishes')) {
+  for (const one of contentsOf(rounds(3000), 'wishes')) {
     const contents = { ...one.contents, empty: new Int32Array(0) };
     const { size, removal, unknownFrom, insertBy, end } = contents;
     const deadline = someDeadlines({ ...one, contents });

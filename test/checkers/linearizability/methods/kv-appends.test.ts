@@ -16,7 +16,7 @@ test.each(Object.entries(appendTrials))('random histories: %s', (name, trial) =>
 });
 
 test('verdicts are correct if strings are appended repeatedly', () => {
-  const { valid, invalid, inapplicable } = judge(repeatedStrings, rounds(2000), 'repeated strings');
+  const { valid, invalid, inapplicable } = judge(repeatedStrings, rounds(3000), 'repeated strings');
   expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(2000) / 5);
   expect(inapplicable).toBeLessThan(20);
 });

@@ -8,7 +8,7 @@ import { judge, onlyPart } from './judge-method.ts';
 import { kvTrials } from './register-trial.ts';
 
 test.each(Object.entries(kvTrials))('random histories: %s', (name, trial) => {
-  const { valid, invalid, inapplicable } = judge(trial, rounds(2000), name);
+  const { valid, invalid, inapplicable } = judge(trial, rounds(3000), name);
   expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(2000) / 6);
   expect(inapplicable).toBe(0);
 });

@@ -21,7 +21,7 @@ test.each([
   ['removals of unknown outcome', priorities, rounds(1200)],
   ['not empty at first', prioritiesFromInit, rounds(600)],
 ] as const)('random histories: %s', (name, trial, count) => {
-  const { valid, invalid, inapplicable } = judge(trial, count, name);
+  const { valid, invalid, inapplicable } = judge(trial, 2 * count, name);
   expect(Math.min(valid, invalid)).toBeGreaterThan(count / 4);
   expect(inapplicable).toBeLessThan(4);
 });
@@ -31,7 +31,7 @@ test('long histories with many removals of unknown outcome', () => {
 });
 
 test('verdicts on larger random histories match the general search', () => {
-  const { valid, invalid, inapplicable } = agrees(prioritiesLarger, rounds(60), 'larger');
+  const { valid, invalid, inapplicable } = agrees(prioritiesLarger, rounds(180), 'larger');
   expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(60) / 5);
   expect(inapplicable).toBeLessThan(4);
 });

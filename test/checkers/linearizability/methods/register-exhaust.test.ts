@@ -75,7 +75,7 @@ test.each([
 ] as const)('few attempts suffice, since operations with the fewest blocks come first: %s', (name, attemptsMax) => {
   let attempts = 0;
   let count = 0;
-  for (const one of cases(tangled[name], 40, name)) {
+  for (const one of cases(tangled[name], 80, name)) {
     const before = one.task.work;
     const answer = exhaust(one.task, -1, { ...unlimited, attemptsMax: 100 });
     expect([one.seed, answer.kind]).toEqual([one.seed, 'valid']);

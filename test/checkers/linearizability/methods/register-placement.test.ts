@@ -67,7 +67,7 @@ test.each<[string, Trial<Json>, number]>([
 ])('each loose operation takes the first gap that fits: %s', (name, trial, count) => {
   let placed = 0;
   let failed = 0;
-  for (const { seed, task } of cases(trial, rounds(count), `placement, ${name}`)) {
+  for (const { seed, task } of cases(trial, rounds(1.5 * count), `placement, ${name}`)) {
     const { operations, source, loose, byReturn, chains } = task;
     const best = [...orderOf(operations, source, chains)];
     for (const order of [best, shuffled(best, random(seed, 'shuffled'))]) {

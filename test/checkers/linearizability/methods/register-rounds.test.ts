@@ -50,7 +50,7 @@ test.each<[string, Trial<Json>, number]>([
     100,
   ]),
 ])('rounds alone decide nearly all histories, with few arrangements: %s', (name, trial, count) => {
-  const { valid, invalid, open, arrangements } = tally(trial, rounds(count), name);
+  const { valid, invalid, open, arrangements } = tally(trial, rounds(5 * count), name);
   expect(valid).toBeGreaterThan(rounds(count) / 100);
   expect(open).toBeLessThan(openMax(valid + invalid));
   expect(arrangements).toBeLessThan(4 * (valid + invalid + open));
@@ -61,7 +61,7 @@ test.each([
   ['cas of values that come up again', 2],
   ['few at a time', 2],
 ] as const)('the history of a correct register is hardly ever left undecided: %s', (name, arrangementsMax) => {
-  const { atOnce, valid, invalid, open, arrangements } = tally(tangled[name], 60, name);
+  const { atOnce, valid, invalid, open, arrangements } = tally(tangled[name], 150, name);
   expect(atOnce).toBeLessThan(valid / 4);
   expect(invalid).toBe(0);
   expect(open).toBeLessThan(openMax(valid));
@@ -79,7 +79,7 @@ test.each([
 
 test('a single round places what fits, and no more', () => {
   let tooFew = 0;
-  for (const { task } of cases(repeated, rounds(2000), 'one round')) {
+  for (const { task } of cases(repeated, rounds(4000), 'one round')) {
     const isEasy = tryToPlace(task).placement.failing.length === 0;
     const { settled } = inRounds(task, { roundsMax: 1, workMax: Infinity });
     if (settled.kind === 'valid') expect(isEasy).toBe(true);

@@ -13,14 +13,14 @@ import { judgeLonger } from './register-longer.ts';
 import { distinct, longerTrials, repeated } from './register-trial.ts';
 
 test.each(Object.entries(distinct))('random histories with distinct values: %s', (name, trial) => {
-  const { valid, invalid, inapplicable, cores } = judge(trial, rounds(1500), name);
+  const { valid, invalid, inapplicable, cores } = judge(trial, rounds(2100), name);
   expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(1500) / 4);
   expect(inapplicable).toBe(0);
   expect(cores).toBeGreaterThan(0.95 * invalid);
 });
 
 test('random histories with repeated values are decided correctly', () => {
-  const { valid, invalid, inapplicable } = judge(repeated, rounds(1500), 'repeated');
+  const { valid, invalid, inapplicable } = judge(repeated, rounds(2100), 'repeated');
   expect(Math.min(valid, invalid)).toBeGreaterThan(rounds(1500) / 5);
   expect(inapplicable).toBe(0);
 });

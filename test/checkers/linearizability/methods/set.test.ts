@@ -16,7 +16,7 @@ describe('all random histories are decided, and match the definition', () => {
     ...byElement.map(([name, trial]) => ['by element', name, trial] as const),
     ...growing.map(([name, trial]) => ['growing', name, trial] as const),
   ])('%s, %s', (kind, name, trial) => {
-    const { valid, invalid, inapplicable, cores } = judge(trial, count, `${kind}, ${name}`);
+    const { valid, invalid, inapplicable, cores } = judge(trial, rounds(2000), `${kind}, ${name}`);
     expect(Math.min(valid, invalid)).toBeGreaterThan(count / 5);
     expect(inapplicable).toBe(0);
     expect(cores).toBe(invalid);

@@ -75,7 +75,7 @@ function expectBottomless(
 
 test('a stack history is decomposed into steps, unless a component has no bottom value', () => {
   const split = { order: 0, conflict: 0, leftOut: 0 };
-  for (let seed = 0; seed < rounds(1500); seed++) {
+  for (let seed = 0; seed < rounds(3000); seed++) {
     const [trial, init] = seed % 5 === 0 ? [stackedFromInit, ['a', 'b']] : seed % 2 === 0 ? [stackedLarger] : [stacked];
     const contents = contentsOf(trial.make(random(seed, 'apart'), seed), init);
     if (contents === null) continue;
@@ -108,7 +108,7 @@ test('a stack history is decomposed into steps, unless a component has no bottom
 
 test('the deadline of a value follows from the values that it certainly lies on', () => {
   let limited = 0;
-  for (let seed = 0; seed < rounds(1000); seed++) {
+  for (let seed = 0; seed < rounds(2000); seed++) {
     const contents = contentsOf(stackedLarger.make(random(seed, 'deadlines'), seed));
     if (contents === null) continue;
     const { size, insertFrom, insertBy, removal, removeFrom, removeBy } = contents;
