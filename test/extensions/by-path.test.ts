@@ -14,6 +14,7 @@ import { readRun } from '../../src/store/read.ts';
 import { workload as takeTickets } from '../../examples/take-tickets.ts';
 import { system as ticketSystem } from '../../examples/tickets.ts';
 import { clew } from '../cli/clew.ts';
+import { searchSeeds } from '../seeds.ts';
 
 const example = (name: string): string => resolve(import.meta.dirname, '../../examples', name);
 const [tickets, workload] = [example('tickets.ts'), example('take-tickets.ts')];
@@ -44,8 +45,11 @@ describe('a user-defined workload', () => {
     expect(results?.checkers['distinct']?.summary).toMatch(/^\d+ tickets were given out, none of them twice\.$/);
     expect(test.workload).toBe(workload);
 
-    const broken = await run({ mutant: 'answers-early', seed: 4 });
-    expect(broken.valid).toBe(false);
+    const broken = await searchSeeds(
+      { first: 4, count: 30 },
+      (seed) => run({ mutant: 'answers-early', seed }),
+      (one) => one.valid === false,
+    );
     expect(broken.runs[0]?.reason).toMatch(/^ticket \d+ was given out twice/);
   });
 

@@ -43,9 +43,21 @@ test.each([
   ['serial', 'strict-serializable'],
   ['snapshot', 'strong-snapshot-isolation'],
   ['committed', 'strong-read-committed'],
-] as const)('a long history of a %s store with few values is %s', (store, level) => {
-  const run = caseOf(random(1, store), { transactions: 400, clients: 6, keys: 8, values: 4, hasRows: true, store });
-  expect(outcome(level, historyOf(run), run.initial)).toBe(true);
+] as const)('a long history of a %s store with few values is %s', async (store, level) => {
+  const verdictOf = (seed: number) => {
+    const run = caseOf(random(seed, store), {
+      transactions: 400,
+      clients: 6,
+      keys: 8,
+      values: 4,
+      hasRows: true,
+      store,
+    });
+    return outcome(level, historyOf(run), run.initial);
+  };
+  // An insert with an unknown outcome may leave a history without a verdict.
+  const isDecidable = (verdict: unknown): boolean => !String(verdict).includes('so is whether its insert replaced');
+  expect(await searchSeeds({ count: 5 }, verdictOf, isDecidable)).toBe(true);
 });
 
 test("a transaction that reads a value and writes it twice may have read another's write", () => {

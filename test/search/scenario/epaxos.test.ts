@@ -34,7 +34,8 @@ async function recovery(t: Scenario): Promise<void> {
   await t.client('carl').at(3).read('x').returns(2);
 }
 
-test('figure 1: only commands that interfere are ordered', async () => {
+// The script assumes the order of the writes that its transcript has.
+test('figure 1: only commands that interfere are ordered', { tags: ['pinned'] }, async () => {
   await golden('epaxos-figure-1', five, figure1);
 });
 

@@ -58,7 +58,8 @@ async function halves(t: Scenario): Promise<void> {
   await t.ask('change-members').returns(['n1', 'n2', 'n3']);
 }
 
-test('two disjoint majorities never both decide', async () => {
+// The script assumes the order of the timeouts that its transcript has.
+test('two disjoint majorities never both decide', { tags: ['pinned'] }, async () => {
   await golden('raft-disjoint-majorities', threeOfFive, halves);
 });
 
