@@ -33,7 +33,7 @@ function outcome(level: IsolationLevel, history: readonly Operation[], init: Jso
 }
 
 test('on random histories with repeated values and predicates, every level matches its definition', () => {
-  for (const [level, { valid, invalid }] of Object.entries(judgeRows(rounds(400), 'rows', 2))) {
+  for (const [level, { valid, invalid }] of Object.entries(judgeRows(rounds(800), 'rows', 2))) {
     expect(valid).toBeGreaterThan(rounds(100));
     if (!level.endsWith('uncommitted')) expect(invalid).toBeGreaterThan(rounds(30));
   }

@@ -77,7 +77,8 @@ test('any passes events to all of its generators', () => {
   const types = imperfect(generator, { concurrency: 4 }).filter(({ type }) => type === 'ok');
   // Each ends at its own first success: those that were under way together with it still succeed.
   expect(new Set(types.map(({ f }) => f))).toEqual(new Set(['a', 'b']));
-  expect(types).toHaveLength(4);
+  for (const name of ['a', 'b'])
+    expect(new Set(types.filter(({ f }) => f === name).map(({ time }) => time)).size).toBe(1);
   expect(fs(perfectInfo(limit(4, generator)))).toHaveLength(4);
 });
 

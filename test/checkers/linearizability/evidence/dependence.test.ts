@@ -200,7 +200,7 @@ test.each(judged)(
   'the relevant removed operations of a %s make the rest linearizable exactly if all removed ones do',
   (name, kind) => {
     const model = complete(kind.model);
-    const split = { valid: 0, invalid: 0, fewer: 0, some: 0 };
+    const split = { valid: 0, invalid: 0, fewer: 0, some: 0, opaque: 0 };
     for (let seed = 0; seed < rounds(500); seed++) {
       const source = random(seed, `taken away, ${name}`);
       for (const part of partsOf(model, kind.make(source, seed))) {
@@ -226,11 +226,12 @@ test.each(judged)(
         split[expected ?? 'invalid']++;
         split.fewer += all.length - some.length;
         split.some += some.length;
+        if (depends.kind === 'opaque') split.opaque++;
       }
     }
     expect(Math.min(split.valid, split.invalid)).toBeGreaterThan(rounds(500) / 50);
     expect(split.some).toBeGreaterThan(rounds(500) / 10);
-    if (dependence(model, partsOf(model, kind.make(random(0, 'kind'), 0))[0] as Part).kind !== 'opaque') {
+    if (split.opaque < (split.valid + split.invalid) / 4) {
       expect(split.fewer).toBeGreaterThan(split.some / 4);
     }
   },
