@@ -91,7 +91,7 @@ function prctl(thread: Thread, operation: number, argument: number, second: numb
     case PR.GET_PDEATHSIG:
       return memory.write(argument, ints(process.parentDeathSignal));
     case PR.SET_NAME:
-      thread.name = memory.readString(argument).slice(0, 15);
+      thread.kernel.runQueue.rename(thread, memory.readString(argument).slice(0, 15));
       return 0;
     case PR.GET_NAME:
       return memory.write(argument, padded(16, cString(thread.name)));

@@ -5,6 +5,7 @@
 
 /** What the queue needs of a thread. */
 interface Queued {
+  name: string;
   readonly wait: { readonly isReady?: unknown; readonly deadlineNs?: number } | null;
   readonly pending: readonly unknown[];
   readonly process: { readonly isStopped: boolean; readonly pending: readonly unknown[] };
@@ -17,9 +18,14 @@ interface Queued {
 const canPark = ({ pending, process, wait }: Queued): boolean =>
   wait?.isReady === undefined && pending.length + process.pending.length === 0;
 
+/** HotSpot's names, cut to the 15 bytes that Linux keeps. */
+const compilerName = /^C[12] CompilerThre$/;
+
 export class RunQueue<Thread extends Queued> {
   /** After `runnable`: the earliest deadline of the other threads. */
   dueNs = Infinity;
+  /** The JIT compilers of JVMs, which run before other threads. A loop without system calls would otherwise be interpreted to its end. */
+  readonly compilers = new Set<Thread>();
   readonly #active: Thread[] = [];
   /** The parked threads that have a deadline. The earliest is last. */
   readonly #timed: Thread[] = [];
@@ -27,7 +33,13 @@ export class RunQueue<Thread extends Queued> {
   add(thread: Thread): void {
     this.#active.push(thread);
   }
+  rename(thread: Thread, name: string): void {
+    thread.name = name;
+    if (compilerName.test(name)) this.compilers.add(thread);
+    else this.compilers.delete(thread);
+  }
   remove(thread: Thread): void {
+    this.compilers.delete(thread);
     this.unpark(thread);
     this.#active.splice(this.#active.indexOf(thread), 1);
   }
@@ -57,6 +69,11 @@ export class RunQueue<Thread extends Queued> {
   }
   #firstDeadlineNs(): number {
     return this.#timed.at(-1)?.parkedUntilNs ?? Infinity;
+  }
+
+  runnableCompiler(canRun: (thread: Thread) => boolean): Thread | undefined {
+    if (this.compilers.size === 0) return undefined;
+    return this.compilers.values().find((thread) => !thread.isParked && !thread.process.isStopped && canRun(thread));
   }
 
   runnable(nowNs: number, canRun: (thread: Thread) => boolean): readonly Thread[] {

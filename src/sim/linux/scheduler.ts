@@ -182,6 +182,8 @@ export class Scheduler {
         this.#setAlarm(kernel.nowNs, hostNs);
         return null;
       }
+      const compiler = kernel.runQueue.runnableCompiler(canRun);
+      if (compiler !== undefined) return compiler;
       if (mayGoOn && !this.#isSwitching) return current;
       const runnable = kernel.runQueue.runnable(kernel.nowNs, canRun);
       const nextNs = runnable.length > 0 ? kernel.nowNs : Math.min(timerNs, kernel.runQueue.dueNs);
@@ -228,14 +230,15 @@ export class Scheduler {
     deliverSignals(thread);
     if (!thread.isAlive || thread.process.isStopped) return;
     // Races that matter begin when the machine serves, and preempting a start would only cost time.
-    const mayRace = kernel.threads.length > 1 && host.ports.size > 0;
+    const mayRace = kernel.threads.length > 1 && host.ports.size > 0 && !kernel.runQueue.compilers.has(thread);
     const isStepped = mayRace && this.#stepShare > 0 && random.next() < this.#stepShare;
     const steps = isStepped ? 1 + random.int(preemption.stepsMax >> random.int(8)) : 0;
     const delayShare = mayRace ? this.#delayShare : 0;
     const preemptedShare = 1 - (1 - delayShare) * (1 - this.#switchShare);
     // Drawn beforehand, so that a call which the stub could answer is preempted as often as any other.
     const undisturbedCalls = Math.floor(Math.log(1 - random.next()) / Math.log(1 - preemptedShare));
-    const isHeld = this.#resume(thread, steps, undisturbedCalls);
+    // If the stub answered a call that wakes a compiler, that thread would run only after the hot loop.
+    const isHeld = this.#resume(thread, steps, kernel.runQueue.compilers.size > 0 ? 0 : undisturbedCalls);
     this.#isSwitching = lastStop.answers() === undisturbedCalls;
     if (isHeld) return;
     const reason = lastStop.reason();
