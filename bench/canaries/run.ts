@@ -7,12 +7,12 @@ import { messageOf } from '../../src/core/errors.ts';
 import { count } from '../../src/history/format.ts';
 import { readCases, selectCases, type Case } from '../known-bugs/cases.ts';
 import { defaultCache, install } from '../known-bugs/install.ts';
+import { codeOf, describeSide, parseSides, positiveInteger, seedList, type Side } from '../lib/sides.ts';
 import type { CanaryCase } from './canary.ts';
 import { canaryCases } from './cases/index.ts';
 import { measure, projectHash, storedMeasurement, type CampaignKey, type Measurement } from './measure.ts';
 import { patchOf } from './plant.ts';
 import { canaryTable, haveSameRuns, scoreTable, type SideResults } from './scores.ts';
-import { codeOf, parseSides, type Side } from './sides.ts';
 
 interface Flags {
   readonly cases?: readonly CanaryCase[];
@@ -25,12 +25,6 @@ interface Flags {
   readonly installOnly?: true;
 }
 
-function positiveInteger(text: string): number {
-  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError(`"${text}" is not a positive integer.`);
-  return Number(text);
-}
-
-const seedList = (text: string): number[] => [...new Set(text.split(',').map(positiveInteger))];
 const caseNames = canaryCases.map(({ name }) => name);
 
 function caseList(text: string): readonly CanaryCase[] {
@@ -121,10 +115,7 @@ function resultsOf(side: Side): SideResults {
 
 function print(sides: readonly Side[]): void {
   console.log(`${flags.seconds} CPU seconds for each campaign, on ${processor}. Their files are in ${results}.\n`);
-  for (const side of sides)
-    console.log(
-      `- ${side.label}: ${[side.checkout, ...side.flags].join(' ')}, Clew ${side.code}, from seeds ${side.firstSeeds.join(', ')}`,
-    );
+  for (const side of sides) console.log(describeSide(side));
   const measured = sides.map(resultsOf);
   for (const side of measured.slice(1))
     if (haveSameRuns(measured[0] as SideResults, side))

@@ -1,7 +1,8 @@
 /** Counts the canaries of campaigns, and compares the sides, as Markdown. */
 
 import { isTheBug } from '../known-bugs/cases.ts';
-import { compareMeans, mean, standardDeviation, sum } from '../lib/statistics.ts';
+import { comparisonHeader, comparisonRows, table } from '../lib/comparison-table.ts';
+import { sum } from '../lib/statistics.ts';
 import { probeId, type Bug, type Canary, type CanaryCase, type ProbeKind } from './canary.ts';
 import type { Measurement, TimedRun } from './measure.ts';
 
@@ -42,36 +43,14 @@ const runCounts: Readonly<Record<string, (run: TimedRun) => boolean>> = {
   'runs without a verdict': ({ hasVerdict }) => !hasVerdict,
 };
 
-function table(rows: readonly (readonly string[])[]): string {
-  const [header = [], ...body] = rows;
-  const widths = header.map((_, column) => Math.max(3, ...rows.map((row) => row[column]?.length ?? 0)));
-  return [header, widths.map((width) => '-'.repeat(width)), ...body]
-    .map((row) => `| ${widths.map((width, column) => (row[column] ?? '').padEnd(width)).join(' | ')} |`)
-    .join('\n');
-}
-
-function summary(values: readonly number[]): string[] {
-  const spread = values.length > 1 ? ` ± ${standardDeviation(values).toFixed(1)}` : '';
-  return [values.join(', '), `${mean(values).toFixed(1)}${spread}`];
-}
-
-function comparison(baseline: readonly number[], values: readonly number[]): string {
-  const result = compareMeans(baseline, values);
-  if (result === null) return 'no verdict from one range of seeds';
-  const { difference, margin, verdict } = result;
-  return `${difference > 0 ? '+' : ''}${difference.toFixed(1)} ± ${margin.toFixed(1)}: ${verdict}`;
-}
-
 /** The scores of these cases together. A canary that two copies of a release have counts once. */
 export function scoreTable(cases: readonly CanaryCase[], sides: readonly SideResults[]): string {
   const campaignsOf = (sample: Sample) => [...sample].filter(([one]) => cases.includes(one));
   const rowsOf = (title: string, score: (sample: Sample) => number): string[][] =>
-    sides.map(({ label, samples }, index) => [
-      index === 0 ? title : '',
-      label,
-      ...summary(samples.map(score)),
-      index === 0 ? '' : comparison(sides[0]?.samples.map(score) ?? [], samples.map(score)),
-    ]);
+    comparisonRows(
+      title,
+      sides.map(({ label, samples }) => ({ label, values: samples.map(score) })),
+    );
   const distinct = (canaries: readonly Canary[]): number => new Set(canaries.map(({ name }) => name)).size;
   const total = (group: Group): number => distinct(cases.flatMap(group.of));
   const groups = [fixes, bugs, ...(total(unmarked) < total(bugs) ? [unmarked] : [])].filter(
@@ -91,11 +70,7 @@ export function scoreTable(cases: readonly CanaryCase[], sides: readonly SideRes
   );
   // More runs, or more failures of unknown causes, are neither better nor worse.
   const withoutVerdicts = runs.map((row) => row.slice(0, -1));
-  return table([
-    ['count', 'side', 'by range', 'mean ± SD', 'difference, with its 95 % interval'],
-    ...scores,
-    ...withoutVerdicts,
-  ]);
+  return table([comparisonHeader, ...scores, ...withoutVerdicts]);
 }
 
 /** For each canary and range of seeds, the CPU seconds until its first hit. */

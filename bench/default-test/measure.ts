@@ -90,7 +90,13 @@ export interface Counts {
   readonly valid: number;
 }
 
-export const systemsOf = ({ names, except }: Options): readonly string[] =>
+export const systemsOf = ({
+  names,
+  except,
+}: {
+  readonly names: readonly string[];
+  readonly except?: string;
+}): readonly string[] =>
   names.length > 0 ? names : systems.map(({ name }) => name).filter((name) => name !== 'canary' && name !== except);
 
 /** Returns the counts of each system. */

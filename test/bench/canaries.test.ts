@@ -8,7 +8,7 @@ import { canaryCases } from '../../bench/canaries/cases/index.ts';
 import { measure, storedMeasurement, type Measurement } from '../../bench/canaries/measure.ts';
 import { patchOf } from '../../bench/canaries/plant.ts';
 import { firstAt, haveSameRuns, scoreTable } from '../../bench/canaries/scores.ts';
-import { parseSides } from '../../bench/canaries/sides.ts';
+import { parseSides } from '../../bench/lib/sides.ts';
 import { jsonLines } from '../../bench/known-bugs/campaign.ts';
 import { readCases } from '../../bench/known-bugs/cases.ts';
 import { importFrom } from '../../bench/lib/checkout.ts';

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { InvalidArgumentError } from 'commander';
 import type * as Code from '../../src/core/code.ts';
 
 export interface Side {
@@ -15,6 +16,13 @@ export interface Side {
 
 /** Beyond the seeds of any campaign. */
 const repeatOffset = 1_000_000;
+
+export function positiveInteger(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError(`"${text}" is not a positive integer.`);
+  return Number(text);
+}
+
+export const seedList = (text: string): number[] => [...new Set(text.split(',').map(positiveInteger))];
 
 export async function codeOf(checkout: string): Promise<string> {
   const path = join(checkout, 'src/core/code.ts');
@@ -35,3 +43,6 @@ export async function parseSides(texts: readonly string[], firstSeeds: readonly 
   }
   return sides;
 }
+
+export const describeSide = ({ label, checkout, flags, code, firstSeeds }: Side): string =>
+  `- ${label}: ${[checkout, ...flags].join(' ')}, Clew ${code}, from seeds ${firstSeeds.join(', ')}`;
