@@ -19,6 +19,7 @@ const features: readonly (readonly [Version, (plan: Unversioned) => boolean])[] 
   [6, ({ course }) => course.kind === 'drawn' && course.scenarios !== undefined],
   [6, ({ course }) => course.kind === 'drawn' && course.knownStalls !== undefined],
   [6, ({ simulator: { os } }) => (os?.rarePreemption ?? os?.coarseTimers ?? os?.oneGoProcessor) !== undefined],
+  [6, ({ simulator }) => simulator.os?.slowBusyLinks !== undefined],
 ];
 
 /**

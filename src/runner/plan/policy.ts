@@ -17,7 +17,7 @@ export const layers = {
   extraSteps: 'nothing is added to a scenario',
   conditions: 'links, disks and clocks are normal during a scenario',
   sites: 'no program is stopped at a site',
-  cheapEngine: 'Linux programs always get frequent preemption, exact timers and all processors',
+  cheapEngine: 'Linux programs always get frequent preemption, exact timers, all processors and fast links',
   knownStalls: 'replicas get their full time to agree, also in a failure that the campaign knows',
   triedSites: 'runs do not learn which sites others have tried',
   steering: 'runs do not avoid known failures',

@@ -1,6 +1,7 @@
 /** Pure functions that make simpler plans from a listed one. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Edge } from '../../cluster/faults.ts';
@@ -159,7 +160,7 @@ export function simplerWorlds(
   const few = Object.fromEntries(Object.entries(plan.settings).filter(([name]) => !settings.includes(name)));
   const left = settings.filter((name) => name in plan.settings);
   const { os = {} } = plan.simulator;
-  const { statusMs } = os;
+  const savings = omitUndefined({ statusMs: os.statusMs, slowBusyLinks: os.slowBusyLinks });
   const without = <T extends object>(all: T, names = Object.keys(all)): readonly T[] =>
     names.map((name) => Object.fromEntries(Object.entries(all).filter(([other]) => other !== name)) as T);
   return (
@@ -175,11 +176,11 @@ export function simplerWorlds(
         : []),
       ...without(plan.settings, left).map((settings) => ({ ...plan, settings })),
     ]
-      // With the default, each further candidate would ask the nodes for their status more often.
+      // With the defaults, each further candidate would ask the nodes for their status more often, and run loops of retries at full speed.
       .map((simpler: ListedPlan) =>
-        statusMs === undefined
+        Object.keys(savings).length === 0
           ? simpler
-          : { ...simpler, simulator: { ...simpler.simulator, os: { ...simpler.simulator.os, statusMs } } },
+          : { ...simpler, simulator: { ...simpler.simulator, os: { ...simpler.simulator.os, ...savings } } },
       )
       // The WebAssembly build is another program, and has no sites.
       .filter((simpler) => simpler.simulator.os?.nativeGo === os.nativeGo && !isDeepStrictEqual(simpler, plan))

@@ -84,6 +84,8 @@ export interface OsOptions {
   readonly rarePreemption?: boolean;
   /** Their event loops wake for timers only every 20 ms. That is cheaper, and may hide races between close timers. */
   readonly coarseTimers?: boolean;
+  /** A link that is never quiet gets slower, so that a loop of retries costs less. */
+  readonly slowBusyLinks?: boolean;
 }
 
 /** The protocols' `buggify` points, which force rare code paths, as in FoundationDB. */
@@ -170,6 +172,7 @@ export const simulatorDefaults: SimulatorOptions = {
     oneGoProcessor: false,
     rarePreemption: false,
     coarseTimers: false,
+    slowBusyLinks: false,
   },
   pingEveryUs: 100_000,
   codec: false,

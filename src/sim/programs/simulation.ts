@@ -138,7 +138,7 @@ export function makeSimulation(options: SimulationOptions) {
     hosts,
     holds,
     memory: new MemoryLimits({ limitMb: system.memoryLimitMb, hosts: hosts.slice(0, -1), abort: driver.fail }),
-    wires: makeWires({ time, causes, netOf }),
+    wires: makeWires({ time, causes, netOf, os: knobs.os }),
     os: knobs.os,
     realFiles,
     sharedStart,

@@ -104,6 +104,7 @@ export function drawSiteSearch(setup: Setup, mix: ScenarioMix, choices: SiteChoi
     ...plan.simulator.os,
     ...(can.stopAtSites && runsGo(system, settings) && { nativeGo: true }),
     ...(scenarios.checksReplicas && { rareGoCollections: true }),
+    ...(drawsNetwork && can.observeService && hasLayer(policy, 'cheapEngine') && { slowBusyLinks: true }),
   };
   // A slow network would fail an ordinary test command even after healing.
   const hasNetwork = drawsNetwork && can.observeService && hasLayer(policy, 'network');

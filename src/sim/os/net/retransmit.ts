@@ -3,6 +3,8 @@
  * timeouts, so programs notice a loss only as a delay.
  */
 
+import type { OsOptions } from '../../engine/knobs.ts';
+import { busyLinkDelays } from './busy-links.ts';
 import { addTo } from '../../../core/arrays.ts';
 import type { Link, SimulatedNetwork } from '../../../cluster/network-model/network.ts';
 import type { Timeline } from '../../engine/timeline.ts';
@@ -30,6 +32,7 @@ export interface Station {
 }
 
 export interface WiresOptions {
+  readonly os: Pick<OsOptions, 'slowBusyLinks'>;
   readonly time: Timeline;
   readonly causes: Causes;
   /** The network between two machines. */
@@ -91,18 +94,20 @@ interface Segment {
   readonly awaitsAck: boolean;
 }
 
-export function makeWires({ time, causes, netOf }: WiresOptions): Wires {
+export function makeWires({ time, causes, netOf, os }: WiresOptions): Wires {
   const { nowUs } = time;
   /** The held packets of each clogged link. */
   const held = new Map<Link, (() => void)[]>();
   const linkOf = (from: Station, to: Station): Link => netOf(from, to).link(from.position, to.position);
   const hold = (link: Link, action: () => void): void => addTo(held, link, action);
+  const busyDelayUs = busyLinkDelays();
 
   const latencyOf = (from: Station, to: Station, cause: Cause, ordinal: number): number => {
     if (!to.isOn) return -1;
     if (from === to) return loopbackUs;
     const net = netOf(from, to);
-    return net.next(net.lane(from.position, to.position, cause.low, ordinal), nowUs());
+    const us = net.next(net.lane(from.position, to.position, cause.low, ordinal), nowUs());
+    return us >= 0 && os.slowBusyLinks === true ? us + busyDelayUs(linkOf(from, to), nowUs()) : us;
   };
   const pass: Wires['pass'] = (from, to, cause, ordinal, passed) => {
     const link = linkOf(from, to);
