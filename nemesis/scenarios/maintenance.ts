@@ -3,7 +3,7 @@
 import type { NodeId } from '../../systems/protocol.ts';
 import type { Release } from '../fault.ts';
 import { membersLeast } from '../faults/membership.ts';
-import { durationsMs, maintenanceSyncs, updateCounts } from './odds.ts';
+import { durationsMs, maintenanceSyncs, updateCounts, minorityOdds } from './odds.ts';
 import { hasSites, type Stage } from './stage.ts';
 import {
   chance,
@@ -18,6 +18,7 @@ import {
   shutDown,
   upgrade,
   type Target,
+  resetConnections,
 } from './steps.ts';
 
 /** Clean shutdowns with calls in flight, of one node after the other or of all at once. Nodes return with their new version. */
@@ -132,7 +133,7 @@ export async function leaderLeaves(stage: Stage): Promise<void> {
   await keepCalling(stage, stage.wait.electionMs());
 }
 
-/** Partitions these nodes from the others and requests a change. Heals soon after the others have replaced the leader. */
+/** Partitions these nodes from the others and requests a change. Heals after the others have replaced the leader. */
 async function changeInMinority(
   stage: Stage,
   minority: readonly NodeId[],
@@ -140,8 +141,11 @@ async function changeInMinority(
 ): Promise<void> {
   const reconnect = await remove(stage, 'isolate', minority);
   await begin();
-  await stage.load.untilReplaced(minority, true);
-  await keepCalling(stage, stage.wait.failoverMs());
+  if ((await stage.load.untilReplaced(minority, true)) && stage.hasOptionalSteps) {
+    // A snapshot then replaces the uncommitted change, which takes other code than a truncation does.
+    await stage.load.write(othersThan(stage, ...minority), minorityOdds.missedUpdates.most);
+    for (const node of minority) await resetConnections(stage, node);
+  } else await keepCalling(stage, stage.wait.failoverMs());
   // The change can't end before the partition does.
   await reconnect();
 }

@@ -263,8 +263,8 @@ export const scenarioMixes = {
   /** One outage may come just after a sync, so the opening has several. */
   firstSites: { ...directed, first: ['powerOutage'], weights: weights.sites },
   renames: { ...directed, weights: { crashBetweenRenames: 1 } },
-  /** A plain failover first measures the timeouts, which the durations follow. */
-  storms: { ...directedFailovers, first: ['bareMajority'], weights: { storm: 1 } },
+  /** A plain failover first measures the timeouts, which the durations follow. Storms seldom abandon a change of the members. */
+  storms: { ...directedFailovers, first: ['bareMajority', 'minorityShrinks'], weights: { storm: 1 } },
   connectedMinorities: { ...directedFailovers, weights: { connectedMinority: 1 } },
   /** Only scenarios with elections. A few catch-ups would use up the run's calls. */
   stalledSyncs: {
