@@ -141,7 +141,7 @@ describe('steering', () => {
   });
 
   it('changes a setting that the failures share, and then keeps the faults', { tags: ['long'] }, async () => {
-    const [strategy] = await learningStrategies(asked, draw);
+    const strategy = (await learningStrategies(asked, draw)).at(-1);
     const affected = seeds(300).filter((seed) => draw(seed).settings['range'] === 1e7);
     for (const seed of affected.slice(0, 10)) strategy?.observe(resultOf(seed, { failure: 'a', after: ['kill'] }));
     const plans = affected

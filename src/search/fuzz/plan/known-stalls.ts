@@ -10,21 +10,18 @@ import type { Draw, LearningStrategy } from './strategy.ts';
 /** A class has to be the first failure of this many runs, each of which has waited in full. */
 const confirmations = 2;
 
-/** Adds to the plans that `inner` proposes. */
-export function knownStalls(draw: Draw, inner?: LearningStrategy): LearningStrategy {
+export function knownStalls(draw: Draw): LearningStrategy {
   const counts = new Map<string, number>();
   return {
     isUrgent: true,
-    next(seed) {
-      const proposed = inner?.next(seed) ?? null;
+    next(seed, proposed) {
       const known = [...counts].filter(([, runs]) => runs >= confirmations).map(([failure]) => failure);
-      if (known.length === 0) return proposed;
+      if (known.length === 0) return null;
       const plan = proposed ?? draw(seed);
-      if (plan.course.kind !== 'drawn') return proposed;
+      if (plan.course.kind !== 'drawn') return null;
       return withVersion({ ...plan, course: { ...plan.course, knownStalls: known } });
     },
-    observe(result, unplanned) {
-      inner?.observe(result, unplanned);
+    observe(result) {
       const failure = result.failures[0]?.failure ?? '';
       if (checkOf(failure) === 'replicas-agree') counts.set(failure, 1 + (counts.get(failure) ?? 0));
     },

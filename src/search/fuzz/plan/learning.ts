@@ -36,9 +36,11 @@ export function strategiesFor(
   const setup = drawSetup(options, options.firstSeed ?? 1);
   const hasSites = profiles.sites.appliesTo(setup);
   if (!hasSites && !isServerCluster(options.system, options.nodes ?? null)) return [];
-  const sites = hasSites && hasLayer(setup.policy, 'triedSites') ? triedSites(draw, earlierSites) : undefined;
-  const completed = unplayedScenarios(draw, hasLayer(setup.policy, 'knownStalls') ? knownStalls(draw, sites) : sites);
+  const { policy } = setup;
   return [
-    hasLayer(setup.policy, 'steering') ? steering(draw, isAccepted, completed, openVariations(options)) : completed,
+    ...(hasSites && hasLayer(policy, 'triedSites') ? [triedSites(draw, earlierSites)] : []),
+    ...(hasLayer(policy, 'knownStalls') ? [knownStalls(draw)] : []),
+    unplayedScenarios(draw),
+    ...(hasLayer(policy, 'steering') ? [steering(draw, isAccepted, openVariations(options))] : []),
   ];
 }

@@ -9,7 +9,7 @@ import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { placeOf, type CampaignAsked } from '../../../store/campaign.ts';
 import { avoidedBy, completePlan, proposedPart, type ProposedPlan } from '../../../store/proposed-plan.ts';
 import type { Milestone, SeedResult } from '../../../store/seed-results.ts';
-import { firstPlan, type Draw, type LearningStrategy } from './strategy.ts';
+import { applyStrategies, type Draw, type LearningStrategy } from './strategy.ts';
 
 /** How many runs may be in progress at a time. It grows, so that a long campaign keeps many machines busy. */
 const usualWindow = (place: number): number => Math.max(32, Math.floor(place / 4));
@@ -85,8 +85,8 @@ export function proposals(asked: CampaignAsked, draw: Draw, strategies: readonly
       if (strategies.length === 0) return true;
       if (!catchUp()) return false;
       open++;
-      const plan = firstPlan(strategies, seed);
-      if (plan !== null) plans.set(seed, proposedPart(plan, draw));
+      const plan = applyStrategies(strategies, seed);
+      if (plan !== undefined) plans.set(seed, proposedPart(plan, draw));
       return true;
     },
     /** Undefined if the seed draws its own plan, or if its run has passed. */

@@ -49,11 +49,9 @@ const suspectedShare = 0.8;
 /** The more runs a class has, the more often a suspected setting is changed in place of the faults. */
 const settingOdds = (samples: number): number => (samples - 1) / (samples + 2);
 
-/** Changes the plans of `inner`, or those that the seeds draw. */
 export function steering(
   draw: Draw,
   isAccepted: (failure: string) => boolean,
-  inner?: LearningStrategy,
   variations: Variations = {},
 ): LearningStrategy {
   const classes = new Map<string, KnownClass>();
@@ -61,15 +59,14 @@ export function steering(
   const others: Repeats = { runs: 0, repeats: 0 };
   return {
     isUrgent: true,
-    next(seed) {
-      const proposed = inner?.next(seed) ?? null;
+    next(seed, proposed) {
       const prng = random(seed, 'steering');
-      if (prng.next() >= steeredShare(steered, others)) return proposed;
+      if (prng.next() >= steeredShare(steered, others)) return null;
       const chosen = [...classes.values()].filter((known) => {
         const odds = known.runs / (steered.runs + others.runs) / frequentShare;
         return (odds >= 1 || known.runs > 1 || known.isAccepted) && prng.next() < odds;
       });
-      if (chosen.length === 0) return proposed;
+      if (chosen.length === 0) return null;
       const drawn = draw(seed);
       const { changes, remaining } = changeSetting(
         chosen.sort((a, b) => b.runs - a.runs),
@@ -77,12 +74,10 @@ export function steering(
         variations,
         prng,
       );
-      const varied = changes === null ? proposed : withSettingsOf(draw(seed, changes), drawn, proposed);
-      return avoidNames(varied ?? drawn, remaining, prng) ?? varied;
+      const varied = changes && withSettingsOf(draw(seed, changes), drawn, proposed);
+      return avoidNames(varied ?? proposed ?? drawn, remaining, prng) ?? varied;
     },
-    observe(result, unplanned) {
-      inner?.observe(result, unplanned);
-      const { seed, failures, plan, avoided = plan?.avoid } = result;
+    observe({ seed, failures, plan, avoided = plan?.avoid }) {
       const group = avoided === undefined ? others : steered;
       group.runs++;
       const first = failures.find(({ after }) => after !== undefined);
@@ -137,8 +132,8 @@ function changeSetting(classes: readonly KnownClass[], settings: Settings, varia
 }
 
 /** The proposal is dropped if the settings have changed more of the plan, such as its nodes or its faults. */
-const withSettingsOf = (varied: RunPlan, drawn: RunPlan, proposed: RunPlan | null): RunPlan =>
-  proposed !== null && isDeepStrictEqual({ ...drawn, settings: varied.settings }, varied)
+const withSettingsOf = (varied: RunPlan, drawn: RunPlan, proposed?: RunPlan): RunPlan =>
+  proposed !== undefined && isDeepStrictEqual({ ...drawn, settings: varied.settings }, varied)
     ? { ...proposed, settings: varied.settings }
     : varied;
 

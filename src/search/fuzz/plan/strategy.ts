@@ -1,4 +1,4 @@
-/** Where the plan of a seed comes from: the first strategy that proposes one, or else the run profiles. */
+/** Where the plan of a seed comes from: the run profiles draw it, and the learning strategies may change it. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json, Settings } from '../../../../systems/protocol.ts';
@@ -21,8 +21,8 @@ import { buildForCampaign } from '../../../runner/build/programs.ts';
 export interface LearningStrategy {
   /** It has to learn from the first few runs, so fewer are in progress at first. */
   readonly isUrgent?: boolean;
-  /** Null leaves the seed to the next strategy. */
-  next(seed: number): RunPlan | null;
+  /** `proposed` is the plan of the earlier strategies, if they have changed the drawn one. Null changes nothing. */
+  next(seed: number, proposed?: RunPlan): RunPlan | null;
   /** Called for each run in the order of the seeds, whichever strategy proposed it. `unplanned` lists the first seeds whose plans may depend on it. */
   observe(result: SeedResult, unplanned?: (count: number) => readonly number[]): void;
 }
@@ -52,14 +52,9 @@ export async function swarmOptionsOf(asked: CampaignAsked): Promise<SwarmOptions
   };
 }
 
-/** The plan of the first strategy that has one for this seed. */
-export function firstPlan(strategies: readonly LearningStrategy[], seed: number): RunPlan | null {
-  for (const strategy of strategies) {
-    const plan = strategy.next(seed);
-    if (plan !== null) return plan;
-  }
-  return null;
-}
+/** Applies the strategies in order. Undefined if none changes the plan that the seed draws. */
+export const applyStrategies = (strategies: readonly LearningStrategy[], seed: number): RunPlan | undefined =>
+  strategies.reduce<RunPlan | undefined>((plan, strategy) => strategy.next(seed, plan) ?? plan, undefined);
 
 /** The plans that the seed alone determines. */
 export async function drawFor(asked: CampaignAsked): Promise<Draw> {

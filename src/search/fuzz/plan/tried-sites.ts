@@ -9,9 +9,9 @@ import type { Draw, LearningStrategy } from './strategy.ts';
 export function triedSites(draw: Draw, earlier: readonly number[] = []): LearningStrategy {
   const tried = new Set(earlier);
   return {
-    next(seed) {
+    next(seed, proposed) {
       if (tried.size === 0) return null;
-      const plan = draw(seed);
+      const plan = proposed ?? draw(seed);
       return scenariosOf(plan)?.triedSites === undefined ? null : withScenarioChanges(plan, { triedSites: [...tried] });
     },
     observe({ sites }) {

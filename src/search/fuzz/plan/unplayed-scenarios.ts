@@ -17,8 +17,7 @@ function playsFailovers(plan: RunPlan): boolean {
   return scenarios.checksReplicas || scenarios.faults === 'bundled';
 }
 
-/** Changes the plans of `inner`, or those that the seeds draw. */
-export function unplayedScenarios(draw: Draw, inner?: LearningStrategy): LearningStrategy {
+export function unplayedScenarios(draw: Draw): LearningStrategy {
   /** By the seed that plays them. */
   const postponed = new Map<number, readonly string[]>();
   const firstOf = (seed: number, plan: RunPlan): readonly string[] => [
@@ -26,15 +25,12 @@ export function unplayedScenarios(draw: Draw, inner?: LearningStrategy): Learnin
   ];
   return {
     isUrgent: true,
-    next(seed) {
-      const proposed = inner?.next(seed) ?? null;
-      if (!postponed.has(seed)) return proposed;
+    next(seed, proposed) {
+      if (!postponed.has(seed)) return null;
       const plan = proposed ?? draw(seed);
       return withScenarioChanges(plan, { first: firstOf(seed, plan) });
     },
-    observe(result, unplanned) {
-      inner?.observe(result, unplanned);
-      const { seed, failures, plays } = result;
+    observe({ seed, failures, plays }, unplanned) {
       const rest = failures.length === 0 ? [] : firstOf(seed, draw(seed)).filter((name) => plays?.[name] === 0);
       postponed.delete(seed);
       if (rest.length === 0) return;
