@@ -91,7 +91,7 @@ async function printText(
     );
   } else if (interrupted) stdout.write('interrupted: no run was started\n');
   const needsSummary = worst === null && !interrupted && result.runs.every(({ broke }) => broke === null);
-  if (result.asked > 1 || needsSummary) stdout.write(`${describeRuns(result.runs, result.asked)}\n`);
+  if (result.asked > 1 || needsSummary) stdout.write(`${describeSeries(result.runs, result.asked)}\n`);
   for (const one of result.unmatched ?? []) stdout.write(`${joinLines([`note: ${describeUnmatched(one)}`])}\n`);
 }
 
@@ -201,7 +201,7 @@ async function resultJson(result: RunResult, worst: RunData | null, interrupted:
 }
 
 /** `200 runs: 199 valid, 1 invalid (seed 17)`; `3 of 200 runs: …` when not all `asked` were done. */
-export function describeRuns(runs: readonly RunSummary[], asked: number = runs.length): string {
+export function describeSeries(runs: readonly RunSummary[], asked: number = runs.length): string {
   const which = (label: string, chosen: readonly RunSummary[]): string[] => {
     if (chosen.length === 0) return [];
     const seeds = chosen.slice(0, 10).map(({ seed }) => seed);

@@ -8,7 +8,7 @@ import { describeFindings } from '../../src/cli/doctor.ts';
 import { printError } from '../../src/cli/error-line.ts';
 import { interruptible } from '../../src/cli/interrupt.ts';
 import { inspect, runProgram, type RunProgram } from '../../src/cli/machine.ts';
-import { describeRuns } from '../../src/cli/run-output.ts';
+import { describeSeries } from '../../src/cli/run-output.ts';
 import { coloursOf } from '../../src/cli/colours.ts';
 import { RunError, UsageError } from '../../src/core/errors.ts';
 import type { RunSummary } from '../../src/runner/store/keep-run.ts';
@@ -55,8 +55,8 @@ describe('many runs', () => {
 
   it('are counted, with the seeds of those that were not valid', () => {
     const runs = [run(1, true), run(2, false), run(3, 'unknown'), run(4, false), run(5, 'unknown', new Error('gone'))];
-    expect(describeRuns(runs)).toBe('5 runs: 1 valid, 2 invalid (seeds 2, 4), 1 unknown (seed 3), 1 broke (seed 5)');
-    expect(describeRuns(runs.slice(0, 1))).toBe('1 run: 1 valid');
+    expect(describeSeries(runs)).toBe('5 runs: 1 valid, 2 invalid (seeds 2, 4), 1 unknown (seed 3), 1 broke (seed 5)');
+    expect(describeSeries(runs.slice(0, 1))).toBe('1 run: 1 valid');
   });
 });
 

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { siteHoldsIn, type AnyTrouble, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { Definition } from '../../../../systems/definition.ts';
-import type { Edge } from '../../../cluster/faults.ts';
+import { edgesOf } from '../../../../nemesis/topology.ts';
 import { frameSeparator } from '../../../cluster/sites.ts';
 import { machinesOf, type ListedCourse, type RunPlan } from '../../../store/plan.ts';
 import { abilitiesOfSystem } from '../../resolve/abilities.ts';
@@ -83,14 +83,7 @@ function outageLike(crash: FaultRecord, plan: Plan): readonly FaultRecord[] {
   if (!('node' in crash)) return [];
   const { node, atMs } = crash;
   const untilMs = crash.untilMs === null ? null : crash.untilMs + restartMs;
-  const edges = machinesOf(plan).flatMap((other): Edge[] =>
-    other === node
-      ? []
-      : [
-          [node, other],
-          [other, node],
-        ],
-  );
+  const edges = edgesOf(node, machinesOf(plan));
   const pause = { kind: 'pause', node, atMs, untilMs } as const;
   return edges.length === 0 ? [pause] : [pause, { kind: 'partition', edges, atMs, untilMs }];
 }

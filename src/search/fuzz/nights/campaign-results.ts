@@ -36,7 +36,7 @@ export function occurrenceOf(
   const plan = async (budgetMs: number): Promise<RunPlan> => {
     if (smallest !== null) return readPlan(runFile(join(directory, smallest.directory), 'schedule'));
     const drawn = {
-      ...(await planOfSeed(seeds[0] ?? record.asked.firstSeed, record, directory)),
+      ...(await storedPlanOf(seeds[0] ?? record.asked.firstSeed, record, directory)),
       found: { failure, reason },
     };
     if (shrinkMs === null || problem !== undefined) return drawn;
@@ -62,7 +62,11 @@ export function occurrenceOf(
   };
 }
 
-async function planOfSeed(seed: number, { asked, proposed = [] }: CampaignRecord, directory: string): Promise<RunPlan> {
+async function storedPlanOf(
+  seed: number,
+  { asked, proposed = [] }: CampaignRecord,
+  directory: string,
+): Promise<RunPlan> {
   const draw = await drawFor(asked);
   const file = join(directory, proposedFile(seed));
   return proposed.includes(seed) ? completePlan(await readPlan(file), draw, file) : draw(seed);
