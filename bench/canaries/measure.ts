@@ -41,6 +41,9 @@ export interface Measurement {
   readonly runs: readonly TimedRun[];
 }
 
+/** Whether a campaign needs no more of its budget. */
+export type IsComplete = (measurement: Measurement) => boolean;
+
 /** Of the versions, the service, its definition and the probes. */
 export function projectHash(base: Case, patch: Patch): string {
   const paths = foldersOf(base).flatMap((folder) => globSync(join(folder, '**/!(case.json)')).sort());
@@ -52,12 +55,17 @@ export function projectHash(base: Case, patch: Patch): string {
 const folderOf = (results: string, key: CampaignKey): string =>
   join(results, key.name, `from-${key.firstSeed}-${hash('sha256', JSON.stringify(key)).slice(0, 12)}`);
 
-/** Null if no stored campaign had at least this budget. */
-export function storedMeasurement(results: string, key: CampaignKey, budgetSeconds: number): Measurement | null {
+/** Null if no stored campaign had at least this budget, or is complete. */
+export function storedMeasurement(
+  results: string,
+  key: CampaignKey,
+  budgetSeconds: number,
+  isComplete?: IsComplete,
+): Measurement | null {
   const path = `${folderOf(results, key)}.json`;
   if (!existsSync(path)) return null;
   const stored = JSON.parse(readFileSync(path, 'utf8')) as Measurement;
-  if (stored.budgetSeconds < budgetSeconds) return null;
+  if (stored.budgetSeconds < budgetSeconds && isComplete?.(stored) !== true) return null;
   const isInBudget = ({ cpuSeconds }: TimedHit | TimedRun): boolean => cpuSeconds <= budgetSeconds;
   return { budgetSeconds, hits: stored.hits.filter(isInBudget), runs: stored.runs.filter(isInBudget) };
 }
@@ -67,11 +75,13 @@ interface MeasureOptions {
   readonly checkout: string;
   readonly project: string;
   readonly budgetSeconds: number;
+  readonly isComplete?: IsComplete;
 }
 
 /** Throws, and stores nothing, if the campaign ends before its budget or hits no probe. */
 export async function measure(key: CampaignKey, options: MeasureOptions, signal: AbortSignal): Promise<void> {
-  const { results, checkout, project, budgetSeconds } = options;
+  const { results, checkout, project, isComplete } = options;
+  let { budgetSeconds } = options;
   const store = folderOf(results, key);
   const hitsFile = join(store, 'hits.jsonl');
   const parameters = new URLSearchParams({ hits: hitsFile, checkout: pathToFileURL(checkout).href });
@@ -83,6 +93,7 @@ export async function measure(key: CampaignKey, options: MeasureOptions, signal:
     for (const hit of jsonLines<Hit>(hitsFile).slice(hits.length)) hits.push({ ...hit, cpuSeconds });
     for (const { seed, hash, failures, unknown } of finished.slice(runs.length))
       runs.push({ seed, hash, failures, hasVerdict: unknown === null || failures.length > 0, cpuSeconds });
+    if (isComplete?.({ budgetSeconds, hits, runs }) === true) budgetSeconds = Math.min(budgetSeconds, cpuSeconds);
     return cpuSeconds < budgetSeconds;
   });
   if (output !== null) throw new Error(`the campaign in ${store} ended before its budget:\n${output}`);

@@ -12,7 +12,7 @@ import type { CanaryCase } from './canary.ts';
 import { canaryCases } from './cases/index.ts';
 import { measure, projectHash, storedMeasurement, type CampaignKey, type Measurement } from './measure.ts';
 import { patchOf } from './plant.ts';
-import { canaryTable, haveSameRuns, scoreTable, type SideResults } from './scores.ts';
+import { canaryTable, hasReportedAll, haveSameRuns, scoreTable, type SideResults } from './scores.ts';
 
 interface Flags {
   readonly cases?: readonly CanaryCase[];
@@ -20,6 +20,7 @@ interface Flags {
   readonly firstSeeds: readonly number[];
   readonly jobs: number;
   readonly cache: string;
+  readonly untilReported?: true;
   readonly details?: true;
   readonly dryRun?: true;
   readonly installOnly?: true;
@@ -44,6 +45,10 @@ const command = new Command('npm run bench -- canaries')
   .option('--first-seeds <seeds>', 'where the ranges of seeds start', seedList, [1, 1001, 2001])
   .option('--jobs <n>', 'campaigns at a time', positiveInteger, availableParallelism())
   .option('--cache <dir>', 'where installations and results are kept', (text) => resolve(text), defaultCache)
+  .option(
+    '--until-reported',
+    'end a campaign when it has reported all unmarked bugs; its other counts are then too low',
+  )
   .option('--details', 'also print the CPU seconds until the first hit of each canary')
   .option('--dry-run', 'say how many campaigns are not stored yet, and measure nothing')
   .option('--install-only', 'install the cases, and measure nothing')
@@ -70,6 +75,9 @@ function keyOf(one: CanaryCase, side: Side, firstSeed: number): CampaignKey {
 /** All sides share the project, since a definition's imports of `clew` get the Clew that runs it. */
 const installCase = (one: CanaryCase): Promise<string> => install(baseOf(one), 'bad', cache, root, patchOf(one));
 
+const completionOf = (one: CanaryCase) => (measurement: Measurement) =>
+  flags.untilReported === true && hasReportedAll(one, measurement);
+
 /** The sides take turns, so that a change in the machine's load affects them alike. */
 const missingCampaigns = (sides: readonly Side[]) =>
   cases
@@ -78,7 +86,7 @@ const missingCampaigns = (sides: readonly Side[]) =>
         sides.map((side) => ({ one, side, key: keyOf(one, side, side.firstSeeds[range] as number) })),
       ),
     )
-    .filter(({ key }) => storedMeasurement(results, key, flags.seconds) === null);
+    .filter(({ one, key }) => storedMeasurement(results, key, flags.seconds, completionOf(one)) === null);
 
 async function measureAll(campaigns: ReturnType<typeof missingCampaigns>): Promise<void> {
   const projects = new Map<CanaryCase, string>();
@@ -94,7 +102,13 @@ async function measureAll(campaigns: ReturnType<typeof missingCampaigns>): Promi
       console.error(`${one.name}, side ${side.label}, from seed ${key.firstSeed}`);
       await measure(
         key,
-        { results, checkout, project: projects.get(one) as string, budgetSeconds: flags.seconds },
+        {
+          results,
+          checkout,
+          project: projects.get(one) as string,
+          budgetSeconds: flags.seconds,
+          isComplete: completionOf(one),
+        },
         interrupt.signal,
       );
     }
@@ -106,7 +120,7 @@ async function measureAll(campaigns: ReturnType<typeof missingCampaigns>): Promi
 
 function resultsOf(side: Side): SideResults {
   const stored = (one: CanaryCase, seed: number) =>
-    storedMeasurement(results, keyOf(one, side, seed), flags.seconds) as Measurement;
+    storedMeasurement(results, keyOf(one, side, seed), flags.seconds, completionOf(one)) as Measurement;
   return {
     label: side.label,
     samples: side.firstSeeds.map((seed) => new Map(cases.map((one) => [one, stored(one, seed)]))),

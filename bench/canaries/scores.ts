@@ -37,6 +37,9 @@ const fixes: Group = { title: 'past fixes', levels: ['reached', 'triggered'], of
 const bugs: Group = { title: 'bugs', levels: ['reached', 'triggered', 'reported'], of: (one) => one.bugs };
 const unmarked: Group = { ...bugs, title: 'unmarked bugs', of: (one) => one.bugs.filter(({ mark }) => !mark) };
 
+export const hasReportedAll = (one: CanaryCase, measurement: Measurement): boolean =>
+  unmarked.of(one).every((bug) => firstAt(bug, 'reported', measurement) !== undefined);
+
 const runCounts: Readonly<Record<string, (run: TimedRun) => boolean>> = {
   runs: () => true,
   'failed runs': ({ failures }) => failures.length > 0,

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import type { Bug, Canary, CanaryCase } from '../../bench/canaries/canary.ts';
 import { canaryCases } from '../../bench/canaries/cases/index.ts';
-import { measure, storedMeasurement, type Measurement } from '../../bench/canaries/measure.ts';
+import { measure, storedMeasurement, type IsComplete, type Measurement } from '../../bench/canaries/measure.ts';
 import { patchOf } from '../../bench/canaries/plant.ts';
 import { firstAt, haveSameRuns, scoreTable } from '../../bench/canaries/scores.ts';
 import { parseSides } from '../../bench/lib/sides.ts';
@@ -135,12 +135,12 @@ describe.runIf(process.platform === 'linux')('measuring', { tags: ['long'] }, ()
 
   const keyOf = (code: string) => ({ name: 'a', project: '', code, processor: '', flags: [], firstSeed: 1 });
   /** Runs `program` in the place of Clew. */
-  function measureWith(program: string, budgetSeconds: number): Promise<void> {
+  function measureWith(program: string, budgetSeconds: number, isComplete: IsComplete = () => false): Promise<void> {
     write('src/cli/clew.mjs', program);
     write('system.clew.mjs', '');
     return measure(
       keyOf(program),
-      { results: folder, checkout: folder, project: folder, budgetSeconds },
+      { results: folder, checkout: folder, project: folder, budgetSeconds, isComplete },
       new AbortController().signal,
     );
   }
@@ -153,6 +153,16 @@ describe.runIf(process.platform === 'linux')('measuring', { tags: ['long'] }, ()
     const hitsWithin = (seconds: number) => storedMeasurement(folder, keyOf(program), seconds)?.hits.length;
     expect([-1, 3, 4].map(hitsWithin)).toEqual([0, 1, undefined]);
     expect(storedMeasurement(folder, { ...keyOf(program), flags: ['--faults'] }, 3)).toBeNull();
+  });
+
+  it('ends a complete campaign, and does not take it for one with the whole budget', async () => {
+    const program = `import fs from 'node:fs';
+      fs.writeFileSync(process.argv.at(-1) + '/hits.jsonl', '{"probe":"triggered/gap","seed":1}\\n');
+      setTimeout(() => {}, 1e6);`;
+    const isComplete: IsComplete = ({ hits }) => hits.length > 0;
+    await measureWith(program, 1000, isComplete);
+    expect(storedMeasurement(folder, keyOf(program), 1000, isComplete)?.hits).toHaveLength(1);
+    expect(storedMeasurement(folder, keyOf(program), 1000)).toBeNull();
   });
 
   it.each([
