@@ -14,7 +14,7 @@ import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { shrinkListed } from '../../../src/search/fuzz/shrink/shrink-listed.ts';
 import { withOriginal } from '../../../src/store/original-plan.ts';
-import type { RunPlan } from '../../../src/store/plan.ts';
+import { withScenarioChanges, type RunPlan } from '../../../src/store/plan.ts';
 import { run } from '../races/runs.ts';
 
 const system = join(import.meta.dirname, '../../servers/scripted/scripted.ts');
@@ -68,6 +68,14 @@ describe.each(['plainFailovers', 'disturbedFailovers'])('under the load of %s', 
     expect(outcome.played).toHaveLength(1);
     expect(classesOf(await run(outcome.listed()))).toEqual(classesOf(outcome));
   });
+});
+
+it('a leader with an abandoned change of the members misses enough updates for a snapshot', async () => {
+  const plan = await planOf('minorityShrinks', {});
+  const { history } = await run(withScenarioChanges(plan, { first: ['minorityShrinks'], firstAreHardest: false }));
+  const asked = history.findIndex(({ f }) => f === 'start-membership');
+  const healed = history.findIndex(({ f }) => f.startsWith('stop-'));
+  expect(history.slice(asked, healed).filter(({ type }) => type === 'ok').length).toBeGreaterThan(60);
 });
 
 describe('two digests at one index', () => {

@@ -22,7 +22,9 @@ it('only some runs get the cheaper knobs, and their listed plans need version 6'
 });
 
 it('no run gets them if the layer is off', async () => {
-  expect(JSON.stringify(await plansWithout('cheapEngine'))).not.toMatch(/rarePreemption|coarseTimers|oneGoProcessor/);
+  expect(JSON.stringify(await plansWithout('cheapEngine'))).not.toMatch(
+    /rarePreemption|coarseTimers|oneGoProcessor|slowBusyLinks/,
+  );
 });
 
 it('runs that hold a thread at a function keep all their processors', async () => {

@@ -48,6 +48,13 @@ it.runIf(canCompile)(
   },
 );
 
+it.runIf(canCompile)("a JVM's compiler thread runs as soon as it is woken, unlike other threads", async () => {
+  const program = compile(join(import.meta.dirname, 'programs/compiler-thread.c'), folder);
+  const timesFirst = async (name: string) => Number((await simulated([program, name])).lines[0]);
+  expect(await timesFirst('C1 CompilerThread0')).toBe(100);
+  expect(await timesFirst('worker')).toBeLessThan(50);
+});
+
 const read = (path: string): string => attempt(() => readFileSync(path, 'latin1'), '');
 const children = (pid: string): readonly string[] =>
   read(`/proc/${pid}/task/${pid}/children`).split(' ').filter(Boolean);
