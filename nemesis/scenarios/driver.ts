@@ -21,7 +21,7 @@ import {
   type ScenarioName,
 } from './library.ts';
 import { restoreMembers } from './maintenance.ts';
-import { composition, durationsMs, scenarioCosts } from './odds.ts';
+import { composition, durationsMs } from './odds.ts';
 import { hasSites, isRemoval, type Stage } from './stage.ts';
 import { drawAtGroup } from './tiers.ts';
 import type { ScenarioPlan } from './plan.ts';
@@ -36,8 +36,6 @@ export interface DriverOptions {
   readonly recoveryMs: number;
   /** The kinds of fault that a role has yet to meet. */
   readonly missingKinds: (role: string) => readonly string[];
-  /** The cost of the run so far, in the unit of `scenarioCosts`. Without it, a scenario is played once each time it is drawn. */
-  readonly cost?: () => number;
   /** The faults between scenarios. Those whose time passes in a scenario are skipped. */
   readonly schedule: readonly ScheduledFault[];
   readonly inject: (kind: string, plan: FaultPlan) => Promise<{ readonly done: Json; readonly release: Release }>;
@@ -100,16 +98,15 @@ export class ScenarioDriver {
     // Clients that are slow to connect look idle.
     if (plan.ending.mayOverrun === true) await stage.wait.until(() => view.updates > 0);
     if (hasSites(stage) && stage.disk === undefined) await surveyFunctions(stage);
-    const weights = (stage.sites?.catalog.hasFunctions === true ? plan.weightsWithFunctions : null) ?? plan.weights;
     this.#options.onPossible([
-      ...this.#possible([...plan.first, ...Object.keys({ ...weights, ...plan.extraSteps })]),
+      ...this.#possible([...plan.first, ...plan.random, ...plan.extraSteps]),
       ...Object.keys(this.#allowed(conditions, plan.conditions)),
     ]);
     if (plan.essentials.length > 0) await this.#playEssentials();
     await this.#playFirst();
     await this.#tryEachKind();
     this.#options.beforeRandom();
-    await this.#playRandom(this.#choices(weights));
+    await this.#playRandom(this.#choices(plan.random));
   }
 
   async #playRandom(rows: readonly Choice[]): Promise<void> {
@@ -121,27 +118,10 @@ export class ScenarioDriver {
         row === undefined || random(choice, 'scheduled').next() < composition.scheduled
           ? await this.#nextScheduled(row !== undefined)
           : undefined;
-      if (row !== undefined)
-        await this.#playTurn(random(choice, 'group').pick(this.#stagesFor(row.name)), row, releaseOther);
-    }
-  }
-
-  /**
-   * A cheap scenario is repeated, and a costly one is then drawn less often, so that the weights are shares of the CPU time.
-   * Otherwise the costly ones get nearly all of it.
-   */
-  async #playTurn(stage: Stage, row: Choice, releaseOther?: Release): Promise<void> {
-    const { cost } = this.#options;
-    const { turn, playsMax } = scenarioCosts;
-    const before = cost?.() ?? 0;
-    for (let plays = 1; plays <= playsMax; plays++) {
-      if (!(await this.#play(stage, row.name, 'random', plays === 1 ? releaseOther : undefined)))
+      if (row === undefined) continue;
+      const stage = random(choice, 'group').pick(this.#stagesFor(row.name));
+      if (!(await this.#play(stage, row.name, 'random', releaseOther)))
         row.weight *= (scenarios[row.name] as Scenario).decay ?? 1;
-      if (cost === undefined || !this.#goesOn()) return;
-      const spent = cost() - before;
-      if (spent + spent / plays / 2 <= turn) continue;
-      row.weight *= Math.min(1, turn / spent);
-      return;
     }
   }
 
@@ -244,10 +224,8 @@ export class ScenarioDriver {
     );
   }
 
-  #choices(weights: ScenarioPlan['weights']): readonly Choice[] {
-    return this.#possible(Object.keys(weights))
-      .map((name) => ({ name, weight: weights[name] ?? 0 }))
-      .filter(({ weight }) => weight > 0);
+  #choices(names: readonly string[]): readonly Choice[] {
+    return this.#possible(names).map((name) => ({ name, weight: 1 }));
   }
 
   #hasTime(): boolean {

@@ -4,9 +4,8 @@
  */
 
 import type { NodeId } from '../../systems/protocol.ts';
-import type { Release } from '../fault.ts';
 import { someEdges, split } from '../topology.ts';
-import { composition, durationsMs, odds, rapidFaultOdds } from './odds.ts';
+import { composition, durationsMs, odds } from './odds.ts';
 import { hasSites, type Stage } from './stage.ts';
 import {
   anyCall,
@@ -169,27 +168,11 @@ export async function holdThread(stage: Stage, node: NodeId): Promise<void> {
 }
 
 /** Any of the run's faults in any shape, also one of the user's. Those that strike again and again come more often. */
-function startAnyFault({ faults, random }: Stage): Promise<Release> {
+export async function anyFault(stage: Stage): Promise<void> {
+  const { faults, random, wait } = stage;
   const { kind, shapes, draw } = random.pick(faults.transient);
   const repeating = shapes.filter((shape) => kind.repeating?.includes(shape) === true);
   const shape = random.pick(repeating.length > 0 && random.next() < 0.5 ? repeating : shapes);
-  return faults.start(kind.name, draw(random, shape));
-}
-
-export async function anyFault(stage: Stage): Promise<void> {
-  await startAnyFault(stage);
-  await keepCalling(stage, stage.wait.failoverMs() + lengthMs(stage));
-}
-
-/** Random faults follow each other faster than the cluster recovers, and overlap. */
-export async function rapidFaults(stage: Stage): Promise<void> {
-  const { random, wait } = stage;
-  const { count, concurrentMax, gaps } = rapidFaultOdds;
-  const active: Release[] = [];
-  for (let i = 0; i < count && !wait.isOver(); i++) {
-    active.push(await startAnyFault(stage));
-    await keepCalling(stage, random.pick(gaps) * wait.failoverMs());
-    const kept = random.int(concurrentMax);
-    while (active.length > kept) await active.splice(random.int(active.length), 1)[0]?.();
-  }
+  await faults.start(kind.name, draw(random, shape));
+  await keepCalling(stage, wait.failoverMs() + lengthMs(stage));
 }

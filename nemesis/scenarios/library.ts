@@ -1,4 +1,4 @@
-/** All fault scenarios, with what each needs. A new one is a function, a row in `scenarios`, and its weights. */
+/** All fault scenarios, with what each needs. A new one is a function, a row in `scenarios`, and its name in a mix. */
 
 import type { NodeId } from '../../systems/protocol.ts';
 import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
@@ -66,7 +66,7 @@ export interface Scenario {
   readonly run: (stage: Stage, node: NodeId) => Promise<unknown>;
   readonly needs: readonly (keyof typeof capabilities)[];
   readonly minNodes: number;
-  /** Its weight is multiplied by this whenever it finds no site. */
+  /** Its odds are multiplied by this whenever it finds no site. */
   readonly decay?: number;
 }
 
@@ -117,7 +117,6 @@ export const scenarios = {
   atRareCall: atSites((stage) => faultAtCall(stage, 'rareCall'), 0.5),
   crashBetweenRenames: atSites(crashBetweenRenames, 0.2, 'crash'),
   inCommand: atSites(faultInCommand, 0.85, 'command'),
-  rapidFaults: { run: extra.rapidFaults, needs: ['anyFault'], minNodes: 1 },
   restart: { run: extra.restart, needs: ['crash'], minNodes: 1 },
   cleanRestart: { run: extra.cleanRestart, needs: ['shutdown'], minNodes: 1 },
   suspend: { run: extra.suspend, needs: ['suspend'], minNodes: 2 },
@@ -148,8 +147,6 @@ export const isScenarioName = (name: string): name is ScenarioName => Object.has
 
 export const isPossible = (stage: Stage, { needs, minNodes }: Scenario): boolean =>
   stage.view.nodes.length >= minNodes && needs.every((need) => capabilities[need](stage));
-
-export type Weights = Readonly<Partial<Record<ScenarioName, number>>>;
 
 /**
  * The least that a test has to play, in this order, each with the groups that need it. However slow the system is, a run

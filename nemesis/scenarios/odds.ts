@@ -67,13 +67,6 @@ export const composition = {
   lengths: [0.4, 1.5, 1.5, 3],
 } as const;
 
-export const rapidFaultOdds = {
-  count: 10,
-  concurrentMax: 3,
-  /** From one fault to the next, as multiples of a failover's duration. */
-  gaps: [0.2, 0.5, 1, 1.5],
-} as const;
-
 /** Times are multiples of a failover's duration, and rates are for that duration. */
 export const stormOdds = {
   /** A change of the members is not undone before the check that follows the storm. */
@@ -249,5 +242,3 @@ export const durationsMs = {
 
 /** A run has one restart for this many sites that it has seen, within the bounds. Restarts are most of its cost. */
 export const restartBudget = { sitesEach: 8, least: 8, most: 30 } as const;
-/** What the parts of a scenario take to simulate, roughly, in calls. A scenario is repeated until it has cost one `turn`. */
-export const scenarioCosts = { second: 6, restart: 60, turn: 200, playsMax: 8 } as const;

@@ -1,7 +1,5 @@
 /** The part of a run's plan that says which scenarios it plays, and how. */
 
-type Weights = Readonly<Partial<Record<string, number>>>;
-
 /** The limits of the scenarios, besides the time in `reactive.untilMs` and the number in `trials.count`. */
 export interface Ending {
   /** They end later if the essential ones need that, as on a system with a long lease or many roles. */
@@ -29,14 +27,10 @@ export interface ScenarioPlan {
   readonly firstConditions: readonly string[];
   /** Those take the hardest fault and no optional step. */
   readonly firstAreHardest: boolean;
-  /** The remaining scenarios are drawn by these. */
-  readonly weights: Weights;
-  /** Replaces them if the programs can be stopped at functions. */
-  readonly weightsWithFunctions?: Weights;
-  /** Cheap scenarios are repeated, so that the weights are shares of the cost and not of the plays. */
-  readonly weighsCosts: boolean;
+  /** The remaining scenarios are drawn from these. */
+  readonly random: readonly string[];
   readonly hasOptionalSteps: boolean;
-  readonly extraSteps: Weights;
+  readonly extraSteps: readonly string[];
   /** That a situation in a scenario leads to an extra step. */
   readonly extraStepOdds: number;
   readonly conditions: readonly string[];

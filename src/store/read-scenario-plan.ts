@@ -1,13 +1,9 @@
 /** Validates the scenarios of a plan. The run skips names that it does not know. */
 
-import { isAmount, list, number, object, oneOf, optional, texts, type Check, type Fields } from '../core/checks.ts';
+import { list, number, object, oneOf, optional, texts, type Check } from '../core/checks.ts';
 import type { Ending, ScenarioPlan } from '../../nemesis/scenarios/plan.ts';
 
 const flag = oneOf([true, false]);
-const weights = object(
-  {},
-  (found) => Object.values(found as Fields).every((one) => isAmount(one, 0, 1e6)) || 'weights from 0 to 1000000',
-);
 
 export const scenarioPlanCheck = (moment: Check): Check =>
   object({
@@ -18,11 +14,9 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     first: texts,
     firstConditions: texts,
     firstAreHardest: flag,
-    weights,
-    weightsWithFunctions: optional(weights),
-    weighsCosts: flag,
+    random: texts,
     hasOptionalSteps: flag,
-    extraSteps: weights,
+    extraSteps: texts,
     extraStepOdds: number(1),
     conditions: texts,
     checksReplicas: flag,

@@ -41,7 +41,7 @@ function reportWith(results: Partial<ResultsRecord>): string {
 const report = reportWith({
   scenarios: [
     { name: 'deposedLeader', fromMs: 2000, toMs: 5000 },
-    { name: 'rapidFaults', fromMs: 20_000, toMs: null },
+    { name: 'flappingLinks', fromMs: 20_000, toMs: null },
   ],
   coverage: { leaderChanges: 3, bareMajorities: 0 },
   checks: [{ kind: 'fault', name: 'power', isRequired: false, status: 'not-checked', reason: 'it needs root' }],
@@ -71,7 +71,7 @@ describe.each([1280, 400])('a valid run, %i pixels wide', (width) => {
 
   it('has a lane for each scenario, in which no fault covers another', async () => {
     const { page } = await open(report, { javaScript: true, width });
-    expect(await laneNames(page)).toEqual(['deposed leader', 'other faults', 'rapid faults']);
+    expect(await laneNames(page)).toEqual(['deposed leader', 'other faults', 'flapping links']);
     const bars = await page.evaluate<Record<'left' | 'right' | 'top' | 'bottom', number>[]>(
       `[...document.querySelectorAll('#nodes .fault-lane rect')].map((bar) => bar.getBoundingClientRect().toJSON()).filter(({ width }) => width > 0)`,
     );

@@ -13,7 +13,6 @@ import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { situations } from '../../src/store/coverage.ts';
 import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
-import { searchSeeds } from '../seeds.ts';
 import { scenarioAt } from '../../reports/run/fault-lanes.ts';
 
 const planned = async (options: Partial<TestOptions>) =>
@@ -116,20 +115,10 @@ it('a node stays mute until the leader is given up, however long the timeouts ha
   expect(await failedAfter(['divergingLogs', 'laggardLeads', 'muteNode'], options)).toEqual(['invariants']);
 });
 
-it('rapid faults overlap, are of several kinds, and all end', async () => {
-  const play = async (seed: number) => {
-    const { plan, subject } = await planned({ seed, faults: ['partition', 'kill', 'pause'], timeLimitS: 20, rate: 40 });
-    const { history, played, failures } = await simulate({ ...plan, opening: ['rapidFaults'] }, subject);
-    const endNs = (played[1]?.atMs ?? Infinity) * 1e6;
-    const own = nemesisRecord(history).faults.filter(({ fromNs }) => fromNs < endNs);
-    expect(failures).toEqual([]);
-    return { own, endNs, kinds: new Set(own.map(({ kind }) => kind)) };
-  };
-  // The time limit may cut the scenario short.
-  const { own, endNs } = await searchSeeds({ count: 10 }, play, (one) => one.endNs < Infinity && one.kinds.size === 3);
-  expect(own.length).toBeGreaterThanOrEqual(10);
-  expect(own.some(({ fromNs }, i) => fromNs < (own[i - 1]?.toNs ?? 0))).toBe(true);
-  expect(own.filter(({ toNs }) => toNs > endNs)).toEqual([]);
+it('a stored plan that names a scenario which no longer exists plays its others', async () => {
+  const { plan, subject } = await planned({ faults: ['partition'], timeLimitS: 8 });
+  const { played, failures } = await simulate({ ...plan, opening: ['rapidFaults', 'bareMajority'] }, subject);
+  expect([played[0]?.name, failures]).toEqual(['bareMajority', []]);
 });
 
 it.each([

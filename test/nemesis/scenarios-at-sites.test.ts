@@ -83,7 +83,7 @@ describe.runIf(canCompile)('with sites', () => {
   it('single syncs stall, and each is listed', async () => {
     const { failures, holds } = await play(correct('syncs'), 'stalledSyncs', 8, {
       first: [],
-      weightsWithFunctions: { partialCut: 1 },
+      random: ['partialCut'],
     });
     expect(failures).toEqual([]);
     expect(new Set(holds.map(({ site, stops }) => `${site.split(' ')[0]} ${stops}`))).toEqual(

@@ -31,8 +31,8 @@ it('some kind of run plays each scenario', () => {
   expect(
     new Set([
       ...essentials.map(([name]) => name),
-      ...Object.keys(extraSteps),
-      ...Object.values<ScenarioMix>(scenarioMixes).flatMap(({ first, weights }) => [...first, ...Object.keys(weights)]),
+      ...extraSteps,
+      ...Object.values<ScenarioMix>(scenarioMixes).flatMap(({ first, random }) => [...first, ...random]),
     ]),
   ).toEqual(new Set(Object.keys(scenarios)));
 });
@@ -81,9 +81,7 @@ it('a plain run has only basic scenarios, and needs version 6', async () => {
   const plan = await planOf('plainFailovers', ids, course);
   const { failures, played } = await run({ ...plan, concurrency: 12 });
   expect([plan.version, failures, played.length]).toEqual([6, [], 8]);
-  expect(Object.keys(scenarioMixes.plainFailovers.weights)).toEqual(
-    expect.arrayContaining(played.map(({ name }) => name)),
-  );
+  expect(scenarioMixes.plainFailovers.random).toEqual(expect.arrayContaining(played.map(({ name }) => name)));
 });
 
 it('a long outage cuts off and then pauses each node in turn, and is listed in a schedule of version 4', async () => {

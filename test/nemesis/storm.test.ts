@@ -24,7 +24,7 @@ it('in a test, no fault of a storm waits for its measurement', async () => {
   const faults = ['partition', 'pause', 'membership'];
   const { plan } = (await prepareTest({ system: 'raft', cluster: 'sim', seed: 1, faults, rate: 20 })).next(0);
   const first = Array<string>(5).fill('storm');
-  const { history, played } = await run(withScenarioChanges(plan, { essentials: [], first, weights: {} }));
+  const { history, played } = await run(withScenarioChanges(plan, { essentials: [], first, random: [] }));
   const own = history.filter(({ process, time }) => process === 'nemesis' && time / 1e6 < (played.at(-1)?.atMs ?? 0));
   const tookMs = own.flatMap(({ type, time }, i) =>
     type === 'invoke' ? [] : [(time - (own[i - 1]?.time ?? 0)) / 1e6],

@@ -11,8 +11,6 @@ export const layers = {
   network: 'runs with primitive faults have a plain network',
   startFaults: 'no node is cut off or paused while the cluster forms',
   firstScenarios: 'all scenarios of a run are drawn',
-  weights: 'all scenarios and extra steps that have a weight get the same one',
-  costs: 'a scenario is played once each time that it is drawn',
   optionalSteps: 'scenarios take none of their optional steps',
   extraSteps: 'nothing is added to a scenario',
   conditions: 'links, disks and clocks are normal during a scenario',

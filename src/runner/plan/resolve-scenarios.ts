@@ -1,7 +1,7 @@
 /** Resolves a policy into the load, scenarios, conditions and ending of one run. */
 
 import { conditions, firstConditions } from '../../../nemesis/scenarios/conditions.ts';
-import { essentials, type Weights } from '../../../nemesis/scenarios/library.ts';
+import { essentials } from '../../../nemesis/scenarios/library.ts';
 import { random } from '../../core/random.ts';
 import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import { hasLayer, type Layer, type SearchPolicy } from './policy.ts';
@@ -27,8 +27,6 @@ export function resolveScenarios(
   const has = (layer: Layer): boolean => hasLayer(policy, layer);
   const draw = (...purpose: readonly string[]) => random(seed, 'scenario plan', ...purpose);
   const isEnabled = (name: string): boolean => !has('swarm') || draw('enabled', name).next() < mix.enabledOdds;
-  const weighed = (weights: Weights): Weights =>
-    has('weights') ? weights : Object.fromEntries(Object.keys(weights).map((name) => [name, 1]));
 
   const load = canDirectLoad ? mix.load : 'steady';
   const crash = hasRoles ? 'crashOfAllRoles' : 'majorityCrash';
@@ -43,14 +41,12 @@ export function resolveScenarios(
     ...(mix.usesSites && has('sites') && { triedSites: [] }),
     essentials: mix.hasEssentials && has('firstScenarios') ? essentials.map(([name]) => name) : [],
     // Some profiles have no others.
-    first: has('firstScenarios') || Object.keys(mix.weights).length === 0 ? first : [],
+    first: has('firstScenarios') || mix.random.length === 0 ? first : [],
     firstConditions: mix.hasEssentials && has('conditions') ? Object.keys(firstConditions) : [],
     firstAreHardest: mix.firstAreHardest,
-    weights: weighed(mix.weights),
-    ...(mix.weightsWithFunctions && { weightsWithFunctions: weighed(mix.weightsWithFunctions) }),
-    weighsCosts: mix.weighsCosts && load === 'directed' && has('costs'),
+    random: mix.random,
     hasOptionalSteps: has('optionalSteps'),
-    extraSteps: isDisturbed && has('extraSteps') ? filterNames(weighed(extraSteps), isEnabled) : {},
+    extraSteps: isDisturbed && has('extraSteps') ? extraSteps.filter(isEnabled) : [],
     extraStepOdds,
     conditions: has('conditions') ? Object.keys(conditions).filter(hasCondition) : [],
     checksReplicas: mix.checksReplicas,
@@ -60,9 +56,6 @@ export function resolveScenarios(
   return withoutNames(plan, policy.off);
 }
 
-const filterNames = (weights: ScenarioPlan['weights'], isKept: (name: string) => boolean) =>
-  Object.fromEntries(Object.entries(weights).filter(([name]) => isKept(name)));
-
 /** Removes these scenarios, extra steps and conditions. */
 export function withoutNames(plan: ScenarioPlan, names: readonly string[]): ScenarioPlan {
   const isKept = (name: string): boolean => !names.includes(name);
@@ -71,9 +64,8 @@ export function withoutNames(plan: ScenarioPlan, names: readonly string[]): Scen
     essentials: plan.essentials.filter(isKept),
     first: plan.first.filter(isKept),
     firstConditions: plan.firstConditions.filter(isKept),
-    weights: filterNames(plan.weights, isKept),
-    ...(plan.weightsWithFunctions && { weightsWithFunctions: filterNames(plan.weightsWithFunctions, isKept) }),
-    extraSteps: filterNames(plan.extraSteps, isKept),
+    random: plan.random.filter(isKept),
+    extraSteps: plan.extraSteps.filter(isKept),
     conditions: plan.conditions.filter(isKept),
   };
 }

@@ -72,8 +72,9 @@ export class RunQueue<Thread extends Queued> {
   }
 
   runnableCompiler(canRun: (thread: Thread) => boolean): Thread | undefined {
-    if (this.compilers.size === 0) return undefined;
-    return this.compilers.values().find((thread) => !thread.isParked && !thread.process.isStopped && canRun(thread));
+    for (const thread of this.compilers)
+      if (!thread.isParked && !thread.process.isStopped && canRun(thread)) return thread;
+    return undefined;
   }
 
   runnable(nowNs: number, canRun: (thread: Thread) => boolean): readonly Thread[] {

@@ -33,7 +33,7 @@ async function planOf(scenario: string, settings: RunPlan['settings'], profile =
     essentials: [],
     first: [scenario, scenario],
     firstAreHardest: true,
-    weights: {},
+    random: [],
   };
   return { ...plan, course: { ...course, scenarios, ...(course.reactive && { rate: 5 }) } };
 }

@@ -27,9 +27,8 @@ const policy = { opening: ['failoversAtSites'], off: ['network'] };
 const only = (name: ScenarioName, plan: RunPlan): RunPlan =>
   withScenarioChanges(plan, {
     first: [],
-    weights: { [name]: 1 },
-    weightsWithFunctions: { [name]: 1 },
-    extraSteps: {},
+    random: [name],
+    extraSteps: [],
     conditions: [],
   });
 

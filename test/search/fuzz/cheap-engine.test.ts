@@ -29,7 +29,7 @@ it('no run gets them if the layer is off', async () => {
 
 it('runs that hold a thread at a function keep all their processors', async () => {
   const single = (await plansWithout()).filter(({ simulator }) => simulator.os?.oneGoProcessor === true);
-  const names = single.flatMap((plan) => Object.keys(scenariosOf(plan)?.weights ?? {}));
+  const names = single.flatMap((plan) => scenariosOf(plan)?.random ?? []);
   expect(names).toContain('storm');
   expect(names).not.toContain('deposedLeader');
   expect(names).not.toContain('atFunction');

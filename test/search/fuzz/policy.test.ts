@@ -54,8 +54,6 @@ describe('choices by name', () => {
     const rows: [object, unknown][] = [
       [conditions, { ...conditions.slowDisks, needs: 'nothing' }],
       [scenarios, { ...scenarios.restart, minNodes: 99 }],
-      [extraSteps, 5],
-      [scenarioMixes.failovers.weights, 5],
       [profiles, { appliesTo: () => false }],
     ];
     // At the front, where it would shift all later draws of a shared stream.
@@ -64,7 +62,12 @@ describe('choices by name', () => {
       for (const name of Object.keys(table)) Reflect.deleteProperty(table, name);
       Object.assign(table, { unused }, others);
     }
-    const after = await run().finally(() => rows.forEach(([table]) => Reflect.deleteProperty(table, 'unused')));
+    const lists = [extraSteps, scenarioMixes.failovers.random] as string[][];
+    for (const list of lists) list.unshift('unused');
+    const after = await run().finally(() => {
+      for (const [table] of rows) Reflect.deleteProperty(table, 'unused');
+      for (const list of lists) list.shift();
+    });
     expect(Object.values(before.plays ?? {}).some((times) => times > 0)).toBe(true);
     expect([after.hash, after.plays]).toEqual([before.hash, before.plays]);
   });
@@ -182,7 +185,7 @@ describe('stored plans', () => {
     expect(scenariosOf(planFrom({ ...plan, version: 5, course }, 'the plan'))).toMatchObject(expected);
   });
 
-  it.each([{ load: 'directed' }, { weights: { restart: -1 } }, { extraStepOdds: 2 }] as const)(
+  it.each([{ load: 'directed' }, { random: [1] as never }, { extraStepOdds: 2 }] as const)(
     'scenarios with %j are refused',
     (changes) => {
       expect(() => planFrom(withScenarioChanges(plan, changes), 'the plan')).toThrow(/is not a schedule: .*scenarios/);

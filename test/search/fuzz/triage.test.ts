@@ -108,7 +108,7 @@ describe('steering', () => {
   it('leaves out at most three names, and keeps a scenario and a way to take a node out', { tags: ['long'] }, () => {
     const strategy = steering(draw, () => false);
     for (const seed of seeds(40)) {
-      const names = [...plannedFaults(draw(seed)), ...Object.keys(scenariosOf(draw(seed))?.weights ?? {})];
+      const names = [...plannedFaults(draw(seed)), ...(scenariosOf(draw(seed))?.random ?? [])];
       for (const name of new Set(names))
         strategy.observe(resultOf(seed, { failure: `class ${name.length % 3}`, after: [name] }));
     }
@@ -119,7 +119,7 @@ describe('steering', () => {
       expect(plannedFaults(one).filter((kind) => !avoid.includes(kind))).not.toEqual([]);
     }
     expect(avoiding(plan, ['kill', 'power', 'pause'])).toBeNull();
-    const single = withScenarioChanges(plan, { first: [], weights: { majorityCrash: 1 } });
+    const single = withScenarioChanges(plan, { first: [], random: ['majorityCrash'] });
     expect([['majorityCrash'], ['kill', 'power'], ['pause']].map((names) => avoiding(single, names) !== null)).toEqual([
       false,
       false,

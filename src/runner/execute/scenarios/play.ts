@@ -4,7 +4,7 @@ import { background } from '../../../../nemesis/background.ts';
 import type { Release, ScheduledFault } from '../../../../nemesis/fault.ts';
 import { Catalog } from '../../../../nemesis/scenarios/catalog.ts';
 import { ScenarioDriver, type DriverOptions } from '../../../../nemesis/scenarios/driver.ts';
-import { restartBudget, scenarioCosts } from '../../../../nemesis/scenarios/odds.ts';
+import { restartBudget } from '../../../../nemesis/scenarios/odds.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import type { Group, Injector, Stage } from '../../../../nemesis/scenarios/stage.ts';
 import { steadyLoad } from '../../../../nemesis/scenarios/steady-load.ts';
@@ -65,12 +65,9 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
   const { hasMajorityStalled } = run.notes.replication;
   const load = directedLoad(parts, source);
   const { callsMax = Infinity, lastStartMs = Infinity } = scenarios.ending;
-  const { second, restart } = scenarioCosts;
-  const cost = (): number => load.started() + (second * run.time.nowMs()) / 1000 + restart * parts.faults.restarts();
   let health = 'healthy';
   await play(run, scenarios, {
     loadOf: (wait) => measuringFailovers(load, wait),
-    ...(scenarios.weighsCosts && { cost }),
     schedule: [],
     primitives: parts.faults,
     pause: (ms, isDone = () => false) => clients.until(isDone, ms).then(() => !run.ending.signal.aborted),
@@ -88,7 +85,7 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
   return health === 'diverged' || hasMajorityStalled() || source.isInvalid();
 }
 
-type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario' | 'cost'> &
+type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
   Pick<GroupOptions, 'pause' | 'loadOf'> & { readonly primitives: TrialFaults };
 
 async function play(

@@ -26,7 +26,7 @@ export function avoiding(plan: RunPlan, avoid: readonly string[]): RunPlan | nul
 
 /** Whether some scenario can be played with these kinds. A need that only the running cluster can show counts as unmet. */
 function hasScenario(plan: RunPlan, kinds: readonly string[]): boolean {
-  const { first = [], weights = {}, triedSites } = scenariosOf(plan) ?? {};
+  const { first = [], random = [], triedSites } = scenariosOf(plan) ?? {};
   const has = (...names: readonly string[]): boolean => names.some((name) => kinds.includes(name));
   const met: Partial<Record<Scenario['needs'][number], boolean>> = {
     ...Object.fromEntries([...kinds, ...(plan.badDisk ?? [])].map((name) => [name, true])),
@@ -36,10 +36,8 @@ function hasScenario(plan: RunPlan, kinds: readonly string[]): boolean {
     isolate: has('partition'),
     sites: triedSites !== undefined,
   };
-  return [...first, ...Object.keys(weights).filter((name) => weights[name] !== 0)]
-    .filter(isScenarioName)
-    .some((name) => {
-      const { needs, minNodes }: Scenario = scenarios[name];
-      return plan.nodes.length >= minNodes && needs.every((need) => met[need] === true);
-    });
+  return [...first, ...random].filter(isScenarioName).some((name) => {
+    const { needs, minNodes }: Scenario = scenarios[name];
+    return plan.nodes.length >= minNodes && needs.every((need) => met[need] === true);
+  });
 }

@@ -16,8 +16,8 @@ export function withCheapEngine(plan: RunPlan, { options, policy, can, draw }: S
   const { odds, oneGoProcessorOdds } = swarm.cheapEngine;
   const prng = draw('cheap engine');
   if (!applies || !hasLayer(policy, 'cheapEngine') || prng.next() >= odds) return plan;
-  const { weights } = course.scenarios;
-  const oneGoProcessor = !holdingFunctions.some((name) => name in weights) && prng.next() < oneGoProcessorOdds;
+  const { random } = course.scenarios;
+  const oneGoProcessor = !holdingFunctions.some((name) => random.includes(name)) && prng.next() < oneGoProcessorOdds;
   const os = { ...simulator.os, rarePreemption: true, coarseTimers: true, ...(oneGoProcessor && { oneGoProcessor }) };
   return { ...plan, simulator: { ...simulator, os } };
 }

@@ -13,7 +13,7 @@ const lookAhead = 50;
 /** The others check too little after a failover, or must harm only one node. */
 function playsFailovers(plan: RunPlan): boolean {
   const scenarios = scenariosOf(plan);
-  if (scenarios === null || plan.badDisk !== undefined || Object.keys(scenarios.weights).length === 0) return false;
+  if (scenarios === null || plan.badDisk !== undefined || scenarios.random.length === 0) return false;
   return scenarios.checksReplicas || scenarios.faults === 'bundled';
 }
 

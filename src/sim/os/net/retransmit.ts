@@ -132,7 +132,7 @@ export function makeWires({ time, causes, netOf, os }: WiresOptions): Wires {
   };
 }
 
-interface Network extends WiresOptions {
+interface Network extends Omit<WiresOptions, 'os'> {
   readonly linkOf: (from: Station, to: Station) => Link;
   /** Runs `action` when the link is no longer clogged. */
   readonly hold: (link: Link, action: () => void) => void;
