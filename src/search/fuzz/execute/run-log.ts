@@ -6,13 +6,15 @@ import { timeOfFailure, classOf } from '../../../runner/check/failures.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 
 /** Most entries are never formatted. */
-type Entry = readonly [atMs: number, text: () => string];
+type Entry = readonly [atMs: number, text: () => string, isCall?: boolean];
 
 const eventsMax = 100_000;
 const lineMax = 2000;
 const bytesMax = 256_000;
 /** For what follows the first failure, such as a stack trace. */
 const laterBytesMax = 32_000;
+/** In a stall, the calls that fail would otherwise displace the faults and the errors that led to it. */
+const callLinesMax = 1000;
 
 const eventText = ({ node, kind, name, detail }: NodeEvent): string =>
   `${node} ${kind} ${name}${detail === undefined ? '' : ` ${JSON.stringify(detail)}`}`;
@@ -38,6 +40,15 @@ function linesWithin(bytes: number, entries: readonly Entry[]): readonly string[
   return lines;
 }
 
+function withLatestCalls(entries: readonly Entry[]): readonly Entry[] {
+  const earlier = entries.filter(([, , isCall]) => isCall === true).slice(0, -callLinesMax);
+  const omitted = new Set(earlier);
+  return entries.flatMap((entry): readonly Entry[] => {
+    if (entry === earlier.at(-1)) return [[entry[0], () => `${omitted.size} earlier lines of calls are left out`]];
+    return omitted.has(entry) ? [] : [entry];
+  });
+}
+
 export function runLog() {
   let events: Entry[] = [];
   return {
@@ -53,11 +64,11 @@ export function runLog() {
       const all = [
         ...played.map(({ atMs, name }): Entry => [atMs, () => `scenario ${name}`]),
         ...events,
-        ...history.map((one): Entry => [one.time / 1e6, () => operationText(one)]),
+        ...history.map((one): Entry => [one.time / 1e6, () => operationText(one), one.process !== 'nemesis']),
         ...found,
       ].sort(([a], [b]) => a - b);
       const end = all.findIndex((entry) => found.includes(entry)) + 1;
-      const before = linesWithin(bytesMax - laterBytesMax, all.slice(0, end).reverse())
+      const before = linesWithin(bytesMax - laterBytesMax, withLatestCalls(all.slice(0, end)).toReversed())
         .toReversed()
         .join('');
       return before + linesWithin(bytesMax - Buffer.byteLength(before), all.slice(end)).join('');
