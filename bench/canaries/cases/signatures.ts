@@ -7,7 +7,7 @@ export const wrongData: readonly Signature[] = [
   { class: '^replicas-agree', reason: 'disagree on' },
 ];
 
-export const laggingReplica: Signature = { class: '^replicas-agree', reason: 'has not caught up' };
+export const laggingReplica: Signature = { class: '^replicas-agree › a node lags', reason: '.' };
 
 export const noProgress: Signature = { class: 'progress', reason: '.' };
 

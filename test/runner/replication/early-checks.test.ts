@@ -128,6 +128,7 @@ it('a campaign waits briefly only for a class that it has confirmed twice', asyn
   const plan = await planOf('bareMajority', { bug: 'lags' });
   const strategy = knownStalls(() => plan);
   const full = await runSeed(() => plan, 1);
+  expect(full.failures[0]?.reason).toMatch(/n3 has not caught up.*; the nodes disagree on the data.* at n3$/);
   strategy.observe(full);
   expect(strategy.next(2)).toBeNull();
   strategy.observe(full);

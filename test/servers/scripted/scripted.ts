@@ -57,7 +57,7 @@ export const system = defineSystem({
     const role = node.name === members[0] ? 'leader' : 'follower';
     return { role, members: membersAt(node), ...positionAt(node), ...(atomic !== undefined && { atomic }) };
   },
-  replicaDigest: ping,
+  replicaDigest: async (node) => (node.name === 'n3' && node.settings['bug'] === 'lags' ? 'older' : ping(node)),
   leave: ({ name }) => Promise.resolve(void (members = members.filter((one) => one !== name))),
   join: ({ name }) => Promise.resolve(void (members = [...new Set([...members, name])])),
 });

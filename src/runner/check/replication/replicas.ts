@@ -86,14 +86,16 @@ export async function checkMembers(run: Run): Promise<Verdict | null> {
 
 function disagreement(
   run: Run,
-  { problems, subclass, isCutShort, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
+  { problems, lag, subclass, isCutShort, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
   since = 'the last operation',
 ): Verdict {
   if (run.ending.signal.aborted) return notChecked('the run ended early');
   const when = isCutShort
     ? 'after a short wait, since earlier runs have failed in this way'
     : `${timeoutMsOf(run) / 1000} s after ${since}`;
-  const reason = `${when}, ${problems[0] ?? ''}${andMore(problems.length)}`;
+  // A lag decides the subclass, and may explain why the data differs.
+  const quoted = [...new Set([lag ?? problems[0], problems[0]])];
+  const reason = `${when}, ${quoted.join('; ')}${andMore(problems.length - quoted.length + 1)}`;
   return failedClaim(run.subject.system, claim, reason, { subclass, ...(stuckNodes.length > 0 && { stuckNodes }) });
 }
 
@@ -242,7 +244,8 @@ async function untilAgreed(
     const isCutShort = !isLast && clock.now() >= shortDeadline && isKnownStall(run, subclass);
     if (problems.length === 0 || isLast || isCutShort) {
       const stuckNodes = [...new Set([...disagreements.flatMap(({ lagging = [] }) => lagging), ...silent])];
-      return { problems, subclass, isCutShort, stuckNodes, compared, omitted: nodes.filter(isOmitted) };
+      const lag = disagreements.find(({ lagging }) => lagging !== undefined)?.problem;
+      return { problems, lag, subclass, isCutShort, stuckNodes, compared, omitted: nodes.filter(isOmitted) };
     }
     await clock.sleep(delayMs);
   }
