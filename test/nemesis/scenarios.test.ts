@@ -5,7 +5,7 @@ import { essentials, scenarios } from '../../nemesis/scenarios/library.ts';
 import { resolveFuzz, type FuzzOptions } from '../../src/search/fuzz/resolve/campaign-options.ts';
 import { drawSetup } from '../../src/search/fuzz/plan/draw-setup.ts';
 import { planOfSeed } from '../../src/search/fuzz/plan/plan-of-seed.ts';
-import type { ProfileName } from '../../src/search/fuzz/plan/campaign-policy.ts';
+import { campaignPolicy, type ProfileName } from '../../src/search/fuzz/plan/campaign-policy.ts';
 import { profiles } from '../../src/search/fuzz/plan/profiles.ts';
 import { swarmOptionsOf } from '../../src/search/fuzz/plan/strategy.ts';
 import { formatPlan, withScenarioChanges, type RunPlan } from '../../src/store/plan.ts';
@@ -98,7 +98,7 @@ it('a long outage cuts off and then pauses each node in turn, and is listed in a
 it('a run whose start has a fault says so in the log of the node, and lists it in a schedule of version 5', async () => {
   const course = { trials: { count: 1, violations: 1, moves: [], faults: {} } };
   const startFault = { kind: 'pause', node: 'n2', atMs: 100, forMs: 3000 } as const;
-  const plan = { ...(await planOf('failoversAtSites', ids, course)), startFault };
+  const plan = { ...(await planOf('failoversAtSites', ids, course)), simulator: {}, startFault };
   const lines: string[] = [];
   const outcome = await simulate(plan, await subjectOf(plan), { onEvent: ({ name }) => void lines.push(name) });
   expect(outcome.failures).toEqual([]);
@@ -110,7 +110,9 @@ it('a run whose start has a fault says so in the log of the node, and lists it i
 it('the opening of a cluster has five nodes, a fault in the start, the rare steps and each fault', async () => {
   const { system } = await loadAnySystem('etcd');
   const options = { system, systemArgument: 'etcd', mutant: null, hasSites: true, isNativeGo: true };
-  const plans = Array.from({ length: 16 }, (_, i) => planOfSeed(options, i + 1));
+  const plans = Array.from({ length: campaignPolicy.opening.nativeCluster?.length ?? 0 }, (_, i) =>
+    planOfSeed(options, i + 1),
+  );
   const scheduled = plans.flatMap(({ course }) => (course.kind === 'drawn' && !course.reactive ? course.schedule : []));
   expect(plans.some((plan) => plan.nodes.length === 5 && scenariosOf(plan)?.checksReplicas === true)).toBe(true);
   expect(plans.some(({ startFault }) => startFault !== undefined)).toBe(true);
