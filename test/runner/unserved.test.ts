@@ -10,6 +10,7 @@ import { testsWorkload } from '../../src/core/tests-workload.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { Outcome } from '../../src/runner/execute/execute-plan.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
+import { crdt } from '../../src/workloads/crdt/workload.ts';
 import type { Invocation } from '../../src/workloads/generator/generator.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import { transactionReads } from '../../src/workloads/reads.ts';
@@ -28,7 +29,12 @@ class EveryMethod extends Set<string> {
   override has = (): boolean => true;
 }
 
-function run(workload: Workload, plan: Partial<RunPlan>, refuses: (call: Invocation, node: string) => boolean) {
+function run(
+  workload: Workload,
+  plan: Partial<RunPlan>,
+  refuses: (call: Invocation, node: string) => boolean,
+  error = 'broken',
+) {
   let tasks = 0;
   /** Only what the generators depend on. */
   const results: Readonly<Record<string, () => Json>> = {
@@ -44,7 +50,7 @@ function run(workload: Workload, plan: Partial<RunPlan>, refuses: (call: Invocat
     open: ({ clock }, home) => ({
       async invoke(call) {
         await clock.sleep(10);
-        if (refuses(call, call.node ?? home)) return { type: 'fail', value: call.value, error: 'broken' };
+        if (refuses(call, call.node ?? home)) return { type: 'fail', value: call.value, error };
         const isStock = workload.name === 'sagas' && call.f === 'read';
         return { type: 'ok', value: isStock ? {} : (results[call.f] ?? (() => call.value))() };
       },
@@ -93,6 +99,12 @@ it.each(Object.entries(plans))(
     expect(verdicts['operations-served']?.reason).toContain('"read-only txn"');
   },
 );
+
+it('a CRDT that has nothing to remove still serves that operation', async () => {
+  const removeFailsWith = (error: string) => run(crdt, plans.test, ({ f }) => f === 'remove', error);
+  expect(notPassed(await removeFailsWith('not there'))).toEqual([]);
+  expect(notPassed(await removeFailsWith('broken'))).toEqual(['operations-served']);
+});
 
 it('the verdict names a key that no node reads, after retries at each', async () => {
   const { verdicts, history } = await run(register, plans.test, ({ key, time }) => key === 'k0' && time >= 2e9);

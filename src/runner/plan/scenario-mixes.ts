@@ -72,7 +72,7 @@ const basic: readonly ScenarioName[] = [
   'crashOfAllRoles',
 ];
 
-/** Beyond the basic ones, for both loads. */
+/** For failovers under either load. */
 const common: readonly ScenarioName[] = [
   ...basic,
   'tierCut',

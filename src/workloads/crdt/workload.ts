@@ -185,6 +185,7 @@ export const crdt: Workload = {
   mixes: mixesOfKeys,
   operationsPerKey: [20, 40, 60],
   generator: changes,
+  refusals: ['not there'],
   finalGenerator: ({ nodes }, used) => finalReadsEverywhere(nodes, used),
   open: crdtClient,
   promise: passes(checkerOf('crdt', crdtKind)),
