@@ -173,7 +173,10 @@ export function whySkipped({ unavailable, isSetAside }: Case, runsSetAside: bool
   return unavailable ?? (isSetAside && !runsSetAside ? 'It is set aside: --set-aside runs it.' : null);
 }
 
+/** A signature sees the subclass only if it names one. */
 export const isTheBug = ({ signatures }: Pick<Case, 'signatures'>, { failure, reason }: Failure): boolean =>
   signatures.some(
-    (one) => new RegExp(one.class).test(withoutSubclass(failure)) && new RegExp(one.reason, 's').test(reason),
+    (one) =>
+      new RegExp(one.class).test(one.class.includes('›') ? failure : withoutSubclass(failure)) &&
+      new RegExp(one.reason, 's').test(reason),
   );

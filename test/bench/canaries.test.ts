@@ -8,9 +8,10 @@ import { canaryCases } from '../../bench/canaries/cases/index.ts';
 import { measure, storedMeasurement, type IsComplete, type Measurement } from '../../bench/canaries/measure.ts';
 import { patchOf } from '../../bench/canaries/plant.ts';
 import { firstAt, haveSameRuns, scoreTable } from '../../bench/canaries/scores.ts';
+import { laggingReplica } from '../../bench/canaries/cases/signatures.ts';
 import { parseSides } from '../../bench/lib/sides.ts';
 import { jsonLines } from '../../bench/known-bugs/campaign.ts';
-import { readCases } from '../../bench/known-bugs/cases.ts';
+import { isTheBug, readCases } from '../../bench/known-bugs/cases.ts';
 import { importFrom } from '../../bench/lib/checkout.ts';
 import { packageRoot } from '../../src/core/package.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -172,4 +173,10 @@ describe.runIf(process.platform === 'linux')('measuring', { tags: ['long'] }, ()
     await expect(measureWith(program, seconds)).rejects.toThrow(message);
     expect(storedMeasurement(folder, keyOf(program), 0)).toBeNull();
   });
+});
+
+it('a lagging replica is known by its class, whatever the reason quotes', () => {
+  const matches = (subclass: string) =>
+    isTheBug({ signatures: [laggingReplica] }, { failure: `replicas-agree › ${subclass}`, reason: 'they disagree' });
+  expect(['a node lags', 'different data'].map(matches)).toEqual([true, false]);
 });
