@@ -188,16 +188,30 @@ export class ScenarioDriver {
 
   /** A verdict needs an effect of each kind, so these run even if time is up: alone, and again if none was measurable. */
   async #tryEachKind(): Promise<void> {
-    const { nowMs, untried } = this.#options;
-    const untilMs = this.#untilMs;
+    const { plan, nowMs, untried } = this.#options;
+    let mayWait = plan.ending.mayOverrun === true;
     for (let attempt = 0; attempt < 2; attempt++) {
       const kinds = untried();
       for (const [i, kind] of kinds.entries()) {
-        this.#setDeadline(nowMs() + Math.max(shortestMs, (untilMs - nowMs()) / (kinds.length - i)));
+        // On a system that stays down, each further wait would only take as long.
+        mayWait &&= await this.#extendUntilServing();
+        this.#setDeadline(nowMs() + Math.max(shortestMs, (this.#untilMs - nowMs()) / (kinds.length - i)));
         const fault = this.#take((one) => one.kind === kind);
         await this.#scheduled(fault && attempt === 0 ? { ...fault, forMs: this.#aloneMs(fault) } : fault);
       }
     }
+  }
+
+  /** A deadline may have ended the last wait for recovery, and a fault tests nothing in an outage. Resolves to whether the system serves. */
+  async #extendUntilServing(): Promise<boolean> {
+    const { view, wait } = this.#stage;
+    const { nowMs } = this.#options;
+    const startMs = nowMs();
+    if (view.isServing(startMs - shortestMs)) return true;
+    this.#setDeadline(Infinity);
+    const hasRecovered = await wait.recovery();
+    if (hasRecovered) this.#untilMs += nowMs() - startMs;
+    return hasRecovered;
   }
 
   /** How long the first fault of a kind lasts. One that strikes again and again needs time, and later other faults disturb it. */

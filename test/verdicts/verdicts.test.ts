@@ -126,3 +126,14 @@ describe('a check that did not run', () => {
     expect(code).toBe(2);
   });
 });
+
+it.each([
+  ['a default test waits for the end of an outage', '', true],
+  ['a test with a time limit does not wait for the end of an outage', ' --time-limit 50', false],
+])('%s before the first fault of a kind', async (_, limit, isAfterOutage) => {
+  const { file } = await run(`test ./test/verdicts/slow-recovery.clew.mjs --rate 5${limit}`);
+  const lines = file('history.jsonl').split('\n');
+  const firstFault = lines.findIndex((line) => line.includes('start-clock'));
+  expect(firstFault).toBeGreaterThan(lines.findIndex((line) => line.includes('recovering')));
+  expect(firstFault > lines.findLastIndex((line) => line.includes('recovering'))).toBe(isAfterOutage);
+});
