@@ -68,6 +68,8 @@ const configuration = (node: ServerNode): Json => ({
     pgpass: `${node.directory}/pgpass`,
     authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator' } },
     pg_hba: ['host all all all trust', 'host replication all all trust'],
+    // A fault may interrupt pg_rewind. Without this, the standby then waits for an operator, and never catches up.
+    remove_data_directory_on_rewind_failure: true,
     basebackup: { checkpoint: 'fast' },
     parameters: { unix_socket_directories: '', shared_buffers: '16MB' },
   },

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { resolveOptions } from '../../src/runner/resolve/resolve-test.ts';
+import { system as patroni } from '../../systems/servers/patroni.ts';
 
 const read = (path: string): Promise<string> => readFile(resolve(import.meta.dirname, '../..', path), 'utf8');
 
@@ -28,4 +29,11 @@ it.each([
   await expect(resolveOptions({ system, settings: { [name]: false } })).rejects.toThrow(
     `unknown setting "${name}"; did you mean "${expected}"?`,
   );
+});
+
+it('Patroni claims that its replicas agree, so it rebuilds a standby whose rewind has failed', () => {
+  const files = patroni.roles?.['pg']?.files?.({ nodes: [], settings: {} } as never);
+  expect(JSON.parse(String(files?.['patroni.yml']))).toMatchObject({
+    postgresql: { remove_data_directory_on_rewind_failure: true },
+  });
 });
