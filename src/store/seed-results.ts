@@ -39,7 +39,7 @@ export interface SeedResult extends RunObservations {
   readonly traits?: readonly string[];
   /** Present if it was probed for its cause: how many runs that took. */
   readonly probes?: number;
-  /** Present if the run failed, and had a power cut on the stricter file system. */
+  /** Present if the run failed after a power cut on the stricter file system. */
   readonly syncScope?: 'file';
   /** Why there is no verdict; null if there is one. */
   readonly unknown: string | null;

@@ -7,17 +7,19 @@ import { withoutRepeats } from '../../../src/runner/check/failures.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { tally } from '../../../src/search/fuzz/check/tally.ts';
 import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
+import { smallestFrom } from '../../../src/search/fuzz/shrink/shrink-class.ts';
 import { planOf, several } from '../../runner/several/plans.ts';
 
 it.each([
-  ['file', 'power', true],
-  ['file', 'kill', false],
-  ['journal', 'power', false],
+  ['file', 'power', 100, true],
+  ['file', 'power', 2500, false],
+  ['file', 'kill', 100, false],
+  ['journal', 'power', 100, false],
 ] as const)(
-  'with syncs of the %s and the fault %s, names the stricter file system: %s',
-  async (syncScope, kind, isNamed) => {
-    const fault = { kind, node: 'n1', atMs: 100, untilMs: 200 };
-    const plan = { ...planOf('crash', 'ping@2000', [fault]), simulator: { os: { syncScope } } };
+  'with syncs of the %s and the fault %s at %d ms, a crash at 2000 ms names the stricter file system: %s',
+  async (syncScope, kind, atMs, isNamed) => {
+    const fault = { kind, node: 'n1', atMs, untilMs: atMs + 100 };
+    const plan = { ...planOf('crash', 'ping@2000 ping@4000', [fault]), simulator: { os: { syncScope } } };
     const sum = tally([]);
     sum.add(await runSeed(() => plan, 1));
     const { asked } = await resolveFuzz({ system: several });
@@ -36,6 +38,15 @@ it.each([
   },
   60_000,
 );
+
+it.each([
+  ['power', 'file'],
+  ['pause', undefined],
+] as const)('a shrunk run with the fault %s has the sync scope %s', (kind, syncScope) => {
+  const listed = planOf('crash', 'ping@2000', [{ kind, node: 'n1', atMs: 100, untilMs: 200 } as never]);
+  const plan = { ...listed, simulator: { os: { syncScope: 'file' } } };
+  expect(smallestFrom({ plan, seed: 1, isMinimal: true } as never, 'here').syncScope).toBe(syncScope);
+});
 
 it('has a class for --consistency only if no other checker reports the same violation', () => {
   const own = { check: 'linearizable', kind: '', reason: 'a stale read' };

@@ -35,6 +35,18 @@ export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome
   return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
 }
 
+/** Whether a power cut on the stricter file system came before one of the failures. */
+export function mayNeedStrictDisk(plan: RunPlan, outcome: Outcome): boolean {
+  if (plan.simulator.os?.syncScope !== 'file') return false;
+  return outcome.failures.some((failure) => {
+    const verdict = outcome.verdicts[failure.check];
+    // Only a crash has an exact time. A lost write may be reported with the time at which it was acknowledged.
+    const isCrash = failure.check === 'crashes' && verdict !== undefined;
+    const failedMs = isCrash ? timeOfFailure(failure, verdict, outcome.history) : Infinity;
+    return outcome.injected().some(({ kind, atMs }) => kind === 'power' && atMs <= failedMs);
+  });
+}
+
 /** The last scenario that began by `untilMs`, with its conditions, and the extra steps and kinds of fault since then. The latest fault is last. */
 function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: number): readonly string[] {
   const begun = played.filter(({ atMs }) => atMs <= untilMs);

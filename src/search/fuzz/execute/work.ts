@@ -17,7 +17,7 @@ import type { Draw } from '../plan/strategy.ts';
 import type { RunObservations } from '../../../store/observations.ts';
 import { workloadChecks } from '../check/workload-checks.ts';
 import { runChecksOf } from '../../../store/check-totals.ts';
-import { seedFailures } from '../check/seed-failures.ts';
+import { mayNeedStrictDisk, seedFailures } from '../check/seed-failures.ts';
 import type { FunctionCoverage } from '../../../cluster/sites.ts';
 import { encodeFunctions } from '../../../store/function-coverage.ts';
 import { withOriginal } from '../../../store/original-plan.ts';
@@ -113,13 +113,9 @@ export async function runSeed(
   const advice = unknown === null ? undefined : outcome.verdicts['races']?.advice;
   if (failures.length > 0) lastFailed = { plan: JSON.stringify(plan), outcome };
   if (failures.length > 0) onLog?.(log.text(outcome));
-  const mayNeedStrictDisk =
-    failures.length > 0 &&
-    plan.simulator.os?.syncScope === 'file' &&
-    outcome.injected().some(({ kind }) => kind === 'power');
   const plain: SeedResult = {
     seed,
-    ...(mayNeedStrictDisk ? { syncScope: 'file' } : {}),
+    ...(mayNeedStrictDisk(plan, outcome) ? { syncScope: 'file' } : {}),
     failures: seedFailures(plan, subject.system, outcome).map(({ after, ...failure }) => ({
       ...failure,
       // Later runs avoid these actions, which pays only if the failure has ended this run.

@@ -98,7 +98,8 @@ const lengthOf = ({ plan: { course } }: ShrunkSeed): number => course.operations
 export function smallestFrom({ plan, seed, isMinimal, narrowClass }: ShrunkSeed, directory: string): Smallest {
   const { operations, faults } = plan.course;
   const sizes = { operations: operations.length, faults: faults.length, nodes: plan.nodes.length };
-  const syncScope = plan.simulator.os?.syncScope === 'file' ? ('file' as const) : undefined;
+  const hasPowerCut = faults.some(({ kind }) => kind === 'power');
+  const syncScope = hasPowerCut && plan.simulator.os?.syncScope === 'file' ? ('file' as const) : undefined;
   const held = describeHolds(faults);
   const lines = stalledLines(faults);
   const stallsAt = lines.length === 0 ? undefined : lines;
