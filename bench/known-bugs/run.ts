@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { appendFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { seedList } from '../lib/sides.ts';
 import { execa } from 'execa';
 import { messageOf } from '../../src/core/errors.ts';
 import { originOf } from '../lib/origin.ts';
@@ -51,11 +52,6 @@ interface Flags {
 function seconds(text: string): number {
   if (!(Number(text) > 0)) throw new InvalidArgumentError('Give a positive number of seconds.');
   return Number(text);
-}
-
-function seedList(text: string): number[] {
-  if (!/^\d+(,\d+)*$/.test(text)) throw new InvalidArgumentError('Give seeds, separated by commas.');
-  return text.split(',').map(Number);
 }
 
 const path = (text: string): string => resolve(text);
