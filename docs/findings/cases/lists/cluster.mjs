@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { newFolder } from '../programs.mjs';
 import { freePort, host, until } from '../servers.mjs';
 
-const newAddress = async () => `${host}:${await freePort()}`;
+const newAddress = async () => ({ host, port: await freePort() });
+const format = (address) => `${address.host}:${address.port}`;
 
 function newNode(command, folder, env) {
   let child;
@@ -46,12 +47,16 @@ function newNode(command, folder, env) {
   return node;
 }
 
-/** The nodes are not started yet. Those without one of the `folders` get a new one. */
-export async function newNodes(commandOf, { env = {}, folders = [] } = {}) {
-  const peers = [await newAddress(), await newAddress(), await newAddress()];
+/**
+ * The nodes are not started yet. Those without one of the `folders` get a new one. With `proxyOf(address, index)`, peers
+ * get the addresses of these proxies, and a node has to listen at its variable PEER_ADDRESS.
+ */
+export async function newNodes(commandOf, { env = {}, folders = [], proxyOf = (address) => address } = {}) {
+  const own = [await newAddress(), await newAddress(), await newAddress()];
+  const peers = (await Promise.all(own.map(proxyOf))).map(format);
   const nodes = [];
   for (const index of peers.keys()) {
-    const variables = { ...process.env, ...env, ADDRESS: await newAddress() };
+    const variables = { ...process.env, ...env, ADDRESS: format(await newAddress()), PEER_ADDRESS: format(own[index]) };
     nodes.push(newNode(commandOf(index, peers), folders[index] ?? newFolder(), variables));
   }
   return nodes;

@@ -109,7 +109,7 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     if !raft.is_initialized().await? {
         raft.initialize(members.clone()).await?;
     }
-    let peers = TcpListener::bind(&members[&id].addr).await?;
+    let peers = TcpListener::bind(env::var("PEER_ADDRESS").unwrap_or(members[&id].addr.clone())).await?;
     let clients = TcpListener::bind(env::var("ADDRESS")?).await?;
     let service = Service { raft, machine };
     loop {
