@@ -23,7 +23,19 @@ it('every exported type is compatible with that of each release', async () => {
 describe('programs', () => {
   it('type-check', () => expectSuccess(runTsc(project, '.')));
 
-  const scripts = ['run', 'check', 'clients', 'open', 'schemas', 'added', 'findings', 'held', 'replicated', 'checked'];
+  const scripts = [
+    'run',
+    'check',
+    'clients',
+    'open',
+    'schemas',
+    'added',
+    'findings',
+    'held',
+    'replicated',
+    'checked',
+    'nights',
+  ];
   it.concurrent.each(scripts)('%s.ts runs', (name) => expectSuccess(run(project, process.execPath, [`${name}.ts`])));
 
   it('pass their own tests', async () => {
