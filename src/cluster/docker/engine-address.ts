@@ -111,7 +111,8 @@ export function whyApart(environment: Environment = process.env, system = platfo
 
 function listensHere(path: string): boolean {
   const idOf = (file: string): string => {
-    const found = statSync(file, { throwIfNoEntry: false });
+    // Other users' sockets may be in folders that this user can't enter.
+    const found = attempt(() => statSync(file), undefined);
     return found === undefined ? '' : `${found.dev}:${found.ino}`;
   };
   // The flag 00010000 marks listening sockets.
