@@ -40,6 +40,21 @@ const simLayer = (name, comment, below, types = []) =>
     types.map(sim),
   );
 
+/** The stages of the runner, lowest first. Its other files are commands, which combine the stages. */
+const stages = ['resolve', 'plan', 'build', 'check', 'execute', 'causes', 'store'];
+
+const stageRules = stages.map((stage, i) => ({
+  name: `runner-${stage}`,
+  comment: `A stage calls only those before it: ${stages.join(', ')}. Checks come before execution, since some watch the run.`,
+  severity: 'error',
+  from: { path: `^src/runner/${stage}/` },
+  to: {
+    path: '^src/runner/',
+    pathNot: `^src/runner/(${stages.slice(0, i + 1).join('|')})/`,
+    dependencyTypesNot: ['type-only'],
+  },
+}));
+
 const bundled = require('./packaging/libraries.json').map(
   (name) => `node_modules/${/^(@[^/]+\/)?[^/]+/.exec(name)[0]}/`,
 );
@@ -61,6 +76,7 @@ module.exports = {
       from: {},
       to: { couldNotResolve: true },
     },
+    ...stageRules,
     {
       name: 'races-without-trials',
       comment: 'Sequential runs judge a history, whatever has produced it.',

@@ -38,7 +38,6 @@ import {
   type Check,
   type Checks,
 } from '../../src/core/checks.ts';
-import { mixedKind } from '../../src/core/roles.ts';
 import type { NodeId, Request } from '../../systems/protocol.ts';
 import { describeEdges, mergeRules, describeRule, union } from './packet-rules.ts';
 
@@ -385,15 +384,6 @@ export function troubleName(trouble: { readonly kind: string }): TroubleName {
   if (first === undefined) throw new RangeError(`no trouble is called ${trouble.kind}`);
   return own.find((name) => (name.split('.')[1] ?? '') in trouble) ?? first;
 }
-
-/** Whether releases that read schedules up to version 4 would refuse or misread it. */
-export const needsVersion5 = (trouble: AnyTrouble): boolean =>
-  'graceMs' in trouble ||
-  'fails' in trouble ||
-  (trouble.kind === 'byzantine' && trouble.traitor === mixedKind) ||
-  ['damage', 'reboot', 'repair'].includes(trouble.kind) ||
-  (trouble.kind === 'connection' && (trouble.isSilent === true || 'from' in trouble)) ||
-  (trouble.kind === 'membership' && 'keepsRunning' in trouble.request);
 
 export type SiteRecord = Troubles['hold.site'] & Pick<FaultRecord, 'atMs' | 'untilMs'>;
 

@@ -10,7 +10,8 @@ import type { Space } from '../search/explore/space.ts';
 import { demandsOf } from '../runner/resolve/demands.ts';
 import { loadSubject, subjectOf, type Subject } from '../runner/resolve/extensions.ts';
 import type { Omission, RunPlan } from '../store/plan.ts';
-import { withVersion } from '../store/plan-version.ts';
+import { currentPlanVersion } from '../store/plan-version.ts';
+import { explorationRules } from '../runner/plan/rules.ts';
 
 export interface ExplorationAsked {
   /** A name or a path. */
@@ -42,8 +43,9 @@ export async function explorationOf(asked: ExplorationAsked): Promise<Exploratio
   const nodes = Array.from({ length: asked.nodes }, (_, i) => `n${i + 1}`);
   const { mutant = null, set: settings = {}, without } = asked;
   const { workload, requests, isWhole } = await clientsOf(asked, nodes);
-  const plan: RunPlan = withVersion({
+  const plan: RunPlan = {
     format: 'clew-schedule',
+    version: currentPlanVersion,
     clew: packageVersion(),
     system: asked.system,
     mutant,
@@ -54,9 +56,10 @@ export async function explorationOf(asked: ExplorationAsked): Promise<Exploratio
     settings,
     simulator: {},
     progress: null,
+    rules: explorationRules,
     ...(without === undefined ? {} : { without: [without] }),
     course: { kind: 'steps', steps: [] },
-  });
+  };
   const loaded = await subjectOf(plan);
   const subject = isWhole ? loaded : { ...loaded, workload: { ...loaded.workload, checkers: () => [] } };
   const { system, module } = subject;

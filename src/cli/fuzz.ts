@@ -432,7 +432,7 @@ async function optionsToResume(
     ...(modules.length === 0 ? {} : { faults: modules }),
   });
   if (named === undefined) {
-    const { refuseChosenCommands } = await import('../runner/replay/native-programs.ts');
+    const { refuseChosenCommands } = await import('../runner/build/native-programs.ts');
     const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
     await refuseChosenCommands(
       // Its runs of trials at sites start Go programs as machine code.

@@ -11,7 +11,7 @@ import { packageVersion } from '../core/package.ts';
 import type { RunSummary } from '../runner/store/keep-run.ts';
 import type { RunObserver } from '../runner/execute/run-events.ts';
 import { sumUp } from '../runner/run-test.ts';
-import { planAll, type PlannedTest, type TestAllOptions } from '../runner/plan/test-all.ts';
+import { planAll, type PlannedTest, type TestAllOptions } from '../runner/test-all.ts';
 import { createDirectory, readIfThere, runFile } from '../store/layout.ts';
 import type { ResultsRecord } from '../store/run.ts';
 import { testAllFiles, type CombinationRun, type RunVerdict, type TestAllRecord } from '../store/test-all.ts';

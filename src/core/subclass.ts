@@ -6,7 +6,7 @@
 
 const separator = ' › ';
 
-/** One run can't show it: it comes from runs with fewer faults (src/runner/check/causes). */
+/** One run can't show it: it comes from runs with fewer faults (src/runner/causes). */
 export interface Cause {
   /** Absent if the class itself names the anomaly. */
   readonly anomaly?: string | undefined;

@@ -19,6 +19,7 @@ import { selectCluster, type Selection } from './resolve/select-cluster.ts';
 import { capabilitiesOn } from './build/create-cluster.ts';
 import { planTest, type PlannedRun } from './plan/test-plan.ts';
 import { buildPrograms } from './build/programs.ts';
+import { reactions, withRules } from './plan/rules.ts';
 
 export interface RunResult {
   readonly valid: Valid;
@@ -130,7 +131,10 @@ export async function runAll(
     const number = i + 1;
     const { plan: drawn, subject, about } = next(i);
     // The first violation may be an accepted one, so the run has to go on.
-    const plan = accept.length > 0 && drawn.failFast === true ? { ...drawn, failFast: false } : drawn;
+    const plan =
+      accept.length > 0 && drawn.failFast === true
+        ? withRules({ ...drawn, failFast: false }, reactions.continue)
+        : drawn;
     observer.onEvent({ kind: 'run', number, total, seed: plan.seed });
     const summary = await keepRun(plan, subject, { store }, observer, {
       about,

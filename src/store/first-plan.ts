@@ -46,7 +46,7 @@ export interface LaterPlan extends RunPlan {
 }
 
 /**
- * The fields of `test.json` that hold the plan. Versions 3 to 6 have the shape of version 1, so released programs can read
+ * The fields of `test.json` that hold the plan. Later versions have the shape of version 1 or 2, so released programs can read
  * them as that. The real version, which only a replay needs, is stored beside the plan, with the type that 0.4.0 gave it.
  */
 export function planFields({ pack: _pack, ...plan }: RunPlan): {
@@ -54,7 +54,7 @@ export function planFields({ pack: _pack, ...plan }: RunPlan): {
   laterPlan?: LaterPlan;
   planVersion?: 3;
 } {
-  const readable = { ...plan, version: plan.version === 2 ? 2 : 1 } as LaterPlan;
+  const readable = { ...plan, version: plan.course.kind === 'steps' ? 2 : 1 } as LaterPlan;
   return {
     ...(isFirstPlan(readable) ? { plan: readable } : { laterPlan: readable }),
     ...(plan.version >= 3 ? { planVersion: plan.version as 3 } : {}),

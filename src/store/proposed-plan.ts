@@ -11,7 +11,6 @@ import { isObject } from '../core/json.ts';
 import { extensionsOf, type RunPlan } from './plan.ts';
 import { planFrom } from './read-plan.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
-import { withVersion } from './plan-version.ts';
 
 /** Replaces these parts of the plan that the campaign draws for `seed`. */
 export type ProposedPlan = Pick<RunPlan, 'seed' | 'simulator' | 'progress' | 'course' | 'avoid'> & {
@@ -62,7 +61,7 @@ export function completePlan(proposed: unknown, draw: Draw, where: string): RunP
   if (!isObject(variations)) throw new UsageError(`${where} is not a schedule: its "variations" must be an object`);
   const drawn = draw(seed, variations as RunPlan['settings']);
   const plan = planFrom({ ...drawn, simulator, progress, course, ...omitUndefined({ avoid }) }, where);
-  return withVersion({ ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) });
+  return { ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) };
 }
 
 export function withFaultModules(course: RunPlan['course'], faultModules: readonly string[]): RunPlan['course'] {

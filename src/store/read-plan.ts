@@ -37,6 +37,7 @@ import type { WorkloadMix } from '../workloads/workload.ts';
 import { originalPlan } from './original-plan.ts';
 import { extensionsOf, machinesOf, trialMoves, type DrawnCourse, type RunPlan } from './plan.ts';
 import { scenarioPlanCheck } from './read-scenario-plan.ts';
+import { rulesCheck } from './rules.ts';
 
 /** Upper limits for any run, however it is requested. */
 export const planLimits = {
@@ -139,7 +140,7 @@ const listings = object({}, (found, place) => {
 const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew' | 'modules'>, Check>> = {
   format: oneOf(['clew-schedule']),
   version: (found) =>
-    [1, 2, 3, 4, 5, 6].includes(found as number) || '1, 2, 3, 4, 5 or 6, which is what this version of Clew reads',
+    [1, 2, 3, 4, 5, 6, 7].includes(found as number) || 'from 1 to 7, which is what this version of Clew reads',
   system: text,
   workload: text,
   mutant: nullable(text),
@@ -164,6 +165,7 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   concurrency: whole(1, planLimits.concurrency),
   settings: object({}),
   simulator: object({}),
+  rules: optional(rulesCheck),
   failFast: optional(oneOf([true, false])),
   consistency: optional(object({ atLeast: nullable(text) })),
   portable: optional(oneOf([true])),

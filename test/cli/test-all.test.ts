@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { renderTestAllPage } from '../../reports/test-all/page.ts';
 import { renderTestAllJunit, testAllLines } from '../../reports/test-all/text.ts';
-import { planAll } from '../../src/runner/plan/test-all.ts';
+import { planAll } from '../../src/runner/test-all.ts';
 import type { CombinationRun, TestAllRecord } from '../../src/store/test-all.ts';
 
 const raft = { system: 'raft', cluster: 'sim', nodes: 3 } as const;

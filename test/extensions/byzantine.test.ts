@@ -12,13 +12,13 @@ import { shrinkListed } from '../../src/search/fuzz/shrink/shrink-listed.ts';
 import { drawFor, runSeed } from '../../src/search/fuzz/execute/work.ts';
 import { subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
-import { traitorsOf } from '../../src/runner/execute/run-faults.ts';
 import { replay } from '../../src/runner/replay/replay.ts';
 import { silentObserver } from '../../src/runner/execute/run-events.ts';
 import { runTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { readRun } from '../../src/store/read.ts';
 import { searchSeeds } from '../seeds.ts';
+import { traitorsOf } from '../../src/runner/plan/planned-faults.ts';
 
 const echo = resolve(import.meta.dirname, 'echo.ts');
 const seeds = Array.from({ length: 16 }, (_, seed) => seed);
@@ -106,7 +106,7 @@ describe('a test with Byzantine nodes', () => {
       const { valid, runs } = await run({ mutant: 'believes-anyone', seed, failFast: true });
       expect(valid).toBe(false);
       const plan: unknown = JSON.parse(await readFile(join(runs[0]?.directory ?? '', 'schedule.json'), 'utf8'));
-      expect(plan).toMatchObject({ version: 5 });
+      expect(plan).toMatchObject({ version: 7 });
     }
   });
 

@@ -84,7 +84,16 @@ it.each([
     { kind: 'damage', node: 'n3', how, atMs: 2000, untilMs: 2000 },
   ];
   const course = { kind: 'listed', operations, faults: harms, healMs: [] };
-  const listed = { ...plan, version: 5, concurrency: 3, badDisk: ['loss'], progress: null, simulator: {}, course };
+  const listed = {
+    ...plan,
+    version: 5,
+    rules: undefined,
+    concurrency: 3,
+    badDisk: ['loss'],
+    progress: null,
+    simulator: {},
+    course,
+  };
   const { failures, unknown } = await run(planFrom(listed, 'the plan'));
   expect({ failed: failures.map(({ check }) => check), unknown }).toEqual({ failed: checks, unknown: null });
 });

@@ -15,6 +15,7 @@ import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
 import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
 import { extraSteps, scenarioMixes, type ScenarioMix } from '../../src/runner/plan/scenario-mixes.ts';
+import { rulesOf } from '../../src/runner/plan/rules.ts';
 
 const ids = {
   system: './test/verdicts/ids.clew.mjs',
@@ -80,11 +81,11 @@ it('a plain run has only basic scenarios, and needs version 6', async () => {
   };
   const plan = await planOf('plainFailovers', ids, course);
   const { failures, played } = await run({ ...plan, concurrency: 12 });
-  expect([plan.version, failures, played.length]).toEqual([6, [], 8]);
+  expect([plan.version, failures, played.length]).toEqual([7, [], 8]);
   expect(scenarioMixes.plainFailovers.random).toEqual(expect.arrayContaining(played.map(({ name }) => name)));
 });
 
-it('a long outage cuts off and then pauses each node in turn, and is listed in a schedule of version 4', async () => {
+it('a long outage cuts off and then pauses each node in turn, and is listed with its rules', async () => {
   const plan = await planOf('longOutages', ids, { reactive: { untilMs: 120_000 } });
   const outcome = await run(withScenarioChanges(plan, { outageMs: 10_000 }));
   const outages = outcome.injected().filter(({ atMs, untilMs }) => Math.round((untilMs ?? 0) - atMs) >= 10_000);
@@ -92,10 +93,10 @@ it('a long outage cuts off and then pauses each node in turn, and is listed in a
     plan.nodes.flatMap((node) => ['partition', node]),
   );
   expect(outcome.lastedMs).toBeLessThan(100_000);
-  expect([plan.version, outcome.listed().version]).toEqual([6, 4]);
+  expect(outcome.listed().rules).toEqual(rulesOf(plan));
 });
 
-it('a run whose start has a fault says so in the log of the node, and lists it in a schedule of version 5', async () => {
+it('a run whose start has a fault says so in the log of the node, and lists it in its schedule', async () => {
   const course = { trials: { count: 1, violations: 1, moves: [], faults: {} } };
   const startFault = { kind: 'pause', node: 'n2', atMs: 100, forMs: 3000 } as const;
   const plan = { ...(await planOf('failoversAtSites', ids, course)), simulator: {}, startFault };
@@ -104,7 +105,7 @@ it('a run whose start has a fault says so in the log of the node, and lists it i
   expect(outcome.failures).toEqual([]);
   expect(outcome.startMs).toBeGreaterThan(3100);
   expect(lines).toContain('n2 is paused for 3000 ms while the cluster forms');
-  expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({ version: 5, startFault });
+  expect(planFrom(JSON.parse(formatPlan(outcome.listed())), 'the plan')).toMatchObject({ version: 7, startFault });
 });
 
 it('the opening of a cluster has five nodes, a fault in the start, the rare steps and each fault', async () => {

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { loadAnySystem } from '../../src/runner/resolve/extensions.ts';
-import { refuseChosenCommands } from '../../src/runner/replay/native-programs.ts';
+import { refuseChosenCommands } from '../../src/runner/build/native-programs.ts';
 import type { RunPlan } from '../../src/store/plan.ts';
 import { system as postgres } from '../../systems/servers/postgres.ts';
 

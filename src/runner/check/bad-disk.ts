@@ -5,9 +5,9 @@ import type { DiskFaultClass } from '../../../systems/bad-disk.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { RunPlan } from '../../store/plan.ts';
-import { toleratesMinority } from './replication/majority-progress.ts';
-import { isIdleHold } from '../execute/run-faults.ts';
 import type { Run } from '../execute/run.ts';
+import { isIdleHold } from '../plan/planned-faults.ts';
+import { toleratesMinority } from '../resolve/claims.ts';
 
 /** Lost data has to come back from other nodes. */
 export const possibleClasses = (classes: readonly DiskFaultClass[], system: Definition, nodes: number) =>

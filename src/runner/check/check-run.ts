@@ -10,7 +10,7 @@ import type { History, Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
 import { ownWorkload } from '../../workloads/service/workload.ts';
 import { failureOf, failuresOf, leadingWith, type RunFailure } from './failures.ts';
-import { noteUnsupported, withUnsupported } from '../replay/native-programs.ts';
+import { noteUnsupported, withUnsupported } from '../build/native-programs.ts';
 import type { Judged } from './races/judge-run.ts';
 import type { Run } from '../execute/run.ts';
 import { checkInvariants } from './reexecution.ts';
@@ -18,9 +18,8 @@ import type { ProgressFailure } from './liveness.ts';
 import { claimVerdicts } from './replication/verdicts.ts';
 import { checksOf } from './run-checks.ts';
 import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
-import { finalReadsVerdict } from '../execute/final-phase.ts';
-import { listedPlan } from '../execute/listed-plan.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
+import { finalReadsVerdict } from './final-reads.ts';
 
 /** What shrinking needs of a run that has confirmed a failure. */
 export interface Confirmation {
@@ -42,9 +41,16 @@ export const livenessChecks = ['progress', 'majority-progress', 'replicas-agree'
 export const isStall = (kind: string): boolean =>
   ['no-progress', 'stuck'].includes(kind) || kind.startsWith(noResponse) || kind.startsWith(neverReturns);
 
-/** `confirm` executes another plan, to confirm a suspected race. Rejects if a mistake in the user's client stalled the run. */
-export async function checkRun(run: Run, confirm: (plan: RunPlan) => Promise<Confirmation>) {
-  const races = await checkRaces(run, confirm);
+/** What it takes to confirm a suspected race. */
+interface Rerun {
+  readonly listed: () => RunPlan;
+  /** Executes another plan. */
+  readonly confirm: (plan: RunPlan) => Promise<Confirmation>;
+}
+
+/** Rejects if a mistake in the user's client stalled the run. */
+export async function checkRun(run: Run, rerun: Rerun) {
+  const races = await checkRaces(run, rerun);
   const operations = run.notes.log.history.filter(isInvocation).length;
   run.emit({ kind: 'phase', phase: 'check', detail: count(operations, 'operation') });
   const invariants = await reexecute(run);
@@ -65,15 +71,12 @@ export async function checkRun(run: Run, confirm: (plan: RunPlan) => Promise<Con
 const isInvocation = ({ type, process }: Operation): boolean => type === 'invoke' && process !== 'nemesis';
 
 /** Null unless the service is its own specification. */
-async function checkRaces(
-  run: Run,
-  confirm: (plan: RunPlan) => Promise<Confirmation>,
-): Promise<Judged<Confirmation> | null> {
+async function checkRaces(run: Run, { listed, confirm }: Rerun): Promise<Judged<Confirmation> | null> {
   const { system, workload } = run.subject;
   const applies = isModelFree(system.promises) && ownWorkload(system) === workload;
   if (!applies || run.hooks.races === 'skip') return null;
   const { judgeWithoutModel } = await import('./races/judge-run.ts');
-  return judgeWithoutModel(run, () => listedPlan(run), confirm);
+  return judgeWithoutModel(run, listed, confirm);
 }
 
 interface TimedVerdicts {
@@ -146,7 +149,9 @@ function failuresOfRun(run: Run, verdicts: Verdicts, stuck: ProgressFailure | nu
       if (verdict.valid !== false) return [];
       if (name === 'progress' && stuck !== null) return [{ ...failureOf(name, verdict), kind: stuck.kind }];
       // If the run of a protocol ends at its first violation, the others of the same checker have the same cause.
-      return run.can.runPrograms || !run.failsFast ? failuresOf(name, verdict) : [failureOf(name, verdict)];
+      return run.can.runPrograms || run.rules.onViolation === 'continue'
+        ? failuresOf(name, verdict)
+        : [failureOf(name, verdict)];
     })
     .map((one) => ({ ...one, reason: withUnsupported(withLastHarm(run, one.reason), run.cluster.native?.()) }));
 }

@@ -8,7 +8,7 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import { nothingPrinted, quoted } from '../../core/printed.ts';
 import type { Run } from '../execute/run.ts';
 import { describeException } from './logged-exceptions.ts';
-import { recoveryTimeoutMs } from './replication/majority-progress.ts';
+import { timeoutsOf } from '../plan/timeouts.ts';
 
 const pollMs = 250;
 /** Without `startsWithinS`, a restart may take this long, or this many times as long as the first start. */
@@ -17,7 +17,7 @@ const restartLimit = { ms: 30_000, factor: 3 } as const;
 function timeoutMsOf({ subject: { system }, notes, time }: Run): number {
   const usualMs = Math.max(restartLimit.ms, restartLimit.factor * notes.restarts.firstStartMs);
   const startMs = system.startsWithinS === undefined ? usualMs : 1000 * system.startsWithinS;
-  return Math.max(startMs, recoveryTimeoutMs(system)) + notes.replication.backoffMs(time.nowMs());
+  return Math.max(startMs, timeoutsOf(system).failoverMs) + notes.replication.backoffMs(time.nowMs());
 }
 
 /** A node need not start on a disk that has failed, nor without its peers. */
@@ -77,7 +77,9 @@ export async function checkFailedRestarts(run: Run): Promise<void> {
 /** The nodes that have had a status, but none in the time for recovery since their restart. */
 function overdueNodes({ notes: { restarts }, subject, time }: Run): readonly NodeId[] {
   return [...restarts.silentSinceMs]
-    .filter(([node, atMs]) => restarts.withStatus.has(node) && time.nowMs() - atMs > recoveryTimeoutMs(subject.system))
+    .filter(
+      ([node, atMs]) => restarts.withStatus.has(node) && time.nowMs() - atMs > timeoutsOf(subject.system).failoverMs,
+    )
     .map(([node]) => node);
 }
 

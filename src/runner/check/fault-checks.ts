@@ -4,7 +4,7 @@ import type { Check, CheckResult } from '../../../checkers/checks.ts';
 import { faultActionsOf } from '../../../systems/fault-commands.ts';
 import { fieldsOf, isList } from '../../core/json.ts';
 import { baseName, idleFate, nemesisRecord, type RecordedFault } from '../../history/nemesis-record.ts';
-import { isTimed, plannedFaults } from '../../store/plan.ts';
+import { plannedFaults } from '../../store/plan.ts';
 import type { Run } from '../execute/run.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
 
@@ -12,10 +12,10 @@ import { faultsOfClasses } from '../../../systems/bad-disk.ts';
 const selfReporting = ['membership', 'power'];
 
 /** Whether a fault is required is left to the checker `faults` in a test, and to the options in a campaign. */
-export function faultChecks({ plan, subject: { system }, notes, faults }: Run): readonly Check[] {
+export function faultChecks({ plan, rules, subject: { system }, notes, faults }: Run): readonly Check[] {
   if (plan.course.kind !== 'drawn') return [];
-  const isScheduled = isTimed(plan.course) || plan.course.schedule.length > 0;
-  const isMeasured = isTimed(plan.course);
+  const isScheduled = rules.requiresCoverage || plan.course.schedule.length > 0;
+  const isMeasured = rules.measuresFaults;
   const byKind = Map.groupBy(nemesisRecord(notes.log.history).faults, ({ kind }) => kind);
   const actions = faultActionsOf(system);
   const resultOf = (name: string): CheckResult | null => {

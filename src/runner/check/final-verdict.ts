@@ -5,19 +5,18 @@ import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { messageWithPlace } from '../../core/user-code.ts';
 import { acceptanceOf, type Acceptance, type AcceptedFailures } from '../../store/acceptance.ts';
-import { isTimed } from '../../store/plan.ts';
 import { classOf, leadingWith, type RunFailure } from './failures.ts';
 import type { Check } from '../../../checkers/checks.ts';
 import { missingChecksVerdict } from './run-checks.ts';
-import { failuresToAccept } from './causes/accepted-causes.ts';
 import type { OpenedRun } from '../store/open-run.ts';
 import type { Execution } from '../store/record-run.ts';
+import { rulesOf } from '../plan/rules.ts';
 
-export type FinalVerdict = Awaited<ReturnType<typeof finalVerdict>>;
+export type FinalVerdict = ReturnType<typeof finalVerdict>;
 
-export async function finalVerdict(run: OpenedRun, { outcome, error }: Execution) {
-  const { subject, observer, about, accept = [] } = run;
-  const found = outcome === null ? [] : await failuresToAccept(outcome, subject, observer, run);
+/** `found` has the failures of the run, with their causes if `accept` depends on them. */
+export function finalVerdict(run: OpenedRun, { outcome, error }: Execution, found: readonly RunFailure[]) {
+  const { about, accept = [] } = run;
   const unaccepted = found.find((one) => acceptanceOf(accept, classOf(one)) === undefined);
   const checks = [...(outcome?.checks ?? []), ...(about.omittedFaults ?? [])];
   const ofCheckers = outcome?.verdicts ?? { run: brokenVerdict(messageWithPlace(error)) };
@@ -45,7 +44,7 @@ function withMissingChecks(
   { plan, place, earlierChecks }: OpenedRun,
 ): Readonly<Record<string, Verdict>> {
   const isUndecided = Object.values(verdicts).some(({ valid }) => valid === 'unknown');
-  if (isUndecided || !isTimed(plan.course) || place.number !== place.total) return verdicts;
+  if (isUndecided || !rulesOf(plan).requiresCoverage || place.number !== place.total) return verdicts;
   const missing = missingChecksVerdict([...checks, ...(earlierChecks?.() ?? [])]);
   return missing === null ? verdicts : { ...verdicts, 'required-checks': missing };
 }

@@ -5,30 +5,28 @@ import { hungCalls } from '../../../checkers/hung-calls.ts';
 import { serverErrors } from '../../../checkers/server-errors.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
 import { isModelFree } from '../../../systems/operations/promises.ts';
-import { defaultRecoveryS } from '../../../systems/server.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { ClusterKind } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { testsWorkload } from '../../core/tests-workload.ts';
 import { healingOf } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
-import { isTimed } from '../../store/plan.ts';
 import { callText } from '../../workloads/service/call-text.ts';
 import { parseInvocation } from '../../workloads/service/calls.ts';
 import type { Run } from '../execute/run.ts';
 import { serverInvariants } from './server-invariants.ts';
 import { isAmong } from './liveness.ts';
-import { healedWithinMs } from '../execute/recovery.ts';
 
 /** The checkers of the workload, and those that every run has. */
 export function historyCheckers(run: Run): readonly Checker[] {
-  const { plan, subject, cluster, demands, notes } = run;
+  const { plan, rules, subject, cluster, demands, notes } = run;
   const { system } = subject;
   const { watched } = notes;
   const { history } = notes.log;
   const isServer = run.can.runPrograms;
   const { isPlaced, atLeast, budgetMs, settling } = demands;
   const messages = cluster.messages?.();
+  const { asked = [], timeLimitS = run.time.nowMs() / 1000 } = plan.course.kind === 'drawn' ? plan.course : {};
   const invariants = serverInvariants(run);
   const hasAssertions = isServer && watched.broken.length + invariants.assertions.length > 0;
   return everyRun(demands.checkers, {
@@ -42,23 +40,34 @@ export function historyCheckers(run: Run): readonly Checker[] {
           ...omitUndefined({ availability: system.availability?.(plan.settings) }),
         }
       : null,
-    measured: isTimed(plan.course)
+    measured: rules.requiresCoverage
       ? {
-          faults: plan.course.asked ?? [],
-          updates: { limitMs: healedWithinMs(system), isUpdate: (one) => isAmong(subject.workload.updates ?? [], one) },
+          faults: asked,
+          updates: {
+            limitMs: run.timeouts.afterHealingMs,
+            isUpdate: (one) => isAmong(subject.workload.updates ?? [], one),
+          },
           conditionalUpdates: subject.workload.conditionalUpdates,
           background: subject.workload.background,
           endsEarly: healingOf(history) === undefined,
-          ...(messages === undefined ? {} : { traffic: { messages, timeLimitS: plan.course.timeLimitS } }),
+          ...(messages === undefined ? {} : { traffic: { messages, timeLimitS } }),
         }
       : null,
     consistency: isPlaced ? { atLeast, timeBudgetMs: budgetMs, stoppedNodes: notes.end.stopped, ...settling } : null,
   });
 }
 
-/** Checks the errors and timeouts of servers. Schedules before version 3 keep the verdicts that they were stored with. */
-export function errorCheckers({ plan, subject: { system }, can, cluster, notes }: Run): readonly Checker[] {
-  if (!can.runPrograms || plan.version < 3) return [];
+/** Checks the errors and timeouts of servers. */
+export function errorCheckers({
+  plan,
+  rules,
+  timeouts,
+  subject: { system },
+  can,
+  cluster,
+  notes,
+}: Run): readonly Checker[] {
+  if (!can.runPrograms) return [];
   const operations = system.promises?.operations;
   const mayFail = Object.keys(operations ?? {}).filter((name) => operations?.[name]?.mayFail === true);
   // The history does not record the lasting faults of the liveness phase.
@@ -74,10 +83,12 @@ export function errorCheckers({ plan, subject: { system }, can, cluster, notes }
     isTimeVirtual: cluster.kind === 'sim',
     describe,
   });
-  const withinMs = 2000 * (system.recoversWithinS ?? defaultRecoveryS);
+  const withinMs = timeouts.hungCallMs;
   return [
-    ...(operations === undefined ? [] : [errors]),
-    ...(system.everyCallReturns === true ? [hungCalls({ withinMs, mayFail, untilMs, describe })] : []),
+    ...(rules.checks.includes('server-errors') && operations !== undefined ? [errors] : []),
+    ...(rules.checks.includes('hung-calls') && system.everyCallReturns === true
+      ? [hungCalls({ withinMs, mayFail, untilMs, describe })]
+      : []),
   ];
 }
 

@@ -1,15 +1,11 @@
-/** Gives a real run of a protocol its verdict on the invariants, and its full trace, by executing its inputs again. */
+/** Gives a real run of a protocol its verdict on the invariants, by executing its inputs again. */
 
-import { rm } from 'node:fs/promises';
 import { invariants } from '../../../checkers/crashes.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { count } from '../../history/format.ts';
 import type { EarlyEnd } from '../../sim/reexecution/reexecute.ts';
-import { runFile } from '../../store/layout.ts';
-import { openTrace } from '../../store/trace.ts';
-import { traceRecords } from '../store/trace-record.ts';
 
 /** `startMs` is the start of the test on the cluster's clock. */
 export interface RecordedRun {
@@ -39,30 +35,4 @@ export async function checkInvariants({ system, cluster, startMs }: RecordedRun)
   if (earlyEnd.cause === 'limit' || verdict.valid === false)
     return { ...checked, warning: `The invariants were ${extent}.` };
   return { ...verdict, valid: 'unknown', reason: `the invariants were ${extent}`, advice: advice[earlyEnd.cause] };
-}
-
-/** Replaces the trace in `directory` by one with messages and node states, if the cluster has recorded inputs. */
-export async function writeFullTrace(
-  { system, cluster, startMs }: RecordedRun,
-  verdict: Verdict | undefined,
-  directory: string,
-  warn: (text: string) => void,
-): Promise<void> {
-  if (cluster.inputs === undefined || system.systemKind !== 'protocol') return;
-  const { reexecute } = await import('../../sim/reexecution/reexecute.ts');
-  await rm(runFile(directory, 'trace'), { force: true });
-  const trace = openTrace(directory);
-  try {
-    // Invariants are checked again only to mark their violations.
-    const traced = verdict?.valid === false ? system : { ...system, invariants: [] };
-    const { earlyEnd } = await reexecute(traced, cluster.inputs(), (state) => {
-      const recordsOf = traceRecords(system, () => state);
-      return (event) => {
-        for (const record of recordsOf(event, event.at - startMs)) trace.write(record);
-      };
-    });
-    if (earlyEnd !== null) warn(`the trace lacks the later messages of this run: ${earlyEnd.reason}`);
-  } finally {
-    trace.close();
-  }
 }

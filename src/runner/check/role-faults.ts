@@ -6,7 +6,7 @@ import { roleGroups } from '../../../systems/groups.ts';
 import { fieldsOf, listOf, type Json } from '../../core/json.ts';
 import { baseName, idleFate, nemesisRecord, nodesHit, type RecordedFault } from '../../history/nemesis-record.ts';
 import type { RoleFaults } from '../../store/coverage.ts';
-import { isTimed, plannedFaults } from '../../store/plan.ts';
+import { plannedFaults } from '../../store/plan.ts';
 import type { Run } from '../execute/run.ts';
 
 /** The kinds of the run that can hit any node. The user may have limited others to some nodes on purpose. */
@@ -24,9 +24,8 @@ function victimsOf(fault: RecordedFault): readonly Json[] {
   return byNode.flatMap(([node, links]) => (links.length === most ? [node] : []));
 }
 
-/** Only a test measures its faults. */
-const counts = ({ plan }: Run, fault: RecordedFault): boolean =>
-  isTimed(plan.course)
+const counts = ({ rules }: Run, fault: RecordedFault): boolean =>
+  rules.measuresFaults
     ? fault.effect === 'observed'
     : fault.errors.length === 0 && fault.effect !== 'absent' && idleFate(fault) === undefined;
 

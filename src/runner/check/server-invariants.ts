@@ -3,16 +3,15 @@
 import { assertionChecks } from '../../../checkers/assertions.ts';
 import type { ServerInvariants } from '../../../checkers/crashes.ts';
 import { possiblyLostNodes } from '../../history/nemesis-record.ts';
-import { isTimed } from '../../store/plan.ts';
 import type { Run } from '../execute/run.ts';
 
-export function serverInvariants({ plan, subject: { system }, cluster, notes }: Run): ServerInvariants {
+export function serverInvariants({ plan, rules, subject: { system }, cluster, notes }: Run): ServerInvariants {
   const { tests } = cluster;
   const results = cluster.assertions?.();
   const options = {
     isIgnored: plan.without?.includes('invariants') === true,
     // The runs of a campaign take turns, so together they have all commands.
-    isPartial: isTimed(plan.course) && tests !== undefined && tests.commands.length < tests.suite.commands.length,
+    isPartial: rules.requiresCoverage && tests !== undefined && tests.commands.length < tests.suite.commands.length,
   };
   const assertions = results === undefined ? [] : assertionChecks(results, options);
   if (system.invariant === undefined) return { polled: null, assertions };

@@ -7,11 +7,9 @@ import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { andMore, count, duration } from '../../history/format.ts';
 import { healingOf, lostNodes } from '../../history/nemesis-record.ts';
 import { MISMATCH, type Operation } from '../../history/operation.ts';
-import { isTimed } from '../../store/plan.ts';
 import { transactionReads } from '../../workloads/reads.ts';
 import { mayBeUnavailable } from './bad-disk.ts';
 import { isModulePath } from '../resolve/modules.ts';
-import { healedWithinMs } from '../execute/recovery.ts';
 import type { Run } from '../execute/run.ts';
 
 /** An operation that has succeeded since healing is suspect again after this many failures in a row. */
@@ -64,7 +62,7 @@ function trackStreaks(run: Run): () => ReadonlyMap<string, Streak> {
 function healthySinceMs(run: Run): number | null {
   const { plan, subject, notes, time } = run;
   if (mayBeUnavailable(run) || subject.system.availability?.(plan.settings) !== undefined) return null;
-  if (isTimed(plan.course)) return (healingOf(notes.log.history)?.time ?? Infinity) / 1e6;
+  if (run.rules.requiresCoverage) return (healingOf(notes.log.history)?.time ?? Infinity) / 1e6;
   const phase = notes.progress?.phase();
   const hasLastingFaults = plan.course.kind === 'drawn' && plan.course.lasting.length > 0;
   if (hasLastingFaults || phase?.quorum.length !== plan.nodes.length) return null;
@@ -100,7 +98,7 @@ function watchSuspects(run: Run): (() => Verdict | null) | null {
   if (suspects.length === 0) return () => ({ valid: true });
   const leastMs = subject.system.promises === undefined ? 0 : serviceLimitMs;
   const limitMs =
-    Math.max(leastMs, healedWithinMs(subject.system), 2 * (plan.progress?.settleMs ?? 0)) +
+    Math.max(leastMs, run.timeouts.afterHealingMs, 2 * (plan.progress?.settleMs ?? 0)) +
     notes.replication.backoffMs(healedMs);
   const deadlineMs = time.nowMs() + 2 * limitMs;
   // The only server that takes an operation may not have been asked yet.

@@ -14,9 +14,9 @@ import { withMethods } from '../../workloads/methods.ts';
 import { finalReads, optionsOf, unless } from '../execute/course.ts';
 import { follow, setUp, type InterpretOptions } from '../execute/interpreter.ts';
 import { isAmong } from '../check/liveness.ts';
-import { recoveryTimeoutMs } from '../check/replication/majority-progress.ts';
 import type { Run } from '../execute/run.ts';
 import { clientPool, type ClientPool } from '../execute/threads.ts';
+import { timeoutsOf } from '../plan/timeouts.ts';
 
 export type Call = Pick<Operation, 'f' | 'key' | 'value'>;
 
@@ -69,7 +69,7 @@ export class Session {
     this.system = system;
     this.cluster = cluster;
     this.history = notes.log.history;
-    this.recoveryMs = recoveryTimeoutMs(system);
+    this.recoveryMs = timeoutsOf(system).failoverMs;
     this.#context = initialContext(concurrency, seed);
     const nodeOf = (thread: number): NodeId => nodes[thread % nodes.length] ?? '';
     this.#options = {

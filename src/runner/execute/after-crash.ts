@@ -7,28 +7,26 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { History } from '../../history/operation.ts';
-import { isTimed, type RunPlan } from '../../store/plan.ts';
+import type { RunPlan } from '../../store/plan.ts';
 import { resetName } from '../../workloads/service/resets.ts';
 import { abilitiesOfSystem } from '../resolve/abilities.ts';
+import { rulesOf } from '../plan/rules.ts';
 
 /** A node that crashes more often than this is in a crash loop, and the run ends. */
 const restartsMax = 4;
 /** The delay doubles with each restart of a node. */
 const firstDelayMs = 100;
 
-/** Returns a function to call at each crash. It restarts the node and returns true, or returns false if it must not. */
-export function crashRestarter(
+/** Returns a function to call at each crash. It restarts the node if the rules say so, and returns whether the run goes on. */
+export function crashHandler(
   plan: RunPlan,
   system: Definition,
   cluster: Cluster,
   history: History = [],
 ): (node: NodeId) => boolean {
-  // Schedules before version 3 were recorded without restarts.
-  const isRestarted =
-    abilitiesOfSystem(system).restartAfterCrash &&
-    plan.version >= 3 &&
-    plan.failFast === undefined &&
-    !isTimed(plan.course);
+  const { onCrash } = rulesOf(plan);
+  if (onCrash === 'leave-down') return () => true;
+  const isRestarted = onCrash === 'restart' && abilitiesOfSystem(system).restartAfterCrash;
   const restarts = new Map<string, number>();
   return (node) => {
     // Crashes in different trials are no crash loop if the service was reset between them.

@@ -20,19 +20,12 @@ import {
 import type { Generator } from '../../workloads/generator/generator.ts';
 import { beginsHealing, lostNodes } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
-import {
-  isTimed,
-  type DrawnCourse,
-  type ListedCourse,
-  type OperationRecord,
-  type StepsCourse,
-} from '../../store/plan.ts';
+import type { DrawnCourse, ListedCourse, OperationRecord, StepsCourse } from '../../store/plan.ts';
 import { completionOf } from '../../workloads/completion.ts';
 import { withMethods } from '../../workloads/methods.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
 import { progressEndMs } from '../check/liveness.ts';
 import { recoveryPeriod } from './recovery.ts';
-import { traitorsOf } from './run-faults.ts';
 import type { Run } from './run.ts';
 import { playUnderSteadyLoad } from './scenarios/play.ts';
 import { unmeasured } from '../../history/nemesis-record.ts';
@@ -40,15 +33,14 @@ import { faultRecorder, faultValue } from './fault-records.ts';
 import { beginFinalPhase, finalRetries } from './final-phase.ts';
 import { untilAllServed } from '../check/stopped-operations.ts';
 import { readBack } from './scenarios/read-back.ts';
+import { traitorsOf } from '../plan/planned-faults.ts';
+import { recoveryMs } from '../plan/timeouts.ts';
 
 const healTimeoutMs = 15_000;
 /** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
 const afterwardsMs = 1500;
 /** The share of reads of the other clients, when some only read. */
 const readsOfWriters = 0.2;
-
-/** The length of the last part of a timed run, in which all faults are healed and clients continue. */
-export const recoveryMs = (timeLimitS: number): number => Math.min(5000, timeLimitS * 250);
 
 export function courseOf(run: Run): Generator {
   const { course } = run.plan;
@@ -91,8 +83,6 @@ export const finalReads = (run: Run, options: WorkloadOptions): Generator =>
     }),
   );
 
-const recoversWithinS = ({ subject: { system } }: Run): number => system.recoversWithinS ?? 0;
-
 /**
  * A random run: clients and faults; healing, first of all but the lasting faults, then of those too; finally one read
  * of every key used.
@@ -106,7 +96,9 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   const reads = readBack(run, options);
   const load = scenarios === null ? operations : reads.within(operations);
   const paced = course.rate > 0 ? stagger(1 / course.rate, load) : load;
-  const { healAtMs, calls } = isTimed(course) ? forTime(run, course, paced) : untilProgress(run, course, paced);
+  const { timeLimitS } = course;
+  const { healAtMs, calls, afterCalls } =
+    timeLimitS === undefined ? untilProgress(run, course, paced) : forTime(run, timeLimitS, paced);
   // A kill that waits for a trigger delays later faults, which must not outlast the fault period.
   const mayBeLate = (plan.simulator.process?.killWaitMs ?? 0) > 0;
   const broken =
@@ -117,7 +109,7 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   const gatedCalls = isEverQuiet ? gated(() => (faults.clientFaults.isQuiet() ? 'shut' : 'open'), calls) : calls;
   return phases(
     any(clients(gatedCalls), onNemesis(phases(broken, scheduled([{ atMs: healAtMs, template: heal }])))),
-    ...(isTimed(course) ? [] : [onNemesis(lift([heal]))]),
+    ...afterCalls,
     finalReads(run, options),
   );
 }
@@ -139,11 +131,11 @@ function withReaders(run: Run, mix: DrawnCourse['mix']): WorkloadOptions {
 const sleepUntil = (isOver: () => boolean): Generator => lift(() => (isOver() ? null : sleep(0.05)));
 
 /** Clients run for the whole time limit, and longer if the system needs more time to recover. */
-function forTime(run: Run, { timeLimitS }: { readonly timeLimitS: number }, operations: Generator) {
+function forTime(run: Run, timeLimitS: number, operations: Generator) {
   const healAtMs = timeLimitS * 1000 - recoveryMs(timeLimitS);
   const hasRecovered = recoveryPeriod(run);
   const isOver = untilAllServed(run, () => run.time.nowMs() >= timeLimitS * 1000 && hasRecovered());
-  return { healAtMs, calls: unless(isOver, operations) };
+  return { healAtMs, calls: unless(isOver, operations), afterCalls: [] };
 }
 
 function untilProgress(run: Run, { schedule }: DrawnCourse, operations: Generator) {
@@ -155,7 +147,8 @@ function untilProgress(run: Run, { schedule }: DrawnCourse, operations: Generato
     (run.scenarios === null ? Math.max(0, ...schedule.map(({ atMs, forMs }) => atMs + forMs)) : 0);
   const isOver = (): boolean =>
     notes.progress?.isOver(nowMs()) ?? nowMs() >= (faults.healMs[0] ?? Infinity) + afterwardsMs;
-  return { healAtMs, calls: unless(untilAllServed(run, isOver), operations) };
+  // The second healing ends the faults that last through the liveness phase.
+  return { healAtMs, calls: unless(untilAllServed(run, isOver), operations), afterCalls: [onNemesis(lift([heal]))] };
 }
 
 /** The generator's operations until `isOver` returns true. */
@@ -201,7 +194,7 @@ function listedCourse(run: Run, course: ListedCourse): Generator {
   if (course.settles === undefined) return clients(any(operations, until(endMs)));
   const lastFaultMs = course.faults.reduce((last, { atMs, untilMs }) => Math.max(last, untilMs ?? atMs), 0);
   // The recovery time of a long random run.
-  const calmS = Math.max(recoveryMs(Infinity) / 1000, recoversWithinS(run));
+  const calmS = Math.max(recoveryMs(Infinity), run.timeouts.declaredRecoveryMs) / 1000;
   return phases(
     clients(any(operations, until(Math.max(endMs, lastFaultMs)))),
     onNemesis(phases(lift([heal]), sleep(calmS))),

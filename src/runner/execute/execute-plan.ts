@@ -5,7 +5,7 @@
 
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { isTimed, type RunPlan } from '../../store/plan.ts';
+import type { RunPlan } from '../../store/plan.ts';
 import { cameTrue } from '../../workloads/service/statements.ts';
 import { courseOf } from './course.ts';
 import type { Subject } from '../resolve/extensions.ts';
@@ -54,7 +54,7 @@ export async function executePlan(
   const ranMs = Math.round(performance.now() - began);
   const confirm = async (other: RunPlan): Promise<Confirmation> =>
     executePlan(other, subject, await clusterOf(other, subject, { runId: 'confirm', directory: null }));
-  return outcomeOf(run, ranMs, await checkRun(run, confirm));
+  return outcomeOf(run, ranMs, await checkRun(run, { listed: () => listedPlan(run), confirm }));
 }
 
 /** From the start of the nodes to the last operation. */
@@ -119,7 +119,7 @@ function operate(run: Run): Promise<void> {
 }
 
 /** Reports progress, and checks the history as it grows. */
-function monitor({ plan, cluster, hooks, notes, time, ending, failsFast }: Run): { readonly stop: () => void } {
+function monitor({ rules, cluster, hooks, notes, time, ending }: Run): { readonly stop: () => void } {
   const { watched, live } = notes;
   const { after, aside = after } = cluster.clock;
   let isOver = false;
@@ -131,7 +131,7 @@ function monitor({ plan, cluster, hooks, notes, time, ending, failsFast }: Run):
   if (hooks.observer !== undefined) every(tickMs, () => watched.tick(time.nowMs() / 1000));
   if (live !== null) {
     every(checkEveryMs, () => {
-      if (live.look(time.nowMs() / 1000) && failsFast) ending.end();
+      if (live.look(time.nowMs() / 1000) && rules.onViolation === 'stop') ending.end();
     });
   }
   if (cluster.lost !== undefined) {
@@ -141,7 +141,7 @@ function monitor({ plan, cluster, hooks, notes, time, ending, failsFast }: Run):
     });
   }
   const mistakes = cluster.clients?.mistakes;
-  if (mistakes !== undefined && isTimed(plan.course)) {
+  if (mistakes !== undefined && rules.checksIncrementally) {
     every(checkEveryMs, () => {
       // During a fault a method may throw at error responses, and work afterwards.
       const mistake = watched.hasFaults() ? null : mistakes.early();

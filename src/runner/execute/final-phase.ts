@@ -1,16 +1,10 @@
-/** The final phase of a run: the workload's final reads, their retries, and the verdict on keys that stayed unread. */
+/** The final phase of a run: the workload's final reads, and their retries. */
 
-import { indexOf, isOk } from '../../../checkers/data/data-checker.ts';
-import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
-import { count, listed } from '../../history/format.ts';
-import type { Operation } from '../../history/operation.ts';
-import { pairs } from '../../history/pairs.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
-import { failedReads, retryReads } from '../../workloads/read-retries.ts';
-import { keysOf } from '../../workloads/reads.ts';
+import { retryReads } from '../../workloads/read-retries.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
-import { mayBeUnavailable } from '../check/bad-disk.ts';
 import type { Run } from './run.ts';
+import { missingReads } from '../check/final-reads.ts';
 
 /** Marks the start of the phase, and returns its operations. `finalRetries` follows when they have completed. */
 export function beginFinalPhase({ subject, notes }: Run, options: WorkloadOptions, keys: readonly string[]): Generator {
@@ -22,51 +16,4 @@ export function beginFinalPhase({ subject, notes }: Run, options: WorkloadOption
 export function finalRetries(run: Run, options: WorkloadOptions): Generator | null {
   const { reads } = missingReads(run);
   return reads.length === 0 ? null : retryReads(options, reads);
-}
-
-/** The failed final reads of keys with acknowledged calls. Some clients throw when they read a key that does not exist. */
-function missingReads({ subject: { workload }, notes }: Run) {
-  const { history } = notes.log;
-  const from = notes.end.finalPhaseIndex ?? history.length;
-  const all = pairs(history);
-  const failed = failedReads(
-    workload,
-    all.filter((call) => indexOf(call) >= from),
-  );
-  const acknowledged = failed.length === 0 ? [] : all.filter((call) => indexOf(call) < from && isOk(call));
-  const keysByCall = acknowledged.map(({ invocation }) => keysOf(invocation));
-  const used = new Set(keysByCall.flat());
-  // A call that names no key, such as a transfer, may have changed any.
-  const hasKeyless = keysByCall.some(({ length }) => length === 0);
-  const usedKeysOf = (read: Operation) => keysOf(read).filter((key) => hasKeyless || used.has(key));
-  const reads = failed.filter((read) => hasKeyless || usedKeysOf(read).length > 0);
-  return { reads, keys: [...new Set(reads.flatMap(usedKeysOf))] };
-}
-
-export interface FinalReadsVerdict extends Verdict {
-  /** All of them, while the reason names the first few. */
-  readonly unreadKeys?: readonly string[];
-}
-
-const namedMax = 8;
-
-/** Null for a run without a final phase: it ended early, or its plan lists every operation. */
-export function finalReadsVerdict(run: Run): FinalReadsVerdict | null {
-  const { history } = run.notes.log;
-  if ((run.notes.end.finalPhaseIndex ?? history.length) === history.length || run.ending.signal.aborted) return null;
-  const { reads, keys } = missingReads(run);
-  const [first] = reads;
-  if (first === undefined) return { valid: true };
-  const names = keys.length > namedMax ? [...keys.slice(0, namedMax), `${keys.length - namedMax} more`] : keys;
-  const which = keys.length === 0 ? '' : ` for ${count(keys.length, 'key')} (${listed(names)})`;
-  const { error = 'no response' } =
-    history.slice(first.index + 1).find(({ process }) => process === first.process) ?? {};
-  const reason = `no final read succeeded${which}, so acknowledged writes may be lost; the last error was: ${error}`;
-  if (mayBeUnavailable(run)) return { ...notChecked(reason), unreadKeys: keys };
-  const { concurrency, nodes } = run.plan;
-  const advice =
-    run.can.runPrograms && concurrency < nodes.length
-      ? `Some nodes have no client. Raise --concurrency to ${nodes.length}.`
-      : 'The reads were retried at every node. If the system needs longer to recover, raise "recoversWithinS". If these keys stay unreadable, it has a bug.';
-  return { valid: 'unknown', reason, advice, unreadKeys: keys };
 }

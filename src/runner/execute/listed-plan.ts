@@ -1,31 +1,29 @@
 /** Turns a finished run into a plan that repeats it without drawing anything. */
 
-import { isTimed, type RunPlan } from '../../store/plan.ts';
+import type { RunPlan } from '../../store/plan.ts';
 import { operationRecords } from './course.ts';
 import type { Run } from './run.ts';
-import { isIdleHold } from './run-faults.ts';
 import { differentMembers } from '../check/replication/replicas.ts';
-import { withVersion } from '../../store/plan-version.ts';
+import { unmonitored, withRules } from '../plan/rules.ts';
+import { isIdleHold } from '../plan/planned-faults.ts';
 
-/** The plan with every operation and fault listed as it happened. */
+/** The plan with every operation and fault listed as it happened, and with the checks of the run. */
 export function listedPlan(run: Run): RunPlan {
   const { plan, faults, notes } = run;
-  if (plan.course.kind !== 'drawn') return plan;
+  if (plan.course.kind !== 'drawn') return withRules(plan);
   const operations = operationRecords(notes.log.history, plan);
   const { faults: all, healMs: healed } = faults.listed();
   const progress = notes.progress?.phase() ?? null;
   const endMs = healed.length === 0 && progress === null ? earlyEndMs(run) : null;
   const healMs = endMs === null ? healed : [Math.floor(endMs) + 1];
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
-  // Otherwise the list would end at the first violation, and the run did not.
-  const goesOn = isTimed(plan.course) && plan.failFast === undefined && { failFast: false };
-  return withVersion({ ...plan, ...goesOn, progress, course });
+  return { ...withRules(plan, unmonitored), progress, course };
 }
 
 /** A list ends with its last operation or healing. That may be before the violation that stopped a run, or the end of an outage. */
-function earlyEndMs({ plan, notes: { end, replication }, time }: Run): number | null {
+function earlyEndMs({ rules, notes: { end, replication }, time }: Run): number | null {
   // Healing would let the nodes join again, and overwrite the members that differ.
   if (end.replicas.subclass === differentMembers) return null;
-  const isEarly = isTimed(plan.course) || replication.hasMajorityStalled() || replication.digests.proven !== null;
+  const isEarly = rules.checksIncrementally || replication.hasMajorityStalled() || replication.digests.proven !== null;
   return end.violationMs ?? (isEarly ? time.nowMs() : null);
 }

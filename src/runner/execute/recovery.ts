@@ -1,12 +1,10 @@
 /** Detects when servers have recovered from the faults, so that a run need not wait for all of `recoversWithinS`. */
 
-import { defaultRecoveryS } from '../../../systems/server.ts';
 import { faultStep, lostNodes } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isAmong } from '../check/liveness.ts';
 import type { Run } from './run.ts';
 import { overrunMs } from '../../../nemesis/scenarios/waits.ts';
-import type { Definition } from '../../../systems/definition.ts';
 
 /**
  * Returns whether the run may go on to its final reads: there was no fault, or since healing the clients of every node
@@ -57,7 +55,7 @@ const firstCallWithinMs = 1000;
  * their period. While updates fail, it lasts until that outage can be judged.
  */
 export function recoveryPeriod(run: Run): () => boolean {
-  const { system } = run.subject;
+  const { afterHealingMs, declaredRecoveryMs } = run.timeouts;
   const { log, replication } = run.notes;
   const { view } = replication;
   const hasRecovered = recoveryWatch(run);
@@ -73,15 +71,10 @@ export function recoveryPeriod(run: Run): () => boolean {
     const healedMs = healing.time / 1e6;
     // After a healing beyond the time limit, as a slow shutdown causes, clients are not idle: they have had no turn yet.
     const hasHadTime = nowMs >= healedMs + firstCallWithinMs;
-    const waitMs = healedWithinMs(system) + replication.backoffMs(healedMs) + overrunMs;
+    const waitMs = afterHealingMs + replication.backoffMs(healedMs) + overrunMs;
     if (nowMs >= healedMs + waitMs || hasRecovered()) return true;
     return (
-      nowMs >= healedMs + 1000 * (system.recoversWithinS ?? 0) &&
-      (view.isServing(healedMs) || (hasHadTime && view.isIdle(healedMs)))
+      nowMs >= healedMs + declaredRecoveryMs && (view.isServing(healedMs) || (hasHadTime && view.isIdle(healedMs)))
     );
   };
 }
-
-/** How long after the final healing clients may have to wait. */
-export const healedWithinMs = ({ recoversWithinS = 0, settlesWithinS = defaultRecoveryS }: Definition): number =>
-  1000 * (recoversWithinS > 0 ? recoversWithinS : settlesWithinS);

@@ -5,24 +5,25 @@
  */
 
 import { effectSampler } from '../../../nemesis/effects/sampler.ts';
-import { traitorsIn } from '../../../nemesis/faults/byzantine.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
 import { memoryBudget } from '../../../nemesis/selection/memory.ts';
 import { makeNemesis, type Nemesis } from '../../../nemesis/nemesis.ts';
 import { begin, recordingTarget, type RecordingTarget } from '../../../nemesis/target/records.ts';
 import { strikesOf } from '../../../nemesis/faults/strikes.ts';
 import { nemesisTarget } from '../../../nemesis/target/target.ts';
-import { isSiteHold, troubleName, type AnyTrouble, type FaultRecord } from '../../../nemesis/target/troubles.ts';
-import type { NodeId, SystemFace } from '../../../systems/protocol.ts';
+import { troubleName, type FaultRecord } from '../../../nemesis/target/troubles.ts';
+import type { SystemFace } from '../../../systems/protocol.ts';
 import { neededBy } from '../../../systems/server.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { type ListedCourse, type RunPlan, isTimed, reactiveOf } from '../../store/plan.ts';
+import { type ListedCourse, type RunPlan, reactiveOf } from '../../store/plan.ts';
 import { administered } from '../../workloads/protocol-client.ts';
 import { ClientFaults } from './interpreter.ts';
 import type { CheckResult } from '../../../checkers/checks.ts';
 import type { FaultControl } from '../../cluster/faults.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
+import { rulesOf } from '../plan/rules.ts';
+import { traitorsOf } from '../plan/planned-faults.ts';
 
 interface RunTime {
   readonly startMs: () => number;
@@ -37,7 +38,7 @@ export function runFaults(
 ) {
   const { course } = plan;
   const { schedule, lasting } = course.kind === 'drawn' ? course : { schedule: [], lasting: [] };
-  const isMeasured = isTimed(course);
+  const isMeasured = rulesOf(plan).measuresFaults;
   const isReactive = reactiveOf(plan) !== undefined;
   const { target, ...state } = faultTarget(plan, system, cluster, time);
   const { healMs } = state;
@@ -75,7 +76,7 @@ export function runFaults(
 /** What every fault goes through: it is recorded, merged with the other active ones, and then applied to the cluster. */
 function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { startMs, nowMs }: RunTime) {
   const { course, nodes, concurrency } = plan;
-  const isMeasured = isTimed(course);
+  const isMeasured = rulesOf(plan).measuresFaults;
   const healMs: number[] = [];
   /** Tracks which nodes have lost their state. */
   const memory = memoryBudget(system.budget, nodes.length);
@@ -129,18 +130,3 @@ export const longestRemovalMs = (faults: readonly FaultRecord[]): number =>
   faults
     .filter((fault) => isRemoval(troubleName(fault)))
     .reduce((most, { atMs, untilMs }) => Math.max(most, Math.round((untilMs ?? atMs) - atMs)), 0);
-
-/** A hold that has ended without stopping a call, or whose site was not reached. */
-export const isIdleHold = (record: FaultRecord): boolean =>
-  isSiteHold(record)
-    ? !('reachedMs' in record)
-    : (record as AnyTrouble).kind === 'hold' && record.untilMs !== null && !('before' in record);
-
-/** The Byzantine behaviour of each Byzantine node. */
-export function traitorsOf({ course }: RunPlan): Readonly<Record<NodeId, string>> {
-  if (course.kind === 'steps') return {};
-  if (course.kind === 'drawn') return traitorsIn(course.schedule);
-  return Object.fromEntries(
-    course.faults.flatMap((fault) => (fault.kind === 'byzantine' ? [[fault.node, fault.traitor]] : [])),
-  );
-}

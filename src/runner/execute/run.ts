@@ -15,9 +15,9 @@ import { fieldsOf, type Fields } from '../../core/json.ts';
 import { isLeading, restartProbe } from '../../core/roles.ts';
 import { beginsHealing, faultStep } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
-import { isTimed, type RunPlan } from '../../store/plan.ts';
+import type { RunPlan } from '../../store/plan.ts';
 import { outOfMemory } from '../../core/printed.ts';
-import { crashRestarter } from './after-crash.ts';
+import { crashHandler } from './after-crash.ts';
 import { demandsOf } from '../resolve/demands.ts';
 import type { Subject } from '../resolve/extensions.ts';
 import { lastLinesWatch } from './last-lines.ts';
@@ -36,6 +36,8 @@ import { neededBy } from '../../../systems/server.ts';
 import { ExceptionWatch } from '../check/logged-exceptions.ts';
 import type { DigestWatch } from '../check/replication/digests.ts';
 import { RestartWatch } from '../check/restart-watch.ts';
+import { rulesOf } from '../plan/rules.ts';
+import { timeoutsOf } from '../plan/timeouts.ts';
 
 const defaultBudgetMs = 20_000;
 
@@ -57,6 +59,8 @@ function partsOf(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHo
     subject,
     cluster,
     can,
+    rules: rulesOf(plan),
+    timeouts: timeoutsOf(subject.system),
     scenarios: scenariosOf(plan, can),
     hooks,
     time,
@@ -64,8 +68,6 @@ function partsOf(plan: RunPlan, subject: Subject, cluster: Cluster, hooks: RunHo
     say: (text: string): void => emit({ kind: 'message', level: 'info', text }),
     demands: demandsOf(plan, subject, hooks.checkBudgetMs ?? defaultBudgetMs, cluster.tests),
     ending: endingOf(hooks.signal),
-    /** Whether the run stops at the first violation. */
-    failsFast: plan.failFast ?? !isTimed(plan.course),
     faults: runFaults(plan, subject, cluster, time),
   };
 }
@@ -111,7 +113,7 @@ function endingOf(asked: AbortSignal | undefined): Ending {
 
 /** Collects the history, node events, and the violations found so far. */
 function collectRecords(run: Parts) {
-  const { plan, subject, cluster, hooks, time, ending, failsFast, faults } = run;
+  const { plan, subject, cluster, hooks, time, ending, rules, faults } = run;
   const isServers = run.can.runPrograms;
   const watched = watchRun(hooks, cluster);
   // While a node stays faulty, a system may serve only reads, unless it claims more.
@@ -143,9 +145,8 @@ function collectRecords(run: Parts) {
   });
   const lastLines = lastLinesWatch();
   const servers = serverWatches(run, replication.digests);
-  const restart = crashRestarter(plan, subject.system, cluster, log.history);
-  /** A server still serves after its invariant was broken, so the rest of the run may show other bugs. */
-  const outlastsViolations = isServers && plan.version >= 3 && plan.failFast === undefined;
+  const survivesCrash = crashHandler(plan, subject.system, cluster, log.history);
+  const onViolation = isServers ? rules.onServerViolation : rules.onViolation;
   const onNodeEvent = (event: NodeEvent): void => {
     const { kind, name, node, detail } = event;
     if (kind === 'violation' && isServers && plan.without?.includes('invariants') === true && !isPolled(event)) return;
@@ -170,8 +171,7 @@ function collectRecords(run: Parts) {
     progress?.onNodeEvent(event, atMs);
     hooks.onEvent?.(event, atMs);
     if (kind === 'crash' && name === outOfMemory) ending.end();
-    else if (failsFast && (kind === 'crash' ? !restart(node) : kind === 'violation' && !outlastsViolations))
-      ending.end();
+    else if (kind === 'crash' ? !survivesCrash(node) : kind === 'violation' && onViolation === 'stop') ending.end();
   };
   let early: NodeEvent[] | null = [];
   cluster.onEvent((event) => {
@@ -235,7 +235,7 @@ function finalRecords() {
 }
 
 /** Observes the logs and statuses of servers. */
-function serverWatches({ subject: { system }, cluster, time, ending, failsFast }: Parts, digests: DigestWatch) {
+function serverWatches({ subject: { system }, cluster, time, ending, rules }: Parts, digests: DigestWatch) {
   const exceptions = new ExceptionWatch(cluster.nodes.filter((node) => !neededBy(system).includes(node)));
   const restarts = new RestartWatch();
   return {
@@ -250,7 +250,7 @@ function serverWatches({ subject: { system }, cluster, time, ending, failsFast }
       // A node with a bad disk may have wrong data, as long as it does not serve it.
       if (cluster.faults.mayStop?.(node) === true) return;
       digests.onStatus(node, status, cluster.clock.now() - time.startMs());
-      if (digests.proven !== null && failsFast && isClaimed(system, 'replicas-agree')) ending.end();
+      if (digests.proven !== null && rules.onViolation === 'stop' && isClaimed(system, 'replicas-agree')) ending.end();
     },
   };
 }
@@ -259,9 +259,9 @@ function serverWatches({ subject: { system }, cluster, time, ending, failsFast }
  * Runs the incremental checkers, and reports the first violation. A simulated run takes only a second, so it is checked
  * incrementally only if a violation would end it.
  */
-function liveCheck({ plan, cluster, emit, demands }: Parts) {
+function liveCheck({ rules, cluster, emit, demands }: Parts) {
   const isSimulated = cluster.kind === 'sim';
-  if (!isTimed(plan.course) || (isSimulated && plan.failFast !== true)) return null;
+  if (!rules.checksIncrementally || (isSimulated && rules.onViolation !== 'stop')) return null;
   const { checkers, atLeast, budgetMs } = demands;
   // What a simulated run does must not depend on how fast this machine is.
   const now = isSimulated ? () => cluster.clock.now() : () => performance.now();

@@ -6,8 +6,8 @@ import type { Waiting } from '../../cluster/cluster.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { count } from '../../history/format.ts';
 import { machinesOf } from '../../store/plan.ts';
-import { traitorsOf } from './run-faults.ts';
 import type { Run } from './run.ts';
+import { traitorsOf } from '../plan/planned-faults.ts';
 
 /** The real clock, also while a run has replaced the global one. */
 const realNow = performance.now.bind(performance);

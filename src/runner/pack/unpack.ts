@@ -14,7 +14,7 @@ import { extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { readPlan } from '../../store/read-plan.ts';
 import { loadAnySystem } from '../resolve/extensions.ts';
 import { isModulePath } from '../resolve/modules.ts';
-import { refuseChosenCommands } from '../replay/native-programs.ts';
+import { refuseChosenCommands } from '../build/native-programs.ts';
 import { readPack, type PackIndex } from './format.ts';
 
 export interface Unpacked {

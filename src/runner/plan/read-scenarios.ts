@@ -3,7 +3,7 @@
  * digest of it.
  */
 
-import { isTimed, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
+import type { DrawnCourse, RunPlan } from '../../store/plan.ts';
 import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import { resolveScenarios, withoutNames } from './resolve-scenarios.ts';
 import { scenarioMixes, type ScenarioMix } from './scenario-mixes.ts';
@@ -24,7 +24,7 @@ function translate({ seed, badDisk }: RunPlan, course: DrawnCourse, outlastTimeo
     seed,
     canDirectLoad: course.trials !== undefined,
     hasRoles: false,
-    showsFailovers: isTimed(course) && !outlastTimeouts,
+    showsFailovers: course.timeLimitS !== undefined && !outlastTimeouts,
     mayOverrun: false,
   };
   return { ...resolveScenarios({ off: [] }, mix, target), ...(sites && { triedSites: sites.tried }) };
@@ -42,6 +42,6 @@ function impliedMix(course: DrawnCourse, hasBadDisk: boolean): ScenarioMix | nul
   const { outageMs, isShuffled = false } = reactive;
   if (outageMs !== undefined)
     return { ...scenarioMixes.longOutages, outagesMs: [outageMs], firstAreHardest: !isShuffled };
-  if (isTimed(course)) return hasBadDisk ? scenarioMixes.badDiskTest : scenarioMixes.test;
+  if (course.timeLimitS !== undefined) return hasBadDisk ? scenarioMixes.badDiskTest : scenarioMixes.test;
   return isShuffled ? scenarioMixes.failovers : scenarioMixes.firstFailovers;
 }

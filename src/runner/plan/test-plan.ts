@@ -12,7 +12,6 @@ import { simulatorDefaults, type SimulatorKnobs } from '../../sim/engine/knobs.t
 import { knobsOf, traitsOf } from '../../sim/engine/draw-knobs.ts';
 import { mixedKind } from '../../core/roles.ts';
 import { machinesOf, type DrawnCourse, type RunPlan } from '../../store/plan.ts';
-import { recoveryMs } from '../execute/course.ts';
 import { judgedBy, systemUnder, type Subject } from '../resolve/extensions.ts';
 import { faultsFor, omittedFaults, type FaultTarget } from '../resolve/fault-selection.ts';
 import type { ResolvedOptions } from '../resolve/resolve-test.ts';
@@ -22,13 +21,14 @@ import { commandOf, defaults } from '../resolve/test-options.ts';
 import type { AboutPlan } from '../store/test-record.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import { diskClassesFor, faultsOfClasses, type DiskFaultClass } from '../../../systems/bad-disk.ts';
-import { toleratesMinority } from '../check/replication/majority-progress.ts';
 import { scenarioGroups } from '../../../systems/groups.ts';
 import { placeInOpening } from '../../store/opening.ts';
-import { withVersion } from '../../store/plan-version.ts';
 import { mixOf, testPolicy, type SearchPolicy } from './policy.ts';
 import { resolveScenarios } from './resolve-scenarios.ts';
 import { drawVariations } from './variations.ts';
+import { testRules } from './rules.ts';
+import { recoveryMs } from './timeouts.ts';
+import { toleratesMinority } from '../resolve/claims.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -184,7 +184,7 @@ export function planTest(
 
   // For servers, TCP discards duplicates.
   const hasLateCopies = hasScenarios && !can.runPrograms && kinds.includes('packet');
-  const plan: RunPlan = withVersion({
+  const plan: RunPlan = {
     ...common,
     ...(kind === 'sim' ? portableFor(system) : { cluster: kind }),
     seed,
@@ -195,8 +195,9 @@ export function planTest(
     },
     simulator: kind === 'sim' ? drawSimulator(options, seed, hasLateCopies) : {},
     ...(badDisk.length > 0 && { badDisk }),
+    rules: testRules(common),
     course: mayReact ? withVariety(course, options, capabilities) : course,
-  });
+  };
   const about: AboutPlan = {
     clusterReason: reason,
     omittedFaults: omitted,

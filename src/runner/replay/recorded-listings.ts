@@ -9,7 +9,7 @@ import type { RealFiles } from '../../cluster/real-files/view.ts';
 import { extensionsOf, type ModuleRecords, type RunPlan } from '../../store/plan.ts';
 import { subjectOf } from '../resolve/extensions.ts';
 import { moduleRecords } from '../resolve/modules.ts';
-import { listed } from './native-programs.ts';
+import { listed } from '../build/native-programs.ts';
 
 /** Keeps the plan's listings only if its code is as it was. `modules` are those that were stored with it. */
 export async function withRecordedListings(

@@ -23,7 +23,7 @@ import { isPack } from '../pack/name.ts';
 import { withRecordedListings } from './recorded-listings.ts';
 import { compareReplay } from './replay-outcome.ts';
 import { trustedExtensions, type NamedExtensions } from '../resolve/modules.ts';
-import { refuseChosenCommands } from './native-programs.ts';
+import { refuseChosenCommands } from '../build/native-programs.ts';
 import { namedHosts } from '../resolve/remote-clusters.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import { runAll, type RunResult } from '../run-test.ts';

@@ -2,6 +2,8 @@
 
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { Claim, SystemFace } from '../../../systems/protocol.ts';
+import { minorityOf } from '../../../nemesis/topology.ts';
+import { definitionsOf } from '../../../systems/roles.ts';
 
 type Claimant = Pick<SystemFace, 'claims'>;
 
@@ -25,4 +27,13 @@ export function failedClaim(
     checks: [{ kind: 'claim', name: claim, isRequired: false, status: 'failed', reason: problem }],
     warning: `${problem}. "claims: ['${claim}']" in the definition makes this a violation, and "claims: []" hides it.`,
   };
+}
+
+/** Whether the system is expected to serve without any minority of its nodes. */
+export function toleratesMinority(system: SystemFace, nodes: number): boolean {
+  const { budget } = system;
+  if (nodes < 3 || !isChecked(system, 'majority-progress')) return false;
+  if (isClaimed(system, 'majority-progress')) return true;
+  if (budget === undefined) return definitionsOf(system).some((one) => 'status' in one);
+  return budget.amnesia === undefined && budget.power === undefined && budget.progress(nodes) >= minorityOf(nodes);
 }

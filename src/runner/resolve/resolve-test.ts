@@ -18,8 +18,7 @@ import { isRemote, namedHosts } from './remote-clusters.ts';
 import { clusterFor, clusterKinds } from './select-cluster.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { defaults, partsOf, defaultNodes, within, type CommonPlan, type TestOptions } from './test-options.ts';
-import { withVersion } from '../../store/plan-version.ts';
-import { abilitiesOfSystem } from './abilities.ts';
+import { currentPlanVersion } from '../../store/plan-version.ts';
 
 export type ResolvedOptions = Awaited<ReturnType<typeof resolveOptions>>;
 
@@ -75,30 +74,28 @@ export async function resolveOptions(asked: TestOptions) {
   const { kinds: faults, modules: faultModules } = await chooseFaults(wanted, system, workload);
   const named = { system: asked.system, workload: loaded.workloadArgument, faults: Object.values(faultModules) };
   const test = { system, mutant, workload, nodes, cluster: cluster.kind };
-  const plan: CommonPlan = withVersion(
-    {
-      format: 'clew-schedule',
-      clew: packageVersion(),
-      system: named.system,
-      ...(await moduleRecords(named)),
-      mutant: mutant?.name ?? null,
-      workload: named.workload,
-      nodes,
-      ...(needs.length === 0 ? {} : { needs }),
-      ...partsOf('plan', asked, test),
-      simulator: {},
-      progress: null,
-      course: {
-        kind: 'drawn',
-        ...partsOf('course', asked, test),
-        asked: [],
-        schedule: [],
-        lasting: [],
-        ...(named.faults.length === 0 ? {} : { faultModules: named.faults }),
-      },
+  const plan: CommonPlan = {
+    format: 'clew-schedule',
+    version: currentPlanVersion,
+    clew: packageVersion(),
+    system: named.system,
+    ...(await moduleRecords(named)),
+    mutant: mutant?.name ?? null,
+    workload: named.workload,
+    nodes,
+    ...(needs.length === 0 ? {} : { needs }),
+    ...partsOf('plan', asked, test),
+    simulator: {},
+    progress: null,
+    course: {
+      kind: 'drawn',
+      ...partsOf('course', asked, test),
+      asked: [],
+      schedule: [],
+      lasting: [],
+      ...(named.faults.length === 0 ? {} : { faultModules: named.faults }),
     },
-    abilitiesOfSystem(system),
-  );
+  };
   return {
     plan,
     system,

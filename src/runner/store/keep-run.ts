@@ -11,6 +11,7 @@ import { type OpenedRun, openRunDirectory, type KeepOptions, type RunPlace } fro
 import { type Execution, recordRun } from './record-run.ts';
 import { finalVerdict } from '../check/final-verdict.ts';
 import { writeRun } from './write-run.ts';
+import { failuresToAccept } from '../causes/accepted-causes.ts';
 
 export interface RunSummary {
   readonly seed: number;
@@ -41,7 +42,8 @@ export async function keepRun(
 ): Promise<RunSummary> {
   const run = await openRunDirectory(plan, subject, where, observer, options);
   const execution = await recordRun(run);
-  const final = await finalVerdict(run, execution);
+  const found = execution.outcome === null ? [] : await failuresToAccept(execution.outcome, subject, run.observer, run);
+  const final = finalVerdict(run, execution, found);
   const { kept, error } = await releaseCluster(run, execution, final.hasFailed);
   const results = await writeRun(run, execution, final, kept);
 

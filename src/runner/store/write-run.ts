@@ -13,12 +13,12 @@ import { writeAtomically, writeJson, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/execute-plan.ts';
 import { picturesBy } from './render-pictures.ts';
 import { classOf, type RunFailure } from '../check/failures.ts';
-import { withContainers, withInstallation } from '../replay/native-programs.ts';
+import { withContainers, withInstallation } from '../build/native-programs.ts';
 import type { RunObserver } from '../execute/run-events.ts';
-import { writeFullTrace } from '../check/reexecution.ts';
 import type { OpenedRun } from './open-run.ts';
 import { type Execution, recordMessages } from './record-run.ts';
 import type { FinalVerdict } from '../check/final-verdict.ts';
+import { writeFullTrace } from './full-trace.ts';
 
 /** `kept` lists the files that were copied from real nodes. Errors are collected in `run.writes`. */
 export async function writeRun(

@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { planOfSeed } from '../../../src/search/fuzz/plan/plan-of-seed.ts';
 import { swarmOptionsOf } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
-import { withVersion } from '../../../src/store/plan-version.ts';
 import { scenariosOf } from '../../../src/runner/plan/read-scenarios.ts';
 
 async function plansWithout(...off: readonly string[]) {
@@ -13,12 +12,11 @@ async function plansWithout(...off: readonly string[]) {
   );
 }
 
-it('only some runs get the cheaper knobs, and their listed plans need version 6', async () => {
+it('only some runs get the cheaper knobs', async () => {
   const plans = await plansWithout();
   const cheap = plans.filter(({ simulator }) => simulator.os?.rarePreemption === true);
-  const course = { kind: 'listed', operations: [], faults: [], healMs: [] } as const;
   expect(cheap.length).toBeLessThan(plans.length);
-  expect(new Set(cheap.map((plan) => withVersion({ ...plan, course }).version))).toEqual(new Set([6]));
+  expect(cheap.length).toBeGreaterThan(0);
 });
 
 it('no run gets them if the layer is off', async () => {

@@ -9,7 +9,7 @@ import {
   installationChange,
   noteUnsupported,
   refuseChosenCommands,
-} from '../../../src/runner/replay/native-programs.ts';
+} from '../../../src/runner/build/native-programs.ts';
 import { whyNotSimulated } from '../../../src/sim/programs/kinds.ts';
 import type { RunPlan } from '../../../src/store/plan.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';

@@ -2,7 +2,6 @@
 
 import type { AnyTrouble, FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { ListedCourse, RunPlan } from '../../../store/plan.ts';
-import { withVersion } from '../../../store/plan-version.ts';
 import { startMs, type Trial } from './calls.ts';
 
 /** The first call comes after this time, as in every run. */
@@ -32,7 +31,7 @@ export function isolatedPlans(plan: RunPlan, trial: Trial): readonly RunPlan[] {
   };
   const planOf = ({ operations, faults }: typeof course, laterMs = (_atMs: number): number => 0): RunPlan => {
     const moved = (atMs: number): number => rounded(Math.max(0, atMs - Math.floor(fromMs) + leadMs + laterMs(atMs)));
-    return withVersion({
+    return {
       ...base,
       progress: null,
       course: {
@@ -45,7 +44,7 @@ export function isolatedPlans(plan: RunPlan, trial: Trial): readonly RunPlan[] {
         })),
         healMs: [],
       },
-    });
+    };
   };
   const hold = course.faults.find((fault) => (fault as AnyTrouble).kind === 'hold') as
     | (FaultRecord & { step: number })

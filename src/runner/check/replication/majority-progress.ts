@@ -4,32 +4,18 @@ import { OutageWatch } from '../../../../checkers/outage.ts';
 import { notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import type { FaultKind } from '../../../../nemesis/fault.ts';
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
-import { majorityOf, minorityOf } from '../../../../nemesis/topology.ts';
+import { majorityOf } from '../../../../nemesis/topology.ts';
 import type { Definition } from '../../../../systems/definition.ts';
 import type { NodeId, SystemFace } from '../../../../systems/protocol.ts';
-import { defaultRecoveryS } from '../../../../systems/server.ts';
 import { count, duration } from '../../../history/format.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
+import { failedClaim, isClaimed } from '../../resolve/claims.ts';
 import { excusingFaults } from './excusing-faults.ts';
 import { tcpBackoff } from './tcp-backoff.ts';
 import { abilitiesOfSystem } from '../../resolve/abilities.ts';
 import { stateByLeaders } from '../liveness.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { definitionsOf } from '../../../../systems/roles.ts';
-
-type Recovering = SystemFace & { readonly recoversWithinS?: number };
-
-export const recoveryTimeoutMs = ({ recoversWithinS = defaultRecoveryS }: Recovering): number => 1000 * recoversWithinS;
-
-/** Whether the system is expected to serve without any minority of its nodes. */
-export function toleratesMinority(system: SystemFace, nodes: number): boolean {
-  const { budget } = system;
-  if (nodes < 3 || !isChecked(system, 'majority-progress')) return false;
-  if (isClaimed(system, 'majority-progress')) return true;
-  if (budget === undefined) return definitionsOf(system).some((one) => 'status' in one);
-  return budget.amnesia === undefined && budget.power === undefined && budget.progress(nodes) >= minorityOf(nodes);
-}
+import { timeoutsOf } from '../../plan/timeouts.ts';
 
 /** A budget covers nodes that can only send or only receive. The claim does not. */
 export const toleratesOneWayCuts = (system: SystemFace): boolean => system.budget !== undefined;
@@ -80,7 +66,7 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
   const backoff = abilitiesOfSystem(system).runPrograms && isDemanded ? tcpBackoff(nodes, losesPackets) : null;
   const judgesWholeCluster = isDemanded && options.hasLivenessPhase !== true;
   const excuses = excusingFaults(faults, areAllMembers, options.hasBadDisk);
-  const limitMs = recoveryTimeoutMs(system);
+  const limitMs = timeoutsOf(system).failoverMs;
   const results = periodResults(system, view, nodes.length);
   /** A listed fault is recorded before it takes effect, so the links are read later, and dated back to this time. */
   let lastFaultMs = 0;
@@ -190,7 +176,7 @@ function periodResults(system: Definition, view: ClusterView, nodeCount: number)
     onEnd(period: Period, nowMs: number): void {
       record(period, nowMs);
       const { seen, majority } = period;
-      const isLong = seen.attempts.length > 0 && seen.lengthMs(nowMs) >= recoveryTimeoutMs(system) / 2;
+      const isLong = seen.attempts.length > 0 && seen.lengthMs(nowMs) >= timeoutsOf(system).failoverMs / 2;
       if (seen.evidence(nowMs, withClients(majority)).length > 0 || (isLong && !undecided.has(majority.join())))
         undecided.set(majority.join(), describe(period, nowMs));
     },

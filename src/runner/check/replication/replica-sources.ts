@@ -8,8 +8,8 @@ import { canonical, fieldsOf, isList, listOf, type Json } from '../../../core/js
 import { replicaProbes } from '../../../cluster/protocol-host/replica-probes.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../../execute/run.ts';
-import { recoveryTimeoutMs } from './majority-progress.ts';
 import { positionsIn } from './positions.ts';
+import { timeoutsOf } from '../../plan/timeouts.ts';
 
 /** Reads a node's replicas, except those of the `agreed` groups if that saves work. Rejects with a NoAnswer. */
 export type ReplicaSource = (node: NodeId, agreed: ReadonlySet<string>) => Promise<readonly Replica[]>;
@@ -93,7 +93,7 @@ function reads({ cluster, plan, notes, ending, subject: { system } }: Run, keysM
     let connection = cluster.connect(node, `replica ${node}`);
     // On a slow network some reads fail. Without retries, no round would get through many keys.
     const read = async (key: (typeof keys)[number]) => {
-      const deadline = cluster.clock.now() + (mustAnswer ? recoveryTimeoutMs(system) : 0);
+      const deadline = cluster.clock.now() + (mustAnswer ? timeoutsOf(system).failoverMs : 0);
       for (;;) {
         try {
           const response = await connection.request({ f: 'final', key }, cluster.clients?.answersWithinMs ?? 0);

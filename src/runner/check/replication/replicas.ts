@@ -3,29 +3,24 @@
 import { divergences, replicaComparison, type Replica, type Disagreement } from '../../../../checkers/replicas.ts';
 import { notApplicable, notChecked, type Verdict } from '../../../../checkers/verdict.ts';
 import { rowOf, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
-import type { Definition } from '../../../../systems/definition.ts';
 import type { NodeId } from '../../../../systems/protocol.ts';
-import { defaultRecoveryS, neededBy } from '../../../../systems/server.ts';
+import { neededBy } from '../../../../systems/server.ts';
 import { NoAnswer } from '../../../cluster/cluster.ts';
 import { isList } from '../../../core/json.ts';
 import { andMore } from '../../../history/format.ts';
 import { administered } from '../../../workloads/protocol-client.ts';
-import { abilitiesOfSystem } from '../../resolve/abilities.ts';
 import { failedClaim, isChecked, isClaimed } from '../../resolve/claims.ts';
 import { lastPositions, replicaSources, type ReplicaSource, lastMembers } from './replica-sources.ts';
-import { traitorsOf } from '../../execute/run-faults.ts';
 import type { Run } from '../../execute/run.ts';
 import { roleOf } from '../../../../systems/roles.ts';
 import { exitedNodes, mayStop, stoppedNodes } from '../bad-disk.ts';
 import { withSubclass } from '../../../core/subclass.ts';
-import { recoveryTimeoutMs } from './majority-progress.ts';
+import { traitorsOf } from '../../plan/planned-faults.ts';
 
 const claim = 'replicas-agree';
 export const differentData = 'different data';
 export const differentMembers = 'different members';
 const pauseMs = { first: 50, max: 1_000, maxWithLargeValues: 15_000 };
-/** As long as the final reads of servers that converge. */
-const claimedTimeoutS = 60;
 /** Longer than the interval of any polls. */
 const shortWaitMinMs = 3000;
 
@@ -187,8 +182,8 @@ async function membersOf({ subject: { system }, cluster, faults }: Run, nodes: r
   return [];
 }
 
-const timeoutMsOf = ({ hooks: { replicas }, subject }: Run): number =>
-  typeof replicas === 'object' ? replicas.timeoutMs : 1000 * replicasTimeoutS(subject.system);
+const timeoutMsOf = ({ hooks: { replicas }, timeouts }: Run): number =>
+  typeof replicas === 'object' ? replicas.timeoutMs : timeouts.replicasMs;
 
 /** The time from the last operation to the end of the run. */
 const idleMs = ({ time, notes }: Run): number =>
@@ -199,15 +194,8 @@ const isKnownStall = ({ plan: { course } }: Run, subclass: string): boolean =>
 
 /** What is left of the time for recovery. After it, a disagreement of a known class is probably that failure again. */
 function shortWaitMs(run: Run): number {
-  const leftMs = recoveryTimeoutMs(run.subject.system) - idleMs(run);
+  const leftMs = run.timeouts.failoverMs - idleMs(run);
   return Math.max(shortWaitMinMs, leftMs) + run.notes.replication.backoffMs(run.time.nowMs());
-}
-
-/** How long replicas may take to agree. */
-export function replicasTimeoutS(system: Definition): number {
-  if (!abilitiesOfSystem(system).runPrograms) return system.settlesWithinS ?? defaultRecoveryS;
-  const least = isClaimed(system, claim) ? claimedTimeoutS : defaultRecoveryS;
-  return system.settlesWithinS ?? Math.max(least, system.recoversWithinS ?? 0);
 }
 
 async function untilAgreed(

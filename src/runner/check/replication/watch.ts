@@ -8,16 +8,18 @@ import type { Fields } from '../../../core/json.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Coverage } from '../../../store/coverage.ts';
-import { isTimed, type RunPlan } from '../../../store/plan.ts';
+import type { RunPlan } from '../../../store/plan.ts';
 import type { Subject } from '../../resolve/extensions.ts';
 import { isAmong } from '../liveness.ts';
 import { coverageWatch, snapshotProbe } from './coverage.ts';
 import { DigestWatch } from './digests.ts';
-import { majorityProgress, toleratesMinority } from './majority-progress.ts';
+import { majorityProgress } from './majority-progress.ts';
 import { termsWatch } from './terms.ts';
 import type { Abilities } from '../../resolve/abilities.ts';
 import { scenarioGroups, type NodeGroup } from '../../../../systems/groups.ts';
 import { scenariosOf } from '../../plan/read-scenarios.ts';
+import { rulesOf } from '../../plan/rules.ts';
+import { toleratesMinority } from '../../resolve/claims.ts';
 
 /** A node has reported that it leads. */
 export interface Election {
@@ -49,31 +51,30 @@ export function replicationWatch(
   const tiers = [view, ...backends];
   const nodes = tiers.flatMap((tier) => tier.nodes);
   const scenarios = scenariosOf(plan);
+  const rules = rulesOf(plan);
   const terms = termsWatch(system, ...tiers.map((tier) => tier.nodes));
   // A campaign of servers has few runs, so its summary would deny what happened in those that don't count.
   const alwaysCounts = can.runPrograms && can.readStatus && plan.course.kind === 'drawn';
-  const isCovered = nodes.length > 1 && (alwaysCounts || isTimed(plan.course) || scenarios?.load === 'steady');
+  const isCovered = nodes.length > 1 && (alwaysCounts || rules.requiresCoverage || scenarios?.load === 'steady');
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
   const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots) : null;
-  // Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again.
-  const isListedTest = plan.course.kind === 'listed' && plan.version >= 4 && plan.progress === null;
-  const hasBadDisk = plan.badDisk !== undefined;
-  const checksProgress = hasBadDisk || isTimed(plan.course) || isListedTest || scenarios?.checksReplicas === true;
   const progress =
-    checksProgress && can.observeService && tiers.some((tier) => toleratesMinority(system, tier.nodes.length))
+    rules.checks.includes('majority-progress') &&
+    can.observeService &&
+    tiers.some((tier) => toleratesMinority(system, tier.nodes.length))
       ? majorityProgress(system, view, {
           backends,
           faults,
           conditionalUpdates,
-          hasBadDisk,
-          hasLivenessPhase: plan.progress !== null,
+          hasBadDisk: plan.badDisk !== undefined,
+          hasLivenessPhase: !rules.checks.includes('whole-cluster-progress'),
           areAllMembers: () => cluster.faults.areAllMembers?.() === true,
           losesPackets: (a, b) => target.isPartitioned?.([a, b]) === true || target.isPartitioned?.([b, a]) === true,
         })
       : null;
   const probes = new Map<NodeId, Fields>();
   const elections: Election[] = [];
-  const needsView = coverage !== null || progress !== null || scenarios !== null || isTimed(plan.course);
+  const needsView = coverage !== null || progress !== null || scenarios !== null || rules.requiresCoverage;
   /** The exits of the cluster's shutdown are no faults. */
   let isOver = false;
   return {

@@ -7,7 +7,6 @@ import { durationsMs, updateCounts } from '../../../../nemesis/scenarios/odds.ts
 import type { Stage } from '../../../../nemesis/scenarios/stage.ts';
 import { canonical } from '../../../core/json.ts';
 import { keysOf } from '../../../workloads/reads.ts';
-import { recoveryTimeoutMs } from '../../check/replication/majority-progress.ts';
 import { areNodesBack } from '../../check/failed-restarts.ts';
 import { simulatorDefaults } from '../../../sim/engine/knobs.ts';
 import { checkMembers, statusAgreement } from '../../check/replication/replicas.ts';
@@ -76,7 +75,7 @@ export async function inspect(
 
 async function statusesAgree(run: Run, { wait }: Stage): Promise<boolean> {
   await wait.sleep(run.plan.simulator.os?.statusMs ?? 0);
-  const timeoutMs = recoveryTimeoutMs(run.subject.system) + run.notes.replication.backoffMs(run.time.nowMs());
+  const timeoutMs = run.timeouts.failoverMs + run.notes.replication.backoffMs(run.time.nowMs());
   return wait.until(statusAgreement(run), timeoutMs);
 }
 

@@ -2,7 +2,6 @@
 
 import type { NodeId } from '../../../../systems/protocol.ts';
 import type { What } from '../../../workloads/mix.ts';
-import { recoveryTimeoutMs } from '../../check/replication/majority-progress.ts';
 import type { Call } from '../trials/clients.ts';
 import { isOk } from '../trials/source.ts';
 import type { TrialParts } from '../trials/trial.ts';
@@ -94,14 +93,10 @@ export function directedLoad(parts: TrialParts, source: WorkloadSource) {
     const calls: Call[] = [];
     const isOver = (): boolean => isDone() || calls.some(isOk);
     let round = 0;
-    await repeat(
-      recoveryTimeoutMs(run.subject.system) + replication.backoffMs(time.nowMs()) + overrunMs,
-      isOver,
-      () => {
-        calls.push(...start('update', at[round % at.length]));
-        return Math.min(probeMs.max, Math.round(probeMs.first * probeMs.growth ** round++));
-      },
-    );
+    await repeat(run.timeouts.failoverMs + replication.backoffMs(time.nowMs()) + overrunMs, isOver, () => {
+      calls.push(...start('update', at[round % at.length]));
+      return Math.min(probeMs.max, Math.round(probeMs.first * probeMs.growth ** round++));
+    });
     return finish(calls, 0);
   };
   const appliedAt = (node: NodeId): number => Number(replication.probesOf(node)['applied'] ?? -1);

@@ -1,13 +1,12 @@
 /** Sets up the scenarios of a run with a bad disk. */
 
 import type { HarmedDisk, Stage } from '../../../../nemesis/scenarios/stage.ts';
-import { isTimed } from '../../../store/plan.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
 import type { NemesisOperations } from './injector.ts';
 
 export function harmedDisk(
-  { plan, faults }: Run,
+  { plan, rules, faults }: Run,
   primitives: TrialFaults,
   nemesis: NemesisOperations,
 ): HarmedDisk | undefined {
@@ -18,8 +17,7 @@ export function harmedDisk(
     node: null,
     unsupported: [...(real === true ? ['unreadable', 'write-error'] : []), ...(anew === true ? [] : ['wipe'])],
     async fail(node, kind) {
-      // A test has to measure the effect.
-      if (isTimed(plan.course))
+      if (rules.measuresFaults)
         return (await nemesis.inject('disk', { shape: kind, nodes: [node], mayExit: true })).release;
       return primitives.inject({ kind: 'disk', node, trouble: kind === 'stall' ? { kind, mayExit: true } : { kind } });
     },

@@ -11,7 +11,7 @@ import type { Clock } from '../../../cluster/clock.ts';
 import { fieldsOf, type Fields } from '../../../core/json.ts';
 import { serial, type Serial } from '../../../core/serial.ts';
 import { INTERRUPTED, type Operation } from '../../../history/operation.ts';
-import { isTimed, machinesOf, plannedFaults } from '../../../store/plan.ts';
+import { machinesOf, plannedFaults } from '../../../store/plan.ts';
 import { isClaimed } from '../../resolve/claims.ts';
 import type { Run } from '../run.ts';
 import type { TrialFaults } from '../trials/faults.ts';
@@ -20,7 +20,7 @@ import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
 
 /** The run's faults, and the variants of them that its cluster has. */
-function allowedKinds({ plan, can, faults, scenarios }: Run, hasLinks: boolean): ReadonlySet<string> {
+function allowedKinds({ plan, rules, can, faults, scenarios }: Run, hasLinks: boolean): ReadonlySet<string> {
   const { capabilities } = faults.target;
   const { clog, disk, slow, real } = capabilities;
   const planned = plannedFaults(plan).filter((kind) => plan.avoid?.includes(kind) !== true);
@@ -36,7 +36,7 @@ function allowedKinds({ plan, can, faults, scenarios }: Run, hasLinks: boolean):
   if (kinds.has('kill') && can.runPrograms) kinds.add('shutdown');
   if (kinds.has('pause') && slow === true) kinds.add('slowNode');
   // A slow sync only pauses a thread. But a test reports on exactly the faults that it has named.
-  const maySlowDisks = kinds.has('disk') || (kinds.has('pause') && !isTimed(plan.course));
+  const maySlowDisks = kinds.has('disk') || (kinds.has('pause') && !rules.measuresFaults);
   if (maySlowDisks && disk === true && (real !== true || !can.runPrograms)) kinds.add('slowSync');
   return kinds;
 }
@@ -92,9 +92,10 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
     withoutWaiting: nemesis.withoutWaiting,
     transient: isPrimitive ? [] : transientKinds(run, kinds),
     areAllMembers: () => !run.can.changeMembers || run.cluster.faults.areAllMembers?.() !== false,
-    // Earlier schedules were recorded without the calls of that check.
     comparesMembers: () =>
-      plan.version >= 6 && isClaimed(system, 'replicas-agree') && run.notes.replication.reportsMembers(),
+      run.rules.checks.includes('same-members') &&
+      isClaimed(system, 'replicas-agree') &&
+      run.notes.replication.reportsMembers(),
     allows: (kind) => kinds.has(kind),
     // An action with `stop` needs its node alive.
     commands: (shape) =>

@@ -12,11 +12,7 @@ import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts'
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/os/isolation/thread.ts';
 import { reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
-import {
-  recoveryTimeoutMs,
-  toleratesMinority,
-  toleratesOneWayCuts,
-} from '../../check/replication/majority-progress.ts';
+import { toleratesOneWayCuts } from '../../check/replication/majority-progress.ts';
 import type { Run } from '../run.ts';
 import { trialFaults, type TrialFaults } from '../trials/faults.ts';
 import { haveSameMembers, inspect, settle, type Directed } from './after-scenario.ts';
@@ -25,6 +21,8 @@ import { injectorOf, nemesisOperations } from './injector.ts';
 import { harmedDisk, hasGivenUp } from './harmed-disk.ts';
 import { missingKinds } from '../../check/role-faults.ts';
 import type { ReadBack } from './read-back.ts';
+import { toleratesMinority } from '../../resolve/claims.ts';
+import { timeoutsOf } from '../../plan/timeouts.ts';
 
 const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */
@@ -101,7 +99,7 @@ async function play(
   const later = schedule.filter((fault) => !isInitial(fault));
   // With a Byzantine node, one more fault may rightly stop the system. Waiting for it would use up the run.
   const mayStall = later.length < schedule.length;
-  const recoveryMs = can.observeService && !mayStall ? recoveryTimeoutMs(subject.system) : blindWaitMs;
+  const recoveryMs = can.observeService && !mayStall ? timeoutsOf(subject.system).failoverMs : blindWaitMs;
   const groups = groupsOf(run, { pause, loadOf, recoveryMs, mayStall, faults: injectorOf(run, primitives, nemesis) });
   const [{ wait }] = groups;
   const catalog = new Catalog(triedSites ?? []);

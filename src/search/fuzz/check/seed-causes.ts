@@ -1,9 +1,9 @@
 /** Probes single runs of a campaign for their causes, in a worker. */
 
 import { withoutCause } from '../../../core/subclass.ts';
-import { factorsOf } from '../../../runner/check/causes/factors.ts';
-import { needsProbing, withCauses } from '../../../runner/check/causes/probe.ts';
-import { anomalyOf, isWrongData } from '../../../runner/check/causes/wrong-data.ts';
+import { factorsOf } from '../../../runner/causes/factors.ts';
+import { needsProbing, withCauses } from '../../../runner/causes/probe.ts';
+import { anomalyOf, isWrongData } from '../../../runner/causes/wrong-data.ts';
 import { checkOf, classOf } from '../../../runner/check/failures.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import { subjectOf, type Subject } from '../../../runner/resolve/extensions.ts';

@@ -23,7 +23,7 @@ import { encodeFunctions } from '../../../store/function-coverage.ts';
 import { withOriginal } from '../../../store/original-plan.ts';
 import { machinesOf } from '../../../store/plan.ts';
 import { causeIn, withoutCause } from '../../../core/subclass.ts';
-import { isWrongData } from '../../../runner/check/causes/wrong-data.ts';
+import { isWrongData } from '../../../runner/causes/wrong-data.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
 import { probePlan, withTraits } from '../check/seed-causes.ts';
 import { runLog } from './run-log.ts';

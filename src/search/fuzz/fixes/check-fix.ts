@@ -23,7 +23,7 @@ import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
 import { Situation } from './situation.ts';
 import { holdsIn, perturbations, randomVariations, varyHolds, type MovedHold } from './variations.ts';
 import { causeIn, isSameFailure } from '../../../core/subclass.ts';
-import { needsProbing, withCauses } from '../../../runner/check/causes/probe.ts';
+import { needsProbing, withCauses } from '../../../runner/causes/probe.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 
 export interface CheckFixOptions {

@@ -16,9 +16,9 @@ import { runsNeeded, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';
 import { missesSite } from './situation.ts';
 import { holdsIn, perturbations } from './variations.ts';
-import { withVersion } from '../../../store/plan-version.ts';
 import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
 import { isSameFailure } from '../../../core/subclass.ts';
+import { withRules } from '../../../runner/plan/rules.ts';
 
 export interface MeasureOptions {
   /** CPU time. */
@@ -162,7 +162,7 @@ function narrowed(plan: RunPlan, names: readonly string[]): RunPlan | null {
   const first = names.find(isScenarioName);
   if (first === undefined) return null;
   const others = [...Object.keys(scenarios), ...Object.keys(conditions)].filter((name) => !names.includes(name));
-  return withVersion({
+  return withRules({
     ...plan,
     opening: [first],
     avoid: [...new Set([...(plan.avoid ?? []), ...others])],

@@ -9,7 +9,7 @@ import { messageOf, UsageError } from '../../../core/errors.ts';
 import { clewCommand, quote } from '../../../core/shell.ts';
 import { loadAnySystem, subjectOf } from '../../../runner/resolve/extensions.ts';
 import { isModulePath, moduleRecords, type NamedExtensions } from '../../../runner/resolve/modules.ts';
-import { refuseChosenCommands } from '../../../runner/replay/native-programs.ts';
+import { refuseChosenCommands } from '../../../runner/build/native-programs.ts';
 import { checkPlan, planAt } from '../../../runner/replay/replay.ts';
 import { acceptanceOf, acceptedFor } from '../../../store/acceptance.ts';
 import { originalPlan } from '../../../store/original-plan.ts';

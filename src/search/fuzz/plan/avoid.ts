@@ -3,7 +3,6 @@
 import { isScenarioName, scenarios, type Scenario } from '../../../../nemesis/scenarios/library.ts';
 import { isRemoval } from '../../../../nemesis/scenarios/stage.ts';
 import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
-import { withVersion } from '../../../store/plan-version.ts';
 import { machinesOf, plannedFaults, type RunPlan } from '../../../store/plan.ts';
 
 /** Null if the plan would lose its last fault, its last scenario, or its last way to take a node out. */
@@ -14,14 +13,14 @@ export function avoiding(plan: RunPlan, avoid: readonly string[]): RunPlan | nul
   const kept = planned.filter(isKept);
   if (course.kind !== 'drawn' || kept.length === 0 || (planned.some(isRemoval) && !kept.some(isRemoval))) return null;
   // Scenarios read `avoid` themselves.
-  if (scenariosOf(plan) !== null) return hasScenario({ ...plan, avoid }, kept) ? withVersion({ ...plan, avoid }) : null;
+  if (scenariosOf(plan) !== null) return hasScenario({ ...plan, avoid }, kept) ? { ...plan, avoid } : null;
   if (!avoid.every((name) => planned.includes(name))) return null;
   const schedule = course.schedule.filter(({ kind }) => isKept(kind));
   const byMachine = Object.entries(course.trials?.faults ?? {}).map(
     ([node, kinds]) => [node, kinds.filter(isKept)] as const,
   );
   const trials = course.trials && { trials: { ...course.trials, faults: Object.fromEntries(byMachine) } };
-  return withVersion({ ...plan, avoid, course: { ...course, schedule, ...trials } });
+  return { ...plan, avoid, course: { ...course, schedule, ...trials } };
 }
 
 /** Whether some scenario can be played with these kinds. A need that only the running cluster can show counts as unmet. */

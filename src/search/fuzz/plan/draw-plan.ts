@@ -26,7 +26,7 @@ import type { Workload, WorkloadMix } from '../../../workloads/workload.ts';
 import { isEnabled, kindsNamed, type Setup } from './draw-setup.ts';
 import { swarm } from './swarm.ts';
 import { isClaimed } from '../../../runner/resolve/claims.ts';
-import { withVersion } from '../../../store/plan-version.ts';
+import { currentPlanVersion } from '../../../store/plan-version.ts';
 
 /** What a profile fixes. The rest is drawn. */
 export interface Choices {
@@ -63,35 +63,33 @@ export function drawPlan(setup: Setup, choices: Choices = {}): RunPlan & { reado
   const { quorum, lasting } = drawProgress(setup, kinds, lost, draw('progress'), choices);
   const needs = setup.machines.slice(nodes.length);
   const faultModules = Object.values(options.faults?.modules ?? {});
-  return withVersion(
-    {
-      format: 'clew-schedule',
-      clew: packageVersion(),
-      system: options.systemArgument,
-      mutant: options.mutant,
-      workload: workload.argument,
-      nodes,
-      ...(needs.length === 0 ? {} : { needs }),
-      concurrency: drawConcurrency(setup, choices),
-      seed: setup.seed,
-      settings: setup.settings,
-      ...portableFor(system),
-      simulator: drawWorld(setup, choices, faultsMs),
-      ...(options.without === undefined ? {} : { without: options.without }),
-      ...(options.consistency === undefined ? {} : { consistency: { atLeast: options.consistency } }),
-      // Progress is not required if more nodes are permanently lost than the system tolerates.
-      progress: quorum === null ? null : { fromMs: faultsMs, settleMs: 1000 * settlesWithinS(setup), quorum },
-      course: {
-        kind: 'drawn',
-        rate: takesMs > 0 ? Math.min(...rates) : (choices.rate ?? draw('rate').pick(rates)),
-        mix: { ...drawMix(workload.workload, draw('mix')), ...choices.mix },
-        schedule: faults,
-        lasting,
-        ...(faultModules.length === 0 ? {} : { faultModules }),
-      },
+  return {
+    format: 'clew-schedule',
+    version: currentPlanVersion,
+    clew: packageVersion(),
+    system: options.systemArgument,
+    mutant: options.mutant,
+    workload: workload.argument,
+    nodes,
+    ...(needs.length === 0 ? {} : { needs }),
+    concurrency: drawConcurrency(setup, choices),
+    seed: setup.seed,
+    settings: setup.settings,
+    ...portableFor(system),
+    simulator: drawWorld(setup, choices, faultsMs),
+    ...(options.without === undefined ? {} : { without: options.without }),
+    ...(options.consistency === undefined ? {} : { consistency: { atLeast: options.consistency } }),
+    // Progress is not required if more nodes are permanently lost than the system tolerates.
+    progress: quorum === null ? null : { fromMs: faultsMs, settleMs: 1000 * settlesWithinS(setup), quorum },
+    course: {
+      kind: 'drawn',
+      rate: takesMs > 0 ? Math.min(...rates) : (choices.rate ?? draw('rate').pick(rates)),
+      mix: { ...drawMix(workload.workload, draw('mix')), ...choices.mix },
+      schedule: faults,
+      lasting,
+      ...(faultModules.length === 0 ? {} : { faultModules }),
     },
-    setup.can,
-  );
+  };
 }
 
 function drawConcurrency({ options, can, nodes, workload, draw }: Setup, { clients }: Choices): number {

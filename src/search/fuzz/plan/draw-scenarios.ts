@@ -11,7 +11,6 @@ import { drawTests } from './draw-tests.ts';
 import { drawTrials } from './draw-trials.ts';
 import { swarm } from './swarm.ts';
 import { faultKinds } from '../../../../nemesis/index.ts';
-import { withVersion } from '../../../store/plan-version.ts';
 import type { ScenarioPlan } from '../../../../nemesis/scenarios/plan.ts';
 import { hasLayer } from '../../../runner/plan/policy.ts';
 import { resolveScenarios } from '../../../runner/plan/resolve-scenarios.ts';
@@ -43,7 +42,7 @@ const underSteadyLoad = (
   plan: RunPlan & { readonly course: DrawnCourse },
   scenarios: ScenarioPlan,
   untilMs: number,
-): RunPlan => withVersion({ ...plan, course: { ...plan.course, reactive: { untilMs }, scenarios } });
+): RunPlan => ({ ...plan, course: { ...plan.course, reactive: { untilMs }, scenarios } });
 
 /** Many failovers for one start of the cluster, with few operations. Each other kind of fault has these odds. */
 export function drawFailovers(setup: Setup, mix: ScenarioMix, odds: number): RunPlan {
@@ -109,7 +108,7 @@ export function drawSiteSearch(setup: Setup, mix: ScenarioMix, choices: SiteChoi
   // A slow network would fail an ordinary test command even after healing.
   const hasNetwork = drawsNetwork && can.observeService && hasLayer(policy, 'network');
   const network = hasNetwork ? simulatedWorld(system, drawKnobs(seed)).network : undefined;
-  return withVersion({ ...plan, simulator: { ...plan.simulator, ...(network && { network }), os } });
+  return { ...plan, simulator: { ...plan.simulator, ...(network && { network }), os } };
 }
 
 /** Each kind of fault once, one after the other. */

@@ -4,7 +4,6 @@
  */
 
 import { checkOf } from '../../../runner/check/failures.ts';
-import { withVersion } from '../../../store/plan-version.ts';
 import type { Draw, LearningStrategy } from './strategy.ts';
 
 /** A class has to be the first failure of this many runs, each of which has waited in full. */
@@ -19,7 +18,7 @@ export function knownStalls(draw: Draw): LearningStrategy {
       if (known.length === 0) return null;
       const plan = proposed ?? draw(seed);
       if (plan.course.kind !== 'drawn') return null;
-      return withVersion({ ...plan, course: { ...plan.course, knownStalls: known } });
+      return { ...plan, course: { ...plan.course, knownStalls: known } };
     },
     observe(result) {
       const failure = result.failures[0]?.failure ?? '';

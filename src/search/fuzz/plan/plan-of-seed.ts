@@ -4,7 +4,6 @@ import { UsageError } from '../../../core/errors.ts';
 import { key, pickByName } from '../../../core/random.ts';
 import { hasLayer, type SystemClass } from '../../../runner/plan/policy.ts';
 import type { RunPlan } from '../../../store/plan.ts';
-import { withVersion } from '../../../store/plan-version.ts';
 import { forBadDisk, withChanges, type ProfileName } from './campaign-policy.ts';
 import { namesBadDisk } from './draw-bad-disk.ts';
 import { withStartFault } from './draw-scenarios.ts';
@@ -12,6 +11,7 @@ import { withCheapEngine } from './cheap-engine.ts';
 import { drawSetup, type Setup, type SwarmOptions } from './draw-setup.ts';
 import { profiles } from './profiles.ts';
 import { swarm } from './swarm.ts';
+import { campaignRules, withRules } from '../../../runner/plan/rules.ts';
 
 export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
   const setup = drawSetup(options, seed);
@@ -22,7 +22,7 @@ export function planOfSeed(options: SwarmOptions, seed: number): RunPlan {
     options.isNativeGo === true
       ? { ...drawn, simulator: { ...simulator, os: { ...simulator.os, nativeGo: true } } }
       : drawn;
-  return withVersion(withStart(withCheapEngine(plan, setup), setup, isOpening));
+  return withRules(withStart(withCheapEngine(plan, setup), setup, isOpening), campaignRules(plan));
 }
 
 export function profileOf(setup: Setup): { readonly name: ProfileName; readonly isOpening: boolean } {

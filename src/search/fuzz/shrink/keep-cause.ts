@@ -1,8 +1,8 @@
 /** Keeps shrinking from arriving at another bug that fails the same checker. */
 
 import { causeIn } from '../../../core/subclass.ts';
-import { factorsOf, withoutFactors } from '../../../runner/check/causes/factors.ts';
-import { anomalyOf } from '../../../runner/check/causes/wrong-data.ts';
+import { factorsOf, withoutFactors } from '../../../runner/causes/factors.ts';
+import { anomalyOf } from '../../../runner/causes/wrong-data.ts';
 import { isOfClass } from '../../../runner/check/failures.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';

@@ -13,8 +13,6 @@ import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { checkOf, kindOfClass, leadingWith, isOfClass } from '../../../runner/check/failures.ts';
 import { ReferenceInstance } from '../../../runner/check/races/instance.ts';
 import { lateAttemptsOf } from '../../../runner/check/replication/majority-progress.ts';
-import { replicasTimeoutS } from '../../../runner/check/replication/replicas.ts';
-import { traitorsOf } from '../../../runner/execute/run-faults.ts';
 import { thread } from '../../../sim/os/isolation/thread.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { isListed, type ListedPlan } from '../../shrink/edits.ts';
@@ -26,6 +24,8 @@ import { lastingSymptoms, shownSymptoms } from '../../shrink/symptoms.ts';
 import { withNamedHolds } from './name-holds.ts';
 import { simulate, type SimulateOptions } from '../execute/simulate.ts';
 import { keepsCause, removeOtherFactors } from './keep-cause.ts';
+import { traitorsOf } from '../../../runner/plan/planned-faults.ts';
+import { timeoutsOf } from '../../../runner/plan/timeouts.ts';
 
 export interface ShrinkListedOptions {
   /** CPU time, so that a busy machine gets as far as an idle one. */
@@ -90,7 +90,7 @@ const isDisagreement = (failure: string): boolean => checkOf(failure) === 'repli
 function finalWaitMs(plan: RunPlan, { system }: Subject, failure: string): number | null {
   if (!abilitiesOfSystem(system).runPrograms) return null;
   if (isStall(failure)) return plan.progress?.settleMs ?? null;
-  return isDisagreement(failure) ? 1000 * replicasTimeoutS(system) : null;
+  return isDisagreement(failure) ? timeoutsOf(system).replicasMs : null;
 }
 
 interface Start {

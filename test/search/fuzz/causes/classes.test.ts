@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { isSameFailure } from '../../../../src/core/subclass.ts';
-import type { Factor } from '../../../../src/runner/check/causes/factors.ts';
-import { causesAmong } from '../../../../src/runner/check/causes/probe.ts';
+import type { Factor } from '../../../../src/runner/causes/factors.ts';
+import { causesAmong } from '../../../../src/runner/causes/probe.ts';
 import { failureClasses } from '../../../../src/search/fuzz/check/failure-classes.ts';
 import { acceptanceOf } from '../../../../src/store/acceptance.ts';
 import { brokenRun } from '../../../../src/store/seed-results.ts';

@@ -1,8 +1,8 @@
 /** PBFT with Byzantine replicas, in simulated runs with all other faults. */
 
 import { describe, expect, it } from 'vitest';
-import { traitorsOf } from '../../../../src/runner/execute/run-faults.ts';
 import { drawFor, runSeed } from '../../../../src/search/fuzz/execute/work.ts';
+import { traitorsOf } from '../../../../src/runner/plan/planned-faults.ts';
 
 /** What fails first in so many runs in which such a traitor takes part; null when nothing does. */
 async function firstFailure(traitor: string, mutant: string | null, runs: number): Promise<string | null> {

@@ -1,12 +1,12 @@
 /** Plans `clew test-all`: a test for each combination of workloads, faults and settings. */
 
-import type { Json, Settings } from '../../../systems/protocol.ts';
-import { UsageError } from '../../core/errors.ts';
-import type { Combination } from '../../store/test-all.ts';
-import { loadAnySystem } from '../resolve/extensions.ts';
-import { prepareTest, type PreparedTest } from '../run-test.ts';
-import { settingArg } from '../../core/shell.ts';
-import { randomSeed, type TestOptions } from '../resolve/test-options.ts';
+import type { Json, Settings } from '../../systems/protocol.ts';
+import { UsageError } from '../core/errors.ts';
+import type { Combination } from '../store/test-all.ts';
+import { loadAnySystem } from './resolve/extensions.ts';
+import { prepareTest, type PreparedTest } from './run-test.ts';
+import { settingArg } from '../core/shell.ts';
+import { randomSeed, type TestOptions } from './resolve/test-options.ts';
 
 export interface TestAllOptions extends Omit<TestOptions, 'workload' | 'faults' | 'settings'> {
   /** The default is all that the system serves. */

@@ -1,10 +1,10 @@
 /** Decides for a run of a test whether the entries of `accept` that name a cause match it. */
 
-import type { Acceptance } from '../../../store/acceptance.ts';
-import type { Outcome } from '../../execute/execute-plan.ts';
-import type { RunObserver } from '../../execute/run-events.ts';
-import type { Subject } from '../../resolve/extensions.ts';
-import { classOf, type RunFailure } from '../failures.ts';
+import type { Acceptance } from '../../store/acceptance.ts';
+import type { Outcome } from '../execute/execute-plan.ts';
+import type { RunObserver } from '../execute/run-events.ts';
+import type { Subject } from '../resolve/extensions.ts';
+import { classOf, type RunFailure } from '../check/failures.ts';
 import { needsProbing, withCauses } from './probe.ts';
 
 /** The failures of the run, with their causes if `accept` depends on them. Says why an entry does not match. */

@@ -1,12 +1,12 @@
 /** Recognises the failures that show wrong data. Their classes name a checker, and say little about the bug. */
 
-import { testsWorkload } from '../../../core/tests-workload.ts';
-import { listOf } from '../../../core/json.ts';
-import type { History, Json } from '../../../history/operation.ts';
-import { pairs } from '../../../history/pairs.ts';
-import { register } from '../../../workloads/register.ts';
-import type { Subject } from '../../resolve/extensions.ts';
-import type { RunFailure } from '../failures.ts';
+import { testsWorkload } from '../../core/tests-workload.ts';
+import { listOf } from '../../core/json.ts';
+import type { History, Json } from '../../history/operation.ts';
+import { pairs } from '../../history/pairs.ts';
+import { register } from '../../workloads/register.ts';
+import type { Subject } from '../resolve/extensions.ts';
+import type { RunFailure } from '../check/failures.ts';
 
 export function isWrongData({ check, subclass }: RunFailure, { system, workload }: Subject): boolean {
   if (check === 'replicas-agree') return subclass === 'different data';

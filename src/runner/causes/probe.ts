@@ -3,17 +3,18 @@
  * failure vanish. So a factor counts only if, under other random choices too, the run fails with it and passes without it.
  */
 
-import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { withCause } from '../../../core/subclass.ts';
-import { dependsOnCause, type Acceptance } from '../../../store/acceptance.ts';
-import type { RunPlan } from '../../../store/plan.ts';
-import { exactCluster, simulatorOf } from '../../build/create-cluster.ts';
-import { executePlan, type Outcome } from '../../execute/execute-plan.ts';
-import { abilitiesOfSystem } from '../../resolve/abilities.ts';
-import type { Subject } from '../../resolve/extensions.ts';
-import { classOf, timeOfFailure, type RunFailure } from '../failures.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { withCause } from '../../core/subclass.ts';
+import { dependsOnCause, type Acceptance } from '../../store/acceptance.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import { exactCluster, simulatorOf } from '../build/create-cluster.ts';
+import { executePlan, type Outcome } from '../execute/execute-plan.ts';
+import { abilitiesOfSystem } from '../resolve/abilities.ts';
+import type { Subject } from '../resolve/extensions.ts';
+import { classOf, timeOfFailure, type RunFailure } from '../check/failures.ts';
 import { factorsOf, withoutFactors, type Factor, type Plan } from './factors.ts';
 import { anomalyOf, isWrongData } from './wrong-data.ts';
+import { reactions, withRules } from '../plan/rules.ts';
 
 type FailingRun = Pick<Outcome, 'failures' | 'history' | 'verdicts' | 'listed'>;
 
@@ -55,7 +56,7 @@ export async function withCauses(
   const { course, cluster = 'sim', ...rest } = run.listed();
   if (course.kind !== 'listed' || cluster !== 'sim') return failures;
   // A protocol's invariant would end the run before its clients see anything.
-  const plan = { ...rest, course, ...(!abilitiesOfSystem(subject.system).runPrograms && { failFast: false }) };
+  const plan = withRules({ ...rest, course }, abilitiesOfSystem(subject.system).runPrograms ? {} : reactions.continue);
   const whole = await causesOfPlan(plan, run, subject, options);
   // A frequent bug that needs no factor fails every probe at some time, and would hide the bug that came first.
   const start = whole[0]?.length === 0 ? untilFirstViolation(plan, run, wrong) : null;

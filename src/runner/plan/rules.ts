@@ -1,0 +1,78 @@
+/** Writes the rules of new plans, and derives those of plans that were stored without any. */
+
+import type { RunPlan } from '../../store/plan.ts';
+import { currentPlanVersion } from '../../store/plan-version.ts';
+import { optionalChecks, type OptionalCheck, type RunRules } from '../../store/rules.ts';
+import { scenariosOf } from './read-scenarios.ts';
+
+/** What a run does when it fails. */
+export const reactions = {
+  stop: { onViolation: 'stop', onServerViolation: 'stop', onCrash: 'stop' },
+  continue: { onViolation: 'continue', onServerViolation: 'continue', onCrash: 'leave-down' },
+  // A run of servers is expensive, and a frequent failure would hide the others.
+  search: { onViolation: 'stop', onServerViolation: 'continue', onCrash: 'restart' },
+} as const satisfies Record<string, Partial<RunRules>>;
+
+/** The rules that a listed plan gives up: it injects its faults without the nemesis, and is only evidence of a failure. */
+export const unmonitored = { checksIncrementally: false, measuresFaults: false, requiresCoverage: false } as const;
+
+const checksWhere = (applies: Readonly<Record<OptionalCheck, boolean>>): readonly OptionalCheck[] =>
+  optionalChecks.filter((name) => applies[name]);
+
+export const testRules = ({ failFast }: Pick<RunPlan, 'failFast'>): RunRules => ({
+  checks: optionalChecks,
+  ...(failFast === true ? reactions.stop : reactions.continue),
+  checksIncrementally: true,
+  measuresFaults: true,
+  requiresCoverage: true,
+});
+
+/** Other runs of a campaign have only the liveness phase, in which their slow disks and networks are normal again. */
+const mustServeUnderFaults = (plan: RunPlan): boolean =>
+  plan.badDisk !== undefined || scenariosOf(plan)?.checksReplicas === true;
+
+export const campaignRules = (plan: RunPlan): RunRules => ({
+  checks: checksWhere({
+    'majority-progress': mustServeUnderFaults(plan),
+    'whole-cluster-progress': mustServeUnderFaults(plan) && plan.progress === null,
+    'same-members': true,
+    'server-errors': true,
+    'hung-calls': true,
+  }),
+  ...reactions.search,
+  ...unmonitored,
+});
+
+export const explorationRules: RunRules = { checks: [], ...reactions.stop, ...unmonitored };
+
+/** The rules of a plan of any version. */
+export const rulesOf = (plan: RunPlan): RunRules => plan.rules ?? impliedRules(plan);
+
+/** States the plan's rules, with these changes. Later edits of the plan then leave them as they are. */
+export const withRules = <Plan extends RunPlan>(plan: Plan, changes: Partial<RunRules> = {}): Plan => ({
+  ...plan,
+  version: currentPlanVersion,
+  rules: { ...rulesOf(plan), ...changes },
+});
+
+/** Versions 1 to 6 imply their rules by their shape, and have only the checks of the release that wrote them. */
+function impliedRules(plan: RunPlan): RunRules {
+  const { version, course, progress } = plan;
+  const isTest = course.kind === 'drawn' && course.timeLimitS !== undefined;
+  const isListedTest = course.kind === 'listed' && version >= 4 && progress === null;
+  const checksProgress = isTest || isListedTest || mustServeUnderFaults(plan);
+  const byDefault = isTest ? 'continue' : version >= 3 ? 'search' : 'stop';
+  return {
+    checks: checksWhere({
+      'majority-progress': checksProgress,
+      'whole-cluster-progress': checksProgress && progress === null,
+      'same-members': version >= 6,
+      'server-errors': version >= 3,
+      'hung-calls': version >= 3,
+    }),
+    ...reactions[plan.failFast === undefined ? byDefault : plan.failFast ? 'stop' : 'continue'],
+    checksIncrementally: isTest,
+    measuresFaults: isTest,
+    requiresCoverage: isTest,
+  };
+}

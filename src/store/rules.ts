@@ -1,0 +1,54 @@
+/**
+ * The rules of a run: which checks apply, and what happens at a violation or a crash. Planning writes them, and listing
+ * and shrinking copy them. Claims and timeouts stay in the definition, since correcting one may be the fix of a failure.
+ */
+
+import { list, object, oneOf, type Check } from '../core/checks.ts';
+
+/** The checks that only some runs have. Each also needs a system that it applies to. */
+export const optionalChecks = [
+  // Updates succeed while a minority of the nodes is out.
+  'majority-progress',
+  // That check also judges an outage with all nodes up, which is otherwise left to the liveness phase.
+  'whole-cluster-progress',
+  // After a scenario has changed the members, the nodes agree on them.
+  'same-members',
+  // A service's calls fail or time out only under faults.
+  'server-errors',
+  // With `everyCallReturns`, no call hangs.
+  'hung-calls',
+] as const;
+
+export type OptionalCheck = (typeof optionalChecks)[number];
+
+export interface RunRules {
+  readonly checks: readonly OptionalCheck[];
+  /** For a protocol's invariants, the digests of replicas, and violations in the growing history. */
+  readonly onViolation: 'stop' | 'continue';
+  /** For a server's invariant, assertions and forbidden logs. It still serves, so the run may show other bugs. */
+  readonly onServerViolation: 'stop' | 'continue';
+  /** `restart` stops the run if the system does not survive kills, or is in a crash loop. */
+  readonly onCrash: 'stop' | 'restart' | 'leave-down';
+  /** The history is checked while it grows, and not only at the end. */
+  readonly checksIncrementally: boolean;
+  /** The nemesis measures the effect of each fault. */
+  readonly measuresFaults: boolean;
+  /**
+   * The run is a whole test: it has no verdict unless its faults took effect, its operations were served, and its required
+   * checks ran. This never makes a run invalid.
+   */
+  readonly requiresCoverage: boolean;
+}
+
+const flag = oneOf([true, false]);
+const reaction = oneOf(['stop', 'continue']);
+
+export const rulesCheck: Check = object({
+  checks: list(`a list out of ${optionalChecks.join(', ')}`, (name) => optionalChecks.some((known) => known === name)),
+  onViolation: reaction,
+  onServerViolation: reaction,
+  onCrash: oneOf(['stop', 'restart', 'leave-down']),
+  checksIncrementally: flag,
+  measuresFaults: flag,
+  requiresCoverage: flag,
+} satisfies Record<keyof RunRules, Check>);
