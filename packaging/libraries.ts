@@ -60,8 +60,8 @@ export async function bundleLibraries(dist: string): Promise<void> {
     format: 'esm',
     platform: 'node',
     target: 'node24',
-    // debug would colour its output by it, if a user had it.
-    external: ['supports-color'],
+    // Optional: Vega would measure text with the first, and debug would colour its output with the second.
+    external: ['canvas', 'supports-color'],
     banner: {
       js: "const require = (id) => process.getBuiltinModule(id) ?? process.getBuiltinModule('module').createRequire(import.meta.url)(id);",
     },

@@ -8,6 +8,8 @@ import type { Section } from '../html/document.ts';
 import { html, type Html } from '../html/html.ts';
 import { count, number } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
+import { seriesColour } from '../charts/colours.ts';
+import { colourBy, type ChartSpec, type PageCharts } from '../charts/page-charts.ts';
 
 type Group = Distribution['groups'][number];
 
@@ -46,39 +48,53 @@ function rangesUpTo(last: number): readonly (readonly [from: number, to: number]
   return ranges;
 }
 
-export const figureSections = (record: CampaignRecord): readonly Section[] =>
-  recordedFigures(record).map((figure, i) => ({ id: `figure-${i + 1}`, title: figure.title, body: bodyOf(figure) }));
+export const figureSections = (record: CampaignRecord, charts: PageCharts): readonly Section[] =>
+  recordedFigures(record).map((figure, i) => {
+    const id = `figure-${i + 1}`;
+    return { id, title: figure.title, body: bodyOf(figure, id, charts) };
+  });
 
-function bodyOf(figure: Distribution): Html {
+function percent(share: number): string {
+  if (share === 0) return '';
+  return `${share < 0.001 ? '< 0.1' : (100 * share).toFixed(1)} %`;
+}
+
+function bodyOf(figure: Distribution, id: string, charts: PageCharts): Html {
   const { groups } = figure;
   const all = rangesUpTo(Math.max(...groups.map(maxOf)));
   const first = all.findIndex(([from, to]) => groups.some((group) => timesIn(group, from, to) > 0));
-  const cell = (group: Group, from: number, to: number): Html => {
-    const share = timesIn(group, from, to) / timesIn(group);
-    const percent = share > 0 && share < 0.001 ? '< 0.1' : (100 * share).toFixed(1);
-    return html`<td class="bars">
-        <svg viewBox="0 0 100 8" preserveAspectRatio="none" height="8" aria-hidden="true">
-          <rect class="of-ok" width="${(100 * share).toFixed(2)}" height="8" />
-        </svg>
-      </td>
-      <td class="number">${share === 0 ? '' : `${percent} %`}</td>`;
+  const buckets = all.slice(first).map(([from, to]) => ({
+    range: from === to ? number(from) : `${number(from)} to ${number(to)}`,
+    shares: groups.map((group) => ({ group: nameOf(figure, group), share: timesIn(group, from, to) / timesIn(group) })),
+  }));
+  const series = new Map(groups.map((group, i) => [nameOf(figure, group), seriesColour(i)]));
+  const histogram: ChartSpec = {
+    description: figure.title,
+    height: 170,
+    data: { values: buckets.flatMap(({ range, shares }) => shares.map((one) => ({ range, ...one }))) },
+    mark: 'bar',
+    encoding: {
+      x: { field: 'range', type: 'ordinal', sort: null },
+      xOffset: { field: 'group', sort: null },
+      y: { field: 'share', type: 'quantitative', axis: { format: '~%' } },
+      color: colourBy('group', series),
+    },
   };
+  const rows = buckets.map(
+    ({ range, shares }) =>
+      html`<tr>
+        <td class="number">${range}</td>
+        ${shares.map(({ share }) => html`<td class="number">${percent(share)}</td>`)}
+      </tr>`,
+  );
   return html`<p class="note">
       ${groups
         .map((group) => `${nameOf(figure, group)}: ${count(timesIn(group), 'time')} in ${count(group.runs, 'run')}`)
         .join('; ')}.
     </p>
-    ${wideTable(
-      [
-        overNumbers('Number'),
-        ...groups.map((group) => html`<th scope="col" colspan="2">${nameOf(figure, group)}</th>`),
-      ],
-      all.slice(first).map(
-        ([from, to]) =>
-          html`<tr>
-            <td class="number">${from === to ? number(from) : `${number(from)} to ${number(to)}`}</td>
-            ${groups.map((group) => cell(group, from, to))}
-          </tr>`,
-      ),
-    )}`;
+    <figure class="chart">${charts.add(id, histogram, series)}</figure>
+    <details>
+      <summary>The same as a table</summary>
+      ${wideTable(['Number', ...series.keys()].map(overNumbers), rows)}
+    </details>`;
 }

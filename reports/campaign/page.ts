@@ -34,17 +34,23 @@ import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { observationSections } from './observations.ts';
 import { unreachedSection } from './unreached.ts';
 import { describeSize, remainderText, suggestedEntry } from './failure-text.ts';
+import { PageCharts } from '../charts/page-charts.ts';
 
 const seedsShown = 12;
 
-export const renderCampaign = (record: CampaignRecord, timing: CampaignTiming): string =>
-  document(campaignDocument(record, timing, (directory) => `${directory}/report.html`)).markup;
+export const renderCampaign = (
+  record: CampaignRecord,
+  timing: CampaignTiming,
+  charts = new PageCharts(),
+): Promise<string> =>
+  charts.drawInto(document(campaignDocument(record, timing, (directory) => `${directory}/report.html`, charts)).markup);
 
 /** `reportAt` maps a run's directory, relative to the campaign's, to the URL of the run's report. */
 export function campaignDocument(
   record: CampaignRecord,
   timing: CampaignTiming,
   reportAt: (directory: string) => string,
+  charts: PageCharts,
 ): Document {
   const { asked } = record;
   const sections = [
@@ -53,7 +59,7 @@ export function campaignDocument(
     undecided(record, reportAt),
     unreachedSection(record),
     ...observationSections(record),
-    ...figureSections(record),
+    ...figureSections(record, charts),
     exercisedSection(record),
     comparedSection(record),
     coverage(record),
@@ -165,6 +171,7 @@ function failureCard(found: FailureClass, record: CampaignRecord, reportAt: (dir
       smallest === null
         ? html`<p class="note">Not shrunk${problem !== undefined && `: ${problem}`}.</p>`
         : html`<p class="states">
+              Report:
               <a href="${reportAt(smallest.directory)}"
                 >${smallest.isMinimal ? 'Minimal' : 'Smallest'} schedule: ${describeSize(smallest)}</a
               >${!smallest.isMinimal && ' (shrinking stopped early)'}, shrunk from seed ${String(smallest.seed)}

@@ -2,6 +2,7 @@
 
 import { sideBySideStyle } from '../transactions/view.ts';
 import { sequenceStyle } from '../sequence/view.ts';
+import { chartStyle } from '../charts/colours.ts';
 
 // Styles of space-time diagrams. They use the page's colours, defined below.
 
@@ -63,7 +64,7 @@ const light = `
   --page: #fbfaf7; --card: #ffffff; --text: #1b1c1e; --muted: #5d6168; --rule: #dedcd5; --soft: #f1efe9;
   --valid: #1d7a43; --invalid: #b3261e; --unknown: #8a5a00; --unfinished: #5d6168;
   --valid-soft: #e8f4ea; --invalid-soft: #fcebe8; --unknown-soft: #fbf1dc; --unfinished-soft: #efede7;
-  --ok: #2b6cb0; --fail: #8d7aa8; --info: #c26a00; --p95: #6aa0d8; --p99: #d08a3c;
+  --ok: #2b6cb0; --fail: #79639a; --info: #a35600; --p95: #6aa0d8; --p99: #d08a3c;
   --leader: #2b6cb0; --leader-text: #ffffff; --candidate: #e0a93b; --follower: #dfe5ec; --down: #3a3b3f; --other: #c9d8c5;
 `;
 const dark = `
@@ -93,7 +94,8 @@ h3 { font-size: 1.05rem; line-height: 1.4; }
 code { font: .92em/1.4 var(--mono); overflow-wrap: anywhere; }
 small, .note, figcaption { font-size: .84rem; color: var(--muted); }
 .note { max-width: 46rem; margin-bottom: 14px; }
-a { color: inherit; text-underline-offset: 3px; text-decoration-color: var(--rule); }
+a { color: inherit; text-underline-offset: 3px; text-decoration-color: var(--muted); }
+.states a, dd > a { color: var(--ok); font-weight: 600; text-decoration-color: currentcolor; }
 svg { display: block; width: 100%; height: auto; overflow: visible; font: 12px var(--sans); }
 :focus-visible { outline: 2px solid var(--ok); outline-offset: 2px; }
 
@@ -179,7 +181,7 @@ path.failure { stroke: var(--invalid); stroke-width: 1.5; stroke-dasharray: 4 3;
 .moment path { stroke: var(--info); stroke-width: 1.5; fill: none; } .lanes .moment text { fill: var(--info); font-weight: 700; font-size: 12px; }
 .bar.gone rect { fill: var(--soft); stroke: var(--fail); stroke-dasharray: 4 3; } .bar.gone text { fill: var(--muted); }
 .files { margin: 10px 0; } .files a { margin-left: 8px; font-weight: 600; color: var(--ok); }
-.chart.loss { margin-top: 8px; } .swatch.kept, .loss .kept { fill: var(--p95); } .swatch.missing, .loss .missing { fill: var(--invalid); } .swatch.unread, .loss .unread { fill: var(--unknown); } .loss .level { stroke: var(--rule); }
+.chart.loss { margin-top: 8px; }
 .cycle { position: relative; margin: 14px 0; padding-left: 30px; } .cycle ol { padding: 0; list-style: none; }
 .cycle::before { content: ''; position: absolute; left: 0; top: 17px; bottom: 0; width: 55px; border: 2px solid var(--muted); border-right: 0; border-radius: 10px 0 0 10px; }
 .cycle::after, .cycle .edge::after { content: ''; position: absolute; border: 6px solid transparent; } .cycle::after { left: 20px; top: 12px; border-left: 10px solid var(--muted); border-right: 0; }
@@ -191,8 +193,7 @@ table.anomalies { width: auto; margin-top: 16px; }
 .changes { margin: 10px 0 0; } .fault-strip { opacity: .75; }
 .paths { padding-left: 1.4em; } .paths li { margin: 6px 0; line-height: 1.9; } .paths small { margin-left: 3px; } .then { color: var(--muted); font-size: .84rem; margin: 0 7px; } .stuck { color: var(--invalid); margin-left: 10px; white-space: nowrap; }
 
-polyline.likelihood { fill: none; stroke: var(--invalid); stroke-width: 2; stroke-linejoin: round; } circle.likelihood { fill: var(--invalid); stroke: var(--page); stroke-width: 1; }
-rect.jump { fill: var(--invalid); opacity: .14; } .events { margin: 6px 0 0; padding-left: 1.4em; }
+.events { margin: 6px 0 0; padding-left: 1.4em; }
 .chart { margin-top: 28px; } .chart h3 { margin-bottom: 2px; } .chart svg { margin-top: 8px; }
 .narrow { display: none; }
 .legend { display: flex; flex-wrap: wrap; gap: 2px 18px; padding: 0; list-style: none; font-size: .86rem; color: var(--muted); }
@@ -200,10 +201,6 @@ rect.jump { fill: var(--invalid); opacity: .14; } .events { margin: 6px 0 0; pad
 rect.fault { fill: var(--muted); opacity: .12; }
 .fault-lane path { fill: var(--muted); opacity: .08; } .fault-lane text { fill: var(--text); font-size: 11px; }
 #nodes .chart, #nodes .chart svg { margin-top: 0; }
-.plot .violation { stroke: var(--invalid); stroke-width: 1.5; stroke-dasharray: 4 3; }
-.ok-points { stroke: var(--ok); stroke-width: 2.2; stroke-linecap: round; } .fail-points { stroke: var(--fail); stroke-width: 3; stroke-linecap: square; } .info-points { fill: var(--info); }
-.series { fill: none; stroke: var(--ok); stroke-width: 1.5; stroke-linecap: round; stroke-linejoin: round; } .ok-line { stroke-width: 2.25; } .p95-line { stroke: var(--p95); } .p99-line { stroke: var(--p99); }
-.max-line { stroke: var(--muted); stroke-width: 1; stroke-dasharray: 1 3; } .fail-line { stroke: var(--fail); stroke-dasharray: 1 3; } .info-line { stroke: var(--info); stroke-dasharray: 5 4; }
 .role text { font-size: 11px; fill: var(--text); } .role rect { stroke: var(--page); stroke-width: .5; }
 .role.leader rect, .swatch.leader { fill: var(--leader); } .role.leader text { fill: var(--leader-text); font-weight: 600; }
 .role.candidate rect, .swatch.candidate { fill: var(--candidate); } .role.follower rect, .swatch.follower { fill: var(--follower); }
@@ -229,7 +226,7 @@ rect.fault { fill: var(--muted); opacity: .12; }
 .cut .way path { fill: none; stroke-width: 1.4; stroke: var(--way); } .cut .way .head { stroke: none; fill: var(--way); } .swatch.way rect { fill: var(--way); } .cut .way.amber path:not(.head), .cut .way.red path:not(.head) { stroke-width: 2.6; } .cut .way.amber text, .cut .way.red text { font-weight: 700; } .cut .way.red text { fill: var(--invalid); }
 .way.grey { --way: var(--muted); } .way.amber { --way: var(--info); } .way.blue { --way: var(--leader); } .way.red { --way: var(--invalid); } .way.told { --way: var(--muted); } .cut .way.told path:not(.head) { stroke-dasharray: 1 4; stroke-linecap: round; }
 svg .name { fill: var(--text); font-size: 12.5px; }
-.swatch.ok, .of-ok { fill: var(--ok); } .swatch.fail, .of-fail { fill: var(--fail); } .swatch.info, .of-info { fill: var(--info); } .of-open { fill: var(--muted); } .swatch.p95 { fill: var(--p95); } .swatch.p99 { fill: var(--p99); }
+.swatch.ok, .of-ok { fill: var(--ok); } .swatch.fail, .of-fail { fill: var(--fail); } .swatch.info, .of-info { fill: var(--info); } .of-open { fill: var(--muted); }
 
 .settings td { overflow-wrap: anywhere; }
 .log { margin-top: 8px; padding: 12px 14px; border-radius: 8px; background: var(--card); border: 1px solid var(--rule); font: .8rem/1.6 var(--mono); overflow-x: auto; white-space: pre; }
@@ -242,7 +239,7 @@ h3.node { margin-top: 18px; }
 .program .lost { color: var(--invalid); } .program .trouble td { color: var(--info); } .program .failed td div, .program .failed td div code { color: var(--invalid); }
 footer { margin-top: 64px; padding-top: 18px; padding-bottom: 40px; font-size: .84rem; color: var(--muted); border-top: 1px solid var(--rule); }
 
-${spaceTimeStyle}${heldStyle}${sideBySideStyle}${sequenceStyle}
+${spaceTimeStyle}${heldStyle}${sideBySideStyle}${sequenceStyle}${chartStyle}
 @media (max-width: 640px) {
   html { font-size: 15px; } main, .banner > div, footer { padding: 0 16px; } .banner { padding: 22px 0; }
   h1 { font-size: 2rem; } h1 .headline { font-size: 1.1rem; } .facts { gap: 8px 22px; } h2 { margin-top: 40px; }

@@ -12,70 +12,43 @@ import {
   type Likelihood,
   type WrongStep,
 } from '../../src/store/explanation.ts';
-import { bothWidths, margin, widths, type Width } from '../html/axis.ts';
+import { chartColours } from '../charts/colours.ts';
+import type { ChartSpec, PageCharts } from '../charts/page-charts.ts';
 import { html, type Html } from '../html/html.ts';
 import { number, sentence } from '../format/values.ts';
 
-const height = 150;
-const top = 10;
-const bottom = top + height;
-
-const percent = (share: number): string => `${String(Math.round(share * 100))} %`;
 const when = ({ atMs, futures }: Likelihood): string => (futures === 0 ? 'the end' : `${atMs.toFixed(1)} ms`);
 
 /** Moments are spaced evenly, not to scale: they cluster where much happens, and a linear axis would hide that. */
-function curve({ likelihoods, jump }: ExplanationRecord, width: Width): Html {
-  const plot = widths[width] - margin.left - margin.right;
-  const step = plot / Math.max(1, likelihoods.length - 1);
-  const x = (place: number): number => margin.left + place * step;
-  const y = (share: number): number => bottom - share * height;
-  const points = likelihoods.map((point, i) => `${x(i).toFixed(1)},${y(shareOf(point)).toFixed(1)}`);
-  const jumpAt = jump === null ? -1 : likelihoods.findIndex(({ atMs }) => atMs === jump.atMs);
-  const labelEvery = Math.ceil(likelihoods.length / (width === 'wide' ? 12 : 4));
-  return html`<svg
-    viewBox="0 0 ${widths[width]} ${bottom + 30}"
-    role="img"
-    aria-label="How likely the failure was, from each moment on"
-  >
-    ${[0, 0.5, 1].map(
-      (share) =>
-        html`<g class="axis"
-          ><path d="M${margin.left} ${y(share)}h${plot}" /><text
-            x="${margin.left - 8}"
-            y="${y(share) + 4}"
-            text-anchor="end"
-            >${percent(share)}</text
-          ></g
-        >`,
-    )}
-    ${
-      jumpAt >= 0 &&
-      html`<rect class="jump" x="${x(jumpAt).toFixed(1)}" y="${top}" width="${step.toFixed(1)}" height="${height}" />`
-    }
-    <polyline class="likelihood" points="${points.join(' ')}" />
-    ${likelihoods.map((point, i) => {
-      const tooltip =
-        point.futures === 0
-          ? 'In the end it failed'
-          : `Before ${when(point)}: ${number(point.failed)} of ${number(point.futures)} futures fail`;
-      return html`<circle class="likelihood" cx="${x(i).toFixed(1)}" cy="${y(shareOf(point)).toFixed(1)}" r="3.5"
-        ><title>${tooltip}</title></circle
-      >`;
-    })}
-    <g class="axis">
-      ${likelihoods.map(
-        (point, i) =>
-          (i % labelEvery === 0 || i === likelihoods.length - 1) &&
-          !(i !== likelihoods.length - 1 && likelihoods.length - 1 - i < labelEvery) &&
-          html`<text
-            x="${x(i).toFixed(1)}"
-            y="${bottom + 18}"
-            text-anchor="${i === 0 ? 'start' : i === likelihoods.length - 1 ? 'end' : 'middle'}"
-            >${when(point)}</text
-          >`,
-      )}
-    </g>
-  </svg>`;
+function likelihoodChart({ likelihoods, jump }: ExplanationRecord): ChartSpec {
+  const values = likelihoods.map((point, place) => ({ ...point, place, share: shareOf(point) }));
+  const jumps = values.filter(({ atMs }) => atMs === jump?.atMs).slice(0, 1);
+  const color = chartColours.invalid;
+  return {
+    description: 'How likely the failure was, from each moment on',
+    height: 150,
+    params: [{ name: 'moments', value: likelihoods.map(when) }],
+    encoding: {
+      x: {
+        field: 'place',
+        type: 'quantitative',
+        scale: { domain: [0, Math.max(1, values.length - 1)], nice: false },
+        axis: { values: [...values.keys()], labelExpr: 'moments[datum.value]' },
+      },
+    },
+    layer: [
+      {
+        data: { values: jumps.map(({ place }) => ({ place, next: place + 1 })) },
+        mark: { type: 'rect', color, opacity: 0.14 },
+        encoding: { x2: { field: 'next' } },
+      },
+      {
+        data: { values },
+        mark: { type: 'line', color, point: { color } },
+        encoding: { y: { field: 'share', type: 'quantitative', scale: { domain: [0, 1] }, axis: { format: '%' } } },
+      },
+    ],
+  };
 }
 
 /** `2.0 ms: n1 killed; without it, 0 of 40 futures fail`. */
@@ -143,7 +116,7 @@ function comparisonWithGood({ how, shared, bad, good }: GoodRun): Html {
     <div class="beside-good">${side('This run', bad)} ${side('The passing run', good)}</div>`;
 }
 
-export function causalityBody(explanation: ExplanationRecord): Html {
+export function causalityBody(explanation: ExplanationRecord, charts: PageCharts): Html {
   const { jump, why, runs, faults = [], step = null, good = null } = explanation;
   const cause =
     jump === null
@@ -170,7 +143,7 @@ export function causalityBody(explanation: ExplanationRecord): Html {
         and syncs. Each continuation is one future: ${number(runs)} runs in all. The order is exact; distances are not
         to scale.
       </p>
-      ${bothWidths((width) => curve(explanation, width))}
+      ${charts.add('likelihood', likelihoodChart(explanation))}
     </figure>`;
 }
 

@@ -1,88 +1,132 @@
-/** Draws latency, latency quantiles and throughput over time as static SVG. */
+/** The Vega-Lite specifications of a run's charts. Vega's cost grows with the points, so they are reduced first. */
 
 import type { Measured } from '../../checkers/data/data-checker.ts';
-import { widths, type Width } from '../html/axis.ts';
-import { html, type Html } from '../html/html.ts';
-import { latencyNs, callOutcomeOf, sample, type Call, type Slice } from './operations.ts';
-import { latencyAxis, linearAxis, linePath, plot, pointsPath } from './plot.ts';
-import type { ChartOptions, Sample, ValueAxis } from './plot.ts';
+import { chartColours } from '../charts/colours.ts';
+import { inSeconds, overTime, type TimeFrame } from '../charts/over-time.ts';
+import { colourBy, type ChartSpec, type Series } from '../charts/page-charts.ts';
+import { changesAt, totalOffset, type ClockChange } from './clocks.ts';
+import { latencyNs, callOutcomeOf, type Call, type Slice } from './operations.ts';
 
-/** The most points in a chart; more are sampled. */
-export const pointsMax = 10_000;
+/** The most points in a chart. */
+export const pointsMax = 800;
 
-const heights = { points: 230, lines: 170 } as const;
-/** On the latency axis, which spans about four decades. */
-const pixelsOfDecade = 50;
-/** The line caps of an empty path appear as a dot or a square. */
-const pointShapes = { ok: 'Z', fail: 'Z', info: 'm0-2.7l3,5.4h-6Z' } as const;
+const outcomeNames = { ok: 'ok', fail: 'failed', info: 'unknown', open: 'unknown' } as const;
+const outcomes = ['ok', 'fail', 'info'] as const;
+export const outcomeSeries: Series = new Map(outcomes.map((one) => [outcomeNames[one], chartColours[one]]));
 
-const milliseconds = (ns: number): number => Math.max(ns / 1e6, 0.001);
-const valuesOf = (samples: readonly Sample[]): readonly number[] => samples.map(({ value }) => value);
+const quantiles = [
+  ['p50', 'median', chartColours.ok],
+  ['p95', '95 %', chartColours.p95],
+  ['p99', '99 %', chartColours.p99],
+  ['max', 'slowest', chartColours.muted],
+] as const;
+export const quantileSeries: Series = new Map(quantiles.map(([, name, colour]) => [name, colour]));
 
-/** One point for each completed operation: when it was invoked, and how long it took. */
-export function latencyPoints(all: readonly Call[], options: ChartOptions, width: Width): Html {
-  const shown = sample(all, pointsMax).map((call) => ({
-    outcome: callOutcomeOf(call),
-    ns: call.invocation.time,
-    value: milliseconds(latencyNs(call) ?? 0),
-  }));
-  const pixelOf = ({ ns, value }: Sample): string =>
-    `${Math.round((ns * widths[width]) / Math.max(options.endNs, 1))} ${Math.round(Math.log10(value) * pixelsOfDecade)}`;
-  const onePerPixel = (outcome: string): readonly Sample[] => [
-    ...new Map(shown.filter((point) => point.outcome === outcome).map((point) => [pixelOf(point), point])).values(),
-  ];
-  const label = 'Latency of each operation over time';
-  return plot(
-    { ...options, label, width, height: heights.points, values: latencyAxis(valuesOf(shown)) },
-    (place) =>
-      html`${Object.entries(pointShapes).map(
-        ([outcome, shape]) =>
-          html`<path class="${outcome}-points" d="${pointsPath(onePerPixel(outcome), place, shape)}" />`,
-      )}`,
+/** A logarithmic axis has no zero. */
+const milliseconds = (ns: number): number => Math.max(Math.round(ns / 1e3), 1) / 1e3;
+
+const durationLabel = [
+  "datum.value == 0 ? '0'",
+  "abs(datum.value) < 1 ? round(datum.value * 1000) + ' µs'",
+  "abs(datum.value) < 1000 ? datum.value + ' ms'",
+  "datum.value % 3600000 == 0 ? datum.value / 3600000 + ' h'",
+  "datum.value % 60000 == 0 ? datum.value / 60000 + ' min'",
+  "datum.value / 1000 + ' s'",
+].join(' : ');
+
+const latencyEncoding = {
+  field: 'ms',
+  type: 'quantitative' as const,
+  scale: { type: 'log' as const, nice: true },
+  axis: { values: [0.001, 0.01, 0.1, 1, 10, 100, 1e3, 1e4, 1e5, 1e6], labelExpr: durationLabel },
+};
+
+export interface LatencyPoint {
+  readonly seconds: number;
+  readonly ms: number;
+  readonly outcome: string;
+}
+
+/** At most `pointsMax`: one of each outcome in each cell of a grid. Unlike a sample, that keeps every outlier. */
+export function latencyPoints(calls: readonly Call[], endNs: number): readonly LatencyPoint[] {
+  let points = calls
+    .filter(({ completion }) => completion !== null)
+    .map((call) => ({
+      seconds: inSeconds(call.invocation.time),
+      ms: milliseconds(latencyNs(call) ?? 0),
+      outcome: outcomeNames[callOutcomeOf(call)],
+    }));
+  for (let columns = 300; points.length > pointsMax; columns *= 0.8) {
+    const cellOf = ({ seconds, ms, outcome }: LatencyPoint): string =>
+      `${Math.round((seconds * 1e9 * columns) / Math.max(endNs, 1))} ${Math.round((Math.log10(ms) * columns) / 16)} ${outcome}`;
+    points = [...new Map(points.map((point) => [cellOf(point), point])).values()];
+  }
+  return points;
+}
+
+export function latencyChart(points: readonly LatencyPoint[], frame: TimeFrame): ChartSpec {
+  const shapes = { domain: [...outcomeSeries.keys()], range: ['square', 'cross', 'triangle-up'] };
+  return overTime(
+    'Latency of each operation over time',
+    frame,
+    {
+      data: { values: [...points] },
+      mark: { type: 'point', filled: true, size: 16, opacity: 1 },
+      encoding: {
+        y: latencyEncoding,
+        color: colourBy('outcome', outcomeSeries),
+        shape: { field: 'outcome', type: 'nominal', scale: shapes },
+      },
+    },
+    230,
   );
 }
 
-interface Lines extends ChartOptions {
-  readonly label: string;
-  readonly width: Width;
-  readonly axisFor: (values: readonly number[]) => ValueAxis;
+const middle = ({ fromNs, toNs }: Slice, endNs: number): number => inSeconds((fromNs + Math.min(toNs, endNs)) / 2);
+
+/** A null leaves a gap, and round caps show a value between two gaps as a dot. */
+const line = { type: 'line', strokeWidth: 1.75, strokeCap: 'round', strokeJoin: 'round' } as const;
+
+export function quantilesChart(slices: readonly Slice[], frame: TimeFrame): ChartSpec {
+  const values = quantiles.toReversed().flatMap(([field, quantile]) =>
+    slices.map((slice) => ({
+      seconds: middle(slice, frame.endNs),
+      ms: Number.isNaN(slice[field]) ? null : milliseconds(slice[field]),
+      quantile,
+    })),
+  );
+  return overTime('Latency quantiles over time', frame, {
+    data: { values },
+    mark: line,
+    encoding: { y: latencyEncoding, color: colourBy('quantile', quantileSeries) },
+  });
 }
 
-/** `series` has the lines by their names in the style sheet. The last is drawn on top. */
-function lines(series: Readonly<Record<string, readonly Sample[]>>, chart: Lines): Html {
-  const values = chart.axisFor(valuesOf(Object.values(series).flat()));
-  return plot(
-    { ...chart, height: heights.lines, values },
-    (place) =>
-      html`${Object.entries(series).map(
-        ([name, samples]) => html`<path class="series ${name}-line" d="${linePath(samples, place)}" />`,
-      )}`,
+export function throughputChart(slices: readonly Slice[], frame: TimeFrame): ChartSpec {
+  const values = outcomes.toReversed().flatMap((outcome) =>
+    slices.map((slice) => ({
+      seconds: middle(slice, frame.endNs),
+      perSecond: (slice.counts[outcome] * 1e9) / Math.max(1, Math.min(slice.toNs, frame.endNs) - slice.fromNs),
+      outcome: outcomeNames[outcome],
+    })),
   );
-}
-
-const middle = ({ fromNs, toNs }: Slice, endNs: number): number => (fromNs + Math.min(toNs, endNs)) / 2;
-
-/** Latency per time slice: median, 95th and 99th percentile, and maximum. */
-export function latencyQuantiles(all: readonly Slice[], options: ChartOptions, width: Width): Html {
-  const quantile = (name: 'p50' | 'p95' | 'p99' | 'max'): readonly Sample[] =>
-    all.map((slice) => ({ ns: middle(slice, options.endNs), value: milliseconds(slice[name]) }));
-  return lines(
-    { max: quantile('max'), p99: quantile('p99'), p95: quantile('p95'), ok: quantile('p50') },
-    { ...options, width, label: 'Latency quantiles over time', axisFor: latencyAxis },
-  );
-}
-
-/** Completions per second in each time slice, by outcome. */
-export function throughput(all: readonly Slice[], options: ChartOptions, width: Width): Html {
-  const rates = (outcome: 'ok' | 'fail' | 'info'): readonly Sample[] =>
-    all.map((slice) => {
-      const lengthS = (Math.min(slice.toNs, options.endNs) - slice.fromNs) / 1e9;
-      return { ns: middle(slice, options.endNs), value: lengthS > 0 ? slice.counts[outcome] / lengthS : Number.NaN };
-    });
-  return lines(
-    { fail: rates('fail'), info: rates('info'), ok: rates('ok') },
-    { ...options, width, label: 'Operations per second over time', axisFor: linearAxis },
-  );
+  const dashes = {
+    domain: [...outcomeSeries.keys()],
+    range: [
+      [1, 0],
+      [1, 3],
+      [5, 4],
+    ],
+  };
+  return overTime('Operations per second over time', frame, {
+    data: { values },
+    mark: line,
+    encoding: {
+      y: { field: 'perSecond', type: 'quantitative' },
+      color: colourBy('outcome', outcomeSeries),
+      strokeDash: { field: 'outcome', type: 'nominal', scale: dashes },
+    },
+  });
 }
 
 /** Whether this is a valid measurement. The run is untrusted input, so a list may contain anything. */
@@ -94,13 +138,73 @@ export const isMeasured = (one: unknown): one is Measured =>
   Number.isFinite(one.time) &&
   Number.isFinite(one.value);
 
-/** What a checker measured, as steps: each value holds until the next one. */
-export function measuredOverTime(all: readonly Measured[], options: ChartOptions, width: Width): Html {
+/** In order of time. Of more than `most` values, it keeps the lowest, the highest and the last of each window. */
+function extremes(all: readonly Measured[], most: number): readonly Measured[] {
   const sorted = all.toSorted((a, b) => a.time - b.time);
-  const steps = sorted.flatMap(({ time, value }, i) => {
-    const next = sorted[i + 1];
-    return (next === undefined ? [time] : [time, next.time]).map((ns) => ({ ns, value }));
+  if (sorted.length <= most) return sorted;
+  const windowNs = (3 * ((sorted.at(-1)?.time ?? 0) - (sorted[0]?.time ?? 0))) / most;
+  return [...Map.groupBy(sorted, ({ time }) => Math.floor(time / windowNs)).values()].flatMap((window) => {
+    const byValue = window.toSorted((a, b) => a.value - b.value);
+    return window.filter((one) => one === byValue[0] || one === byValue.at(-1) || one === window.at(-1));
   });
-  const label = 'What a checker measured over time';
-  return lines({ measured: steps }, { ...options, width, label, axisFor: linearAxis });
+}
+
+/** The extent of a scale must not overflow. */
+const withinScale = (value: number): number => Math.max(-1e300, Math.min(value, 1e300));
+
+/** Each value holds until the next one. */
+export const measuredChart = (what: string, all: readonly Measured[], frame: TimeFrame): ChartSpec =>
+  overTime(`${what} over time`, frame, {
+    data: {
+      values: extremes(all, pointsMax).map(({ time, value }) => ({
+        seconds: inSeconds(time),
+        value: withinScale(value),
+      })),
+    },
+    mark: { ...line, interpolate: 'step-after', color: chartColours.ok },
+    encoding: { y: { field: 'value', type: 'quantitative' } },
+  });
+
+/** A drift is a curve on the axis of offsets. These are the shares of its duration at which it gets a point. */
+const driftShares = [0.02, 0.05, 0.1, 0.2, 0.4, 0.7];
+
+function offsetsOf(node: string, changes: readonly ClockChange[], endNs: number): readonly Measured[] {
+  const own = changes.filter((change) => change.node === node);
+  const times = own.flatMap(({ fromNs, toNs, rate }) => [
+    ...[fromNs - 1e3, fromNs, toNs, toNs + 1e3].filter((ns) => ns >= 0 && ns <= endNs),
+    ...(rate === 1 ? [] : driftShares.map((share) => fromNs + share * (toNs - fromNs))),
+  ]);
+  return [0, ...times, endNs].map((time) => ({ time, value: totalOffset(changesAt(own, node, time), time) }));
+}
+
+/** The axis is logarithmic in both directions, since offsets range from milliseconds to hours. */
+export function clockChart(changes: readonly ClockChange[], nodes: Series, frame: TimeFrame): ChartSpec {
+  const values = [...nodes.keys()].flatMap((node, i) =>
+    extremes(offsetsOf(node, changes, frame.endNs), pointsMax / 4).map(({ time, value }) => ({
+      seconds: inSeconds(time),
+      offsetMs: Math.round(value),
+      node,
+      // Nodes with the same offset would hide each other.
+      shiftPx: (i - (nodes.size - 1) / 2) * Math.min(2, 10 / nodes.size),
+    })),
+  );
+  const levels = [100, 1000, 10_000, 60_000, 600_000, 3_600_000];
+  return overTime(
+    'Clock offset of each node over time',
+    frame,
+    {
+      data: { values },
+      mark: { ...line, yOffset: { expr: 'datum.shiftPx' } },
+      encoding: {
+        y: {
+          field: 'offsetMs',
+          type: 'quantitative',
+          scale: { type: 'symlog', constant: 20, nice: false, padding: 8 },
+          axis: { values: [...levels.map((ms) => -ms).reverse(), 0, ...levels], labelExpr: durationLabel },
+        },
+        color: colourBy('node', nodes),
+      },
+    },
+    230,
+  );
 }

@@ -1,63 +1,48 @@
 /** The plot of lost writes, and the table of anomalies. */
 
 import type { Loss, LossTimes } from '../../checkers/data/loss.ts';
-import { duration, moment, number } from '../format/values.ts';
-import { axisMarks, bothWidths, faultShades, margin, timeAxis, type Width } from '../html/axis.ts';
+import { duration, number } from '../format/values.ts';
+import { chartColours } from '../charts/colours.ts';
+import { inSeconds, overTime, type TimeFrame } from '../charts/over-time.ts';
+import { colourBy, type ChartSpec, type PageCharts, type Series } from '../charts/page-charts.ts';
 import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import type { Anomaly } from './lead.ts';
-import { legend } from './tables.ts';
 import { kindLanesChart } from './fault-lanes.ts';
 import type { ColouredFault } from './fault-intervals.ts';
 
-/** Leaves room above the bars, where the faults show. */
-const top = 26;
-const bottom = 130;
-/** One lost write among thousands must still be seen. */
-const lostHeightMin = 4;
+const lossSeries: Series = new Map([
+  ['lost', chartColours.invalid],
+  ['no final read', chartColours.unknown],
+  ['not lost', chartColours.p95],
+]);
 
-function bars(
-  { windowNs, acknowledged, missing, unread = [] }: LossTimes,
-  faults: readonly ColouredFault[],
-  endNs: number,
-  width: Width,
-): Html {
-  const axis = timeAxis(width, endNs);
-  const most = Math.max(1, ...acknowledged);
-  const heightOf = (writes: number): number => (writes / most) * (bottom - top);
-  const drawn = acknowledged.map((all, i) => {
-    if (all === 0) return null;
-    const lost = missing[i] ?? 0;
-    const open = unread[i] ?? 0;
-    const lostHeight = lost === 0 ? 0 : Math.max(lostHeightMin, heightOf(lost));
-    const x = axis.x(i * windowNs);
-    const wide = Math.max(1, axis.x((i + 1) * windowNs) - x - 0.5).toFixed(1);
-    const bar = (kind: string, height: number): Html =>
-      html`<rect
-        class="${kind}"
-        x="${x.toFixed(1)}"
-        y="${(bottom - height).toFixed(1)}"
-        width="${wide}"
-        height="${height.toFixed(1)}"
-      />`;
-    const title = `from ${moment(i * windowNs, windowNs)}: ${number(lost)} of ${number(all)} lost${open === 0 ? '' : `, ${number(open)} without a final read`}`;
-    return html`<g
-      ><title>${title}</title
-      >${bar('kept', heightOf(all))}${open > 0 && bar('unread', lostHeight + heightOf(open))}${lost > 0 && bar('missing', lostHeight)}</g
-    >`;
+function lossChart({ windowNs, acknowledged, missing, unread = [] }: LossTimes, frame: TimeFrame): ChartSpec {
+  const values = acknowledged.flatMap((all, i) => {
+    const [lost = 0, open = 0] = [missing[i], unread[i]];
+    const window = { seconds: inSeconds(i * windowNs), until: inSeconds((i + 1) * windowNs) };
+    return [
+      { ...window, outcome: 'not lost', from: lost + open, to: all },
+      { ...window, outcome: 'no final read', from: lost, to: lost + open },
+      { ...window, outcome: 'lost', from: 0, to: lost },
+    ].filter(({ from, to }) => to > from);
   });
-  const level = (writes: number, y: number): Html =>
-    html`<path class="level" d="M${margin.left} ${y}H${axis.width - margin.right}" /><text
-        x="${margin.left - 6}"
-        y="${y + 4}"
-        text-anchor="end"
-        >${number(writes)}</text
-      >`;
-  return html`<svg viewBox="0 0 ${axis.width} ${bottom + 22}" role="img" aria-label="Lost writes over time">
-    ${faultShades(faults, axis.x, bottom)}
-    <g class="axis">${level(most, top)}${level(0, bottom)}</g>
-    ${drawn}${axisMarks(axis, bottom)}
-  </svg>`;
+  return overTime(
+    'Lost writes over time',
+    frame,
+    {
+      data: { values },
+      // The outline keeps one lost write among thousands visible.
+      mark: { type: 'rect', stroke: chartColours.invalid, strokeWidth: { expr: "datum.outcome == 'lost' ? 3 : 0" } },
+      encoding: {
+        x2: { field: 'until' },
+        y: { field: 'to', type: 'quantitative', axis: { tickMinStep: 1, format: ',d' } },
+        y2: { field: 'from' },
+        fill: colourBy('outcome', lossSeries),
+      },
+    },
+    110,
+  );
 }
 
 /** Null if the verdict has no times. */
@@ -65,8 +50,10 @@ export function lossPlot(
   { lost, unread = 0, when }: Loss,
   faults: readonly ColouredFault[],
   endNs: number,
+  charts: PageCharts,
 ): Html | null {
   if (when === undefined) return null;
+  const series = new Map([...lossSeries].filter(([name]) => unread > 0 || name !== 'no final read'));
   const excused = when.missing.reduce((a, b) => a + b, 0) - lost;
   return html`<figure class="chart loss">
     <p class="note">
@@ -74,12 +61,7 @@ export function lossPlot(
       ${duration(when.windowNs)}.${faults.length > 0 && ' Shaded: a fault is active.'}
       ${excused > 0 && `Operations without a response may have taken ${number(excused)} of the red ones.`}
     </p>
-    ${legend([
-      ['missing', 'lost'],
-      ...(unread > 0 ? [['unread', 'no final read'] as const] : []),
-      ['kept', 'not lost'],
-    ])}
-    ${bothWidths((width) => bars(when, faults, endNs, width))} ${kindLanesChart(faults, endNs)}
+    ${charts.add('lost-writes', lossChart(when, { endNs, faults, marks: [] }), series)} ${kindLanesChart(faults, endNs)}
   </figure>`;
 }
 

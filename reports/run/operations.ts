@@ -145,18 +145,3 @@ export function slices(all: readonly Call[], endNs: number, lengthNs: number): r
     };
   });
 }
-
-/**
- * Samples about `max` of the completed calls by taking every n-th, with the same n for all outcomes. Rare outcomes (at
- * most a tenth of `max`) are kept in full, since readers look for them.
- */
-export function sample(all: readonly Call[], max: number): readonly Call[] {
-  const completed = all.filter((call) => call.completion !== null);
-  if (completed.length <= max) return completed;
-  const byOutcome = Map.groupBy(completed, callOutcomeOf);
-  const rare = [...byOutcome.values()].filter((some) => some.length <= max / 10);
-  const frequent = [...byOutcome.values()].filter((some) => some.length > max / 10);
-  const room = max - rare.reduce((sum, some) => sum + some.length, 0);
-  const every = Math.ceil(frequent.reduce((sum, some) => sum + some.length, 0) / room);
-  return [...rare.flat(), ...frequent.flatMap((some) => some.filter((_, i) => i % every === 0))];
-}

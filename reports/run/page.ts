@@ -4,13 +4,13 @@ import { isTestCommand } from '../../src/core/tests-workload.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { dataKinds } from '../../src/workloads/index.ts';
 import type { RunData } from '../../src/store/read.ts';
-import { bothWidths, type Width } from '../html/axis.ts';
+import { bothWidths } from '../html/axis.ts';
 import { causalityBody, transcriptBody } from './causality.ts';
 import { pageWithClients } from './client-names.ts';
-import { consistencyBody, measuredIn } from './findings.ts';
+import { consistencyBody } from './findings.ts';
 import { banner, isValidRun } from './banner.ts';
-import { latencyPoints, latencyQuantiles, measuredOverTime, pointsMax, throughput } from './charts.ts';
-import type { ChartOptions } from './plot.ts';
+import { PageCharts } from '../charts/page-charts.ts';
+import { agreementSection, clockSection, performanceSection } from './chart-sections.ts';
 import { asShownBy, findingsIn, quotedFinding } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { faultLabel, type FaultInterval, type ColouredFault } from './fault-intervals.ts';
@@ -23,7 +23,7 @@ import { standingKey } from '../protocols/members.ts';
 import { logFilesOf } from '../text/node-logs.ts';
 import { narrativeOf, type Narrative } from '../protocols/narrative.ts';
 import { narrativeView } from '../protocols/narrative-view.ts';
-import { clientOf, rows, sample, sliceLength, slices, type Call } from './operations.ts';
+import { clientOf, rows, type Call } from './operations.ts';
 import { pictureBody } from './picture.ts';
 import { picturesOf } from './pictures.ts';
 import { keptFilesView } from './kept-files.ts';
@@ -40,13 +40,13 @@ import { spaceTime, violationOf, type Violation } from '../space-time/section.ts
 import { spectrumIn } from './spectrum.ts';
 import { subjectOfHistory, subjectOfRun, type CheckedHistory, type ReportSubject } from './subject.ts';
 import { summarise, type Summary, describeFaults } from './summary.ts';
-import { checkersTable, faultsTable, legend, latencyTable, settingsTable, swatch } from './tables.ts';
+import { checkersTable, faultsTable, legend, latencyTable, settingsTable } from './tables.ts';
 import { clientNaming, takenFrom, type Taken } from '../protocols/removals.ts';
 import { hasRoles, roleKey, timeline } from '../protocols/timeline.ts';
 import { answeredBy } from '../protocols/responder.ts';
 import { sideBySide, type SideBySide } from '../transactions/side-by-side.ts';
 import { sideBySideView } from '../transactions/view.ts';
-import { count, duration, inLines, listed, moment, number } from '../format/values.ts';
+import { inLines, listed, moment, number } from '../format/values.ts';
 import { wentWrong } from './violations.ts';
 import { runFiles, type TraceRecord } from '../../src/store/run.ts';
 import { coverageTable, rolesTable } from './coverage.ts';
@@ -57,8 +57,9 @@ import { stacksView } from '../stacks/view.ts';
 import { shortReason } from './short-reason.ts';
 import { checksSection } from './checks.ts';
 import { logExcerpts, logTails } from './log-excerpts.ts';
-import { hasScenarios, kindLanesChart, scenarioAt } from './fault-lanes.ts';
+import { hasScenarios, scenarioAt } from './fault-lanes.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
+import { swatch } from '../html/swatch.ts';
 
 /** Everything that several sections of the page need. */
 interface View {
@@ -83,12 +84,13 @@ interface View {
   readonly rows: Rows;
   /** The times of wrong responses and crashes. */
   readonly marks: readonly number[];
+  readonly charts: PageCharts;
 }
 
 const marksMax = 12;
 const quietGrey = '#8a8f98';
 
-function viewOf(subject: ReportSubject): View {
+function viewOf(subject: ReportSubject, charts: PageCharts): View {
   const { colours } = subject;
   const summary = summarise(subject);
   const findings = summary.checkers.flatMap(({ answer, verdict }) =>
@@ -131,6 +133,7 @@ function viewOf(subject: ReportSubject): View {
       ...omitUndefined({ scenario: scenarioAt(subject.scenarios, fault.fromNs) }),
     })),
     rows: new Set(),
+    charts,
     marks: [...wrong.map(({ time }) => time), ...crashed].sort((a, b) => a - b).slice(0, marksMax),
   };
 }
@@ -230,9 +233,9 @@ function failure(view: View): Section | null {
     : { id: 'failure', title, body: html`${led} ${body} ${anomaliesTable(summary.lead.anomalies)}` };
 }
 
-function lostWrites({ subject, summary: { lead, endNs }, faults }: View): Section | null {
+function lostWrites({ subject, summary: { lead, endNs }, faults, charts }: View): Section | null {
   if (lead.loss === null || !subject.hasTimes) return null;
-  const body = lossPlot(lead.loss, faults, endNs);
+  const body = lossPlot(lead.loss, faults, endNs, charts);
   return body === null ? null : { id: 'lost', title: 'When the lost writes were acknowledged', body };
 }
 
@@ -256,9 +259,9 @@ function transactions({ overlapping }: View): Section | null {
   return { id: 'transactions', title: 'Transactions side by side', body: sideBySideView(overlapping) };
 }
 
-function causality({ subject: { explanation } }: View): Section | null {
+function causality({ subject: { explanation }, charts }: View): Section | null {
   if (explanation === null) return null;
-  return { id: 'cause', title: 'Where the failure was caused', body: causalityBody(explanation) };
+  return { id: 'cause', title: 'Where the failure was caused', body: causalityBody(explanation, charts) };
 }
 
 function transcript({ subject: { explanation } }: View): Section | null {
@@ -425,88 +428,6 @@ function faultTimeline({ subject, faults }: View): Section | null {
   return { id: 'faults', title: 'Faults', body };
 }
 
-function figure(title: string, note: string, key: Html, chart: (width: Width) => Html): Html {
-  return html`<figure class="chart">
-    <h3>${title}</h3>
-    <p class="note">${note}</p>
-    ${key} ${bothWidths(chart)}
-  </figure>`;
-}
-
-const outcomeLegend = [
-  ['ok', 'ok'],
-  ['fail', 'failed'],
-  ['info', 'unknown'],
-] as const;
-
-/** With fewer completed calls, the timeline shows each latency, and quantiles and rates mean nothing. */
-const chartedMin = 12;
-
-function performance({ subject, summary, faults, marks }: View): Section | null {
-  if (!subject.hasTimes) return null;
-  const { calls, endNs } = summary;
-  const total = calls.filter(({ completion }) => completion !== null).length;
-  const hasMeasured = summary.checkers.some(({ verdict }) => measuredIn(verdict).length > 0);
-  if (total < (hasMeasured ? 1 : chartedMin)) return null;
-  const options: ChartOptions = { endNs, shades: faults, marks };
-  const length = sliceLength(endNs, 80);
-  // Drop a last slice of a few milliseconds, whose rate would be misleading.
-  const all = slices(calls, endNs, length).filter(({ fromNs, toNs }) => endNs - fromNs >= (toNs - fromNs) / 2);
-  const drawn = sample(calls, pointsMax).length;
-  const sampled =
-    drawn < total
-      ? ` ${number(drawn)} of ${count(total, 'operation')} are drawn: frequent outcomes are sampled evenly. The quantiles below are exact.`
-      : '';
-  const points = figure(
-    'Latency of each operation',
-    `From invocation to completion, by invocation time.${sampled}`,
-    legend(outcomeLegend),
-    (width) => latencyPoints(calls, options, width),
-  );
-  const quantiles = figure(
-    'Latency quantiles',
-    `Successful operations, in windows of ${duration(length)}. Dotted: the slowest.`,
-    legend([
-      ['ok', 'median'],
-      ['p95', '95 %'],
-      ['p99', '99 %'],
-    ]),
-    (width) => latencyQuantiles(all, options, width),
-  );
-  const rate = figure(
-    'Throughput',
-    `Completions per second, in windows of ${duration(length)}.`,
-    legend(outcomeLegend),
-    (width) => throughput(all, options, width),
-  );
-  const measured = [];
-  for (const { name, verdict } of summary.checkers) {
-    for (const [what, values] of measuredIn(verdict)) {
-      const note = `Measured by the checker ${name}.`;
-      measured.push(figure(what, note, html``, (width) => measuredOverTime(values, options, width)));
-    }
-  }
-  const body = html`${subject.faults !== null && html`<p class="note">Shaded: a fault is active.</p>`}
-  ${points}${kindLanesChart(faults, endNs)}${quantiles}${rate}${measured}`;
-  return { id: 'latency', title: 'Latency and throughput', body };
-}
-
-function agreement({ subject, summary, faults, marks }: View): Section | null {
-  const last = subject.agreement.at(-1);
-  if (last === undefined) return null;
-  const { endNs } = summary;
-  const all = [...subject.agreement, { ...last, time: Math.max(last.time, endNs) }];
-  const shares = all.map(({ time, value: share }) => ({ time, value: Math.min(100, Math.max(0, share)) }));
-  const note = 'Counts keys written in the last second, and older keys whose replicas still differ.';
-  const body = figure(
-    'Percentage of keys on which all replicas agree',
-    `${note} Shaded: a fault is active. Nodes that are down are left out.`,
-    html``,
-    (width) => measuredOverTime(shares, { endNs, shades: faults, marks }, width),
-  );
-  return { id: 'agreement', title: 'Replica agreement', body: html`${body}${kindLanesChart(faults, endNs)}` };
-}
-
 /** Links to files in the run's directory. `clew ui` finds them by their class, and points them to its own pages. */
 const filesBeside = (text: string, files: readonly (readonly [file: string, label: string])[]): Html =>
   html`<p class="files">
@@ -587,18 +508,19 @@ function settings({ subject }: View): Section {
   return { id: 'settings', title: 'Settings', body: settingsTable(subject.settings) };
 }
 
-/** The page for a run, as far as the run got. */
-export function renderReport(run: RunData): string {
-  return render(subjectOfRun(shareableRun(run)));
+/** The page for a run, as far as the run got. `charts` receives the specifications of its charts. */
+export function renderReport(run: RunData, charts = new PageCharts()): Promise<string> {
+  return charts.drawInto(render(subjectOfRun(shareableRun(run)), charts));
 }
 
 /** The page for an imported history: a run's page without the sections that need a trace. */
-export function renderHistoryReport(checked: CheckedHistory): string {
-  return pageWithClients(render(subjectOfHistory(shareableHistory(checked))), checked.clients);
+export function renderHistoryReport(checked: CheckedHistory): Promise<string> {
+  const charts = new PageCharts();
+  return charts.drawInto(pageWithClients(render(subjectOfHistory(shareableHistory(checked)), charts), checked.clients));
 }
 
-function render(subject: ReportSubject): string {
-  const view = viewOf(subject);
+function render(subject: ReportSubject, charts: PageCharts): string {
+  const view = viewOf(subject, charts);
   const [wrong, [lines, sent]] = [failure(view), course(view)];
   // Without recorded messages, the node logs are the only evidence, so they come early.
   const logged = logs(view);
@@ -628,10 +550,11 @@ function render(subject: ReportSubject): string {
     consistency(view),
     checkers(view),
     ...(isOfStream ? [] : pictures(view)),
-    agreement(view),
+    agreementSection(view),
     overview,
     faultTimeline(view),
-    performance(view),
+    clockSection(view),
+    performanceSection(view),
     operations(view),
     isFirst ? null : logged,
     keptFiles(view),

@@ -12,12 +12,7 @@ import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { truncateNames } from '../format/truncate.ts';
 import { hasScenarios } from './fault-lanes.ts';
 import type { Setting } from './subject.ts';
-
-export function swatch(fill: string): Html {
-  return html`<svg class="swatch" width="11" height="11" aria-hidden="true">
-    <rect width="11" height="11" rx="2" fill="${fill}" />
-  </svg>`;
-}
+import { swatch } from '../html/swatch.ts';
 
 /** A chart legend: labels with the colour classes of html/style.ts. */
 export function legend(items: readonly (readonly [kind: string, label: string])[]): Html {

@@ -318,7 +318,8 @@ async function search(
   const { renderCampaign } = await import('../../reports/campaign/page.ts');
   const report = files.campaignFile(options.directory, 'report');
   const { writeAtomically } = await import('../store/write.ts');
-  await options.lost.attempt(() => writeAtomically(report, renderCampaign(result.record, result.timing)));
+  const { writePage } = await import('../runner/store/write-page.ts');
+  await options.lost.attempt(() => writePage(report, (charts) => renderCampaign(result.record, result.timing, charts)));
   const { renderCampaignJunit } = await import('../../reports/text/junit.ts');
   const junit = files.campaignFile(options.directory, 'junit');
   await options.lost.attempt(() => writeAtomically(junit, renderCampaignJunit(result.record, result.timing)));

@@ -13,7 +13,7 @@ const { open: openPage } = opener();
 async function open(model: SpectrumModel, lists: readonly (readonly Step[])[], width = 1280): Promise<Opened> {
   const history = sessions(...lists);
   const verdict = checkSpectrum(columnsOf(history), { only: [model] });
-  const text = renderHistoryReport({
+  const text = await renderHistoryReport({
     file: 'history.jsonl',
     format: 'clew',
     model: 'consistency',

@@ -19,7 +19,7 @@ const { open, directory } = opener();
 const invalid: RunData = sampleRun({ stale: true });
 let report = '';
 beforeAll(async () => {
-  report = renderReport(invalid);
+  report = await renderReport(invalid);
 });
 
 describe.each([true, false])('a report opened from disk, JavaScript %s', (javaScript) => {
@@ -242,9 +242,9 @@ describe('the look of a report', () => {
       [light, dark].map(({ page }) => colourOf(page, '.banner', 'background-color')),
     );
     expect(backgrounds).toEqual(['rgb(252, 235, 232)', 'rgb(52, 26, 24)']);
-    const dots = '.ok-points';
-    const strokes = await Promise.all([light, dark].map(({ page }) => colourOf(page, dots, 'stroke')));
-    expect(strokes).toEqual(['rgb(43, 108, 176)', 'rgb(108, 176, 245)']);
+    const dots = '.values_marks [fill="#2b6cb0"]';
+    const fills = await Promise.all([light, dark].map(({ page }) => colourOf(page, dots, 'fill')));
+    expect(fills).toEqual(['rgb(43, 108, 176)', 'rgb(108, 176, 245)']);
   });
 
   it('prints in full, including collapsed sections', async () => {
@@ -257,7 +257,7 @@ describe('the look of a report', () => {
 
 describe('hostile values', () => {
   it('run nothing and fetch nothing', async () => {
-    const { page, noise, requests } = await open(renderReport(hostileRun()), { javaScript: true });
+    const { page, noise, requests } = await open(await renderReport(hostileRun()), { javaScript: true });
     expect(await page.locator('h1').innerText()).toMatch(/Invalid/);
     expect(await page.locator('script, img').count()).toBe(0);
     expect(await page.locator('.reason').innerText()).toContain("<script>hacked('reason')</script>");
@@ -265,7 +265,7 @@ describe('hostile values', () => {
   });
 
   it('run nothing even without the Content-Security-Policy', async () => {
-    const bare = renderReport(hostileRun()).replace(/<meta http-equiv="Content-Security-Policy"[^>]*>/, '');
+    const bare = (await renderReport(hostileRun())).replace(/<meta http-equiv="Content-Security-Policy"[^>]*>/, '');
     expect(bare).not.toContain('Content-Security-Policy');
     const { noise, requests } = await open(bare, { javaScript: true });
     expect([noise, requests]).toEqual([[], []]);
@@ -274,7 +274,7 @@ describe('hostile values', () => {
   });
 
   it('would be stopped by the policy as well', async () => {
-    const planted = renderReport(hostileRun()).replace('</h1>', `</h1><script>hacked('h1')</script>`);
+    const planted = (await renderReport(hostileRun())).replace('</h1>', `</h1><script>hacked('h1')</script>`);
     const { noise } = await open(planted, { javaScript: true });
     expect(noise.join()).toMatch(/Content Security Policy/);
     expect(noise.join()).not.toMatch(/hacked through/);

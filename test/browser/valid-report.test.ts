@@ -22,7 +22,7 @@ const fault = (id: number, kind: string, fromS: number, toS: number) =>
   }));
 
 /** Two single faults, and then 120 that overlap. */
-function reportWith(results: Partial<ResultsRecord>): string {
+async function reportWith(results: Partial<ResultsRecord>): Promise<string> {
   const run = sampleRun();
   const storm = Array.from({ length: 120 }, (_, i) =>
     fault(i + 2, kinds[i % kinds.length] ?? '', 20 + i / 10, 20.05 + i / 10 + (i % 11) / 10),
@@ -38,7 +38,7 @@ function reportWith(results: Partial<ResultsRecord>): string {
   return renderReport({ ...run, history, results: { ...(run.results as ResultsRecord), ...results } });
 }
 
-const report = reportWith({
+const report = await reportWith({
   scenarios: [
     { name: 'deposedLeader', fromMs: 2000, toMs: 5000 },
     { name: 'flappingLinks', fromMs: 20_000, toMs: null },
@@ -111,7 +111,7 @@ it('a link opens a folded section, from the page and from outside, and print sho
 });
 
 it('a run without scenarios has a lane for each kind of fault', async () => {
-  const { page } = await open(reportWith({}), { javaScript: false });
+  const { page } = await open(await reportWith({}), { javaScript: false });
   expect(await laneNames(page)).toEqual(kinds);
   await page.context().close();
 });

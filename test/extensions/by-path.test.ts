@@ -57,7 +57,7 @@ describe('a user-defined workload', () => {
     const { runs } = await run({ workload: example('draw-tickets.ts'), timeLimitS: 2, faults: ['none'] });
     const data = await readRun(runs[0]?.directory ?? '');
     expect(data.results?.pictures).toMatchObject([{ title: 'Waiting for tickets' }]);
-    expect(renderReport(data)).toMatch(
+    expect(await renderReport(data)).toMatch(
       /<title>client \d+: got a ticket, .*\nline \d+: process \d+ take → \d+ \(ok\)<\/title>/,
     );
   });

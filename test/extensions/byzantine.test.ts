@@ -96,7 +96,7 @@ describe('a test with Byzantine nodes', () => {
     expect(results?.checkers['faults']).toMatchObject({ valid: true });
     const told = `${traitors[0]} (${traitorsIn(test.schedule)[traitors[0] ?? '']})`;
     expect(renderTerminal(data, { colours: createColors(false) })).toContain(`; Byzantine nodes: ${told}`);
-    expect(renderReport(data)).toContain(told);
+    expect(await renderReport(data)).toContain(told);
     const again = await replay({ run: directory, storeDirectory }, silentObserver, signal);
     expect(again.runs[0]?.hash).toBe(hash);
   });

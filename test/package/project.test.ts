@@ -114,6 +114,26 @@ it.each(['node_modules/clew/examples/one-copy.ts', './examples/one-copy.ts'])('a
   expect(await inProject('npx', 'clew', 'test', ...words)).toContain('✓ VALID');
 });
 
+it('the package draws charts, and stores their specifications', async () => {
+  const store = join(folder, 'charts');
+  await inProject(
+    'npx',
+    'clew',
+    'test',
+    'raft',
+    '--cluster',
+    'sim',
+    '--time-limit',
+    '4',
+    '--faults',
+    'none',
+    '--store',
+    store,
+  );
+  expect(await readFile(join(store, 'latest/report.html'), 'utf8')).toContain('class="mark-symbol role-mark');
+  expect(await readdir(join(store, 'latest'))).toContain('report.latency.vl.json');
+});
+
 it('the bundled libraries load, have their licences, and call Docker as in a checkout', async () => {
   const bundles = join(project, 'node_modules/clew/dist/libraries');
   const imports = (await readdir(bundles)).filter((name) => name.endsWith('.js')).map((name) => `import './${name}';`);

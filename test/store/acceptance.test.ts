@@ -85,14 +85,14 @@ describe('a campaign', () => {
     return { sum, record, text: campaignText({ record, timing, isComplete: true }, where, plain) };
   }
 
-  it('passes with only accepted failures, and every output shows them and the entry without a match', () => {
+  it('passes with only accepted failures, and every output shows them and the entry without a match', async () => {
     const { sum, record, text } = campaignOf([crash], [], [crash]);
     expect(answerOf(record)).toBe('valid');
     expect(record).toMatchObject({ failed: 0, accepted: 2, unmatched: [stale], failures: [{ count: 2 }] });
     expect(sum.toShrink(false)).toEqual([]);
     const junit = renderCampaignJunit(record, timing);
     expect(junit).toMatch(/tests="2" failures="0" errors="0" skipped="1"/);
-    for (const output of [text, junit, renderCampaign(record, timing)])
+    for (const output of [text, junit, await renderCampaign(record, timing)])
       expect(output).toMatch(/a bug in ping[^]*issue 12[^]*had the accepted failure .{1,6}progress: \*/);
   });
 

@@ -1,5 +1,8 @@
 /** What the nights of `fuzz` and `test` share: opening the file, storing and printing a night, and its exit code. */
 
+import { existsSync } from 'node:fs';
+import { dirname, relative, sep } from 'node:path';
+import { nightsChart } from '../../../reports/nights/chart.ts';
 import { renderGithubNight } from '../../../reports/nights/github.ts';
 import { summariseNight, type NextSteps, type NightSummary } from '../../../reports/nights/summary.ts';
 import { framed } from '../../../reports/ui/frame.ts';
@@ -8,7 +11,7 @@ import type { CampaignAnswer } from '../../../reports/campaign/summary.ts';
 import { loadAnySystem } from '../../runner/resolve/extensions.ts';
 import { copyInStore, forPages, openNights, writeNights, type OpenedNights } from '../../store/nights-file.ts';
 import { isNews, isPresent, resultIn, type Night, type Nights, type NightsSubject } from '../../store/nights.ts';
-import { writeAtomically } from '../../store/write.ts';
+import { writePage } from '../../runner/store/write-page.ts';
 import { coloursOf } from '../colours.ts';
 import { addToStepSummary, shortPath } from '../run-output.ts';
 import { joinLines, stdout } from '../terminal.ts';
@@ -45,7 +48,11 @@ export async function saveNight(
   const copy = copyInStore(store, nights);
   const page = copy.replace(/json$/, 'html');
   await writeNights({ path: copy, isDamaged: false }, forPages(nights));
-  await writeAtomically(page, framed(nightsPage(nights, summary)));
+  const linkTo = (report: string): string | null =>
+    existsSync(report) ? relative(dirname(page), report).split(sep).map(encodeURIComponent).join('/') : null;
+  await writePage(page, (charts) =>
+    charts.drawInto(framed(nightsPage(nights, summary, nightsChart(nights, charts), linkTo))),
+  );
   await addToStepSummary(() => renderGithubNight(summary));
   // Last, so that a failure does not become known before it was reported as new.
   await writeNights(opened, nights);

@@ -12,6 +12,7 @@ import { pageAt, type Site } from '../../../reports/ui/site.ts';
 import { readCampaign } from '../../store/campaign.ts';
 import { seedGridOf } from './seeds.ts';
 import type { Found, StoreIndex } from './store-index.ts';
+import { PageCharts } from '../../../reports/charts/page-charts.ts';
 
 export async function campaignPage(campaign: Found, index: StoreIndex, site: Site): Promise<string> {
   const { directory, entry } = campaign;
@@ -33,6 +34,9 @@ export async function campaignPage(campaign: Found, index: StoreIndex, site: Sit
   }
   const ids = new Map([...index.values()].map(({ directory: folder, id }) => [folder, id]));
   const reportAt = (folder: string): string => pageAt(site, `run/${ids.get(join(directory, folder)) ?? 'missing'}`);
-  const { title, header, sections, footer } = campaignDocument(record, timing, reportAt);
-  return framed({ title, header: html`${links}${header}`, body: html`${seeds}${sections.map(sectionOf)}`, footer });
+  const charts = new PageCharts();
+  const { title, header, sections, footer } = campaignDocument(record, timing, reportAt, charts);
+  return charts.drawInto(
+    framed({ title, header: html`${links}${header}`, body: html`${seeds}${sections.map(sectionOf)}`, footer }),
+  );
 }

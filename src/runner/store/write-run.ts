@@ -19,6 +19,7 @@ import type { OpenedRun } from './open-run.ts';
 import { type Execution, recordMessages } from './record-run.ts';
 import type { FinalVerdict } from '../check/final-verdict.ts';
 import { writeFullTrace } from './full-trace.ts';
+import { writePage } from './write-page.ts';
 
 /** `kept` lists the files that were copied from real nodes. Errors are collected in `run.writes`. */
 export async function writeRun(
@@ -113,7 +114,7 @@ export async function report(directory: string, observer: RunObserver): Promise<
     import('../../../reports/run/linked-files.ts'),
   ]);
   const data = await readRun(directory, forReport);
-  await writeAtomically(runFile(directory, 'report'), renderReport(data));
+  await writePage(runFile(directory, 'report'), (charts) => renderReport(data, charts));
   await writeAtomically(runFile(directory, 'junit'), renderJunit(data));
   for (const [name, render] of linkedFiles(data)) await writeAtomically(join(directory, name), render());
 }

@@ -33,7 +33,7 @@ const checker = statementsChecker({
   },
 });
 
-function pageOf(history: History): string {
+async function pageOf(history: History): Promise<string> {
   const verdict = checker.check(history);
   const checkers = { statements: verdict };
   const results = { version: 1, valid: false, reason: verdict.reason ?? '', checkers, tookMs: {}, hash: null } as const;
@@ -44,7 +44,7 @@ const firstCard = (page: string): string => /<article class="failure-card">.*?<\
 const order: Call = ['order', [7], true];
 
 it('the first card names the condition, and shows the calls before the end', async () => {
-  const page = pageOf(historyOf(order, ['packed', [], 0, 1], ['packed', [], 0, 1]));
+  const page = await pageOf(historyOf(order, ['packed', [], 0, 1], ['packed', [], 0, 1]));
   const card = firstCard(page);
   expect(card).toMatch(/<h3>\s*Key <code>shop0<\/code>: “each order was packed” does not hold in the end\s*<\/h3>/);
   expect(card).toContain('order(7)');
@@ -53,7 +53,7 @@ it('the first card names the condition, and shows the calls before the end', asy
 });
 
 it('a result that violates a condition of `always` is still blamed', async () => {
-  expect(firstCard(pageOf(historyOf(['packed', [], -1])))).toContain('returned a wrong result');
+  expect(firstCard(await pageOf(historyOf(['packed', [], -1])))).toContain('returned a wrong result');
 });
 
 it('explain names the order that does not hold, not the last response', async () => {

@@ -53,7 +53,7 @@ describe('the log of a node', () => {
   });
 
   it('is linked from the report, and stays in the folder of the run', async () => {
-    const page = renderReport(logged);
+    const page = await renderReport(logged);
     const linksOf = (text: string) => [...text.matchAll(/href="([^#].*?)"/g)].map(([, file]) => file).sort();
     const files = ['.._db.log.txt', 'n1.log.txt', 'timeline.html'];
     expect(linksOf(page)).toEqual(files);

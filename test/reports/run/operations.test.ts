@@ -1,15 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  callOutcomeOf,
-  quantile,
-  rows,
-  sample,
-  sliceLength,
-  slices,
-  tally,
-  type Call,
-} from '../../../reports/run/operations.ts';
+import { quantile, rows, sliceLength, slices, tally, type Call } from '../../../reports/run/operations.ts';
 import type { OperationType } from '../../../src/history/operation.ts';
 
 let index = 0;
@@ -70,20 +61,5 @@ describe('counts and slices', () => {
   it('cuts any time into a bounded number of slices of a round length', () => {
     expect(sliceLength(60e9, 80)).toBe(1e9);
     for (const endNs of [1, 5e8, 60e9, 3600e9, 1e15]) expect(endNs / sliceLength(endNs, 80)).toBeLessThanOrEqual(80);
-  });
-});
-
-describe('sample', () => {
-  const many = Array.from({ length: 9_000 }, (_, i) => call('read', i % 90 === 0 ? 'info' : 'ok', i, 1));
-
-  it('keeps everything that is completed when there is room', () => {
-    expect(sample([...many, call('read', 'open', 0, 0)], 9_000)).toHaveLength(9_000);
-  });
-
-  it('stays within its limit, and keeps all operations with rare outcomes', () => {
-    const some = sample(many, 1_000);
-    expect(some.length).toBeLessThanOrEqual(1_000);
-    expect(some.length).toBeGreaterThan(800);
-    expect(some.filter((one) => callOutcomeOf(one) === 'info')).toHaveLength(100);
   });
 });

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { latencyPoints, pointsMax } from '../../../reports/run/charts.ts';
 import { isLinearizable } from '../../../reports/run/evidence.ts';
 import { renderHistoryReport, renderReport } from '../../../reports/run/page.ts';
 import type { RunData } from '../../../src/store/read.ts';
@@ -19,15 +18,15 @@ describe('the report of an invalid run', () => {
   let words = '';
   const run = sampleRun({ stale: true });
   beforeAll(async () => {
-    page = renderReport(run);
+    page = await renderReport(run);
     words = wordsOf(page);
   });
 
   it('begins its reason with a capital, but leaves names as they are', async () => {
-    const pageWith = (reason: string): string =>
+    const pageWith = async (reason: string): Promise<string> =>
       renderReport({ ...run, results: { version: 1, valid: false, reason, checkers: {}, tookMs: {}, hash: null } });
-    expect(pageWith('not linearizable: x')).toContain('class="reason sentence"');
-    expect(pageWith('k0: two decisions')).not.toContain('class="reason sentence"');
+    expect(await pageWith('not linearizable: x')).toContain('class="reason sentence"');
+    expect(await pageWith('k0: two decisions')).not.toContain('class="reason sentence"');
   });
 
   it('begins with the verdict, the reason, and how to run it again', () => {
@@ -67,7 +66,7 @@ describe('the report of an invalid run', () => {
         minimal: true,
       },
     });
-    const long = wordsOf(renderReport({ ...run, results }));
+    const long = wordsOf(await renderReport({ ...run, results }));
     expect(long).not.toContain('Minimal failing history No order');
     expect(long).toContain('operation cannot be linearized');
   });
@@ -130,7 +129,7 @@ describe('the report of an invalid run', () => {
 
 describe('the report of other runs', () => {
   it('says how much was checked in a valid run', async () => {
-    const words = wordsOf(renderReport(sampleRun()));
+    const words = wordsOf(await renderReport(sampleRun()));
     expect(words).toContain('✓ Valid');
     expect(words).toMatch(/5 checkers found nothing wrong in [56],\d{3} operations, and 11 faults took effect/);
     expect(words).not.toContain('What went wrong');
@@ -140,12 +139,12 @@ describe('the report of other runs', () => {
     const base = sampleRun();
     const note = 'results.json is missing: the run ended before there was a verdict.';
     const cut: RunData = { ...base, history: base.history.slice(0, 3_001), results: null, notes: [note] };
-    const words = wordsOf(renderReport(cut));
+    const words = wordsOf(await renderReport(cut));
     for (const text of ['No verdict', note, 'open at the end', 'n1 stopped']) expect(words).toContain(text);
   });
 
   it('is rendered for a run without any history', async () => {
-    const words = wordsOf(renderReport({ ...sampleRun(), history: [], trace: [], results: null }));
+    const words = wordsOf(await renderReport({ ...sampleRun(), history: [], trace: [], results: null }));
     expect(words).toContain('The run ended before the first fault');
   });
 
@@ -161,7 +160,7 @@ describe('the report of other runs', () => {
       course,
       explanation: explanation as unknown as RunData['explanation'],
     };
-    const page = renderReport(run);
+    const page = await renderReport(run);
     expect(page).toContain(transcript);
     expect(page.indexOf('id="messages"')).toBeLessThan(page.indexOf(transcript));
     expect(page.indexOf('id="messages"')).toBeGreaterThan(0);
@@ -175,7 +174,7 @@ describe('the report of other runs', () => {
       advice: 'Kill it.',
     };
     const results = { version: 1 as const, valid: 'unknown' as const, reason: faults.reason, checkers: { faults } };
-    const words = wordsOf(renderReport({ ...base, results: { ...results, tookMs: {}, hash: null } }));
+    const words = wordsOf(await renderReport({ ...base, results: { ...results, tookMs: {}, hash: null } }));
     expect(words).toContain('? Unknown');
     expect(words.slice(0, 600)).toContain(`${faults.reason} What to do: ${faults.advice}`);
   });
@@ -194,7 +193,7 @@ describe('the report of other runs', () => {
       undecided: [{ key: null, method: 'search', reason: 'time', raise: '--time-budget' }],
     };
     const results = { version: 1 as const, valid: 'unknown' as const, reason, checkers: { linearizable } };
-    const words = wordsOf(renderReport({ ...base, results: { ...results, tookMs: {}, hash: null } }));
+    const words = wordsOf(await renderReport({ ...base, results: { ...results, tookMs: {}, hash: null } }));
     expect(words).toMatch(/npx clew check \S+history\.jsonl --model register --time-budget 600/);
   });
 
@@ -214,14 +213,14 @@ describe('the report of other runs', () => {
       tookMs: {},
       hash: null,
     };
-    const page = renderReport({ ...base, results });
+    const page = await renderReport({ ...base, results });
     expect(page).toMatch(/<g class="bar failed"/);
     expect(page.match(/<g class="bar /g)?.length).toBeGreaterThan(2);
     expect(wordsOf(page)).toContain('duplicate');
 
     // What proves it is enough: more would push it out of sight.
     const proven = { ...append, findings: [{ kind: 'duplicate', read, other: 0 }] };
-    const shown = renderReport({ ...base, results: { ...results, checkers: { append: proven } } });
+    const shown = await renderReport({ ...base, results: { ...results, checkers: { append: proven } } });
     expect(shown.match(/<g class="bar /g)).toHaveLength(2);
   });
 
@@ -239,12 +238,12 @@ describe('the report of other runs', () => {
         failures,
       };
       const results = { version: 1 as const, valid: false as const, checkers: { odd }, tookMs: {}, hash: null };
-      expect(wordsOf(renderReport({ ...base, results }))).toContain('Invalid');
+      expect(wordsOf(await renderReport({ ...base, results }))).toContain('Invalid');
     }
   });
 
   it('says how many points were left out of a large chart, and stays small', async () => {
-    const page = renderReport(sampleRun({ ratePerS: 900 }));
+    const page = await renderReport(sampleRun({ ratePerS: 900 }));
     expect(wordsOf(page)).toMatch(/\d\d,\d{3} of 2\d,\d{3} operations are drawn|of 2\d,\d{3} operations are drawn/);
     expect(page.length).toBeLessThan(1_500_000);
   });
@@ -252,7 +251,7 @@ describe('the report of other runs', () => {
 
 describe('hostile values', () => {
   it('stay text, wherever they come from', async () => {
-    const page = renderReport(hostileRun());
+    const page = await renderReport(hostileRun());
     // Markup can only begin with a raw <: all that is there must be the page's own.
     const tags = new Set([...page.matchAll(/<\/?([a-z!][a-z0-9]*)/gi)].map(([, tag = '']) => tag.toLowerCase()));
     for (const tag of ['script', 'img']) expect(tags).not.toContain(tag);
@@ -265,11 +264,11 @@ describe('hostile values', () => {
   it('are not accepted as colours', async () => {
     const base = sampleRun();
     const colours = { ...base.test.colours, partition: 'url(http://example.org/x)' };
-    expect(renderReport({ ...base, test: { ...base.test, colours } })).not.toContain('example.org');
+    expect(await renderReport({ ...base, test: { ...base.test, colours } })).not.toContain('example.org');
   });
 
   it('are all shown: a test of escaping that hides them would prove nothing', async () => {
-    const page = renderReport(hostileRun());
+    const page = await renderReport(hostileRun());
     const shown = places.filter((place) => page.includes(`${place}&lt;/script&gt;`));
     // Of the directory, only its name is shown.
     expect(shown).toEqual(places.filter((place) => place !== 'last words' && place !== 'directory'));
@@ -277,18 +276,6 @@ describe('hostile values', () => {
 });
 
 describe('charts', () => {
-  it('draw each ok operation as a dot of its own, not as a line from one to the next', async () => {
-    const calls = [1, 2, 3].map((s) => {
-      const invocation = { index: s, process: 0, type: 'invoke' as const, f: 'read', value: null, time: s * 1e9 };
-      return { invocation, completion: { ...invocation, type: 'ok' as const, time: s * 1e9 + 5e6 * s } };
-    });
-    const { markup } = latencyPoints(calls, { endNs: 4e9, shades: [], marks: [] }, 'wide');
-    const dots = /class="ok-points" d="([^"]*)"/.exec(markup)?.[1] ?? '';
-    expect(dots.match(/M/g)).toHaveLength(3);
-    expect(dots).not.toContain('L');
-    expect(pointsMax).toBe(10_000);
-  });
-
   it('leave the page of 60,000 operations under 1.5 MB, with so few elements that it opens at once', async () => {
     const run = sampleRun({ stale: true, ratePerS: 2_400 });
     const { length } = run.history;
@@ -302,7 +289,7 @@ describe('charts', () => {
       })),
     );
     expect(history.length).toBeGreaterThan(120_000);
-    const page = renderReport({ ...run, history });
+    const page = await renderReport({ ...run, history });
     expect(Buffer.byteLength(page)).toBeLessThan(1.5e6);
     expect(page.match(/<[a-z]/g)?.length).toBeLessThan(20_000);
   });
@@ -327,7 +314,7 @@ describe('the report of an imported history', () => {
   };
 
   it('says what the file is and how to check it again, and nothing of nodes, faults or seeds', async () => {
-    const words = wordsOf(renderHistoryReport({ ...checked, hasTimes: true }));
+    const words = wordsOf(await renderHistoryReport({ ...checked, hasTimes: true }));
     for (const text of [checked.file, checked.model, checked.command, 'Latency', 'Time for check']) {
       expect(words).toContain(text);
     }
@@ -335,14 +322,14 @@ describe('the report of an imported history', () => {
   });
 
   it('draws a checker’s time series, skipping invalid samples', async () => {
-    const pageWith = (overTime: unknown): string => {
+    const pageWith = async (overTime: unknown): Promise<string> => {
       const checkers = { kafka: { valid: true, overTime } } as unknown as RunData['results'] & object;
       const results = { valid: true, checkers: checkers as unknown as (typeof checked.results)['checkers'] };
-      return wordsOf(renderHistoryReport({ ...checked, results, hasTimes: true }));
+      return wordsOf(await renderHistoryReport({ ...checked, results, hasTimes: true }));
     };
     const points = [1, 4].map((value) => ({ time: value * 1e6, value }));
-    expect(pageWith({ 'messages waiting': points })).toContain('messages waiting Measured by the checker kafka.');
-    expect(pageWith({ 'messages waiting': [null, { time: 'x', value: 1 }] })).not.toContain('Measured by');
+    expect(await pageWith({ 'messages waiting': points })).toContain('messages waiting Measured by the checker kafka.');
+    expect(await pageWith({ 'messages waiting': [null, { time: 'x', value: 1 }] })).not.toContain('Measured by');
   });
 
   it('draws the findings of any checker, which may name operations by invocation or completion', async () => {
@@ -355,7 +342,7 @@ describe('the report of an imported history', () => {
     const finding = { kind: 'twice', reason: 'it was given out twice', operation: to, others: [from], arrows };
     const own = { valid: false, reason: finding.reason, findings: [finding, { ...finding, reason: 'and again' }, 7] };
     const results = { valid: false, checkers: { own } } as unknown as typeof checked.results;
-    const page = renderHistoryReport({ ...checked, results, hasTimes: true });
+    const page = await renderHistoryReport({ ...checked, results, hasTimes: true });
     const picture = /<figure class="lanes[^"]*">.*?<\/figure>/s.exec(page)?.[0] ?? '';
     expect(picture.match(/<g class="bar /g)).toHaveLength(2);
     expect(picture).toMatch(/<g class="link learned"\s*><title>it had been told &lt;so&gt;<\/title>/);
@@ -364,7 +351,7 @@ describe('the report of an imported history', () => {
   });
 
   it('draws no latencies of a history without times', async () => {
-    const words = wordsOf(renderHistoryReport({ ...checked, hasTimes: false }));
+    const words = wordsOf(await renderHistoryReport({ ...checked, hasTimes: false }));
     expect(words).not.toContain('Latency');
     expect(words).not.toContain('Lasted');
   });

@@ -17,7 +17,7 @@ const remarksOf = (run: RunData): readonly string[] => summarise(subjectOfRun(ru
 
 const everywhere = async (run: RunData): Promise<readonly string[]> => [
   renderTerminal(run, { colours: createColors(false) }),
-  renderReport(run),
+  await renderReport(run),
   renderGithub(run),
   renderJunit(run),
   JSON.stringify(await runJson(run)),

@@ -22,11 +22,11 @@ const wordsOf = (markup: string): string =>
     .replaceAll(/\s+/g, ' ');
 
 /** The page of a run with these operations in which these checkers found something. */
-function pageOf(
+async function pageOf(
   lines: readonly Line[],
   checkers: Readonly<Record<string, object>>,
   test: Partial<TestRecord> = {},
-): string {
+): Promise<string> {
   const results = { version: 1, valid: false, checkers, tookMs: {}, hash: null } as unknown as RunData['results'];
   const reason = (Object.values(checkers)[0] as Verdict).reason ?? '';
   const sample = sampleRun();
@@ -63,7 +63,7 @@ describe('the section "What went wrong"', () => {
   it('has one card for all node violations, which usually share a cause', async () => {
     const invariants = { valid: false, reason: 'two at n1', broken: [broken('n1', 4_100.2), broken('n2', 4_200)] };
     const crashes = { valid: false, reason: 'n3', crashes: [{ node: 'n3', atMs: 4_300, message: 'it saw two' }] };
-    const page = pageOf([], { invariants, crashes });
+    const page = await pageOf([], { invariants, crashes });
     expect(page.match(/<article class="failure-card">/g)).toHaveLength(1);
     expect(wordsOf(page)).toContain('n1 violated the invariant one-leader at 4.100 s 2 later violations or crashes');
   });
@@ -71,7 +71,7 @@ describe('the section "What went wrong"', () => {
   it('says what clients observed after a node’s violation', async () => {
     const invariants = { valid: false, reason: 'two at n1', broken: [broken('n1', 1)] };
     const seen = found(finding(2, [0], 'wrong', 'process 1 read x = 1 too late'));
-    const words = wordsOf(pageOf([...did(0, 'write', 1), ...did(1, 'read', null, 1)], { invariants, seen }));
+    const words = wordsOf(await pageOf([...did(0, 'write', 1), ...did(1, 'read', null, 1)], { invariants, seen }));
     expect(words).toContain('Clients noticed: process 1 read x = 1 too late.');
   });
 
@@ -80,14 +80,14 @@ describe('the section "What went wrong"', () => {
     const rules = { clients: 'linearizable', promises: { 'one-leader': 'an epoch has at most one leader' } };
     const said =
       'The invariant: an epoch has at most one leader. It protects this guarantee: linearizable. No client had seen a wrong result';
-    expect(wordsOf(pageOf([], { invariants }, { rules }))).toContain(said);
+    expect(wordsOf(await pageOf([], { invariants }, { rules }))).toContain(said);
     const seen = found(finding(0, [], 'wrong', 'process 1 read x = 1 too late'));
-    const noticed = wordsOf(pageOf(did(0, 'read', null, 1), { invariants, seen }, { rules }));
+    const noticed = wordsOf(await pageOf(did(0, 'read', null, 1), { invariants, seen }, { rules }));
     expect(noticed).toContain('The invariant: an epoch');
     expect(noticed).not.toContain('No client had seen');
-    expect(wordsOf(pageOf([], { invariants }))).not.toContain('The invariant:');
+    expect(wordsOf(await pageOf([], { invariants }))).not.toContain('The invariant:');
     const otherwise = { 'one-leader': 'one of two acknowledged writes is lost' };
-    expect(wordsOf(pageOf([], { invariants }, { rules: { ...rules, otherwise } }))).toContain(
+    expect(wordsOf(await pageOf([], { invariants }, { rules: { ...rules, otherwise } }))).toContain(
       'Possible effect on clients: one of two acknowledged writes is lost. No client had seen',
     );
   });
@@ -99,7 +99,7 @@ describe('the section "What went wrong"', () => {
       ...did(1, 'read', null, 7),
     ];
     const read = found(finding(2, [], 'not linearizable', 'in any wording'));
-    expect(wordsOf(pageOf(lines, { read }))).toContain(
+    expect(wordsOf(await pageOf(lines, { read }))).toContain(
       'Process 0 had received a failure for its write 7 (no longer the leader).',
     );
   });
@@ -113,13 +113,13 @@ describe('the section "What went wrong"', () => {
       [2, 'info', 'enter', null],
       ...did(3, 'dequeue', null, null),
     ];
-    const captionOf = (one: Finding): string => wordsOf(pageOf(lines, { own: found(one) }));
-    expect(captionOf(finding(0, [6], 'lost'))).toContain('The red operation was acknowledged and then lost.');
-    expect(captionOf(finding(2, []))).toContain('The red operation should not have been rejected.');
-    expect(captionOf(finding(4, []))).toContain('The red operation should have received a response.');
-    expect(captionOf(finding(6, []))).toContain('The red operation returned a wrong result.');
+    const captionOf = async (one: Finding): Promise<string> => wordsOf(await pageOf(lines, { own: found(one) }));
+    expect(await captionOf(finding(0, [6], 'lost'))).toContain('The red operation was acknowledged and then lost.');
+    expect(await captionOf(finding(2, []))).toContain('The red operation should not have been rejected.');
+    expect(await captionOf(finding(4, []))).toContain('The red operation should have received a response.');
+    expect(await captionOf(finding(6, []))).toContain('The red operation returned a wrong result.');
     // What is red is not explained as grey, too.
-    expect(captionOf(finding(2, []))).not.toContain('Grey ⊘');
+    expect(await captionOf(finding(2, []))).not.toContain('Grey ⊘');
   });
 
   it('blames the same response in the sentence, the timeline and the space-time diagram', () => {
@@ -132,12 +132,12 @@ describe('the section "What went wrong"', () => {
   it('does not warn of a run that ended on purpose', async () => {
     const run = sampleRun({ stale: true });
     const cut = run.history.filter(({ f }) => f !== 'heal');
-    const page = (timeLimitS: number): string =>
+    const page = async (timeLimitS: number): Promise<string> =>
       renderReport({ ...run, history: cut, test: { ...run.test, failFast: true, timeLimitS } });
-    expect(page(90)).not.toContain('<div class="remarks">');
-    expect(wordsOf(page(90))).toMatch(/Ran to the first violation \d+ s of \d+ s/);
+    expect(await page(90)).not.toContain('<div class="remarks">');
+    expect(wordsOf(await page(90))).toMatch(/Ran to the first violation \d+ s of \d+ s/);
     // A run may overrun the default limit.
-    expect(wordsOf(page(10))).toMatch(/Ran to the first violation \d+ s (?!of)/);
+    expect(wordsOf(await page(10))).toMatch(/Ran to the first violation \d+ s (?!of)/);
   });
 });
 

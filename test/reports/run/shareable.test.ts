@@ -42,7 +42,7 @@ function runAt(place: string): RunData {
 describe('a shared report', () => {
   it('has no absolute path of this machine, nor of another in a stack trace', async () => {
     const run = runAt('/home/build/project');
-    const all = { page: renderReport(run), junit: renderJunit(run), github: renderGithub(run) };
+    const all = { page: await renderReport(run), junit: renderJunit(run), github: renderGithub(run) };
     for (const [name, text] of Object.entries(all)) {
       // Commands have to find the run.
       const words = text.replaceAll(`${directory}/schedule.json`, '');
@@ -57,12 +57,14 @@ describe('a shared report', () => {
   it('names a file of the project by its path in it', async () => {
     const run = { ...sampleRun(), directory: join(process.cwd(), 'store/raft/1') };
     const command = `npm run clew -- replay ${run.directory}/schedule.json`;
-    expect(renderReport({ ...run, test: { ...run.test, command } })).toContain('replay store/raft/1/schedule.json');
+    expect(await renderReport({ ...run, test: { ...run.test, command } })).toContain(
+      'replay store/raft/1/schedule.json',
+    );
   });
 
   it('keeps the name of a package that is installed outside the project', async () => {
     const frame = (place: string): string => `at ${place}/node_modules/a/node_modules/pg/lib/client.js:694:17`;
-    const page = renderReport({ ...sampleRun(), notes: ['/srv/app', join(tmpdir(), 'app')].map(frame) });
+    const page = await renderReport({ ...sampleRun(), notes: ['/srv/app', join(tmpdir(), 'app')].map(frame) });
     expect(page.split('at node_modules/pg/lib/client.js:694:17')).toHaveLength(3);
   });
 
@@ -74,7 +76,7 @@ describe('a shared report', () => {
       command: 'npx clew replay old/schedule.json --system ./mine.ts',
     } as const;
     const commandsOf = async (place: string): Promise<readonly string[]> => {
-      const page = renderReport({ ...run, directory: place, test });
+      const page = await renderReport({ ...run, directory: place, test });
       return [...page.matchAll(/<code>([^<]*(?:replay|explain) [^<]*)<\/code>/g)].map(([, text = '']) => text);
     };
     const elsewhere = await commandsOf(directory);
@@ -91,12 +93,12 @@ describe('a shared report', () => {
       ...base,
       history: base.history.map((operation) => (operation.f === 'cas' ? { ...operation, f } : operation)),
     };
-    expect(renderReport(run)).toContain(f);
+    expect(await renderReport(run)).toContain(f);
   });
 
   it('names a history outside the project by its file name', async () => {
     const file = join(store, 'etcd.jsonl');
-    const page = renderHistoryReport({
+    const page = await renderHistoryReport({
       file,
       format: 'clew',
       model: 'register',

@@ -16,6 +16,8 @@ import type { RunData } from '../../../src/store/read.ts';
 import type { History, Json, Operation } from '../../../src/history/operation.ts';
 import { dataChecker } from '../../../src/workloads/index.ts';
 import { sampleRun } from '../sample-run.ts';
+import { PageCharts } from '../../../reports/charts/page-charts.ts';
+import { rowsOf } from '../chart-rows.ts';
 
 type Step = Omit<Operation, 'index' | 'time'>;
 
@@ -110,14 +112,15 @@ describe('lost writes', () => {
     const [, first, plot = ''] = terminalOf(run);
     expect(first).toMatch(/^2 of 5 acknowledged writes were lost/);
     expect(/\|(.*)\|/.exec(plot)?.[1]?.replaceAll(' ', '')).toBe('·██··');
-    const page = renderReport(run);
+    const charts = new PageCharts();
+    const page = await renderReport(run, charts);
     expect(page).toMatch(/<p class="lead">2 of 5 acknowledged writes were lost[^]*<p class="reason/);
     expect(sectionsOf(page).slice(0, 2)).toEqual(['lost', 'failure']);
-    const lost = [...page.matchAll(/<title>from ([\d.]+) s: 1 of 1 lost/g)].map(([, seconds]) => Number(seconds));
-    expect([...new Set(lost)]).toEqual([6, 10]);
+    const lost = rowsOf(charts, 'lost-writes').filter(({ outcome }) => outcome === 'lost');
+    expect(lost).toMatchObject([6, 10].map((seconds) => ({ seconds, from: 0, to: 1 })));
   });
 
-  it('are distinguished from writes that had no final read', () => {
+  it('are distinguished from writes that had no final read', async () => {
     const history = historyOf(appends, call('read', null, [1, 4, 5]), call('append', 6));
     const run = runOf(
       append(),
@@ -126,7 +129,9 @@ describe('lost writes', () => {
     const [, first, plot = ''] = terminalOf(run);
     expect(first).toMatch(/^2 of 6 acknowledged writes were lost.* 1 more had no final read\.$/);
     expect(/\|(.*)\|/.exec(plot)?.[1]?.replaceAll(' ', '')).toBe('·██··?');
-    expect(renderReport(run)).toMatch(/0 of 1 lost, 1 without a final read[^]*?class="unread"/);
+    const charts = new PageCharts();
+    expect(await renderReport(run, charts)).toContain('</svg>no final read');
+    expect(rowsOf(charts, 'lost-writes').at(-1)).toMatchObject({ outcome: 'no final read', from: 0, to: 1 });
   });
 
   it('are stated without a plot if the times in a stored verdict are malformed', () => {
@@ -191,7 +196,7 @@ describe('transactions', () => {
     const run = runOf(checker, historyOf(steps));
     const namesIn = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, name]) => name).sort();
     expect(namesIn(terminalOf(run)[2] ?? '', / -(\w+)-> /g)).toEqual(edges);
-    const [, first = ''] = renderReport(run).split('<section ');
+    const [, first = ''] = (await renderReport(run)).split('<section ');
     expect(first).toMatch(/^id="failure"/);
     expect(namesIn(first.split('</article>')[0] ?? '', /<div class="edge">\s*<b class="\w+">(\w+)</g)).toEqual(edges);
   });

@@ -69,15 +69,15 @@ describe('a campaign on the summary page of a job', () => {
 });
 
 describe('the page of a campaign', () => {
-  it('gives the command for each failure class, with all options of the campaign', () => {
+  it('gives the command for each failure class, with all options of the campaign', async () => {
     const failures = [{ failure: 'crash', seeds: [5], count: 1, reason: '', smallest: null }];
-    const page = (asked: Partial<CampaignRecord['asked']>): string =>
+    const page = async (asked: Partial<CampaignRecord['asked']>): Promise<string> =>
       renderCampaign({ ...record, asked: { ...record.asked, ...asked }, failed: 1, failures }, timing);
-    expect(page({})).toContain('<code>npx clew fuzz raft --seeds 5</code>');
-    expect(page({ workload: 'append', nodes: 3, faults: ['kill', 'disk'], beyondBudget: true })).toContain(
+    expect(await page({})).toContain('<code>npx clew fuzz raft --seeds 5</code>');
+    expect(await page({ workload: 'append', nodes: 3, faults: ['kill', 'disk'], beyondBudget: true })).toContain(
       '<code>npx clew fuzz raft --workload append --nodes 3 --faults kill,disk --beyond-budget --seeds 5</code>',
     );
-    expect(page({ faults: [] })).toContain('--faults none');
+    expect(await page({ faults: [] })).toContain('--faults none');
   });
 });
 

@@ -31,7 +31,7 @@ it.each([
       { directory: 'here', report: 'there', isInterrupted: false },
       { bold: String, dim: String, green: String, red: String, yellow: String },
     );
-    expect([text, renderCampaign(record, timing)].map((output) => output.includes('btrfs'))).toEqual([
+    expect([text, await renderCampaign(record, timing)].map((output) => output.includes('btrfs'))).toEqual([
       isNamed,
       isNamed,
     ]);

@@ -1,0 +1,132 @@
+/** The sections of a run's page that consist of charts. */
+
+import { seriesColour } from '../charts/colours.ts';
+import type { TimeFrame } from '../charts/over-time.ts';
+import type { PageCharts } from '../charts/page-charts.ts';
+import { count, duration, number } from '../format/values.ts';
+import type { Section } from '../html/document.ts';
+import { html, type Html } from '../html/html.ts';
+import {
+  clockChart,
+  latencyChart,
+  latencyPoints,
+  measuredChart,
+  outcomeSeries,
+  quantileSeries,
+  quantilesChart,
+  throughputChart,
+} from './charts.ts';
+import { clockChanges } from './clocks.ts';
+import type { ColouredFault } from './fault-intervals.ts';
+import { kindLanesChart } from './fault-lanes.ts';
+import { measuredIn } from './findings.ts';
+import { sliceLength, slices } from './operations.ts';
+import type { ReportSubject } from './subject.ts';
+import type { Summary } from './summary.ts';
+
+interface ChartInput {
+  readonly subject: ReportSubject;
+  readonly summary: Summary;
+  readonly faults: readonly ColouredFault[];
+  readonly marks: readonly number[];
+  readonly charts: PageCharts;
+}
+
+/** With fewer operations, the timeline shows each latency, and quantiles and rates mean nothing. */
+const chartedMin = 50;
+
+const isCharted = ({ subject, summary: { calls, counts } }: ChartInput): boolean =>
+  subject.hasTimes && calls.length - counts.open >= chartedMin;
+
+const frameOf = ({ summary: { endNs }, faults, marks }: ChartInput): TimeFrame => ({ endNs, faults, marks });
+
+const figure = (title: string, note: string, chart: Html): Html =>
+  html`<figure class="chart">
+    <h3>${title}</h3>
+    <p class="note">${note}</p>
+    ${chart}
+  </figure>`;
+
+function operationFigures(input: ChartInput): Html {
+  const { summary, faults, charts } = input;
+  const { calls, counts, endNs } = summary;
+  const frame = frameOf(input);
+  const length = sliceLength(endNs, 80);
+  // Drop a last slice of a few milliseconds, whose rate would be misleading.
+  const windows = slices(calls, endNs, length).filter(({ fromNs, toNs }) => endNs - fromNs >= (toNs - fromNs) / 2);
+  const points = latencyPoints(calls, endNs);
+  const total = calls.length - counts.open;
+  const reduced =
+    points.length < total
+      ? ` ${number(points.length)} of ${count(total, 'operation')} are drawn: each stands for its neighbours with the same outcome. The quantiles below are exact.`
+      : '';
+  return html`${[
+    figure(
+      'Latency of each operation',
+      `From invocation to completion, by invocation time.${reduced}`,
+      charts.add('latency', latencyChart(points, frame), outcomeSeries),
+    ),
+    kindLanesChart(faults, endNs),
+    windows.some((window) => window.counts.ok > 0) &&
+      figure(
+        'Latency quantiles',
+        `Successful operations, in windows of ${duration(length)}.`,
+        charts.add('quantiles', quantilesChart(windows, frame), quantileSeries),
+      ),
+    windows.length > 0 &&
+      figure(
+        'Throughput',
+        `Completions per second, in windows of ${duration(length)}.`,
+        charts.add('throughput', throughputChart(windows, frame), outcomeSeries),
+      ),
+  ]}`;
+}
+
+export function performanceSection(input: ChartInput): Section | null {
+  const { subject, summary, charts } = input;
+  if (!subject.hasTimes) return null;
+  const measured = summary.checkers
+    .flatMap(({ name, verdict }) => measuredIn(verdict).map(([what, values]) => ({ name, what, values })))
+    .map(({ name, what, values }, i) =>
+      figure(
+        what,
+        `Measured by the checker ${name}.`,
+        charts.add(`measured-${i + 1}`, measuredChart(what, values, frameOf(input))),
+      ),
+    );
+  if (!isCharted(input) && measured.length === 0) return null;
+  const body = html`${subject.faults !== null && html`<p class="note">Shaded: a fault is active.</p>`}
+  ${isCharted(input) && operationFigures(input)}${measured}`;
+  return { id: 'latency', title: 'Latency and throughput', body };
+}
+
+export function agreementSection(input: ChartInput): Section | null {
+  const { subject, summary, faults, charts } = input;
+  const last = subject.agreement.at(-1);
+  if (last === undefined || !isCharted(input)) return null;
+  const all = [...subject.agreement, { ...last, time: Math.max(last.time, summary.endNs) }];
+  const shares = all.map(({ time, value }) => ({ time, value: Math.min(100, Math.max(0, value)) }));
+  const body = figure(
+    'Percentage of keys on which all replicas agree',
+    'Counts keys written in the last second, and older keys whose replicas still differ. Shaded: a fault is active. Nodes that are down are left out.',
+    charts.add('agreement', measuredChart('Replica agreement', shares, frameOf(input))),
+  );
+  return { id: 'agreement', title: 'Replica agreement', body: html`${body}${kindLanesChart(faults, summary.endNs)}` };
+}
+
+export function clockSection(input: ChartInput): Section | null {
+  const { subject, summary, faults, charts } = input;
+  const changes = faults.flatMap(clockChanges).filter(({ offsetMs, rate }) => offsetMs !== 0 || rate !== 1);
+  if (changes.length === 0 || !isCharted(input)) return null;
+  const names = new Set([...subject.nodes, ...changes.map(({ node }) => node)]);
+  const nodes = new Map([...names].map((node, i) => [node, seriesColour(i)]));
+  const strobe = changes.some(({ isStrobe }) => isStrobe)
+    ? ' A clock that flips between two times is drawn at its offset.'
+    : '';
+  const body = figure(
+    'Offset of each node’s wall clock',
+    `As the faults set it. Above zero, the clock is ahead.${strobe}`,
+    charts.add('clocks', clockChart(changes, nodes, { ...frameOf(input), faults: [] }), nodes),
+  );
+  return { id: 'clocks', title: 'Clock offsets', body: html`${body}${kindLanesChart(faults, summary.endNs)}` };
+}

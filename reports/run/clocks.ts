@@ -1,0 +1,87 @@
+/** How far the recorded clock faults had set each node's clock off. Faults on the same node add up. */
+
+import { fieldsOf, listOf, type Json } from '../../src/core/json.ts';
+import { baseName, idleFate } from '../../src/history/nemesis-record.ts';
+import { duration } from '../format/values.ts';
+
+/** The fields of a fault that say what it did to clocks. */
+export interface ClockFault {
+  readonly kind: string;
+  readonly shape: string;
+  readonly done: Json;
+  readonly nodes: readonly string[];
+  readonly fromNs: number;
+  readonly toNs: number;
+}
+
+export interface ClockChange {
+  readonly node: string;
+  readonly fromNs: number;
+  readonly toNs: number;
+  readonly offsetMs: number;
+  /** Of the wall clock. */
+  readonly rate: number;
+  readonly timerRate: number;
+  /** The clock flips between the offset and the true time, at moments that are not recorded. */
+  readonly isStrobe: boolean;
+}
+
+const numberOr = (json: Json | undefined, otherwise: number): number => (typeof json === 'number' ? json : otherwise);
+
+/** Empty for other kinds of fault. It reads the records of the nemesis, of scenarios and of listed plans. */
+export function clockChanges(fault: ClockFault & Parameters<typeof idleFate>[0]): readonly ClockChange[] {
+  const { kind, shape, done, nodes, fromNs, toNs } = fault;
+  if (baseName(kind) !== 'clock' || idleFate(fault) !== undefined) return [];
+  return listOf(fieldsOf(done)['parts'] ?? [done]).flatMap((part) => {
+    const { node: only, skew = part, timerRate, periodMs } = fieldsOf(part);
+    const { offsetMs, rate } = fieldsOf(skew);
+    const change = {
+      offsetMs: numberOr(offsetMs, 0),
+      rate: shape === 'timers' ? 1 : numberOr(rate, 1),
+      timerRate: numberOr(timerRate ?? (shape === 'timers' ? rate : 1), 1),
+      isStrobe: periodMs !== undefined,
+    };
+    return (typeof only === 'string' ? [only] : nodes).map((node) => ({ node, fromNs, toNs, ...change }));
+  });
+}
+
+export const changesAt = (changes: readonly ClockChange[], node: string, ns: number): readonly ClockChange[] =>
+  changes.filter((change) => change.node === node && change.fromNs <= ns && ns <= change.toNs);
+
+/** In ms, for changes that are all in force at `ns`. A strobe counts with its offset. */
+export const totalOffset = (changes: readonly ClockChange[], ns: number): number =>
+  changes.reduce((sum, { offsetMs, rate, fromNs }) => sum + offsetMs + ((rate - 1) * (ns - fromNs)) / 1e6, 0);
+
+/** `1 h ahead`, `250 ms behind`. */
+function describeOffset(ms: number): string {
+  if (ms === 0) return 'the true time';
+  const minutes = Math.abs(ms) / 60_000;
+  const rounded = minutes >= 60 ? `${Number((minutes / 60).toFixed(1))} h` : `${Math.round(minutes)} min`;
+  return `${minutes >= 10 ? rounded : duration(Math.abs(ms) * 1e6)} ${ms > 0 ? 'ahead' : 'behind'}`;
+}
+
+const describeRate = (rate: number): string => `${Number(rate.toPrecision(3))} times as fast`;
+
+/** What a fault does, for its label: `1 h ahead`, `timers 1.3 times as fast`. */
+export function describeChange({ offsetMs, rate, timerRate, isStrobe }: ClockChange): string {
+  return [
+    ...(offsetMs === 0 ? [] : [`${describeOffset(offsetMs)}${isStrobe ? ', on and off' : ''}`]),
+    ...(rate === 1 ? [] : [describeRate(rate)]),
+    ...(timerRate === 1 ? [] : [`timers ${describeRate(timerRate)}`]),
+  ].join(', ');
+}
+
+/** Clauses such as `n2’s clock was 1 h ahead`; none if no fault had changed it. */
+export function describeClock(changes: readonly ClockChange[], node: string, ns: number): readonly string[] {
+  const active = changesAt(changes, node, ns);
+  const total = totalOffset(active, ns);
+  const steady = totalOffset(
+    active.filter(({ isStrobe }) => !isStrobe),
+    ns,
+  );
+  const timerRate = active.reduce((product, change) => product * change.timerRate, 1);
+  const clauses = timerRate === 1 ? [] : [`${node}’s timers ran ${describeRate(timerRate)}`];
+  if (steady !== total)
+    return [`${node}’s clock was flipping between ${describeOffset(steady)} and ${describeOffset(total)}`, ...clauses];
+  return Math.abs(total) < 1 ? clauses : [`${node}’s clock was ${describeOffset(total)}`, ...clauses];
+}

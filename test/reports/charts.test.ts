@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import { drawChart } from '../../reports/charts/draw.ts';
+import { PageCharts } from '../../reports/charts/page-charts.ts';
+import { timeAxis } from '../../reports/html/axis.ts';
+import { clockChart, latencyChart, latencyPoints, measuredChart, pointsMax } from '../../reports/run/charts.ts';
+import { clockChanges, describeClock } from '../../reports/run/clocks.ts';
+import type { Call } from '../../reports/run/operations.ts';
+import { renderReport } from '../../reports/run/page.ts';
+import type { Json } from '../../src/core/json.ts';
+import { rowsOf } from './chart-rows.ts';
+import { sampleRun } from './sample-run.ts';
+
+const frame = { endNs: 10e9, faults: [], marks: [] };
+
+function read(startMs: number, tookMs: number, type: 'ok' | 'info' = 'ok'): Call {
+  const invocation = { index: 0, process: 0, type: 'invoke' as const, f: 'read', value: null, time: startMs * 1e6 };
+  return { invocation, completion: { ...invocation, type, time: (startMs + tookMs) * 1e6 } };
+}
+
+describe('a chart', () => {
+  it('has a point for each operation, on the axis of the fault lanes at both widths', async () => {
+    const { markup } = await drawChart(latencyChart(latencyPoints([read(2500, 1), read(5000, 9)], 10e9), frame));
+    const left = Number(/translate\((\d+),/.exec(markup)?.[1]);
+    const xs = [...markup.matchAll(/<path transform="translate\(([\d.]+),/g)].map(([, x]) => left + Number(x));
+    expect(xs).toEqual((['wide', 'narrow'] as const).flatMap((width) => [2.5e9, 5e9].map(timeAxis(width, 10e9).x)));
+  });
+
+  it('keeps outliers and rare outcomes when it reduces its points', () => {
+    const many = Array.from({ length: 9000 }, (_, i) => read(i, 1 + (i % 97)));
+    const points = latencyPoints([read(7, 5000), read(8, 2, 'info'), ...many], 10e9);
+    expect(points.length).toBeLessThanOrEqual(pointsMax);
+    expect(points.filter(({ ms, outcome }) => ms === 5000 || outcome === 'unknown')).toHaveLength(2);
+    const charts = new PageCharts();
+    charts.add(
+      'lag',
+      measuredChart(
+        'lag',
+        many.map((_, i) => ({ time: i * 1e6, value: i === 4321 ? 99 : i % 3 })),
+        frame,
+      ),
+    );
+    expect(rowsOf(charts, 'lag').length).toBeLessThanOrEqual(pointsMax + 3);
+    expect(rowsOf(charts, 'lag')).toContainEqual({ seconds: 4.321, value: 99 });
+  });
+
+  it.each([[[5e-324, 0]], [[-1.7e308, 1.7e308]], [[-3, -3]], [[1e21, 0]]])(
+    'is drawn for the values %j',
+    async (values) => {
+      const { markup } = await drawChart(
+        measuredChart(
+          'lag',
+          values.map((value, i) => ({ time: i * 1e9, value })),
+          frame,
+        ),
+      );
+      expect(markup).toContain('mark-line');
+      expect(markup).not.toContain('NaN');
+    },
+  );
+
+  it('keeps users’ text as text', async () => {
+    const name = `"'\\]<script>$&\u202e<!--chart clocks-->`;
+    const charts = new PageCharts();
+    const nodes = new Map([[name, '#000']]);
+    const parts = [
+      charts.add('lag', measuredChart(name, [], frame)),
+      charts.add('clocks', clockChart([], nodes, frame), nodes),
+    ];
+    const page = await charts.drawInto(parts.map(({ markup }) => markup).join(''));
+    expect(page).not.toMatch(/<script|<!--|\u202e/);
+    expect(page.match(/&lt;script&gt;\$&amp;\\u202e/g)).toHaveLength(3);
+  });
+
+  it('is not drawn for a run of a few operations', async () => {
+    const [run, charts] = [sampleRun(), new PageCharts()];
+    await renderReport({ ...run, history: run.history.slice(0, 40) }, charts);
+    expect(charts.specs.size).toBe(0);
+  });
+});
+
+describe('clock offsets', () => {
+  const changesOf = (shape: string, done: Json) =>
+    clockChanges({ kind: 'clock', shape, done, nodes: ['n1'], fromNs: 1e9, toNs: 5e9 });
+
+  it.each<[string, Json, string]>([
+    ['jump', { offsetMs: 3_600_000, rate: 1 }, 'clock was 1 h ahead'],
+    ['drift', { offsetMs: 0, rate: 0.5 }, 'clock was 1 s behind'],
+    ['strobe', { offsetMs: 300, periodMs: 9 }, 'clock was flipping between the true time and 300 ms ahead'],
+    ['timers', { rate: 1.3 }, 'timers ran 1.3 times as fast'],
+    ['listed', { node: 'n1', skew: { offsetMs: -600_000, rate: 1 } }, 'clock was 10 min behind'],
+    ['listed', { parts: [{ node: 'n1', timerRate: 2 }] }, 'timers ran 2 times as fast'],
+  ])('of the shape %s with %j apply only to its node and its time', (shape, done, text) => {
+    const changes = changesOf(shape, done);
+    expect(describeClock(changes, 'n1', 3e9)).toEqual([`n1’s ${text}`]);
+    expect([...describeClock(changes, 'n2', 3e9), ...describeClock(changes, 'n1', 6e9)]).toEqual([]);
+  });
+
+  it('add up in the chart', () => {
+    const changes = [...changesOf('jump', { offsetMs: 100 }), ...changesOf('drift', { rate: 2 })];
+    const charts = new PageCharts();
+    charts.add('clocks', clockChart(changes, new Map([['n1', '#000']]), frame));
+    const offsets = new Map(rowsOf(charts, 'clocks').map(({ seconds, offsetMs }) => [seconds, offsetMs]));
+    expect([0, 1, 5, 10].map((seconds) => offsets.get(seconds))).toEqual([0, 100, 4100, 0]);
+  });
+});
