@@ -197,7 +197,7 @@ module.exports = {
         '^src/history/',
         '^src/core/(json|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
       ],
-      ['^src/core/assertion-results\\.ts$', '^systems/test-suite\\.ts$'],
+      ['^src/core/(assertion-results|crash-output)\\.ts$', '^systems/test-suite\\.ts$'],
     ),
     {
       name: 'dependencies-below-properties',
@@ -363,7 +363,7 @@ module.exports = {
         '^src/cluster/(cluster|clock|faults|node-log|sites|steps)\\.ts$',
         '^src/sim/engine/',
         '^src/sim/programs/(cluster|kinds)\\.ts$',
-        '^src/runner/(resolve/demands|resolve/extensions|check/failures|execute/recorder)\\.ts$',
+        '^src/runner/(resolve/demands|resolve/extensions|check/(crash-classes|failures)|execute/recorder)\\.ts$',
         '^src/runner/check/races/',
         '^src/store/acceptance\\.ts$',
         '^reports/transactions/(side-by-side|text)\\.ts$',

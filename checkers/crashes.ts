@@ -7,12 +7,15 @@ import type { Check } from './checks.ts';
 import { notApplicable, type Checker, type Verdict } from './verdict.ts';
 import { andMore, count } from '../src/history/format.ts';
 import { serverInvariantName } from '../src/history/server-invariant.ts';
+import type { ProgramFailure } from '../src/core/crash-output.ts';
 
 /** An exception in a node's protocol. `atMs` is the time since the test started. */
 export interface Crash {
   readonly node: string;
   readonly atMs: number;
   readonly message: string;
+  /** For a program: the parts of `message`. Absent in runs up to release 0.7. */
+  readonly program?: ProgramFailure;
   /** The server had not become ready yet. */
   readonly isStarting?: true;
   /** The top frames of a simulated Linux program that has had a fatal signal, or else an error that was logged just before. */

@@ -1,7 +1,8 @@
 /** Shortens the sentence at the top of a report. The card of the finding then has all of it. */
 
-import { whyEnded } from '../../src/core/printed.ts';
 import type { Summary } from './summary.ts';
+import { decisiveLine, describeFailure, type ProgramFailure } from '../../src/core/crash-output.ts';
+import { earlierProgramFailure } from '../../src/store/earlier-sentences.ts';
 
 /** About two lines. */
 const reasonMax = 160;
@@ -16,13 +17,20 @@ function shortList(list: string, named: ReadonlySet<string>): string {
 }
 
 /** Of a long quotation of a program's last output, it keeps the error that also names the failure's class. */
-export function shortCrash(sentence: string): string {
-  const ended = sentence.length > reasonMax ? whyEnded(sentence, { withErrorField: true }) : null;
-  return ended?.isError === true ? `${ended.how}: ${ended.line}` : sentence;
+export function shortCrash(sentence: string, crashes: readonly ProgramFailure[]): string {
+  if (sentence.length <= reasonMax) return sentence;
+  const crash = crashes.find((one) => sentence.includes(describeFailure(one))) ?? earlierProgramFailure(sentence);
+  const decisive = crash && decisiveLine(crash.output, { withErrorField: true });
+  if (crash === null || decisive?.isError !== true) return sentence;
+  return `${sentence.slice(0, sentence.indexOf(crash.problem))}${crash.problem}: ${decisive.line}`;
 }
 
-export function shortReason({ reason, briefReason: claim }: Pick<Summary, 'reason' | 'briefReason'>): string {
-  if (claim === null) return shortCrash(reason);
+export function shortReason({
+  reason,
+  briefReason: claim,
+  crashes = [],
+}: Pick<Summary, 'reason' | 'briefReason' | 'crashes'>): string {
+  if (claim === null) return shortCrash(reason, crashes);
   if (reason.length <= reasonMax) return reason;
   if (claim.length <= reasonMax) return claim;
   const lists = /\[[^[\]{}]*\]/g;

@@ -29,6 +29,8 @@ import type { Coverage, RoleFaults } from '../../src/store/coverage.ts';
 import { neverChecked, type Check, type SkippedCheck } from '../../checkers/checks.ts';
 import { describeSkippedCount } from '../format/checks.ts';
 import type { PolledRole } from '../../src/core/roles.ts';
+import type { ProgramFailure } from '../../src/core/crash-output.ts';
+import { programFailuresOf } from '../../src/store/crashes.ts';
 
 /**
  * `unfinished`: the run ended before there was a verdict. `placed`: the history was only classified among the
@@ -54,6 +56,8 @@ export interface Summary {
   readonly reason: string;
   /** The same without what the card of its finding repeats; null without a finding. */
   readonly briefReason: string | null;
+  /** The crashes of programs, one of which the reason may quote. */
+  readonly crashes?: readonly ProgramFailure[];
   /**
    * Which node gave the first wrong response, and which was leader then; or, after a node's violation, what clients
    * observed. Null if neither is known.
@@ -308,6 +312,7 @@ export function summarise(run: Summarised): Summary {
         : headlines[answer],
     lead: leadOf(Object.values(run.results?.checkers ?? {})),
     reason,
+    crashes: programFailuresOf(run.results),
     briefReason: brief === null ? null : inLines(brief, run.lineOf),
     answered: answer === 'invalid' ? describeAnswered(checkers, byIndex, stories, run) : null,
     advice: cause === undefined ? null : adviceOf(cause, run.checkCommand),

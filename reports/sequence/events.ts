@@ -11,6 +11,7 @@ import { type NodeStory, type RolePeriod, describeRole, groupOf, isHalfReported 
 import { faultLabel, faultName, type FaultInterval } from '../run/fault-intervals.ts';
 import { shortCrash } from '../run/short-reason.ts';
 import { announcesLeader, type LogQuery } from './logs.ts';
+import type { ProgramFailure } from '../../src/core/crash-output.ts';
 
 export interface ClusterEvent {
   readonly kind: 'leader' | 'fault' | 'down' | 'up' | 'operation' | 'violation';
@@ -266,6 +267,7 @@ function downEvent(
   outages: readonly Outage[],
   fault: FaultInterval | undefined,
   faults: readonly FaultInterval[],
+  crashes: readonly ProgramFailure[],
 ): ClusterEvent {
   const nodes = nodesOf(outages);
   const ns = Math.min(...outages.map(({ exit }) => exit.time));
@@ -288,7 +290,7 @@ function downEvent(
   const crash = outages[0]?.crash;
   const how = crash === undefined ? 'goes down.' : ['crashes', crash.name, detailOf(crash)].filter(Boolean).join(': ');
   const logs = { topic: 'crash', nodes, fromNs: ns - pollLagNs, toNs: crash?.time ?? ns } as const;
-  return { ...event, text: `${listed(nodes)} ${shorten(shortCrash(how), crashMax)}`, logs };
+  return { ...event, text: `${listed(nodes)} ${shorten(shortCrash(how, crashes), crashMax)}`, logs };
 }
 
 /** Restarts that are further apart have their own events, since an election may lie between them. */
@@ -315,6 +317,7 @@ function upEvents(outages: readonly Outage[]): readonly ClusterEvent[] {
 export function outageEvents(
   records: readonly TraceRecord[],
   faults: readonly FaultInterval[],
+  crashes: readonly ProgramFailure[] = [],
 ): readonly ClusterEvent[] {
   const kills = faults.filter(isKill);
   const causeOf = ({ exit: { node, time }, crash }: Outage): FaultInterval | undefined =>
@@ -335,7 +338,7 @@ export function outageEvents(
     }
   }
   return [...groups.values()].flatMap(({ fault, outages }) => [
-    downEvent(outages, fault, faults),
+    downEvent(outages, fault, faults, crashes),
     ...upEvents(outages),
   ]);
 }

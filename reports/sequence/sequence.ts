@@ -147,7 +147,7 @@ export function sequenceOf(
   const records = [...recorded, ...trace.filter(({ time }) => time > recordedNs)];
   const all = [
     ...faultEvents(summary.faults, nodes),
-    ...outageEvents(records, summary.faults),
+    ...outageEvents(records, summary.faults, summary.crashes),
     ...leaderEvents(summary.stories, trace, term),
   ];
   const events = withoutRepeats([

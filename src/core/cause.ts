@@ -3,7 +3,8 @@
  * what varies between runs.
  */
 
-import { jvmException, outOfMemory, placeAtEnd, whileStarting, whyEnded, messageIn } from './printed.ts';
+import { jvmException, outOfMemory, whileStarting, messageIn } from './printed.ts';
+import { placeAtEnd, decisiveLine, describeFailure, type ProgramFailure } from './crash-output.ts';
 
 /** V8's messages for invalid JSON. Which one appears depends on where the text was truncated. */
 const badJson = [
@@ -38,7 +39,7 @@ export function generalized(message: string): string {
 }
 
 /** How Go's `log` and most other loggers begin a line, after `generalized`. */
-const timestamp = /^(?:\[#\] )?\[?#[/-]#[/-]#[ T]#:#:#(?:Z|[+-]#:#)?\]?:? +/;
+const timestamp = /^(?:\[#\] )?\[?#[/-]#[/-]#[ T]#:#:#(?:Z|[+-]#:#)?\]?:? +(?:\| )?/;
 
 /** Java prints hexadecimal numbers without a prefix, so some look like words: `epoch, b,` or `log.1000000af`. */
 const hexadecimal = /\b(?:0x[\da-f]+|[a-f]*\d[\da-f]*)\b|(?<= )(?:[b-f](?= )|[a-f](?=,| is | at ))/g;
@@ -46,23 +47,34 @@ const hexadecimal = /\b(?:0x[\da-f]+|[a-f]*\d[\da-f]*)\b|(?<= )(?:[b-f](?= )|[a-
 /** The data that a panic of Redis or Valkey quotes, such as a line of a file. */
 const panicData = /(?<=^Guru Meditation: [^"]*").*(?=")/;
 
+/** Rust names no function, and only the line tells one `unwrap` from another. */
+const panicPlace = / at (?<file>[^\s()]+:\d+)$/;
+
 /** An error may quote a whole statement with its data, and a class name has to fit into a summary and into `accept`. */
 const errorMax = 200;
+
+/** The class of a crash that has only a message, such as the exception of a protocol. */
+export const causeOfMessage = (message: string): string =>
+  message.startsWith(`${outOfMemory}: `) ? outOfMemory : generalized(message.replace(whileStarting, ''));
+
+/** The JSON that an error quotes may span several lines. */
+const linesWithoutData = (lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? lines : withoutData(lines.join('\v')).split('\v');
 
 /**
  * Like `generalized`, for the last output of a crashed program. Keeps the line that says why it ended, and the function
  * that raised it, or its source line if it is anonymous. Equal messages from two functions are two causes.
  */
-export function causeOfCrash(whole: string): string {
-  if (whole.startsWith(`${outOfMemory}: `)) return outOfMemory;
+export function causeOfFailure({ problem, output }: ProgramFailure): string {
+  const decisive = decisiveLine({ ...output, last: linesWithoutData(output.last) });
+  if (decisive === null) return causeOfMessage(describeFailure({ problem, output }));
+  const { line, isError } = decisive;
   // The same error during startup and later is the same bug.
-  const message = whole.replace(whileStarting, '');
-  const ended = whyEnded(withoutData(message));
-  if (ended === null) return generalized(message);
-  const { how, line, isError } = ended;
-  const { name, file } = placeAtEnd.exec(line)?.groups ?? {};
+  const how = problem.replace(whileStarting, '');
+  const place = output.exception !== undefined && panicPlace.test(line) ? panicPlace : placeAtEnd;
+  const { name, file } = place.exec(line)?.groups ?? {};
   const at = name ?? file?.split(/[\\/]/).at(-1);
-  const error = jvmException.test(line) ? line.replaceAll(hexadecimal, '0') : line.replace(placeAtEnd, '');
+  const error = jvmException.test(line) ? line.replaceAll(hexadecimal, '0') : line.replace(place, '');
   const text = generalized(error.replace(panicData, '…')).replace(timestamp, '');
   const why = `${text.length > errorMax ? `${text.slice(0, errorMax)}…` : text}${at === undefined ? '' : ` at ${at}`}`;
   // Every uncaught error gives the same exit code, so the code matters only if there was no error.

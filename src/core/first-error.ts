@@ -4,7 +4,9 @@
  */
 
 import { causeOfLogLine } from './cause.ts';
-import { jvmException, nothingPrinted, pauseMs, staleMs, whyEnded, withLine, type Printed } from './printed.ts';
+import { jvmException, nothingPrinted, pauseMs, staleMs, withLine, type Printed } from './printed.ts';
+import { decisiveLine, type CrashOutput } from './crash-output.ts';
+import { causedBy } from './logged-exceptions.ts';
 
 /** A line that a logger has marked as an error, and the exception that follows it. */
 export interface LoggedError {
@@ -34,14 +36,19 @@ export function withLoggedErrors(errors: readonly LoggedError[], line: string, a
   });
 }
 
-/** The subclass of the crash with this message, whose last output was at `atMs`. Undefined if the class has that error already. */
-export function firstError(errors: readonly LoggedError[], crash: string, atMs: number): string | undefined {
-  const text = errors
+/** For a program whose last output was at `atMs`. */
+export function firstLoggedError(errors: readonly LoggedError[], atMs: number): string | undefined {
+  return errors
     .filter((one) => atMs - one.atMs <= staleMs)
     .map(({ line, printed }) => printed.last.findLast((one) => jvmException.test(one)) ?? line.replace(errorLevel, ''))
     .find((one) => !ofNetwork.test(one))
-    ?.replace(/^Caused by: /, '');
-  if (text === undefined || whyEnded(crash)?.line.includes(text) === true) return undefined;
+    ?.replace(causedBy, '');
+}
+
+/** The subclass of a crash. Undefined if its class has the logged error already. */
+export function subclassOfOutput(output: CrashOutput): string | undefined {
+  const text = output.loggedError;
+  if (text === undefined || decisiveLine(output)?.line.includes(text) === true) return undefined;
   // The message of an exception often has paths and ids, and its place tells it from others.
   return causeOfLogLine(jvmException.test(text) ? text.replace(/: .*(?= at \S+\()/, '') : text, /^/) || undefined;
 }

@@ -3,9 +3,12 @@
 import { attempt } from './errors.ts';
 import { fieldsOf, type Fields } from './json.ts';
 import { omitUndefined } from './omit-undefined.ts';
+import { beginsUncaught, goFrameIn } from './logged-exceptions.ts';
 
 export interface Printed {
   readonly last: readonly string[];
+  /** The end of the output, as it was printed. It is searched for exceptions only if the program has failed. */
+  readonly tail?: string;
   /** The first line of the highest severity. Later errors often follow from it. */
   readonly error: string | null;
   /** The severity of `error`. A logged exception has that of the message before it. */
@@ -32,13 +35,19 @@ export const nothingPrinted: Printed = { last: [], error: null, before: null, is
 
 const lastLines = 4;
 /** Patterns by increasing severity. The lowest also matches harmless errors about peers that have not started yet. */
-const levels = [/fail|cannot|can't|could not|unable|refused|denied|exception/i, /\berror\b/i, /\bfatal\b|\bpanic\b/i];
+export const levels = [
+  /fail|cannot|can't|could not|unable|refused|denied|exception/i,
+  /\berror\b/i,
+  /\bfatal\b|\bpanic\b/i,
+];
 
-const levelOf = (line: string): number => levels.findLastIndex((level) => level.test(line));
+/** Matches the type of an exception. */
+export const namedError = /[a-zA-Z](?:Error|Exception)\b/;
+
+export const levelOf = (line: string): number => levels.findLastIndex((level) => level.test(line));
 
 /** Matches an exception of a JVM, once `withLine` has appended its first stack frame. */
 export const jvmException = /^\S.* at [^\s()]+\((?:[\w$]+\.\w+(?::\d+)?|Native Method|Unknown Source)\)(?: ~?\[.*\])?$/;
-const causedBy = /^Caused by: /;
 const omittedFrames = /^\s+\.\.\. \d+ (?:more|common frames omitted)$/;
 
 const fieldsIn = (line: string): Fields => (line.startsWith('{') ? attempt(() => JSON.parse(line) as Fields, {}) : {});
@@ -58,7 +67,7 @@ const loggedLevels = [
 /** A harmless level near the start of a line of text, with no word in capitals before it that could be the real one. */
 const harmlessLine = /^(?:(?![A-Z]{4}).){0,60}\b(?:(?:TRACE|DEBUG|INFO)\b|level=(?:trace|debug|info)\b)/;
 /** What `readLine` appends. It is no part of a failure's class, since it often has addresses and paths. */
-const errorField = / \(its error: .*\)$/;
+export const errorField = / \(its error: .*\)$/;
 
 /** The text to quote, and its index in `levels`. A level that the logger has written counts more than the words. */
 function readLine(text: string): { readonly line: string; readonly level: number } {
@@ -73,19 +82,17 @@ function readLine(text: string): { readonly line: string; readonly level: number
   return { line: `${message} (its error: ${cause.replaceAll(/[\s|]+/g, ' ').slice(0, messageMax)})`, level };
 }
 
-/** Go prints a function, and its file on the next line. The first frame outside Go's runtime locates the panic. */
+/** The first frame outside Go's runtime locates the panic. */
 function withGoStack(printed: Printed, line: string): Printed {
   const { goStack = '', ...plain } = printed;
-  const [, location] = /^\t(\S+:\d+)(?: |$)/.exec(line) ?? [];
-  const isOfStack = location !== undefined || /^(?:$|goroutine |created by |\.\.\.|\S+\(.*\)$)/.test(line);
-  if (!isOfStack) return withLine(plain, line);
-  const name = goStack.replace(/\([^()]*\)$/, '').replaceAll(/[(*)]/g, '');
+  const frame = goFrameIn(line, goStack);
+  const isOfStack = frame !== null || /^(?:$|goroutine |created by |\.\.\.|\S+\(.*\)$)/.test(line);
+  if (!isOfStack) return summarize(plain, line);
   const { last, error, isPlaced } = printed;
-  if (location === undefined || isPlaced || /^(?:panic$|(?:runtime|internal|sync)[./])/.test(name))
-    return { ...printed, goStack: line };
+  if (frame === null || isPlaced || frame.isRuntime) return { ...printed, goStack: line };
   const found = last.findLastIndex((one) => /^(?:panic|fatal error): /.test(one));
   if (found < 0) return { ...printed, isPlaced: true };
-  const placed = `${last[found] ?? ''} at ${name} (${location})`;
+  const placed = `${last[found] ?? ''} at ${frame.name.replaceAll(/[(*)]/g, '')} (${frame.file})`;
   return {
     ...printed,
     last: [...last.slice(0, found), placed],
@@ -99,7 +106,7 @@ const nonEmpty = (text: string | undefined): string | undefined => (text === '' 
 
 /** The last line that names an error, with the lines after it. */
 function lastErrorIn(lines: readonly string[]): string | undefined {
-  const first = lines.findLastIndex((line) => named.test(line));
+  const first = lines.findLastIndex((line) => namedError.test(line));
   return first < 0 ? undefined : lines.slice(first).join(' ');
 }
 
@@ -113,8 +120,16 @@ const epilogue = /^(?:npm (?:error|ERR!)|\s*ELIFECYCLE\b|error Command failed|in
 const redisCrash =
   /^\d+:[MSX] .*? # (?:==> )?(Guru Meditation: .*|\S+ '.*' is not true|\w+ \S+ crashed by signal: \d+)/;
 
+/** Enough for a long backtrace. The tail is cut only at twice this length, since cutting copies it. */
+const tailLength = 32_000;
+
 export function withLine(printed: Printed, text: string): Printed {
   if (printed.isFinal === true) return printed;
+  const tail = `${printed.tail ?? ''}${text}\n`;
+  return { ...summarize(printed, text), tail: tail.length > 2 * tailLength ? tail.slice(-tailLength) : tail };
+}
+
+function summarize(printed: Printed, text: string): Printed {
   const { line, level } = readLine(text);
   const [, cause] = redisCrash.exec(line) ?? [];
   if (cause !== undefined) return { ...printed, uncaught: cause, isFinal: true };
@@ -207,14 +222,6 @@ export function keptLines(onLine: (text: string) => void) {
   };
 }
 
-/** Quotes the output, as the end of a sentence about the program. */
-export function quoted({ last, error, uncaught }: Printed): string {
-  if (uncaught !== undefined) return `its uncaught error: ${uncaught}`;
-  if (last.length === 0) return 'it has printed nothing';
-  const first = error === null || last.includes(error) ? '' : `its first error: ${error}; `;
-  return `${first}its last words: ${last.join(' | ')}`;
-}
-
 /** The name of the crash of a simulated node that has exceeded its memory limit. */
 export const outOfMemory = 'out of memory';
 
@@ -234,14 +241,12 @@ export interface RecentOutput {
 export const pauseMs = 20;
 /** If a program runs silently for longer than this, its last output does not explain its exit. */
 export const staleMs = 1_000;
-/** How a JVM, Python and Rust begin the report of an error that has ended a thread. */
-const threadDeath = /^Exception in thread |^thread '.*panicked at /;
 
 export function withRecentOutput(recent: RecentOutput | null, text: string, atMs: number): RecentOutput {
   const { line, level } = readLine(text);
-  const isErrorLine = !refusal.test(line) && /^\S/.test(line) && (level >= 0 || named.test(line));
+  const isErrorLine = !refusal.test(line) && /^\S/.test(line) && (level >= 0 || namedError.test(line));
   const gapMs = atMs - (recent?.atMs ?? -Infinity);
-  const isUncaught = threadDeath.test(line);
+  const isUncaught = beginsUncaught(line);
   if (recent?.isUncaught === true) {
     const isOfReport = gapMs <= pauseMs || (gapMs <= staleMs && /^\s|^Caused by: /.test(line));
     if (isOfReport) return { ...recent, printed: withLine(recent.printed, text), atMs };
@@ -249,50 +254,4 @@ export function withRecentOutput(recent: RecentOutput | null, text: string, atMs
   }
   const isNew = isUncaught || gapMs > (isErrorLine ? pauseMs : staleMs);
   return { printed: withLine(isNew || recent === null ? nothingPrinted : recent.printed, text), atMs, isUncaught };
-}
-
-/** Like `quoted`, for a program that exited at `nowMs`: only the output that may explain the exit. */
-export function quotedAtExit(printed: Printed, recent: RecentOutput | null, nowMs: number): string {
-  if (printed.uncaught !== undefined || recent === null || printed.last.length === 0) return quoted(printed);
-  const isRecent = (recent.isUncaught || nowMs - recent.atMs <= staleMs) && recent.printed.last.length > 0;
-  return isRecent ? quoted(recent.printed) : `its earlier output: ${printed.last.join(' | ')}`;
-}
-
-const exact = /^(?<how>[^]*?): its (?:uncaught error: (?<uncaught>[^]*)|earlier output: [^]*)$/;
-const lastOutput = /^(?<how>[^]*?): (?:its first error: (?<first>[^]*?); )?its last words: (?<last>[^]*)$/;
-const named = /[a-zA-Z](?:Error|Exception)\b/;
-/** Matches the source location that `withLine` appends to an error: a named function, or a file and line. */
-export const placeAtEnd =
-  / at (?:async )?(?:(?<name>[^\s()]+)(?: \[as [^\]]+\])? \((?:[^()]*:[\d#]+|<anonymous>)\)|(?<file>[^\s()]+:[\d#]+):[\d#]+)$/;
-
-/**
- * Parses a sentence that ends with `quoted` into how the program ended and the line that explains it: the uncaught
- * error, or else the first line of the highest severity. `isError` is false if no line looks like an error; `line` is
- * then just the last one. Null if the program printed nothing.
- */
-export function whyEnded(sentence: string, { withErrorField = false } = {}) {
-  const known = exact.exec(sentence)?.groups;
-  if (known !== undefined) {
-    const { how = '', uncaught } = known;
-    return { how, line: uncaught ?? 'no error was printed', isError: uncaught !== undefined };
-  }
-  const { how, first: firstError, last } = lastOutput.exec(sentence)?.groups ?? {};
-  if (how === undefined || last === undefined) return null;
-  const kept = (line: string): string => (withErrorField ? line : line.replace(errorField, ''));
-  const first = firstError && kept(firstError);
-  const lines = last.split(' | ').map(kept);
-  // A JVM prints the root cause last, and may log its shutdown after that.
-  const rootCause = [first ?? '', ...lines].findLast((line) => jvmException.test(line));
-  if (rootCause !== undefined) return { how, line: rootCause.replace(causedBy, ''), isError: true };
-  const thrown = lines.findLastIndex((line) => placeAtEnd.test(line));
-  if (thrown >= 0) {
-    // A multi-line error has its location after its last line.
-    const begin = lines.findLastIndex((line, i) => i <= thrown && named.test(line));
-    const location = begin < 0 || begin === thrown ? '' : (placeAtEnd.exec(lines[thrown] ?? '')?.[0] ?? '');
-    return { how, line: `${lines[begin < 0 ? thrown : begin] ?? ''}${location}`, isError: true };
-  }
-  const severity = (line: string): number => (named.test(line) ? levels.length : levelOf(line));
-  const worst = Math.max(...lines.map(severity));
-  if (worst < 0) return { how, line: first ?? lines.at(-1) ?? '', isError: first !== undefined };
-  return { how, line: lines.find((line) => severity(line) === worst) ?? '', isError: true };
 }

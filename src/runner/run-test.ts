@@ -173,7 +173,7 @@ export function sumUp(
     ? []
     : unmatched(
         accept,
-        runs.flatMap(({ failures = [] }) => failures.map(({ failure }) => failure)),
+        runs.flatMap(({ failures = [] }) => failures),
       );
   return {
     valid,

@@ -13,6 +13,7 @@ import type { ModuleRecords, Omission } from './plan.ts';
 import type { CampaignObservations } from './observations.ts';
 import type { ProgramCoverage } from './function-coverage.ts';
 import { logsFolder } from './run-logs.ts';
+import type { FailureNames } from '../core/subclass.ts';
 
 const campaignFiles = {
   campaign: 'campaign.json',
@@ -162,8 +163,7 @@ export const reasonToShow = ({ reason, smallest }: Pick<FailureClass, 'reason' |
   smallest?.reason ?? reason;
 
 /** Failures with the same symptom. */
-export interface FailureClass {
-  readonly failure: string;
+export interface FailureClass extends FailureNames {
   /** At most a hundred. The first is its example: a run in which it came first, if there is one. The others ascend. */
   readonly seeds: readonly number[];
   readonly count: number;

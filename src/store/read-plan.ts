@@ -172,7 +172,7 @@ const head: Readonly<Record<Exclude<keyof RunPlan, 'progress' | 'course' | 'clew
   pack: (found) => found === undefined || 'absent',
   installation: optional(object({ processor: text, features: text, files: object({}), listings: optional(listings) })),
   containers: optional(object({})),
-  found: optional(object({ failure: text, reason: text })),
+  found: optional(object({ failure: text, earlierName: optional(text), reason: text })),
   scenario: optional(object({ settings: object({}) })),
   measured: optional(
     object({ digest: text, rates: objects('rate', failureRate), calls: optional(objects('call', expectedCall)) }),

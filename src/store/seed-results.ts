@@ -17,12 +17,12 @@ import { writeAtomically } from './write.ts';
 import type { RunObservations } from './observations.ts';
 import type { EnteredFunctions } from './function-coverage.ts';
 import { placeInOpening } from './opening.ts';
+import type { FailureNames } from '../core/subclass.ts';
 
 /** Something that a run reached: its hash, when it first did, and the index of the machine (-1 if there is none). */
 export type Milestone = readonly [id: number, atMs: number, machine: number];
 
-export interface SeedFailure {
-  readonly failure: string;
+export interface SeedFailure extends FailureNames {
   readonly reason: string;
   /** When it showed. Present for a cluster of servers, where a failure may follow from an earlier one. */
   readonly atMs?: number;

@@ -1,9 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { nothingPrinted, quoted, quotedAtExit, whyEnded, withLine, withRecentOutput } from '../../src/core/printed.ts';
+import { nothingPrinted, withLine, withRecentOutput } from '../../src/core/printed.ts';
 import type { RecentOutput } from '../../src/core/printed.ts';
+import { quoted, crashOutput, decisiveLine, describeOutput, outputAtExit } from '../../src/core/crash-output.ts';
 
-const said = (text: string): string => quoted(text.split('\n').reduce(withLine, nothingPrinted));
+const printedOf = (text: string) => text.split('\n').reduce(withLine, nothingPrinted);
+const said = (text: string): string => quoted(printedOf(text));
 
 test('an uncaught error is quoted with its location in the program, without the rest of the stack', () => {
   const text = `listening
@@ -52,7 +54,8 @@ test.each([
 ])('the first error %s is quoted with its cause, which is no part of the class', (line) => {
   const text = said(`could not connect\n${line}\n${shutdown}`);
   expect(text).toContain('its first error: opening the log (its error: crc mismatch);');
-  for (const quote of [text, said(line)]) expect(whyEnded(`it ended: ${quote}`)?.line).toBe('opening the log');
+  for (const output of [`could not connect\n${line}\n${shutdown}`, line])
+    expect(decisiveLine(crashOutput(printedOf(output)))?.line).toBe('opening the log');
 });
 
 test.each([
@@ -99,8 +102,8 @@ test('a program that exits by itself is quoted from its latest error, unless tha
   ] as const;
   const printed = lines.reduce((all, [, text]) => withLine(all, text), nothingPrinted);
   const recent = lines.reduce<RecentOutput | null>((last, [atMs, text]) => withRecentOutput(last, text, atMs), null);
-  expect(quotedAtExit(printed, recent, 500)).toBe('its last words: cannot go on | bye');
-  expect(quotedAtExit(printed, recent, 9000)).toMatch(/^its earlier output: /);
+  expect(describeOutput(outputAtExit(printed, recent, 500))).toBe('its last words: cannot go on | bye');
+  expect(describeOutput(outputAtExit(printed, recent, 9000))).toMatch(/^its earlier output: /);
 });
 
 test.each([
@@ -111,7 +114,7 @@ test.each([
     const lines = [...report.map((text) => [0, text] as const), [5000, last] as const];
     const printed = lines.reduce((all, [, text]) => withLine(all, text), nothingPrinted);
     const recent = lines.reduce<RecentOutput | null>((all, [atMs, text]) => withRecentOutput(all, text, atMs), null);
-    return whyEnded(`it exited: ${quotedAtExit(printed, recent, 5500)}`)?.line;
+    return decisiveLine(outputAtExit(printed, recent, 5500))?.line;
   };
   expect(causeAfter('pool closed')).toContain('no log');
   expect(causeAfter('FATAL disk full')).toBe('FATAL disk full');

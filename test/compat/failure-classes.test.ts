@@ -7,11 +7,11 @@
 
 import { expect, it } from 'vitest';
 import type { History } from '../../src/history/operation.ts';
-import { causeOfCrash } from '../../src/core/cause.ts';
 import { classOf, failuresOf } from '../../src/runner/check/failures.ts';
 import { ranking } from '../../src/runner/check/races/findings.ts';
 import { dataChecker, workloads } from '../../src/workloads/index.ts';
 import { run, trialPlan } from '../runner/races/runs.ts';
+import { crashKind } from '../../src/runner/check/crash-classes.ts';
 
 it.each([
   [
@@ -76,7 +76,7 @@ it.each([
   ['SyntaxError: Unexpected end of JSON input', 'SyntaxError: invalid JSON'],
   ['no slots 1, 2, 3 in {"a": 1.5}', 'no slots # in {…}'],
 ])('the crash "%s" has the class "%s"', (message, expected) => {
-  expect(causeOfCrash(message)).toBe(expected);
+  expect(crashKind({ message })).toBe(expected);
 });
 
 it('the failures of a service without a model keep their names', () => {

@@ -1,14 +1,13 @@
 import { expect, it } from 'vitest';
-import { firstError, withLoggedErrors, type LoggedError } from '../../src/core/first-error.ts';
+import { withLoggedErrors, type LoggedError, firstLoggedError, subclassOfOutput } from '../../src/core/first-error.ts';
+import { omitUndefined } from '../../src/core/omit-undefined.ts';
 
 const last = ['java.lang.IllegalStateException: giving up', '\tat a.Main.start(Main.java:9)'];
-const crash = `java ended by itself with code 1: its last words: ${last.join('').replace('\t', ' ')}`;
-const subclassAfter = (lines: readonly string[], exitMs = 5) =>
-  firstError(
-    [...lines, ...last].reduce<readonly LoggedError[]>((errors, line) => withLoggedErrors(errors, line, 0), []),
-    crash,
-    exitMs,
-  );
+function subclassAfter(lines: readonly string[], exitMs = 5) {
+  const errors = [...lines, ...last].reduce<readonly LoggedError[]>((all, line) => withLoggedErrors(all, line, 0), []);
+  const loggedError = firstLoggedError(errors, exitMs);
+  return subclassOfOutput({ last: [last.join('').replace('\t', ' ')], ...omitUndefined({ loggedError }) });
+}
 const gap = ['12:00:01 ERROR Log - entry 17 is missing at n2', 'ERROR Node - no log', 'INFO stopping'];
 
 it('crashes with one last message differ by their first error, or by its root cause', () => {

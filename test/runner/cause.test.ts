@@ -1,16 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { nothingPrinted, quoted, withLine } from '../../src/core/printed.ts';
-import { causeOfCrash, generalized } from '../../src/core/cause.ts';
+import { nothingPrinted, withLine } from '../../src/core/printed.ts';
+import { generalized, causeOfFailure } from '../../src/core/cause.ts';
 import { nameNow } from '../../src/runner/check/failures.ts';
+import { crashOutput, type ProgramFailure } from '../../src/core/crash-output.ts';
+import { earlierCrashClass } from '../../src/runner/check/crash-classes.ts';
 
-/** What is said of a program that has printed this, and has ended by itself. */
-const crashed = (text: string, code = 1): string =>
-  `server.ts ended by itself with code ${code}: ${quoted(text.split('\n').reduce(withLine, nothingPrinted))}`;
+/** A program that has printed this, and has ended by itself. */
+const crashed = (text: string, code = 1): ProgramFailure => ({
+  problem: `server.ts ended by itself with code ${code}`,
+  output: crashOutput(text.split('\n').reduce(withLine, nothingPrinted)),
+});
 
-const causesOf = (...messages: readonly string[]): readonly string[] => [...new Set(messages.map(causeOfCrash))];
+const causesOf = (...crashes: readonly ProgramFailure[]): readonly string[] => [
+  ...new Set(crashes.map(causeOfFailure)),
+];
 
 /** As Node complains of it, thrown in this function. */
-function badJson(text: string, where = 'JSONFile.read (/app/node_modules/lowdb/file.js:12:9)'): string {
+function badJson(text: string, where = 'JSONFile.read (/app/node_modules/lowdb/file.js:12:9)'): ProgramFailure {
   try {
     JSON.parse(text);
   } catch (thrown) {
@@ -48,7 +54,7 @@ describe('one cause', () => {
   });
 
   it('covers an error regardless of earlier output and of the data in its message', () => {
-    const lost = (before: string, message: string): string =>
+    const lost = (before: string, message: string): ProgramFailure =>
       crashed(`${before}\nError: ${message}\n    at Store.load (/app/store.ts:14:11)`);
     const causes = causesOf(
       lost('listening on 8080', 'no order 17 in [1, 2, 3]'),
@@ -68,7 +74,7 @@ describe('one cause', () => {
 });
 
 describe('the crash of a JVM', () => {
-  const logged = (cause: string, shutdownLines = 1): string =>
+  const logged = (cause: string, shutdownLines = 1): ProgramFailure =>
     crashed(
       [
         '[peer] WARN Peer - Cannot open channel',
@@ -102,7 +108,7 @@ describe('the crash of a JVM', () => {
 
 it('a crash report of Redis is named after its cause, and not after the advice at its end', () => {
   const signal = 'valkey 9.1.0 crashed by signal: 11, si_code: 1';
-  const report = (cause: string): string =>
+  const report = (cause: string): ProgramFailure =>
     crashed(
       `${[cause, signal].map((line) => `7:M 01 Jan 2026 00:00:17.471 # ${line}\n`).join('')}  Suspect RAM error?`,
     );
@@ -116,11 +122,12 @@ it('a crash report of Redis is named after its cause, and not after the advice a
 });
 
 it('an error whose name begins with an acronym names the crash', () => {
-  expect(causeOfCrash(crashed('EOFError: Ran out of input\nERROR worker is exiting'))).toMatch(/: EOFError: Ran out/);
+  expect(causeOfFailure(crashed('EOFError: Ran out of input\nERROR worker is exiting'))).toMatch(/: EOFError: Ran out/);
 });
 
 describe('two causes', () => {
-  const error = (message: string, place = 'load (/app/a.ts:3:4)'): string => crashed(`${message}\n    at ${place}`);
+  const error = (message: string, place = 'load (/app/a.ts:3:4)'): ProgramFailure =>
+    crashed(`${message}\n    at ${place}`);
   it.each([
     [
       'where two functions say the same',
@@ -164,4 +171,39 @@ it('an error that quotes a long statement has a short class, whatever the rest o
   const causes = causesOf(failing('Ada'), failing('Ben'));
   expect(causes).toHaveLength(1);
   expect(JSON.stringify(causes).length).toBeLessThan(300);
+});
+
+const rustNote = 'note: run with `RUST_BACKTRACE=1` environment variable to display a backtrace';
+const rustBacktrace = `stack backtrace:
+   0: core::panicking::panic_fmt
+             at /rustc/1f2e/library/core/src/panicking.rs:75:14
+   1: server::main
+             at ./src/main.rs:4:5`;
+const rustPanic = (place: string, message: string): string =>
+  `thread 'main' (103) panicked at src/${place}:9:\n${message}`;
+const traceback = (name: string): string =>
+  `Traceback (most recent call last):\n  File "/app/log.py", line 7, in ${name}\n    assert entries\nAssertionError`;
+
+it.each([
+  [`${rustPanic('log.rs:17', 'the index is 3')}\n${rustNote}`, 'panic: the index is # at log.rs:17'],
+  [`${rustPanic('log.rs:17', 'the index is 3')}\n${rustBacktrace}`, 'panic: the index is # at log.rs:17'],
+  [`${rustPanic('log.rs:17', 'no entry')}\n${rustPanic('main.rs:2', 'PoisonError')}`, 'panic: no entry at log.rs:17'],
+  [`thread 'main' panicked at 'no vote', src/vote.rs:80:9\n${rustNote}`, 'panic: no vote at vote.rs:80'],
+  [traceback('append'), 'AssertionError at append'],
+  [
+    `${traceback('append')}\n\nDuring handling of the above exception:\n\n${traceback('close')}`,
+    'AssertionError at close',
+  ],
+  ['2026-01-01 10:00:00 | ERROR | wrong checksum', 'ERROR | wrong checksum'],
+])('the class of a crash has its message and its place (%#)', (text, expected) => {
+  expect(causeOfFailure(crashed(text))).toBe(`server.ts ended by itself with code #: ${expected}`);
+});
+
+it.each([
+  [`${rustPanic('log.rs:17', 'no entry')}\n${rustNote}`, `1: ${rustNote.replace('1', '#')}`],
+  [traceback('append'), '#: AssertionError'],
+  ['10:00:00 | ERROR | wrong checksum', '#: ERROR'],
+  ['Error: no\n    at load (/app/a.ts:3:4)', undefined],
+])('a crash whose class has changed also has that of release 0.7 (%#)', (text, end) => {
+  expect(earlierCrashClass({ program: crashed(text) })?.kind).toBe(end && `server.ts ended by itself with code ${end}`);
 });

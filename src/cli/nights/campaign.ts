@@ -5,7 +5,7 @@ import { answerOf } from '../../../reports/campaign/summary.ts';
 import { shortHash, type NextSteps } from '../../../reports/nights/summary.ts';
 import { UsageError } from '../../core/errors.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
-import { isSameFailure } from '../../core/subclass.ts';
+import { isStoredAs, type FailureNames } from '../../core/subclass.ts';
 import { extensionOptions } from '../../runner/resolve/modules.ts';
 import type { CampaignOptions } from '../../search/fuzz/campaign-api.ts';
 import type { Campaign } from '../../search/fuzz/campaign.ts';
@@ -178,10 +178,10 @@ function statesAfterSearch(
   { campaign, regressions, signal }: FinishOptions,
 ): FailureState[] {
   const states = statesBefore(before);
-  const isTracked = (name: string): boolean => before.failures.some(({ failure }) => isSameFailure(failure, name));
+  const isTracked = (found: FailureNames): boolean => before.failures.some(({ failure }) => isStoredAs(found, failure));
   // A class that has only followed another one is probably its consequence.
   const classes = record.failures.filter(
-    ({ failure, follows, ...one }) => attributedRuns(one) > 0 && (follows === undefined || isTracked(failure)),
+    ({ follows, ...one }) => attributedRuns(one) > 0 && (follows === undefined || isTracked(one)),
   );
   for (const one of classes) addOccurrence(states, occurrenceOf(one, record, campaign, signal), nextNumber(before));
   for (const { failing, file } of regressions) {

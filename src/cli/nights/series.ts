@@ -65,8 +65,7 @@ async function recordSeries(
   const states = statesBefore(before);
   for (const { directory, failures = [], isVerdictOnly } of runs) {
     if (isVerdictOnly !== true) await writeRevision(directory, { ...revision, isFinished: true });
-    for (const { failure, reason } of failures)
-      addOccurrence(states, { failure, reason, runs: 1, directory }, nextNumber(before));
+    for (const found of failures) addOccurrence(states, { ...found, runs: 1, directory }, nextNumber(before));
   }
   const nights = withNight(before, {
     night: {

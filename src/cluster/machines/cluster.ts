@@ -12,20 +12,13 @@ import type { Cluster, ClusterOptions, Traitors, Waiting } from '../cluster.ts';
 import { clusterRemains } from '../evidence/remains.ts';
 import { shutdownGraceMs, type FaultControl, type Skew } from '../faults.ts';
 import { nodeEvents, wordsOf } from '../node-log.ts';
-import {
-  errorLine,
-  nothingPrinted,
-  outOfMemory,
-  quoted,
-  quotedAtExit,
-  withRecentOutput,
-  withLine,
-} from '../../core/printed.ts';
+import { errorLine, nothingPrinted, outOfMemory, withRecentOutput, withLine } from '../../core/printed.ts';
 import type { RecentOutput, Printed } from '../../core/printed.ts';
 import { settled } from '../settled.ts';
 import type { Machines, Platform } from './platform.ts';
 import type { NodeStatus, Site, Software } from './software.ts';
-import { firstError, withLoggedErrors, type LoggedError } from '../../core/first-error.ts';
+import { withLoggedErrors, type LoggedError, firstLoggedError, subclassOfOutput } from '../../core/first-error.ts';
+import { quoted, describeOutput, outputAtExit } from '../../core/crash-output.ts';
 
 interface NodeState<Own extends Machines> extends NodeStatus {
   readonly machine: Own['all'][number];
@@ -62,10 +55,11 @@ function noteOutput<Own extends Machines>(state: NodeState<Own>, text: string, a
 
 /** The detail and the subclass of a crash. An uncaught error names its own cause. */
 function explainCrash<Own extends Machines>({ printed, recent, errors }: NodeState<Own>, crash: string, nowMs: number) {
-  const output = quotedAtExit(printed, recent, nowMs);
   const endMs = recent?.isUncaught === true ? recent.atMs : nowMs;
-  const subclass = printed.uncaught === undefined ? firstError(errors, `${crash}: ${output}`, endMs) : undefined;
-  return { at: nowMs, name: crash, detail: output, ...omitUndefined({ subclass }) };
+  const loggedError = printed.uncaught === undefined ? firstLoggedError(errors, endMs) : undefined;
+  const output = { ...outputAtExit(printed, recent, nowMs), ...omitUndefined({ loggedError }) };
+  const subclass = subclassOfOutput(output);
+  return { at: nowMs, name: crash, detail: describeOutput(output), output, ...omitUndefined({ subclass }) };
 }
 
 /** All nodes are killed with the `culprit`. That is no crash of theirs, and a failed start has to name the reason. */
@@ -109,8 +103,8 @@ export function machineCluster<Own extends Machines>(
     if (opening === null) throw new RunError('the cluster is not running');
     return (await opening).network;
   };
-  const emit: Site['emit'] = (node, kind, name, detail, subclass) =>
-    events.emit({ node, at: clock.now(), kind, ...hide(omitUndefined({ name, detail, subclass })) });
+  const emit: Site['emit'] = (node, kind, name, detail, fields) =>
+    events.emit({ node, at: clock.now(), kind, ...hide({ ...omitUndefined({ name, detail }), ...fields }) });
 
   const launch = launcher({ platform, software, stateOf }, () => isOver);
   const begin = async (traitors: Traitors, waiting: Waiting): Promise<void> => {

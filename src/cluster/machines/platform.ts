@@ -16,6 +16,7 @@ import type { ClientsConfig, ControlSide, Driver } from '../servers/calls.ts';
 import type { FaultyDisk } from '../storage/faulty-disk.ts';
 import type { NodeFiles } from '../storage/node-files.ts';
 import type { DataFile } from '../storage/data-file.ts';
+import type { CrashOutput } from '../../core/crash-output.ts';
 
 export interface Platform<Own extends Machines = Machines> {
   readonly kind: ClusterKind;
@@ -182,7 +183,7 @@ export interface RestartState {
   /** Its latest start, on the cluster's clock. */
   readonly startedAtMs: number;
   /** How that start has ended; null while it runs. */
-  readonly exit: { readonly status: string; readonly output: string } | null;
+  readonly exit: { readonly status: string; readonly output: string | CrashOutput } | null;
 }
 
 export interface ServiceHealthCheck {

@@ -88,7 +88,13 @@ export interface Site<Own extends Machines = Machines> {
   /** Kills the node's programs. That is neither a crash nor a fault. */
   kill(node: NodeId): Promise<void>;
   look(node: NodeId): NodeStatus;
-  emit(node: NodeId, kind: NodeEvent['kind'], name: string, detail?: Json, subclass?: string): void;
+  emit(
+    node: NodeId,
+    kind: NodeEvent['kind'],
+    name: string,
+    detail?: Json,
+    fields?: Pick<NodeEvent, 'subclass' | 'output'>,
+  ): void;
   /** Whether the cluster is being stopped. */
   isOver(): boolean;
 }

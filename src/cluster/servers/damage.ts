@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
-import { quoted } from '../../core/printed.ts';
 import { RefusedToStart, type FaultControl, type FileDamage } from '../faults.ts';
 import type { ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
@@ -15,6 +14,7 @@ import { matchesAny } from '../storage/node-files.ts';
 import { makeWorkspace, removeWorkspace } from '../workspace.ts';
 import { wipe } from './members.ts';
 import type { Parts } from './parts.ts';
+import { quoted } from '../../core/crash-output.ts';
 
 /** How long the start of a damaged node waits to see whether it becomes ready or exits. */
 const refusesWithinMs = 5_000;

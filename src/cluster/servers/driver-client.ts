@@ -11,10 +11,11 @@ import { messageOf, RunError } from '../../core/errors.ts';
 import { modulePath } from '../../core/package.ts';
 import type { ClientsPlace, ServerMachines } from '../machines/platform.ts';
 import { callsByLine } from '../calls-by-line.ts';
-import { nothingPrinted, quoted, withLine } from '../../core/printed.ts';
+import { nothingPrinted, withLine } from '../../core/printed.ts';
 import { within } from '../settled.ts';
 import { failureOf, type Driver } from './calls.ts';
 import type { Answers, DriverConfig, Orders } from './driver.ts';
+import { quoted } from '../../core/crash-output.ts';
 
 const connectEveryMs = 20;
 

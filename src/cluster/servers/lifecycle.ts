@@ -8,10 +8,11 @@ import { restartProbe } from '../../core/roles.ts';
 import type { NodeVersions, Version } from '../faults.ts';
 import type { RestartState, ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site, Software } from '../machines/software.ts';
-import { quoted, whileStarting } from '../../core/printed.ts';
+import { whileStarting } from '../../core/printed.ts';
 import type { Members } from './members.ts';
 import type { Parts } from './parts.ts';
 import type { Supervisor } from './supervisor.ts';
+import { crashOutput } from '../../core/crash-output.ts';
 
 interface LifecycleOptions {
   readonly site: () => Site<ServerMachines>;
@@ -101,7 +102,7 @@ export function lifecycle({
       }
       if (!isOnPurpose(node, how)) return false;
       restartCounts.set(node, (restartCounts.get(node) ?? 0) + 1);
-      const exit = { status: how, output: quoted(site().look(node).printed) };
+      const exit = { status: how, output: crashOutput(site().look(node).printed) };
       lastStarts.set(node, { startedAtMs: 0, ...lastStarts.get(node), exit });
       if (supervisor.crashed(node, restartDelayMs, 'exit')) site().emit(node, 'probe', restartProbe, how);
       return true;

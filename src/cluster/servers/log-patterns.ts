@@ -41,7 +41,7 @@ export function logPatterns(
         'violation',
         `no log line matches ${String(pattern)}`,
         `violated, because ${where}: ${quotation}`,
-        message,
+        { subclass: message },
       );
     }
   };

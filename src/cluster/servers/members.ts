@@ -10,9 +10,9 @@ import { messageOf, RunError } from '../../core/errors.ts';
 import type { FaultControl, Membership } from '../faults.ts';
 import type { ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
-import { quoted } from '../../core/printed.ts';
 import { CallFailed, type Driver } from './calls.ts';
 import type { Parts } from './parts.ts';
+import { quoted } from '../../core/crash-output.ts';
 
 const askEveryMs = 100;
 /** How long one request waits for a joining node to become ready. The next request resumes the wait. */

@@ -4,9 +4,9 @@
  */
 
 import type { ServerSystem } from '../../../systems/server.ts';
-import { quoted } from '../../core/printed.ts';
-import type { ProjectContainers, RestartState, ServerMachines, ServiceFailure } from '../machines/platform.ts';
+import type { ProjectContainers, RestartState, ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
+import { crashOutput, describeOutput, type CrashOutput } from '../../core/crash-output.ts';
 
 const pollMs = 250;
 /** Docker, too, takes a start for successful after this time. */
@@ -24,7 +24,11 @@ interface RestartOptions {
   readonly signal: AbortSignal;
 }
 
-type Failure = Omit<ServiceFailure, 'service'>;
+interface Failure {
+  readonly problem: string;
+  /** Of a service that is no node, there is only text. */
+  readonly output: string | CrashOutput;
+}
 
 function recoveryMsOf({ recoversWithinS = 0, compose }: ServerSystem): number {
   const ofTests = compose?.tests?.commands.map(({ recoveryS }) => recoveryS) ?? [recoveryMinS];
@@ -36,7 +40,10 @@ export async function checkRestarts(options: RestartOptions): Promise<void> {
   const { system, site, stateOfNode } = options;
   const containers = system.compose?.tests && site.machines.containers;
   const report = (service: string, failure: Failure | null): void => {
-    if (failure !== null) site.emit(service, 'crash', failure.problem, failure.output);
+    if (failure === null) return;
+    const { problem, output } = failure;
+    if (typeof output === 'string') site.emit(service, 'crash', problem, output);
+    else site.emit(service, 'crash', problem, describeOutput(output), { output });
   };
   const nodes = site.machines.all.map(async ({ name }) => {
     const loop = await findLoop(options, () => Promise.resolve(stateOfNode(name)));
@@ -90,7 +97,7 @@ async function checkHealth(
     if (isLast)
       return {
         problem: `its health check still fails after a restart, despite ${Math.round(withinMs / 1000)} s without faults`,
-        output: quoted(look(service).printed),
+        output: crashOutput(look(service).printed),
       };
     await clock.sleep(Math.min(healthPauseMaxMs, pollMs * 2 ** attempt));
   }

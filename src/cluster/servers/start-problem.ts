@@ -5,7 +5,8 @@
 
 import { missingPackageIn, RunError } from '../../core/errors.ts';
 import { peerProblemIn } from '../../core/peer-packages.ts';
-import { quoted, type Printed } from '../../core/printed.ts';
+import type { Printed } from '../../core/printed.ts';
+import { quoted } from '../../core/crash-output.ts';
 
 /** The field of the definition at which a start has failed, and the node, unless the field is for all nodes. */
 export interface StartStep {

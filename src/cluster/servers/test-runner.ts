@@ -5,8 +5,8 @@ import { RunError, UsageError } from '../../core/errors.ts';
 import type { TestRunner } from '../cluster.ts';
 import { ServiceFailed, type ProjectContainers, type ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
-import { quoted } from '../../core/printed.ts';
 import type { Driver } from './calls.ts';
+import { quoted } from '../../core/crash-output.ts';
 
 const pollMs = 100;
 /** How long to wait for a signal that may never come. */

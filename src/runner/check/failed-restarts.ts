@@ -5,10 +5,10 @@
 
 import { harmsDisk } from '../../../nemesis/target/troubles.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
-import { nothingPrinted, quoted } from '../../core/printed.ts';
 import type { Run } from '../execute/run.ts';
-import { describeException } from './logged-exceptions.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
+import { describeException } from '../../core/logged-exceptions.ts';
+import { describeFailure } from '../../core/crash-output.ts';
 
 const pollMs = 250;
 /** Without `startsWithinS`, a restart may take this long, or this many times as long as the first start. */
@@ -63,12 +63,9 @@ export async function checkFailedRestarts(run: Run): Promise<void> {
     const exception = notes.exceptions.sinceStart(node);
     const fromMs = time.nowMs();
     if (exception?.isUncaught !== true || (await untilBack(run, node))) continue;
-    const output = quoted({ ...nothingPrinted, uncaught: describeException(exception) });
-    notes.watched.crashes.push({
-      node,
-      atMs: exception.atMs,
-      message: `it never became ready after a restart: ${output}`,
-    });
+    const output = { last: [], uncaught: describeException(exception) };
+    const program = { problem: 'it never became ready after a restart', output };
+    notes.watched.crashes.push({ node, atMs: exception.atMs, message: describeFailure(program), program });
     notes.end.violationMs = fromMs;
     ending.end();
   }

@@ -1,12 +1,21 @@
 /** Groups the failures of runs into classes, each of which probably is one bug. */
 
 import type { Verdict } from '../../../checkers/verdict.ts';
-import { whyEnded } from '../../core/printed.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { fieldsOf, listOf, type Fields } from '../../core/json.ts';
-import { causeOfCrash, generalized } from '../../core/cause.ts';
-import { withCause, withoutCause, withoutSubclass, withSubclass, type Cause } from '../../core/subclass.ts';
+import { generalized } from '../../core/cause.ts';
+import {
+  withCause,
+  withoutCause,
+  withoutSubclass,
+  withSubclass,
+  type Cause,
+  type FailureNames,
+} from '../../core/subclass.ts';
 import type { History } from '../../history/operation.ts';
+import { crashKind, earlierCrashClass } from './crash-classes.ts';
+import { programFailureIn } from '../../store/crashes.ts';
+import { earlierProgramFailure } from '../../store/earlier-sentences.ts';
 
 export interface RunFailure {
   /** The checker that found it. */
@@ -16,6 +25,8 @@ export interface RunFailure {
   readonly subclass?: string;
   /** Present once the run has been probed (`withCauses`). */
   readonly cause?: Cause;
+  /** Present if releases up to 0.7 gave it another class. */
+  readonly earlier?: Pick<RunFailure, 'kind' | 'subclass'>;
   readonly reason: string;
 }
 
@@ -25,8 +36,17 @@ export function classOf({ check, kind, subclass, cause }: Omit<RunFailure, 'reas
 }
 
 /** `name` may lack the subclass, as in the files of earlier releases. Its cause is ignored, since one run can't show that. */
-export const isOfClass = (failure: Omit<RunFailure, 'reason'>, name: string): boolean =>
-  [withoutCause(classOf(failure)), classOf({ check: failure.check, kind: failure.kind })].includes(withoutCause(name));
+export function isOfClass(failure: Omit<RunFailure, 'reason'>, name: string): boolean {
+  const { check, kind, earlier } = failure;
+  if (earlier !== undefined && isOfClass({ check, ...earlier }, name)) return true;
+  return [withoutCause(classOf(failure)), classOf({ check, kind })].includes(withoutCause(name));
+}
+
+/** The failure as files store it, and as `accept` matches it. */
+export function namedFailure(failure: RunFailure): FailureNames & Pick<RunFailure, 'reason'> {
+  const { check, earlier, reason } = failure;
+  return { failure: classOf(failure), ...(earlier && { earlierName: classOf({ check, ...earlier }) }), reason };
+}
 
 /**
  * Converts a failure class from an earlier version of Clew, which included a program's full output, to its current
@@ -34,8 +54,8 @@ export const isOfClass = (failure: Omit<RunFailure, 'reason'>, name: string): bo
  */
 export function nameNow(failure: string): string {
   const crash = 'crashes: ';
-  const isEarlier = failure.startsWith(crash) && whyEnded(failure) !== null;
-  return isEarlier ? crash + causeOfCrash(failure.slice(crash.length)) : failure;
+  const isEarlier = failure.startsWith(crash) && earlierProgramFailure(failure) !== null;
+  return isEarlier ? crash + crashKind({ message: failure.slice(crash.length) }) : failure;
 }
 
 /** The checker that found failures of this class. */
@@ -60,17 +80,20 @@ const isOneClass: ReadonlySet<string> = new Set([
 
 /** Classifies an invalid verdict by its first violation, as finely as the evidence allows. */
 export function failureOf(check: string, verdict: Verdict): RunFailure {
-  const { kind = '', subclass = textOf(verdict.subclass) } =
-    (isOneClass.has(check) ? [] : violationsOf(verdict))[0] ?? {};
-  return { check, kind, ...omitUndefined({ subclass }), reason: verdict.reason ?? `${check} is invalid` };
+  const {
+    kind = '',
+    subclass = textOf(verdict.subclass),
+    earlier,
+  } = (isOneClass.has(check) ? [] : violationsOf(verdict))[0] ?? {};
+  return { check, kind, ...omitUndefined({ subclass, earlier }), reason: verdict.reason ?? `${check} is invalid` };
 }
 
 /** One failure for each class among the violations of an invalid verdict. */
 export function failuresOf(check: string, verdict: Verdict): readonly RunFailure[] {
   const first = failureOf(check, verdict);
   const classes = new Map([[classOf(first), first]]);
-  for (const { kind, subclass, reason = first.reason } of isOneClass.has(check) ? [] : violationsOf(verdict)) {
-    const failure = { check, kind, ...omitUndefined({ subclass }), reason };
+  for (const { kind, subclass, earlier, reason = first.reason } of isOneClass.has(check) ? [] : violationsOf(verdict)) {
+    const failure = { check, kind, ...omitUndefined({ subclass, earlier }), reason };
     if (!classes.has(classOf(failure))) classes.set(classOf(failure), failure);
   }
   return [...classes.values()];
@@ -120,7 +143,7 @@ export function timeOfFailure(failure: RunFailure, verdict: Verdict, history: Hi
     .reduce((earliest, violation) => Math.min(earliest, timeOf(violation)), verdict.atMs ?? Infinity);
 }
 
-interface Violation extends Pick<RunFailure, 'kind' | 'subclass'> {
+interface Violation extends Pick<RunFailure, 'kind' | 'subclass' | 'earlier'> {
   readonly reason: string | undefined;
   /** The verdict's field that lists it, and its entry there. */
   readonly list: string;
@@ -129,18 +152,21 @@ interface Violation extends Pick<RunFailure, 'kind' | 'subclass'> {
 
 const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
 
-/** For each list of violations that a verdict may have: the kind and the reason of an entry. */
-const lists: Readonly<Record<string, (entry: Fields) => readonly [string | undefined, string | undefined]>> = {
+/** For each list of violations that a verdict may have, how to classify an entry. Null for a malformed one. */
+const lists: Readonly<Record<string, (entry: Fields) => Pick<Violation, 'kind' | 'reason' | 'earlier'> | null>> = {
   broken({ name, message }) {
-    return typeof name === 'string' ? [generalized(name), `${name}: ${textOf(message) ?? ''}`] : [undefined, undefined];
+    return typeof name === 'string' ? { kind: generalized(name), reason: `${name}: ${textOf(message) ?? ''}` } : null;
   },
   findings({ kind, about, reason }) {
     const operation = typeof about === 'string' ? ` (${about})` : '';
-    return [typeof kind === 'string' ? generalized(kind) + operation : undefined, textOf(reason)];
+    return typeof kind === 'string' ? { kind: generalized(kind) + operation, reason: textOf(reason) } : null;
   },
-  crashes({ node, message }) {
-    if (typeof message !== 'string') return [undefined, undefined];
-    return [causeOfCrash(message), `${textOf(node) ?? 'a node'} crashed: ${message}`];
+  crashes(entry) {
+    const { node, message, subclass } = entry;
+    if (typeof message !== 'string') return null;
+    const crash = { message, ...omitUndefined({ program: programFailureIn(entry), subclass: textOf(subclass) }) };
+    const reason = `${textOf(node) ?? 'a node'} crashed: ${message}`;
+    return { kind: crashKind(crash), reason, ...omitUndefined({ earlier: earlierCrashClass(crash) }) };
   },
 };
 
@@ -148,9 +174,9 @@ function violationsOf(verdict: Verdict): readonly Violation[] {
   for (const [list, read] of Object.entries(lists)) {
     const entries = listOf((verdict as unknown as Fields)[list]).map(fieldsOf);
     const violations = entries.flatMap((entry) => {
-      const [kind, reason] = read(entry);
+      const violation = read(entry);
       const subclass = textOf(entry['subclass'] ?? verdict.subclass);
-      return kind === undefined ? [] : [{ kind, ...omitUndefined({ subclass }), reason, list, entry }];
+      return violation === null ? [] : [{ ...violation, ...omitUndefined({ subclass }), list, entry }];
     });
     if (violations.length > 0) return violations;
   }

@@ -5,7 +5,7 @@ import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { messageWithPlace } from '../../core/user-code.ts';
 import { acceptanceOf, type Acceptance, type AcceptedFailures } from '../../store/acceptance.ts';
-import { classOf, leadingWith, type RunFailure } from './failures.ts';
+import { classOf, leadingWith, type RunFailure, namedFailure } from './failures.ts';
 import type { Check } from '../../../checkers/checks.ts';
 import { missingChecksVerdict } from './run-checks.ts';
 import type { OpenedRun } from '../store/open-run.ts';
@@ -17,7 +17,7 @@ export type FinalVerdict = ReturnType<typeof finalVerdict>;
 /** `found` has the failures of the run, with their causes if `accept` depends on them. */
 export function finalVerdict(run: OpenedRun, { outcome, error }: Execution, found: readonly RunFailure[]) {
   const { about, accept = [] } = run;
-  const unaccepted = found.find((one) => acceptanceOf(accept, classOf(one)) === undefined);
+  const unaccepted = found.find((one) => acceptanceOf(accept, namedFailure(one)) === undefined);
   const checks = [...(outcome?.checks ?? []), ...(about.omittedFaults ?? [])];
   const ofCheckers = outcome?.verdicts ?? { run: brokenVerdict(messageWithPlace(error)) };
   // The reason and the report are about the first violation, which must not be an accepted one.
@@ -55,10 +55,9 @@ function withAcceptances(
   found: readonly RunFailure[],
   accept: readonly Acceptance[],
 ) {
-  const excuseOf = (one: RunFailure): string | undefined => acceptanceOf(accept, classOf(one))?.reason;
+  const excuseOf = (one: RunFailure): string | undefined => acceptanceOf(accept, namedFailure(one))?.reason;
   const failures = found.map((one) => ({
-    failure: classOf(one),
-    reason: one.reason,
+    ...namedFailure(one),
     ...omitUndefined({ accepted: excuseOf(one) }),
   }));
   const others = found.filter((one) => excuseOf(one) === undefined);

@@ -3,8 +3,7 @@
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
-import { ExceptionReader, type LoggedException } from '../../core/logged-exceptions.ts';
-import { placeOf, type StackFrame } from '../../core/stacks.ts';
+import { ExceptionReader, type LoggedException, describePlace } from '../../core/logged-exceptions.ts';
 import { count, duration } from '../../history/format.ts';
 
 /** Other exceptions, such as timeouts and closed connections, are how a correct server meets faults. */
@@ -22,17 +21,6 @@ const quotedMax = 3;
 
 const isSuspicious = ({ type, text, isUncaught }: LoggedException): boolean =>
   isUncaught || (programmingErrors.some((names) => names.test(type)) && !fetchError.test(text));
-
-const describeFrame = ({ function: name, at }: StackFrame): string => (name === '' ? at : `${name} (${at})`);
-
-const describePlace = (exception: LoggedException): string => placeOf(exception).map(describeFrame).join(' < ');
-
-/** Its first line and innermost frame, in the form that the message of a crash has. */
-export function describeException(exception: LoggedException): string {
-  const [frame] = placeOf(exception);
-  if (frame === undefined) return exception.text;
-  return `${exception.text} at ${describeFrame(frame)}`;
-}
 
 interface Entry {
   readonly node: NodeId;

@@ -7,7 +7,6 @@ import { consistency } from '../../../checkers/spectrum/spectrum.ts';
 import { notChecked, type Checker, type Verdict } from '../../../checkers/verdict.ts';
 import type { Cluster, NodeEvent } from '../../cluster/cluster.ts';
 import type { Clock } from '../../cluster/clock.ts';
-import { wordsOf } from '../../cluster/node-log.ts';
 import { sometimesPrefix } from '../../cluster/servers/assertions.ts';
 import { RunError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
@@ -38,6 +37,7 @@ import type { DigestWatch } from '../check/replication/digests.ts';
 import { RestartWatch } from '../check/restart-watch.ts';
 import { rulesOf } from '../plan/rules.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
+import { crashOf } from '../check/crash-classes.ts';
 
 const defaultBudgetMs = 20_000;
 
@@ -342,14 +342,14 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
     /** `atMs` since the test started. */
     onNodeEvent(event: NodeEvent, atMs: number): void {
       const { node, kind, name, detail } = event;
-      const { subclass, isStarting } = event;
+      const { subclass } = event;
       if (kind === 'crash') {
         const native = cluster.native?.();
         const stack = {
-          subclass: native?.crashStack?.(node, event.at) ?? subclass,
+          subclass: native?.crashStack?.(node, event.at),
           frames: native?.crashFrames?.(node, event.at),
         };
-        crashes.push({ node, atMs, message: wordsOf(event), ...omitUndefined({ ...stack, isStarting }) });
+        crashes.push({ ...crashOf(event, atMs), ...omitUndefined(stack) });
       }
       if (kind === 'violation')
         broken.push({

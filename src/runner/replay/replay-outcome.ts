@@ -108,7 +108,7 @@ export async function compareReplay(
   for (const { hash, valid, failures = [], directory, lost } of runs) {
     const needsHistory = recorded.history !== null && hash !== null && hash !== recorded.hash;
     const data = needsHistory ? (lost?.data ?? (await readRun(directory, { keepTrace: () => false }))) : null;
-    const classes = failures.map(({ failure }) => failure);
+    const classes = failures.flatMap(({ failure, earlierName = [] }) => [failure, earlierName].flat());
     all.push(outcomeOf(recorded, { hash, valid, failures: classes, history: data?.history ?? [] }));
   }
   const closest = kinds.map((kind) => all.filter((one) => one?.kind === kind)).find(({ length }) => length > 0) ?? [];

@@ -12,6 +12,8 @@ import { type Execution, recordRun } from './record-run.ts';
 import { finalVerdict } from '../check/final-verdict.ts';
 import { writeRun } from './write-run.ts';
 import { failuresToAccept } from '../causes/accepted-causes.ts';
+import type { FailureNames } from '../../core/subclass.ts';
+import { broadEntryWarnings } from '../../store/acceptance.ts';
 
 export interface RunSummary {
   readonly seed: number;
@@ -21,7 +23,7 @@ export interface RunSummary {
   readonly reason: string | null;
   readonly hash: string | null;
   /** Each class of failure that the run has, with its reason, and the reason for accepting it. Absent if it has none. */
-  readonly failures?: readonly { readonly failure: string; readonly reason: string; readonly accepted?: string }[];
+  readonly failures?: readonly (FailureNames & { readonly reason: string; readonly accepted?: string })[];
   /** Each claim, assertion, checker and kind of fault, with its result. */
   readonly checks?: readonly Check[];
   /** The error that broke the run itself, which then has no verdict; otherwise null. */
@@ -44,6 +46,8 @@ export async function keepRun(
   const execution = await recordRun(run);
   const found = execution.outcome === null ? [] : await failuresToAccept(execution.outcome, subject, run.observer, run);
   const final = finalVerdict(run, execution, found);
+  for (const text of Object.values(broadEntryWarnings(run.accept ?? [], final.failures)))
+    observer.onEvent({ kind: 'message', level: 'warning', text });
   const { kept, error } = await releaseCluster(run, execution, final.hasFailed);
   const results = await writeRun(run, execution, final, kept);
 

@@ -12,7 +12,7 @@ import type { StacksRecord } from '../../store/stacks.ts';
 import { writeAtomically, writeJson, writePlan } from '../../store/write.ts';
 import type { Outcome } from '../execute/execute-plan.ts';
 import { picturesBy } from './render-pictures.ts';
-import { classOf, type RunFailure } from '../check/failures.ts';
+import { type RunFailure, namedFailure } from '../check/failures.ts';
 import { withContainers, withInstallation } from '../build/native-programs.ts';
 import type { RunObserver } from '../execute/run-events.ts';
 import type { OpenedRun } from './open-run.ts';
@@ -87,7 +87,7 @@ function withOutcome(
   return {
     ...plan,
     ...(last === undefined || course.kind !== 'drawn' ? {} : { course: { ...course, lastCallMs: last.time / 1e6 } }),
-    ...(failure === undefined ? {} : { found: { failure: classOf(failure), reason: failure.reason } }),
+    ...(failure === undefined ? {} : { found: namedFailure(failure) }),
   };
 }
 

@@ -155,7 +155,7 @@ export async function runCampaign(
     advise(result);
     warn(result);
     isEnough ||= sum.runs() === 1 && needsOtherDefinition(result);
-    for (const one of result.failures.filter(({ failure }) => !sum.isAccepted(failure))) {
+    for (const one of result.failures.filter((failure) => !sum.isAccepted(failure))) {
       const times = sum.failed(one.failure).length;
       if (times === 1) onProgress({ kind: 'failure', seed: result.seed, ...one });
       if (options.failFast) isEnough = true;
@@ -299,7 +299,7 @@ async function earlierResults({
     return result;
   };
   const stoppedAtAccepted = ({ compared, failures }: SeedResult): boolean =>
-    compared?.skipped !== undefined && failures.every(({ failure }) => sum.isAccepted(failure));
+    compared?.skipped !== undefined && failures.every(sum.isAccepted);
   // Broken and incomplete runs are repeated, unless no runs are started at all.
   const isKept = (result: SeedResult): boolean =>
     (result.broke !== true && !stoppedAtAccepted(result)) || budgetMs === 0;

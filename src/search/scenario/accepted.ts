@@ -3,13 +3,14 @@
 import { crashes, invariants } from '../../../checkers/crashes.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
 import type { NodeEvent } from '../../cluster/cluster.ts';
-import { wordsOf } from '../../cluster/node-log.ts';
 import type { History } from '../../history/operation.ts';
 import { demandsOf } from '../../runner/resolve/demands.ts';
-import { classOf, failuresOf } from '../../runner/check/failures.ts';
+import { failuresOf, namedFailure } from '../../runner/check/failures.ts';
 import { acceptanceOf, acceptedFor, parseAcceptances, unmatched, type Acceptance } from '../../store/acceptance.ts';
 import { defaultWorkloads } from '../../workloads/index.ts';
 import type { AnyScenarioOptions } from './scenario-options.ts';
+import type { FailureNames } from '../../core/subclass.ts';
+import { crashOf } from '../../runner/check/crash-classes.ts';
 
 export interface Accepted {
   /** The classes that occurred. */
@@ -21,17 +22,17 @@ const checkBudgetMs = 10_000;
 
 export function acceptedFailures({ system, settings = {}, promises, accept: asked = [] }: AnyScenarioOptions) {
   const accept = acceptedFor(parseAcceptances(asked, 'accept'), system.name);
-  const seen = new Set<string>();
-  const acceptsClasses = (classes: readonly string[]): boolean => {
+  const seen = new Map<string, string | FailureNames>();
+  const acceptsClasses = (classes: readonly (string | FailureNames)[]): boolean => {
     if (classes.length === 0 || classes.some((failure) => acceptanceOf(accept, failure) === undefined)) return false;
-    for (const failure of classes) seen.add(failure);
+    for (const failure of classes) seen.set(typeof failure === 'string' ? failure : failure.failure, failure);
     return true;
   };
   /** Whether these checkers find failures, and all of them are accepted. */
   const accepts = (checkers: readonly Checker[], history: History = []): boolean => {
     const classes = checkers.flatMap((checker) => {
       const verdict = checker.check(history);
-      return verdict.valid === false ? failuresOf(checker.name, verdict).map(classOf) : [];
+      return verdict.valid === false ? failuresOf(checker.name, verdict).map(namedFailure) : [];
     });
     return acceptsClasses(classes);
   };
@@ -40,7 +41,7 @@ export function acceptedFailures({ system, settings = {}, promises, accept: aske
     acceptsEvent(event: NodeEvent): boolean {
       const { kind, name, node, at: atMs } = event;
       if (accept.length === 0) return false;
-      if (kind === 'crash') return accepts([crashes([{ node, atMs, message: wordsOf(event) }])]);
+      if (kind === 'crash') return accepts([crashes([crashOf(event, atMs)])]);
       return kind === 'violation' && accepts([invariants([{ name, node, atMs, message: '' }])]);
     },
     acceptsHistory(history: History): boolean {
@@ -53,6 +54,6 @@ export function acceptedFailures({ system, settings = {}, promises, accept: aske
         );
       return accepts(checkers, history);
     },
-    result: (): Accepted => ({ failures: [...seen], unmatched: unmatched(accept, [...seen]) }),
+    result: (): Accepted => ({ failures: [...seen.keys()], unmatched: unmatched(accept, [...seen.values()]) }),
   };
 }

@@ -18,6 +18,7 @@ import { chainsOf, focusedPlans, startingEarly } from './focus.ts';
 import { anyFails, repeated, withOtherSeeds, type Pass, type Shrinker } from './shrinker.ts';
 import { reachingHolds } from './sites.ts';
 import { stalledLines, stallingOnly } from './stalls.ts';
+import { checkOf } from '../../runner/check/failures.ts';
 
 /** This many items are removed one by one. */
 const few = 6;
@@ -79,7 +80,7 @@ const trying =
     anyFails(shrinker, candidatesOf(shrinker.best(), shrinker));
 
 const withoutProgress = (plan: ListedPlan, { failure }: Shrinker): ListedPlan =>
-  plan.progress === null || failure.startsWith('progress') ? plan : { ...plan, progress: null };
+  plan.progress === null || checkOf(failure) === 'progress' ? plan : { ...plan, progress: null };
 
 const confirm: Pass = (shrinker) => shrinker.confirm();
 const removeProgress = trying((plan, shrinker) => [withoutProgress(plan, shrinker)]);

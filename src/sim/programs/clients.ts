@@ -13,7 +13,7 @@ import {
   type ControlSide,
   type Driver,
 } from '../../cluster/servers/calls.ts';
-import { nothingPrinted, quoted, withLine } from '../../core/printed.ts';
+import { nothingPrinted, withLine } from '../../core/printed.ts';
 import type { Cause } from '../os/causes.ts';
 import { compileText, type Program } from '../nodejs/compile.ts';
 import { contextFor } from '../os/process.ts';
@@ -21,6 +21,7 @@ import { startProgram } from '../nodejs/start.ts';
 import type { Host, World } from '../os/world.ts';
 import { starterKey } from '../../cluster/servers/client-program.ts';
 import { simulatedStarter } from './client-program.ts';
+import { quoted } from '../../core/crash-output.ts';
 
 /** The name of the calling client. */
 const currentClient = new AsyncLocalStorage<string>();

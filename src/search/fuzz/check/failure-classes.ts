@@ -1,7 +1,7 @@
 /** Groups the failed runs of a campaign by class. A run belongs to the class of each of its failures. */
 
 import { omitUndefined } from '../../../core/omit-undefined.ts';
-import { withoutCause } from '../../../core/subclass.ts';
+import { withoutCause, type FailureNames } from '../../../core/subclass.ts';
 import { rankOf } from '../../../runner/check/races/findings.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import type { FailureClass } from '../../../store/campaign.ts';
@@ -16,7 +16,7 @@ export interface FailedRun extends Pick<
   readonly earlier?: string;
 }
 
-interface Member extends FailedRun {
+interface Member extends FailedRun, FailureNames {
   readonly reason: string;
 }
 
@@ -34,10 +34,13 @@ export function failureClasses(accept: readonly Acceptance[]) {
   const leads = new Map<string, number>();
   const leadsOf = (failure: string): number => leads.get(failure) ?? 0;
   const failed = (failure: string): readonly Member[] => classes.get(failure) ?? [];
-  const isAccepted = (failure: string): boolean => acceptanceOf(accept, failure) !== undefined;
+  /** The runs of a class may have had different names in earlier releases. Then each of those has to be accepted. */
+  const isAccepted = (failure: string | FailureNames): boolean =>
+    acceptanceOf(accept, failure) !== undefined ||
+    (typeof failure === 'string' && classes.get(failure)?.every(isAccepted) === true);
   /** The first failure that is not accepted, with each of its causes. */
   const firstIn = ({ failures }: SeedResult): SeedResult['failures'] => {
-    const open = failures.filter(({ failure }) => !isAccepted(failure));
+    const open = failures.filter((one) => !isAccepted(one));
     return open.filter(({ failure }) => withoutCause(failure) === withoutCause(open[0]?.failure ?? ''));
   };
   const exampleOf = (failure: string): Member =>
@@ -74,17 +77,20 @@ export function failureClasses(accept: readonly Acceptance[]) {
   return {
     counts,
     isAccepted,
+    names: (): readonly FailureNames[] => [...classes.values()].flat(),
     /** The runs that have a failure of this class. */
     failed: (failure: string): readonly FailedRun[] => failed(failure),
     classOf({ failure, count }: ReturnType<typeof counts>[number]): Omit<FailureClass, 'smallest' | 'problem'> {
-      const { seed, reason, syncScope } = exampleOf(failure);
+      const example = exampleOf(failure);
+      const { seed, reason, syncScope, earlierName } = example;
+      const accepted = isAccepted(failure) ? acceptanceOf(accept, example)?.reason : undefined;
       const others = failed(failure).flatMap((run) => (run.seed === seed ? [] : run.seed));
       return {
         failure,
         seeds: [seed, ...others.sort((a, b) => a - b)].slice(0, classSeedsMax),
         count,
         reason,
-        ...omitUndefined({ syncScope, follows: follows(failure), accepted: acceptanceOf(accept, failure)?.reason }),
+        ...omitUndefined({ syncScope, earlierName, follows: follows(failure), accepted }),
         ...(causesOf(failure).length > 0 && { isRemainder: true }),
       };
     },
@@ -100,12 +106,18 @@ export function failureClasses(accept: readonly Acceptance[]) {
       const { seed, operations, plan, syncScope, probes, traits } = result;
       const first = firstIn(result);
       for (const { failure } of first) leads.set(failure, leadsOf(failure) + 1);
-      for (const { failure, reason } of result.failures) {
+      for (const { failure, earlierName, reason } of result.failures) {
         const earlier =
           first[0]?.atMs === undefined || first.some((one) => one.failure === failure) ? undefined : first[0].failure;
         const runs = classes.get(failure) ?? [];
         classes.set(failure, runs);
-        runs.push({ seed, operations, reason, ...omitUndefined({ plan, syncScope, probes, traits, earlier }) });
+        runs.push({
+          failure,
+          seed,
+          operations,
+          reason,
+          ...omitUndefined({ earlierName, plan, syncScope, probes, traits, earlier }),
+        });
       }
     },
     remove(result: SeedResult): void {

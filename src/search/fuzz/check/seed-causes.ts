@@ -67,10 +67,10 @@ export async function withTraits(
   const isUrgent = needsProbing(outcome, accept);
   // An earlier crash or invariant says more about the bug.
   const isExplained = result.failures.some(
-    ({ failure, atMs = 0 }) =>
-      ['crashes', 'invariants'].includes(checkOf(failure)) &&
+    ({ atMs = 0, ...other }) =>
+      ['crashes', 'invariants'].includes(checkOf(other.failure)) &&
       atMs <= (first.atMs ?? 0) &&
-      acceptanceOf(accept, failure) === undefined,
+      acceptanceOf(accept, other) === undefined,
   );
   if (!isUrgent && (isExplained || wrong.every((one) => acceptanceOf(accept, classOf(one)) !== undefined)))
     return result;

@@ -5,7 +5,7 @@ import type { Definition } from '../../../../systems/definition.ts';
 import { faultStep } from '../../../history/nemesis-record.ts';
 import { abilitiesOfSystem, isServerCluster } from '../../../runner/resolve/abilities.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
-import { classOf, timeOfFailure, withoutRepeats } from '../../../runner/check/failures.ts';
+import { timeOfFailure, withoutRepeats, namedFailure } from '../../../runner/check/failures.ts';
 import { plannedFaults, type RunPlan } from '../../../store/plan.ts';
 import type { SeedFailure } from '../../../store/seed-results.ts';
 import { extraSteps } from '../../../runner/plan/scenario-mixes.ts';
@@ -17,7 +17,7 @@ const actionsMax = 6;
 export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome): readonly SeedFailure[] {
   const { failures, verdicts, history, lastedMs, played } = outcome;
   const all = withoutRepeats(failures).map((one): SeedFailure => {
-    const plain = { failure: classOf(one), reason: one.reason };
+    const plain = namedFailure(one);
     const verdict = verdicts[one.check];
     if (abilitiesOfSystem(system).affordManyRuns || verdict === undefined) return plain;
     const atMs = Math.min(lastedMs, timeOfFailure(one, verdict, history));

@@ -5,7 +5,7 @@ import { omitUndefined } from '../../../core/omit-undefined.ts';
 import { packageVersion } from '../../../core/package.ts';
 import { generalized } from '../../../core/cause.ts';
 import { doubtAbout, sumOfCompared, withoutAccepted, type Compared } from '../../../store/compared.ts';
-import { unmatched, type Acceptance } from '../../../store/acceptance.ts';
+import { unmatched, type Acceptance, broadEntryWarnings } from '../../../store/acceptance.ts';
 import type { CampaignAsked, CampaignRecord, Reached, Undecided } from '../../../store/campaign.ts';
 import { sumOfCalls, type DeclaredOperation } from '../../../store/exercised.ts';
 import { sumOfFigures } from '../../../store/figures.ts';
@@ -16,13 +16,17 @@ import type { SkippedCheck } from '../../../../checkers/checks.ts';
 import { unreachedIn } from './unreached.ts';
 import { sumOfFunctions } from '../../../store/function-coverage.ts';
 import { failureClasses } from './failure-classes.ts';
+import type { FailureNames } from '../../../core/subclass.ts';
 
 const undecidedMax = 20;
 
 /** Probes that tell the state of a node or of its parts: every run has them, so they say nothing about coverage. */
 const isStateProbe = (name: string): boolean => stateProbes.has(name.slice(name.lastIndexOf('/') + 1));
 
-function unmatchedIn(accept: readonly Acceptance[], failures: readonly string[]): Pick<CampaignRecord, 'unmatched'> {
+function unmatchedIn(
+  accept: readonly Acceptance[],
+  failures: readonly FailureNames[],
+): Pick<CampaignRecord, 'unmatched'> {
   const unused = unmatched(accept, failures);
   return unused.length === 0 ? {} : { unmatched: unused };
 }
@@ -69,7 +73,7 @@ export function tally(
     functions: functions.all,
     add(result: SeedResult): void {
       const { failures, unknown, broke, events, operations, virtualMs, coverage } = result;
-      observations.add(result);
+      observations.add({ ...result, warnings: { ...result.warnings, ...broadEntryWarnings(accept, failures) } });
       functions.add(result.functions);
       distributions.add(result.figures);
       exercised.add(result.calls);
@@ -79,7 +83,7 @@ export function tally(
       sums.events += events;
       sums.operations += operations;
       sums.virtualMs += virtualMs;
-      const hasFailed = failures.some(({ failure }) => !isAccepted(failure));
+      const hasFailed = failures.some((one) => !isAccepted(one));
       const doubt = unknown ?? (hasFailed ? undefined : doubtAbout(comparison));
       if (doubt !== undefined) notJudged(result, doubt);
       if (broke === true) sums.broke++;
@@ -96,7 +100,7 @@ export function tally(
     reclassify(before: SeedResult, after: SeedResult): void {
       classes.remove(before);
       classes.add(after);
-      const isExcused = ({ failures }: SeedResult): boolean => failures.every(({ failure }) => isAccepted(failure));
+      const isExcused = ({ failures }: SeedResult): boolean => failures.every(isAccepted);
       if (isExcused(before) || !isExcused(after)) return;
       sums.failed--;
       accepted++;
@@ -109,10 +113,7 @@ export function tally(
       asked,
       ...sums,
       ...(accepted === 0 ? {} : { accepted }),
-      ...unmatchedIn(
-        accept,
-        counts().map(({ failure }) => failure),
-      ),
+      ...unmatchedIn(accept, classes.names()),
       judged: sums.runs - sums.unknown,
       undecided: [...undecided.values()].sort((a, b) => b.count - a.count || a.seed - b.seed).slice(0, undecidedMax),
       failures: counts().map((one) => ({

@@ -7,7 +7,7 @@ import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
-import { checkOf, classOf, nameNow, isOfClass, type RunFailure } from '../../../runner/check/failures.ts';
+import { checkOf, classOf, nameNow, isOfClass, type RunFailure, namedFailure } from '../../../runner/check/failures.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import { originalPlan } from '../../../store/original-plan.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -106,7 +106,7 @@ export async function checkFix(
     const { outcome, doubt } = await judge.run(variation, trace);
     const failures = await countedFailures(outcome, subject, nameNow(failure), options);
     const found = failures.find(isSame) ?? failures[0];
-    if (found !== undefined) state.failing = { ...variation, found: { failure: classOf(found), reason: found.reason } };
+    if (found !== undefined) state.failing = { ...variation, found: namedFailure(found) };
     else if (doubt === undefined) state.passed++;
     else undecided.add(doubt);
     state.tried++;
@@ -194,7 +194,7 @@ async function countedFailures(
     hasCause || needsProbing(outcome, accept) ? await withCauses(outcome, subject, { signal }) : outcome.failures;
   const mayBeStored = (one: RunFailure): boolean =>
     hasCause ? isSameFailure(classOf(one), stored) : isOfClass(one, stored);
-  return failures.filter((one) => mayBeStored(one) || acceptanceOf(accept, classOf(one)) === undefined);
+  return failures.filter((one) => mayBeStored(one) || acceptanceOf(accept, namedFailure(one)) === undefined);
 }
 
 const isSufficient = (evidence: Evidence | null): boolean => evidence !== null && evidence.passed >= evidence.needed;

@@ -16,6 +16,7 @@ import { simulate } from '../execute/simulate.ts';
 import { drawFor } from '../plan/strategy.ts';
 import { shrinkListed } from '../shrink/shrink-listed.ts';
 import type { Occurrence } from './tracking.ts';
+import { omitUndefined } from '../../../core/omit-undefined.ts';
 
 /** Of the runs that are left beside the classes with causes, only a shrunk one may have got its cause. */
 export const attributedRuns = ({
@@ -31,7 +32,7 @@ export function occurrenceOf(
   { directory, shrinkMs }: CampaignOptions,
   signal: AbortSignal,
 ): Occurrence {
-  const { failure, reason, seeds, smallest, firstRun, problem } = found;
+  const { failure, earlierName, reason, seeds, smallest, firstRun, problem } = found;
   const stored = smallest?.directory ?? firstRun;
   const plan = async (budgetMs: number): Promise<RunPlan> => {
     if (smallest !== null) return readPlan(runFile(join(directory, smallest.directory), 'schedule'));
@@ -54,6 +55,7 @@ export function occurrenceOf(
     }
   };
   return {
+    ...omitUndefined({ earlierName }),
     failure: smallest?.narrowClass ?? failure,
     reason: reasonToShow(found),
     runs: attributedRuns(found),

@@ -1,7 +1,7 @@
 /** Gathers a night's evidence: it checks the fix of each earlier failure, and measures the rate of each new one, as `keep` does. */
 
 import { messageOf } from '../../../core/errors.ts';
-import { isSameFailure } from '../../../core/subclass.ts';
+import { isSameFailure, isStoredAs } from '../../../core/subclass.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
@@ -80,8 +80,7 @@ function addEvidence(state: FailureState, text: string): void {
 
 /** `plan` has its failure as `found`. */
 export const occurrenceIn = (plan: RunPlan): Occurrence => ({
-  failure: plan.found?.failure ?? '',
-  reason: plan.found?.reason ?? '',
+  ...(plan.found ?? { failure: '', reason: '' }),
   runs: 0,
   plan: () => Promise.resolve(plan),
 });
@@ -105,7 +104,7 @@ async function check(state: FailureState, options: CheckOptions, states: Failure
   );
   const result = await checkAmongOthers(isAmbiguous ? withoutOriginal(plan) : plan, failure, states, options);
   const { failing, valid, evidence, passed } = result;
-  if (failing !== null && isSameFailure(failing.found?.failure ?? '', failure)) {
+  if (failing !== null && isStoredAs(failing.found, failure)) {
     if (hasOccurred) return;
     state.occurrences.push({ ...occurrenceIn(failing), failure });
     addEvidence(
@@ -154,7 +153,7 @@ async function checkAmongOthers(
       signal,
     });
     const { failing } = result;
-    if (failing === null || isSameFailure(failing.found?.failure ?? '', failure)) return result;
+    if (failing === null || isStoredAs(failing.found, failure)) return result;
     const other = addOccurrence(states, occurrenceIn(failing), nextNumber(before));
     if (other.occurrences.length === 1) addEvidence(other, `it showed in a variation of "${failure}"`);
     if (found === otherFailuresMax) return result;

@@ -1,7 +1,7 @@
 /** Compares the failures of a night with those of earlier nights, and adds the night to them. */
 
 import { shorten } from '../../../../reports/format/values.ts';
-import { isSameFailure } from '../../../core/subclass.ts';
+import { type FailureNames, isStoredAs } from '../../../core/subclass.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import {
   isNews,
@@ -17,8 +17,7 @@ import {
 import type { RunPlan } from '../../../store/plan.ts';
 
 /** A class of failures that has shown tonight. */
-export interface Occurrence {
-  readonly failure: string;
+export interface Occurrence extends FailureNames {
   readonly reason: string;
   /** 0 if only a stored schedule has shown it. */
   readonly runs: number;
@@ -65,7 +64,7 @@ export function addOccurrence(states: FailureState[], occurrence: Occurrence, nu
       !hasPassedCheck &&
       (was === 'unknown' && occurrence.runs > 0
         ? tracked.failure === failure
-        : isSameFailure(tracked.failure, failure)),
+        : isStoredAs(occurrence, tracked.failure)),
   );
   const rank = ({ tracked, was }: FailureState): number =>
     2 * Number(tracked.failure !== failure) + Number(was === 'fixed');
@@ -80,6 +79,8 @@ export function addOccurrence(states: FailureState[], occurrence: Occurrence, nu
     };
     states.push(state);
   }
+  // Other crashes that had the same name are then told apart.
+  if (state.tracked.failure === occurrence.earlierName) state.tracked = { ...state.tracked, failure };
   state.occurrences.push(occurrence);
   return state;
 }
@@ -124,9 +125,7 @@ export function withNight(before: Nights, { night, states, range, accept, triedS
   const short = (text: string | undefined): string | undefined => text && shorten(text, nightsLimits.text);
   const failures = states.map((state): TrackedFailure => {
     const { tracked, occurrences } = state;
-    const reasons = (occurrences.length > 0 ? occurrences : [tracked]).map(
-      ({ failure }) => acceptanceOf(accept, failure)?.reason,
-    );
+    const reasons = (occurrences.length > 0 ? occurrences : [tracked]).map((one) => acceptanceOf(accept, one)?.reason);
     return {
       ...tracked,
       reason: shorten(occurrences[0]?.reason ?? tracked.reason, nightsLimits.text),

@@ -4,8 +4,6 @@ import { threadCpuUsage } from 'node:process';
 import { survivesTraitors } from '../../../../nemesis/selection/shares.ts';
 import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
-import { wordsOf } from '../../../cluster/node-log.ts';
-import { causeOfCrash } from '../../../core/cause.ts';
 import { abilitiesOfPlan, abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import { harmsOneNode } from '../../../runner/check/bad-disk.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
@@ -26,6 +24,7 @@ import { simulate, type SimulateOptions } from '../execute/simulate.ts';
 import { keepsCause, removeOtherFactors } from './keep-cause.ts';
 import { traitorsOf } from '../../../runner/plan/planned-faults.ts';
 import { timeoutsOf } from '../../../runner/plan/timeouts.ts';
+import { crashKind, crashOf } from '../../../runner/check/crash-classes.ts';
 
 export interface ShrinkListedOptions {
   /** CPU time, so that a busy machine gets as far as an idle one. */
@@ -166,7 +165,7 @@ function checksFor(failure: string): SimulateOptions {
   const crashed = new AbortController();
   // The node would be restarted, mostly to crash again.
   const onEvent = (event: NodeEvent): void => {
-    if (event.kind === 'crash' && causeOfCrash(wordsOf(event)) === kindOfClass(failure)) crashed.abort();
+    if (event.kind === 'crash' && crashKind(crashOf(event, 0)) === kindOfClass(failure)) crashed.abort();
   };
   return {
     races: ['races', 'atomicity'].includes(checkOf(failure)) ? 'unconfirmed' : 'skip',

@@ -1,0 +1,101 @@
+/** The output that explains why a program failed, as a record. A crash's message and its class are both derived from it. */
+
+import { causedBy, describeException, exceptionsIn } from './logged-exceptions.ts';
+import { omitUndefined } from './omit-undefined.ts';
+import {
+  errorField,
+  jvmException,
+  levelOf,
+  levels,
+  namedError,
+  staleMs,
+  type Printed,
+  type RecentOutput,
+} from './printed.ts';
+
+export interface CrashOutput {
+  readonly last: readonly string[];
+  /** The first line of the highest severity, unless it is among `last`. */
+  readonly firstError?: string;
+  /** The error that is known to have ended the program, with its place. */
+  readonly uncaught?: string;
+  /** A panic of Rust or an exception of Python, with its place. No single line has both. */
+  readonly exception?: string;
+  /** An error that was logged shortly before; see `firstLoggedError`. */
+  readonly loggedError?: string;
+  /** The program ran on for long after `last`. */
+  readonly isStale?: true;
+}
+
+export interface ProgramFailure {
+  /** A clause, such as `etcd ended by itself with code 2`. */
+  readonly problem: string;
+  readonly output: CrashOutput;
+}
+
+export function crashOutput(printed: Printed): CrashOutput {
+  const { last, error, uncaught } = printed;
+  if (uncaught !== undefined) return { last, uncaught };
+  const firstError = error === null || last.includes(error) ? undefined : error;
+  return { last, ...omitUndefined({ firstError, exception: fatalException(printed) }) };
+}
+
+/** For a program that exited at `nowMs`: only the output that may explain the exit. */
+export function outputAtExit(printed: Printed, recent: RecentOutput | null, nowMs: number): CrashOutput {
+  if (printed.uncaught !== undefined || recent === null || printed.last.length === 0) return crashOutput(printed);
+  const isRecent = (recent.isUncaught || nowMs - recent.atMs <= staleMs) && recent.printed.last.length > 0;
+  return isRecent ? crashOutput(recent.printed) : { last: printed.last, isStale: true };
+}
+
+/** Later panics often follow from the first, as at a poisoned lock. Python does not say that its main thread has died. */
+function fatalException({ tail = '', last }: Printed): string | undefined {
+  const all = exceptionsIn(tail).filter(({ format }) => format !== 'stack');
+  const fatal =
+    all.find(({ isUncaught }) => isUncaught) ?? all.findLast(({ text }) => last.some((line) => line.startsWith(text)));
+  return fatal && describeException(fatal);
+}
+
+/** Quotes the output, as the end of a sentence about the program. */
+export function describeOutput({ last, firstError, uncaught, exception, isStale }: CrashOutput): string {
+  if (uncaught !== undefined) return `its uncaught error: ${uncaught}`;
+  if (last.length === 0) return 'it has printed nothing';
+  if (isStale === true) return `its earlier output: ${last.join(' | ')}`;
+  const first = exception ?? firstError;
+  return `${first === undefined ? '' : `its first error: ${first}; `}its last words: ${last.join(' | ')}`;
+}
+
+export const describeFailure = ({ problem, output }: ProgramFailure): string => `${problem}: ${describeOutput(output)}`;
+
+export const quoted = (printed: Printed): string => describeOutput(crashOutput(printed));
+
+/** Matches the source location that `withLine` appends to an error: a named function, or a file and line. */
+export const placeAtEnd =
+  / at (?:async )?(?:(?<name>[^\s()]+)(?: \[as [^\]]+\])? \((?:[^()]*:[\d#]+|<anonymous>)\)|(?<file>[^\s()]+:[\d#]+):[\d#]+)$/;
+
+/**
+ * The line that explains the failure: the uncaught error, or else the first line of the highest severity. `isError` is
+ * false if no line looks like an error; `line` is then just the last one. Null if the program printed nothing.
+ */
+export function decisiveLine(output: CrashOutput, { withErrorField = false } = {}) {
+  const known = output.uncaught ?? output.exception;
+  if (known !== undefined) return { line: known, isError: true };
+  if (output.isStale === true) return { line: 'no error was printed', isError: false };
+  if (output.last.length === 0) return null;
+  const kept = (line: string): string => (withErrorField ? line : line.replace(errorField, ''));
+  const first = output.firstError && kept(output.firstError);
+  const lines = output.last.map(kept);
+  // A JVM prints the root cause last, and may log its shutdown after that.
+  const rootCause = [first ?? '', ...lines].findLast((line) => jvmException.test(line));
+  if (rootCause !== undefined) return { line: rootCause.replace(causedBy, ''), isError: true };
+  const thrown = lines.findLastIndex((line) => placeAtEnd.test(line));
+  if (thrown >= 0) {
+    // A multi-line error has its location after its last line.
+    const begin = lines.findLastIndex((line, i) => i <= thrown && namedError.test(line));
+    const location = begin < 0 || begin === thrown ? '' : (placeAtEnd.exec(lines[thrown] ?? '')?.[0] ?? '');
+    return { line: `${lines[begin < 0 ? thrown : begin] ?? ''}${location}`, isError: true };
+  }
+  const severity = (line: string): number => (namedError.test(line) ? levels.length : levelOf(line));
+  const worst = Math.max(...lines.map(severity));
+  if (worst < 0) return { line: first ?? lines.at(-1) ?? '', isError: first !== undefined };
+  return { line: lines.find((line) => severity(line) === worst) ?? '', isError: true };
+}

@@ -1,0 +1,36 @@
+/** Records a crash, and derives its class from that record. */
+
+import type { Crash } from '../../../checkers/crashes.ts';
+import type { NodeEvent } from '../../cluster/cluster.ts';
+import { wordsOf } from '../../cluster/node-log.ts';
+import { causeOfFailure, causeOfMessage } from '../../core/cause.ts';
+import { describeFailure } from '../../core/crash-output.ts';
+import { subclassOfOutput } from '../../core/first-error.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import { earlierProgramFailure } from '../../store/earlier-sentences.ts';
+
+export function crashOf(event: NodeEvent, atMs: number): Crash {
+  const { node, name, output, subclass, isStarting } = event;
+  const program = output && { problem: name, output };
+  return { node, atMs, message: wordsOf(event), ...omitUndefined({ program, subclass, isStarting }) };
+}
+
+/** The class of a crash, without its checker and subclass. */
+export function crashKind({ message, program }: Pick<Crash, 'message' | 'program'>): string {
+  const failure = program ?? earlierProgramFailure(message);
+  return failure === null ? causeOfMessage(message) : causeOfFailure(failure);
+}
+
+/**
+ * The class that releases up to 0.7 gave this crash, which `accept` and stored schedules may name. They parsed it from
+ * the message, and knew no places in Rust and Python. Undefined if it is the same.
+ */
+export function earlierCrashClass({ program, subclass }: Pick<Crash, 'program' | 'subclass'>) {
+  if (program === undefined) return undefined;
+  const { exception: _, loggedError, ...output } = program.output;
+  const earlier = earlierProgramFailure(describeFailure({ ...program, output }));
+  if (earlier === null || causeOfFailure(earlier) === causeOfFailure(program)) return undefined;
+  const isFromLog = subclass === subclassOfOutput(program.output);
+  const ofLog = subclassOfOutput({ ...earlier.output, ...omitUndefined({ loggedError }) });
+  return { kind: causeOfFailure(earlier), ...omitUndefined({ subclass: isFromLog ? ofLog : subclass }) };
+}

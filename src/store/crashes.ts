@@ -1,0 +1,29 @@
+/** Reads the crashes of a verdict, which may have come from any file. */
+
+import type { ProgramFailure } from '../core/crash-output.ts';
+import { fieldsOf, listOf, type Fields } from '../core/json.ts';
+import { omitUndefined } from '../core/omit-undefined.ts';
+
+/** `Crash.program`; undefined if the crash has none. */
+export function programFailureIn(crash: Fields): ProgramFailure | undefined {
+  const { problem, output } = fieldsOf(crash['program']);
+  if (typeof problem !== 'string') return undefined;
+  const fields = fieldsOf(output);
+  const [firstError, uncaught, exception, loggedError] = ['firstError', 'uncaught', 'exception', 'loggedError']
+    .map((name) => fields[name])
+    .map((value) => (typeof value === 'string' ? value : undefined));
+  return {
+    problem,
+    output: {
+      last: listOf(fields['last']).filter((line) => typeof line === 'string'),
+      ...omitUndefined({ firstError, uncaught, exception, loggedError }),
+      ...(fields['isStale'] === true && { isStale: true }),
+    },
+  };
+}
+
+/** Those of all crashes in the results of a run. */
+export const programFailuresOf = (results: { readonly checkers: object } | null): readonly ProgramFailure[] =>
+  listOf(fieldsOf(fieldsOf(results?.checkers as Fields)['crashes'])['crashes']).flatMap(
+    (crash) => programFailureIn(fieldsOf(crash)) ?? [],
+  );
