@@ -21,6 +21,8 @@ const env = {
   NO_COLOR: '1',
   FORCE_COLOR: '0',
   GITHUB_STEP_SUMMARY: '',
+  // Otherwise the verdicts of planted stalls would depend on what else runs. The tests of starvation unset it.
+  CLEW_STARVATION: 'ignore',
   // Most of what a short campaign takes is to compile Clew in each of its threads.
   NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? resolve(import.meta.dirname, 'node_modules/.cache/node'),
 };

@@ -24,6 +24,8 @@ export interface Finding {
    * `others` are just the last operations that were examined.
    */
   readonly unmet?: string;
+  /** Only a time limit was missed. If the machine was starved of CPU time then, the run gets no verdict. */
+  readonly isTimeout?: boolean;
   /** Relations between these operations. */
   readonly arrows?: readonly FindingArrow[];
   /** A sub-history that shows the violation by itself; null if none was found. */

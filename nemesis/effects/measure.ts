@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../../systems/protocol.ts';
 import type { Evidence, NemesisTarget } from '../fault.ts';
+import { startTimeout } from '../../src/cluster/timeouts.ts';
 
 /** The measurement of one node. */
 export type Finding = Evidence;
@@ -35,10 +36,10 @@ export async function waitUntil(target: NemesisTarget, at: number): Promise<void
 
 /** Polls the node until it responds. Null if it has not responded after `withinMs`. */
 export async function untilObserved(target: NemesisTarget, node: NodeId, withinMs: number) {
-  const deadline = target.clock.now() + withinMs;
+  const hasExpired = startTimeout(target.clock, withinMs);
   for (;;) {
     const observation = await target.observe(node);
-    if (observation !== null || target.clock.now() >= deadline) return observation;
+    if (observation !== null || hasExpired()) return observation;
     await target.clock.sleep(50);
   }
 }

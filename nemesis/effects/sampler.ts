@@ -10,6 +10,7 @@ import { waysOf } from '../target/target.ts';
 import type { AnyTrouble } from '../target/troubles.ts';
 import { weigh } from './measure.ts';
 import { packetCausesOf, probeOf, type Instruments, type Probe, type Sample } from './probes.ts';
+import { stretched } from '../../src/cluster/timeouts.ts';
 
 /** The interval between samples doubles, so that short faults get some and long ones few. */
 const intervalsMs = { first: 25, most: 100 };
@@ -59,7 +60,7 @@ export function effectSampler(target: NemesisTarget, control: FaultControl, isOv
 
   const sampleOnce = async (probes: readonly Probe[]): Promise<readonly Sample[]> => {
     const timeout = Promise.withResolvers<null>();
-    const cancel = aside(lastSampleMs, () => timeout.resolve(null));
+    const cancel = aside(stretched(target.clock, lastSampleMs), () => timeout.resolve(null));
     const samples = await Promise.all(
       probes.map((probe) => Promise.race([probe().catch(() => null), timeout.promise])),
     );

@@ -9,6 +9,7 @@ import type { FaultKind } from '../fault.ts';
 import { planNumber, unknownShape } from '../fault-plan.ts';
 import { drawGroup, resolveGroup } from '../selection/group.ts';
 import { holdAll, holdOf, releaseAll } from '../hold.ts';
+import { startTimeout } from '../../src/cluster/timeouts.ts';
 
 const shapes = ['primaries', 'all'] as const;
 const shares = [0.05, 0.2, 0.5] as const;
@@ -39,13 +40,13 @@ export const answer: FaultKind = {
     return {
       done: { nodes, share },
       async observe() {
-        const deadline = target.clock.now() + effectTimeoutMs;
+        const hasExpired = startTimeout(target.clock, effectTimeoutMs);
         for (;;) {
           const lost = await Promise.all(held.map(async ({ struck }) => (await struck?.()) ?? 0));
           const all = lost.reduce((sum, some) => sum + some, 0);
           if (all > 0)
             return { effect: 'observed', detail: `${count(all, 'response')} lost after the request was executed` };
-          if (target.clock.now() >= deadline) return { effect: 'unknown', detail: 'there was no response to lose' };
+          if (hasExpired()) return { effect: 'unknown', detail: 'there was no response to lose' };
           await target.clock.sleep(100);
         }
       },

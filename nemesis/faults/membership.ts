@@ -12,6 +12,7 @@ import type { Random } from '../../src/core/random.ts';
 import { background, type Pause } from '../background.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget } from '../fault.ts';
 import { planGroups, planNodes } from '../fault-plan.ts';
+import { startTimeout } from '../../src/cluster/timeouts.ts';
 
 const askAgainMs = 100;
 const manySteps = 20;
@@ -121,8 +122,8 @@ async function transferLeadership(
   return {
     done: { nodes: [successor] },
     async observe() {
-      const deadline = target.clock.now() + timeoutMs;
-      while (!hasMoved && target.clock.now() < deadline) await target.clock.sleep(askAgainMs);
+      const hasExpired = startTimeout(target.clock, timeoutMs);
+      while (!hasMoved && !hasExpired()) await target.clock.sleep(askAgainMs);
       await work.stop();
       return evidence();
     },
@@ -207,8 +208,8 @@ function changeMembers(target: NemesisTarget, plan: FaultPlan, system: Administe
     done: { steps },
     async observe() {
       isMeasured = true;
-      const deadline = target.clock.now() + giveUpAfterMs;
-      while (ways.length === 0 && !hasGivenUp() && target.clock.now() < deadline) await target.clock.sleep(askAgainMs);
+      const hasExpired = startTimeout(target.clock, giveUpAfterMs);
+      while (ways.length === 0 && !hasGivenUp() && !hasExpired()) await target.clock.sleep(askAgainMs);
       await work.stop();
       return evidence();
     },

@@ -6,6 +6,7 @@
 import type { Request, System } from '../../systems/protocol.ts';
 import { background } from '../background.ts';
 import type { Evidence, FaultKind } from '../fault.ts';
+import { startTimeout } from '../../src/cluster/timeouts.ts';
 
 const pauseMs = 200;
 const manyMoves = 20;
@@ -47,9 +48,9 @@ export function move({ moves = [] }: Pick<System, 'moves'>): FaultKind {
       return Promise.resolve({
         done: { requests: requests.map(({ key = '', value = null }) => [key, value]) },
         async observe() {
-          const deadline = target.clock.now() + firstMoveWithinMs;
+          const hasExpired = startTimeout(target.clock, firstMoveWithinMs);
           const mayYetMove = () => !answers.includes('moved') && answers.length < requests.length;
-          while (mayYetMove() && target.clock.now() < deadline) await target.clock.sleep(pauseMs / 4);
+          while (mayYetMove() && !hasExpired()) await target.clock.sleep(pauseMs / 4);
           await work.stop();
           return evidence();
         },

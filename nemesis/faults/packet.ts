@@ -21,6 +21,7 @@ import { isLinkUp, roundTrips } from '../effects/round-trips.ts';
 import { observeSilence } from '../effects/silence.ts';
 import { planEdges, planNode, planNumber, unknownShape, planNodes } from '../fault-plan.ts';
 import { allEdges, edgesOf, someEdges } from '../topology.ts';
+import { startTimeout } from '../../src/cluster/timeouts.ts';
 
 const places = ['all', 'one', 'random'] as const;
 type Place = (typeof places)[number];
@@ -158,12 +159,12 @@ async function observeCount(
   shaping: Shaping,
   past: string,
 ): Promise<Evidence> {
-  const deadline = target.clock.now() + effectTimeoutMs;
+  const hasExpired = startTimeout(target.clock, effectTimeoutMs);
   for (;;) {
     const dropped = await shaping.dropped();
     if (dropped === null) return { effect: 'unknown', detail: 'this cluster does not count what it drops' };
     if (dropped.alone > 0) return { effect: 'observed', detail: `${dropped.alone} packets ${past}` };
-    if (target.clock.now() >= deadline) {
+    if (hasExpired()) {
       if (dropped.shared > 0) {
         return {
           effect: 'unknown',
@@ -192,11 +193,11 @@ async function anyLinkResponds(target: NemesisTarget, edges: readonly Edge[]): P
 }
 
 async function observeDelay(target: NemesisTarget, edges: readonly Edge[]): Promise<Evidence> {
-  const deadline = target.clock.now() + effectTimeoutMs;
+  const hasExpired = startTimeout(target.clock, effectTimeoutMs);
   for (;;) {
     const measured = await roundTrips(target, edges);
     const late = measured.filter((trip) => trip.late);
-    const over = target.clock.now() >= deadline;
+    const over = hasExpired();
     if (measured.length > 0 && (over || late.length === measured.length)) {
       const [least, most] = [Math.min, Math.max].map((extreme) =>
         durationText(extreme(...(late.length > 0 ? late : measured).map((trip) => trip.rttMs))),

@@ -12,6 +12,7 @@ import { drawGroup, groupShapes, resolveGroup, someNodes, type GroupShape } from
 import { holdAll, releaseAll } from '../hold.ts';
 import { planNodes, planNumber, unknownShape } from '../fault-plan.ts';
 import { minorityOf } from '../topology.ts';
+import { startTimeout } from '../../src/cluster/timeouts.ts';
 
 /**
  * `flaps`: some nodes are paused briefly and repeatedly. `slow`: some nodes take longer for each event. In all other
@@ -125,7 +126,7 @@ async function slow(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault
 
 /** Whether the node's latest event was as late as the plan says, or later. An idle node shows nothing. */
 async function findLateness(target: NemesisTarget, node: NodeId, perEventMs: number): Promise<Finding> {
-  const deadline = target.clock.now() + effectTimeoutMs;
+  const hasExpired = startTimeout(target.clock, effectTimeoutMs);
   let handledBefore: number | undefined;
   for (;;) {
     const observation = target.state(node).status === 'running' ? await target.observe(node) : null;
@@ -134,7 +135,7 @@ async function findLateness(target: NemesisTarget, node: NodeId, perEventMs: num
     if (lateMs >= perEventMs) return { effect: 'observed', detail: `was late by ${perEventMs} ms or more` };
     const handled = observation?.handled ?? 0;
     handledBefore ??= handled;
-    if (target.clock.now() >= deadline) {
+    if (hasExpired()) {
       // One event may have begun before the node was slow.
       if (handled - handledBefore <= 1) return { effect: 'unknown', detail: 'had nothing to do' };
       return { effect: 'absent', detail: `was late by ${lateMs} ms, expected ${perEventMs} ms` };

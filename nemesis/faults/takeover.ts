@@ -12,6 +12,7 @@ import type { Evidence, FaultKind, NemesisTarget, Release } from '../fault.ts';
 import { planNumber, unknownShape } from '../fault-plan.ts';
 import { releaseAll } from '../hold.ts';
 import { deaf, edgesOf } from '../topology.ts';
+import { startTimeout } from '../../src/cluster/timeouts.ts';
 
 /** How long to wait for a new leader. */
 const leaderTimeoutMs = 2500;
@@ -106,8 +107,8 @@ export function takeover({ membership }: Pick<System, 'membership'>): FaultKind 
       return Promise.resolve({
         done: { nodes: target.nodes },
         async observe(): Promise<Evidence> {
-          const deadline = target.clock.now() + 2 * leaderTimeoutMs;
-          while (times === 0 && target.clock.now() < deadline) await target.clock.sleep(100);
+          const hasExpired = startTimeout(target.clock, 2 * leaderTimeoutMs);
+          while (times === 0 && !hasExpired()) await target.clock.sleep(100);
           await work.stop();
           return times === 0
             ? { effect: 'unknown', detail: 'no other node took over' }

@@ -1,3 +1,5 @@
+import { slowdownIn } from './starvation/samples.ts';
+
 /** The clock of the control node: real time for netns and docker, virtual time in the simulator. */
 export interface Clock {
   /** Milliseconds from an arbitrary start, with fractions; never goes back. */
@@ -10,6 +12,8 @@ export interface Clock {
    */
   aside?(ms: number, action: () => void): () => void;
   sleep(ms: number): Promise<void>;
+  /** The factor by which starvation extends a timeout that began at this time. Absent for virtual time. */
+  slowdownSince?(fromMs: number): number;
 }
 
 /** The machine's monotonic clock, in milliseconds since the epoch so that it compares across processes of this machine. */
@@ -23,4 +27,5 @@ export const realClock: Clock = {
     };
   },
   sleep: (ms) => new Promise((resolve) => realClock.after(ms, resolve)),
+  slowdownSince: (fromMs) => slowdownIn(fromMs, realClock.now()),
 };

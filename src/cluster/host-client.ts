@@ -10,12 +10,15 @@ import { callHeader, type Address } from './protocol-host/config.ts';
 import { type Connection, NoAnswer } from './cluster.ts';
 import type { Skew } from './faults.ts';
 import type { HostFaults, Status } from './protocol-host/api.ts';
+import { realClock } from './clock.ts';
+import { onTimeout, startTimeout, stretched } from './timeouts.ts';
 
 /** How long `observeHost` waits, in ms. */
 export const observeTimeoutMs = 500;
 
 const changeTimeoutMs = 2_000;
-const pollEveryMs = 8;
+/** The pause grows with the wait, since polls take CPU time from a node that is slow to start. */
+const pollPause = { leastMs: 8, mostMs: 250, shareOfWait: 0.05 };
 /** A connection attempt is abandoned after this long, so that the next request starts a new one. */
 const connectTimeoutMs = 1_000;
 
@@ -80,10 +83,12 @@ export const setHostFaults = (address: Address, faults: HostFaults): Promise<voi
 
 /** Polls until the node responds; false if it has not after `timeoutMs`, or when `signal` aborts. */
 export async function untilAnswers(address: Address, timeoutMs: number, signal?: AbortSignal): Promise<boolean> {
-  const deadline = performance.now() + timeoutMs;
-  while (performance.now() < deadline && signal?.aborted !== true) {
+  const fromMs = realClock.now();
+  const hasExpired = startTimeout(realClock, timeoutMs);
+  const { leastMs, mostMs, shareOfWait } = pollPause;
+  while (!hasExpired() && signal?.aborted !== true) {
     if ((await observeHost(address)) !== null) return true;
-    await new Promise((resolve) => setTimeout(resolve, pollEveryMs));
+    await realClock.sleep(Math.min(mostMs, leastMs + shareOfWait * (realClock.now() - fromMs)));
   }
   return false;
 }
@@ -94,7 +99,10 @@ let library: typeof undici | undefined;
 function open(address: Address): Client {
   library ??= createRequire(import.meta.url)('undici') as typeof undici;
   return new library.Client('socketPath' in address ? 'http://node' : `http://${address.host}:${address.port}`, {
-    connect: 'socketPath' in address ? { socketPath: address.socketPath } : { timeout: connectTimeoutMs },
+    connect:
+      'socketPath' in address
+        ? { socketPath: address.socketPath }
+        : { timeout: Math.round(stretched(realClock, connectTimeoutMs)) },
     // `exchange` enforces the timeout, because it knows whether the request was sent.
     headersTimeout: 0,
     bodyTimeout: 0,
@@ -130,11 +138,11 @@ function exchange(
   let status = 0;
   const chunks: Buffer[] = [];
   const fail = (reason: string): void => reject(new NoAnswer(`${name}: ${reason}`, controller !== null));
-  const timer = setTimeout(() => {
+  const cancel = onTimeout(timeoutMs, () => {
     isLate = true;
     fail(`no answer within ${Math.round(timeoutMs)} ms`);
     controller?.abort(new Error('timed out'));
-  }, timeoutMs);
+  });
   const headers = { 'content-type': 'application/json', ...(call === undefined ? {} : { [callHeader]: String(call) }) };
   const post = { path, method: 'POST', headers, body: JSON.stringify(body) } as const;
   client.dispatch(body === undefined ? { path, method: 'GET' } : post, {
@@ -147,7 +155,7 @@ function exchange(
     onResponseEnd: () => resolve({ status, text: Buffer.concat(chunks).toString() }),
     onResponseError: (_controller, error) => fail(reasonOf(error)),
   });
-  return promise.finally(() => clearTimeout(timer));
+  return promise.finally(cancel);
 }
 
 function reasonOf(error: Error): string {

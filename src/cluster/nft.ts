@@ -8,6 +8,7 @@ import { Duplex } from 'node:stream';
 
 import { RunError } from '../core/errors.ts';
 import { oneLine, toolEnvironment } from './tools.ts';
+import { onTimeout } from './timeouts.ts';
 
 export interface Nft {
   /**
@@ -47,11 +48,11 @@ export function converse(name: string, line: Duplex): Nft {
 
   const ask = async (script: string): Promise<string> => {
     let why = 'has ended';
-    const timer = setTimeout(() => {
+    const cancel = onTimeout(answersWithinMs, () => {
       why = `did not answer within ${answersWithinMs / 1000} s`;
       // A late response would be mistaken for that of the next script.
       line.destroy();
-    }, answersWithinMs);
+    });
     line.write(`${oneLine(script)}\n${endCommand}\n`);
     let output = '';
     let chunk: string | null;
@@ -59,7 +60,7 @@ export function converse(name: string, line: Duplex): Nft {
       chunk = await read();
       output += chunk ?? '';
     } while (chunk !== null && !endAnswer.test(output));
-    clearTimeout(timer);
+    cancel();
     if (chunk === null) throw new RunError(`${name} ${why}${output && `: ${output.trim()}`}`);
     const [errorLine] = /.*Error: .*/.exec(output) ?? [];
     if (errorLine !== undefined) throw new RunError(`${name} refused: ${errorLine}`);
@@ -75,9 +76,9 @@ export function converse(name: string, line: Duplex): Nft {
     },
     async close() {
       line.end();
-      const timer = setTimeout(() => line.destroy(), answersWithinMs);
+      const cancel = onTimeout(answersWithinMs, () => line.destroy());
       while ((await read()) !== null);
-      clearTimeout(timer);
+      cancel();
     },
   };
 }

@@ -13,6 +13,7 @@ import { NoAnswer, type Cluster } from '../cluster/cluster.ts';
 import type { FaultControl } from '../cluster/faults.ts';
 import { connectionsOf } from './connections.ts';
 import type { Completion } from './workload.ts';
+import { stretched } from '../cluster/timeouts.ts';
 
 export interface ProtocolClientOptions {
   /** How long one attempt at one node may take. */
@@ -70,7 +71,7 @@ function makeLines(cluster: Pick<Cluster, 'clock' | 'connect'>) {
     const answer = opening.get(node) ?? connections.to(node).request({ f: 'open-session' }, openingMs);
     opening.set(node, answer);
     const { promise: isInTime, resolve } = Promise.withResolvers<boolean>();
-    const cancel = clock.after(timeoutMs, () => resolve(false));
+    const cancel = clock.after(stretched(clock, timeoutMs), () => resolve(false));
     const settled = (): void => resolve(true);
     answer.then(settled, settled);
     if (!(await isInTime)) throw new NoAnswer(`no answer within ${Math.round(timeoutMs)} ms`, true);
@@ -165,14 +166,14 @@ export function protocolClient(
     async query(request) {
       const doubts: string[] = [];
       const asked = request.value ?? null;
-      const answer = await ask(sending(request), clock.now() + options.operationMs, doubts, true);
+      const answer = await ask(sending(request), clock.now() + stretched(clock, options.operationMs), doubts, true);
       if (answer.kind === 'nobody') return unanswered(answer.error, doubts, asked);
       const { response, node } = answer;
       if (response.type === 'ok') return { type: 'ok', value: response.value ?? null, node };
       return { type: response.type, value: asked, error: response.error, node };
     },
     async command(request) {
-      const deadline = clock.now() + options.operationMs;
+      const deadline = clock.now() + stretched(clock, options.operationMs);
       const value = request.value ?? null;
       const doubts: string[] = [];
       for (;;) {

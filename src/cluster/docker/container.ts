@@ -16,6 +16,8 @@ import { engineMessageOf, engineDoes, unlessStatus } from './engine.ts';
 import type { ProgramListener } from '../machines/platform.ts';
 import { keptLines } from '../../core/printed.ts';
 import { outputLines } from './output.ts';
+import { realClock } from '../clock.ts';
+import { stretched } from '../timeouts.ts';
 
 const endsWithinMs = 10_000;
 const pauseTries = 5;
@@ -120,7 +122,8 @@ export function control(container: Docker.Container, name: string, { line, exit 
         } catch (thrown) {
           // The kernel can't freeze a process that is waiting for a busy disk.
           if (messageOf(thrown).includes('unable to freeze') && attempt < pauseTries) continue;
-          if (!(await Promise.race([ended.then(() => true), sleep(exitReportedWithinMs, false)]))) throw thrown;
+          if (!(await Promise.race([ended.then(() => true), sleep(stretched(realClock, exitReportedWithinMs), false)])))
+            throw thrown;
         }
       }
     },
@@ -143,6 +146,7 @@ export function control(container: Docker.Container, name: string, { line, exit 
       output.end();
       return { code: (await engineDoes(what, run.inspect())).ExitCode ?? 0, printed: printed.text() };
     },
+    cpuMs: () => cpuMsOf(container),
     /** The process's pid on the engine's machine. */
     async pid(): Promise<number> {
       const { State } = await engineDoes(`inspecting ${name}`, container.inspect());
@@ -164,6 +168,13 @@ export function archiveOf(files: Readonly<Record<string, string>>): Promise<Buff
   archive.finalize();
   return buffer(archive);
 }
+
+/** Undefined if the engine does not account for CPU time, as without cgroups. */
+const cpuMsOf = (container: Docker.Container): Promise<number | undefined> =>
+  container
+    .stats({ stream: false, 'one-shot': true })
+    .then(({ cpu_stats: cpu }) => cpu.cpu_usage.total_usage / 1e6)
+    .catch(() => undefined);
 
 async function sendStopSignal(container: Docker.Container): Promise<void> {
   const { StopSignal = '' } = (await container.inspect()).Config as { readonly StopSignal?: string };

@@ -96,6 +96,7 @@ export function dockerMachine(options: DockerMachineOptions): HostMachine & Comp
     },
     runScript: (...script: Parameters<typeof start>) => machines.making(start(...script)),
     runs: () => container?.runs() ?? false,
+    cpuMs: async () => container?.cpuMs(),
     kill: async () => container?.kill(),
     pause: async () => container?.pause(),
     resume: async () => container?.resume(),

@@ -19,6 +19,7 @@ import type { Machines, Platform } from './platform.ts';
 import type { NodeStatus, Site, Software } from './software.ts';
 import { withLoggedErrors, type LoggedError, firstLoggedError, subclassOfOutput } from '../../core/first-error.ts';
 import { quoted, describeOutput, outputAtExit } from '../../core/crash-output.ts';
+import { monitorStarvation } from '../starvation/monitor.ts';
 
 interface NodeState<Own extends Machines> extends NodeStatus {
   readonly machine: Own['all'][number];
@@ -91,6 +92,7 @@ export function machineCluster<Own extends Machines>(
   let opening: Promise<Own> | null = null;
   let stopping: Promise<void> | null = null;
   let isOver = false;
+  let stopMonitor: (() => void) | undefined;
   const opened = async (): Promise<Own | null> => opening?.catch(() => null) ?? null;
   const remains = clusterRemains(options, opened, software);
   const endRun = (): void => {
@@ -109,6 +111,7 @@ export function machineCluster<Own extends Machines>(
   const launch = launcher({ platform, software, stateOf }, () => isOver);
   const begin = async (traitors: Traitors, waiting: Waiting): Promise<void> => {
     events.open();
+    if (platform.kind !== 'sim') stopMonitor = monitorStarvation();
     if (software.onEvent !== undefined) events.onEvent(software.onEvent);
     opening = platform.open({
       line(node, text, origin) {
@@ -147,9 +150,7 @@ export function machineCluster<Own extends Machines>(
       launch,
       kill: (node) => kill(stateOf(node)),
       // Nodes that are being stopped seem to fail: these events would mislead.
-      emit(...event) {
-        if (!isOver) emit(...event);
-      },
+      emit: (...event) => (isOver ? undefined : emit(...event)),
       look: stateOf,
       isOver: () => isOver,
     });
@@ -177,7 +178,7 @@ export function machineCluster<Own extends Machines>(
         await remains.endCapture();
         await (await opened())?.stop();
         await events.close();
-      })();
+      })().finally(stopMonitor);
       return stopping;
     },
   };

@@ -3,18 +3,15 @@
 import type { NodeId } from '../../../systems/protocol.ts';
 import { serial, type Serial } from '../../core/serial.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import type { Clock } from '../clock.ts';
 import { packetEffects, type DiskTrouble, type Edge, type FaultControl, type PacketRule } from '../faults.ts';
 import { setHostFaults } from '../host-client.ts';
 import { lateCopiesUs, localNetwork } from '../network-model/network.ts';
 import type { HostFaults } from '../protocol-host/api.ts';
 import type { DiskFaults } from '../protocol-host/disk-faults.ts';
 import type { LinkFaults } from '../protocol-host/inbox.ts';
-import type { HostMachines } from './platform.ts';
+import type { HostMachine, HostMachines } from './platform.ts';
 import type { Site } from './software.ts';
-
-const retries = 4;
-const retryMs = 200;
+import { withRetries } from './slow-nodes.ts';
 
 /** As in the simulator. */
 const delaysUs = { duplicate: lateCopiesUs, reorder: localNetwork.heldBackUs };
@@ -44,22 +41,6 @@ function diskFaults(troubles: readonly DiskTrouble[]): DiskFaults {
 
 const noFaults = JSON.stringify({ links: {}, disk: {} } satisfies HostFaults);
 
-/**
- * Repeats a request to a host until it succeeds. A failing disk, a crash or another fault may have hit the node, which its
- * status shows only a moment later, so `request` has to check that first.
- */
-export async function withRetries(clock: Clock, request: () => Promise<void>): Promise<void> {
-  for (let attemptsLeft = retries; ; attemptsLeft--) {
-    try {
-      await request();
-      return;
-    } catch (thrown) {
-      if (attemptsLeft === 0) throw thrown;
-      await clock.sleep(retryMs);
-    }
-  }
-}
-
 /** `siteOf` is null until the cluster has started. */
 export function withHostFaults(control: FaultControl, siteOf: () => Site<HostMachines> | null): FaultControl {
   let clogged: readonly Edge[] = [];
@@ -73,10 +54,9 @@ export function withHostFaults(control: FaultControl, siteOf: () => Site<HostMac
   const queues = new Map<NodeId, Serial>();
 
   /** A paused host can't respond, and one that is down has lost its queues. They catch up when they are back. */
-  async function send(node: NodeId): Promise<void> {
-    const site = siteOf();
-    const machine = site?.machines.all.find(({ name }) => name === node);
-    if (!site || !machine || site.isOver() || site.look(node).status !== 'up' || starting.has(node)) return;
+  async function send(site: Site<HostMachines>, machine: HostMachine): Promise<void> {
+    const node = machine.name;
+    if (site.isOver() || site.look(node).status !== 'up' || starting.has(node)) return;
     const links = control.nodes.map((from) => [from, linkFaults(from, node, clogged, rules)] as const);
     const faults: HostFaults = {
       links: Object.fromEntries(links.filter(([, link]) => Object.keys(link).length > 0)),
@@ -89,9 +69,12 @@ export function withHostFaults(control: FaultControl, siteOf: () => Site<HostMac
     applied.set(node, text);
   }
   function update(node: NodeId): Promise<void> {
+    const site = siteOf();
+    const machine = site?.machines.all.find(({ name }) => name === node);
+    if (!site || !machine) return Promise.resolve();
     const enqueue = queues.get(node) ?? serial();
     queues.set(node, enqueue);
-    return enqueue(() => withRetries(control.clock, () => send(node)));
+    return enqueue(() => withRetries(control.clock, machine, () => send(site, machine)));
   }
 
   return {

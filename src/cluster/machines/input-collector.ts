@@ -7,6 +7,7 @@ import { NoAnswer, type NodeEvent } from '../cluster.ts';
 import type { CallRecord, CutEntry, InputEntry } from '../input-log.ts';
 import type { Status } from '../protocol-host/api.ts';
 import { isInputBatch, type InputBatch } from '../protocol-host/recorder.ts';
+import { startTimeout } from '../timeouts.ts';
 
 /** About a million inputs. It bounds both the memory and the time of the re-execution. */
 const charactersMax = 150e6;
@@ -78,12 +79,12 @@ export function inputCollector(nodes: readonly NodeId[], limit = charactersMax) 
     async close(statusOf: (node: NodeId) => Promise<Pick<Status, 'incarnation' | 'inputs'> | null>): Promise<void> {
       if (phase === 'closed') return;
       phase = 'ending';
-      const deadline = realClock.now() + arrivesWithinMs;
+      const hasExpired = startTimeout(realClock, arrivesWithinMs);
       const drain = async (node: NodeId): Promise<void> => {
         const status = await statusOf(node);
         const isBehind = (): boolean =>
           phase === 'ending' && status !== null && (counts.get(status.incarnation) ?? 0) < status.inputs;
-        while (isBehind() && realClock.now() < deadline) await realClock.sleep(5);
+        while (isBehind() && !hasExpired()) await realClock.sleep(5);
         if (isBehind()) cut(node, 'gap');
       };
       await Promise.all(nodes.map(drain));

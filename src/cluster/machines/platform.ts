@@ -107,6 +107,8 @@ export interface HostMachine extends Machine {
   readonly door: { readonly inside: Address; readonly outside: Address };
   /** Starts a Node.js script. No program may be running. */
   runScript(script: string, env: Readonly<Record<string, string>>): Promise<void>;
+  /** The CPU time of that script so far, if it is known. Absent where it is scheduled like this process. */
+  cpuMs?(): Promise<number | undefined>;
 }
 
 export interface HostMachines extends Machines {

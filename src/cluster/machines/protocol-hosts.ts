@@ -11,8 +11,9 @@ import { connectHost, observeHost, skewHost, untilAnswers } from '../host-client
 import { parseNodeLog } from '../node-log.ts';
 import type { HostMachine, HostMachines } from './platform.ts';
 import type { Site, Software } from './software.ts';
-import { withHostFaults, withRetries } from './host-faults.ts';
+import { withHostFaults } from './host-faults.ts';
 import { inputCollector } from './input-collector.ts';
+import { watchProgress, withRetries } from './slow-nodes.ts';
 
 const peerPort = 7000;
 const answersWithinMs = 10_000;
@@ -36,6 +37,19 @@ export function hostConfig(
     dataDirectory: self.directory,
     ...own,
   };
+}
+
+/** Null once the host responds, or else what went wrong. `ended` resolves to its exit status. */
+async function untilStarted(machine: HostMachine, ended: Promise<string>): Promise<string | null> {
+  const fromMs = realClock.now();
+  const exit = new AbortController();
+  void ended.then(() => exit.abort());
+  const makesProgress = watchProgress(realClock, machine);
+  do {
+    const outcome = await Promise.race([ended, untilAnswers(machine.door.outside, answersWithinMs, exit.signal)]);
+    if (outcome !== false) return outcome === true ? null : `ended with ${outcome}`;
+  } while (await makesProgress());
+  return `did not answer within ${Math.floor((realClock.now() - fromMs) / 1000)} s`;
 }
 
 export function protocolHosts(options: ClusterOptions): Software<HostMachines> {
@@ -83,17 +97,13 @@ export function protocolHosts(options: ClusterOptions): Software<HostMachines> {
       await Promise.all(all.map(({ name }) => site.launch(name)));
     },
     run: (machine) => machine.runScript(script, { CLEW_NODE: JSON.stringify(configs.get(machine)) }),
-    async answers({ door }, ended) {
-      const outcome = await Promise.race([untilAnswers(door.outside, answersWithinMs), ended]);
-      if (outcome === true) return null;
-      return outcome === false ? `did not answer within ${answersWithinMs / 1000} s` : `ended with ${outcome}`;
-    },
+    answers: untilStarted,
     said: parseNodeLog,
     ended: (_program, how) => ({ exit: how, crash: null }),
     faults: (control) => withHostFaults(control, () => started),
-    skew: ({ name, door }, skew) =>
-      withRetries(realClock, async () => {
-        if (started?.look(name).status === 'up') await skewHost(door.outside, skew);
+    skew: (machine, skew) =>
+      withRetries(realClock, machine, async () => {
+        if (started?.look(machine.name).status === 'up') await skewHost(machine.door.outside, skew);
       }),
     // Always query the node, whatever its expected state: only its silence shows that a kill or a pause took effect.
     observe: ({ door }) => observeHost(door.outside),

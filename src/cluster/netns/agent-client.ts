@@ -11,9 +11,10 @@ import type { ProgramListener } from '../machines/platform.ts';
 import { insideNamespaces } from '../namespaces.ts';
 import { toolEnvironment } from '../tools.ts';
 import type { AgentListener, AgentOrders } from './agent.ts';
+import { onTimeout } from '../timeouts.ts';
 
-/** The agent completes its slowest command, a kill, within milliseconds. */
-const answerWithinMs = 10_000;
+/** The agent completes its slowest command, a kill, within milliseconds unless the machine is starved. Its exit is noticed at once. */
+const answerWithinMs = 100_000;
 const endsWithinMs = 3_000;
 
 const name = 'the agent inside the network namespaces';
@@ -70,9 +71,9 @@ export async function startAgent(program: string, directory: string) {
     async end(): Promise<void> {
       end(new RunError('the cluster has been stopped'));
       child.stdin.end();
-      const timer = setTimeout(() => child.kill('SIGKILL'), endsWithinMs);
+      const cancel = onTimeout(endsWithinMs, () => child.kill('SIGKILL'));
       await gone;
-      clearTimeout(timer);
+      cancel();
     },
   };
 }

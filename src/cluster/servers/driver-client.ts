@@ -16,6 +16,8 @@ import { within } from '../settled.ts';
 import { failureOf, type Driver } from './calls.ts';
 import type { Answers, DriverConfig, Orders } from './driver.ts';
 import { quoted } from '../../core/crash-output.ts';
+import { realClock } from '../clock.ts';
+import { startTimeout } from '../timeouts.ts';
 
 const connectEveryMs = 20;
 
@@ -55,7 +57,7 @@ async function connectDriver(
   timeoutMs: number,
   hasEnded: () => boolean,
 ): Promise<Driver> {
-  const socket = await untilConnected(socketPath, performance.now() + timeoutMs, hasEnded);
+  const socket = await untilConnected(socketPath, startTimeout(realClock, timeoutMs), hasEnded);
   const { theirs, end } = callsByLine<Answers, Orders>(orders, socket, socket);
   socket.on('close', () => end(new Error('the client process has exited'))).on('error', () => undefined);
   return {
@@ -70,7 +72,7 @@ async function connectDriver(
   };
 }
 
-async function untilConnected(socketPath: string, deadline: number, hasEnded: () => boolean): Promise<Socket> {
+async function untilConnected(socketPath: string, hasExpired: () => boolean, hasEnded: () => boolean): Promise<Socket> {
   for (;;) {
     const socket = connect(socketPath);
     const isConnected = once(socket, 'connect').then(
@@ -79,7 +81,7 @@ async function untilConnected(socketPath: string, deadline: number, hasEnded: ()
     );
     if (await isConnected) return socket;
     if (hasEnded()) throw new RunError('the client process has exited');
-    if (performance.now() > deadline) throw new RunError('the client process did not start in time');
+    if (hasExpired()) throw new RunError('the client process did not start in time');
     await new Promise((resolve) => setTimeout(resolve, connectEveryMs));
   }
 }

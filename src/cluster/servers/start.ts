@@ -17,6 +17,7 @@ import {
   type StartStep,
 } from './start-problem.ts';
 import { describeStartFault, injectStartFault } from './start-fault.ts';
+import { deadlineIn, type Deadline } from '../timeouts.ts';
 
 const askEveryMs = 50;
 /** After this long, the user is shown why a node is not ready yet, and again whenever the time has doubled. */
@@ -50,12 +51,12 @@ export async function startServers(options: StartOptions): Promise<ReadonlySet<s
   if (site.machines.accompany !== undefined) await site.machines.accompany();
   const { atMs = 0, forMs = 0 } = site.waiting.fault ?? {};
   // TCP may back off for as long as the fault has lasted.
-  await startNodes(options, clock.now() + startsWithinMs + atMs + 2 * forMs);
+  await startNodes(options, deadlineIn(clock, startsWithinMs + atMs + 2 * forMs));
   await setUp(options);
-  return findMethods(options, await options.driver, clock.now() + startsWithinMs);
+  return findMethods(options, await options.driver, deadlineIn(clock, startsWithinMs));
 }
 
-async function startNodes(options: StartOptions, deadline: number): Promise<void> {
+async function startNodes(options: StartOptions, deadline: Deadline): Promise<void> {
   const { system, site, parts, serving } = options;
   const { all } = site.machines;
   const tryAgain = secondStarts(options, deadline);
@@ -154,7 +155,7 @@ async function setUpNeeded({ system, driver, startsWithinMs }: StartOptions, nod
  * ready, it had lost a race: the run continues, and reports that crash as its failure. If it exits again, it can't
  * start at all, and the first error is thrown.
  */
-function secondStarts(options: StartOptions, deadline: number) {
+function secondStarts(options: StartOptions, deadline: Deadline) {
   const { system, site, parts, serving } = options;
   const { clock } = site;
   const isService = system.needs !== undefined || system.promises !== undefined;
@@ -166,7 +167,7 @@ function secondStarts(options: StartOptions, deadline: number) {
     if (!hasExited || !isService || parts.of(machine).isNeeded || isCommonMistake(site.look(name).printed))
       throw thrown;
     const again = queue.then(async () => {
-      const untilMs = Math.min(deadline, clock.now() + slowStartMs);
+      const untilMs = Math.min(deadline(), clock.now() + slowStartMs);
       while (site.machines.all.some(isStarting) && clock.now() < untilMs && !site.isOver())
         await clock.sleep(askEveryMs);
       await site.launch(name);
@@ -180,7 +181,7 @@ function secondStarts(options: StartOptions, deadline: number) {
 async function untilReady(
   { system, site, driver, startsWithinMs, connectsWithinMs }: StartOptions,
   machine: ServerMachine,
-  deadline: number,
+  deadline: Deadline,
 ): Promise<void> {
   const { name } = machine;
   const connected = await driver;
@@ -191,7 +192,7 @@ async function untilReady(
     if (!machine.runs() && !(isRestarting && starts < startsMax))
       return new StartFailed(endedAtStart(name, printed), { field: 'run', node: name });
     showError(thrown);
-    if (site.clock.now() <= deadline) return null;
+    if (site.clock.now() <= deadline()) return null;
     return new StartFailed(notReady(name, printed, messageOf(thrown), startsWithinMs), { field: 'ready', node: name });
   });
 }
@@ -223,7 +224,7 @@ function errorWatch({ clock, waiting }: Site<ServerMachines>, state: string, tim
 async function findMethods(
   { system, site, parts, startsWithinMs, connectsWithinMs }: StartOptions,
   driver: Driver,
-  deadline: number,
+  deadline: Deadline,
 ): Promise<ReadonlySet<string>> {
   const all = site.machines.all.filter((one) => !parts.of(one).isNeeded && parts.of(one).runs.hasClients !== false);
   let attempts = 0;
@@ -238,7 +239,7 @@ async function findMethods(
   const showError = errorWatch(site, 'no client can connect yet', startsWithinMs);
   const found = await retried(system, site, ask, (thrown) => {
     showError(thrown);
-    return site.clock.now() > deadline
+    return site.clock.now() > deadline()
       ? new StartFailed(`no client can connect: ${node}: ${messageOf(thrown)}`, { field: 'client' })
       : null;
   });

@@ -20,6 +20,7 @@ import { checksOf } from './run-checks.ts';
 import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
 import { finalReadsVerdict } from './final-reads.ts';
+import { measuredRun, starvedVerdicts } from './starvation.ts';
 
 /** What shrinking needs of a run that has confirmed a failure. */
 export interface Confirmation {
@@ -124,6 +125,7 @@ function judgeRun(run: Run, earlier: Verdicts) {
     if (verdict?.valid === false && notes.end.silentNode !== null)
       verdicts[name] = { ...verdict, reason: `${verdict.reason}; ${notes.end.silentNode}` };
   }
+  if (cluster.kind !== 'sim') Object.assign(verdicts, starvedVerdicts(verdicts, measuredRun(run)));
   noteUnsupported(verdicts, cluster.native?.());
   const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
   const exceptions = notes.exceptions.verdict();

@@ -9,6 +9,7 @@ import type { Run } from '../execute/run.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { describeException } from '../../core/logged-exceptions.ts';
 import { describeFailure } from '../../core/crash-output.ts';
+import { startTimeout } from '../../cluster/timeouts.ts';
 
 const pollMs = 250;
 /** Without `startsWithinS`, a restart may take this long, or this many times as long as the first start. */
@@ -42,9 +43,9 @@ async function isReady({ cluster }: Run, node: NodeId): Promise<boolean> {
 async function untilBack(run: Run, node: NodeId): Promise<boolean> {
   const { cluster, ending } = run;
   const { silentSinceMs, withStatus } = run.notes.restarts;
-  const deadline = cluster.clock.now() + timeoutMsOf(run);
+  const hasExpired = startTimeout(cluster.clock, timeoutMsOf(run));
   while (silentSinceMs.has(node) && mustStart(run, node) && !ending.signal.aborted) {
-    const isLast = cluster.clock.now() >= deadline;
+    const isLast = hasExpired();
     // A replay would lack the request, so a simulation makes it only for the verdict.
     const isBack = isLast
       ? await isReady(run, node)

@@ -11,19 +11,27 @@ import { missingChecksVerdict } from './run-checks.ts';
 import type { OpenedRun } from '../store/open-run.ts';
 import type { Execution } from '../store/record-run.ts';
 import { rulesOf } from '../plan/rules.ts';
+import { starvationOfBrokenRun, withStarvationAdvice } from './starvation.ts';
 
 export type FinalVerdict = ReturnType<typeof finalVerdict>;
 
 /** `found` has the failures of the run, with their causes if `accept` depends on them. */
-export function finalVerdict(run: OpenedRun, { outcome, error }: Execution, found: readonly RunFailure[]) {
+export function finalVerdict(
+  run: OpenedRun,
+  { outcome, error, cluster, tookMs }: Execution,
+  found: readonly RunFailure[],
+) {
   const { about, accept = [] } = run;
   const unaccepted = found.find((one) => acceptanceOf(accept, namedFailure(one)) === undefined);
   const checks = [...(outcome?.checks ?? []), ...(about.omittedFaults ?? [])];
-  const ofCheckers = outcome?.verdicts ?? { run: brokenVerdict(messageWithPlace(error)) };
+  const ofCheckers = outcome?.verdicts ?? {
+    run: brokenVerdict(messageWithPlace(error)),
+    ...(cluster.kind !== 'sim' && starvationOfBrokenRun(cluster.clock, tookMs.run)),
+  };
   // The reason and the report are about the first violation, which must not be an accepted one.
   const verdicts =
     unaccepted === undefined
-      ? withMissingChecks(ofCheckers, checks, run)
+      ? withStarvationAdvice(withMissingChecks(ofCheckers, checks, run))
       : leadingWith(classOf(unaccepted), ofCheckers);
   return {
     ...withAcceptances(verdicts, found, accept),

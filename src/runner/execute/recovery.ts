@@ -5,6 +5,7 @@ import type { Operation } from '../../history/operation.ts';
 import { isAmong } from '../check/liveness.ts';
 import type { Run } from './run.ts';
 import { overrunMs } from '../../../nemesis/scenarios/waits.ts';
+import { stretched } from '../../cluster/timeouts.ts';
 
 /**
  * Returns whether the run may go on to its final reads: there was no fault, or since healing the clients of every node
@@ -71,7 +72,8 @@ export function recoveryPeriod(run: Run): () => boolean {
     const healedMs = healing.time / 1e6;
     // After a healing beyond the time limit, as a slow shutdown causes, clients are not idle: they have had no turn yet.
     const hasHadTime = nowMs >= healedMs + firstCallWithinMs;
-    const waitMs = afterHealingMs + replication.backoffMs(healedMs) + overrunMs;
+    const limitMs = stretched(run.cluster.clock, afterHealingMs, run.time.startMs() + healedMs);
+    const waitMs = limitMs + replication.backoffMs(healedMs) + overrunMs;
     if (nowMs >= healedMs + waitMs || hasRecovered()) return true;
     return (
       nowMs >= healedMs + declaredRecoveryMs && (view.isServing(healedMs) || (hasHadTime && view.isIdle(healedMs)))

@@ -27,7 +27,7 @@ function judgeFailures(history: History, all: readonly Pair[]) {
   const excused: { readonly name: string; readonly error: string }[] = [];
   for (const { invocation, completion } of all) {
     const { f, key = '', index } = invocation;
-    const { first, isViolation, retried } = fieldsOf(completion?.value);
+    const { first, isViolation, retried, status } = fieldsOf(completion?.value);
     for (const error of listOf(retried)) if (typeof error === 'string') excused.push({ name: key, error });
     if (completion?.type !== 'fail') continue;
     if (f === 'test' && completion.index > firstFault && isViolation !== true && first === undefined) {
@@ -45,7 +45,8 @@ function judgeFailures(history: History, all: readonly Pair[]) {
           : '';
     const kind = `${name} ${isFinal ? afterHealing : 'fails'}`;
     const reason = `${when}${name} ${completion.error ?? 'failed'}`;
-    if (!findings.has(kind)) findings.set(kind, { kind, reason, operation: index, others: [] });
+    const timeout = status === 'timeout' && isViolation !== true && { isTimeout: true };
+    if (!findings.has(kind)) findings.set(kind, { kind, reason, operation: index, others: [], ...timeout });
     if (!failures.has(name)) failures.set(name, reason);
   }
   return { findings: [...findings.values()], failures, excused };

@@ -16,6 +16,7 @@ import { roleOf } from '../../../../systems/roles.ts';
 import { exitedNodes, mayStop, stoppedNodes } from '../bad-disk.ts';
 import { withSubclass } from '../../../core/subclass.ts';
 import { traitorsOf } from '../../plan/planned-faults.ts';
+import { startTimeout } from '../../../cluster/timeouts.ts';
 
 const claim = 'replicas-agree';
 export const differentData = 'different data';
@@ -207,7 +208,7 @@ async function untilAgreed(
 ) {
   const { clock } = run.cluster;
   const { system } = run.subject;
-  const deadline = clock.now() + timeoutMs;
+  const hasExpired = startTimeout(clock, timeoutMs);
   const shortDeadline = clock.now() + shortWaitMs(run);
   const agreed = new Set<string>();
   /** The nodes that had another node to be compared with. */
@@ -217,7 +218,7 @@ async function untilAgreed(
     !withData.has(node) && [...withData].some((other) => roleOf(system, other) === roleOf(system, node));
   const maxMs = run.plan.badDisk === undefined ? pauseMs.max : pauseMs.maxWithLargeValues;
   for (let delayMs = pauseMs.first; ; delayMs = Math.min(2 * delayMs, maxMs)) {
-    const isLast = clock.now() >= deadline || run.ending.signal.aborted;
+    const isLast = hasExpired() || run.ending.signal.aborted;
     const { replicas, errors, silent } = await readRound(run, nodes, sources, agreed);
     // A position in the log does not make up for a missing digest.
     for (const { node, applied } of replicas)

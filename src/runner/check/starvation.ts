@@ -1,0 +1,125 @@
+/** A slow machine is no broken system: withholds the verdict on time limits that were missed during starvation. */
+
+import type { Finding } from '../../../checkers/finding.ts';
+import { neverReturns } from '../../../checkers/hung-calls.ts';
+import { noResponse } from '../../../checkers/server-errors.ts';
+import type { Verdict } from '../../../checkers/verdict.ts';
+import { starvationIn, starvedSince, type CpuSample, type Starvation } from '../../cluster/starvation/samples.ts';
+import { duration } from '../../history/format.ts';
+import type { History } from '../../history/operation.ts';
+import type { Clock } from '../../cluster/clock.ts';
+import type { Run } from '../execute/run.ts';
+import { timeoutsOf } from '../plan/timeouts.ts';
+import { differentData } from './replication/replicas.ts';
+
+type Verdicts = Readonly<Record<string, Verdict>>;
+type WithFindings = Verdict & { readonly findings?: readonly Finding[] };
+
+/** Times are in ms after the test started. */
+export interface MeasuredRun {
+  readonly samples: readonly CpuSample[];
+  readonly history: History;
+  readonly endMs: number;
+  /** How long the system may take to recover. */
+  readonly limitMs: number;
+}
+
+export function measuredRun({ subject, time, notes, cluster }: Run): MeasuredRun {
+  const startMs = time.startMs();
+  return {
+    samples: starvedSince(startMs).map((one) => ({ ...one, fromMs: one.fromMs - startMs, toMs: one.toMs - startMs })),
+    history: notes.log.history,
+    endMs: cluster.clock.now() - startMs,
+    limitMs: timeoutsOf(subject.system).recoveryMs,
+  };
+}
+
+/** Each violation of these checks is a missed time limit. */
+const timedChecks = ['progress', 'majority-progress', 'successes', 'convergence', 'suspicions'];
+/** The same for findings of these kinds, in any check. */
+const timedKinds = [noResponse, neverReturns, 'stuck', 'stalled', 'stands-still', 'unavailable'];
+/** Other checks use these names for wrong data. */
+const timedKindsByCheck: Readonly<Record<string, readonly string[]>> = {
+  consistency: ['diverged', 'missing'],
+  'strong-eventual': ['missing'],
+  deliveries: ['lost'],
+  sagas: ['half-done'],
+};
+
+/** Starvation during less of a period explains nothing. */
+const leastFraction = 0.25;
+
+const starvationAdvice =
+  'The machine was starved of CPU time, so the system may not be at fault. Repeat the test when the machine is less busy, or with fewer --nodes or a lower --rate.';
+
+/** Null if the machine was starved for too little of this period to matter. */
+function starvationDuring(samples: readonly CpuSample[], fromMs: number, toMs: number): Starvation | null {
+  const starvation = starvationIn(samples, fromMs, toMs);
+  return starvation.starvedMs > leastFraction * (toMs - fromMs) ? starvation : null;
+}
+
+/** A valid verdict whose warning describes the starvation of a run that lasted `totalMs`. */
+function starvationVerdict(starvation: Starvation, totalMs: number): Verdict & Starvation {
+  const { starvedMs, share } = starvation;
+  const summary = `The machine was starved of CPU time for ${duration(starvedMs * 1e6)} of ${duration(totalMs * 1e6)}: a thread got ${Math.round(100 * share)} % of a core.`;
+  const warning = `${summary} Clew extended its timeouts, and the test covered less than on an idle machine.`;
+  return { valid: true, summary, warning, ...starvation };
+}
+
+function withheld({ reason }: Verdict): Verdict {
+  return {
+    valid: 'unknown',
+    reason: `a time limit was missed while the machine was starved of CPU time: ${reason}`,
+    advice: starvationAdvice,
+  };
+}
+
+function excuse(name: string, verdict: WithFindings, { samples, history, endMs, limitMs }: MeasuredRun): WithFindings {
+  const wasStarved = (fromMs: number, toMs: number): boolean =>
+    starvationDuring(samples, Math.max(0, fromMs - limitMs), toMs) !== null;
+  const { findings = [], atMs = endMs } = verdict;
+  const isTimedCheck = timedChecks.includes(name) || (name === 'replicas-agree' && verdict.subclass !== differentData);
+  if (findings.length === 0) return isTimedCheck && wasStarved(atMs, atMs) ? withheld(verdict) : verdict;
+  const isExcused = ({ kind, operation, isTimeout = false }: Finding): boolean => {
+    const isTimed = isTimedCheck || isTimeout || [...timedKinds, ...(timedKindsByCheck[name] ?? [])].includes(kind);
+    const invocation = history[operation];
+    if (!isTimed || invocation === undefined) return isTimed && wasStarved(atMs, atMs);
+    const completion = history.find(({ index, process }) => index > operation && process === invocation.process);
+    return wasStarved(invocation.time / 1e6, completion === undefined ? endMs : completion.time / 1e6);
+  };
+  const kept = findings.filter((finding) => !isExcused(finding));
+  if (kept[0] === undefined) return withheld(verdict);
+  return kept.length === findings.length ? verdict : { ...verdict, reason: kept[0].reason, findings: kept };
+}
+
+/** The verdicts that starvation changes, and one named `machine` that describes it. Wrong data stays invalid. */
+export function starvedVerdicts(verdicts: Verdicts, run: MeasuredRun): Verdicts {
+  const { samples, endMs } = run;
+  const changed: Record<string, Verdict> = {};
+  for (const [name, verdict] of Object.entries(verdicts)) {
+    const excused = verdict.valid === false ? excuse(name, verdict, run) : verdict;
+    if (excused !== verdict) changed[name] = excused;
+  }
+  if (Object.keys(changed).length === 0 && starvationDuring(samples, 0, endMs) === null) return {};
+  return { ...changed, machine: starvationVerdict(starvationIn(samples, 0, endMs), endMs) };
+}
+
+/** The verdict `machine` for a run on a real cluster that has just broken after `tookMs`; empty without starvation. */
+export function starvationOfBrokenRun(clock: Clock, tookMs: number): Verdicts {
+  const fromMs = clock.now() - tookMs;
+  const starvation = starvationDuring(starvedSince(fromMs), fromMs, clock.now());
+  return starvation === null ? {} : { machine: starvationVerdict(starvation, tookMs) };
+}
+
+/** If the machine was starved, the advice for an unknown verdict names that first. */
+export function withStarvationAdvice(verdicts: Verdicts): Verdicts {
+  if (verdicts['machine'] === undefined) return verdicts;
+  const advised = Object.entries(verdicts).map(([name, verdict]): readonly [string, Verdict] => {
+    const { valid, advice } = verdict;
+    const needsAdvice = valid === 'unknown' && advice !== starvationAdvice && (advice !== undefined || name === 'run');
+    if (!needsAdvice) return [name, verdict];
+    const otherwise = advice === undefined ? '' : ` If that does not help: ${advice}`;
+    return [name, { ...verdict, advice: starvationAdvice + otherwise }];
+  });
+  return Object.fromEntries(advised);
+}
