@@ -30,7 +30,7 @@ export function measuredRun({ subject, time, notes, cluster }: Run): MeasuredRun
     samples: starvedSince(startMs).map((one) => ({ ...one, fromMs: one.fromMs - startMs, toMs: one.toMs - startMs })),
     history: notes.log.history,
     endMs: cluster.clock.now() - startMs,
-    limitMs: timeoutsOf(subject.system).recoveryMs,
+    limitMs: timeoutsOf(subject.system).failoverMs,
   };
 }
 
