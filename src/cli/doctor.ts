@@ -1,7 +1,7 @@
 /** `clew doctor`: shows which clusters and tools work on this machine, and removes leftovers of killed runs. With a system, it checks that definition. */
 
 import { Command } from 'commander';
-import { UsageError } from '../core/errors.ts';
+import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand } from '../core/shell.ts';
 import { coloursOf, type Colours } from './colours.ts';
 import type { MachineFinding } from './machine.ts';
@@ -31,13 +31,13 @@ export function describeLeftovers(left: readonly string[]): string {
 }
 
 async function clean(): Promise<void> {
-  const [{ cleanDocker }, { cleanWorkspaces }, { clusterSupport }] = await Promise.all([
+  const [{ cleanDocker }, { cleanWorkspaces }, { openEngine }] = await Promise.all([
     import('../cluster/docker/clean.ts'),
     import('../cluster/workspace.ts'),
-    import('../runner/resolve/select-cluster.ts'),
+    import('../cluster/docker/engine.ts'),
   ]);
   const removed = [...cleanWorkspaces(), ...(await cleanDocker({ images: true }))];
-  const engine = await clusterSupport('docker');
+  const engine = await openEngine().then(() => true as const, messageOf);
   if (engine !== true) stderr.write(`containers were not looked for: ${engine}\n`);
   for (const what of removed) stdout.write(`removed ${what}\n`);
   if (removed.length === 0) stdout.write('nothing was left behind\n');
@@ -76,9 +76,13 @@ export function doctorCommand(): Command {
         return;
       }
       const { inspect, leftBehind, runProgram } = await import('./machine.ts');
-      const findings = await inspect(runProgram, process.getuid?.() === 0);
-      stdout.write(`${describeFindings(findings, coloursOf(process.stdout))}\n`);
+      // Before the engine's probe, whose images would be listed.
       const left = await leftBehind();
+      const findings = [...(await inspect(runProgram, process.getuid?.() === 0))];
+      const docker = findings.findIndex(({ name, there }) => name === 'docker' && there === true);
+      if (docker >= 0)
+        findings.splice(docker + 1, 0, ...(await (await import('./engine-findings.ts')).engineFindings()));
+      stdout.write(`${describeFindings(findings, coloursOf(process.stdout))}\n`);
       stdout.write(
         `\n${[describeLeftovers(left), ...describeLeftRunning().map((line) => joinLines([line]))].join('\n')}\n`,
       );

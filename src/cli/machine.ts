@@ -98,7 +98,7 @@ async function netns(root: boolean): Promise<MachineFinding> {
       ? { there: true, detail: root ? 'as root' : 'rootless, by user namespaces' }
       : missing(support, isTimedOut)),
     neededFor: 'the netns cluster: real nodes as processes in network namespaces',
-    get: 'Linux, with unprivileged user namespaces (sysctl kernel.unprivileged_userns_clone=1, kernel.apparmor_restrict_unprivileged_userns=0) or as root',
+    get: '',
   };
 }
 

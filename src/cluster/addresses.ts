@@ -27,5 +27,7 @@ export const gatewayOf = (subnet: string): string => format(rangeOf(subnet).firs
 /** The last address of `subnet` that a machine can have. */
 export const lastOf = (subnet: string): string => format(rangeOf(subnet).last - 1);
 
+export const broadcastOf = (subnet: string): string => format(rangeOf(subnet).last);
+
 const format = (address: number): string =>
   [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');

@@ -4,7 +4,17 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+  rmSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -18,10 +28,15 @@ const makingTakesMs = 60_000;
 /** Longest directory under which a socket's path fits into the 108 bytes that the kernel allows. */
 const directoryBytesMax = 80;
 
+export const folderBytesMax = directoryBytesMax - 40 - prefix.length;
+
+/** The temporary folder, unless its path is too long. */
+export const workspacesFolder = (): string => (Buffer.byteLength(tmpdir()) <= folderBytesMax ? tmpdir() : '/tmp');
+
 /** Creates an empty directory for this process, readable only by this user, and removes those of dead processes. */
 export function makeWorkspace(runId: string): string {
   cleanWorkspaces();
-  const parent = Buffer.byteLength(tmpdir()) + prefix.length <= directoryBytesMax - 40 ? tmpdir() : '/tmp';
+  const parent = workspacesFolder();
   try {
     const directory = mkdtempSync(join(parent, `${prefix}${runId.slice(0, 24)}-`));
     writeFileSync(join(directory, ownerFile), formatOwner(thisMachine().self));
@@ -46,7 +61,12 @@ export function removeWorkspace(directory: string, attempts = 3): void {
 /** The mount points below `directory` in this process's namespace; empty without /proc. */
 export function mountsBelow(directory: string): readonly string[] {
   const lines = existsSync('/proc/self/mounts') ? readFileSync('/proc/self/mounts', 'utf8').split('\n') : [];
-  return lines.map((line) => line.split(' ')[1] ?? '').filter((place) => place.startsWith(`${directory}/`));
+  const real = attempt(() => realpathSync(directory), directory);
+  // The kernel lists real paths, with spaces in octal.
+  const unescape = (_all: string, octal: string): string => String.fromCharCode(Number.parseInt(octal, 8));
+  return lines
+    .map((line) => (line.split(' ')[1] ?? '').replaceAll(/\\(\d{3})/g, unescape))
+    .filter((place) => place.startsWith(`${real}/`));
 }
 
 /** The directories of dead control nodes of this user. */
@@ -58,7 +78,7 @@ export function ownWorkspaces(): string[] {
     attempt(() => readdirSync(parent), [])
       .filter((name) => name.startsWith(prefix))
       .map((name) => join(parent, name))
-      .filter((path) => statSync(path, { throwIfNoEntry: false })?.uid === process.getuid?.()),
+      .filter((path) => lstatSync(path, { throwIfNoEntry: false })?.uid === process.getuid?.()),
   );
 }
 

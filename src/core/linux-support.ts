@@ -32,7 +32,7 @@ export function probeStub(file = stubFile()): string | null {
     trap === undefined
       ? `Clew's stub ended with ${signal ?? `code ${String(status)}`}`
       : `this machine refuses ${trap}`;
-  return `native programs can't be simulated: ${problem}, as in a sandbox or under emulation of x86-64 (Rosetta, QEMU); use a real x86-64 machine, or --cluster docker`;
+  return `native programs can't be simulated: ${problem}, as in a sandbox or under emulation of x86-64 (Rosetta, QEMU); use a real x86-64 machine`;
 }
 
 /** Worker threads inherit the result: those that execute runs may start no process. */
@@ -45,9 +45,9 @@ function stubProblem(): string | null {
 /** Why Linux programs can't be simulated here, and what to do instead; null if they can. */
 export function whyNoLinux(system: string = platform(), processor: string = arch()): string | null {
   if (system !== 'linux' || processor !== 'x64')
-    return `native programs are simulated only on Linux with x86-64, and this is ${system} on ${processor}: use such a machine, or --cluster docker`;
+    return `native programs are simulated only on Linux with x86-64, and this is ${system} on ${processor}: use such a machine`;
   const problem = stubProblem();
   if (problem !== null) return problem;
   if (processorField('flags').split(' ').includes('fsgsbase')) return null;
-  return 'native programs are simulated only on Linux 5.9 or newer, with /proc and the processor feature fsgsbase, which emulators of x86-64 may lack: use --cluster netns';
+  return 'native programs are simulated only on Linux 5.9 or newer, with /proc and the processor feature fsgsbase, which emulators of x86-64 may lack: use such a machine';
 }

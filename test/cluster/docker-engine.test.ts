@@ -1,27 +1,16 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import { join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 
-import { engineMessageOf, whyNoEngine, engineTraits, openEngine } from '../../src/cluster/docker/engine.ts';
-import { dockerPlatform } from '../../src/cluster/docker/platform.ts';
-import { temporaryFolder } from '../temporary-folder.ts';
+import { engineMessageOf, whyNoEngine, engineTraits } from '../../src/cluster/docker/engine.ts';
+import { isTaken } from '../../src/cluster/docker/network.ts';
 
-const machine = { platform: 'linux', kernel: '6.1.0', architecture: 'x64' };
-const native = { OSType: 'linux', OperatingSystem: 'Debian 12', KernelVersion: '6.1.0', Architecture: 'x86_64' };
+const machine = { platform: 'linux', architecture: 'x64' };
+const native = { OSType: 'linux', Architecture: 'x86_64' };
 
 describe('the traits of an engine', () => {
-  test("a native engine's nodes are reachable", () => {
-    expect(engineTraits(native, machine)).toEqual({ apart: null, isPodman: false, runsOurPrograms: true });
+  test('are read from its own report', () => {
+    expect(engineTraits(native, machine)).toEqual({ isRootless: false, isPodman: false, runsOurPrograms: true });
     expect(engineTraits({ ...native, BuildahVersion: '1.28.2' }, machine).isPodman).toBe(true);
-  });
-
-  test.each([
-    ['Docker Desktop has its own kernel', { ...native, OperatingSystem: 'Docker Desktop' }, machine, 'virtual machine'],
-    ['so has any other kernel', { ...native, KernelVersion: '6.2.0' }, machine, 'another kernel'],
-    ['rootless has its own network', { ...native, SecurityOptions: ['name=rootless'] }, machine, 'without root'],
-  ])('%s: its nodes are unreachable', (_what, info, where, reason) => {
-    expect(engineTraits(info, where).apart).toContain(reason);
+    expect(engineTraits({ ...native, SecurityOptions: ['name=rootless'] }, machine).isRootless).toBe(true);
   });
 
   test.each([
@@ -56,20 +45,6 @@ describe('an engine that can not be used', () => {
   });
 });
 
-const folder = temporaryFolder('engine');
-
-test.runIf(process.platform === 'linux')('an engine that reports being rootless is offered no power cuts', async () => {
-  const info = JSON.stringify({ ...native, SecurityOptions: ['name=rootless'] });
-  const socket = join(folder, 'docker.sock');
-  const server = createServer((_, response) => response.end(info)).listen(socket);
-  onTestFinished(() => {
-    server.close();
-    vi.unstubAllEnvs();
-  });
-  await once(server, 'listening');
-  vi.stubEnv('DOCKER_HOST', `unix://${socket}`);
-  await openEngine();
-  expect(dockerPlatform({ runId: 'none', nodes: [], losesPower: true }).capabilities.power).toContain('without root');
-  vi.stubEnv('CLEW_DOCKER_APART', '1');
-  expect((await openEngine()).apart).toBe('CLEW_DOCKER_APART=1');
+test("Podman's refusal of a subnet leads to another one", () => {
+  expect(isTaken('subnet 10.87.3.0/24 is already used on the host or by another config')).toBe(true);
 });

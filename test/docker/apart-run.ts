@@ -3,8 +3,8 @@
  * a relay.
  */
 
-import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { probeCluster } from './probe-cluster.ts';
+import { probedEngine } from './probed-engine.ts';
 
 const cluster = probeCluster(process.argv[2] ?? '', 2);
 const { faults, clock } = cluster;
@@ -22,7 +22,7 @@ try {
   const talks = await until(async () => (await silentMs()) < 400);
   await faults.cut([['n1', 'n2']]);
   const isCut = await until(async () => (await silentMs()) > 1_000);
-  process.stdout.write(JSON.stringify({ apart: (await openEngine()).apart, talks, isCut }));
+  process.stdout.write(JSON.stringify({ apart: probedEngine.features.addresses, talks, isCut }));
 } finally {
   await cluster.stop();
 }

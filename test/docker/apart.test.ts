@@ -10,7 +10,7 @@ import { inventory } from './inventory.ts';
 
 const run = promisify(execFile);
 const program = resolve(import.meta.dirname, 'apart-run.ts');
-const apart = 'the engine runs outside of the network namespace of this process';
+const apart: unknown = expect.stringContaining("can't connect to the addresses of containers");
 const runId = `apart-${process.pid}`;
 let before: readonly string[] = [];
 beforeEach(async () => {

@@ -8,10 +8,11 @@ import { afterAll, describe, expect, test, vi } from 'vitest';
 import type { Cluster, NodeEvent } from '../../src/cluster/cluster.ts';
 import { runLabel } from '../../src/cluster/docker/owner.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';
-import { containerPlatform } from '../../src/cluster/servers/containers.ts';
 import { system } from '../servers/store-image.ts';
 import { docker, inventory } from './inventory.ts';
 import { probeCluster } from './probe-cluster.ts';
+import { inContainers } from './probed-engine.ts';
+import { probeEngine } from '../../src/cluster/docker/probe.ts';
 
 const logs = mkdtempSync(join(tmpdir(), 'clew-docker-'));
 afterAll(() => {
@@ -26,7 +27,7 @@ function serversOf(runId: string): Cluster {
   const many = { ...system, run: () => Array.from({ length: 25 }, () => ({ command: ['/bin/node', 'store.mjs'] })) };
   const deployment = { system: many, module, mutant: null, settings: {} };
   const options = { deployment, runId, nodes: ['n1', 'n2'], seed: 1, directory: null };
-  return serverCluster(options, containerPlatform(options));
+  return serverCluster(options, inContainers(options));
 }
 
 describe('a cluster that is stopped', () => {
@@ -106,11 +107,9 @@ describe('a cluster that can not start', () => {
 
   test('says so when no engine is running', async () => {
     vi.stubEnv('DOCKER_HOST', 'unix:///nowhere.sock');
-    const cluster = probeCluster(id('nowhere'), 1);
-    await expect(cluster.start()).rejects.toThrow(
+    await expect(probeEngine()).rejects.toThrow(
       /^no Docker engine answers at unix:\/\/\/nowhere.sock \(DOCKER_HOST\): start it/,
     );
-    await cluster.stop();
     vi.unstubAllEnvs();
   });
 });

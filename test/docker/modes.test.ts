@@ -10,6 +10,7 @@ import { imageOf } from '../../src/cluster/docker/image.ts';
 import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { docker, inventory } from './inventory.ts';
 import { probeCluster } from './probe-cluster.ts';
+import { probeEngine } from '../../src/cluster/docker/probe.ts';
 
 const ownImage = async (): Promise<Record<string, string>> => {
   const programs = new Map([
@@ -32,7 +33,7 @@ describe.each([
   beforeAll(async () => {
     for (const [name, value] of Object.entries<string>(await environmentOf())) vi.stubEnv(name, value);
     before = await inventory(runId);
-    cluster = probeCluster(runId, 3);
+    cluster = probeCluster(runId, 3, {}, await probeEngine());
     await cluster.start();
   });
   afterAll(async () => {

@@ -7,10 +7,10 @@ import { afterAll, describe } from 'vitest';
 import { dockerCapabilities } from '../../src/cluster/docker/features.ts';
 import { dockerPlatform } from '../../src/cluster/docker/platform.ts';
 import type { HostMachine } from '../../src/cluster/machines/platform.ts';
-import { containerPlatform } from '../../src/cluster/servers/containers.ts';
 import { packetProbe, programProbe, type PacketProbe } from '../cluster/packet-probe.ts';
 import { packetTests } from '../cluster/packets.ts';
 import { system } from '../servers/store-image.ts';
+import { inContainers, probedEngine } from './probed-engine.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'clew-packets-'));
 afterAll(() => {
@@ -23,7 +23,7 @@ const options = { nodes: ['n1', 'n2'], losesPower: false };
 const ofProtocols = (): Promise<PacketProbe> =>
   packetProbe(async (listener) => {
     let ended: () => void = () => undefined;
-    const machines = await dockerPlatform({ ...options, runId: `packets-${process.pid}` }).open({
+    const machines = await dockerPlatform({ ...options, runId: `packets-${process.pid}` }, probedEngine).open({
       line: listener.line,
       exit: () => {
         ended();
@@ -51,7 +51,7 @@ const ofProtocols = (): Promise<PacketProbe> =>
 const ofServers = (): Promise<PacketProbe> =>
   packetProbe(async (listener) => {
     const deployment = { system, module: '', mutant: null, settings: {} };
-    const platform = containerPlatform({
+    const platform = inContainers({
       ...options,
       runId: `images-${process.pid}`,
       seed: 1,
@@ -61,6 +61,6 @@ const ofServers = (): Promise<PacketProbe> =>
     return programProbe(await platform.open(listener), '/bin/node');
   });
 
-const isDelaying = dockerCapabilities().delay === true;
+const isDelaying = dockerCapabilities(probedEngine).delay === true;
 describe('packets between containers of protocols', () => packetTests(ofProtocols, { isDelaying, isQuiet: true }));
 describe('packets between containers of servers', () => packetTests(ofServers, { isDelaying, isQuiet: false }));

@@ -4,12 +4,12 @@ import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from '
 import { kill } from '../../nemesis/faults/kill.ts';
 import { partition } from '../../nemesis/faults/partition.ts';
 import { openEngine } from '../../src/cluster/docker/engine.ts';
-import { dockerCapabilities, setSidecarFailure } from '../../src/cluster/docker/features.ts';
 import { derivedImage, imageOf } from '../../src/cluster/docker/image.ts';
 import { selectCluster } from '../../src/runner/resolve/select-cluster.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { buildBusybox } from './busybox.ts';
 import { docker } from './inventory.ts';
+import { probeEngine } from '../../src/cluster/docker/probe.ts';
 
 const folder = temporaryFolder('sidecar');
 const withoutNft = `clew-test-shell:${process.pid}`;
@@ -19,7 +19,6 @@ beforeAll(() => buildBusybox(folder, withoutNft));
 afterAll(() => docker.getImage(withoutNft).remove());
 afterEach(() => {
   vi.unstubAllEnvs();
-  setSidecarFailure(undefined);
 });
 
 it('an image that Clew builds by installing nft gives partitions', async () => {
@@ -41,5 +40,5 @@ it('if the sidecar does not work, auto takes a cluster with partitions and says 
   expect(kind).not.toBe('docker');
   expect(reason).toMatch(/^docker has no partitions here: .*nft: not found/);
   expect((await selectCluster(auto, [kill])).kind).toBe('docker');
-  expect(dockerCapabilities().cut).toContain('nft: not found');
+  expect((await probeEngine()).features.cut).toContain('nft: not found');
 });

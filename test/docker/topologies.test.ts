@@ -3,9 +3,9 @@ import { expect, it } from 'vitest';
 import { openEngine } from '../../src/cluster/docker/engine.ts';
 import { nodeImage } from '../../src/cluster/docker/image.ts';
 import { serverCluster } from '../../src/cluster/servers/cluster.ts';
-import { containerPlatform } from '../../src/cluster/servers/containers.ts';
 import { startsAt, startUpgrade } from '../cluster/topologies.ts';
 import { system as members } from '../servers/versions/members.ts';
+import { inContainers } from './probed-engine.ts';
 
 const module = resolve(import.meta.dirname, '../servers/versions/members.ts');
 const patiently = { timeout: 120_000 };
@@ -23,7 +23,7 @@ it('a container keeps its data in an upgrade to another image, and joins again w
   const system = { ...members, image, upgrade };
   const deployment = { system, module, mutant: null, settings: { node } };
   const options = { deployment, runId, nodes: ['n1', 'n2'], seed: 1, directory: null, losesPower: false };
-  const cluster = serverCluster(options, containerPlatform(options));
+  const cluster = serverCluster(options, inContainers(options));
   onTestFinished(async () => {
     await cluster.stop();
     await docker.getImage(upgrade.image).remove();

@@ -34,6 +34,11 @@ export const confined: Docker.HostConfig = {
   LogConfig: { Type: 'none', Config: {} },
 };
 
+const memoryBytesMax = 1024 ** 3;
+
+/** The resources that a node may use. */
+export const nodeLimits: Docker.HostConfig = { Memory: memoryBytesMax, MemorySwap: memoryBytesMax, PidsLimit: 256 };
+
 /** A bind mount of a folder that Clew has made. `z` labels it for containers, which SELinux otherwise keeps out. */
 export const bindOf = (source: string, target: string): string => `${source}:${target}:z`;
 

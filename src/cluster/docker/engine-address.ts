@@ -1,12 +1,11 @@
 /** Finds the Docker engine: the same one that the `docker` command would use. */
 
-import { existsSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { homedir, platform } from 'node:os';
 import { join } from 'node:path';
 
 import type { DockerOptions } from 'dockerode';
 
-import { attempt } from '../../core/errors.ts';
 import { currentContext, type Environment } from './user-config.ts';
 
 export type { Environment };
@@ -84,49 +83,3 @@ export const variablesFor = ({ host, certificates }: EngineAddress): Environment
   DOCKER_HOST: host,
   ...(certificates === null ? {} : { DOCKER_CERT_PATH: certificates, DOCKER_TLS_VERIFY: '1' }),
 });
-
-const reportedApart = new Map<string, string | null>();
-
-/** Records what an engine's own report implies, such as being rootless. Selecting a cluster opens its engine, before faults are chosen. */
-export function setReportedApart({ host }: EngineAddress, why: string | null): void {
-  reportedApart.set(host, why);
-}
-
-/**
- * Why this process can't reach the engine's networks or see its processes, by local checks and the engine's report; null
- * if it probably can. CLEW_DOCKER_APART=1 forces a reason.
- */
-export function whyApart(environment: Environment = process.env, system = platform()): string | null {
-  if (environment['CLEW_DOCKER_APART'] === '1') return 'CLEW_DOCKER_APART=1';
-  if (system !== 'linux') return `the engine's networks are not those of ${system}`;
-  const { host, isRemote: isFar } = engineAddress(environment);
-  if (isFar) return 'the engine runs on another machine';
-  const reported = reportedApart.get(host) ?? null;
-  if (reported !== null) return reported;
-  const path = pathOf(host);
-  // A Unix socket is listed only in the network namespace that opened it, though it is reachable from all.
-  if (path !== null && !listensHere(path)) return 'the engine runs outside of the network namespace of this process';
-  return seesEngines() ? null : 'the engine runs outside of the process namespace of this process';
-}
-
-function listensHere(path: string): boolean {
-  const idOf = (file: string): string => {
-    // Other users' sockets may be in folders that this user can't enter.
-    const found = attempt(() => statSync(file), undefined);
-    return found === undefined ? '' : `${found.dev}:${found.ino}`;
-  };
-  // The flag 00010000 marks listening sockets.
-  const listed = readFileSync('/proc/net/unix', 'utf8').matchAll(/ 00010000 .* (\/.*)$/gm);
-  return [...listed].some(([, file = '']) => idOf(file) === idOf(path));
-}
-
-/** The initial pid namespace, which sees all processes. Its number is fixed by the kernel. */
-const firstNamespace = 'pid:[4026531836]';
-
-function seesEngines(): boolean {
-  if (readlinkSync('/proc/self/ns/pid') === firstNamespace) return true;
-  const processes = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
-  return processes.some((pid) =>
-    /^(dockerd|podman)$/m.test(attempt(() => readFileSync(`/proc/${pid}/comm`, 'utf8'), '')),
-  );
-}

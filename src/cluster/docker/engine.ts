@@ -1,19 +1,18 @@
 /** Connects to the Docker engine, detects its kind, and turns its errors into one-line messages. */
 
-import { arch, platform, release } from 'node:os';
+import { arch, platform } from 'node:os';
 
 import Docker from 'dockerode';
 
-import { messageOf, RunError } from '../../core/errors.ts';
+import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { within } from '../settled.ts';
-import { connectionTo, engineAddress, setReportedApart, whyApart, type EngineAddress } from './engine-address.ts';
+import { connectionTo, engineAddress, type EngineAddress } from './engine-address.ts';
 
-/** A running engine, and what its location allows. */
+/** A running engine, as it describes itself. `probe.ts` finds out what it can do. */
 export interface Engine {
   readonly docker: Docker;
   readonly address: EngineAddress;
-  /** Why the addresses and processes of nodes can't be reached from here; null if they can. */
-  readonly apart: string | null;
+  readonly isRootless: boolean;
   readonly isPodman: boolean;
   /** This machine's binaries can run in the engine's containers. */
   readonly runsOurPrograms: boolean;
@@ -24,8 +23,6 @@ const answersWithinMs = 5_000;
 /** The relevant fields of `docker info`. */
 export interface EngineInfo {
   readonly OSType?: string;
-  readonly OperatingSystem?: string;
-  readonly KernelVersion?: string;
   readonly Architecture?: string;
   readonly SecurityOptions?: readonly string[];
   /** Only Podman reports this. */
@@ -35,20 +32,14 @@ export interface EngineInfo {
 /** Derives the engine's traits from `info` and the local machine. */
 export function engineTraits(
   info: EngineInfo,
-  machine: { readonly platform: string; readonly kernel: string; readonly architecture: string },
+  machine: { readonly platform: string; readonly architecture: string },
 ): Omit<Engine, 'docker' | 'address'> {
   const names: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64: 'arm64', amd64: 'x64' };
   const linux = machine.platform === 'linux';
-  const reasons: readonly (string | false)[] = [
-    info.OperatingSystem?.includes('Docker Desktop') === true && 'Docker Desktop runs in a virtual machine',
-    info.SecurityOptions?.some((option) => option.includes('rootless')) === true &&
-      'the engine runs without root, in a network of its own',
-    info.KernelVersion !== machine.kernel && 'the engine runs on another kernel',
-  ];
   const engineArchitecture = info.Architecture ?? '';
   const runsOurPrograms = linux && (names[engineArchitecture] ?? engineArchitecture) === machine.architecture;
   return {
-    apart: reasons.find((why) => typeof why === 'string') ?? null,
+    isRootless: info.SecurityOptions?.some((option) => option.includes('rootless')) === true,
     isPodman: info.BuildahVersion !== undefined,
     runsOurPrograms,
   };
@@ -68,22 +59,21 @@ export async function openEngine({ isBrief = false } = {}): Promise<Engine> {
   }
   let info: EngineInfo;
   let docker: Docker;
+  const request = new AbortController();
   try {
-    const connection = connectionTo(address);
-    // Also time out the request itself, which would otherwise keep this process alive.
-    const brief = new Docker({ ...connection, timeout: answersWithinMs + 500 });
-    docker = isBrief ? brief : new Docker(connection);
-    info = await withinSeconds(brief.info() as Promise<EngineInfo>);
+    docker = new Docker({ ...connectionTo(address), ...(isBrief && { timeout: answersWithinMs + 500 }) });
+    // The types of dockerode lack these options.
+    const ask = docker.info.bind(docker) as (options: { abortSignal: AbortSignal }) => Promise<EngineInfo>;
+    info = await withinSeconds(ask({ abortSignal: request.signal }));
   } catch (error) {
+    // The request would otherwise keep this process alive.
+    request.abort();
     throw new RunError(whyNoEngine(name, error), { cause: error });
   }
   if (info.OSType !== 'linux') {
     throw new RunError(`the Docker engine at ${name} runs ${info.OSType ?? 'unknown'} containers; switch it to Linux`);
   }
-  const machine = { platform: platform(), kernel: release(), architecture: arch() };
-  const traits = engineTraits(info, machine);
-  setReportedApart(address, traits.apart);
-  return { docker, address, ...traits, apart: whyApart() };
+  return { docker, address, ...engineTraits(info, { platform: platform(), architecture: arch() }) };
 }
 
 /** Waits for a response of the engine, with a timeout. */
@@ -122,7 +112,7 @@ export async function engineDoes<T>(what: string, work: Promise<T>): Promise<T> 
   try {
     return await work;
   } catch (error) {
-    if (error instanceof RunError) throw error;
+    if (error instanceof RunError || error instanceof UsageError) throw error;
     throw new RunError(`docker: ${what}: ${engineMessageOf(error)}`);
   }
 }
@@ -140,6 +130,3 @@ export async function unlessStatus(statuses: readonly number[], work: Promise<un
     return false;
   }
 }
-
-/** True if Docker can be used, else one line that says why not and what to do. Honours DOCKER_HOST. */
-export const dockerSupport = (): Promise<true | string> => openEngine().then(() => true as const, messageOf);

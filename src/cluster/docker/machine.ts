@@ -8,7 +8,7 @@ import { noDisk, type Disk } from '../disks.ts';
 import { realProcesses } from '../faults.ts';
 import type { HostMachine, Listener, ProgramListener } from '../machines/platform.ts';
 import type { CompanionPlace } from '../servers/companions.ts';
-import { archiveOf, bindOf, confined, control, variables, type Container } from './container.ts';
+import { archiveOf, bindOf, confined, control, nodeLimits, variables, type Container } from './container.ts';
 import { engineDoes } from './engine.ts';
 import type { Machines } from './machines.ts';
 import type { EngineRun } from './owner.ts';
@@ -18,9 +18,6 @@ const apiPort = 47_101;
 /** Where a node's disk is in its container. */
 const dataDirectory = '/data';
 const programPath = '/clew/host.cjs';
-
-const memoryBytesMax = 1024 ** 3;
-const processesMax = 256;
 
 /** A container's names on the network, and its extra `/etc/hosts` entries. */
 export interface NetworkIdentity {
@@ -144,9 +141,7 @@ function createContainer(
             }
           : { Binds: [bindOf(disk.folder, dataDirectory)] }),
         Init: false,
-        Memory: memoryBytesMax,
-        MemorySwap: memoryBytesMax,
-        PidsLimit: processesMax,
+        ...nodeLimits,
         ExtraHosts: [...identity.extraHosts],
       },
       NetworkingConfig: {

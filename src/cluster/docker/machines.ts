@@ -14,8 +14,7 @@ import { diskFolders, noDisk, type Disk } from '../disks.ts';
 import { features } from '../namespaces.ts';
 import { faultsOf, nodeTables } from '../node-tables.ts';
 import { removeLeftovers, removeRun, removeTables } from './clean.ts';
-import { openEngine } from './engine.ts';
-import { dockerCapabilities, nftMeans, notInNodes, type Nftables } from './features.ts';
+import { dockerCapabilities, type ProbedEngine } from './features.ts';
 import { nodeImage } from './image.ts';
 import { bridgeOf, createNetwork } from './network.ts';
 import { hostNft } from '../nft.ts';
@@ -30,6 +29,7 @@ import { startSidecar } from './sidecar.ts';
 export type Machines = Awaited<ReturnType<typeof startMachines>>;
 
 export interface MachinesOptions extends Pick<ClusterOptions, 'runId' | 'nodes'> {
+  readonly engine: ProbedEngine;
   /** True if nodes get disks that can lose power, else the reason why not. */
   readonly power: true | string;
   /** Whether those disks can have the faults of `disk`. */
@@ -40,14 +40,12 @@ export interface MachinesOptions extends Pick<ClusterOptions, 'runId' | 'nodes'>
 
 /** Leaves nothing behind when it fails. */
 export async function startMachines(options: MachinesOptions) {
-  const { runId, nodes, isInternal } = options;
-  const engine = await openEngine();
-  const power = engine.apart ?? options.power;
+  const { engine, runId, nodes, power, isInternal } = options;
+  const can = dockerCapabilities(engine);
   /** A local folder, which is removed at the end. */
   const home = makeWorkspace(runId);
   const labels = { [runLabel]: runId, [ownerLabel]: formatOwner(thisMachine().self) };
-  const run: EngineRun = { engine, name: `clew-${runId}`, labels };
-  const means = nftMeans(process.env);
+  const run = { engine, name: `clew-${runId}`, labels };
   // Leftovers of other runs have other names and addresses, so their removal runs concurrently, and its errors are
   // ignored.
   const cleaning = removeLeftovers(engine, thisMachine()).catch(() => []);
@@ -84,13 +82,12 @@ export async function startMachines(options: MachinesOptions) {
     const disking = making(diskFolders(power === true ? nodes : [], home, devices));
     const subnet = await createNetwork(run, isInternal);
     const addresses = addressesIn(subnet, nodes);
-    if (engine.apart !== null) relay = await startRelay(run, await imaging, lastOf(subnet));
-    if (means.kind !== 'none') table = await openTable(run, runId, means, addresses);
+    if (engine.features.addresses !== true) relay = await startRelay(run, await imaging, lastOf(subnet));
+    if (can.cut === true) table = await openTable(run, runId, engine.features.nft, addresses);
     await cleaning;
     const [image, disks] = [await imaging, await disking];
     const { inNodes, joined, left } = tablesInNodes(addresses);
     endPrograms = inNodes.close;
-    const can = dockerCapabilities(means, engine.apart === null ? undefined : notInNodes(engine.apart));
     const network = table === null ? noFaults(String(can.cut)) : faultsOf(table, inNodes, can);
     return {
       ...run,
@@ -119,11 +116,15 @@ export async function startMachines(options: MachinesOptions) {
 type Table = Awaited<ReturnType<typeof openTable>>;
 
 /** Installs the bridge's nftables table, for partitions and packet loss. */
-async function openTable(run: EngineRun, runId: string, means: Nftables, addresses: Readonly<Record<NodeId, string>>) {
+async function openTable(
+  run: EngineRun,
+  runId: string,
+  place: 'host' | 'sidecar',
+  addresses: Readonly<Record<NodeId, string>>,
+) {
   const machine = thisMachine();
   const name = tableNameFor(runId, machine.self);
-  const isHere = means.kind === 'host' && run.engine.apart === null;
-  const nft = isHere ? hostNft(name) : await startSidecar(run, means, name);
+  const nft = place === 'host' ? hostNft(name) : await startSidecar(run, name);
   await removeTables(nft.run, machine);
   const table = bridgeTable({ name, addresses, run: nft.run });
   await table.install();

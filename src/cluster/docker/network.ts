@@ -53,7 +53,7 @@ export async function bridgeOf({ engine, name }: EngineRun): Promise<Bridge> {
 
 /** Whether the engine refused a subnet because it is in use, so that another one may work. */
 export function isTaken(reason: string): boolean {
-  return /overlap|conflicts with|address space|already in use/i.test(reason);
+  return /overlap|conflicts with|address space|already (in use|used)/i.test(reason);
 }
 
 /** All subnets, in an order that depends on the name, so that concurrent runs don't race for the same one. */

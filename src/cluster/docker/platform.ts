@@ -6,25 +6,23 @@ import { powerOf } from '../disks.ts';
 import { machineCluster } from '../machines/cluster.ts';
 import type { HostMachines, Platform } from '../machines/platform.ts';
 import { protocolHosts } from '../machines/protocol-hosts.ts';
-import { whyApart } from './engine-address.ts';
 import { dockerMachine } from './machine.ts';
 import { startMachines } from './machines.ts';
-import { dockerCapabilities } from './features.ts';
+import { both, dockerCapabilities, type ProbedEngine } from './features.ts';
 
-export function dockerPlatform({
-  runId,
-  nodes,
-  losesPower,
-}: Pick<ClusterOptions, 'runId' | 'nodes' | 'losesPower'>): Platform<HostMachines> {
-  const power = (): true | string => whyApart() ?? powerOf(losesPower);
+export function dockerPlatform(
+  { runId, nodes, losesPower }: Pick<ClusterOptions, 'runId' | 'nodes' | 'losesPower'>,
+  engine: ProbedEngine,
+): Platform<HostMachines> {
+  const power = (): true | string => both(engine.features.mounts, () => powerOf(losesPower));
   return {
     kind: 'docker',
     clock: realClock,
     get capabilities() {
-      return { ...dockerCapabilities(), power: power() };
+      return { ...dockerCapabilities(engine), power: power() };
     },
     async open(listener) {
-      const machines = await startMachines({ runId, nodes, power: power(), isInternal: true });
+      const machines = await startMachines({ engine, runId, nodes, power: power(), isInternal: true });
       const all = nodes.map((name) => dockerMachine({ name, machines, listener, disk: machines.diskOf(name) }));
       const { network, bridge, access, stop } = machines;
       return { all, network, bridge, access, stop };
@@ -33,5 +31,5 @@ export function dockerPlatform({
 }
 
 /** Runs a protocol in such containers, with disks that outlive the process. */
-export const dockerCluster = (options: ClusterOptions): Cluster =>
-  machineCluster(options, dockerPlatform(options), protocolHosts(options));
+export const dockerCluster = (options: ClusterOptions, engine: ProbedEngine): Cluster =>
+  machineCluster(options, dockerPlatform(options, engine), protocolHosts(options));

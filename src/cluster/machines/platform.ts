@@ -211,6 +211,8 @@ export interface ProjectContainers {
 }
 
 export interface ServerMachines extends Machines {
+  /** Why no machine has `assertions`, if the platform knows more than that they run elsewhere. */
+  readonly whyNoAssertions?: string;
   readonly containers?: ProjectContainers | undefined;
   readonly digests?: ContainerDigests;
   /** How the machines differ from what the user has described, as sentences. */

@@ -57,7 +57,8 @@ export function watchAssertions(
   );
   const results = new Map<string, AssertionResult>();
   const losses: Partial<Record<AssertionLoss, string>> = {};
-  if (sources.length === 0) losses.unreadable = 'Clew reads them only from programs that run on this machine';
+  if (sources.length === 0)
+    losses.unreadable = site.machines.whyNoAssertions ?? 'Clew reads them only from programs that run on this machine';
   // Each process reports an assertion anew, and a node may be restarted often.
   const emitted = new Set<string>();
 

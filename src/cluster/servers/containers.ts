@@ -13,9 +13,8 @@ import { control, type Container } from '../docker/container.ts';
 import { assertionFiles } from '../assertion-files.ts';
 import { realClock } from '../clock.ts';
 import { nodeFiles } from '../docker/files.ts';
-import { whyApart } from '../docker/engine-address.ts';
 import { startMachines, type Machines } from '../docker/machines.ts';
-import { dockerCapabilities } from '../docker/features.ts';
+import { both, dockerCapabilities, type ProbedEngine } from '../docker/features.ts';
 import { dockerMachine } from '../docker/machine.ts';
 import type {
   HostMachine,
@@ -43,38 +42,36 @@ import {
   type ImageContainers,
 } from './images.ts';
 import { assertionsMount } from './mounts.ts';
+import { uploadedCopies } from './uploaded-mounts.ts';
 import { startDriver } from './driver-client.ts';
 import type { ServerOptions } from '../cluster.ts';
 import { isComposeFile } from '../../../systems/test-suite.ts';
 import { noClients } from './test-runner.ts';
 
-export function containerPlatform(options: ServerOptions): Platform<ServerMachines> {
+export function containerPlatform(options: ServerOptions, engine: ProbedEngine): Platform<ServerMachines> {
   return {
     kind: 'docker',
     clock: realClock,
     capabilities: {
-      ...dockerCapabilities(),
-      clock: clocks(),
+      ...dockerCapabilities(engine),
+      clock: both(engine.features.processes, clockSupport),
       shutdown: true,
-      ...diskCapabilities(options),
+      ...diskCapabilities(options, engine),
       ...(options.deployment.system.compose === undefined ? { anew: true } : {}),
     },
-    open: (listener) => openMachines(options, listener),
+    open: (listener) => openMachines(options, engine, listener),
   };
 }
 
-/** Skewing the clocks of containers needs root, and an engine on this machine's kernel. */
-function clocks(): true | string {
-  if (process.getuid?.() !== 0) return 'only root can set the clocks of processes in containers';
-  return whyApart() ?? clockSupport();
-}
-
-function diskCapabilities(options: ServerOptions): Readonly<Record<'power' | 'damage' | 'disk', true | string>> {
+function diskCapabilities(
+  options: ServerOptions,
+  engine: ProbedEngine,
+): Readonly<Record<'power' | 'damage' | 'disk', true | string>> {
   const { system, module } = options.deployment;
   const hasVolume = definitionsOf(system).every((definition) => volumeOf(definition) !== undefined);
   const noVolume = 'the system does not say which "volume" has its data';
   // A compose file has no definition that could name it. Only `damage` needs it, as the base of its paths.
-  const power = hasVolume || isComposeFile(module) ? dataPower(options) : noVolume;
+  const power = hasVolume || isComposeFile(module) ? both(engine.features.mounts, () => dataPower(options)) : noVolume;
   return {
     power,
     damage: hasVolume ? power : noVolume,
@@ -85,7 +82,7 @@ function diskCapabilities(options: ServerOptions): Readonly<Record<'power' | 'da
 /** True if the nodes get disks of Clew's own, which all faults of disks need; else the reason why not. */
 function dataPower({ losesPower, faultNeeds = [] }: ServerOptions): true | string {
   const isNeeded = faultNeeds.includes(damageCapability) || faultNeeds.includes('disk');
-  return whyApart() ?? powerOf(isNeeded || losesPower);
+  return powerOf(isNeeded || losesPower);
 }
 
 interface Server {
@@ -95,14 +92,14 @@ interface Server {
   clock?: ProcessClock;
 }
 
-async function openMachines(options: ServerOptions, listener: Listener): Promise<ServerMachines> {
+async function openMachines(options: ServerOptions, engine: ProbedEngine, listener: Listener): Promise<ServerMachines> {
   const { nodes, runId } = options;
   const program = companionProgram();
   program.catch(() => undefined);
-  const { power, disk } = diskCapabilities(options);
+  const { power, disk } = diskCapabilities(options, engine);
   const source = await projectOf(options);
   const isInternal = source?.isInternal ?? false;
-  const machines = await startMachines({ runId, nodes, power, hasDiskFaults: disk === true, isInternal });
+  const machines = await startMachines({ engine, runId, nodes, power, hasDiskFaults: disk === true, isInternal });
   const { home, addresses, relay } = machines;
   let project: RunningProject | null = null;
   let clients: ChildProcess | null = null;
@@ -113,7 +110,8 @@ async function openMachines(options: ServerOptions, listener: Listener): Promise
     await machines.stop(async () => project?.clear());
   };
   try {
-    project = source && new RunningProject(source, options, machines);
+    const uploads = source === null || engine.features.files === true ? null : await uploadedCopies(machines);
+    project = source && new RunningProject(source, options, machines, uploads);
     const companions = nodes.map((name) => {
       const identity = project?.identityOf(name) ?? { hostname: name, aliases: [name], extraHosts: [] };
       return dockerMachine({ name, machines, listener: { line: () => undefined, exit: () => undefined }, identity });
@@ -131,6 +129,7 @@ async function openMachines(options: ServerOptions, listener: Listener): Promise
       bridge: machines.bridge,
       access: machines.access,
       digests,
+      ...(engine.features.files !== true && { whyNoAssertions: engine.features.files }),
       notices: project?.notices() ?? [],
       failedServices: async () => project?.failures() ?? [],
       containers: await project?.containers(),

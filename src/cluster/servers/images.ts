@@ -76,7 +76,7 @@ async function imageDigests(system: ServerSystem, { engine }: Machines): Promise
 }
 
 export async function imageContainers(system: ServerSystem, machines: Machines): Promise<ImageContainers> {
-  const { engine, name, labels, making, diskOf, home } = machines;
+  const { engine, name, labels, making, diskOf } = machines;
   const { docker } = engine;
   const keptPaths = new Map<string | undefined, Set<string>>();
   for (const definition of definitionsOf(system)) {
@@ -99,7 +99,7 @@ export async function imageContainers(system: ServerSystem, machines: Machines):
     const definition = definitionAt(system, node);
     const volume = volumeOf(definition);
     const data = volume === undefined ? undefined : diskOf(node).folder;
-    const mount = assertionsMount({ home }, node);
+    const mount = assertionsMount(machines, node);
     // A server may have rewritten its files.
     const hasFiles = volumes.has(node) && volume === directory;
     const paths = [...(keptPaths.get(definition.image) ?? [])].filter((path) => data === undefined || path !== volume);

@@ -1,6 +1,6 @@
 /** Copies the host paths that a compose project mounts, so that containers never change the user's files. */
 
-import { constants, lstatSync, realpathSync, statSync } from 'node:fs';
+import { constants, lstatSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { chmod, copyFile, lchown, lstat, lutimes, mkdir, readdir, readlink, symlink } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 
@@ -8,29 +8,45 @@ import type Docker from 'dockerode';
 
 import { UsageError } from '../../core/errors.ts';
 import { engineDoes } from '../docker/engine.ts';
-import { whyApart } from '../docker/engine-address.ts';
 import { nodeImage } from '../docker/image.ts';
+import type { Machines } from '../docker/machines.ts';
 import type { EngineRun } from '../docker/owner.ts';
 
 type MakingRun = Pick<EngineRun, 'engine' | 'labels'>;
 
-/** Copies keep their absolute paths below `folder`, so that nested mounts share files as the originals do. */
-export function copies(folder: string, run: MakingRun) {
-  const sources = new Set<string>();
+export interface MountCopies {
+  /** The path that the copy of a folder or file will have for the engine. Throws a UsageError if it can't be copied. */
+  readonly copyOf: (path: string) => string;
+  readonly make: () => Promise<void>;
+  /** The containers must be gone. */
+  readonly remove: () => Promise<void>;
+}
+
+/** Collects the paths to copy. None may contain `ownFolder`. */
+export function mountedPaths(ownFolder: string) {
+  const all = new Set<string>();
   return {
-    /** The path that the copy of a folder or file will have. Throws a UsageError if it can't be copied. */
-    copyOf(path: string): string {
-      // Copy the link's target, since the engine follows a link that it mounts.
+    all,
+    /** Returns the real path, since the engine follows a link that it mounts. */
+    add(path: string): string {
       const source = realPathOf(path);
-      checkCopied(path, source, folder);
-      sources.add(source);
-      return join(folder, source);
+      checkCopied(path, source, ownFolder);
+      all.add(source);
+      return source;
     },
-    /** Creates the copies. The engine copies folders that this user can't read. */
+    outermost: () => [...all].filter((path) => !parentsOf(path).some((parent) => all.has(parent))),
+  };
+}
+
+/** Copies keep their absolute paths below `folder`, so that nested mounts share files as the originals do. */
+export function copies(folder: string, run: MakingRun): MountCopies {
+  const paths = mountedPaths(folder);
+  return {
+    copyOf: (path) => join(folder, paths.add(path)),
+    /** The engine copies folders that this user can't read. */
     async make(): Promise<void> {
       await mkdir(folder);
-      const isWithin = (source: string): boolean => parentsOf(source).some((parent) => sources.has(parent));
-      for (const source of [...sources].filter((one) => !isWithin(one))) {
+      for (const source of paths.outermost()) {
         await mkdir(dirname(join(folder, source)), { recursive: true });
         await copyTree(source, join(folder, source)).catch(async (thrown: unknown) => {
           if ((thrown as NodeJS.ErrnoException).code !== 'EACCES' || !statSync(source).isDirectory()) throw thrown;
@@ -38,14 +54,14 @@ export function copies(folder: string, run: MakingRun) {
         });
       }
       // Like the engine, create a folder for a path that does not exist.
-      for (const source of sources)
+      for (const source of paths.all)
         if (!isThere(join(folder, source))) await mkdir(join(folder, source), { recursive: true });
     },
-    /** Removes files that containers created as root, too. The containers must be gone. */
+    /** Removes files that containers created as root, too. */
     async remove(): Promise<void> {
       if (process.getuid?.() === 0 || !isThere(folder)) return;
       const program = `for (const name of fs.readdirSync('/to')) fs.rmSync('/to/' + name, { recursive: true })`;
-      await withContainer(run, { '/to': folder }, program, async (container) => {
+      await withContainer(run, [{ Type: 'bind', Source: folder, Target: '/to' }], program, async (container) => {
         await container.start();
         await container.wait();
       });
@@ -54,6 +70,13 @@ export function copies(folder: string, run: MakingRun) {
 }
 
 const isThere = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+
+/** Rejects if this user may not inspect the path: the copy would silently lack it. */
+export const statIfThere = (path: string): Promise<Stats | null> =>
+  lstat(path).catch((thrown: unknown) => {
+    if ((thrown as NodeJS.ErrnoException).code !== 'ENOENT') throw thrown;
+    return null;
+  });
 
 function parentsOf(path: string): readonly string[] {
   const parent = dirname(path);
@@ -87,37 +110,38 @@ export function checkCopied(path: string, source: string, folder: string): void 
   if (!relative(source, realPathOf(folder)).startsWith('..')) refuse(`${name} with Clew's own files`);
 }
 
-/** Runs `work` with a root container that mounts these folders (path in the container -> local path). */
-async function withContainer(
+/** Runs `work` with a root container that has these mounts. */
+export async function withContainer(
   { engine, labels }: MakingRun,
-  folders: Readonly<Record<string, string>>,
+  Mounts: Docker.MountConfig,
   program: string,
   work: (container: Docker.Container) => Promise<unknown>,
 ): Promise<void> {
   const { image, node } = await nodeImage(engine);
-  const Mounts = Object.entries(folders).map(([Target, Source]) => {
-    return { Type: 'bind' as const, Source, Target, ReadOnly: Target === '/from' };
-  });
   // The user's folders must keep their SELinux labels.
   const HostConfig = { Mounts, NetworkMode: 'none', SecurityOpt: ['label=disable'] };
   const options = { Image: image, Entrypoint: [node, '-e', program], Labels: { ...labels }, HostConfig };
   const doing = engine.docker.createContainer(options).then(async (container) => {
     await work(container).finally(() => container.remove({ force: true }));
   });
-  await engineDoes('accessing files of other users', doing);
+  await engineDoes('accessing the files of mounts', doing);
 }
 
 /** The container need not run: the engine reads and writes its files. */
 async function copyByEngine(run: MakingRun, from: string, to: string): Promise<void> {
   await mkdir(to, { recursive: true });
-  await withContainer(run, { '/from': from, '/to': to }, '', async (container) =>
+  const mounts: Docker.MountConfig = [
+    { Type: 'bind', Source: from, Target: '/from', ReadOnly: true },
+    { Type: 'bind', Source: to, Target: '/to' },
+  ];
+  await withContainer(run, mounts, '', async (container) =>
     container.putArchive(await container.getArchive({ path: '/from/.' }), { path: '/to' }),
   );
 }
 
 /** Symbolic links are copied as links, since they resolve inside the container. Sockets and devices are left out. */
 async function copyTree(from: string, to: string): Promise<void> {
-  const found = await lstat(from).catch(() => null);
+  const found = await statIfThere(from);
   if (found === null) return;
   if (found.isSymbolicLink()) await symlink(await readlink(from), to);
   else if (found.isFile()) await copyFile(from, to, constants.COPYFILE_FICLONE);
@@ -132,5 +156,5 @@ async function copyTree(from: string, to: string): Promise<void> {
 }
 
 /** The folder for a node's assertions, here and in its containers. Null if the engine does not see this machine's files. */
-export const assertionsMount = ({ home }: { readonly home: string }, node: string) =>
-  whyApart() === null ? { source: join(home, 'assertions', node), target: '/clew-assertions' } : null;
+export const assertionsMount = ({ home, engine }: Machines, node: string) =>
+  engine.features.files === true ? { source: join(home, 'assertions', node), target: '/clew-assertions' } : null;

@@ -34,6 +34,8 @@ export const simulatorOf = (
 
 type LoadedSystem = Pick<Subject, 'system' | 'module' | 'hosts'>;
 
+const engine = async () => (await import('../../cluster/docker/probe.ts')).probeEngine();
+
 /** The plan's cluster; nothing is started yet. `trace` is for the simulator. */
 export async function clusterOf(
   plan: ClusterPlan,
@@ -55,7 +57,7 @@ export async function clusterOf(
     const options = { ...rest, deployment: { system, module, mutant, settings } };
     const platform =
       kind === 'docker'
-        ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options)
+        ? (await import('../../cluster/servers/containers.ts')).containerPlatform(options, await engine())
         : kind === localCluster
           ? (await import('../../cluster/local/platform.ts')).localPlatform(options)
           : (await import('../../cluster/netns/platform.ts')).netnsPlatform({ ...options, runsServers: true });
@@ -63,7 +65,7 @@ export async function clusterOf(
   }
   const options: ClusterOptions = { ...rest, deployment: { system, module, mutant, settings } };
   return kind === 'docker'
-    ? (await import('../../cluster/docker/platform.ts')).dockerCluster(options)
+    ? (await import('../../cluster/docker/platform.ts')).dockerCluster(options, await engine())
     : (await import('../../cluster/netns/platform.ts')).netnsCluster(options);
 }
 

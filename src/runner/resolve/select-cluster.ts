@@ -25,7 +25,7 @@ export async function clusterSupport(kind: ClusterKind): Promise<true | string> 
   if (kind === localCluster || isRemote(kind)) return true;
   switch (kind) {
     case 'docker':
-      return (await import('../../cluster/docker/engine.ts')).dockerSupport();
+      return (await import('../../cluster/docker/probe.ts')).dockerSupport();
     case 'netns':
       return (await import('../../cluster/namespaces.ts')).netnsSupport();
     case 'sim':
@@ -35,7 +35,7 @@ export async function clusterSupport(kind: ClusterKind): Promise<true | string> 
 
 /** True, or why a cluster that runs here has no partitions. */
 async function partitionSupport(kind: ClusterKind): Promise<true | string> {
-  return kind === 'docker' ? (await import('../../cluster/docker/sidecar.ts')).partitionSupport() : true;
+  return kind === 'docker' ? (await (await import('../../cluster/docker/probe.ts')).probeEngine()).features.cut : true;
 }
 
 /**
@@ -111,7 +111,7 @@ export async function clusterFor(
       sampleParts(system, settings)
         .map(({ runs, server }) => missingProgram(runs, server))
         .find((program) => program !== null) ?? null;
-    if (missing === null) return { kind: 'netns', reason: 'this machine has the programs' };
+    if (missing === null) return clusterForInstalled();
     const support = await clusterSupport('docker');
     if (support === true) return { kind: 'docker', reason: `this machine has no program "${missing}"` };
     const toInstall = system.install === undefined ? '' : ` (${system.install})`;
@@ -119,10 +119,11 @@ export async function clusterFor(
   }
   if (possible.includes(asked)) return wanted;
   if (asked === 'docker') {
+    const alternative = (await clusterSupport(first)) === true ? `, or use --cluster ${first}` : '';
     throw new UsageError(
       needs === undefined
-        ? `--cluster docker needs "image" or "compose" in the definition of ${name}: add one, or use --cluster ${first}`
-        : `${name} has "needs", which do not run in containers: use --cluster ${first}, or a compose project`,
+        ? `--cluster docker needs "image" or "compose" in the definition of ${name}: add one${alternative}`
+        : `${name} has "needs", which do not run in containers: write a compose project${alternative}`,
     );
   }
   let why: string | null = null;
@@ -137,5 +138,18 @@ export async function clusterFor(
     }
   }
   const because = why === null ? '' : `: ${why}`;
-  throw new UsageError(`${name} runs servers: they need --cluster ${possible.join(' or ')}, not ${asked}${because}`);
+  // Advice must not lead to a cluster that this machine would refuse next.
+  const supports = await Promise.all(possible.map(clusterSupport));
+  const working = possible.filter((_, i) => supports[i] === true);
+  const kinds = (working.length > 0 ? working : possible).join(' or ');
+  const obstacle = working.length > 0 ? '' : `; no ${first} cluster here: ${String(supports[0])}`;
+  throw new UsageError(`${name} runs servers: they need --cluster ${kinds}, not ${asked}${because}${obstacle}`);
+}
+
+/** For a server that has both installed programs and an image. */
+async function clusterForInstalled(): Promise<WantedCluster> {
+  const netns = await clusterSupport('netns');
+  return netns !== true && (await clusterSupport('docker')) === true
+    ? { kind: 'docker', reason: `no netns: ${netns}` }
+    : { kind: 'netns', reason: 'this machine has the programs' };
 }

@@ -28,7 +28,7 @@ it('every handler has the name of a system call', () => {
 });
 
 it('another platform gets one line that says what to do instead', () => {
-  expect(whyNoLinux('darwin', 'arm64')).toMatch(/^[^\n]*darwin on arm64: use such a machine, or --cluster docker$/);
+  expect(whyNoLinux('darwin', 'arm64')).toMatch(/^[^\n]*darwin on arm64: use such a machine$/);
 });
 
 const folder = temporaryFolder('linux-stub');

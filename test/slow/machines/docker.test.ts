@@ -2,8 +2,7 @@ import { fileURLToPath } from 'node:url';
 
 import { describe } from 'vitest';
 
-import { dockerSupport } from '../../../src/cluster/docker/engine.ts';
-import { containerPlatform } from '../../../src/cluster/servers/containers.ts';
+import { dockerSupport } from '../../../src/cluster/docker/probe.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { killedControl, manyMoments } from '../../cluster/killed-control.ts';
 import { serverConformance } from '../../cluster/server-conformance.ts';
@@ -11,7 +10,7 @@ import { serverConformance } from '../../cluster/server-conformance.ts';
 const module = fileURLToPath(new URL('../../servers/store-compose.ts', import.meta.url));
 const found = (await dockerSupport()) === true ? ((await import(module)) as { readonly system: ServerSystem }) : null;
 
-describe.skipIf(found === null)('with Docker', () => {
+describe.skipIf(found === null)('with Docker', async () => {
   const software = {
     'a protocol': 'probe-system.ts',
     'servers of an image': '../servers/store-image.ts',
@@ -19,6 +18,8 @@ describe.skipIf(found === null)('with Docker', () => {
   };
   killedControl('docker', software, manyMoments);
 
-  const system = found?.system as ServerSystem;
-  serverConformance('Docker with services', { system, module }, containerPlatform);
+  if (found === null) return;
+  const { system } = found;
+  const { inContainers } = await import('../../docker/probed-engine.ts');
+  serverConformance('Docker with services', { system, module }, inContainers);
 });

@@ -2,9 +2,8 @@
 
 import { resolve } from 'node:path';
 import { describe, it } from 'vitest';
-import { dockerSupport, openEngine } from '../../../src/cluster/docker/engine.ts';
+import { dockerSupport } from '../../../src/cluster/docker/probe.ts';
 import { nodeImage } from '../../../src/cluster/docker/image.ts';
-import { containerPlatform } from '../../../src/cluster/servers/containers.ts';
 import { diskFaults } from '../../cluster/disk-faults.ts';
 import { evidence } from '../../cluster/evidence.ts';
 import { inventory } from '../../docker/inventory.ts';
@@ -17,8 +16,9 @@ describe('in containers', async () => {
   }
   const servers = resolve(import.meta.dirname, '../../servers');
   const { system } = await import('../../servers/store-image.ts');
-  const { node } = await nodeImage(await openEngine());
-  diskFaults({ system, module: `${servers}/store-image.ts`, node, platform: containerPlatform });
+  const { inContainers, probedEngine } = await import('../../docker/probed-engine.ts');
+  const { node } = await nodeImage(probedEngine);
+  diskFaults({ system, module: `${servers}/store-image.ts`, node, platform: inContainers });
   evidence('docker', `${servers}/noisy-image.ts`, async (runId) =>
     (await inventory(runId)).filter((line) => line.includes(runId)),
   );

@@ -4,6 +4,7 @@ import { statSync } from 'node:fs';
 
 import { bindOf } from '../../docker/container.ts';
 import { UsageError } from '../../../core/errors.ts';
+import { fieldsOf, listOf, type Json } from '../../../core/json.ts';
 import { outputFolderVariable, outputVariable } from '../assertions.ts';
 import {
   identityOf,
@@ -39,12 +40,20 @@ export function adapted(project: Project, surroundings: Surroundings): Project {
   const { services, volumes = {}, version: _version, name: _projectName, ...rest } = project;
   const { network, labels, copyOf, folderOfVolume, uplinks = {} } = surroundings;
   const outside = Object.values(uplinks).map((name) => [name, { external: true, name }] as const);
-  const copied = (files: Readonly<Record<string, MountedFile>>): Record<string, MountedFile> =>
-    mapValues(files, (one) => (one.file === undefined ? one : { ...one, file: copyOf(one.file) }));
+  // Compose itself reads the secrets of builds, and a copy may exist only on the engine's machine.
+  const copied = (
+    files: Readonly<Record<string, MountedFile>>,
+    kind: 'configs' | 'secrets',
+  ): Record<string, MountedFile> =>
+    mapValues(files, (one, name) =>
+      one.file === undefined || (kind === 'secrets' && isOnlyForBuilds(project, name))
+        ? one
+        : { ...one, file: copyOf(one.file) },
+    );
   return {
     ...rest,
-    ...(rest.configs === undefined ? {} : { configs: copied(rest.configs) }),
-    ...(rest.secrets === undefined ? {} : { secrets: copied(rest.secrets) }),
+    ...(rest.configs === undefined ? {} : { configs: copied(rest.configs, 'configs') }),
+    ...(rest.secrets === undefined ? {} : { secrets: copied(rest.secrets, 'secrets') }),
     services: mapValues(services, (_service, name) => adaptedService(project, name, surroundings)),
     networks: { clew: { external: true, name: network }, ...Object.fromEntries(outside) },
     volumes: mapValues(volumes, (volume, name) => {
@@ -56,6 +65,13 @@ export function adapted(project: Project, surroundings: Surroundings): Project {
       return { ...own, driver_opts: ownOptions(name, own.driver, options, copyOf), labels: allLabels };
     }),
   };
+}
+
+function isOnlyForBuilds({ services }: Project, secret: string): boolean {
+  const usesIt = (part: unknown): boolean =>
+    listOf(fieldsOf(part as Json)['secrets']).some((one) => one === secret || fieldsOf(one)['source'] === secret);
+  const all = Object.values(services);
+  return all.some(({ build }) => usesIt(build)) && !all.some(usesIt);
 }
 
 const notOwn = (what: string): UsageError =>

@@ -17,7 +17,7 @@ import type { Machines } from '../../docker/machines.ts';
 import { createNetwork } from '../../docker/network.ts';
 import { ServiceFailed, type ProjectContainers, type ServiceFailure } from '../../machines/platform.ts';
 import type { ContainerFactory, ImageContainers } from '../images.ts';
-import { assertionsMount, copies, realPathOf } from '../mounts.ts';
+import { assertionsMount, copies, realPathOf, type MountCopies } from '../mounts.ts';
 import { adapted } from './adapt.ts';
 import { describeChanges } from './changes.ts';
 import { withScopedHosts } from './host-names.ts';
@@ -60,18 +60,21 @@ export class RunningProject {
   /** One network for each service: on a common one, nodes could get around a partition. */
   readonly #uplinks: Readonly<Record<string, string>>;
   /** By the folder that holds them. */
-  readonly #copies = new Map<string, ReturnType<typeof copies>>();
+  readonly #copies = new Map<string, MountCopies>();
+  /** Replaces the copies on this machine, if the engine can't see those. */
+  readonly #uploads: MountCopies | null;
   #copy: Project;
   readonly #scopedNames: readonly string[];
   #unreached: ReturnType<typeof storagePlan>['unreached'] = [];
 
   /** Throws a UsageError for a project that can't be run, before anything is started. */
-  constructor(source: Source, options: ServerOptions, machines: Machines) {
+  constructor(source: Source, options: ServerOptions, machines: Machines, uploads: MountCopies | null) {
     const { project, names } = withScopedHosts(source.project, machines.addresses);
     this.#source = { ...source, project };
     this.#scopedNames = names;
     this.#options = options;
     this.#machines = machines;
+    this.#uploads = uploads;
     this.#uplinks = Object.fromEntries(source.needUplinks.map((name, i) => [name, `${machines.name}-uplink-${i}`]));
     this.#copy = this.#adapt(project);
   }
@@ -189,7 +192,7 @@ export class RunningProject {
       dataOf: (node) => this.#dataOf(node),
       copyOf: (path) => {
         const folder = join(this.#diskOf(ownerOf(realPathOf(path))) ?? machines.home, 'mounts');
-        const there = this.#copies.get(folder) ?? copies(folder, machines);
+        const there = this.#copies.get(folder) ?? this.#uploads ?? copies(folder, machines);
         this.#copies.set(folder, there);
         return there.copyOf(path);
       },
