@@ -1,17 +1,8 @@
 /** A file of a node that is down, on a real or a simulated disk. */
 
-import {
-  closeSync,
-  constants,
-  fsyncSync,
-  ftruncateSync,
-  lstatSync,
-  openSync,
-  readSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, constants, fsyncSync, ftruncateSync, lstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { entriesOf, type LocalEntry } from './node-files.ts';
+import { writeAllAt } from '../../core/write-all.ts';
 
 /** Changes are made in place, so that the file keeps its owner and mode. Those of its content are durable at once. */
 export interface DataFile {
@@ -55,7 +46,7 @@ function localFile({ name, path, bytes }: LocalEntry): DataFile {
       const buffer = Buffer.allocUnsafe(most);
       return opened(constants.O_RDONLY, (fd) => buffer.subarray(0, readSync(fd, buffer, 0, most, at)));
     },
-    write: (content, at) => change((fd) => writeSync(fd, content, 0, content.length, at)),
+    write: (content, at) => change((fd) => writeAllAt(fd, content, at)),
     truncate: (size) => change((fd) => ftruncateSync(fd, size)),
     remove: () => rmSync(path),
   };

@@ -1,8 +1,9 @@
 /** The memory of a process: its mappings, and the saved registers of its threads. Clew chooses every address. */
 
 import type { RegularFile } from '../os/fs/regular-file.ts';
-import { decodeName, fail, getLong, has, longs, noBytes, pageBytes, PROT } from './abi.ts';
+import { decodeName, fail, getLong, has, longs, noBytes, pageBytes, pageUp, PROT } from './abi.ts';
 import { BreakpointTable } from './breakpoint-table.ts';
+import { accessFailure } from './real-process.ts';
 import { slots, Stub } from './stub.ts';
 
 /** Programs live between these addresses. The stub is above them. */
@@ -102,7 +103,7 @@ export class AddressSpace {
   /** `original` is the address space that `stub` is a fork of. */
   constructor(stub = Stub.empty(), original?: AddressSpace) {
     this.stub = stub;
-    this.breakpoints = new BreakpointTable(stub, original?.breakpoints);
+    this.breakpoints = new BreakpointTable(this, original?.breakpoints);
   }
   /** A copy with one thread, which keeps its slot. */
   fork(slot: number): AddressSpace {
@@ -141,7 +142,7 @@ export class AddressSpace {
   }
   readSlot(slot: number, length = slots.xsaveOffset + Stub.root().xsaveBytes): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    this.stub.transfer('read', slots.address + slot * slots.bytes, bytes);
+    this.stub.mustTransfer('read', slots.address + slot * slots.bytes, bytes);
     return bytes;
   }
   writeSlot(slot: number, offset: number, bytes: Buffer): void {
@@ -160,10 +161,10 @@ export class AddressSpace {
     if (length === 0) return noBytes;
     if (length < 0 || !this.isMapped(address, length, PROT.READ | PROT.WRITE)) fail('EFAULT');
     const bytes = Buffer.allocUnsafe(length);
-    return this.stub.transfer('read', address, bytes) ? bytes : fail('EFAULT');
+    return this.forceTransfer('read', address, bytes) ? bytes : fail('EFAULT');
   }
   readInt(address: number): number {
-    const isRead = this.isMapped(address, 4, PROT.READ | PROT.WRITE) && this.stub.transfer('read', address, word);
+    const isRead = this.isMapped(address, 4, PROT.READ | PROT.WRITE) && this.forceTransfer('read', address, word);
     return isRead ? word.readInt32LE() : fail('EFAULT');
   }
   readLong(address: number): number {
@@ -202,6 +203,33 @@ export class AddressSpace {
   /** Like `write`, for an argument that may be a null pointer. */
   writeOptional(address: number, bytes: Uint8Array): 0 {
     return address === 0 ? 0 : this.write(address, bytes);
+  }
+
+  // Access on behalf of Clew.
+
+  /**
+   * Like `Stub.transfer`, whatever the protection of the pages. Some kernels enforce that for /proc/PID/mem too
+   * (`proc_mem.force_override`), so there it is lifted meanwhile.
+   */
+  forceTransfer(direction: 'read' | 'write', address: number, bytes: Uint8Array): boolean {
+    const { stub } = this;
+    if (stub.transfer(direction, address, bytes)) return true;
+    const needed = direction === 'read' ? PROT.READ : PROT.WRITE;
+    const parts = this.within(address - (address % pageBytes), pageUp(address + bytes.length));
+    const locked = parts.filter(({ protection }) => !has(protection, needed));
+    // No kernel forces a write to a shared mapping, which would change its file.
+    if (locked.length === 0 || (direction === 'write' && locked.some(({ isShared }) => isShared))) return false;
+    return stub.keepingLastStop(() => {
+      for (const { start, end } of locked) stub.syscall(SYS.mprotect, start, end - start, PROT.READ | needed);
+      const isDone = stub.transfer(direction, address, bytes);
+      for (const { start, end, protection } of locked) stub.syscall(SYS.mprotect, start, end - start, protection);
+      return isDone;
+    });
+  }
+  /** Writes to code or other private pages. Throws a RunError if that fails, unless the program has unmapped them. */
+  patch(address: number, bytes: Uint8Array): void {
+    if (!this.forceTransfer('write', address, bytes) && this.isMapped(address, bytes.length))
+      throw accessFailure('write', address);
   }
 
   // Mappings.
@@ -289,13 +317,13 @@ export class AddressSpace {
     const contents = file?.lend?.(end - start, () => {
       const changed = Buffer.alloc(end - start);
       this.#borrowed = null;
-      this.stub.transfer('read', start, changed);
+      this.stub.mustTransfer('read', start, changed);
       this.#mapReal(mapping);
       return changed;
     });
     if (!contents) return false;
-    this.#mapReal({ ...mapping, ...anonymous });
-    this.stub.transfer('write', start, contents);
+    this.#mapReal({ ...mapping, ...anonymous, protection: protection | PROT.READ });
+    this.stub.mustTransfer('write', start, contents);
     this.#borrowed = mapping;
     return true;
   }

@@ -7,6 +7,7 @@ import { DiskFile } from './fs/disk-file.ts';
 import { MemoryFile } from './fs/memory-file.ts';
 import type { Kernel, Syscall, Syscalls, Thread } from './kernel.ts';
 import { interposeUnlock } from './mutex-polling.ts';
+import { accessFailure } from './real-process.ts';
 
 // prettier-ignore
 const MAP = {
@@ -74,9 +75,11 @@ function copyPages(memory: AddressSpace, from: Mapping, to: number, length: numb
   const zeros = Buffer.alloc(2 ** 18);
   for (let done = 0; done < length; done += zeros.length) {
     const bytes = Buffer.allocUnsafe(Math.min(zeros.length, length - done));
-    memory.stub.transfer('read', from.start + done, bytes);
-    if (from.file !== null || !bytes.equals(zeros.subarray(0, bytes.length)))
-      memory.stub.transfer('write', to + done, bytes);
+    const isWhole = memory.forceTransfer('read', from.start + done, bytes);
+    if (!isWhole && from.file === null) throw accessFailure('read', from.start + done);
+    // Both transfers stop at the end of a mapped file.
+    if (!isWhole) memory.forceTransfer('write', to + done, bytes);
+    else if (from.file !== null || !bytes.equals(zeros.subarray(0, bytes.length))) memory.patch(to + done, bytes);
   }
 }
 

@@ -48,6 +48,6 @@ export function interposeUnlock(memory: AddressSpace, base: number): void {
   if (symbol === null || base + symbol.valueAddress + 8 > mapping.end) return;
   const { wrapper, target } = Stub.root().unlock;
   memory.stub.store(target, longs(base + symbol.value));
-  memory.stub.transfer('write', base + symbol.valueAddress, longs(wrapper - base));
+  memory.patch(base + symbol.valueAddress, longs(wrapper - base));
   memory.countsUnlocks = true;
 }

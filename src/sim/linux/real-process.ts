@@ -32,7 +32,7 @@ const SYS_close = 3;
 export interface Channel {
   /** Sends commands, of which only the last has a result. Returns the length of the report. */
   exchange(queue: Uint8Array, length: number, report: Buffer): number;
-  /** Returns false if a page is not there, as beyond the end of a mapped file. */
+  /** Returns false if a page is not there, as beyond the end of a mapped file. On some kernels, also if it is protected. */
   transfer(direction: 'read' | 'write', address: number, bytes: Uint8Array): boolean;
   end(): void;
 }
@@ -40,6 +40,9 @@ export interface Channel {
 /** Errors of the real machine must not look like errors of the program's system call. */
 const uncontrolled = (thrown: unknown): RunError =>
   new RunError(`its real process can't be controlled (${messageOf(thrown)})`);
+
+export const accessFailure = (direction: 'read' | 'write', address: number): RunError =>
+  uncontrolled(`can't ${direction} its memory at 0x${address.toString(16)}`);
 
 /** `length` is that of the report, or a negative errno. */
 function checked(report: Buffer, length: number): number {
@@ -60,7 +63,7 @@ export const isSamePlace = (a: Uint8Array, b: Uint8Array): boolean =>
 const command = (kind: number, ...args: readonly number[]): Buffer => padded(commandBytes, longs(kind, 0, ...args));
 
 export class RealProcess implements Channel {
-  readonly #pid: number;
+  readonly pid: number;
   readonly #commands: number;
   readonly #stops: number;
   readonly #memory: number;
@@ -71,14 +74,14 @@ export class RealProcess implements Channel {
 
   private constructor(pid: number, commandsFd: number, stopsFd: number, affinity?: Affinity) {
     this.#affinity = affinity ?? new Affinity((tid, core) => this.#request(command(commands.pin, tid, core))[1]);
-    this.#pid = pid;
+    this.pid = pid;
     this.#commands = this.#open(`fd/${commandsFd}`, 'w');
     this.#stops = this.#open(`fd/${stopsFd}`, 'r');
     this.#memory = this.#open('mem', 'r+');
   }
   #open(file: string, flags: string): number {
     try {
-      return openSync(`/proc/${this.#pid}/${file}`, flags);
+      return openSync(`/proc/${this.pid}/${file}`, flags);
     } catch (thrown) {
       throw uncontrolled(thrown);
     }
@@ -108,7 +111,7 @@ export class RealProcess implements Channel {
   }
   cpuMs(): number {
     // The first field is the time on a processor, in ns.
-    return attempt(() => parseInt(readFileSync(`/proc/${this.#pid}/schedstat`, 'latin1')), 0) / 1e6;
+    return attempt(() => parseInt(readFileSync(`/proc/${this.pid}/schedstat`, 'latin1')), 0) / 1e6;
   }
   /** Its resident memory, without the pages of files. */
   privateBytes(): number {
@@ -119,7 +122,7 @@ export class RealProcess implements Channel {
     return this.#bytesIn('smaps_rollup', /^Pss_Anon:\s*(\d+)/m);
   }
   #bytesIn(file: string, kilobytes: RegExp): number {
-    const text = attempt(() => readFileSync(`/proc/${this.#pid}/${file}`, 'latin1'), '');
+    const text = attempt(() => readFileSync(`/proc/${this.pid}/${file}`, 'latin1'), '');
     return 1024 * Number(kilobytes.exec(text)?.[1] ?? 0);
   }
   /** The size of this processor's floating-point and vector state. */
@@ -136,7 +139,7 @@ export class RealProcess implements Channel {
 
   exchange(queue: Uint8Array, length: number, report: Buffer): number {
     const core = this.#affinity.next();
-    if (core !== this.#core) this.#core = this.#affinity.pin(this.#pid, core);
+    if (core !== this.#core) this.#core = this.#affinity.pin(this.pid, core);
     return this.#exchange(queue, length, report);
   }
   #exchange(queue: Uint8Array, length: number, report: Buffer): number {

@@ -6,7 +6,7 @@
 
 import { aside } from '../os/process.ts';
 import { noBytes, padded, setLong } from './abi.ts';
-import { commandBytes, commands, RealProcess, reportBytesMax } from './real-process.ts';
+import { commandBytes, commands, RealProcess, accessFailure, reportBytesMax } from './real-process.ts';
 import { StartingProcess, type Start } from './warm-start.ts';
 
 const queueBytes = 24_576;
@@ -231,7 +231,7 @@ export class Stub {
   /** Writes to memory that is certain to be there and writable, and that no other process sees. */
   store(address: number, bytes: Uint8Array): void {
     const { length } = bytes;
-    if (length > storeBytesMax) this.transfer('write', address, bytes);
+    if (length > storeBytesMax) this.mustTransfer('write', address, bytes);
     else {
       this.#enqueue(commands.store, [address], bytes);
       this.#stores.push({ address, length });
@@ -254,6 +254,18 @@ export class Stub {
     if (direction === 'write') windowsOf = null;
     else if (windowsOf === this.#process && readWindows(address, bytes)) return true;
     return this.#process.transfer(direction, address, bytes);
+  }
+  /** For memory that is certain to be there. */
+  mustTransfer(direction: 'read' | 'write', address: number, bytes: Uint8Array): void {
+    if (!this.transfer(direction, address, bytes)) throw accessFailure(direction, address);
+  }
+  /** Sends the commands of `work` at once. Their reports would otherwise replace `lastStop`. */
+  keepingLastStop<Value>(work: () => Value): Value {
+    const saved = Buffer.from(report);
+    const value = work();
+    this.flush();
+    saved.copy(report);
+    return value;
   }
   #hasStoreWithin(address: number, length: number): boolean {
     for (const store of this.#stores)

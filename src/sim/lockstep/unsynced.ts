@@ -4,8 +4,9 @@
  * durable in its log.
  */
 
-import { closeSync, existsSync, openSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeAllAt } from '../../core/write-all.ts';
 
 interface Write {
   /** Starts at 1. */
@@ -41,7 +42,7 @@ export class UnsyncedLog {
       // With `fsync = off` a checkpoint removes segments that were never synced.
       if (!existsSync(path)) continue;
       const file = openSync(path, 'r+');
-      writeSync(file, before, 0, before.length, at);
+      writeAllAt(file, before, at);
       closeSync(file);
     }
   }

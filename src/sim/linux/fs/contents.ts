@@ -3,7 +3,7 @@
  * no system call. They reach the simulated disk when the file is synced, and when the machine's programs end.
  */
 
-import { closeSync, ftruncateSync, openSync, readSync, writeSync } from 'node:fs';
+import { closeSync, ftruncateSync, openSync, readSync } from 'node:fs';
 import { isShared, type File } from '../../os/fs/entries.ts';
 import { noBytes, pageBytes, pageDown, pageUp, resultOf } from '../abi.ts';
 import type { MappedFile } from '../address-space.ts';
@@ -13,6 +13,7 @@ import { MemoryFile } from './memory-file.ts';
 import { isLibrary, libraryCopy } from './unpacked-libraries.ts';
 import type { SyncTarget } from '../../os/fs/disk.ts';
 import type { SyncScope } from '../../os/fs/durability.ts';
+import { writeAllAt } from '../../../core/write-all.ts';
 
 /** The simulated disk keeps each file in one buffer. */
 const fileBytesMax = 2 ** 32;
@@ -105,7 +106,7 @@ export class Contents {
     this.#beforeChange(file, at + bytes.length);
     const count = this.#kernel.host.disk.write(file, bytes, at);
     const copy = this.#copiesFor(file).get(file);
-    if (copy !== undefined) writeSync(copy.fd, bytes, 0, count, at);
+    if (copy !== undefined) writeAllAt(copy.fd, bytes.subarray(0, count), at);
     this.#kernel.subsystem(Watches).modified(file);
     return count;
   }
@@ -155,7 +156,7 @@ export class Contents {
     for (let at = 0; at < file.size; at += pieceBytes) {
       const piece = file.data.subarray(at, Math.min(at + pieceBytes, file.size));
       // Zeros that are not written take no memory.
-      if (!piece.equals(Buffer.alloc(piece.length))) writeSync(copy.fd, piece, 0, piece.length, at);
+      if (!piece.equals(Buffer.alloc(piece.length))) writeAllAt(copy.fd, piece, at);
     }
     this.#copiesFor(file).set(file, copy);
     this.#beforeChange(file, 0);

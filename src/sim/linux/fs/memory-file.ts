@@ -1,10 +1,11 @@
 /** A real file in memory, behind shared memory and the mappings of simulated files. */
 
-import { closeSync, fstatSync, ftruncateSync, readSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, readSync } from 'node:fs';
 import realProcess from 'node:process';
 import type { MappedFile } from '../address-space.ts';
 import type { Kernel } from '../kernel.ts';
 import { Stub } from '../stub.ts';
+import { writeAllAt } from '../../../core/write-all.ts';
 
 export class MemoryFile implements MappedFile {
   readonly #fd = Stub.root().process.createMemoryFile();
@@ -43,6 +44,6 @@ export class MemoryFile implements MappedFile {
     if (takeBack === null) return;
     this.#takeBack = null;
     const contents = takeBack();
-    writeSync(this.#fd, contents, 0, contents.length, 0);
+    writeAllAt(this.#fd, contents, 0);
   }
 }
