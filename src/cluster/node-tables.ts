@@ -5,7 +5,6 @@
  */
 
 import type { NodeId } from '../../systems/protocol.ts';
-import { UsageError } from '../core/errors.ts';
 import { modulePath } from '../core/package.ts';
 import { bundleCall } from './protocol-host/bundle.ts';
 import { bridgeCauses, countersOf, packetsIn, someOf, type bridgeTable } from './bridge-table.ts';
@@ -21,6 +20,7 @@ import {
   type PacketEffect,
   type PacketRule,
 } from './faults.ts';
+import { assignBands, netemOptions, type Bands } from './netem.ts';
 import type { Command } from './tools.ts';
 
 /** The bridge's table handles the other effects. */
@@ -98,7 +98,7 @@ interface Network {
   counters: string;
   /** Whether the current rules count packets. */
   isCounting: boolean;
-  hasNetem: boolean;
+  bands: Bands;
   queue: Queue | null;
 }
 
@@ -109,7 +109,7 @@ interface Queue {
 }
 
 export function nodeTables(options: NodeTablesOptions) {
-  const { addresses, delayedBy, namespaceOf, run, serve } = options;
+  const { delayedBy, namespaceOf, run, serve } = options;
   const networks = new Map<NodeId, Network>();
   let wanted: Wanted = new Map();
   /** The counters of namespaces that no longer exist. */
@@ -133,7 +133,7 @@ export function nodeTables(options: NodeTablesOptions) {
     if (known?.path === path) return known;
     if (known !== undefined) forget(node, known);
     if (path === null || !wanted.has(node)) return null;
-    const made = { path, counters: '', isCounting: false, hasNetem: false, queue: null };
+    const made = { path, counters: '', isCounting: false, bands: new Map(), queue: null };
     await run(nft(made, table(hooks[delayedBy].hook)));
     networks.set(node, made);
     return made;
@@ -162,7 +162,9 @@ export function nodeTables(options: NodeTablesOptions) {
     const found = await Promise.all(
       [...new Set(nodes)].map(async (node) => {
         const network = await networkOf(node);
-        return network === null ? [] : [{ network, ...shapingOf(wanted.get(node) ?? new Map(), addresses, delayedBy) }];
+        return network === null
+          ? []
+          : [{ network, ...shapingOf(wanted.get(node) ?? new Map(), options, network.bands) }];
       }),
     );
     const all = found.flat();
@@ -170,14 +172,12 @@ export function nodeTables(options: NodeTablesOptions) {
       await addQueues(all.flatMap(({ network, isLate }) => (isLate && network.queue === null ? [network] : [])));
     }
     await Promise.all(
-      all.flatMap(({ network, rules, netem }) => {
-        const tc = [...(network.hasNetem ? ['qdisc del dev eth0 root'] : []), ...netem];
-        network.hasNetem = netem.length > 0;
+      all.map(async ({ network, rules, netem }) => {
+        // Before the rules that send packets to these bands.
+        if (netem.commands.length > 0) await run(inside(network, ['tc', '-batch', '-'], lines(netem.commands)));
+        network.bands = netem.bands;
         network.isCounting = rules.some((rule) => rule.includes('counter'));
-        return [
-          run(nft(network, lines(['flush chain ip clew shape', ...rules]))),
-          ...(tc.length > 0 ? [run(inside(network, ['tc', '-batch', '-'], lines(tc)))] : []),
-        ];
+        await run(nft(network, lines(['flush chain ip clew shape', ...rules])));
       }),
     );
   };
@@ -232,31 +232,27 @@ interface Shaping {
   /** For nft. */
   readonly rules: readonly string[];
   /** For tc. */
-  readonly netem: readonly string[];
+  readonly netem: ReturnType<typeof assignBands>;
   readonly isLate: boolean;
 }
-
-/** The prio queueing discipline has 16 bands; the first is for packets without delay. */
-const delaysMax = 15;
-const queuedPacketsMax = 10_000;
 
 /** The nftables rules and tc commands for one node. */
 function shapingOf(
   mine: ReadonlyMap<NodeId, Amounts>,
-  addresses: NodeTablesOptions['addresses'],
-  delayedBy: NodeTablesOptions['delayedBy'],
+  { addresses, delayedBy }: NodeTablesOptions,
+  bands: Bands,
 ): Shaping {
-  const bands: string[] = [];
-  let isLate = false;
+  const delays = [...mine.values()].flatMap(({ delayMs, jitterMs, reorder }) => [
+    ...(delayMs + jitterMs > 0 ? [netemOptions(delayMs, jitterMs)] : []),
+    ...(reorder > 0 ? [netemOptions(delayMs + heldBackMs, jitterMs)] : []),
+  ]);
+  const netem = assignBands(bands, new Set(delayedBy === 'netem' ? delays : []));
   /** The nftables statement that delays a packet. */
   const late = (delayMs: number, jitterMs: number): string => {
     const mark = `meta mark set ${markOfOurs}`;
     if (delayMs + jitterMs === 0) return mark;
-    isLate = true;
     if (delayedBy === 'queue') return `meta mark set ${markFor(delayMs, jitterMs)}`;
-    const netem = netemFor(delayMs, jitterMs);
-    if (!bands.includes(netem)) bands.push(netem);
-    return `${mark} meta priority set 1:${(bands.indexOf(netem) + 2).toString(16)}`;
+    return `${mark} meta priority set ${netem.bands.get(netemOptions(delayMs, jitterMs))}`;
   };
   const rules = [...mine].flatMap(([other, { delayMs, jitterMs, reorder, duplicate }]) => {
     const add = (what: string): string =>
@@ -269,20 +265,5 @@ function shapingOf(
       ...some('duplicate', duplicate, 'dup to ip daddr'),
     ];
   });
-  if (bands.length > delaysMax) {
-    throw new UsageError(`a node would have ${bands.length} different delays; at most ${delaysMax} are possible`);
-  }
-  const root = `qdisc add dev eth0 root handle 1: prio bands ${Math.max(3, bands.length + 1)} priomap${' 0'.repeat(16)}`;
-  const netem = bands.map(
-    (delay, i) => `qdisc add dev eth0 parent 1:${(i + 2).toString(16)} netem ${delay} limit ${queuedPacketsMax}`,
-  );
-  return { rules, netem: netem.length > 0 ? [root, ...netem] : [], isLate };
-}
-
-/**
- * netem's jitter is symmetric around the delay, while a rule's jitter only adds. netem keeps packets in order only if
- * it has a rate.
- */
-function netemFor(delayMs: number, jitterMs: number): string {
-  return jitterMs === 0 ? `delay ${delayMs}ms` : `delay ${delayMs + jitterMs / 2}ms ${jitterMs / 2}ms rate 10gbit`;
+  return { rules, netem, isLate: delays.length > 0 };
 }

@@ -42,28 +42,38 @@ describe('with netem', () => {
     ]);
     await tables.shape([]);
     expect(news().join('')).toMatchInlineSnapshot(`
-      "nsenter --net=/net/n1 nft -f -
-      flush chain ip clew shape
-      add rule ip clew shape ip daddr 10.0.0.3 meta mark set 2147483648 meta priority set 1:2
-      add rule ip clew shape ip daddr 10.0.0.4 meta mark set 2147483648 meta priority set 1:3
-      add rule ip clew shape ip daddr 10.0.0.4 numgen random mod 1000000 < 250000 counter name by_reorder meta mark set 2147483648 meta priority set 1:4
-      nsenter --net=/net/n1 tc -batch -
-      qdisc add dev eth0 root handle 1: prio bands 4 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0
-      qdisc add dev eth0 parent 1:2 netem delay 35ms 5ms rate 10gbit limit 10000
-      qdisc add dev eth0 parent 1:3 netem delay 60ms limit 10000
-      qdisc add dev eth0 parent 1:4 netem delay 110ms limit 10000
+      "nsenter --net=/net/n1 tc -batch -
+      qdisc replace dev eth0 root handle 1: prio bands 16 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0
+      qdisc replace dev eth0 parent 1:2 handle 2: netem delay 35ms 5ms rate 10gbit limit 10000
+      qdisc replace dev eth0 parent 1:3 handle 3: netem delay 60ms 0ms rate 10gbit limit 10000
+      qdisc replace dev eth0 parent 1:4 handle 4: netem delay 110ms 0ms rate 10gbit limit 10000
       nsenter --net=/net/n2 nft -f -
       flush chain ip clew shape
       add rule ip clew shape ip daddr 10.0.0.2 meta mark set 2147483648
       add rule ip clew shape ip daddr 10.0.0.2 numgen random mod 1000000 < 100000 counter name by_duplicate dup to ip daddr
       nsenter --net=/net/n1 nft -f -
       flush chain ip clew shape
-      nsenter --net=/net/n1 tc -batch -
-      qdisc del dev eth0 root
+      add rule ip clew shape ip daddr 10.0.0.3 meta mark set 2147483648 meta priority set 1:2
+      add rule ip clew shape ip daddr 10.0.0.4 meta mark set 2147483648 meta priority set 1:3
+      add rule ip clew shape ip daddr 10.0.0.4 numgen random mod 1000000 < 250000 counter name by_reorder meta mark set 2147483648 meta priority set 1:4
+      nsenter --net=/net/n1 nft -f -
+      flush chain ip clew shape
       nsenter --net=/net/n2 nft -f -
       flush chain ip clew shape
       "
     `);
+  });
+
+  it("a link keeps its band while another link's delay changes again and again", async () => {
+    const { tables, news } = recorded('netem');
+    const lasting = { edges, delayMs: 250 };
+    await tables.shape([lasting]);
+    news();
+    for (let delayMs = 1; delayMs <= 40; delayMs++) await tables.shape([{ edges: [['n1', 'n3']], delayMs }, lasting]);
+    const commands = news().join('');
+    expect(commands.match(/10\.0\.0\.3 .* 1:2$/gm)).toHaveLength(40);
+    expect(commands).not.toMatch(/qdisc del|root|parent 1:2 /);
+    expect(new Set(commands.match(/parent \S+/g)).size).toBe(14);
   });
 
   it('a node supports at most 15 different delays', async () => {
