@@ -103,8 +103,8 @@ async function netns(root: boolean): Promise<MachineFinding> {
 }
 
 async function clocks(): Promise<MachineFinding> {
-  const { clockSupport } = await import('../cluster/process-clock.ts');
-  const support = clockSupport();
+  const { clockSupportInNamespace } = await import('../cluster/process-clock.ts');
+  const support = clockSupportInNamespace();
   return {
     name: 'clocks',
     ...(support === true ? { there: true, detail: 'each server can have its own clock' } : missing(support)),

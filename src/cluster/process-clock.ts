@@ -10,7 +10,8 @@ import { arch, constants, platform } from 'node:os';
 
 import { attempt, messageOf } from '../core/errors.ts';
 import type { Skew } from './faults.ts';
-import { skewedClock, type Patch } from './vdso.ts';
+import { writeByPtrace } from './ptrace-write.ts';
+import { skewedClock, type SkewedClock } from './vdso.ts';
 
 export type ProcessClock = ReturnType<typeof processClock>;
 
@@ -112,8 +113,13 @@ function withVdso<T>(pid: number, work: (vdso: Vdso) => T): T | undefined {
   }
 }
 
-function withMemory<T>(pid: number, mapping: string, work: (vdso: Vdso) => T): T {
+function rangeOf(mapping: string): readonly [start: number, end: number] {
   const [start = 0, end = 0] = (mapping.split(' ')[0] ?? '').split('-').map((part) => Number.parseInt(part, 16));
+  return [start, end];
+}
+
+function withMemory<T>(pid: number, mapping: string, work: (vdso: Vdso) => T): T {
+  const [start, end] = rangeOf(mapping);
   const memory = openSync(`/proc/${pid}/mem`, 'r+');
   try {
     const image = Buffer.alloc(end - start);
@@ -126,30 +132,66 @@ function withMemory<T>(pid: number, mapping: string, work: (vdso: Vdso) => T): T
 
 /** Undefined if no skew has been set since the process's last exec. */
 const skewOf = (pid: number): number | undefined =>
-  withVdso(pid, ({ image }) => {
-    const { skewAt, patches } = skewedClock(image);
-    return patches.length === 0 ? Number(image.readBigInt64LE(skewAt)) / 1e6 : undefined;
+  withVdso(pid, ({ memory, image }) => {
+    const { pointerAt, patches } = skewedClock(image);
+    if (patches.length > 0) return undefined;
+    const nanoseconds = Buffer.alloc(8);
+    if (readSync(memory, nanoseconds, 0, 8, image.readBigInt64LE(pointerAt)) < 8) return undefined;
+    return Number(nanoseconds.readBigInt64LE()) / 1e6;
   });
 
 /** Offsets the process's wall clock by `skewMs`. A process that can't be stopped now is left to the next call. */
 function skewProcess(pid: number, skewMs: number): void {
-  withVdso(pid, ({ memory, start, image }) => {
-    const { skewAt, patches } = skewedClock(image);
-    const write = ({ at, bytes }: Patch): number => writeSync(memory, bytes, 0, bytes.length, start + at);
-    if (patches.length > 0) {
-      if (skewMs === 0) return;
-      const wasStopped = isStopping(pid);
-      try {
-        if (!stopOutside(pid, start, start + image.length, wasStopped ? 1 : stopTries)) return;
-        patches.forEach(write);
-      } finally {
-        if (!wasStopped) process.kill(pid, 'SIGCONT');
-      }
-    }
-    const nanoseconds = Buffer.alloc(8);
-    nanoseconds.writeBigInt64LE(BigInt(Math.round(skewMs * 1e6)));
-    write({ at: skewAt, bytes: nanoseconds });
+  withVdso(pid, (vdso) => {
+    const clock = skewedClock(vdso.image);
+    const isPatched = clock.patches.length === 0;
+    if (!isPatched && skewMs === 0) return;
+    const address = isPatched ? Number(vdso.image.readBigInt64LE(clock.pointerAt)) : patchVdso(pid, vdso, clock);
+    if (address !== null) writeMemory(vdso.memory, address, int64(Math.round(skewMs * 1e6)));
   });
+}
+
+const int64 = (value: number): Buffer => Buffer.from(BigInt64Array.of(BigInt(value)).buffer);
+
+function writeMemory(memory: number, address: number, bytes: Buffer): void {
+  const written = writeSync(memory, bytes, 0, bytes.length, address);
+  // Nothing is written after an exit or an exec. The next call finds the new memory.
+  if (written > 0 && written < bytes.length) throw new Error(`wrote only ${written} of ${bytes.length} bytes`);
+}
+
+/** Returns the address of the skew, or null if the process can't be patched now. */
+function patchVdso(pid: number, { memory, start, image }: Vdso, clock: SkewedClock): number | null {
+  const wasStopped = isStopping(pid);
+  try {
+    if (!stopOutside(pid, start, start + image.length, wasStopped ? 1 : stopTries)) return null;
+    const address = spareWordOf(pid);
+    if (address === null) return null;
+    // After the code, which has room for it, and before the jumps to that code.
+    const patches = clock.patches.toSpliced(1, 0, { at: clock.pointerAt, bytes: int64(address) });
+    try {
+      for (const { at, bytes } of patches) writeMemory(memory, start + at, bytes);
+    } catch (thrown) {
+      if ((thrown as NodeJS.ErrnoException).code !== 'EIO') throw thrown;
+      if (!writeByPtrace(pid, start, image, patches)) return null;
+    }
+    return address;
+  } finally {
+    if (!wasStopped) process.kill(pid, 'SIGCONT');
+  }
+}
+
+const AT_EXECFN = 31n;
+
+/**
+ * The last word of the first stack, which Linux leaves zero after the executable's name. Unlike the vDSO it is writable, so
+ * a drifting clock needs no ptrace for each step. Null during an exec.
+ */
+function spareWordOf(pid: number): number | null {
+  const vector = new BigUint64Array(Uint8Array.from(readFileSync(`/proc/${pid}/auxv`)).buffer);
+  const name = Number(vector.find((_, i) => i % 2 === 1 && vector[i - 1] === AT_EXECFN));
+  const ranges = readFileSync(`/proc/${pid}/maps`, 'utf8').split('\n').map(rangeOf);
+  const stack = ranges.find(([start, end]) => start <= name && name < end);
+  return stack === undefined ? null : stack[1] - 8;
 }
 
 const stopTries = 100;
@@ -220,12 +262,22 @@ export function clockSupport(): true | string {
   return (known ??= tryOut());
 }
 
-function tryOut(): true | string {
+let knownInNamespace: true | string | null = null;
+
+/** The same for the processes of Clew's own user namespace, which Yama lets any process of this user trace. */
+export function clockSupportInNamespace(): true | string {
+  if (clockSupport() === true || process.getuid?.() === 0) return clockSupport();
+  return (knownInNamespace ??= tryOut(['unshare', '-Ur']));
+}
+
+function tryOut(wrapper: readonly string[] = []): true | string {
   if (platform() !== 'linux' || arch() !== 'x64') return 'clocks of servers can be set on Linux and x86-64 only';
-  const child = spawn('sleep', ['5'], { stdio: 'ignore' });
+  const [program, ...args] = [...wrapper, 'sleep', '60'];
+  const child = spawn(program, args, { stdio: 'ignore' }).on('error', () => undefined);
   const { pid } = child;
   try {
     if (pid === undefined) return 'no process can be started';
+    for (let i = 0; i < startingTries && readFileSync(`/proc/${pid}/comm`, 'utf8') !== 'sleep\n'; i++) wait(1);
     // The process may still be in its exec.
     for (let i = 0; i < startingTries && skewOf(pid) !== 1000; i++) skewProcess(pid, 1000);
     return skewOf(pid) === 1000 ? true : 'setting the clock of a process had no effect';

@@ -1,6 +1,6 @@
 /**
  * Computes the patches to a process's vDSO, the code through which programs read the time without a system call. They
- * offset the wall clock by a number that is stored in the vDSO too. The layout varies between kernels: some functions
+ * offset the wall clock by a number in writable memory. The layout varies between kernels: some functions
  * are only a jump, with the next function right after it. So each time function is replaced by a jump to new code in
  * unused space.
  */
@@ -9,27 +9,27 @@
  * clock_gettime asks the kernel and adds the skew to the realtime clocks (0 and 5). The two others call it.
  *
  *     clock_gettime:  mov eax, 228; syscall; test edi, edi; jz 1f; cmp edi, 5; jnz 2f
- *     1:              imul rax, [rsi], 1000000000; add rax, [rsi+8]; add rax, [rip+skew]
- *                     cqo; mov ecx, 1000000000; idiv rcx; mov [rsi], rax; mov [rsi+8], rdx; xor eax, eax
+ *     1:              mov ecx, 1000000000; mov eax, ecx; imul qword [rsi]; add rax, [rsi+8]
+ *                     mov rdx, [rip+pointer]; add rax, [rdx]
+ *                     cqo; idiv rcx; mov [rsi], rax; mov [rsi+8], rdx; xor eax, eax
  *     2:              ret
  *     gettimeofday:   test rdi, rdi; jz 3f; push rdi; mov rsi, rdi; xor edi, edi; call clock_gettime; pop rdi
  *                     mov rax, [rdi+8]; xor edx, edx; mov ecx, 1000; div rcx; mov [rdi+8], rax
  *     3:              xor eax, eax; ret
  *     time:           push rdi; sub rsp, 16; mov rsi, rsp; xor edi, edi; call clock_gettime; pop rax; pop rdx; pop rdi
  *                     test rdi, rdi; jz 4f; mov [rdi], rax
- *     4:              ret; nop
- *     skew:           .quad 0
+ *     4:              ret
+ *     pointer:        .quad 0
  */
 const code = Buffer.from(
-  'b8e40000000f0585ff740583ff05752548690600ca9a3b48034608480305560000004899b900ca9a3b48f7f9488906488956' +
-    '0831c0c3' +
-    '4885ff741e574889fe31ffe8baffffff5f488b470831d2b9e803000048f7f14889470831c0c3' +
-    '574883ec104889e631ffe895ffffff585a5f4885ff7403488907c390' +
+  'b8e40000000f0585ff740583ff057526b900ca9a3b89c848f72e48034608488b1553000000480302489948f7f94889064889560831c0c3' +
+    '4885ff741e574889fe31ffe8b9ffffff5f488b470831d2b9e803000048f7f14889470831c0c3' +
+    '574883ec104889e631ffe894ffffff585a5f4885ff7403488907c3' +
     '0000000000000000',
   'hex',
 );
-const entries = { clock_gettime: 0, gettimeofday: 0x36, time: 0x5c } as const;
-const skewAt = 0x78;
+const entries = { clock_gettime: 0, gettimeofday: 0x37, time: 0x5d } as const;
+const pointerAt = 0x78;
 
 const jumpBytes = 5;
 const jumpOpcode = 0xe9;
@@ -41,8 +41,8 @@ export interface Patch {
 }
 
 export interface SkewedClock {
-  /** The offset of the skew: nanoseconds, 64 bits, little-endian. */
-  readonly skewAt: number;
+  /** The offset of the skew's address, which the caller fills in. The skew is in nanoseconds, and has 64 bits. */
+  readonly pointerAt: number;
   /** The patches to write first, while no thread executes the image; empty if it is patched already. */
   readonly patches: readonly Patch[];
 }
@@ -61,15 +61,15 @@ export function skewedClock(image: Buffer): SkewedClock {
   const starts = functions.flatMap((one) => one.starts);
   const [clock = 0] = starts;
   const target = clock + jumpBytes + image.readInt32LE(clock + 1);
-  if (image[clock] === jumpOpcode && image.subarray(target, target + skewAt).equals(code.subarray(0, skewAt))) {
-    return { skewAt: target + skewAt, patches: [] };
+  if (image[clock] === jumpOpcode && image.subarray(target, target + pointerAt).equals(code.subarray(0, pointerAt))) {
+    return { pointerAt: target + pointerAt, patches: [] };
   }
   const room = starts.every((at) => isOwn(elf, at, at, jumpBytes)) ? roomFor(elf, starts) : undefined;
   if (room === undefined) throw new Error('the vDSO of this kernel has no room for another clock');
   const jumps = functions.flatMap(({ entry, starts: from }) =>
     from.map((at) => ({ at, bytes: jump(at, room + entry) })),
   );
-  return { skewAt: room + skewAt, patches: [{ at: room, bytes: code }, ...jumps] };
+  return { pointerAt: room + pointerAt, patches: [{ at: room, bytes: code }, ...jumps] };
 }
 
 function jump(from: number, to: number): Buffer {

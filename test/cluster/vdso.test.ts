@@ -90,7 +90,7 @@ describe('patching the clock of a vDSO', () => {
       expect(changed).toContain(at + 5 + skewed.readInt32LE(at + 1));
     }
     // It is found again, with its skew where it was written.
-    expect(skewedClock(skewed)).toEqual({ skewAt: skewedClock(image).skewAt, patches: [] });
+    expect(skewedClock(skewed)).toEqual({ pointerAt: skewedClock(image).pointerAt, patches: [] });
   });
 
   it.each([

@@ -18,7 +18,7 @@ import { machineCluster } from '../machines/cluster.ts';
 import type { Platform, ServerMachines } from '../machines/platform.ts';
 import { protocolHosts } from '../machines/protocol-hosts.ts';
 import { enterNamespaces, features, type Features } from '../namespaces.ts';
-import { clockSupport } from '../process-clock.ts';
+import { clockSupportInNamespace } from '../process-clock.ts';
 import { companionProgram, startCompanions } from '../servers/companions.ts';
 import { startDriver } from '../servers/driver-client.ts';
 import { diskDevices, type Devices } from '../storage/devices.ts';
@@ -53,7 +53,7 @@ export function netnsPlatform(
     kind: 'netns',
     clock: realClock,
     get capabilities() {
-      const clock = runsServers ? { clock: clockSupport() } : {};
+      const clock = runsServers ? { clock: clockSupportInNamespace() } : {};
       return {
         ...machineCapabilities(can()),
         power: power(),
