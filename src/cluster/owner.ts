@@ -25,6 +25,8 @@ export interface Machine {
   readonly self: Owner;
   /** When the process with this pid started; null if there is none, or it is a zombie. */
   startTimeOf(pid: number): number | null;
+  /** Whether the pid is that of another user's process, which /proc hides (`hidepid`). */
+  isHidden?(pid: number): boolean;
 }
 
 export function thisMachine(): Machine {
@@ -38,6 +40,7 @@ export function thisMachine(): Machine {
       pidNamespace: attempt(() => readlinkSync('/proc/self/ns/pid').replaceAll(/\D/g, ''), ''),
     },
     startTimeOf,
+    isHidden,
   };
 }
 
@@ -58,11 +61,16 @@ export function isDead(owner: Owner, machine: Machine): boolean {
   const { self } = machine;
   if (owner.hostname !== self.hostname) return false;
   if (owner.boot !== self.boot) return true;
-  if (owner.pidNamespace !== self.pidNamespace) return false;
+  if (owner.pidNamespace !== self.pidNamespace || machine.isHidden?.(owner.pid) === true) return false;
   return machine.startTimeOf(owner.pid) !== owner.startTime;
 }
 
 const startTimeFromProc = (pid: number): number | null => statOf(pid)?.startTime ?? null;
+
+const isHidden = (pid: number): boolean =>
+  process.platform === 'linux' &&
+  attempt(() => readFileSync(`/proc/${pid}/stat`, 'utf8'), '') === '' &&
+  existsAtAll(pid) !== null;
 
 function existsAtAll(pid: number): number | null {
   try {

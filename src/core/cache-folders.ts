@@ -6,11 +6,22 @@ import { dirname, join, resolve } from 'node:path';
 import { attempt, messageOf, RunError } from './errors.ts';
 import { packageRoot } from './package.ts';
 
+/**
+ * Whether the nearest existing folder of the path belongs to another user, as under sudo. That user could neither use nor
+ * remove what is created there. Folders such as /tmp are for everybody.
+ */
+function isInForeignFolder(path: string): boolean {
+  const found = attempt(() => statSync(path, { throwIfNoEntry: false }), undefined);
+  if (found === undefined) return dirname(path) !== path && isInForeignFolder(dirname(path));
+  return found.uid !== (process.getuid?.() ?? found.uid) && (found.mode & 0o002) === 0;
+}
+
 /** The cache folder of the installed packages; null if it is read-only, or belongs to another user, who could put code there. */
 export function packageCache(): string | null {
   const own = resolve(packageRoot);
   const modules = dirname(own).endsWith('node_modules') ? dirname(own) : join(own, 'node_modules');
   const folder = join(modules, '.cache/clew');
+  if (isInForeignFolder(folder)) return null;
   const isOwn = attempt(() => {
     mkdirSync(folder, { recursive: true });
     accessSync(folder, constants.W_OK);
@@ -23,7 +34,10 @@ export function packageCache(): string | null {
 export function userCache(): string {
   const uid = process.getuid?.() ?? 0;
   const xdg = process.env['XDG_CACHE_HOME'];
-  const path = xdg !== undefined && xdg !== '' ? join(xdg, 'clew') : join(tmpdir(), `clew-cache-${uid}`);
+  const path =
+    xdg !== undefined && xdg !== '' && !isInForeignFolder(join(xdg, 'clew'))
+      ? join(xdg, 'clew')
+      : join(tmpdir(), `clew-cache-${uid}`);
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
