@@ -3,9 +3,10 @@
 import type { NodeId } from '../../systems/protocol.ts';
 import { reportedState } from '../../checkers/eventual/strong-eventual.ts';
 import { canonical, type Json } from '../core/json.ts';
+import type { Operation } from '../history/operation.ts';
 import type { Context, Generator, Thread } from './generator/generator.ts';
 import { eachThread, lift, phases, sleep, type Template } from './generator/index.ts';
-import { untilFinished, type FinalWork } from './final-work.ts';
+import { fromStates, untilFinished, type FinalWork } from './final-work.ts';
 import type { WorkloadOptions } from './workload.ts';
 import { withResponses, type Responses } from './responses.ts';
 
@@ -59,17 +60,40 @@ export function timedReadsEverywhere(nodes: readonly NodeId[], keys: readonly st
 
 /**
  * Like `timedReadsEverywhere`, but repeats the last pause and its two rounds while a response has changed. After a long
- * run, a node may need more than two seconds to catch up.
+ * run, a node may need more than two seconds to catch up. It also waits for the nodes at which a read has failed, except for
+ * the `lost` ones.
  */
-export function finalReadsEverywhere(nodes: readonly NodeId[], keys: readonly string[]): Generator {
+export function finalReadsEverywhere(
+  nodes: readonly NodeId[],
+  keys: readonly string[],
+  lost: readonly NodeId[] = [],
+): Generator {
   const round = everywhere(nodes, keys);
   const afterPause = (before: Responses, leftS: number): Generator =>
     withResponses(phases(eachThread(sleep(quietS)), round, round), (now) => {
       const hasChanged = [...now].some(([read, value]) => before.get(read) !== value);
       return hasChanged && leftS > quietS ? afterPause(new Map([...before, ...now]), leftS - quietS) : lift([]);
     });
-  return withResponses(phases(round, eachThread(sleep(soonS)), round), (first) => afterPause(first, timeoutS));
+  return withResponses(phases(round, eachThread(sleep(soonS)), round), (first, failures) => {
+    const silent = nodes
+      .filter((node) => !lost.includes(node))
+      .flatMap((node) => failures.find((read) => read.node === node) ?? []);
+    const rest = afterPause(first, timeoutS);
+    return silent.length === 0 ? rest : phases(untilServed(nodes, silent), rest);
+  });
 }
+
+/** Retries each of these reads at its node. After a pause, a node may have a backlog of messages for many seconds. */
+const untilServed = (nodes: readonly NodeId[], reads: readonly Operation[]): Generator =>
+  fromStates<Operation>(
+    {
+      timeoutS,
+      isFor: ({ node }, thread) => nodes[thread % nodes.length] === node,
+      next: ({ key = '', node = '' }) => ({ f: 'read', key, value: null, node }),
+      after: (state, { type }) => (type === 'ok' ? null : { state, isProgress: false, restS: againS }),
+    },
+    reads,
+  );
 
 const beforeTheLast = (round: Generator): readonly Generator[] => [
   round,

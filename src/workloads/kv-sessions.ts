@@ -56,7 +56,7 @@ function sessions(name: string, description: string, moves: boolean): Workload {
     comparesNodes: true,
     mixes: mixesOfKeys,
     generator: (options) => operations(options, moves),
-    finalGenerator: ({ nodes }, used) => finalReadsEverywhere(nodes, used),
+    finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),
     open: (cluster, node) => sessionClient(cluster, node, { ...timeouts, moves }),
     promise: causallyConsistent,
     checkers: () => [causal(), convergence()],

@@ -11,29 +11,34 @@ export type Responses = ReadonlyMap<string, string>;
 /** A linked list, newest first: generators are immutable, and copying a map for each response takes quadratic time. */
 type Completions = { readonly last: Operation; readonly earlier: Completions } | null;
 
-/** Runs `first`, waits until its operations have completed, and then runs what `then` returns. */
-export function withResponses(first: Generator, then: (responses: Responses) => Generator): Generator {
+/** Runs `first`, waits until its operations have completed, and then runs what `then` returns. That also gets the unsuccessful completions. */
+export function withResponses(
+  first: Generator,
+  then: (responses: Responses, failures: readonly Operation[]) => Generator,
+): Generator {
   const collecting = (inner: Generator, completions: Completions): Generator => ({
     next(context) {
       const step = inner.next(context);
-      if (step.kind === 'done') return then(responsesOf(completions)).next(context);
+      if (step.kind === 'done') return then(...outcomesOf(completions)).next(context);
       return { ...step, rest: collecting(step.rest ?? lift([]), completions) };
     },
     update: (context, event) =>
       collecting(
         inner.update(context, event),
-        event.type === 'ok' ? { last: event, earlier: completions } : completions,
+        event.type === 'invoke' ? completions : { last: event, earlier: completions },
       ),
   });
   return collecting(phases(first, []), null);
 }
 
-function responsesOf(completions: Completions): Responses {
+function outcomesOf(completions: Completions): readonly [Responses, readonly Operation[]] {
+  const failures: Operation[] = [];
   const responses = new Map<string, string>();
   for (let rest = completions; rest !== null; rest = rest.earlier) {
-    const { node = null, key = null, value } = rest.last;
+    const { type, node = null, key = null, value } = rest.last;
     const read = canonical([node, key]);
-    if (!responses.has(read)) responses.set(read, canonical(value));
+    if (type !== 'ok') failures.push(rest.last);
+    else if (!responses.has(read)) responses.set(read, canonical(value));
   }
-  return responses;
+  return [responses, failures];
 }

@@ -107,6 +107,25 @@ describe('the final reads', () => {
     expect(reads).toBe(rounds);
   });
 
+  it.each([
+    ['wait for a node that does not respond yet', [], 3],
+    ['do not wait for a node that is lost', ['n3'], 0],
+  ])('%s', (_title, lost, leastServed) => {
+    const failures = 10;
+    let reads = 0;
+    let rest: Generator | null = finalReadsEverywhere(nodes, ['x'], lost);
+    while (rest !== null) {
+      const step = rest.next(idle);
+      if (step.kind !== 'operation') break;
+      const { operation } = step;
+      rest = step.rest;
+      if (operation.type !== 'invoke') continue;
+      const type = operation.node === 'n3' && ++reads <= failures ? 'fail' : 'ok';
+      rest = rest?.update(idle, { ...operation, index: 0, type, value: 7 }) ?? null;
+    }
+    expect(Math.min(3, Math.max(0, reads - failures))).toBe(leastServed);
+  });
+
   it('wait for a busy process, and skip nodes without a client', () => {
     const two = atTime(initialContext(2, 1), 0);
     expect(new Set(take(finalReadsEverywhere(nodes, ['x']), 100, two).map(({ node }) => node))).toEqual(

@@ -3,10 +3,11 @@
 import type { NodeId } from '../../../systems/protocol.ts';
 import { checkerOf } from '../../../checkers/data/data-checker.ts';
 import { random } from '../../core/random.ts';
-import { fieldsOf, isList } from '../../core/json.ts';
+import { fieldsOf, isList, listOf } from '../../core/json.ts';
+import type { Generator } from '../generator/generator.ts';
 import { phases } from '../generator/index.ts';
 import { everywhere } from '../final-reads.ts';
-import { untilFinished, type FinalWork } from '../final-work.ts';
+import { fromStates, untilFinished, type FinalWork } from '../final-work.ts';
 import { mixesOfKeys, readsAndUpdates } from '../mix.ts';
 import { nodeClient, sentElsewhere } from '../node-client.ts';
 import { notRefuted } from '../promises.ts';
@@ -51,6 +52,28 @@ const untilPlaced = (nodes: readonly NodeId[]): FinalWork<NodeId | null> => ({
   },
 });
 
+/** The time that one confirmation may take. After faults, the difficulty may be too high for a while. */
+const confirmationS = 4;
+
+/** Waits until the first key with transfers shows one with enough confirmations. Only such a read lets finality be checked. */
+const untilConfirmed = (options: WorkloadOptions, keys: readonly string[]): Generator =>
+  fromStates<{ readonly index: number; readonly confirmations: number }>(
+    {
+      timeoutS: confirmationS * enoughFor(options),
+      failoverNodes: Math.min(options.nodes.length, options.concurrency),
+      next: ({ index, confirmations }) => ({ f: 'read', key: keys[index] ?? '', value: confirmations }),
+      after(state, { type, value }) {
+        const { index, confirmations } = state;
+        const hasTransfers = type === 'ok' && listOf(fieldsOf(value)['transfers']).length > 0;
+        if (hasTransfers)
+          return confirmations > 0 ? null : { state: { index, confirmations: enoughFor(options) }, isProgress: true };
+        if (type !== 'ok' || confirmations > 0) return { state, isProgress: false, restS: 1 };
+        return index + 1 < keys.length ? { state: { index: index + 1, confirmations }, isProgress: true } : null;
+      },
+    },
+    keys.length === 0 ? [] : [{ index: 0, confirmations: 0 }],
+  );
+
 const transfers = checkerOf('transfers', transfersKind, { waitsMostS });
 
 export const chain: Workload = {
@@ -80,7 +103,11 @@ export const chain: Workload = {
     );
   },
   finalGenerator: (options, used) =>
-    phases(untilFinished(untilPlaced(options.nodes), used), everywhere(options.nodes, used, enoughFor(options))),
+    phases(
+      untilFinished(untilPlaced(options.nodes), used),
+      untilConfirmed(options, used),
+      everywhere(options.nodes, used, enoughFor(options)),
+    ),
   open: nodeClient,
   promise: notRefuted(finality()),
   checkers: () => [transfers, finality()],

@@ -186,7 +186,7 @@ export const crdt: Workload = {
   operationsPerKey: [20, 40, 60],
   generator: changes,
   refusals: ['not there'],
-  finalGenerator: ({ nodes }, used) => finalReadsEverywhere(nodes, used),
+  finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),
   open: crdtClient,
   promise: passes(checkerOf('crdt', crdtKind)),
   // Reports begin with the first checker that fails. If two replicas differ, only the type's definition says which is

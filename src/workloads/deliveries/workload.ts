@@ -27,7 +27,7 @@ export const deliveries: Workload = {
   mixes: mixesOfKeys,
   operationsPerKey: [20, 40, 80],
   generator: (options) => readsAndUpdates(messages, options),
-  finalGenerator: ({ nodes }, used) => finalReadsEverywhere(nodes, used),
+  finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),
   open: nodeClient,
   promise: passes(checkerOf('deliveries', deliveriesKind)),
   checkers: () => [checkerOf('deliveries', deliveriesKind, { settlesWithinS })],

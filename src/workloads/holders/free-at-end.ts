@@ -10,6 +10,7 @@ import {
 } from '../../../checkers/data/data-checker.ts';
 import { fieldsOf } from '../../core/json.ts';
 import { count, duration } from '../../history/format.ts';
+import type { Operation } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 
 export function checkFreeAtEnd(
@@ -106,3 +107,9 @@ function expiredFinding(operations: readonly Pair[], healthyFromNs: number): rea
   }
   return [];
 }
+
+/**
+ * An `acquire` that times out may be waiting its turn. It stays in the queue, and its unused lease delays the next ones, so
+ * under load all of them may time out in a working system. `checkFreeAtEnd` decides, with a single client.
+ */
+export const mayBeQueued = ({ f, type }: Operation): boolean => f === 'acquire' && type === 'info';

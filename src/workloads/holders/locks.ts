@@ -13,6 +13,7 @@ import { nullOr, refusesWith, type ExpectedResults } from '../results.ts';
 import type { Workload } from '../workload.ts';
 import { holdersKind } from './checker.ts';
 import { Lock } from './client.ts';
+import { mayBeQueued } from './free-at-end.ts';
 import { byHolders, holdings, leaseResults, leasesMs, takenInTheEnd, type Holdable } from './leases.ts';
 
 const lock: Holdable = {
@@ -67,6 +68,7 @@ export const locks: Workload = {
   description: 'locks that are acquired, renewed and released, and the values that they protect',
   needs: ['acquire', 'renew', 'release', 'observe', 'write', 'read'],
   mixes: ['reads', 'activeKeys', 'operationsPerKey'],
+  isExcused: mayBeQueued,
   refusals: ['not held', 'old token'],
   updates: ['renew', 'release'],
   conditionalUpdates: ['acquire'],

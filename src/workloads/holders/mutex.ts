@@ -6,6 +6,7 @@ import { passes } from '../promises.ts';
 import type { Workload } from '../workload.ts';
 import { holdersKind } from './checker.ts';
 import { Mutex } from './client.ts';
+import { mayBeQueued } from './free-at-end.ts';
 import { byHolders, holdings, leaseResults, leasesMs, takenInTheEnd, type Holdable } from './leases.ts';
 
 const mutexes: Holdable = {
@@ -37,6 +38,7 @@ export const mutex: Workload = {
   needs: ['acquire', 'renew', 'release'],
   mixes: ['activeKeys', 'operationsPerKey'],
   generator: (options) => holdings(mutexes, options),
+  isExcused: mayBeQueued,
   refusals: ['not held'],
   finalGenerator: (options, keys) => takenInTheEnd(mutexes, options, keys),
   open: (cluster, node, process) =>

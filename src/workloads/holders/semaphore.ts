@@ -9,6 +9,7 @@ import type { ExpectedResults } from '../results.ts';
 import type { Workload, WorkloadOptions } from '../workload.ts';
 import { holdersKind } from './checker.ts';
 import { Semaphore } from './client.ts';
+import { mayBeQueued } from './free-at-end.ts';
 import { byHolders, holdings, leaseResults, leasesMs, takenInTheEnd, type Holdable } from './leases.ts';
 
 const size = 3;
@@ -67,6 +68,7 @@ export const semaphore: Workload = {
   description: `semaphores of ${size} permits, which are acquired, renewed and released`,
   needs: ['acquire', 'renew', 'release', 'observe'],
   mixes: ['reads', 'activeKeys', 'operationsPerKey', 'unusual'],
+  isExcused: mayBeQueued,
   refusals: ['not held'],
   updates: ['renew', 'release'],
   conditionalUpdates: ['acquire'],

@@ -36,11 +36,11 @@ const operations = (options: WorkloadOptions): Generator =>
   });
 
 /** Reads each node's own copy, and then reads at a quorum. */
-const finalReads = ({ nodes }: WorkloadOptions, used: readonly string[]): Generator =>
+const finalReads = ({ nodes, lost }: WorkloadOptions, used: readonly string[]): Generator =>
   phases(
     map(
       (operation) => (operation.f === 'read' ? { ...operation, value: 'one' } : operation),
-      finalReadsEverywhere(nodes, used),
+      finalReadsEverywhere(nodes, used, lost),
     ),
     lift(used.map((name) => ({ f: 'read', key: name, value: 'quorum' }))),
   );

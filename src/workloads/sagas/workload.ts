@@ -91,7 +91,8 @@ export const sagas: Workload = {
       },
       options,
     ),
-  refusals: ['sold out'],
+  // A step that is retried after its refusal gets the second error.
+  refusals: services.flatMap((service) => [`${service}: sold out`, `${service}: refused before`]),
   finalGenerator: settled,
   open: (cluster, node, process) => typedClient(cluster, node, process, doing),
   promise: passes(checker),

@@ -59,7 +59,7 @@ export const siblings: Workload = {
       },
       options,
     ),
-  finalGenerator: ({ nodes }, used) => finalReadsEverywhere(nodes, used),
+  finalGenerator: ({ nodes, lost }, used) => finalReadsEverywhere(nodes, used, lost),
   open: siblingsClient,
   promise: notRefuted(checker()),
   checkers: () => [drawing, same],
