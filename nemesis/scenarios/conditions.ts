@@ -4,6 +4,7 @@
  */
 
 import type { Release } from '../fault.ts';
+import { divergeClocks } from './clocks.ts';
 import type { Stage } from './stage.ts';
 import { stallSyncs } from './stalled-syncs.ts';
 import { slowDisks } from './steps.ts';
@@ -52,4 +53,7 @@ export const conditions = {
 } satisfies Record<string, Condition>;
 
 /** The other conditions are faults that take a real cluster long to measure. */
-export const firstConditions = { slowDisks: { ...conditions.slowDisks, odds: 1 } };
+export const firstConditions = {
+  slowDisks: { ...conditions.slowDisks, odds: 1 },
+  divergingClocks: { needs: 'clock.jump', odds: 1, begin: divergeClocks },
+} satisfies Record<string, Condition>;

@@ -17,6 +17,7 @@ import {
   isScenarioName,
   checkingProgress,
   scenarios,
+  withoutClockCondition,
   type Scenario,
   type ScenarioName,
 } from './library.ts';
@@ -57,8 +58,12 @@ export interface DriverOptions {
 
 /** The time that is kept for each kind of fault that has yet to have its turn. */
 const reserveMs = 2000;
+const attemptsPerKind = 2;
 /** A fault that begins later before the end would test nothing. */
 const shortestMs = 600;
+
+/** The time that a test may need to see an effect of this many kinds of fault. */
+export const eachKindWithinMs = (kinds: number): number => kinds * attemptsPerKind * reserveMs;
 
 /** Scenarios and extra steps inject these often enough. */
 const hasSteps = (kind: string): boolean => isRemoval(kind) || kind === 'packet' || kind === 'clock';
@@ -182,17 +187,24 @@ export class ScenarioDriver {
       }
   }
 
-  #takesFirstConditions(name: ScenarioName): boolean {
-    return this.#options.plan.first.includes(name) && !checkingProgress.includes(name);
+  #firstConditionsOf(name: ScenarioName, { toleratesMinority }: Stage): readonly string[] {
+    const { plan } = this.#options;
+    const checksProgress = checkingProgress.includes(name);
+    const applies: Readonly<Record<string, boolean>> = {
+      slowDisks: plan.first.includes(name) && !checksProgress,
+      divergingClocks: !withoutClockCondition.includes(name) && !(checksProgress && toleratesMinority),
+    } satisfies Record<keyof typeof firstConditions, boolean>;
+    return plan.firstConditions.filter((condition) => applies[condition] === true);
   }
 
-  /** A verdict needs an effect of each kind, so these run even if time is up: alone, and again if none was measurable. */
+  /** A verdict needs an effect of each kind, so these run after the scenarios' time, too: alone, and again if none was measurable. */
   async #tryEachKind(): Promise<void> {
     const { plan, nowMs, untried } = this.#options;
     let mayWait = plan.ending.mayOverrun === true;
-    for (let attempt = 0; attempt < 2; attempt++) {
+    for (let attempt = 0; attempt < attemptsPerKind; attempt++) {
       const kinds = untried();
       for (const [i, kind] of kinds.entries()) {
+        if (nowMs() > (plan.ending.lastStartMs ?? Infinity)) return;
         // On a system that stays down, each further wait would only take as long.
         mayWait &&= await this.#extendUntilServing();
         this.#setDeadline(nowMs() + Math.max(shortestMs, (this.#untilMs - nowMs()) / (kinds.length - i)));
@@ -297,7 +309,7 @@ export class ScenarioDriver {
       ? []
       : this.#choices(plan.extraSteps).filter((step) => isPossible(base, scenarios[step.name]));
     const possible = isFirst
-      ? this.#allowed(firstConditions, this.#takesFirstConditions(name) ? plan.firstConditions : [])
+      ? this.#allowed(firstConditions, this.#firstConditionsOf(name, base))
       : this.#allowed(conditions, plan.conditions);
     const isAlone = isFirst || (releaseOther === undefined && extraSteps.length + Object.keys(possible).length === 0);
     const stage: Stage = {

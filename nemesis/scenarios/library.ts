@@ -5,6 +5,9 @@ import { faultAtCall, faultAtFunction, faultInCommand } from './at-sites.ts';
 import * as extra from './extra-steps.ts';
 import * as badDisk from './bad-disk.ts';
 import * as catchUp from './catch-up.ts';
+import { clockJumpsUnderLoad, staleLease } from './clocks.ts';
+import { coordinatorCrash } from './coordinators.ts';
+import { movingSessions, writesOnBothSides } from './leaderless.ts';
 import { connectedMinority } from './connected-minority.ts';
 import { crashBetweenRenames, powerOutage } from './durability.ts';
 import { storm } from './storm.ts';
@@ -36,6 +39,7 @@ const capabilities = {
   power: allowing('power'),
   partition: allowing('partition'),
   clock: allowing('clock'),
+  clockJump: allowing('clock.jump'),
   connection: allowing('connection'),
   membership: allowing('membership'),
   transfer: maintenance.canTransfer,
@@ -100,6 +104,17 @@ export const scenarios = {
   deafLeader: { run: failovers.deafLeader, needs: ['partition', 'clog'], minNodes: 3 },
   muteNode: { run: failovers.muteNode, needs: ['partition'], minNodes: 3 },
   connectedMinority: { run: connectedMinority, needs: ['partition'], minNodes: 3 },
+  clockJumpsUnderLoad: { run: clockJumpsUnderLoad, needs: ['clockJump'], minNodes: 1 },
+  staleLease: { run: staleLease, needs: ['clockJump', 'suspend'], minNodes: 2 },
+  coordinatorCrash: { run: coordinatorCrash, needs: ['crash'], minNodes: 1 },
+  writesOnBothSides: { run: writesOnBothSides, needs: ['isolate'], minNodes: 2 },
+  movingSessions: { run: movingSessions, needs: ['isolate', 'crash'], minNodes: 3 },
+  // Without a leader these failovers hit any node, and test the overlap of quorums.
+  isolatedNode: { run: failovers.deposedLeader, needs: ['suspend'], minNodes: 2 },
+  rotatingIsolation: { run: failovers.divergingLogs, needs: ['isolate'], minNodes: 3 },
+  shiftingMajority: { run: failovers.laggardLeads, needs: ['remove'], minNodes: 3 },
+  deafNode: { run: failovers.deafLeader, needs: ['partition', 'clog'], minNodes: 3 },
+  crashBetweenMajorities: { run: failovers.sharedVoter, needs: ['crash', 'partition'], minNodes: 3 },
   storm: { run: storm, needs: ['remove'], minNodes: 2 },
   powerOutage: { run: powerOutage, needs: ['power'], minNodes: 1 },
   farBehind: { run: catchUp.farBehind, needs: ['partition'], minNodes: 3 },
@@ -174,6 +189,20 @@ export const checkingProgress: readonly ScenarioName[] = [
   'bareMajority',
   'laggardLeads',
   'deafLeader',
+  'isolatedNode',
+  'shiftingMajority',
+  'deafNode',
+];
+
+/** As first scenarios, these measure with true clocks how soon a failure is noticed, or set the clocks themselves. */
+export const withoutClockCondition: readonly ScenarioName[] = [
+  'leaderBehindProxies',
+  'deposedLeader',
+  'isolatedNode',
+  'outlastLease',
+  'crashInRecovery',
+  'clockJumpsUnderLoad',
+  'staleLease',
 ];
 
 /** The extra steps that leave work half done at a node that is about to be taken out. */

@@ -213,6 +213,8 @@ export const durationsMs = {
   briefStall: 50,
   /** A long stall or a partition: beyond common election timeouts. */
   outage: [2500, 2500, 6000],
+  /** Long enough for each side of a partition to update the same keys, or to mine some blocks. */
+  divergence: 2000,
   /** Longer than most failure detectors take. */
   crashDetection: 3000,
   /** The first fault of a kind that strikes again and again, in a test. */
@@ -242,3 +244,11 @@ export const durationsMs = {
 
 /** A run has one restart for this many sites that it has seen, within the bounds. Restarts are most of its cost. */
 export const restartBudget = { sitesEach: 8, least: 8, most: 30 } as const;
+
+export const clockSkews = {
+  offsetsMs: { any: { least: 10, most: 7_200_000 }, beyondLeases: { least: 30_000, most: 7_200_000 } },
+  driftProbability: 0.4,
+  /** How far a rate is from 1. Leases commonly allow for rates that differ by a factor of 2. */
+  drifts: [0.125, 0.25],
+  jumpLastsMs: 200,
+} as const;

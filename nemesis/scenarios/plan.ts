@@ -8,8 +8,9 @@ export interface Ending {
   readonly triesEachKind?: boolean;
   /** No scenario begins after a program has crashed, or after the run has used up its restarts. */
   readonly limitsRestarts?: boolean;
-  /** Under a directed load, none begins after this many calls, or after this time. */
+  /** Under a directed load, none begins after this many calls. */
   readonly callsMax?: number;
+  /** After this time, no scenario begins under a directed load, and no kind of fault is tried for `triesEachKind`. */
   readonly lastStartMs?: number;
 }
 

@@ -32,12 +32,15 @@ export class ClusterView {
   lastUpdateMs = -Infinity;
   /** The members after the latest change. The lists in the statuses of servers lag, and don't count. */
   members = '';
+  /** All phases of transactions that a coordinator has reported. */
+  readonly phases = new Set<string>();
   /** When an update last ended with any result, or another call with none. */
   #lastAttemptMs = 0;
   readonly #target: Pick<NemesisTarget, 'isCut' | 'state'>;
   readonly #probes = new Map<NodeId, Record<string, unknown>>();
   /** The shards that each node last reported, also while it does not respond. */
   readonly #shards = new Map<NodeId, readonly string[]>();
+  readonly #phases = new Map<NodeId, readonly string[]>();
   readonly #down = new Set<NodeId>();
   /** The calls in flight, with null for those that are no update. */
   readonly #pending = new Map<Operation['process'], Operation | null>();
@@ -58,7 +61,11 @@ export class ClusterView {
     if (kind === 'exit' || kind === 'start') {
       if (kind === 'exit') this.#down.add(node);
       else this.#down.delete(node);
+      if (kind === 'start') this.#phases.delete(node);
       this.#unavailable = null;
+    } else if (kind === 'probe' && name === 'phases') {
+      this.#phases.set(node, Array.isArray(detail) ? detail.map(String) : []);
+      for (const phase of this.phasesOf(node)) this.phases.add(phase);
     } else if (kind === 'probe' && name === 'members' && typeof detail === 'string') this.members = detail;
     else if (kind === 'probe' && statusProbes.has(name)) {
       this.#probes.set(node, { ...this.#probes.get(node), [name]: detail });
@@ -154,6 +161,11 @@ export class ClusterView {
       this.hasFailedOver ||= found !== undefined;
       return found;
     };
+  }
+
+  /** The phases of the transactions that the node coordinates, or did when it exited. */
+  phasesOf(node: NodeId): readonly string[] {
+    return this.#phases.get(node) ?? [];
   }
 
   /** False also while the node has no status, as just after a pause. */

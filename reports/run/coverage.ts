@@ -1,13 +1,23 @@
 /** Says which situations a run has put its cluster in, and which faults each role has met. */
 
-import { situations, type Coverage, type RoleFaults, type Situation } from '../../src/store/coverage.ts';
+import {
+  expectsLeader,
+  leaderSituations,
+  situations,
+  type Coverage,
+  type RoleFaults,
+  type Situation,
+} from '../../src/store/coverage.ts';
 import { number } from '../format/values.ts';
 import { html, type Html } from '../html/html.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 
+/** Leaves out the situations of other families. `times` is null where the nodes report too little about their leader. */
 export function situationCounts(coverage: Coverage) {
-  return Object.entries(situations).map(([name, [label, meaning]]) => {
+  return Object.entries(situations).flatMap(([name, [label, meaning]]) => {
     const times = coverage[name as Situation];
+    if (typeof times !== 'number' && !(expectsLeader(coverage) && leaderSituations.includes(name as Situation)))
+      return [];
     return { label, meaning, times: typeof times === 'number' ? times : null };
   });
 }
@@ -20,7 +30,7 @@ export function coverageLine(coverage: Coverage, { listsNever = true } = {}): st
   return [
     seen.length === 0 ? 'no situation' : seen.join(', '),
     ...(never.length === 0 || !listsNever ? [] : [`never: ${never.join(', ')}`]),
-    ...(coverage.leaderChanges === undefined ? ['no node reported that it leads'] : []),
+    ...(coverage.leaderChanges === undefined && expectsLeader(coverage) ? ['no node reported that it leads'] : []),
   ].join('; ');
 }
 

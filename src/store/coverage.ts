@@ -21,12 +21,38 @@ export const situations = {
   recoveryCrashes: ['crash in a recovery', 'A node crashed again within a second of its restart.'],
   fullRestarts: ['restart of all nodes', 'All nodes were down at once, and an update succeeded afterwards.'],
   bareMajorities: ['bare majority', 'An update succeeded while the smallest possible majority was available.'],
+  splitWrites: [
+    'writes on both sides',
+    'Nodes on both sides of a partition got updates from clients, and one of those succeeded.',
+  ],
+  movedSessions: [
+    'session moves',
+    'A client was served by one node, and then by another that a partition separated from the first.',
+  ],
+  coordinatorCrashes: [
+    'crash between phases',
+    'A coordinator crashed with an unfinished transaction, and an update succeeded afterwards.',
+  ],
+  byzantineLeaders: ['Byzantine leader', 'Honest nodes began to follow a Byzantine node.'],
+  reorganisations: ['reorganisation', 'A node gave up blocks for another branch.'],
 } as const satisfies Readonly<Record<string, readonly [label: string, meaning: string]>>;
 
 export type Situation = keyof typeof situations;
 
-/** How often each occurred. One is absent if the nodes report too little to tell. */
+/** How often each occurred. One is absent if it belongs to another family of systems, or if the nodes report too little to tell. */
 export type Coverage = Readonly<Partial<Record<Situation, number>>>;
+
+export const leaderSituations: readonly Situation[] = [
+  'leaderChanges',
+  'deposedLeaders',
+  'divergingLogs',
+  'laggingLeaders',
+  'snapshotLeaders',
+  'electionCrashes',
+];
+
+/** Only the families without a leader count writes on both sides. */
+export const expectsLeader = (coverage: Coverage): boolean => coverage.splitWrites === undefined;
 
 /** How many faults of each kind took effect at the nodes of one role. */
 export interface RoleFaults {

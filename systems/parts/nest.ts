@@ -101,6 +101,7 @@ export abstract class Nest implements Protocol<Nested> {
   /** The queue of calls and responses between parts of this node. */
   readonly #inside: Nested[] = [];
   readonly #shown = new Map<string, string>();
+  #phases = '';
   readonly #state: Parts;
 
   /** `speaker` is the part that represents the node. */
@@ -251,6 +252,13 @@ export abstract class Nest implements Protocol<Nested> {
     const text = JSON.stringify(now);
     if (now !== null && text !== this.#shown.get(lane)) this.env.probe('activities', { lane, now });
     this.#shown.set(lane, text);
+  }
+
+  /** Reports the phases of the transactions that this node coordinates, so that faults can aim between them. */
+  protected reportPhases(ofTransactions: Iterable<string>): void {
+    const phases = [...new Set(ofTransactions)].sort();
+    if (phases.join() !== this.#phases) this.env.probe('phases', phases);
+    this.#phases = phases.join();
   }
 
   // Calls.

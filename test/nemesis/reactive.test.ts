@@ -11,7 +11,7 @@ import { simulatedCapabilities } from '../../src/sim/programs/capabilities.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
-import { situations } from '../../src/store/coverage.ts';
+import { familySituations } from '../../src/runner/check/replication/family-situations.ts';
 import { plannedFaults, reactiveOf } from '../../src/store/plan.ts';
 import { scenarioAt } from '../../reports/run/fault-lanes.ts';
 
@@ -31,10 +31,10 @@ async function failedAfter(opening: readonly string[], options: Partial<TestOpti
   return [...new Set(failures.map(({ check }) => check))];
 }
 
-it('a default run of a correct system is valid, and has every situation', async () => {
+it('a default run of a correct system is valid, and has every situation of its family', async () => {
   const { failures, unknown, situations: covered, faults } = await run({});
   expect({ failures, unknown }).toEqual({ failures: [], unknown: null });
-  expect(Object.keys(covered ?? {})).toEqual(Object.keys(situations));
+  expect(Object.keys(covered ?? {}).sort()).toEqual(familySituations.leader.toSorted());
   expect(Object.values(covered ?? {})).not.toContain(0);
   // Some faults of any run meet nothing, such as a slow disk without a sync.
   expect(faults.filter(({ effect }) => effect === 'observed').length / faults.length).toBeGreaterThan(0.85);
@@ -86,10 +86,12 @@ it('scenarios go on although a Byzantine node and another fault stop the system'
   expect(played.map(({ name }) => name)).toContain('muteNode');
 });
 
-it('the opening has slow disks, but not while it checks that a majority serves', async () => {
+it('the opening has slow disks and wrong clocks, but not while it checks that a majority serves', async () => {
   const { played } = await run({ timeLimitS: 20 });
-  expect(played.slice(0, 6).map(({ name }) => name)).toEqual(
-    'deposedLeader slowDisks majorityCrash slowDisks divergingLogs bareMajority'.split(' '),
+  expect(played.slice(0, 8).map(({ name }) => name)).toEqual(
+    'deposedLeader slowDisks divergingClocks majorityCrash slowDisks divergingClocks divergingLogs bareMajority'.split(
+      ' ',
+    ),
   );
 });
 

@@ -13,6 +13,7 @@ import { planFrom } from '../../src/store/read-plan.ts';
 import { run } from '../runner/races/runs.ts';
 import { loadAnySystem, subjectOf } from '../../src/runner/resolve/extensions.ts';
 import { simulate } from '../../src/search/fuzz/execute/simulate.ts';
+import { familyMixes } from '../../src/runner/plan/family-mixes.ts';
 import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
 import { extraSteps, scenarioMixes, type ScenarioMix } from '../../src/runner/plan/scenario-mixes.ts';
 import { rulesOf } from '../../src/runner/plan/rules.ts';
@@ -33,7 +34,10 @@ it('some kind of run plays each scenario', () => {
     new Set([
       ...essentials.map(([name]) => name),
       ...extraSteps,
-      ...Object.values<ScenarioMix>(scenarioMixes).flatMap(({ first, random }) => [...first, ...random]),
+      ...Object.values<ScenarioMix>({ ...scenarioMixes, ...familyMixes }).flatMap(({ first, random }) => [
+        ...first,
+        ...random,
+      ]),
     ]),
   ).toEqual(new Set(Object.keys(scenarios)));
 });
@@ -45,6 +49,7 @@ const groups = [
   'laggardLeads crashInElection interruptedCommand deafLeader farBehind partialCut oneWayCut crashInRecovery',
   'delayMessages breakConnection suspend flappingLinks restart cleanRestart crashAfterCommand rollingRestart',
   'interruptedCatchUp muteNode sharedVoter connectedMinority storm',
+  'clockJumpsUnderLoad staleLease writesOnBothSides movingSessions coordinatorCrash',
 ].map((names) => names.split(' '));
 
 it.each(groups.flatMap((names) => [[names, 'directed'] as const, [names, 'steady'] as const]))(

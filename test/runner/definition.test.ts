@@ -40,6 +40,7 @@ it.each<[mistake: Readonly<Record<string, unknown>>, says: string]>([
   [{ needs: [redis()] }, 'and has to be an object: write "needs: { redis: redis() }"'],
   [{ needs: { redis } }, 'tickets needs "redis", which has to be called: redis()'],
   [{ consistency: 'evental' }, 'unknown model "evental"; did you mean "eventual"?'],
+  [{ family: 'leaderles' }, 'unknown family "leaderles"; did you mean "leaderless"?'],
   [{ survives: ['kill', 'partion'] }, '"survives": unknown fault "partion"; did you mean "partition"?'],
   [{ compose: { file: 'compose.yml' } }, '"compose" needs "file" (a text) and "nodes" (a list of texts)'],
   [{ recoverWithinS: 10 }, 'unknown field "recoverWithinS"; did you mean "recoversWithinS"?'],

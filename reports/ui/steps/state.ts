@@ -11,7 +11,7 @@ export type NodeStates = ReadonlyMap<string, ReadonlyMap<string, TraceRecord>>;
 
 /** Probes that report a node's state rather than an action. Systems have different words for a term. */
 const stateProbes: ReadonlySet<string> = new Set([
-  ...['role', 'term', 'view', 'epoch', 'ballot', 'leader', 'commit', 'applied', 'snapshot'],
+  ...['role', 'term', 'view', 'epoch', 'ballot', 'leader', 'commit', 'applied', 'snapshot', 'phases'],
 ]);
 /** The trace has this many log slots for each node (src/runner/store/trace-record.ts). */
 const placesMax = 24;

@@ -1,5 +1,7 @@
 /** A search as one value. `clew test` has `testPolicy`, and campaigns have theirs in src/search/fuzz/plan. */
 
+import type { Family } from '../../../systems/protocol.ts';
+import { familyMixes } from './family-mixes.ts';
 import { scenarioMixes, type ScenarioMix } from './scenario-mixes.ts';
 
 /** The heuristics of the search, each with what happens without it. */
@@ -55,10 +57,14 @@ export function mixOf<Profile extends string>(policy: SearchPolicy<Profile>, nam
   return mix;
 }
 
-/** The faults of a test decide between its two profiles. */
-export const testPolicy: SearchPolicy<'test' | 'badDisk'> = {
+/** A test has the profile of its system's family, unless its faults harm one disk. */
+export const testPolicy: SearchPolicy<Family | 'badDisk'> = {
   profiles: {
-    test: { share: 1, scenarios: scenarioMixes.test },
+    leader: { share: 1, scenarios: familyMixes.leader },
+    leaderless: { share: 1, scenarios: familyMixes.leaderless },
+    coordinator: { share: 1, scenarios: familyMixes.coordinator },
+    byzantine: { share: 1, scenarios: familyMixes.byzantine },
+    chain: { share: 1, scenarios: familyMixes.chain },
     badDisk: { share: 1, scenarios: scenarioMixes.badDiskTest },
   },
   opening: {},

@@ -1,7 +1,8 @@
 /** Resolves a policy into the load, scenarios, conditions and ending of one run. */
 
-import { conditions, firstConditions } from '../../../nemesis/scenarios/conditions.ts';
+import { conditions } from '../../../nemesis/scenarios/conditions.ts';
 import { essentials } from '../../../nemesis/scenarios/library.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 import { random } from '../../core/random.ts';
 import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 import { hasLayer, type Layer, type SearchPolicy } from './policy.ts';
@@ -16,13 +17,15 @@ export interface ScenarioTarget {
   readonly showsFailovers?: boolean;
   /** False if the user has set a time limit, or if the system is never slow. */
   readonly mayOverrun: boolean;
+  /** See `Ending`. Default: that of the mix. */
+  readonly lastStartMs?: number;
 }
 
 /** Each choice has its own PRNG stream, so a new row changes no other. */
 export function resolveScenarios(
   policy: Pick<SearchPolicy, 'off'>,
   mix: ScenarioMix,
-  { seed, canDirectLoad, hasRoles, showsFailovers = false, mayOverrun }: ScenarioTarget,
+  { seed, canDirectLoad, hasRoles, showsFailovers = false, mayOverrun, lastStartMs }: ScenarioTarget,
 ): ScenarioPlan {
   const has = (layer: Layer): boolean => hasLayer(policy, layer);
   const draw = (...purpose: readonly string[]) => random(seed, 'scenario plan', ...purpose);
@@ -42,7 +45,7 @@ export function resolveScenarios(
     essentials: mix.hasEssentials && has('firstScenarios') ? essentials.map(([name]) => name) : [],
     // Some profiles have no others.
     first: has('firstScenarios') || mix.random.length === 0 ? first : [],
-    firstConditions: mix.hasEssentials && has('conditions') ? Object.keys(firstConditions) : [],
+    firstConditions: has('conditions') ? mix.firstConditions : [],
     firstAreHardest: mix.firstAreHardest,
     random: mix.random,
     hasOptionalSteps: has('optionalSteps'),
@@ -51,9 +54,13 @@ export function resolveScenarios(
     conditions: has('conditions') ? Object.keys(conditions).filter(hasCondition) : [],
     checksReplicas: mix.checksReplicas,
     outageMs: showsFailovers ? 0 : draw('outage').pick(mix.outagesMs),
-    ending: { ...mix.ending, mayOverrun: mayOverrun && mix.ending.mayOverrun === true },
+    ending: {
+      ...mix.ending,
+      ...omitUndefined({ lastStartMs }),
+      mayOverrun: mayOverrun && mix.ending.mayOverrun === true,
+    },
   };
-  return withoutNames(plan, policy.off);
+  return withoutNames(plan, [...policy.off, ...(mix.omitted ?? [])]);
 }
 
 /** Removes these scenarios, extra steps and conditions. */

@@ -1,5 +1,6 @@
 /** The scenarios of each kind of run. A policy refers to these mixes. They have no weights, since tuned ones found no more. */
 
+import type { firstConditions } from '../../../nemesis/scenarios/conditions.ts';
 import type { ScenarioName } from '../../../nemesis/scenarios/library.ts';
 import type { ScenarioPlan } from '../../../nemesis/scenarios/plan.ts';
 
@@ -12,7 +13,10 @@ export interface ScenarioMix extends Pick<ScenarioPlan, 'faults' | 'firstAreHard
   /** That a run begins with a crash. What the set-up has made may so far be only in the logs, and any election would settle it. */
   readonly crashFirstOdds: number;
   readonly first: readonly ScenarioName[];
+  readonly firstConditions: readonly (keyof typeof firstConditions)[];
   readonly random: readonly ScenarioName[];
+  /** These don't fit the system, so they are not played as essentials or extra steps either. */
+  readonly omitted?: readonly ScenarioName[];
   /** Each run has these, besides those that it draws. */
   readonly conditions?: readonly string[];
   /** A run that draws 0 draws no conditions either. */
@@ -151,6 +155,7 @@ const steady: ScenarioMix = {
   hasEssentials: false,
   crashFirstOdds: 0,
   first: [],
+  firstConditions: [],
   firstAreHardest: false,
   random: [],
   extraStepOdds: [0],
@@ -166,6 +171,7 @@ const firstFailovers: ScenarioMix = {
   ...failovers,
   hasEssentials: true,
   first: firstScenarios,
+  firstConditions: ['slowDisks'],
   firstAreHardest: true,
   ending: { mayOverrun: true },
 };
@@ -204,7 +210,7 @@ export const undirected = ({ first, random, conditions = [] }: ScenarioMix): Sce
 });
 
 export const scenarioMixes = {
-  /** A test is a single run, so it can't leave an extra step to another, and has time for no longer outage. */
+  /** A test is a single run, so it can't leave an extra step to another, and has time for no longer outage. `familyMixes` builds on this. */
   test: { ...firstFailovers, extraStepOdds: [0.5], enabledOdds: 1, outagesMs: [12_000], ending: endingOfTests },
   badDiskTest: {
     ...steady,

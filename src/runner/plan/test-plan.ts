@@ -21,6 +21,8 @@ import { commandOf, defaults } from '../resolve/test-options.ts';
 import type { AboutPlan } from '../store/test-record.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
 import { diskClassesFor, faultsOfClasses, type DiskFaultClass } from '../../../systems/bad-disk.ts';
+import { eachKindWithinMs } from '../../../nemesis/scenarios/driver.ts';
+import { familyOf } from '../../../systems/families.ts';
 import { scenarioGroups } from '../../../systems/groups.ts';
 import { placeInOpening } from '../../store/opening.ts';
 import { mixOf, testPolicy, type SearchPolicy } from './policy.ts';
@@ -167,13 +169,17 @@ export function planTest(
   const hasScenarios = mayReact && faults.some(({ isInborn }) => isInborn !== true);
   const scenarios = hasScenarios && {
     reactive: { untilMs: untilHealedMs(common.course.timeLimitS) },
-    scenarios: resolveScenarios(policy, mixOf(policy, badDisk.length > 0 ? 'badDisk' : 'test'), {
+    scenarios: resolveScenarios(policy, mixOf(policy, badDisk.length > 0 ? 'badDisk' : familyOf(system)), {
       seed,
       canDirectLoad: false,
       hasRoles: scenarioGroups(system, common).length > 1,
       showsFailovers: !can.outlastTimeouts,
       // No default suits both a failover of a second and one of a minute.
       mayOverrun: can.runPrograms && !options.hasTimeLimit,
+      // A limit that is too short to try each kind would leave the test without a verdict.
+      ...(options.hasTimeLimit && {
+        lastStartMs: Math.max(1000 * common.course.timeLimitS, eachKindWithinMs(kinds.length)),
+      }),
     }),
   };
 

@@ -7,11 +7,12 @@ import { programsOf, sampleParts, type ServerSystem } from '../../../systems/ser
 import { postgres } from '../../sim/servers/postgres.ts';
 import { redis } from '../../sim/servers/redis.ts';
 import { faultKinds, faultKindsOf, serviceFaults } from '../../../nemesis/index.ts';
-import { attempt, unknownName, UsageError } from '../../core/errors.ts';
+import { attempt, nearestName, unknownName, UsageError } from '../../core/errors.ts';
 import { isObject } from '../../core/json.ts';
 import { checkOperations } from './definition-operations.ts';
 import { checkRoles } from './definition-roles.ts';
 import { claimNames } from '../../../systems/protocol.ts';
+import { families } from '../../../systems/families.ts';
 import { checkBadDisk } from './definition-bad-disk.ts';
 
 interface Kind {
@@ -45,6 +46,7 @@ const claims: Kind = {
   what: `a list out of ${claimNames.join(', ')}`,
   is: listOf((value) => claimNames.some((name) => name === value)),
 };
+const family: Kind = { what: `one of ${families.join(', ')}`, is: (value) => families.some((name) => name === value) };
 const isFeedOption = ([name, value]: readonly [string, unknown]): boolean =>
   name === 'crowdSize' ? isWhole(value) : feedFlags.some((one) => one === name) && flag.is(value);
 const feedOptions: Kind = {
@@ -61,6 +63,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   description: [text, "'gives out tickets'"],
   promise: [text, "'no ticket is given out twice'"],
   consistency: [model, "'eventual'"],
+  family: [family, "'leaderless'"],
   mayLose: [flag, 'true'],
   paper: [text, "'the documentation, 2026'"],
   workloads: [texts, "['register']"],
@@ -122,8 +125,8 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
 const names = Object.keys(fields) as (keyof typeof fields)[];
 const required = ['name', 'workloads', 'client'] as const;
 
-/** These have always accepted any value, because it is only displayed or tested for truthiness. */
-const anyDoes: readonly string[] = ['promise', 'paper', 'install', 'startsInOrder', 'reset'];
+/** These have always accepted any value, because it is only displayed or tested for truthiness, or was the user's own field. */
+const anyDoes: readonly string[] = ['promise', 'paper', 'install', 'startsInOrder', 'reset', 'family'];
 
 /** For these, null has always meant absent. */
 const nullable: readonly Kind[] = [action, number];
@@ -160,6 +163,9 @@ export function checkDefinition(module: string, definition: Readonly<Record<stri
   if (fault !== undefined) refuse(`"survives": unknown fault "${fault}"; did you mean "${nearFault(fault) ?? ''}"?`);
   if (typeof consistency === 'string' && spectrumModelNamed(consistency) === null)
     refuse(`"consistency": ${unknownName('model', consistency, spectrumNames).message}`);
+  const written = definition['family'];
+  if (typeof written === 'string' && !family.is(written) && nearestName(written, families) !== undefined)
+    refuse(unknownName('family', written, families).message);
   if (isObject(compose)) checkCompose(compose, (why) => refuse(`"compose" ${why}: ${example('compose')}`));
   if (isObject(definition['damage']) && !isDamage(definition['damage']))
     refuse(

@@ -33,6 +33,7 @@ const idiom: Idiom = {
 
 export const system: System<BenOrMessage> = {
   name: 'ben-or',
+  family: 'leaderless',
   description: 'one decision for each key, 0 or 1, by tossing coins: no leader, no timeouts, no clocks',
   promise: 'at most one value is decided, and it was proposed; a majority decides with probability 1',
   paper: 'Ben-Or, Another Advantage of Free Choice (1983); Rabin, Randomized Byzantine Generals (1983)',

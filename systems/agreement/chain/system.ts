@@ -10,6 +10,7 @@ import { traitors } from './traitors.ts';
 
 const under = ({ power = chainDefaults.power }: Settings): System<ChainMessage> => ({
   name: 'chain',
+  family: 'chain',
   description: 'blockchain with Nakamoto consensus, by proof of work or proof of stake',
   promise: 'a transfer with enough confirmations stays, with a computed probability; every node accepts transfers',
   paper:

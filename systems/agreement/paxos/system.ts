@@ -8,6 +8,7 @@ import { creating, Paxos, type PaxosMessage } from './paxos.ts';
 
 export const system: System<PaxosMessage> = {
   name: 'paxos',
+  family: 'leaderless',
   description: 'one decision for each key, with fast ballots and flexible quorums as settings',
   promise: 'at most one value is chosen, and it was proposed; decides while a phase-1 quorum can talk',
   paper: 'Lamport, Paxos Made Simple (2001) and Fast Paxos (2006); Howard, Malkhi, Spiegelman, Flexible Paxos (2016)',

@@ -13,6 +13,7 @@ function toText(message: ReduceMessage): string {
 
 export const system: System<ReduceMessage> = {
   name: 'all-reduce',
+  family: 'leaderless',
   description: 'data-parallel training: workers in a ring add up their gradients',
   promise: 'after each step all workers have the same parameters, those of one worker with all the data',
   paper: 'Patarasuk and Yuan, Bandwidth Optimal All-reduce Algorithms (2009)',

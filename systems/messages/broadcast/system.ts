@@ -30,6 +30,7 @@ const idiom: Idiom = {
 
 const about = {
   name: 'broadcast',
+  family: 'leaderless' as const,
   description: 'reliable broadcast: unordered, FIFO, causal or totally ordered',
   promise: 'what one node delivers, all deliver exactly once, in the configured order',
   paper: 'Hadzilacos and Toueg, A Modular Approach to Fault-Tolerant Broadcasts and Related Problems (1994)',
@@ -66,6 +67,7 @@ function byOrder(order: Json): System<Nested> {
   const { survives, budget, idiom: orderIdiom = {}, invariants = [], variations = {} } = system;
   return {
     ...about,
+    family: system.family ?? 'leader',
     survives,
     ...(budget === undefined ? {} : { budget }),
     idiom: idiomOfParts('order', { order: orderIdiom }),

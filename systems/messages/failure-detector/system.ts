@@ -7,6 +7,7 @@ import { mutants } from './mutants.ts';
 
 export const system: System<Heartbeat> = {
   name: 'failure-detector',
+  family: 'leaderless',
   description: 'heartbeat failure detector: each node reports which peers it suspects',
   promise: 'eventually every node suspects the nodes that are down, and no others',
   paper:

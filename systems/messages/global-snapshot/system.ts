@@ -12,6 +12,7 @@ function toText(message: SnapshotMessage): string {
 
 export const system: System<Packet<SnapshotMessage>> = {
   name: 'global-snapshot',
+  family: 'leaderless',
   description: 'consistent snapshots of all nodes and of the messages in flight, while the nodes keep running',
   promise: 'each snapshot is a consistent cut, and counts every token exactly once',
   paper: 'Chandy and Lamport, Distributed Snapshots (1985)',

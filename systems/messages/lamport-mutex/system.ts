@@ -44,6 +44,7 @@ function toText(message: MutexMessage): string {
 
 export const system: System<Packet<MutexMessage>> = {
   name: 'lamport-mutex',
+  family: 'leaderless',
   description: 'locks without a lock server: the nodes order requests by logical time',
   promise: 'one holder at a time, in the order of the requests; every request is granted while no node fails',
   paper: 'Lamport, Time, Clocks, and the Ordering of Events in a Distributed System (1978)',

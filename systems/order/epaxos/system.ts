@@ -21,6 +21,7 @@ export const budget: FaultBudget = {
 
 export const system: System<EPaxosMessage> = {
   name: 'epaxos',
+  family: 'leaderless',
   description: 'replicated commands without a leader; only those that interfere are ordered',
   promise: 'linearizable; available while a majority of the replicas are connected',
   paper: 'Moraru, Andersen and Kaminsky, There Is More Consensus in Egalitarian Parliaments (2013)',

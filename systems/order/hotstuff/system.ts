@@ -15,6 +15,7 @@ const faulty = (nodes: number): number => Math.floor((nodes - 1) / 3);
 
 export const system: System<HotStuffMessage> = {
   name: 'hotstuff',
+  family: 'byzantine',
   description: 'Byzantine fault-tolerant state machine replication, by a chain of quorum certificates',
   promise: 'linearizable while at most f of 3f + 1 replicas are Byzantine; available while 2f + 1 are connected',
   paper: 'Yin et al., HotStuff: BFT Consensus with Linearity and Responsiveness (2019)',

@@ -15,6 +15,7 @@ const faulty = (nodes: number): number => Math.floor((nodes - 1) / 3);
 
 export const system: System<PbftMessage> = {
   name: 'pbft',
+  family: 'byzantine',
   description: 'Byzantine fault-tolerant state machine replication',
   promise: 'linearizable while at most f of 3f + 1 replicas are Byzantine; available while 2f + 1 are connected',
   paper: 'Castro and Liskov, Practical Byzantine Fault Tolerance (1999)',

@@ -9,6 +9,7 @@ import { creating, QuorumLock } from './quorum-lock.ts';
 
 export const system: System<QuorumLockMessage> = {
   name: 'quorum-lock',
+  family: 'leaderless',
   description: 'lock by majority vote, without consensus, with fencing tokens',
   promise: 'tokens increase under all faults; one holder at a time while clock rates differ by at most a factor of 2',
   paper: 'Sanfilippo, Distributed locks with Redis (2014); Kleppmann, How to do distributed locking (2016)',

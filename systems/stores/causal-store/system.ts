@@ -10,6 +10,7 @@ export const create = creating(CausalStore);
 
 export const system: System<CausalMessage> = {
   name: 'causal-store',
+  family: 'leaderless',
   description: 'key-value store whose nodes exchange writes in the background',
   promise: 'causal and convergent, with session guarantees; every node serves its clients whatever the others do',
   paper: 'Lloyd et al., Don’t Settle for Eventual (2011); Ahamad et al., Causal Memory (1995)',

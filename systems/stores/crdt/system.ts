@@ -34,6 +34,7 @@ const idiom: Idiom = {
 
 export const system: System<ReplicaMessage> = {
   name: 'crdt',
+  family: 'leaderless',
   description: 'conflict-free replicated counters, sets, registers, maps and texts, with a copy on every node',
   promise:
     'copies that have seen the same updates are equal, and eventually see all; every node serves its clients whatever the others do',

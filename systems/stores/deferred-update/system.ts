@@ -11,6 +11,7 @@ import { mutants } from './mutants.ts';
 
 export const system: System<EPaxosMessage> = {
   name: 'deferred-update',
+  family: 'leaderless',
   description: 'transactions that one replica executes and all replicas certify, at several levels of isolation',
   consistency: (_workload, { isolation }) => (typeof isolation === 'string' ? isolation : 'strict-serializable'),
   promise:

@@ -9,6 +9,7 @@ export const create = creating(MultiMaster);
 
 export const system: System<MasterMessage> = {
   name: 'multi-master',
+  family: 'leaderless',
   description: 'key-value store in which every node accepts writes, even while partitioned',
   promise: 'a write replaces only what its client had read; every node serves its clients whatever the others do',
   paper: 'Parker et al., Detection of Mutual Inconsistency (1983); Preguiça et al., Dotted Version Vectors (2012)',

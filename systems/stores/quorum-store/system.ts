@@ -11,6 +11,7 @@ export const create = creating(QuorumStore);
 
 export const system: System<QuorumMessage> = {
   name: 'quorum-store',
+  family: 'leaderless',
   description: 'Dynamo-style key-value store with a consistency level for each request',
   promise: 'linearizable registers at QUORUM and ALL, convergence at ONE; without a leader',
   paper: 'Attiya, Bar-Noy and Dolev, Sharing Memory Robustly (1995); DeCandia et al., Dynamo (2007)',

@@ -103,6 +103,7 @@ export class Sagas extends Nest {
       this.#narrated.clear();
       this.hangUp();
       this.show('sagas', null);
+      this.reportPhases([]);
       return;
     }
     const { open, changes } = this.#orchestrator.inspect().machine as Machine & Pick<Orchestrator, 'open' | 'changes'>;
@@ -112,6 +113,7 @@ export class Sagas extends Nest {
       for (const name of this.#calls.keys()) if (!open.has(name)) this.#calls.delete(name);
       for (const [name, saga] of open) if (this.goesOnWith(name)) this.#proceed(name, saga);
       this.show('sagas', Object.fromEntries(Array.from(open, ([name, saga]) => [name, stateOf(saga)])));
+      this.reportPhases(Array.from(open.values(), ({ failure }) => (failure === null ? 'executing' : 'compensating')));
     }
     const longAgo = this.env.monotonicNow() - this.#settings.giveUpMs;
     for (const [saga, call] of this.#calls) {

@@ -20,6 +20,7 @@ const activities: ActivitiesIdiom = {
 
 const under = ({ order = 'raft' }: Settings): System<Nested> => ({
   name: 'saga',
+  family: 'coordinator',
   description: 'long transaction whose steps commit one by one, and are compensated if a later one fails',
   promise: 'eventually all steps are done or all are compensated; available while the services and a majority are up',
   paper: 'Garcia-Molina and Salem, Sagas (1987)',
@@ -27,6 +28,8 @@ const under = ({ order = 'raft' }: Settings): System<Nested> => ({
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'disk'],
   // Each service is on one node.
   budget: { progress: () => 0, damage: () => 0 },
+  // Its term is the round of a ballot, which two leaders may share.
+  ...(order === 'multi-paxos' && { claims: ['monotonic-terms'] }),
   idiom: {
     ...idiomOfParts('orchestrator', { orchestrator: orderNamed(order, possibleOrders).system.idiom ?? {} }),
     activities,

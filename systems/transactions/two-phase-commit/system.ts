@@ -27,6 +27,7 @@ const under = ({
   order = defaults.order,
 }: Settings): System<Nested> => ({
   name: 'two-phase-commit',
+  family: 'coordinator',
   description: 'store with transactions over several participants, which all commit them or none do',
   promise: 'strictly serializable transactions; available while the coordinator and each participant have a majority',
   paper: 'Mohan, Lindsay and Obermarck, Transaction Management in the R* Distributed Database Management System (1986)',
@@ -36,6 +37,8 @@ const under = ({
     progress: (nodes) => Math.floor((Math.min(nodes, Number(coordinators), Number(replicas)) - 1) / 2),
     damage: () => 0,
   },
+  // Its term is the round of a ballot, which two leaders may share.
+  ...(order === 'multi-paxos' && { claims: ['monotonic-terms'] }),
   idiom: { ...idiomOfParts('coordinator', idiomsUnder(order)), activities },
   invariants,
   testSettings: { snapshotEvery: 40 },

@@ -130,15 +130,20 @@ export class TwoPhaseCommit extends Nest {
   /** The state of a group that this node leads, or null if it does not. Reports the state whenever it has changed. */
   #ledState(part: string, replica: Replica | null): Machine | null {
     if (replica?.takesRequests !== true) {
-      if (this.#shownAt.delete(part)) this.report(part, null);
+      if (this.#shownAt.delete(part)) this.#onChange(part, null);
       return null;
     }
     const { deliveries, machine } = replica.inspect();
     if (this.#shownAt.get(part) !== deliveries.count) {
       this.#shownAt.set(part, deliveries.count);
-      this.report(part, machine);
+      this.#onChange(part, machine);
     }
     return machine;
+  }
+
+  #onChange(part: string, state: Machine | null): void {
+    this.report(part, state);
+    if (part === 'coordinator') this.reportPhases(state === null ? [] : Object.values(activitiesOf(state)));
   }
 
   /** Reports a group's activities. Null: another node leads it now. */

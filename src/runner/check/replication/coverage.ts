@@ -2,18 +2,18 @@
 
 import type { ClusterView } from '../../../../nemesis/scenarios/view.ts';
 import { majorityOf } from '../../../../nemesis/topology.ts';
-import type { NodeId } from '../../../../systems/protocol.ts';
+import type { Family, NodeId } from '../../../../systems/protocol.ts';
 import type { NodeEvent } from '../../../cluster/cluster.ts';
 import { isLeading } from '../../../core/roles.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { situations, type Coverage, type Situation } from '../../../store/coverage.ts';
+import { leaderSituations, situations, type Coverage, type Situation } from '../../../store/coverage.ts';
+import { familySituations, FamilyWatch } from './family-situations.ts';
 
 /** The probe with which a protocol reports that it has caught up by a snapshot. */
 export const snapshotProbe = 'snapshot-installed';
 
 const laggingUpdates = 10;
 const recoveryMs = 1000;
-const withoutLeaders: readonly Situation[] = ['recoveries', 'recoveryCrashes', 'fullRestarts', 'bareMajorities'];
 
 /** A leader that has become unavailable. */
 interface LostLeader {
@@ -27,7 +27,7 @@ interface LostLeader {
 }
 
 /** Adds up the situations of all tiers. */
-export function coverageWatch(tiers: readonly ClusterView[], reportsSnapshots: boolean) {
+export function coverageWatch(tiers: readonly ClusterView[], reportsSnapshots: boolean, family: Family = 'leader') {
   const watches = tiers.map((view) => new TierCoverage(view, tiers, reportsSnapshots));
   return {
     onNodeEvent(event: NodeEvent, atMs: number): void {
@@ -38,7 +38,7 @@ export function coverageWatch(tiers: readonly ClusterView[], reportsSnapshots: b
     },
     coverage(): Coverage {
       const sums: Record<string, number> = {};
-      for (const [name, times] of watches.flatMap((watch) => Object.entries(watch.coverage())))
+      for (const [name, times] of watches.flatMap((watch) => Object.entries(watch.coverage(family))))
         sums[name] = (sums[name] ?? 0) + times;
       return sums;
     },
@@ -50,6 +50,7 @@ class TierCoverage {
   readonly #allNodes: readonly NodeId[];
   /** The other tiers, and this one if it is a pair: the view calls a node available that reaches none of them. */
   readonly #partners: readonly ClusterView[];
+  readonly #familyWatch: FamilyWatch;
   readonly #counts = new Map<Situation, number>();
   /** Situations that count once an update succeeds that was invoked after `sinceMs`. */
   #unconfirmed: { readonly situation: Situation; readonly sinceMs: number }[] = [];
@@ -70,6 +71,7 @@ class TierCoverage {
     this.#allNodes = tiers.flatMap(({ nodes }) => nodes);
     this.#partners = tiers.filter((tier) => tier !== view || tier.nodes.length === 2);
     this.#view = view;
+    this.#familyWatch = new FamilyWatch(view, (situation) => this.#count(situation));
     this.#reportsSnapshots = reportsSnapshots;
   }
 
@@ -77,8 +79,10 @@ class TierCoverage {
     this.#counts.set(situation, (this.#counts.get(situation) ?? 0) + 1);
   }
 
-  onNodeEvent({ node, kind, name, detail }: NodeEvent, atMs: number): void {
+  onNodeEvent(event: NodeEvent, atMs: number): void {
+    const { node, kind, name, detail } = event;
     if (!this.#view.nodes.includes(node)) return;
+    this.#familyWatch.onNodeEvent(event);
     if (kind === 'exit' && atMs >= 0) this.#onExit(node, atMs);
     else if (kind === 'start' && this.#exited.delete(node)) {
       this.#restartedAtMs.set(node, atMs);
@@ -93,6 +97,8 @@ class TierCoverage {
     if (atMs - (this.#restartedAtMs.get(node) ?? -Infinity) < recoveryMs) this.#count('recoveryCrashes');
     const lost = this.#lost.at(-1);
     if (lost?.isReplaced === false && lost.node !== node && lost.faults < this.#faults) this.#count('electionCrashes');
+    if (this.#view.phasesOf(node).length > 0)
+      this.#unconfirmed.push({ situation: 'coordinatorCrashes', sinceMs: atMs });
     this.#exited.add(node);
     if (!this.#allNodes.some((one) => this.#view.isUp(one)))
       this.#unconfirmed.push({ situation: 'fullRestarts', sinceMs: atMs });
@@ -110,6 +116,7 @@ class TierCoverage {
   /** `update` is the invocation, if the operation is the success of an update. */
   onOperation(operation: Operation, update: Operation | null): void {
     const { process, type, time, node = '' } = operation;
+    this.#familyWatch.onOperation(operation, update);
     if (process === 'nemesis') {
       if (type === 'invoke') this.#faults++;
       else this.#isMajorityCounted = false;
@@ -158,11 +165,16 @@ class TierCoverage {
     if (lost.hadClients && view.isUp(lost.node) && this.#isLost(lost.node)) this.#count('deposedLeaders');
   }
 
-  coverage(): Coverage {
+  #isObservable(situation: Situation): boolean {
+    if (leaderSituations.includes(situation) && !this.#view.hasLeaders) return false;
+    if (situation === 'snapshotLeaders') return this.#reportsSnapshots;
+    if (situation === 'coordinatorCrashes') return this.#view.phases.size > 0;
+    return situation !== 'movedSessions' || this.#familyWatch.hasMovingClients;
+  }
+
+  coverage(family: Family): Coverage {
     const all = Object.keys(situations) as Situation[];
-    const observable = (this.#view.hasLeaders ? all : withoutLeaders).filter(
-      (situation) => situation !== 'snapshotLeaders' || this.#reportsSnapshots,
-    );
+    const observable = all.filter((one) => familySituations[family].includes(one) && this.#isObservable(one));
     return Object.fromEntries(observable.map((situation) => [situation, this.#counts.get(situation) ?? 0]));
   }
 }

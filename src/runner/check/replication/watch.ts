@@ -16,6 +16,7 @@ import { DigestWatch } from './digests.ts';
 import { majorityProgress } from './majority-progress.ts';
 import { termsWatch } from './terms.ts';
 import type { Abilities } from '../../resolve/abilities.ts';
+import { familyOf } from '../../../../systems/families.ts';
 import { scenarioGroups, type NodeGroup } from '../../../../systems/groups.ts';
 import { scenariosOf } from '../../plan/read-scenarios.ts';
 import { rulesOf } from '../../plan/rules.ts';
@@ -57,7 +58,7 @@ export function replicationWatch(
   const alwaysCounts = can.runPrograms && can.readStatus && plan.course.kind === 'drawn';
   const isCovered = nodes.length > 1 && (alwaysCounts || rules.requiresCoverage || scenarios?.load === 'steady');
   const reportsSnapshots = system.systemKind === 'protocol' && system.coverage?.includes(snapshotProbe) === true;
-  const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots) : null;
+  const coverage = isCovered && can.observeService ? coverageWatch(tiers, reportsSnapshots, familyOf(system)) : null;
   const progress =
     rules.checks.includes('majority-progress') &&
     can.observeService &&

@@ -29,6 +29,11 @@ const conditions: Readonly<Partial<Record<Situation, Conditions>>> = {
   recoveryCrashes: { faults: crashes },
   fullRestarts: { faults: crashes },
   bareMajorities: { faults: removals, nodes: 3 },
+  splitWrites: { faults: ['partition'] },
+  movedSessions: { faults: ['partition'] },
+  coordinatorCrashes: { faults: crashes },
+  byzantineLeaders: { faults: ['byzantine'] },
+  reorganisations: { faults: ['partition'] },
 };
 
 export function unreachedIn(
