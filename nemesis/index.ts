@@ -2,7 +2,7 @@
 
 import type { NodeId, System } from '../systems/protocol.ts';
 import { runsGo, type ServerSystem } from '../systems/server.ts';
-import { unknownName } from '../src/core/errors.ts';
+import { unknownSynonym } from '../src/core/synonyms.ts';
 import { adversary } from './faults/adversary.ts';
 import { answer } from './faults/answer.ts';
 import { byzantine } from './faults/byzantine.ts';
@@ -106,7 +106,7 @@ export const serviceFaults = (needed: readonly NodeId[]): readonly FaultKind[] =
 export function bundledFault(name: string, kinds = faultKinds, others: readonly string[] = []): FaultKind {
   const kind = kinds.find((known) => known.name === name);
   if (kind !== undefined) return kind;
-  throw unknownName('fault', name, [...kinds.map((known) => known.name), ...others]);
+  throw unknownSynonym('fault', name, [...kinds.map((known) => known.name), ...others]);
 }
 
 /** The same faults, rebuilt for the system under other settings, which may change which nodes can be Byzantine. */

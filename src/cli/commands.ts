@@ -165,7 +165,7 @@ export async function loadCommand(name: string): Promise<Command> {
   ]);
   command
     .description(entry.about)
-    .exitOverride(misuse(name))
+    .exitOverride(misuse(name, command))
     .configureOutput({ outputError: () => undefined });
   const searches = searchesConfig[name];
   if (searches !== undefined) (await import('./config-defaults.ts')).takesConfig(command, searches, sharingConfig);
@@ -190,11 +190,25 @@ function withExamples(word: string): string {
   return existsSync(word) || !existsSync(own) ? word : own;
 }
 
+/** Clew's names for the options of Jepsen's tests. */
+const jepsenOptions: Readonly<Record<string, string>> = {
+  '--nemesis': '--faults',
+  '--nemesis-interval': '--fault-interval',
+  '--node-count': '--nodes',
+  '--test-count': '--runs',
+  '--leave-db-running': '--keep',
+};
+
 /** Turns commander's errors about wrong arguments into a UsageError; requests for help pass through. */
-function misuse(command: string): (error: CommanderError) => never {
+function misuse(command: string, { options }: Command): (error: CommanderError) => never {
   return (error) => {
     if (error.exitCode === 0) throw error;
-    const problem = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
+    const [, written = ''] = /unknown option '(--[\w-]+)/.exec(error.message) ?? [];
+    const meant = jepsenOptions[written];
+    const problem =
+      meant !== undefined && options.some(({ long }) => long === meant)
+        ? `unknown option '${written}' (Did you mean ${meant}?)`
+        : error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
     throw new UsageError(`${problem} (see ${clewCommand()} ${command} --help)`);
   };
 }

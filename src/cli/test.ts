@@ -27,7 +27,7 @@ import {
   requiredSystem,
 } from './option-values.ts';
 import { runAndReport } from './run-output.ts';
-import { stderr } from './terminal.ts';
+import { stderr, stdout } from './terminal.ts';
 
 /** Options whose type on the command line differs from that in the API. */
 interface FlagValues extends Omit<Options, 'mix' | 'consistency' | 'queue'> {
@@ -113,7 +113,10 @@ export function testCommand(): Command {
   );
   for (const [, option] of optionsOf()) command.addOption(option);
   return command.action(async (argument: string | undefined, flags: TestFlags) => {
-    const system = requiredSystem('test', argument ?? flags.system);
+    const named = argument ?? flags.system;
+    if (named === undefined && flags.json !== true)
+      stdout.write(`${(await import('./system-overview.ts')).systemOverview()}\n`);
+    const system = requiredSystem('test', named);
     if (flags.queue !== undefined && (flags.keep === true || flags.capture === true))
       throw new UsageError('--keep and --capture are for runs on this machine: leave out --queue');
     if (flags.nights !== undefined && (flags.keep === true || flags.watch === true))

@@ -16,8 +16,12 @@ export class RunError extends Error {
 }
 
 /** `unknown fault "partion"; did you mean "partition"? (known: …)` */
-export function unknownName(what: string, name: string, known: readonly string[]): UsageError {
-  const nearest = nearestName(name, known);
+export function unknownName(
+  what: string,
+  name: string,
+  known: readonly string[],
+  nearest = nearestName(name, known),
+): UsageError {
   const list = known.length > 0 ? known.join(', ') : 'none';
   return new UsageError(
     `unknown ${what} "${name}"${nearest !== undefined ? `; did you mean "${nearest}"?` : ''} (known: ${list})`,

@@ -127,7 +127,9 @@ describe('bad input', () => {
   const test = ['test', 'raft', '--cluster', 'sim', '--time-limit', '1'];
   const cases: readonly (readonly [what: string, words: readonly string[], says: string])[] = [
     ['a command that there is not', ['tset'], 'did you mean "test"?'],
-    ['no system', ['test'], "missing required argument 'system' (see npx clew test --help)"],
+    ["Jepsen's option", [...test, '--nemesis', 'partition'], 'Did you mean --faults?'],
+    ['another name of a fault', [...test, '--faults', 'clock-skew'], 'did you mean "clock"?'],
+    ['no system', ['test', '--json'], "missing required argument 'system' (see npx clew test --help)"],
     ['two systems', ['test', 'raft', 'raft'], 'too many arguments'],
     ['a system that there is not', ['test', 'raff'], 'unknown system "raff"; did you mean "raft"?'],
     ['a file that is not there', ['test', './no-such-system.ts'], 'no such system file'],
@@ -174,6 +176,24 @@ describe('bad input', () => {
     [{ mix: { activeKeys: 0.5 } }, 'activeKeys must be a whole number from 1'],
     [{ workload: 'unique-ids', mix: { reads: 1 } }, 'the workload unique-ids does not support --mix'],
   ];
+
+  it('without a system, test lists them by family with their guarantees, and gives an example', async () => {
+    const { code, stdout } = await clew(['test']);
+    expect(code).toBe(254);
+    expect(stdout).toMatch(/^Leaderless\n(?: .*\n)* {2}causal-store +causal and convergent/m);
+    expect(stdout).toMatch(/^With a coordinator\n {2}saga /m);
+    expect(stdout).toContain('clew test raft');
+  });
+
+  it.each([
+    ['causal', 'causal-store'],
+    ['2PC', 'two-phase-commit'],
+    ['blockchain', 'chain'],
+    ['pow', 'chain'],
+    ['redis_sentinel', 'redis-sentinel'],
+  ])('the system %s gets the suggestion %s', async (system, meant) => {
+    await expect(resolveOptions({ system })).rejects.toThrow(`did you mean "${meant}"?`);
+  });
 
   it.each(ranges)('%o is out of range', async (asked, says) => {
     await expect(resolveOptions({ system: 'raft', ...asked })).rejects.toThrow(says);

@@ -26,6 +26,7 @@ import {
 import { normalize, type Definition } from '../../../systems/definition.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { unknownName, UsageError, nearestName } from '../../core/errors.ts';
+import { unknownSynonym } from '../../core/synonyms.ts';
 import { onceEach } from '../../core/memoize.ts';
 import { isObject } from '../../core/json.ts';
 import { modulePath } from '../../core/package.ts';
@@ -248,7 +249,7 @@ export async function loadWorkload(argument: string, system: SystemFace): Promis
 function named<T extends { readonly name: string }>(what: string, name: string, known: readonly T[]): T {
   const names = known.map((one) => one.name);
   const found = known[names.indexOf(name)];
-  if (found === undefined) throw unknownName(what, name, names);
+  if (found === undefined) throw what === 'system' ? unknownSynonym(what, name, names) : unknownName(what, name, names);
   return found;
 }
 
