@@ -1,0 +1,57 @@
+/** The parts of the benchmark, each as its list of runs. */
+
+import { byFamily } from '../../systems/families.ts';
+import { systems } from '../../systems/index.ts';
+import type { Mutant } from '../../systems/protocol.ts';
+import type { Case, Result } from './measure.ts';
+import { outOfReach } from './out-of-reach.ts';
+
+export interface Row extends Case, Result {
+  readonly commit: string;
+}
+
+export const correctSystems = byFamily(systems);
+
+/** Develop with other seeds. */
+const firstSeed = 812_001;
+
+type Subject = Pick<Case, 'system' | 'mutant'>;
+
+/** Seed by seed, so that an interrupted measurement covers all systems alike. */
+const cases = (on: Case['on'], seeds: number, subjects: readonly Subject[]): readonly Case[] =>
+  Array.from({ length: seeds }, (_, i) => subjects.map((subject) => ({ on, ...subject, seed: firstSeed + i }))).flat();
+
+const mutantsThat = (isWanted: (mutant: Mutant, system: string) => boolean): readonly Subject[] =>
+  correctSystems.flatMap(({ name: system, mutants }) =>
+    mutants.filter((one) => isWanted(one, system)).map(({ name }) => ({ system, mutant: name })),
+  );
+
+const correct = correctSystems.map(({ name }) => ({ system: name }));
+const ofClocks = mutantsThat(({ faults }) => faults.includes('clock'));
+
+export const parts = {
+  correct: cases('sim', 10, correct),
+  clocks: cases('sim', 4, ofClocks),
+  mutants: cases(
+    'sim',
+    2,
+    mutantsThat(({ name }, system) => !(`${system} ${name}` in outOfReach)),
+  ),
+  'docker-clocks': cases(
+    'docker',
+    1,
+    ofClocks.filter(({ system }) => ['locks', 'quorum-store', 'causal-store'].includes(system)),
+  ),
+  docker: cases('docker', 1, correct),
+  campaigns: cases('campaign', 1, correct),
+} as const;
+
+export type Part = keyof typeof parts;
+
+export const idOf = ({ on, system, mutant = 'correct', seed }: Case): string => `${on} ${system} ${mutant} ${seed}`;
+
+/** The rows that belong to a part. */
+export function rowsOf(part: Part, rows: readonly Row[]): readonly Row[] {
+  const ids = new Set(parts[part].map(idOf));
+  return rows.filter((row) => ids.has(idOf(row)));
+}
