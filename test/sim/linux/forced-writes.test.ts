@@ -19,7 +19,7 @@ function enforceProtection(): string[] {
   vi.spyOn(Stub.prototype, 'transfer').mockImplementation(function (this: Stub, direction, address, bytes) {
     this.keepingLastStop(() => undefined);
     const mappings = readFileSync(`/proc/${this.real.pid}/maps`, 'utf8').matchAll(/^(\w+)-(\w+) (\S+)/gm);
-    const isProtected = mappings.some(
+    const isProtected = [...mappings].some(
       ([, start = '', end = '', rights = '']) =>
         parseInt(start, 16) < address + bytes.length &&
         address < parseInt(end, 16) &&
