@@ -26,6 +26,11 @@ export interface Finding {
   readonly unmet?: string;
   /** Only a time limit was missed. If the machine was starved of CPU time then, the run gets no verdict. */
   readonly isTimeout?: boolean;
+  /**
+   * It takes the last reads for the settled state, so it proves nothing if the system was still at work. It counts only in
+   * a run that has completed its final phase.
+   */
+  readonly needsFinalState?: true;
   /** Relations between these operations. */
   readonly arrows?: readonly FindingArrow[];
   /** A sub-history that shows the violation by itself; null if none was found. */

@@ -56,6 +56,8 @@ export interface Checker<Evidence extends Verdict = Verdict> {
    * otherwise this checker.
    */
   ofLess?(promise: LesserPromise): Checker;
+  /** It judges only the settled state, so a run without one lists it as not checked. See `Finding.needsFinalState`. */
+  readonly needsFinalState?: boolean;
   check(history: History): Evidence;
   /** One sentence for a verdict without a reason: `612 tickets were taken, none of them twice.` */
   summary?(verdict: Evidence): string;

@@ -106,6 +106,7 @@ export function checkerOf<Counted extends string, Own extends Options>(
   return {
     name,
     description,
+    needsFinalState: kind.needsFinalRead === true,
     check(history) {
       const stranger = firstObjection(history, kind);
       if (stranger !== null) return verdictOn([], { valid: 'unknown', reason: stranger }, { counts: {} });

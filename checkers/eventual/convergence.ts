@@ -79,6 +79,7 @@ export function convergence({
 }: ConvergenceOptions = {}): DescribedChecker<ConvergenceVerdict> {
   return {
     name: 'convergence',
+    needsFinalState: true,
     description: 'whether all nodes agree on every key once the faults are over, and after how long',
     check: (history) => check(history, { same, settlesWithinS, isSingleNode, stoppedNodes }),
     summary,
@@ -212,6 +213,7 @@ function findingOf({ key, reads }: Divergence): Finding {
   const [odd, ...others] = reads.toSorted((a, b) => shareOf(a) - shareOf(b) || b.completed - a.completed);
   return {
     kind: 'diverged',
+    needsFinalState: true,
     reason: `the nodes did not converge on ${key ?? 'the value'}: ${lackIn(reads) ?? answers.join(', ')}`,
     operation: odd?.invoked ?? -1,
     others: others.map(({ invoked }) => invoked),

@@ -107,7 +107,12 @@ function check(history: History, settlesWithinS: number): StrongEventualVerdict 
   const updates = new Map(
     observed.updates.map(({ key, value, invoked }) => [canonical([key, idOf(value)]), invoked] as const),
   );
-  const findings = facts.map((fact) => withProof(fact, updates)).sort((a, b) => a.operation - b.operation);
+  const findings = facts
+    .map((fact) => ({
+      ...withProof(fact, updates),
+      ...(fact.kind === 'missing' && { needsFinalState: true as const }),
+    }))
+    .sort((a, b) => a.operation - b.operation);
   const counts = { diverged: 0, unexpected: 0, missing: 0, malformed: 0 };
   for (const { kind } of findings) counts[kind]++;
   const evidence = { compared, counts, findings: listedFindings(findings, findingsMax) };

@@ -721,6 +721,7 @@ export function consistency(
   const checker: DescribedChecker<SpectrumVerdict> = {
     name: 'consistency',
     description: 'which consistency models the history satisfies (with --consistency, or if a server guarantees one)',
+    needsFinalState: atLeast === 'convergence' || atLeast === 'strong-eventual',
     summary: spectrumSummary,
     check(history) {
       const columns = columnsWithLists(history);

@@ -17,6 +17,8 @@ export const optionalChecks = [
   'server-errors',
   // With `everyCallReturns`, no call hangs.
   'hung-calls',
+  // The last reads show the settled state. A list that lacks the final phase can't have this check.
+  'final-state',
 ] as const;
 
 export type OptionalCheck = (typeof optionalChecks)[number];

@@ -21,6 +21,7 @@ import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
 import { finalReadsVerdict } from './final-reads.ts';
 import { measuredRun, starvedVerdicts } from './starvation.ts';
+import { hasFinalState, withoutFinalFindings } from './final-state.ts';
 
 /** What shrinking needs of a run that has confirmed a failure. */
 export interface Confirmation {
@@ -106,7 +107,8 @@ function judgeRun(run: Run, earlier: Verdicts) {
   const tookMs: Record<string, number> = {};
   const check = (checker: Checker): void => {
     const began = performance.now();
-    verdicts[checker.name] = judge(checker, log.history);
+    const verdict = judge(checker, log.history);
+    verdicts[checker.name] = hasFinalState(run) ? verdict : withoutFinalFindings(checker, verdict);
     tookMs[checker.name] = Math.round(performance.now() - began);
   };
   historyCheckers(run).forEach(check);

@@ -76,6 +76,7 @@ async function runPhases(run: Run): Promise<void> {
     monitoring.stop();
   }
   time.stop();
+  notes.end.isComplete = !ending.signal.aborted;
   notes.replication.stop();
   // Schedules of protocols that were stored without this check keep their hashes.
   if (cluster.runsServers !== true) notes.end.hash = cluster.hash();

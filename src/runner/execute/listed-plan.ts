@@ -4,7 +4,7 @@ import type { RunPlan } from '../../store/plan.ts';
 import { operationRecords } from './course.ts';
 import type { Run } from './run.ts';
 import { differentMembers } from '../check/replication/replicas.ts';
-import { unmonitored, withRules } from '../plan/rules.ts';
+import { unmonitored, withRules, withoutFinalState } from '../plan/rules.ts';
 import { isIdleHold } from '../plan/planned-faults.ts';
 
 /** The plan with every operation and fault listed as it happened, and with the checks of the run. */
@@ -17,13 +17,18 @@ export function listedPlan(run: Run): RunPlan {
   const endMs = healed.length === 0 && progress === null ? earlyEndMs(run) : null;
   const healMs = endMs === null ? healed : [Math.floor(endMs) + 1];
   const course = { kind: 'listed', operations, faults: all.filter((one) => !isIdleHold(one)), healMs } as const;
-  return { ...withRules(plan, unmonitored), progress, course };
+  const listed = { ...withRules(plan, unmonitored), progress, course };
+  return notes.end.isComplete ? listed : withoutFinalState(listed);
 }
 
 /** A list ends with its last operation or healing. That may be before the violation that stopped a run, or the end of an outage. */
-function earlyEndMs({ rules, notes: { end, replication }, time }: Run): number | null {
+function earlyEndMs({ rules, scenarios, notes: { end, replication, log }, time }: Run): number | null {
   // Healing would let the nodes join again, and overwrite the members that differ.
   if (end.replicas.subclass === differentMembers) return null;
   const isEarly = rules.checksIncrementally || replication.hasMajorityStalled() || replication.digests.proven !== null;
-  return end.violationMs ?? (isEarly ? time.nowMs() : null);
+  const lastCall = log.history.findLast(({ process }) => process !== 'nemesis');
+  const isIdle = Math.round(time.nowMs() * 1e6) > (lastCall?.time ?? 0);
+  // The final comparison of the replicas has a wait of its own.
+  const mayFailIdle = !end.isComplete || (scenarios !== null && end.replicas.valid !== false);
+  return end.violationMs ?? (isEarly || (isIdle && mayFailIdle) ? time.nowMs() : null);
 }

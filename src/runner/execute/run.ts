@@ -221,6 +221,8 @@ function collectRecords(run: Parts) {
 function finalRecords() {
   return {
     hash: null as string | null,
+    /** The clients have made all their calls: no interrupt or violation has ended the run before. */
+    isComplete: false,
     /** Where the final reads begin in the history. */
     finalPhaseIndex: null as number | null,
     /** Whether every operation was still served before them; null if that was not required. */

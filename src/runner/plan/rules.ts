@@ -38,12 +38,13 @@ export const campaignRules = (plan: RunPlan): RunRules => ({
     'same-members': true,
     'server-errors': true,
     'hung-calls': true,
+    'final-state': true,
   }),
   ...reactions.search,
   ...unmonitored,
 });
 
-export const explorationRules: RunRules = { checks: [], ...reactions.stop, ...unmonitored };
+export const explorationRules: RunRules = { checks: ['final-state'], ...reactions.stop, ...unmonitored };
 
 /** The rules of a plan of any version. */
 export const rulesOf = (plan: RunPlan): RunRules => plan.rules ?? impliedRules(plan);
@@ -54,6 +55,10 @@ export const withRules = <Plan extends RunPlan>(plan: Plan, changes: Partial<Run
   version: currentPlanVersion,
   rules: { ...rulesOf(plan), ...changes },
 });
+
+/** For a plan that lacks the final phase of its run, or a part of it. */
+export const withoutFinalState = <Plan extends RunPlan>(plan: Plan): Plan =>
+  withRules(plan, { checks: rulesOf(plan).checks.filter((name) => name !== 'final-state') });
 
 /** Versions 1 to 6 imply their rules by their shape, and have only the checks of the release that wrote them. */
 function impliedRules(plan: RunPlan): RunRules {
@@ -69,6 +74,7 @@ function impliedRules(plan: RunPlan): RunRules {
       'same-members': version >= 6,
       'server-errors': version >= 3,
       'hung-calls': version >= 3,
+      'final-state': true,
     }),
     ...reactions[plan.failFast === undefined ? byDefault : plan.failFast ? 'stop' : 'continue'],
     checksIncrementally: isTest,

@@ -201,7 +201,9 @@ function wrongSums(adds: readonly Pair[], { finals, isKnown, isAnyEnough }: Last
         : `, and no subset of the ${count(doubtful.length, 'addition')} of unknown outcome explains the difference`;
     const reason = `the last read of ${readerOf(read)} is ${value}; the acknowledged additions make ${known}${rest}`;
     const others = [...adds.filter(isKnown), ...doubtful].slice(-namedMax).map(indexOf);
-    return [{ kind: 'wrong-sum', reason, operation: indexOf(read), others }];
+    return [
+      { kind: 'wrong-sum', reason, operation: indexOf(read), others, ...(isAnyEnough && { needsFinalState: true }) },
+    ];
   });
   return isAnyEnough && findings.length < finals.length
     ? findings.filter(({ kind }) => kind === 'malformed')

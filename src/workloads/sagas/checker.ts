@@ -129,7 +129,7 @@ function misplaced(read: Read, { name, steps, call }: Saga): Finding | null {
     return finding('left-over', `saw saga ${name} reported as compensated, but ${share} of its steps are not`);
   }
   return read.isLast && share === 'some'
-    ? finding('half-done', `began saga ${name}, and it is half done in the end`)
+    ? { ...finding('half-done', `began saga ${name}, and it is half done in the end`), needsFinalState: true }
     : null;
 }
 

@@ -28,7 +28,7 @@ const stepsMax = { firstWrong: 20_000, possible: 5000, needed: 500 };
 
 /** Builds the finding for `calls`, which have no valid order. Those that completed before index `until` do have one. */
 export function findingOf(
-  { key, calls, user }: View,
+  { key, calls, user, hasOnlyFinalReads }: View,
   until: number,
   searches: EvidenceSearches,
   isUpdate: (f: string) => boolean,
@@ -41,6 +41,7 @@ export function findingOf(
   const others = (isVague ? aboutSameIds(wrong, before, searches) : null) ?? found.calls;
   return {
     kind: 'wrong answer',
+    ...(hasOnlyFinalReads === true && !isUpdate(wrong.f) && { needsFinalState: true }),
     about: suspectOf(wrong, others, isUpdate),
     reason: reasonOf(wrong, others, possible, user, found.isMinimal),
     operation: wrong.at,

@@ -71,6 +71,7 @@ export function statementsChecker(promises: AnyPromises): DescribedChecker<State
             kind: sentence,
             reason,
             unmet: sentence,
+            needsFinalState: true,
             operation: last.at,
             others: atTheEnd.slice(0, -1).map(({ at }) => at),
           });

@@ -15,6 +15,8 @@ export interface View {
   readonly calls: readonly ClientCall[];
   /** The user whose view this is; null if it is shared by all. */
   readonly user: string | null;
+  /** Its only checked reads are taken for the settled state. */
+  readonly hasOnlyFinalReads?: true;
 }
 
 /** Makes the call optional, and ignores its response. */
@@ -77,7 +79,8 @@ export function viewsOf(
       const users = new Set(ofKey.map(({ user }) => user));
       return [...users].map((user) => view(user, (call) => call.user === user));
     }
-    if (holds === 'in the end') return [view(null, (call) => changes(call.f) || isLast(key, call))];
+    if (holds === 'in the end')
+      return [{ ...view(null, (call) => changes(call.f) || isLast(key, call)), hasOnlyFinalReads: true }];
     return [view(null, () => true)];
   });
 }

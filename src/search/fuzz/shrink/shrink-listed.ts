@@ -25,6 +25,9 @@ import { keepsCause, removeOtherFactors } from './keep-cause.ts';
 import { traitorsOf } from '../../../runner/plan/planned-faults.ts';
 import { timeoutsOf } from '../../../runner/plan/timeouts.ts';
 import { crashKind, crashOf } from '../../../runner/check/crash-classes.ts';
+import { withoutFinalState } from '../../../runner/plan/rules.ts';
+import { needsFinalState } from '../../../runner/check/final-state.ts';
+import type { Verdict } from '../../../../checkers/verdict.ts';
 
 export interface ShrinkListedOptions {
   /** CPU time, so that a busy machine gets as far as an idle one. */
@@ -59,7 +62,10 @@ export async function shrinkListed(
   signal?.throwIfAborted();
   const run = failing.confirmed?.get(failure) ?? failing;
   const listed = run.listed();
-  const original = withOpenEnd(listed, subject, failure);
+  const original = withShrinkableEnd(
+    withOpenEnd(listed, subject, failure),
+    leadingWith(failure, run.verdicts)[checkOf(failure)],
+  );
   if (!isListed(listed) || !isListed(original)) throw new RangeError('only a listed plan can be shrunk');
   const candidates = candidateRuns({ listed, original, run }, subject, failure);
   const found = (plan: ListedPlan): ListedPlan => ({ ...plan, found: { failure, reason: candidates.reasonOf(plan) } });
@@ -206,4 +212,16 @@ export function withOpenEnd(plan: RunPlan, { workload }: Subject, failure: strin
   if (isLast === null || plan.course.kind !== 'listed') return plan;
   const operations = plan.course.operations.filter((operation) => !isLast(operation));
   return { ...plan, course: { ...plan.course, operations, settles: true } };
+}
+
+/**
+ * Shrinking would remove the final reads, and leave a read of a busy system as the last one. So a failure of the final
+ * state gets a whole final phase in each run, and the plan of any other failure gives up that check.
+ */
+function withShrinkableEnd(plan: RunPlan, verdict: Verdict | undefined): RunPlan {
+  const { course } = plan;
+  if (course.kind !== 'listed' || course.settles === true) return plan;
+  if (!needsFinalState(verdict)) return withoutFinalState(plan);
+  const operations = course.operations.slice(0, course.operations.findLastIndex(({ f }) => f !== 'read') + 1);
+  return { ...plan, course: { ...course, operations, settles: true } };
 }
