@@ -100,7 +100,7 @@ export default defineConfig({
     projects: [
       project('unit', ['test/**/*.test.ts'], 120_000, {
         ...anywhere,
-        exclude: ['test/{go,netns,docker,browser,package,compat,slow}/**', ...needVite],
+        exclude: ['test/{go,netns,docker,browser,package,compat,machines,slow}/**', ...needVite],
       }),
       project('unit-vite', needVite, 120_000, { ...anywhere, ...byVite }),
       project('slow', ['test/slow/**/*.test.ts'], 600_000),
@@ -108,6 +108,10 @@ export default defineConfig({
       project('go', ['test/go/**/*.test.ts'], 600_000, oneByOne),
       project('netns', ['test/netns/**/*.test.ts'], 300_000, oneByOne),
       project('docker', ['test/docker/**/*.test.ts'], 300_000, oneByOne),
+      project('machines', ['test/machines/*.test.ts'], 1_800_000, {
+        ...oneByOne,
+        globalSetup: ['test/machines/requirements.ts'],
+      }),
       // Packs Clew and installs it elsewhere, from npm's cache or the registry.
       project('package', ['test/package/**/*.test.ts'], 1_200_000, { ...oneByOne, ...packed }),
       project('compat', ['test/compat/*.test.ts'], 1_200_000, { maxConcurrency: 2, ...packed }),
