@@ -7,7 +7,7 @@ import { join } from 'node:path';
 export function writeMountedConfig(folder: string, image: string, mode: 'safe' | 'careless'): string {
   mkdirSync(join(folder, 'conf.d'), { recursive: true });
   writeFileSync(join(folder, 'conf.d/mode'), `${mode}\n`);
-  writeFileSync(join(folder, 'check.sh'), 'mode=$(wget -T 3 -qO- server/mode) && echo "$mode" && [ "$mode" = safe ]\n');
+  writeFileSync(join(folder, 'check.sh'), 'mode=$(wget -qO- server/mode) && echo "$mode" && [ "$mode" = safe ]\n');
   const services = {
     server: {
       image,

@@ -31,6 +31,7 @@ import { drawVariations } from './variations.ts';
 import { testRules } from './rules.ts';
 import { recoveryMs } from './timeouts.ts';
 import { toleratesMinority } from '../resolve/claims.ts';
+import { omittedPacketEffects } from '../resolve/omitted-packets.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -127,9 +128,13 @@ function resolveRun(test: ResolvedOptions, cluster: Omit<FaultTarget, 'machines'
   const capabilities = capabilitiesWithin(cluster.capabilities, system.budget, plan.nodes.length);
   const whole = { kind, machines: machinesOf(plan), capabilities };
   const target = can.runPrograms ? whole : withinTimeLimit(test, system, whole);
-  const omitted = test.faultSource === 'all' ? omittedFaults(system, target) : [];
+  const faults = faultsFor(test, system, target);
+  const omitted = [
+    ...(test.faultSource === 'all' ? omittedFaults(system, target) : []),
+    ...omittedPacketEffects(faults, kind, cluster.capabilities),
+  ];
   return {
-    options: { ...test, system, faults: faultsFor(test, system, target) },
+    options: { ...test, system, faults },
     can,
     settings,
     capabilities,
