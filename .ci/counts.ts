@@ -14,7 +14,9 @@ const [file = '', code = ''] = process.argv.slice(2);
 const { testResults, numPassedTests, numFailedTests } = JSON.parse(readFileSync(file, 'utf8')) as JsonTestResults;
 
 const skips = JSON.parse(readFileSync(skipsFile(file), 'utf8')) as readonly Skip[];
-const byReason = Map.groupBy(skips, (skip) => whyExpected(skip, process.getuid?.() === 0));
+// A job may have run as another user than this script.
+const isRoot = process.getuid?.() === 0 && process.env['CLEW_TESTED_AS'] !== 'user';
+const byReason = Map.groupBy(skips, (skip) => whyExpected(skip, isRoot));
 const unexpected = byReason.get(null) ?? [];
 for (const [why, { length }] of byReason) if (why !== null) print(`skipped ${length}: ${why}`);
 for (const skip of unexpected)

@@ -31,6 +31,7 @@ jobs:
             more-compat,
             more-go,
             more-long,
+            more-machines,
             more-netns,
             more-orders,
             more-package,
@@ -39,6 +40,7 @@ jobs:
             quick,
             raft-docker,
             raft-netns,
+            readme,
             user,
           ]
     runs-on: ubuntu-24.04
@@ -57,6 +59,10 @@ jobs:
             { sudo apt-get update -q && sudo apt-get install -q -y "linux-modules-extra-$(uname -r)" && sudo modprobe sch_netem; } ||
             echo '::warning::this kernel has no netem: its delays are not measured'
       - run: .ci/run ${{ matrix.job }}
+        if: matrix.job != 'more-machines'
+      # Its other users have to reach the checkout.
+      - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" .ci/run more-machines
+        if: matrix.job == 'more-machines'
   binaries:
     runs-on: ubuntu-24.04
     container: debian:12

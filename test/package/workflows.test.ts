@@ -119,7 +119,7 @@ it('some workflow runs every test file', async () => {
   ];
   // Tags and names select no files, so many commands have the same list.
   const selections = new Set<string>();
-  for (const [, name = '', args = ''] of commands.join('\n').matchAll(/npm run (test\S*)(?: -- (.*))?/g)) {
+  for (const [, name = '', args = ''] of commands.join('\n').matchAll(/npm (?:run )?(test\S*)(?: -- (.*))?/g)) {
     const options = /^vitest run (.*)/.exec(scripts[name] ?? '')?.[1];
     if (options !== undefined) selections.add(`${options} ${args}`.replaceAll(/--tags-filter=\S+|-t \S+/g, '').trim());
   }
