@@ -12,6 +12,7 @@ import type { Checker, DescribedChecker, Verdict } from './verdict.ts';
 export interface ErrorGroup {
   readonly f: string;
   readonly type: 'fail' | 'info';
+  /** The text of the first. The others may differ in durations and ids. */
   readonly error: string;
   readonly count: number;
   /** Index of the first completion of this kind. */
@@ -44,11 +45,14 @@ export function exceptions(): DescribedChecker<ExceptionsVerdict> {
 /** Drops the final period of an error message, because it is placed at the end of a sentence. */
 const quoted = (error: string): string => error.replace(/\.$/, '');
 
+/** Durations and the ids of transactions or requests differ from one error to the next. A status code does not. */
+const measurement = /\b\d[\d.,]* ?(?:[nµum]?s|(?:milli)?seconds?)\b|(?<=\b(?:transaction|request|session|token) )\d+/g;
+
 function check(history: History): ExceptionsVerdict {
   const groups = new Map<string, ErrorGroup>();
   for (const { index, process, type, f, error } of history) {
     if (process === 'nemesis' || error === undefined || (type !== 'fail' && type !== 'info')) continue;
-    const name = JSON.stringify([f, type, error]);
+    const name = JSON.stringify([f, type, error.replaceAll(measurement, '')]);
     const group = groups.get(name);
     groups.set(name, group ? { ...group, count: group.count + 1 } : { f, type, error, count: 1, example: index });
   }

@@ -118,7 +118,7 @@ export function evidenceLines<State>(
 }
 
 function failureLines(failure: Failure, describe: Describe): readonly string[] {
-  const { invocation, prefix, states, statesComplete, paths, around } = failure;
+  const { invocation, prefix, states, statesComplete, paths, around, failedWrite } = failure;
   const shrunk = isShort(failure.shrunk) ? failure.shrunk : null;
   const smallest = prefix.smallest ? 'the smallest prefix that fails' : 'a prefix that fails';
   const rest = shrunk === null ? around : shrunk.positions.filter((at) => describe(at) !== null);
@@ -131,6 +131,7 @@ function failureLines(failure: Failure, describe: Describe): readonly string[] {
       rest.flatMap((at) => describe(at)?.line ?? []),
       linesMax,
     ),
+    ...(failedWrite === undefined ? [] : ['The failed operation with that value:', describe(failedWrite)?.line ?? '']),
     ...(states.length === 0
       ? []
       : [`Possible states just before it: ${states.join(' or ')}${statesComplete ? '' : ', and others'}`]),

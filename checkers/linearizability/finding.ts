@@ -12,13 +12,16 @@ export function findingOf({
   paths,
   shrunk,
   around,
+  failedWrite,
 }: Failure): Finding {
   return {
     kind: 'not linearizable',
     reason: explanation,
     ...(brief !== undefined && { brief }),
     operation: invocation,
-    others: invocationsOf(shrunk).filter((index) => index !== invocation),
+    others: [...invocationsOf(shrunk), ...(failedWrite === undefined ? [] : [failedWrite])].filter(
+      (index) => index !== invocation,
+    ),
     key,
     smallest: shrunk,
     ...(states.length > 0 && {

@@ -68,6 +68,8 @@ export interface Failure {
   readonly explanation: string;
   /** The same without the states, if it has any. */
   readonly brief?: string;
+  /** The invocation of a failed operation whose value was returned. `shrunk` fails without it, and so omits it. */
+  readonly failedWrite?: number;
   /** The states possible just before the operation had to take effect, as the model describes them. At most 10. */
   readonly states: readonly string[];
   /** Whether `states` are all that were possible. */

@@ -182,7 +182,7 @@ function strangeElement(
     const count = counts.get(text) ?? 0;
     const initially = initial.filter((other) => equal(other, element)).length;
     if (witnesses.length + initially === 0) {
-      return { clause: `nobody had appended ${formatValue(element)} before`, witnesses };
+      return { clause: `nobody had appended ${formatValue(element)} before`, witnesses, unwritten: element };
     }
     if (initially === 0 && count > witnesses.length) {
       const times = witnesses.length === 1 ? 'once' : `${witnesses.length} times`;

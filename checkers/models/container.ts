@@ -170,7 +170,7 @@ function tooOften(vocabulary: ContainerVocabulary, failed: TimedOperation, conte
   const initially = contents.initial.get(text) ?? 0;
   const value = formatValue(failed.output);
   if (inserts.length + initially === 0) {
-    return { clause: `nobody had ${vocabulary.inserted} ${value} before`, witnesses: [] };
+    return { clause: `nobody had ${vocabulary.inserted} ${value} before`, witnesses: [], unwritten: failed.output };
   }
   const removals = (contents.removals.get(text) ?? []).filter(({ completed }) => completed < failed.completed);
   if (removals.length < inserts.length + initially) return null;

@@ -155,7 +155,7 @@ export function explainValue(
   if (writers.length === 0) {
     return wasThere
       ? goneInitially(view, failed, others)
-      : { clause: `nobody had written ${value} before`, witnesses: [] };
+      : { clause: `nobody had written ${value} before`, witnesses: [], unwritten: seen };
   }
   if (wasThere) return null;
 

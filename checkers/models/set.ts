@@ -151,7 +151,7 @@ function whyNotThere(
 ): Explanation | null {
   const { adds, removes } = all.get(canonical(element)) ?? { adds: [], removes: [] };
   if (adds.length === 0 && countOf(init, elementOf(element)) === 0)
-    return { clause: `nobody had added ${formatValue(element)} before`, witnesses: [] };
+    return { clause: `nobody had added ${formatValue(element)} before`, witnesses: [], unwritten: element };
   const remove = removes.findLast(
     ({ invoked, completed }) => completed < failed.invoked && adds.every((add) => add.completed < invoked),
   );

@@ -23,6 +23,8 @@ export interface IsolationVerdict extends Verdict {
   readonly unseen?: string;
   /** Absent if no acknowledged append was lost. */
   readonly loss?: Loss;
+  /** The title of the required level. Absent in runs of earlier versions. */
+  readonly guarantee?: string;
   /** Why the level does not hold. */
   readonly findings: readonly Finding[];
 }
@@ -46,6 +48,7 @@ export function isolation(level: IsolationLevel): Checker<IsolationVerdict> {
       const result = {
         valid,
         ...(reason === undefined ? {} : { reason }),
+        guarantee: titleOf(level, 'transactions'),
         transactions: columns.count,
         strongest,
         anomalies,

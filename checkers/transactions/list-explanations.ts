@@ -14,6 +14,7 @@ import type { ListGraph } from './list-graph.ts';
 import { proofOf } from './list-proofs.ts';
 import { describeTransaction, formatStep, headlineOf, nameOf, who, type Quoted } from './list-sentences.ts';
 import { smallestOf } from './list-shrinking.ts';
+import { lossOf } from './list-losses.ts';
 
 /** The explanation of a longer cycle is cut off after this many steps. */
 const stepsMax = 16;
@@ -33,7 +34,10 @@ export function explainBreach(
     const position = shownGraph.columns.invoked[row] ?? -1;
     return smallest === null ? position : (smallest.positions[position] ?? -1);
   };
-  const core = [...new Set(transactionsOf(explained))].slice(0, stepsMax);
+  const loss = lossOf(shownGraph, explained);
+  const core =
+    loss?.rows.filter((row, i, all) => all.lastIndexOf(row) === i) ??
+    [...new Set(transactionsOf(explained))].slice(0, stepsMax);
   const steps = explained.kind === 'reads' ? [] : explained.steps.slice(0, stepsMax);
   const keys = new Set(
     explained.kind === 'reads' ? [explained.finding.key] : steps.map((step) => proofOf(shownGraph, step)?.key),
@@ -43,7 +47,7 @@ export function explainBreach(
     model: level,
     pattern: explained.name,
     key: keys.size === 1 && key !== undefined ? keyText(shownGraph.lists.keys[key] ?? null) : null,
-    headline: headlineOf(shownGraph, explained),
+    headline: loss?.headline ?? headlineOf(shownGraph, explained),
     core: core.map(positionOf),
     operations: core.map((row) => `${who(shownGraph, row)} ${describeTransaction(shownGraph, row)}`),
     steps: steps.map((step): ExplainedStep => ({

@@ -24,7 +24,7 @@ export interface Quoted extends ListGraph {
 }
 
 /** A micro-operation as it appears in the full history. */
-function microOf(quoted: Quoted, m: number): Json {
+export function microOf(quoted: Quoted, m: number): Json {
   const { graph, pieces } = quoted.whole ?? { graph: quoted };
   const at = pieces?.[m] ?? m;
   const row = graph.rowOf[at] as number;
@@ -130,6 +130,8 @@ function describeEdge(graph: Quoted, step: CycleStep): string {
     case 'rw':
       return `${describeMiss(graph, from, proof)}, which ${b} appended`;
     case 'ww':
+      if ((graph.place[second] as number) < 0)
+        return `a read of ${name} has ${element(first)}, which ${a} appended, but not ${element(second)}, which ${b} appended: ${a} comes first`;
       return `${a} appended ${element(first)} to ${name} before ${b} appended ${element(second)}, as reads show`;
     case 'first':
       return `${a} read ${readOf(graph, key, first)} and appended to it, and so did not see ${element(second)}, which ${b} appended`;
