@@ -20,7 +20,7 @@ export interface Entry {
   readonly reason: string | null;
   /** ISO 8601; empty where it is not known. */
   readonly startedAt: string;
-  /** The day on which its night ends, such as `2026-12-21`: nights go from noon to noon. Empty where it is not known. */
+  /** The date on which it started, in UTC: `2026-12-21`. Empty where it is not known. */
   readonly night: string;
   /** Present if it was run with `--nights`, so that a nights file counts its failures. */
   readonly isTracked?: true;

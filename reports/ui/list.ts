@@ -1,4 +1,4 @@
-/** The front page: the runs and campaigns of a store that match the filter, newest first. */
+/** The front page: the runs and campaigns of a store that match the filter, violations first. */
 
 import type { Nights } from '../../src/store/nights.ts';
 import { headlineOf, summariseNight, type Headline } from '../nights/summary.ts';
@@ -50,6 +50,8 @@ export function listPage(input: ListInput): Page {
 const severities = { invalid: 2, unknown: 1, valid: 0 } as const;
 const worstFirst = (a: Headline, b: Headline): number => severities[b.colour] - severities[a.colour];
 
+const violationsFirst = (a: Entry, b: Entry): number => Number(b.state === 'invalid') - Number(a.state === 'invalid');
+
 /** Runs that a campaign has shrunk are shown with that campaign. */
 const isOnItsOwn = ({ campaign }: Entry): boolean => campaign === null;
 
@@ -75,7 +77,7 @@ function listHeader(own: readonly Entry[], headline: Headline | undefined): Html
 
 function listBody({ entries: own, filter, site, page }: ListInput): Html {
   const problem = filterProblem(filter);
-  const shown = problem === null ? own.filter((entry) => isShown(entry, filter)) : [];
+  const shown = problem === null ? own.filter((entry) => isShown(entry, filter)).sort(violationsFirst) : [];
   const from = (page - 1) * rowsMax;
   const rows = shown.slice(from, from + rowsMax);
   const other = (to: number, text: string): Html =>
@@ -87,11 +89,12 @@ function listBody({ entries: own, filter, site, page }: ListInput): Html {
         ? html`<p>
             There is nothing here yet. <code>clew test</code> and <code>clew fuzz</code> keep their runs here.
           </p>`
-        : problem === null && html`<p class="note">${number(shown.length)} shown, the newest first. Times are UTC.</p>`
+        : problem === null &&
+          html`<p class="note">${number(shown.length)} shown: violations first, then the newest. Times are UTC.</p>`
     }
     ${rows.length > 0 && table(rows, site)}
     <p class="pages">
-      ${page > 1 && other(page - 1, 'Newer')} ${shown.length > from + rowsMax && other(page + 1, 'Older')}
+      ${page > 1 && other(page - 1, 'Previous')} ${shown.length > from + rowsMax && other(page + 1, 'Next')}
     </p>`;
 }
 
@@ -144,16 +147,16 @@ function table(entries: readonly Entry[], site: Site): Html {
 
 function row(entry: Entry, canCompare: boolean, site: Site): Html {
   const { id, kind, state, hasPage, hasSteps, runs, workload, cluster, seeds, faults, startedAt, tookMs } = entry;
-  const about = [
-    workload,
-    cluster,
-    `${kind === 'campaign' ? 'campaign, seeds' : runs > 1 ? 'seeds' : 'seed'} ${seeds}`,
-  ];
+  const about = [workload, cluster, kind === 'campaign' ? 'campaign, seeds' : runs > 1 ? 'seeds' : 'seed'];
   return html`<tr>
     <td class="nowrap">
       ${canCompare && hasSteps && html`<input type="checkbox" name="run" value="${id}" aria-label="Compare this run" /> `}${hasPage ? html`<a href="${pageAt(site, `${kind}/${id}`)}">${stateMark(state)}</a>` : stateMark(state)}
     </td>
-    <td>${describeSystem(entry)}<small>${about.filter((part) => part !== null).join(', ')}</small></td>
+    <td>
+      ${describeSystem(entry)}<small
+        >${about.filter((part) => part !== null).join(', ')} <span class="seed">${seeds}</span></small
+      >
+    </td>
     <td class="why">${whyOf(entry)}</td>
     <td class="more">${faults === null ? 'random' : faults.length === 0 ? 'none' : faults.join(', ')}</td>
     <td class="more nowrap">${minuteOf(startedAt)}</td>

@@ -12,6 +12,7 @@ button { cursor: pointer; font-weight: 600; padding: 5px 14px; } button:hover { 
 .nights .number { white-space: nowrap; } .nights .number small { font-weight: 400; }
 .status { padding: 1px 7px; border-radius: 5px; background: var(--unknown); color: var(--card); font-size: .8rem; white-space: nowrap; }
 .status-new, .status-back { background: var(--invalid); } .status-fixed { background: var(--valid); } .status-not-seen { background: var(--muted); }
+div.undecided { margin-top: 24px; } .undecided .nights .some { color: var(--unknown); } .undecided .status-new { background: var(--unknown); } .entries .seed { white-space: nowrap; }
 .tracked > h2, .tracked > h3 { margin-top: 24px; } .tracked > details { margin-top: 12px; } .tracked > .subject { overflow-wrap: anywhere; }
 .night-failure { margin-top: 14px; padding: 12px 16px; border: 1px solid var(--rule); border-radius: 10px; background: var(--card); overflow-wrap: anywhere; } .night-failure h3 small { font-weight: 400; white-space: nowrap; }
 .night-failure dl { display: grid; grid-template-columns: 4.5rem minmax(0, 1fr); gap: 3px 12px; margin-top: 8px; font-size: .92rem; } .night-failure dt { color: var(--muted); } .night-failure dd { grid-column: 2; } .night-failure .commit { font: .85rem/1.4 var(--mono); } .night-failure code { user-select: all; }

@@ -25,17 +25,13 @@ export async function entryOf(place: Place): Promise<Entry> {
     fields = { state: 'unreadable', reason: messageOf(thrown) };
   }
   const isTracked = (await readRevision(place.directory))?.isFinished === true;
-  return entryFrom({ ...fields, isTracked, kind, campaign, night: nightOf(fields['startedAt']) }, id);
+  return entryFrom({ ...fields, isTracked, kind, campaign, night: dateOf(fields['startedAt']) }, id);
 }
 
-const halfDayMs = 12 * 3_600_000;
-
-/** The date of the night in local time, so that runs from one evening to the next morning belong together. */
-function nightOf(startedAt: Json | undefined): string {
+/** In UTC, as the list shows times. */
+function dateOf(startedAt: Json | undefined): string {
   const at = typeof startedAt === 'string' ? Date.parse(startedAt) : Number.NaN;
-  if (Number.isNaN(at)) return '';
-  const end = new Date(at + halfDayMs);
-  return new Date(end.getTime() - end.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+  return Number.isNaN(at) ? '' : new Date(at).toISOString().slice(0, 10);
 }
 
 /** Coerces parsed fields to an entry: the files may be untrusted, and the pages rely on the types. */

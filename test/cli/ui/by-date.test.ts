@@ -72,3 +72,11 @@ it('a night with remaining failures, or the very first night, is not reported as
   });
   expect(headlineByDate(causesByDate([entry('2026-12-21')]))).toBeNull();
 });
+
+it('runs without a verdict come after violations, and are not counted as failures', () => {
+  const undecided = entry('2026-12-21', [{ cause: 'undecided: faults', times: 9 }], { state: 'unknown' });
+  const all = causesByDate([undecided, entry('2026-12-21', once('causal'))]);
+  expect(all.rows.map(({ cause }) => cause)).toEqual(['causal', 'undecided: faults']);
+  expect(headlineByDate(all)?.text).toBe('✗ Classes of failures: 1 new; 1 reason for no verdict');
+  expect(headlineByDate(causesByDate([undecided]))?.colour).toBe('unknown');
+});
