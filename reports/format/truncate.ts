@@ -12,12 +12,14 @@ import {
   type ReadOrWrite,
 } from './values.ts';
 import { shortenSql } from './sql.ts';
+import { isFields } from '../../src/core/json.ts';
+import { isOwnCall } from '../../src/workloads/service/calls.ts';
 
 /** Parts of a sentence that name no value: evidence in brackets, and numbers of processes, lines and operations. */
 const nonValues = /\[[^\]]*\]|\([^)]*\)|\b(?:process|lines?|operations?) \d+/g;
 
 /** The words of a sentence, which include the values and keys that it refers to. */
-const namedIn = (about: string): ReadonlySet<string> =>
+export const namedIn = (about: string): ReadonlySet<string> =>
   new Set(about.replaceAll(nonValues, ' ').match(/[\p{L}\p{N}_-]+(?:[.:/][\p{L}\p{N}_-]+)*/gu));
 
 /**
@@ -62,6 +64,25 @@ function endingAbout(text: string, held: Json, about: string, max: number): stri
   return few === null ? text : `${before}${few}`;
 }
 
+/** Keeps `most` fields or elements at each level, preferring those with a named word. An ellipsis stands for the others. */
+function partAbout(json: Json, named: ReadonlySet<string>, most: number): Json {
+  if (typeof json !== 'object' || json === null) return json;
+  const entries: readonly (readonly [string, Json])[] = Object.entries(json);
+  const score = ([name, part]: readonly [string, Json]): number =>
+    2 * Number(isFields(json) && named.has(name)) +
+    Number(
+      value(part)
+        .split(/[^\p{L}\p{N}_./-]+/u)
+        .some((word) => named.has(word)),
+    );
+  const kept = new Set(entries.toSorted((a, b) => score(b) - score(a)).slice(0, isFields(json) ? most : most + 1));
+  const parts = entries.flatMap((entry, i): readonly (readonly [string, Json])[] => {
+    if (kept.has(entry)) return [[entry[0], partAbout(entry[1], named, most)]];
+    return i === 0 || kept.has(entries[i - 1] ?? entry) ? [['…', '…']] : [];
+  });
+  return isFields(json) ? Object.fromEntries(parts) : parts.map(([, part]) => part);
+}
+
 /**
  * Formats an operation in about `max` characters. A long transaction keeps the micro-operations on keys that the
  * sentence `about` names; a long list keeps the part that it names.
@@ -76,6 +97,14 @@ export function operationAbout(
   const answer = completion?.type === 'ok' ? completion.value : undefined;
   const done = answer ?? invocation.value;
   if (whole.length <= max) return whole;
+  if (completion !== null && isFields(answer) && !isOwnCall(invocation.value) && invocation.f !== 'watch') {
+    const withFields = (most: number): string =>
+      operation(invocation, { ...completion, value: partAbout(answer, namedIn(about), most) }, keyed).replaceAll(
+        /"…":"…"|… "…"|"…"/g,
+        '…',
+      );
+    return [4, 3, 2, 1].map(withFields).find((text) => text.length <= max) ?? shorten(withFields(1), max);
+  }
   if (!isReadsAndWrites(done)) return shortenMiddle(endingAbout(whole, done, about, max), max);
   const words = new Set(about.split(/[^\p{L}\p{N}_-]+/u));
   const all = done as readonly ReadOrWrite[];

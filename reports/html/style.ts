@@ -122,8 +122,9 @@ h1 .headline { font-size: 1.3rem; font-weight: 500; letter-spacing: -.01em; colo
 .problems { margin: 18px 0 0; padding: 0 0 0 1.2em; font-size: .9rem; }
 nav { display: flex; flex-wrap: wrap; gap: 2px 20px; padding: 12px 0 0; font-size: .84rem; }
 nav + section > h2 { margin-top: 24px; } main > #nodes:first-child > h2 { margin-top: 14px; }
+.banner.invalid + main > section > h2 { margin-top: 20px; } .banner.invalid .reason, .banner.invalid .answered, .banner.invalid + main > section > .note { max-width: none; } .conclusion { font-weight: 600; }
 .untested { margin-top: 8px; max-width: none; font-size: .92rem; } .untested ul { padding-left: 1.2em; } .untested a, figcaption a { text-decoration-color: currentcolor; }
-.fold { margin: 0; border-top: 1px solid var(--rule); font-size: 1rem; } section + .fold { margin-top: 20px; } .fold > summary { padding: 8px 0; }
+.fold { margin: 0; border-top: 1px solid var(--rule); font-size: 1rem; } section + .fold { margin-top: 20px; } .fold > summary { padding: 5px 0; }
 .fold > summary h2 { display: inline; font-size: 1.05rem; color: var(--text); } .fold > section { margin-bottom: 28px; scroll-margin-top: 56px; }
 
 table { border-collapse: collapse; width: 100%; font-size: .92rem; }
@@ -237,7 +238,7 @@ h3.node { margin-top: 18px; }
 .program.narrative td { padding-top: 3px; padding-bottom: 3px; font-size: .9rem; } .narrative .failed td { color: var(--invalid); }
 .spans td { padding-top: 3px; padding-bottom: 3px; font-size: .9rem; } .spans .request td { padding-top: 12px; } .spans .lasts { width: 30%; min-width: 8em; } .spans .lasts svg { width: 100%; height: .7em; overflow: visible; fill: var(--muted); } .spans .failed svg { fill: var(--invalid); } .spans .lost { color: var(--invalid); }
 .program .lost { color: var(--invalid); } .program .trouble td { color: var(--info); } .program .failed td div, .program .failed td div code { color: var(--invalid); }
-footer { margin-top: 64px; padding-top: 18px; padding-bottom: 40px; font-size: .84rem; color: var(--muted); border-top: 1px solid var(--rule); }
+footer { overflow-wrap: anywhere; margin-top: 24px; padding-top: 18px; padding-bottom: 24px; font-size: .84rem; color: var(--muted); border-top: 1px solid var(--rule); }
 
 ${spaceTimeStyle}${heldStyle}${sideBySideStyle}${sequenceStyle}${chartStyle}
 @media (max-width: 640px) {

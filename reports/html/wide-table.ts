@@ -7,7 +7,7 @@ export const overNumbers = (title: string): Html => html`<th scope="col" class="
 
 /** Each title is either text or a complete header cell. */
 export function wideTable(titles: readonly (string | Html)[], rows: readonly Html[], name?: string): Html {
-  return html`<div class="scroll">
+  return html`<div class="scroll" tabindex="0">
     <table${name !== undefined && html` class="${name}"`}>
       <thead>
         <tr>

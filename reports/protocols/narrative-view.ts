@@ -32,6 +32,7 @@ const textMax = 400;
 const operationMax = 130;
 /** How many of a node's latest crashes and restarts are shown. */
 const restartsMax = 4;
+const faultsMax = 5;
 const silenceNs = 1e9;
 
 const stepRow = ({ at, node, about, text, flaw }: Step): Row => ({
@@ -80,6 +81,7 @@ export function narrativeView({ subjects, steps, leftOut }: Narrative, run: Narr
   const rows: readonly Row[] = [
     ...faults
       .filter((fault) => baseName(fault.kind) !== 'kill' && fault.fromNs <= toNs && (fault.toNs ?? Infinity) >= fromNs)
+      .slice(-faultsMax)
       .map(({ words: label, fromNs: ns, toNs: overNs }): Row => {
         const until = overNs === null ? '' : `, until ${seconds(overNs)} s`;
         return { ns, node: '', kind: 'trouble', what: html`Fault: ${label}${until}` };

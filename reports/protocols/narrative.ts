@@ -49,6 +49,7 @@ export interface NarrativeInput extends Pick<Violation, 'violated' | 'shownBy'> 
 }
 
 const stepsMax = 28;
+const firstMax = 8;
 /** How many changes of a replica are shown before the wrong one. */
 const beforeMax = 3;
 const originsMax = 6;
@@ -102,8 +103,22 @@ function ofSubjects(
   sentence: string,
   shownBy: readonly Call[],
 ): readonly [readonly string[], readonly Step[]] {
-  const subjects = subjectsOf(all, sentence, shownBy);
+  const named = subjectsOf(all, sentence, shownBy);
+  const subjects = [...named, ...referredBy(named, all, sentence)];
   return [subjects, fewOf(withoutRepeats(all.filter(({ about }) => subjects.includes(about))))];
+}
+
+/** The last subject that began among these, and on which their steps for a named key depend, such as the move of its shard. */
+function referredBy(subjects: readonly string[], all: readonly Step[], sentence: string): readonly string[] {
+  const keys = wordsIn(sentence).filter((word) => /^\D+\d+$/.test(word));
+  const own = all.filter(({ about }) => subjects.includes(about));
+  const referred = new Set(
+    own.filter(({ text }) => wordsIn(text).some((word) => keys.includes(word))).flatMap(({ refers }) => refers),
+  );
+  const last = all.findLast(
+    ({ about, at }) => referred.has(about) && !subjects.includes(about) && at.ns >= (own[0]?.at.ns ?? 0),
+  );
+  return last === undefined ? [] : [last.about];
 }
 
 const causeOf = ({ at, node, about, text, flaw }: Step): string =>
@@ -149,9 +164,11 @@ function withoutRepeats(steps: readonly Step[]): readonly Step[] {
   });
 }
 
-/** The last steps, and all incorrect ones. */
-const fewOf = (steps: readonly Step[]): readonly Step[] =>
-  steps.filter(({ flaw }, i) => flaw !== null || i >= steps.length - stepsMax);
+/** The first steps, which have the update, the last ones, and the first incorrect ones. */
+const fewOf = (steps: readonly Step[]): readonly Step[] => {
+  const flawed = steps.filter(({ flaw }) => flaw !== null).slice(0, firstMax);
+  return steps.filter((step, i) => flawed.includes(step) || i < firstMax || i >= steps.length - stepsMax + firstMax);
+};
 
 /**
  * For an object replicated at each node: the first change that made a replica wrong, the preceding changes of that

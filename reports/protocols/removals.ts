@@ -57,9 +57,11 @@ export function clientsIn(records: readonly TraceRecord[]): ReadonlyMap<Json, st
 export function clientNaming(records: readonly TraceRecord[], calls: readonly Call[]): (text: string) => string {
   const clients = clientsIn(withProcesses(records, calls));
   return (text) =>
-    text.replace(/\((\d+)\.\d+\)$/, (whole, session: string) => {
+    text.replace(/\((\d+)\.(\d+)\)$/, (_, session: string, request: string) => {
       const client = clients.get(Number(session));
-      return client === undefined ? whole : `(${client})`;
+      return client === undefined
+        ? `(session ${session.length > 4 ? '…' : ''}${session.slice(-4)}, request ${request})`
+        : `(${client})`;
     });
 }
 

@@ -56,12 +56,12 @@ export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlyS
   const named = found.flatMap((finding) => namedIn(finding, summary.byIndex));
   const withLinks = (text: string): Html => linked(text, named, rows, subject.lineOf);
   const facts = html`<dl class="facts">
-      ${fact('Operations', number(summary.calls.length))}
-      ${fact('ok / failed / outcome unknown', `${number(counts.ok)} / ${number(counts.fail)} / ${number(unsure)}`)}
-      ${subject.faults !== null && fact('Faults', faults.length === 0 ? 'none' : `${number(faults.length)} (${[...new Set(faults.map(({ kind }) => kind))].join(', ')})`)}
-      ${subject.facts.map(([name, text]) => fact(name, text))}
-    </dl>
-    <p class="again"><span>Run it again</span><code>${subject.command}</code></p>`;
+    ${fact('Operations', number(summary.calls.length))}
+    ${fact('ok / failed / outcome unknown', `${number(counts.ok)} / ${number(counts.fail)} / ${number(unsure)}`)}
+    ${subject.faults !== null && fact('Faults', faults.length === 0 ? 'none' : `${number(faults.length)} (${[...new Set(faults.map(({ kind }) => kind))].join(', ')})`)}
+    ${subject.facts.map(([name, text]) => fact(name, text))}
+  </dl>`;
+  const again = html`<p class="again"><span>Run it again</span><code>${subject.command}</code></p>`;
   return html`<header class="banner ${answer}">
     <div>
       <p class="subject">${subject.about}</p>
@@ -75,15 +75,16 @@ export function banner(subject: ReportSubject, summary: Summary, rows: ReadonlyS
       ${remarks.length > 0 && html`<div class="remarks">${remarks.map((remark) => html`<p>${remark}</p>`)}</div>`}
       ${isBrief && untestedView(summary)}
       ${
-        isBrief
+        isBrief || answer === 'invalid'
           ? html`<details>
               <summary>
-                ${subject.facts.map(([name, text]) => `${name}: ${text}`).join(' · ')} · How to run it again
+                ${subject.facts.map(([name, text]) => `${name}: ${text}`).join(' · ')}${isBrief && ' · How to run it again'}
               </summary>
-              ${facts}
+              ${facts}${isBrief && again}
             </details>`
           : facts
       }
+      ${!isBrief && again}
       ${
         subject.explainCommand !== null &&
         html`<p class="again"><span>Find what caused it</span><code>${subject.explainCommand}</code></p>`

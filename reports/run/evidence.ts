@@ -129,6 +129,9 @@ export function quotedFinding(verdicts: Iterable<Verdict>): Finding | null {
   return null;
 }
 
+/** Later messages would push out those that led to the wrong response. */
+const overlapNs = 2e9;
+
 /** Later than any trace record. */
 const endOfRunNs = Number.MAX_SAFE_INTEGER;
 
@@ -150,7 +153,11 @@ export function firstWrongNs({ history, results }: Pick<RunData, 'history' | 're
 function relevantUntilNs(run: Pick<RunData, 'history' | 'results'>): number | null {
   const wrongNs = firstWrongNs(run);
   const quoted = quotedFinding(Object.values(run.results?.checkers ?? {}));
-  if (wrongNs === null || quoted?.kind !== 'lost') return wrongNs;
+  if (wrongNs === null || quoted === null) return wrongNs;
+  // A write may fail only after its value was read.
+  const byIndex = callsByIndex(pairs(run.history));
+  const lastNs = quoted.others.reduce((ns, index) => Math.max(ns, byIndex.get(index)?.completion?.time ?? 0), wrongNs);
+  if (quoted.kind !== 'lost') return Math.min(lastNs, wrongNs + overlapNs);
   const next = nemesisRecord(run.history).faults.find(({ overNs }) => overNs > wrongNs);
   return next === undefined ? wrongNs : Math.min(next.overNs, run.history.at(-1)?.time ?? wrongNs);
 }

@@ -2,7 +2,7 @@
 
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { describeEdges } from '../../nemesis/target/troubles.ts';
-import { fieldsOf } from '../../src/core/json.ts';
+import { fieldsOf, listOf } from '../../src/core/json.ts';
 import {
   baseName,
   idleFate,
@@ -12,6 +12,7 @@ import {
   type Idle,
 } from '../../src/history/nemesis-record.ts';
 import type { History, Json } from '../../src/history/operation.ts';
+import { clockChanges, describeChange } from './clocks.ts';
 
 export interface FaultInterval extends Idle {
   readonly kind: string;
@@ -118,10 +119,51 @@ export function targetsOf({ kind, nodes, groups, cut }: FaultInterval): string {
 export const faultName = ({ kind, done }: FaultInterval): string =>
   (kind === 'command' && text(fieldsOf(done)['name'])) || kind;
 
-/** `partition one n1 | n2 n3`. A fault that a plan lists has no shape. */
+/** Shapes whose names don't say what they do. */
+const shapeDescriptions: ReadonlyMap<string, string> = new Map([
+  ['packet swizzle', 'packets held back, node by node'],
+  ['partition chase', 'partition of each new leader'],
+  ['kill bounce', 'kill and immediate restart'],
+  ['kill storm', 'repeated kills'],
+  ['kill unseat', 'kill of each new leader'],
+  ['client storm', 'repeated client crashes'],
+  ['disk slow', 'slow disk'],
+  ['disk stall', 'stalled disk'],
+  ['disk io-error', 'disk errors'],
+  ['pause slow', 'slow process'],
+  ['packet clog', 'packets held back'],
+  ['membership', 'membership change'],
+  ['move', 'move of shards'],
+]);
+
+/** These shapes, or ends of shapes, only say how the targets were chosen. */
+const targetChoice = /(?:^|-)(?:listed|one|some|many|all|random|minority|majority|primaries)$/;
+
+/** A plan lists a fault without a shape, but with what it did. */
+function listedShape(done: Json): string {
+  const [first = done] = listOf(fieldsOf(done)['parts']);
+  const { trouble, clogged, perEventMs } = fieldsOf(first);
+  if (clogged !== undefined) return 'clog';
+  return perEventMs === undefined ? text(fieldsOf(trouble)['kind']) : 'slow';
+}
+
+/** What a fault does, without its targets: `slow disk`, `clock 1 h ahead`. */
+export function faultAction(fault: FaultInterval): string {
+  const { kind, shape, done, cut } = fault;
+  const changes = new Set(clockChanges(fault).map(describeChange).filter(Boolean));
+  if (changes.size > 0) return `${kind} ${[...changes].join(' or ')}`;
+  // The links say more than the shape of a partition.
+  if (baseName(kind) === 'partition' && cut !== undefined) return kind;
+  const name = `${faultName(fault)} ${shape === 'listed' ? listedShape(done) : shape.replace(targetChoice, '')}`.trim();
+  return shapeDescriptions.get(name) ?? name;
+}
+
+/** `partition n1 | n2 n3`, `clock 1 h ahead at n1 n2`. */
 export function faultLabel(fault: FaultInterval): string {
-  const { shape, nodes, cut } = fault;
-  return [faultName(fault), shape === 'listed' ? '' : shape, cut ?? nodes.join(' ')].filter(Boolean).join(' ');
+  const { nodes, cut } = fault;
+  const action = faultAction(fault);
+  if (cut !== undefined) return `${action} ${cut}`;
+  return nodes.length === 0 ? action : `${action}${action.includes(' ') ? ' at' : ''} ${nodes.join(' ')}`;
 }
 
 /** `n3 (twins), n4 (twins)`; empty where all nodes are honest. */

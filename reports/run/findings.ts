@@ -43,6 +43,9 @@ interface Shown {
   readonly indexOf: (index: number) => number;
 }
 
+const isFailedWrite = (index: number, smallest: Finding['smallest'], byIndex: FailureContext['byIndex']): boolean =>
+  smallest?.positions.includes(index) === false && byIndex.get(index)?.completion?.type === 'fail';
+
 /** Larger timelines are unreadable. Beyond this size, only the operations that the proof names first are drawn. */
 const drawnMax = 40;
 
@@ -52,9 +55,11 @@ const drawnMax = 40;
  */
 function minimalShown(
   { smallest, operation, others, arrows = [] }: Finding,
-  { history }: FailureContext,
+  { history, byIndex }: FailureContext,
 ): Shown | null {
   if (smallest === undefined || smallest === null) return null;
+  // A history fails without the failed write whose value was read, but a reader needs to see that write.
+  if (others.some((index) => isFailedWrite(index, smallest, byIndex))) return null;
   const indexOf = (index: number): number => smallest.positions[index] ?? index;
   const all = callsOf(smallest, history);
   const named = [operation, ...others.slice(-drawnMax / 2), ...arrows.flatMap(({ from, to }) => [from, to])];
@@ -72,7 +77,8 @@ function inFullHistory(finding: Finding, { calls, byIndex, behind }: FailureCont
   const { key, index } = failed.invocation;
   const cause = behind(finding);
   // If the cause is known, the other operations of that time are left out.
-  const named = cause.calls.length > 0 ? others : (around ?? others);
+  const isKnown = cause.calls.length > 0 || others.some((other) => isFailedWrite(other, finding.smallest, byIndex));
+  const named = isKnown ? others : (around ?? others);
   const earlier = (than: number): readonly Call[] =>
     calls.filter(({ invocation }) => invocation.key === key && invocation.index < than).slice(-precedingMax);
   const wanted = new Set([
@@ -204,6 +210,9 @@ interface CardOptions {
 const unmetTitle = (unmet: string, key: string | null): Html =>
   html`${key !== null && html`Key <code>${key}</code>: `}“${unmet}” does not hold in the end`;
 
+const conclusionOf = (reason: string, isCycle: boolean): string =>
+  isCycle ? 'So each of these would have to come before itself, and no order explains them.' : `So ${reason}.`;
+
 /** The card of one finding: explanation, expected values, timeline, table and proof steps. */
 function findingCard(finding: Finding, context: FailureContext, { isDrawn = true, more = null }: CardOptions): Html {
   const { lineOf, alreadyShown, byIndex } = context;
@@ -230,13 +239,9 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
     ${finding.sideBySide !== undefined && besideSequential(finding.sideBySide)}
     ${possible !== undefined && possibleList(possible)} ${drawnCycle} ${operations}
     ${stepList(otherSteps.map((text) => inLines(text, lineOf)))}
+    ${known !== undefined && steps.length > 0 && html`<p class="explanation conclusion">${conclusionOf(reason, cycle !== null)}</p>`}
     ${wrong !== undefined && orderList(orders, wrong, context)}
-    ${
-      known !== undefined &&
-      html`<p class="note">
-        ${known}${repeats > 1 && ` It occurred ${number(repeats)} times in this history; this is the earliest.`}
-      </p>`
-    }
+    ${known !== undefined && html`<p class="note">${known}${repeats > 1 && ' This is its earliest occurrence.'}</p>`}
     ${more}
   </article>`;
 }
@@ -254,14 +259,26 @@ export function findingCards(line: CheckerLine, context: FailureContext, about?:
   if (finding === undefined || !context.byIndex.has(finding.operation)) return evidenceCard(line, context);
   const more = all.filter((other) => other !== finding);
   const [cards, brief] = [more.filter(hasPart), more.filter((other) => !hasPart(other))];
-  const folded = html`${moreFindings(brief, foundIn(line.verdict) - cards.length)} ${divergences(line.verdict)}`;
+  const total = Math.max(
+    foundIn(line.verdict),
+    all.reduce((sum, { repeats = 1 }) => sum + repeats, 0),
+  );
+  const listed = brief.slice(0, moreMax);
+  const unlisted = total - 1 - cards.length - listed.length;
   const unordered = all.filter(({ kind }) => kind === notLinearizable);
-  return html`${findingCard(finding, context, { more: folded })}
+  return html`${findingCard(finding, context, { more: divergences(line.verdict) })}
   ${
-    cards.length > 0 &&
+    total > 1 &&
     html`<details>
-      <summary>${count(cards.length, 'more violation')}</summary>
+      <summary>${count(total - 1, 'more violation')}</summary>
       ${cards.map((other, i) => findingCard(other, context, { isDrawn: i < picturesMax }))}
+      ${
+        listed.length > 0 &&
+        html`<ul>
+          ${listed.map(({ reason }) => html`<li>${reason}</li>`)}
+        </ul>`
+      }
+      ${unlisted > 0 && html`<p class="note">Not listed here: ${number(unlisted)} of them.</p>`}
     </details>`
   }
   ${unordered.length > 0 && linearizabilityNote(unordered)}`;
@@ -306,21 +323,9 @@ const moreMax = 20;
  * The total number of violations that a checker counted, although it lists only the first few; 0 if it does not count.
  */
 function foundIn(verdict: Verdict): number {
-  const { violations } = verdict as Partial<DataVerdict>;
+  const { violations, found } = verdict as Partial<DataVerdict> & Fields;
+  if (typeof found === 'number') return found;
   return Object.values(violations ?? {}).reduce((sum, times) => sum + times, 0);
-}
-
-/** Lists the remaining findings briefly, since they often repeat the first. */
-function moreFindings(more: readonly Finding[], found: number): Html | null {
-  const total = Math.max(more.length, found - 1);
-  if (total === 0) return null;
-  return html`<details>
-    <summary>${count(total, 'more finding')}</summary>
-    <ul>
-      ${more.slice(0, moreMax).map(({ reason }) => html`<li>${reason}</li>`)}
-    </ul>
-    ${total > moreMax && html`<p class="note">${number(total - moreMax)} more are not listed here.</p>`}
-  </details>`;
 }
 
 // The most rows in the table of keys on which the nodes' final reads differ.

@@ -87,7 +87,7 @@ function drawn({ title, lanes, states, unit }: Picture, { byIndex, rows }: Known
       .find((index) => rows.has(index));
     return linkTo(rows, rowed, shape);
   };
-  return html`<svg viewBox="0 0 ${widths[width]} ${height}" role="img" aria-label="${title}">
+  return html`<svg viewBox="0 0 ${widths[width]} ${height}" role="group" aria-label="${title}">
     ${frames(dots, widths[width])}
     ${lanes.map(({ name }, i) =>
       column({ name, x: xOf(i), top: headHeight, bottom: height, nameY: 14, room: pitch / 7 }),

@@ -72,7 +72,7 @@ const characterWidth = 7.4;
 /** The maximum length of a bar's label. The short limit is used if that makes the timeline fit the page. */
 const labelMax = { long: 40, short: 24 } as const;
 /** The widest timeline, in pixels, that is scaled down to fit the page. In a wider one the text would be too small. */
-const fitsMax = 1150;
+const fitsMax = 1300;
 /** The maximum length of a lane's name, and the width of one character in pixels. */
 const namesMax = 32;
 const nameCharacterWidth = 6.2;
@@ -373,7 +373,7 @@ function draw(
     width="${Math.ceil(places.width)}"
     height="${height}"
     viewBox="0 0 ${Math.ceil(places.width)} ${height}"
-    role="img"
+    role="group"
     aria-label="Operations around the failure, one lane per process; the table below has the same data"
   >
     <g class="axis">
@@ -406,7 +406,7 @@ function draw(
 export function laneFrame({ names, drawing, width }: Lanes, label: string): Html {
   return html`<div class="${width <= fitsMax ? 'frame fits' : 'frame'}">
     <div class="names">${names}</div>
-    <div class="rightmost" tabindex="0" role="region" aria-label="${label}">
+    <div class="rightmost" tabindex="0" role="group" aria-label="${label}">
       <div>${drawing}</div>
     </div>
   </div>`;

@@ -11,9 +11,9 @@ import { consistencyBody } from './findings.ts';
 import { banner, isValidRun } from './banner.ts';
 import { PageCharts } from '../charts/page-charts.ts';
 import { agreementSection, clockSection, performanceSection } from './chart-sections.ts';
-import { asShownBy, findingsIn, quotedFinding } from './evidence.ts';
+import { asQuotedBy, asShownBy, findingsIn, quotedFinding } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
-import { faultLabel, type FaultInterval, type ColouredFault } from './fault-intervals.ts';
+import { faultLabel, type ColouredFault } from './fault-intervals.ts';
 import { document, type Section } from '../html/document.ts';
 import { cameBack, heldTable } from '../protocols/node-state.ts';
 import { anomaliesTable, lossPlot } from './lead-view.ts';
@@ -85,6 +85,8 @@ interface View {
   /** The times of wrong responses and crashes. */
   readonly marks: readonly number[];
   readonly charts: PageCharts;
+  /** The system's and the workload's own pictures. */
+  readonly timelines: ReturnType<typeof picturesOf>;
 }
 
 const marksMax = 12;
@@ -134,6 +136,7 @@ function viewOf(subject: ReportSubject, charts: PageCharts): View {
     })),
     rows: new Set(),
     charts,
+    timelines: picturesOf(subject, summary.endNs),
     marks: [...wrong.map(({ time }) => time), ...crashed].sort((a, b) => a - b).slice(0, marksMax),
   };
 }
@@ -161,10 +164,6 @@ function withTaken(violation: Violation, { by }: Taken): Violation {
     ? violation
     : { ...violation, shownBy: [...others, by, ...shownBy.slice(-1)] };
 }
-
-/** A fault listed in a plan has no shape, so its nodes are shown instead. */
-const laneLabel = (fault: FaultInterval): string =>
-  fault.shape === 'listed' ? faultLabel(fault) : `${fault.kind} ${fault.shape}`;
 
 function contextOf({
   subject: { history, hasTimes, lineOf, term, rules },
@@ -212,7 +211,9 @@ function inLanes(faults: readonly ColouredFault[]): FailureContext['faults'] {
   return [...Map.groupBy(faults, spanOf).values()].flatMap((some) => {
     const [fault] = some;
     const nodes = [...new Set(some.flatMap(({ nodes: on }) => on))];
-    return fault === undefined ? [] : [{ ...fault, label: laneLabel(some.length === 1 ? fault : { ...fault, nodes }) }];
+    return fault === undefined
+      ? []
+      : [{ ...fault, label: faultLabel(some.length === 1 ? fault : { ...fault, nodes }) }];
   });
 }
 
@@ -239,9 +240,10 @@ function lostWrites({ subject, summary: { lead, endNs }, faults, charts }: View)
   return body === null ? null : { id: 'lost', title: 'When the lost writes were acknowledged', body };
 }
 
-function sequence({ subject, summary, quoted }: View): Section | null {
-  const found = sequenceOf(subject, summary, quoted);
-  return found === null ? null : { id: 'sequence', title: 'What happened in the cluster', body: sequenceView(found) };
+function sequence({ subject, summary, quoted, timelines }: View): Section | null {
+  const diagnosis = timelines.find(([id]) => id === 'dependencies')?.[1].legend ?? '';
+  const found = sequenceOf({ ...subject, diagnosis }, summary, quoted);
+  return found === null ? null : { id: 'sequence', title: 'What led to it', body: sequenceView(found) };
 }
 
 function stacks({ subject }: View): Section | null {
@@ -381,7 +383,7 @@ function narrated({ subject: { recording }, summary, narrative, violation, quote
     records: recording.records,
     faults,
     ...violation,
-    shownBy: asShownBy(quoted, violation.shownBy),
+    shownBy: quoted === null ? violation.shownBy : asQuotedBy(quoted, violation.shownBy),
   });
   return { id: 'narrative', title: `What happened to ${listed(narrative.subjects)}`, body };
 }
@@ -408,8 +410,14 @@ function held({ subject: { recording }, summary, violation, faults }: View): Sec
   return body === null ? null : { id: 'held', title: 'State of each node', body };
 }
 
-function pictures({ subject, summary: { byIndex, endNs }, faults, rows }: View): readonly (Section | null)[] {
-  return picturesOf(subject, endNs).map(([id, picture]) => {
+function pictures({
+  subject,
+  summary: { byIndex, endNs },
+  faults,
+  rows,
+  timelines,
+}: View): readonly (Section | null)[] {
+  return timelines.map(([id, picture]) => {
     const body = pictureBody(picture, { faults, endNs, byIndex, rows, lineOf: subject.lineOf });
     return body === null ? null : { id, title: picture.title, body };
   });
@@ -519,54 +527,65 @@ export function renderHistoryReport(checked: CheckedHistory): Promise<string> {
   return charts.drawInto(pageWithClients(render(subjectOfHistory(shareableHistory(checked)), charts), checked.clients));
 }
 
+/** How many sections follow the violation before the page folds the rest. */
+const openMax = 2;
+
 function render(subject: ReportSubject, charts: PageCharts): string {
   const view = viewOf(subject, charts);
-  const [wrong, [lines, sent]] = [failure(view), course(view)];
-  // Without recorded messages, the node logs are the only evidence, so they come early.
-  const logged = logs(view);
-  const isFirst = subject.recording === null && view.summary.answer === 'invalid';
+  const { summary, quoted } = view;
+  // This comes first, since other sections link to its rows.
+  const wrong = failure(view);
+  const [lines, sent] = course(view);
+  const [own, logged, overview] = [pictures(view), logs(view), nodes(view)];
   // A stream's violation shows best beside its log.
-  const isOfStream = view.quoted?.feedStream !== undefined;
-  const overview = nodes(view);
-  const all = [
-    lostWrites(view),
-    ...(isOfStream ? pictures(view) : []),
-    wrong,
+  const symptoms = [lostWrites(view), ...(quoted?.feedStream === undefined ? [] : own), wrong];
+  const causes = [
     crashed(view),
     stacks(view),
-    sequence(view),
-    isFirst ? logged : null,
     transactions(view),
-    lines,
-    traced(view),
     narrated(view),
-    causality(view),
     cut(view),
-    ...(view.quoted === null ? [held(view), sent] : [sent, held(view)]),
+    lines,
+    sequence(view),
+    causality(view),
+  ].filter((section) => section !== null);
+  const states = quoted === null ? [held(view), sent] : [sent, held(view)];
+  const details = [
+    traced(view),
     transcript(view),
-    checksSection(view.summary.otherChecks),
+    agreementSection(view),
+    overview,
+    // Without recorded messages, the node logs are the only evidence, so they come early.
+    subject.recording === null && summary.answer === 'invalid' ? logged : null,
+    checksSection(summary.otherChecks),
     covered(view),
     faultsByRole(view),
     consistency(view),
     checkers(view),
-    ...(isOfStream ? [] : pictures(view)),
-    agreementSection(view),
-    overview,
     faultTimeline(view),
     clockSection(view),
     performanceSection(view),
     operations(view),
-    isFirst ? null : logged,
+    logged,
     keptFiles(view),
     settings(view),
-  ].filter((section) => section !== null);
-  const { summary } = view;
-  const isFolded = (section: Section): boolean => isValidRun(subject, summary) && section !== overview;
+  ];
+  const all = [...new Set([...symptoms, ...causes, ...own, ...states, ...details])].filter(
+    (section) => section !== null,
+  );
+  // The nodes' own account of a transaction says more than its messages.
+  const telling = causes.filter(({ id }) => id !== 'sequence' || view.narrative === null);
+  const evidence = [...telling, ...own].filter((section) => section !== null && !symptoms.includes(section));
+  const open = isValidRun(subject, summary)
+    ? [overview]
+    : summary.answer === 'invalid'
+      ? [...symptoms, ...(evidence.length === 0 ? [sent] : evidence.slice(0, openMax))]
+      : all;
   return document({
     title: `${summary.answer}: ${subject.title}`,
     header: banner(subject, { ...summary, answered: describeCause(view) }, view.rows),
-    sections: all.filter((section) => !isFolded(section)),
-    folded: all.filter(isFolded),
+    sections: all.filter((section) => open.includes(section)),
+    folded: all.filter((section) => !open.includes(section)),
     footer: subject.footer,
   }).markup;
 }

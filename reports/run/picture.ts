@@ -244,7 +244,7 @@ function chart(picture: Picture, around: Around, width: Width): Html {
       .find((index) => rows.has(index));
     return linkTo(rows, rowed, drawnBar);
   };
-  return html`<svg viewBox="0 0 ${axis.width} ${bottom + 20}" role="img" aria-label="${title}">
+  return html`<svg viewBox="0 0 ${axis.width} ${bottom + 20}" role="group" aria-label="${title}">
     ${unit === undefined && faultShades(faults, x, bottom)}
     ${drawn.map(
       ({ name, bars, top, height, joined }) =>

@@ -31,6 +31,7 @@ import { describeSkippedCount } from '../format/checks.ts';
 import type { PolledRole } from '../../src/core/roles.ts';
 import type { ProgramFailure } from '../../src/core/crash-output.ts';
 import { programFailuresOf } from '../../src/store/crashes.ts';
+import { describeUpheld, describeViolated } from './guarantee.ts';
 
 /**
  * `unfinished`: the run ended before there was a verdict. `placed`: the history was only classified among the
@@ -126,13 +127,20 @@ export const symbols: Readonly<Record<VerdictStatus, string>> = {
   placed: '·',
 };
 
-const headlines: Readonly<Record<VerdictStatus, string>> = {
-  valid: 'No violation found',
+const headlines: Readonly<Record<Exclude<VerdictStatus, 'valid'>, string>> = {
   invalid: 'A guarantee was violated',
   unknown: 'No verdict could be reached',
   unfinished: 'The run ended before there was a verdict',
   placed: 'No model was required to hold',
 };
+
+function headlineOf(answer: VerdictStatus, checkers: readonly CheckerLine[], skipped: readonly SkippedCheck[]): string {
+  const [first] = checkers;
+  if (answer === 'invalid' && first?.answer === 'invalid') return describeViolated(first);
+  if (answer !== 'valid') return headlines[answer];
+  const upheld = describeUpheld(checkers.filter((line) => line.answer === 'valid' && line.verdict.isChecked !== false));
+  return skipped.length === 0 ? upheld : `${upheld}, but ${describeSkippedCount(skipped)}`;
+}
 
 /** How a checker's line is marked. A check that has failed gets no check mark, even if it is only a warning. */
 export function markOf({ answer, verdict }: CheckerLine): { symbol: string; word: string; colour: VerdictStatus } {
@@ -222,7 +230,9 @@ function describeAnswered(
     call === undefined || by === null || by === answeringNode(call)
       ? []
       : [`That ${call.invocation.f} was answered by ${by}.`];
-  const refused = call === undefined || first.kind !== 'not linearizable' ? null : describeRefused(call, byIndex);
+  const isNamed = first.others.some((index) => byIndex.get(index)?.completion?.type === 'fail');
+  const refused =
+    call === undefined || isNamed || first.kind !== 'not linearizable' ? null : describeRefused(call, byIndex);
   return refused === null && sentences.length === 0
     ? null
     : [...sentences, ...(refused === null ? [] : [refused])].join(' ');
@@ -306,10 +316,7 @@ export function summarise(run: Summarised): Summary {
     answer,
     otherChecks,
     skipped,
-    headline:
-      answer === 'valid' && skipped.length > 0
-        ? `${headlines.valid}, but ${describeSkippedCount(skipped)}`
-        : headlines[answer],
+    headline: headlineOf(answer, checkers, skipped),
     lead: leadOf(Object.values(run.results?.checkers ?? {})),
     reason,
     crashes: programFailuresOf(run.results),

@@ -2,7 +2,7 @@
 
 import { isLinearizable } from './evidence.ts';
 import { evidenceView } from './evidence-view.ts';
-import { fateOf, targetsOf, type ColouredFault } from './fault-intervals.ts';
+import { fateOf, faultAction, targetsOf, type ColouredFault } from './fault-intervals.ts';
 import type { FaultFate } from '../../src/history/nemesis-record.ts';
 import { html, type Html } from '../html/html.ts';
 import { callOutcomes, type Row } from './operations.ts';
@@ -29,35 +29,37 @@ export function legend(items: readonly (readonly [kind: string, label: string])[
 }
 
 export function checkersTable(lines: readonly CheckerLine[], lineOf: (index: number) => number): Html {
-  return html`<table class="checkers">
-    <thead>
-      <tr>
-        <th scope="col">Checker</th>
-        <th scope="col">Verdict</th>
-        <th scope="col">Why</th>
-      </tr>
-    </thead>
-    <tbody>
-      ${lines.map((line) => {
-        const { name, says, verdict } = line;
-        const { symbol, word, colour } = markOf(line);
-        const evidence = evidenceView(verdict, lineOf, isLinearizable(verdict) ? ['failures', 'findings'] : []);
-        return html`<tr>
-          <td class="nowrap">${name}</td>
-          <td><span class="answer ${colour}">${symbol} ${word}</span></td>
-          <td>
-            ${says}${
-              evidence !== null &&
-              html`<details>
-                <summary>Evidence</summary>
-                ${evidence}
-              </details>`
-            }
-          </td>
-        </tr>`;
-      })}
-    </tbody>
-  </table>`;
+  return html`<div class="scroll" tabindex="0">
+    <table class="checkers">
+      <thead>
+        <tr>
+          <th scope="col">Checker</th>
+          <th scope="col">Verdict</th>
+          <th scope="col">Why</th>
+        </tr>
+      </thead>
+      <tbody>
+        ${lines.map((line) => {
+          const { name, says, verdict } = line;
+          const { symbol, word, colour } = markOf(line);
+          const evidence = evidenceView(verdict, lineOf, isLinearizable(verdict) ? ['failures', 'findings'] : []);
+          return html`<tr>
+            <td class="nowrap">${name}</td>
+            <td><span class="answer ${colour}">${symbol} ${word}</span></td>
+            <td>
+              ${says}${
+                evidence !== null &&
+                html`<details>
+                  <summary>Evidence</summary>
+                  ${evidence}
+                </details>`
+              }
+            </td>
+          </tr>`;
+        })}
+      </tbody>
+    </table>
+  </div>`;
 }
 
 const fateMarks: Readonly<Record<FaultFate, Html>> = {
@@ -88,7 +90,7 @@ export function faultsTable(faults: readonly ColouredFault[]): Html {
           <td class="number">${moment(fault.fromNs, 1e8)}</td>
           <td class="number">${fault.ended ? duration(fault.toNs - fault.fromNs) : 'to the end'}</td>
           ${showsScenarios && html`<td>${fault.scenario}</td>`}
-          <td class="nowrap">${swatch(fault.colour)}${fault.kind}</td>
+          <td>${swatch(fault.colour)}${faultAction(fault)}</td>
           <td class="nowrap">${fault.shape}</td>
           <td>${targetsOf(fault)}</td>
           <td>${fateMarks[fateOf(fault)]}</td>
@@ -126,7 +128,7 @@ export function latencyTable(rows: readonly Row[], hasTimes: boolean): Html {
   return wideTable(
     [
       'Operation',
-      '',
+      'Share',
       ...shown.map((outcome) => overNumbers(outcomeNames[outcome])),
       ...(hasTimes ? ['median', '99 %', 'slowest ok'].map(overNumbers) : []),
     ],

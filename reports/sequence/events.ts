@@ -14,7 +14,7 @@ import { announcesLeader, type LogQuery } from './logs.ts';
 import type { ProgramFailure } from '../../src/core/crash-output.ts';
 
 export interface ClusterEvent {
-  readonly kind: 'leader' | 'fault' | 'down' | 'up' | 'operation' | 'violation';
+  readonly kind: 'leader' | 'fault' | 'down' | 'up' | 'step' | 'operation' | 'violation';
   readonly ns: number;
   /** The end of the state that it begins: a leadership, a fault or a downtime. */
   readonly untilNs?: number;
@@ -23,6 +23,12 @@ export interface ClusterEvent {
   readonly nodes?: readonly string[];
   /** Another node, or one that only the logs name, takes the lead. */
   readonly failover?: { readonly from: string | undefined };
+  /** The node whose faults and clock are stated, and for which moment. */
+  readonly at?: { readonly node: string; readonly ns: number };
+  /** Orders steps that have the same time. */
+  readonly order?: number;
+  /** An administrator changes members or moves data, which bears on every node. */
+  readonly isReconfiguration?: boolean;
   readonly details?: readonly string[];
   readonly logs?: LogQuery;
   /** The node and the period whose messages are counted. `label` names the period. */
@@ -185,7 +191,12 @@ export function faultEvents(faults: readonly FaultInterval[], nodes: readonly st
     const details = fault.effect === 'absent' ? ['It was measured to have no effect.'] : [];
     if (cut === undefined)
       return [
-        { ...period, details, text: `Fault: ${faultLabel(fault)}${ended ? `, for ${duration(toNs - fromNs)}` : ''}.` },
+        {
+          ...period,
+          details,
+          isReconfiguration: ['membership', 'move', 'takeover'].includes(fault.kind),
+          text: `Fault: ${faultLabel(fault)}${ended ? `, for ${duration(toNs - fromNs)}` : ''}.`,
+        },
       ];
     const [begins, ends] =
       'clogged' in fieldsOf(fault.done)

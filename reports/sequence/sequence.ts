@@ -1,18 +1,20 @@
-/** Selects about a dozen events that show what a cluster went through before its first violation. */
+/** Puts the evidence of a cluster's first violation in order of time, with the exits, failovers and faults that bear on it. */
 
 import type { Finding } from '../../checkers/finding.ts';
 import type { TraceRecord } from '../../src/store/run.ts';
-import { isNetworkRecord, wentWrong } from '../../src/store/trace.ts';
-import { operationAbout } from '../format/truncate.ts';
-import { count, number, shorten, moment } from '../format/values.ts';
-import { answeringNode, describeWrong, isLostUpdate, type Call } from '../run/operations.ts';
-import type { ReportSubject } from '../run/subject.ts';
+import { isNetworkRecord, isRecovery } from '../../src/store/trace.ts';
+import { count, number, moment } from '../format/values.ts';
 import type { Summary } from '../run/summary.ts';
 import { faultEvents, leaderEvents, lateFailovers, outageEvents, type ClusterEvent } from './events.ts';
-import { logLines, type LogLine, type LogQuery } from './logs.ts';
+import { logLines, type LogLine } from './logs.ts';
+import { conditionChanges } from './conditions.ts';
+import { evidenceOf, type Evidence, type SequenceSubject } from './evidence.ts';
+import { wordsIn } from '../space-time/named.ts';
 
 export interface SequenceRow extends Pick<ClusterEvent, 'kind' | 'ns' | 'text'> {
   readonly details: readonly string[];
+  /** The faults and the clock of its node; empty if they are as in the node's previous row. */
+  readonly conditions: string;
   readonly logs: readonly LogLine[];
   /** How many events between the previous row and this one are left out. */
   readonly skipped: number;
@@ -20,49 +22,10 @@ export interface SequenceRow extends Pick<ClusterEvent, 'kind' | 'ns' | 'text'> 
 
 const rowsMax = 12;
 const failoversMax = 3;
-const operationMax = 70;
-const reasonMax = 200;
-
-const endOf = ({ invocation, completion }: Call): number => (completion ?? invocation).time;
-
-function operationEvent(call: Call, finding: Finding, isWrong: boolean): ClusterEvent {
-  const { process, time } = call.invocation;
-  const node = answeringNode(call);
-  const label = operationAbout(call, isWrong ? finding.reason : '', operationMax, true);
-  const outcome =
-    call.completion?.type === 'fail' ? 'fails' : call.completion?.type === 'ok' ? 'succeeds' : 'has an unknown outcome';
-  const text = `“${label}” of process ${process}${node === null ? '' : ` at ${node}`} ${isWrong ? describeWrong(call, finding.kind) : outcome}.`;
-  const event = { kind: isWrong ? 'violation' : 'operation', ns: endOf(call), text } as const;
-  return node === null ? event : { ...event, traffic: { node, fromNs: time, label: 'During it' } };
-}
-
-/** The events that show the violation, and the time after which nothing can have caused it. */
-function evidenceOf(finding: Finding | null, { byIndex, reason, endNs }: Summary, trace: readonly TraceRecord[]) {
-  const errorsUntil = (toNs: number): LogQuery => ({
-    topic: 'end',
-    nodes: [...new Set(trace.map(({ node }) => node))],
-    fromNs: 0,
-    toNs,
-  });
-  const wrong = byIndex.get(finding?.operation ?? -1);
-  if (finding === null || wrong === undefined || finding.unmet !== undefined) {
-    const record = trace.find(wentWrong);
-    const ns = record?.time ?? endNs;
-    const text = `${record === undefined ? 'Found at the end' : 'Violation'}: ${shorten(reason, reasonMax)}`;
-    const event: ClusterEvent = { kind: 'violation', ns, text, ...(record === undefined && { logs: errorsUntil(ns) }) };
-    return { anchors: record?.kind === 'crash' ? [] : [event], untilNs: ns };
-  }
-  const others = finding.others.flatMap((index) => byIndex.get(index) ?? []).filter((call) => call !== wrong);
-  const calls = [...others.slice(-1), wrong];
-  const lastNs = Math.max(...calls.map(endOf));
-  return {
-    anchors: calls.map((call) => ({
-      ...operationEvent(call, finding, call === wrong),
-      ...(call === wrong && finding.kind === 'no-progress' && { logs: errorsUntil(lastNs) }),
-    })),
-    untilNs: isLostUpdate(wrong, finding.kind) && lastNs === endOf(wrong) ? endNs : lastNs,
-  };
-}
+const recentNs = 0.5e9;
+const lineLength = 120;
+const linesMax = 62;
+const stepsMin = 4;
 
 /** The fault that was most likely behind a failover: one in force at the old leader, any in force, or else the last. */
 function faultBefore({ ns, failover }: ClusterEvent, events: readonly ClusterEvent[]): ClusterEvent | undefined {
@@ -98,9 +61,56 @@ function select(events: readonly ClusterEvent[], anchors: readonly ClusterEvent[
     ...activeAt(untilNs).slice(0, 3),
     ...between.slice(0, 6),
     ...between.toReversed(),
-    ...before,
+    // Without an update to follow, the last events are all there is.
+    ...(anchors.length > 1 ? [] : before),
   ]);
   return new Set([...ranked].slice(0, rowsMax));
+}
+
+const tracedEventsMax = 6;
+
+/**
+ * With a trace, each row states its node's faults. That leaves the outages of the nodes that took part, and the
+ * failovers, from the first row on. A node that was restarted just before may have forgotten something.
+ */
+function selectTraced(events: readonly ClusterEvent[], { anchors, steps, nodes, untilNs }: Evidence) {
+  const fromNs = Math.min(untilNs, ...[...anchors, ...steps].map(({ ns, at }) => at?.ns ?? ns));
+  const isInvolved = ({ nodes: hit, logs }: ClusterEvent): boolean =>
+    (hit ?? logs?.nodes ?? []).some((node) => nodes?.has(node));
+  const outages = events.filter((event) => (event.kind === 'down' || event.kind === 'up') && isInvolved(event));
+  const own = outages.filter(({ logs, nodes: hit = logs?.nodes }) =>
+    anchors.some(({ at }) => hit?.includes(at?.node ?? '')),
+  );
+  const isRecent = ({ ns, untilNs: endNs = ns }: ClusterEvent): boolean => endNs >= fromNs - recentNs;
+  const ranked = new Set([
+    ...own.filter(({ ns }) => ns >= fromNs).slice(0, 2),
+    ...own.filter(isRecent).slice(-2),
+    ...events
+      .filter(({ ns, failover }) => failover !== undefined && ns >= fromNs && !steps.some((step) => step.ns === ns))
+      .slice(-2),
+    ...events.filter((event) => event.isReconfiguration === true && isRecent(event)).slice(-1),
+    ...outages.filter(isRecent).reverse(),
+  ]);
+  const chosen = [...ranked].slice(0, tracedEventsMax);
+  // A node must not seem to act while it is down.
+  const restarts = chosen.flatMap(({ kind, ns, nodes: hit = [] }) =>
+    kind === 'down'
+      ? (outages.find(
+          (one) => one.kind === 'up' && one.ns >= ns && one.logs?.nodes.some((node) => hit.includes(node)),
+        ) ?? [])
+      : [],
+  );
+  return new Set([...anchors, ...chosen, ...restarts]);
+}
+
+/** About how many lines of a page an event takes. */
+const linesOf = ({ text, details = [] }: ClusterEvent): number =>
+  Math.ceil(text.length / lineLength) + Math.ceil(details.join(' ').length / lineLength) + 0.6;
+
+/** The first steps that fit beside the other events, so that the list stays within two screens. */
+function stepsThatFit(steps: readonly ClusterEvent[], others: Iterable<ClusterEvent>): readonly ClusterEvent[] {
+  let room = linesMax - [...others].reduce((sum, event) => sum + linesOf(event), 0);
+  return steps.filter((step, i) => (room -= linesOf(step)) >= 0 || i < stepsMin);
 }
 
 /** Counts a node's messages to and from each peer, which needs no decoder. */
@@ -134,30 +144,46 @@ const withoutRepeats = (events: readonly ClusterEvent[]): readonly ClusterEvent[
     (a, b) => a.ns - b.ns,
   );
 
-/** Null unless a run on several nodes failed after a cut, an exit or an election. `finding` is the one that the page leads with. */
+/** A node may have a file for each key. If the reason names such a key, what the node read of the others is noise. */
+function withRelevantFiles(records: readonly TraceRecord[], reason: string): readonly TraceRecord[] {
+  const nodes = new Set(records.map(({ node }) => node));
+  const keys = new Set(wordsIn(reason).filter((word) => /^\D+\d+$/.test(word) && !nodes.has(word)));
+  const isNamed = (record: TraceRecord): boolean => isRecovery(record) && keys.has(wordsIn(record.name).at(-1) ?? '');
+  return records.some(isNamed) ? records.filter((record) => !isRecovery(record) || isNamed(record)) : records;
+}
+
+/** Null unless a run on several nodes failed, and more is known than its operations. `finding` is the one that the page leads with. */
 export function sequenceOf(
-  { nodes, trace, recording, term }: Pick<ReportSubject, 'nodes' | 'trace' | 'recording' | 'term'>,
+  subject: SequenceSubject,
   summary: Summary,
   finding: Finding | null,
 ): readonly SequenceRow[] | null {
+  const { nodes, trace, recording, term } = subject;
   if (summary.answer !== 'invalid' || nodes.length < 2) return null;
-  const { anchors, untilNs } = evidenceOf(finding, summary, trace);
+  const evidence = evidenceOf(finding, summary, subject);
+  const { anchors, untilNs } = evidence;
   const recorded = recording?.records ?? [];
   const recordedNs = recorded.at(-1)?.time ?? -Infinity;
   const records = [...recorded, ...trace.filter(({ time }) => time > recordedNs)];
   const all = [
     ...faultEvents(summary.faults, nodes),
-    ...outageEvents(records, summary.faults, summary.crashes),
+    ...outageEvents(withRelevantFiles(records, summary.reason), summary.faults, summary.crashes),
     ...leaderEvents(summary.stories, trace, term),
   ];
   const events = withoutRepeats([
     ...all.filter(({ ns }) => ns <= untilNs),
     ...lateFailovers(summary.stories, untilNs, term),
   ]);
-  const hasCut = summary.faults.some(({ cut, fromNs }) => cut !== undefined && fromNs <= untilNs);
-  if (!hasCut && events.every(({ kind }) => kind === 'fault')) return null;
+  const isTraced = evidence.nodes !== null;
+  if (!isTraced && events.length === 0) return null;
 
-  const selected = select(events, anchors, untilNs);
+  const selected = isTraced ? selectTraced(events, evidence) : select(events, anchors, untilNs);
+  const steps = withoutRepeats(stepsThatFit(evidence.steps, selected));
+  const rank = ({ kind, order = Number.MAX_SAFE_INTEGER }: ClusterEvent): number => (kind === 'up' ? -1 : order);
+  const inOrder = (isTraced ? [...steps, ...anchors, ...events] : [...steps, ...events, ...anchors]).sort(
+    (a, b) => a.ns - b.ns || (isTraced ? rank(a) - rank(b) : 0),
+  );
+  const conditionsOf = conditionChanges(summary.faults);
   const quoted: LogLine[] = [];
   const logsOf = ({ logs, ns }: ClusterEvent): readonly LogLine[] => {
     if (logs === undefined) return [];
@@ -172,19 +198,20 @@ export function sequenceOf(
   };
   const rows: SequenceRow[] = [];
   let skipped = 0;
-  for (const event of [...events, ...anchors].sort((a, b) => a.ns - b.ns)) {
-    if (selected.has(event)) {
+  for (const event of inOrder) {
+    if (selected.has(event) || event.kind === 'step') {
       const { kind, ns, text, details = [] } = event;
       rows.push({
         kind,
         ns,
         text,
         skipped,
-        details: [...details, ...describeTraffic(event, recorded, nodes)],
+        conditions: conditionsOf(event),
+        details: [...details, ...(isTraced ? [] : describeTraffic(event, recorded, nodes))],
         logs: logsOf(event),
       });
       skipped = 0;
-    } else skipped++;
+    } else if (!isTraced && rows.length > 0) skipped++;
   }
   return rows;
 }

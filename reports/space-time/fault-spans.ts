@@ -2,7 +2,7 @@
 
 import { formatTrouble, rowOf } from '../../nemesis/target/troubles.ts';
 import { planOfTest, type TestRecord } from '../../src/store/run.ts';
-import type { FaultInterval } from '../run/fault-intervals.ts';
+import { faultLabel, type FaultInterval } from '../run/fault-intervals.ts';
 
 export interface FaultSpan {
   readonly kind: string;
@@ -19,10 +19,9 @@ export function faultSpans(test: TestRecord, intervals: readonly FaultInterval[]
   const { nodes } = test;
   const plan = planOfTest(test);
   if (plan?.course.kind !== 'listed') {
-    return intervals.map(({ kind, shape, nodes: on, groups, cut, paused, fromNs, toNs, ended }) => {
-      const where = groups.length > 0 ? groups.map((group) => group.join(' ')).join(' | ') : on.join(' ');
-      const words = [kind, shape, cut ?? where].filter((part) => part !== '').join(' ');
-      return { kind, words, fromNs, toNs: ended ? toNs : null, paused };
+    return intervals.map((fault) => {
+      const { kind, paused, fromNs, toNs, ended } = fault;
+      return { kind, words: faultLabel(fault), fromNs, toNs: ended ? toNs : null, paused };
     });
   }
   const { faults, healMs } = plan.course;

@@ -133,7 +133,7 @@ function figure(diagram: Diagram, run: SpaceTime, end: Html | null = null, narro
     <div
       class="${width <= fitsMax ? 'box fits' : width <= spreadsMax ? 'box spreads' : 'box'}"
       tabindex="0"
-      role="region"
+      role="group"
       aria-label="Space-time diagram"
     >
       <div class="heads">${names}</div>

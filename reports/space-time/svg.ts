@@ -215,7 +215,7 @@ export function draw(
     width="${width}"
     height="${Math.ceil(height)}"
     viewBox="0 0 ${width} ${Math.ceil(height)}"
-    role="img"
+    role="group"
     aria-label="Space-time diagram: ${all.join(', ')} from left to right, time downward, ${String(diagram.arrows.length)} messages as arrows"
   >
     ${layout.pauses.map((each) => pause(each, layout))}

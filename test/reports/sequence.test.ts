@@ -48,7 +48,7 @@ function runOf(
     nodes: ['n1', 'n2'],
     trace,
     term: 'term',
-    recording: { test: {} as TestRecord, records: trace },
+    recording: { test: { promise: {} } as TestRecord, records: trace },
     ...more,
   };
   const summary = summarise({

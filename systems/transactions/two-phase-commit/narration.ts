@@ -29,6 +29,10 @@ export const asksForVote = (
 ): Narrated => ({
   ...of(number, `the coordinator asks participant ${part} to prepare ${toText(steps)}`),
   session: client.session,
+  // A shard's epoch is the number of the transaction that moved it.
+  refers: steps.flatMap(([f, key, epoch]) =>
+    f === 'is' && key.startsWith('#') && typeof epoch === 'number' ? [`transaction ${epoch}`] : [],
+  ),
 });
 
 export function decides(

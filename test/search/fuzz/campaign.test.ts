@@ -81,7 +81,9 @@ describe('a campaign', () => {
       const kept = join(directory, found?.smallest?.directory ?? '');
       const plan = await readPlan(join(kept, 'schedule.json'));
       expect(plan.found?.failure).toBe(found?.failure);
-      expect(await readFile(join(kept, 'report.html'), 'utf8')).toContain('A guarantee was violated');
+      expect(await readFile(join(kept, 'report.html'), 'utf8')).toMatch(
+        /class="headline">(?:The invariant “.+”|Linearizability) was violated/,
+      );
       expect(told.some(({ kind }) => kind === 'failure')).toBe(true);
       expect(told.some(({ kind }) => kind === 'shrunk')).toBe(true);
     },
