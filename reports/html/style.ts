@@ -54,7 +54,7 @@ const heldStyle = `
 .held { width: auto; } .held th:first-child, .held td:last-child { white-space: nowrap; } .held td:last-child { font: .82rem/1.5 var(--mono); }
 .held tbody th { text-align: right; font-variant-numeric: tabular-nums; } .held .traitor { color: var(--invalid); }
 .held span { display: inline-block; min-width: 2.6em; margin: 1px 2px 1px 0; padding: 0 6px; border: 2px solid var(--round); border-radius: 5px; text-align: center; white-space: nowrap; font-variant-numeric: tabular-nums; }
-.held .decided { background: var(--round); color: #111; } .held .gone { opacity: .55; text-decoration: line-through; border-style: dashed; }
+.held .decided { background: var(--round); color: #111; } .held .gone { background: none; color: var(--muted); text-decoration: line-through; border-style: dashed; }
 .held .differs > * { background: var(--invalid-soft); }
 .round0 { --round: #56b4e9; } .round1 { --round: #e69f00; } .round2 { --round: #2fa981; } .round3 { --round: #cc79a7; } .round4 { --round: #e0702a; }
 `;
@@ -164,6 +164,7 @@ dl.evidence { display: grid; grid-template-columns: minmax(6rem, max-content) 1f
 .story { display: none; margin: 10px 0 0; padding: 0; list-style: none; font-size: .9rem; } .story li { display: flex; gap: 10px; padding: 4px 0 4px 8px; border-left: 3px solid var(--rule); overflow-wrap: anywhere; }
 .story li > small { flex: 0 0 5.6rem; text-align: right; font-variant-numeric: tabular-nums; } .story li > span { min-width: 0; } .story .trouble { border-color: var(--info); color: var(--muted); } .story .request, .story .reply { border-color: var(--ok); }
 .story .failed { border-color: var(--invalid); color: var(--invalid); font-weight: 650; } .story .failed small { color: var(--invalid); } .story .lost { color: var(--invalid); }
+.listed > .story { display: block; } .listed > .story li { padding-block: 1px; }
 .lanes figcaption { margin-top: 8px; max-width: 56rem; }
 .key { font-weight: 600; } .key.failed { color: var(--invalid); } .key.info { color: var(--info); } .key.fail { color: var(--fail); }
 .lanes text { fill: var(--text); } .lanes .axis text { fill: var(--muted); font-size: 11px; } .lanes .axis path, .lanes .lane { stroke: var(--rule); fill: none; }

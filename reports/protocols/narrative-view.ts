@@ -79,7 +79,7 @@ export function narrativeView({ subjects, steps, leftOut }: Narrative, run: Narr
   const isOfKey = subjects[0] === shownBy.at(-1)?.invocation.key;
   const answered = isOfKey ? shownBy.slice(-1) : shownBy;
   const rows: readonly Row[] = [
-    ...faults
+    ...[...new Map(faults.map((fault) => [`${fault.words} ${fault.fromNs}`, fault])).values()]
       .filter((fault) => baseName(fault.kind) !== 'kill' && fault.fromNs <= toNs && (fault.toNs ?? Infinity) >= fromNs)
       .slice(-faultsMax)
       .map(({ words: label, fromNs: ns, toNs: overNs }): Row => {

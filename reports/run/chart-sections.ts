@@ -35,7 +35,7 @@ interface ChartInput {
 /** With fewer operations, the timeline shows each latency, and quantiles and rates mean nothing. */
 const chartedMin = 50;
 
-const isCharted = ({ subject, summary: { calls, counts } }: ChartInput): boolean =>
+export const isCharted = ({ subject, summary: { calls, counts } }: Pick<ChartInput, 'subject' | 'summary'>): boolean =>
   subject.hasTimes && calls.length - counts.open >= chartedMin;
 
 const frameOf = ({ summary: { endNs }, faults, marks }: ChartInput): TimeFrame => ({ endNs, faults, marks });

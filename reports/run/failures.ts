@@ -7,7 +7,7 @@ import { operationAbout } from '../format/truncate.ts';
 import type { Rules } from '../../src/store/run.ts';
 import { html, type Html } from '../html/html.ts';
 import { linkTo, rowId, type Rows } from './links.ts';
-import { laneFrame, lanes, type LaneFault, type LaneLink, type LaneMoment } from './lanes.ts';
+import { fitsMax, laneFrame, lanes, type LaneFault, type LaneLink, type LaneMoment } from './lanes.ts';
 import { answeringNode, type Call } from './operations.ts';
 import { story } from './story.ts';
 import { moment, number, ofSeveralKeys, operation, outcome } from '../format/values.ts';
@@ -98,6 +98,8 @@ export function linksOf({ arrows = [] }: Finding, byIndex: ReadonlyMap<number, C
   });
 }
 
+const listedMax = 12;
+
 interface PictureOptions {
   readonly links?: readonly LaneLink[];
   /** Maps an index in a sub-history to the index in the full history. */
@@ -136,8 +138,10 @@ export function picture(
       ? { links, hasTimes, answeredBy, linked, about, isBlamed }
       : { faults: inForce, hasTimes, answeredBy, linked, about, isBlamed, ...behind },
   );
-  return html`<figure class="lanes told">
-    ${story(shown, failed, { faults: links.length > 0 ? [] : inForce, hasTimes, linked, isBlamed })}
+  // A timeline that is wider than the page begins off screen, so the list of a few operations comes first.
+  const isListed = drawn.width > fitsMax && shown.length <= listedMax;
+  return html`<figure class="lanes told${isListed && ' listed'}">
+    ${story(shown, failed, { faults: links.length > 0 || isListed ? [] : inForce, hasTimes, linked, isBlamed, about })}
     ${laneFrame(drawn, 'Operations around the failure')}
     <figcaption>
       Each bar is an operation, from invocation to completion.

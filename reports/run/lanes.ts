@@ -72,7 +72,7 @@ const characterWidth = 7.4;
 /** The maximum length of a bar's label. The short limit is used if that makes the timeline fit the page. */
 const labelMax = { long: 40, short: 24 } as const;
 /** The widest timeline, in pixels, that is scaled down to fit the page. In a wider one the text would be too small. */
-const fitsMax = 1300;
+export const fitsMax = 1300;
 /** The maximum length of a lane's name, and the width of one character in pixels. */
 const namesMax = 32;
 const nameCharacterWidth = 6.2;
@@ -353,7 +353,7 @@ function draw(
   const resolution = Math.min(...places.ticks.slice(1).map(({ ns }, i) => ns - (places.ticks[i]?.ns ?? 0)));
 
   const longest = Math.max(
-    ...strips.map((label) => label.length * nameCharacterWidth),
+    ...strips.map(([label]) => label.length * nameCharacterWidth),
     ...processes.map(({ process, node }) =>
       Math.max(`process ${String(process)}`.length * 7.4, (node ?? '').length * nameCharacterWidth + 16),
     ),

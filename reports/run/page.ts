@@ -10,7 +10,7 @@ import { pageWithClients } from './client-names.ts';
 import { consistencyBody } from './findings.ts';
 import { banner, isValidRun } from './banner.ts';
 import { PageCharts } from '../charts/page-charts.ts';
-import { agreementSection, clockSection, performanceSection } from './chart-sections.ts';
+import { agreementSection, clockSection, isCharted, performanceSection } from './chart-sections.ts';
 import { asQuotedBy, asShownBy, findingsIn, quotedFinding } from './evidence.ts';
 import type { FailureContext } from './failures.ts';
 import { faultLabel, type ColouredFault } from './fault-intervals.ts';
@@ -60,6 +60,7 @@ import { logExcerpts, logTails } from './log-excerpts.ts';
 import { hasScenarios, scenarioAt } from './fault-lanes.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { swatch } from '../html/swatch.ts';
+import { openSections } from './folding.ts';
 
 /** Everything that several sections of the page need. */
 interface View {
@@ -234,8 +235,9 @@ function failure(view: View): Section | null {
     : { id: 'failure', title, body: html`${led} ${body} ${anomaliesTable(summary.lead.anomalies)}` };
 }
 
-function lostWrites({ subject, summary: { lead, endNs }, faults, charts }: View): Section | null {
-  if (lead.loss === null || !subject.hasTimes) return null;
+function lostWrites({ subject, summary, faults, charts }: View): Section | null {
+  const { lead, endNs } = summary;
+  if (lead.loss === null || !isCharted({ subject, summary })) return null;
   const body = lossPlot(lead.loss, faults, endNs, charts);
   return body === null ? null : { id: 'lost', title: 'When the lost writes were acknowledged', body };
 }
@@ -527,9 +529,6 @@ export function renderHistoryReport(checked: CheckedHistory): Promise<string> {
   return charts.drawInto(pageWithClients(render(subjectOfHistory(shareableHistory(checked)), charts), checked.clients));
 }
 
-/** How many sections follow the violation before the page folds the rest. */
-const openMax = 2;
-
 function render(subject: ReportSubject, charts: PageCharts): string {
   const view = viewOf(subject, charts);
   const { summary, quoted } = view;
@@ -538,7 +537,8 @@ function render(subject: ReportSubject, charts: PageCharts): string {
   const [lines, sent] = course(view);
   const [own, logged, overview] = [pictures(view), logs(view), nodes(view)];
   // A stream's violation shows best beside its log.
-  const symptoms = [lostWrites(view), ...(quoted?.feedStream === undefined ? [] : own), wrong];
+  const symptoms = [...(quoted?.feedStream === undefined ? [] : own), wrong];
+  const lost = lostWrites(view);
   const causes = [
     crashed(view),
     stacks(view),
@@ -570,16 +570,15 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     keptFiles(view),
     settings(view),
   ];
-  const all = [...new Set([...symptoms, ...causes, ...own, ...states, ...details])].filter(
+  const all = [...new Set([...symptoms, ...causes, ...own, lost, ...states, ...details])].filter(
     (section) => section !== null,
   );
   // The nodes' own account of a transaction says more than its messages.
-  const telling = causes.filter(({ id }) => id !== 'sequence' || view.narrative === null);
-  const evidence = [...telling, ...own].filter((section) => section !== null && !symptoms.includes(section));
+  const explanations = causes.filter(({ id }) => id !== 'sequence' || view.narrative === null);
   const open = isValidRun(subject, summary)
     ? [overview]
     : summary.answer === 'invalid'
-      ? [...symptoms, ...(evidence.length === 0 ? [sent] : evidence.slice(0, openMax))]
+      ? openSections(wrong, [...explanations, ...own, lost, causes.length === 0 ? sent : null])
       : all;
   return document({
     title: `${summary.answer}: ${subject.title}`,

@@ -12,6 +12,7 @@ import { linkTo } from './links.ts';
 import { quantile, type Call } from './operations.ts';
 import { legend } from './tables.ts';
 import { count, duration, moment, number, operation, outcome, shorten } from '../format/values.ts';
+import { overNumbers, wideTable } from '../html/wide-table.ts';
 
 /** The context of the run that a timeline is drawn in. */
 export interface Around {
@@ -277,30 +278,22 @@ function durations({ states, lanes }: Pick<Picture, 'states' | 'lanes'>, endNs: 
   );
   if (all.length === 0) return null;
   const byState = Map.groupBy(all, ({ state }) => state);
-  return html`<table>
-    <thead>
-      <tr>
-        <th scope="col">State</th>
-        ${['Times', 'Median', '99 %', 'Longest'].map((title) => html`<th scope="col" class="number">${title}</th>`)}
-        <th scope="col">Which</th>
-      </tr>
-    </thead>
-    <tbody>
-      ${Object.keys(states).flatMap((state) => {
-        const some = (byState.get(state) ?? []).toSorted((a, b) => a.ns - b.ns);
-        const longest = some.at(-1);
-        if (longest === undefined) return [];
-        const each = some.map(({ ns }) => ns);
-        const { name, lane, from } = longest;
-        return html`<tr>
-          <td>${state}</td>
-          <td class="number">${number(some.length)}</td>
-          ${[0.5, 0.99, 1].map((share) => html`<td class="number">${duration(quantile(each, share))}</td>`)}
-          <td>${name === lane || lane === '' ? name : `${name} at ${lane}`}, from ${moment(from)}</td>
-        </tr>`;
-      })}
-    </tbody>
-  </table>`;
+  return wideTable(
+    ['State', ...['Times', 'Median', '99 %', 'Longest'].map(overNumbers), 'Which'],
+    Object.keys(states).flatMap((state) => {
+      const some = (byState.get(state) ?? []).toSorted((a, b) => a.ns - b.ns);
+      const longest = some.at(-1);
+      if (longest === undefined) return [];
+      const each = some.map(({ ns }) => ns);
+      const { name, lane, from } = longest;
+      return html`<tr>
+        <td>${state}</td>
+        <td class="number">${number(some.length)}</td>
+        ${[0.5, 0.99, 1].map((share) => html`<td class="number">${duration(quantile(each, share))}</td>`)}
+        <td>${name === lane || lane === '' ? name : `${name} at ${lane}`}, from ${moment(from)}</td>
+      </tr>`;
+    }),
+  );
 }
 
 /** Null if there is nothing to draw. */

@@ -3,7 +3,8 @@
 import { html, type Html } from '../html/html.ts';
 import type { LaneFault } from './lanes.ts';
 import { answeringNode, type Call } from './operations.ts';
-import { moment, ofSeveralKeys, operation } from '../format/values.ts';
+import { moment, ofSeveralKeys } from '../format/values.ts';
+import { operationAbout } from '../format/truncate.ts';
 
 interface Event {
   readonly ns: number;
@@ -11,6 +12,7 @@ interface Event {
   readonly row: Html;
 }
 
+const operationMax = 100;
 const signs = { ok: '', fail: '⊘ ', info: '? ', open: '? ', invoke: '' } as const;
 
 /**
@@ -25,11 +27,14 @@ export function story(
     hasTimes,
     linked,
     isBlamed,
+    about,
   }: {
     readonly faults: readonly LaneFault[];
     readonly hasTimes: boolean;
     readonly linked: (call: Call, mark: Html) => Html;
     readonly isBlamed: boolean;
+    /** The sentence that the list illustrates. */
+    readonly about: string;
   },
 ): Html {
   const keyed = ofSeveralKeys(calls);
@@ -42,7 +47,7 @@ export function story(
     const kind = isWrong ? 'failed' : (completion?.type ?? 'open');
     const sign = isWrong ? '✗ ' : signs[completion?.type ?? 'open'];
     const who = html`process ${String(invocation.process)}${node !== null && `, at ${node}`}`;
-    const shown = linked(call, html`<code>${sign}${operation(invocation, completion, keyed)}</code>`);
+    const shown = linked(call, html`<code>${sign}${operationAbout(call, about, operationMax, keyed)}</code>`);
     const text = html`${shown} <small>${who}</small>`;
     return { ns: invocation.time, index: invocation.index, row: row(kind, invocation.time, text) };
   });

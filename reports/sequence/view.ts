@@ -19,9 +19,8 @@ function item({ kind, ns, text, details, conditions, logs, skipped }: SequenceRo
 
 export function sequenceView(rows: readonly SequenceRow[]): Html {
   return html`<p class="note">
-      What the run recorded about the subject of the violation; other events are left out. A node’s faults are stated
-      where they change, and need not be the cause.
-      ${rows.some(({ logs }) => logs.length > 0) && 'Their log lines are picked by keywords.'}
+      Only what the run recorded about the violation. A node’s faults are stated where they change, and need not be the
+      cause. ${rows.some(({ logs }) => logs.length > 0) && 'Their log lines are picked by keywords.'}
     </p>
     <ol class="sequence">
       ${rows.map(item)}

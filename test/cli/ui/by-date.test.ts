@@ -5,7 +5,7 @@ import { headlineByDate, causesByDate } from '../../../reports/ui/by-date.ts';
 const entry = (night: string, causes: readonly Cause[] = [], more: Partial<Entry> = {}): Entry => ({
   id: '',
   kind: 'run',
-  state: 'valid',
+  state: causes.length > 0 ? 'invalid' : 'valid',
   system: 'raft',
   mutant: null,
   workload: null,

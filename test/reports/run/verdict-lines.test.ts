@@ -58,6 +58,13 @@ function runOf(checker: Checker, history: History): RunData {
   return { ...sampleRun({ ratePerS: 1 }), history, results };
 }
 
+/** Adds reads of another key, since a few operations get no chart. */
+function withMoreReads(run: RunData): RunData {
+  const { index, time } = run.history.at(-1) as Operation;
+  const reads = Array.from({ length: 50 }, () => call('read', null, [], { key: 'other' })).flat();
+  return { ...run, history: [...run.history, ...reads.map((step, i) => ({ ...step, index: index + 1 + i, time }))] };
+}
+
 const same = (text: string): string => text;
 const terminalOf = (run: RunData): readonly string[] =>
   renderTerminal(run, { colours: { bold: same, dim: same, green: same, red: same, yellow: same } }).split('\n');
@@ -113,9 +120,13 @@ describe('lost writes', () => {
     expect(first).toMatch(/^2 of 5 acknowledged writes were lost/);
     expect(/\|(.*)\|/.exec(plot)?.[1]?.replaceAll(' ', '')).toBe('·██··');
     const charts = new PageCharts();
-    const page = await renderReport(run, charts);
+    const page = await renderReport(withMoreReads(run), charts);
     expect(page).toMatch(/<p class="lead">2 of 5 acknowledged writes were lost[^]*<p class="reason/);
-    expect(sectionsOf(page).slice(0, 2)).toEqual(['lost', 'failure']);
+    expect(
+      sectionsOf(page)
+        .filter((id) => id !== 'sequence')
+        .slice(0, 2),
+    ).toEqual(['failure', 'lost']);
     const lost = rowsOf(charts, 'lost-writes').filter(({ outcome }) => outcome === 'lost');
     expect(lost).toMatchObject([6, 10].map((seconds) => ({ seconds, from: 0, to: 1 })));
   });
@@ -130,7 +141,7 @@ describe('lost writes', () => {
     expect(first).toMatch(/^2 of 6 acknowledged writes were lost.* 1 more had no final read\.$/);
     expect(/\|(.*)\|/.exec(plot)?.[1]?.replaceAll(' ', '')).toBe('·██··?');
     const charts = new PageCharts();
-    expect(await renderReport(run, charts)).toContain('</svg>no final read');
+    expect(await renderReport(withMoreReads(run), charts)).toContain('</svg>no final read');
     expect(rowsOf(charts, 'lost-writes').at(-1)).toMatchObject({ outcome: 'no final read', from: 0, to: 1 });
   });
 
