@@ -86,7 +86,7 @@ export const variables = `
 export const style = `${variables}
 * { box-sizing: border-box; }
 html { font: 16px/1.55 var(--sans); background: var(--page); color: var(--text); -webkit-text-size-adjust: 100%; }
-body { margin: 0; }
+body { margin: 0; overflow-wrap: break-word; }
 main, .banner > div, footer { max-width: 1104px; margin: 0 auto; padding: 0 32px; }
 h1, h2, h3, p, dl, dd, figure, ul, ol { margin: 0; }
 h2 { font-size: 1.3rem; line-height: 1.3; margin: 44px 0 4px; letter-spacing: -.01em; }

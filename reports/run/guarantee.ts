@@ -40,6 +40,10 @@ const guarantees: ReadonlyMap<string, string> = new Map(
     training: 'equivalence to a single worker',
     watch: 'the consistency of revisions and watches',
     feed: 'the integrity of the change feed',
+    promise: 'the service’s model',
+    statements: 'a statement of the definition',
+    races: 'equivalence to sequential calls',
+    atomicity: 'the atomicity of calls',
     'all-or-compensated': 'the atomicity of sagas',
   }),
 );

@@ -542,11 +542,11 @@ function render(subject: ReportSubject, charts: PageCharts): string {
   const causes = [
     crashed(view),
     stacks(view),
-    transactions(view),
     narrated(view),
     cut(view),
-    lines,
     sequence(view),
+    transactions(view),
+    lines,
     causality(view),
   ].filter((section) => section !== null);
   const states = quoted === null ? [held(view), sent] : [sent, held(view)];

@@ -17,7 +17,7 @@ import { keyIn, namedSteps } from './named-steps.ts';
 import type { ProtocolTrace } from './step-text.ts';
 import { stepsOf } from './steps.ts';
 import { commandEvents } from './commands.ts';
-import { followCall, originOf } from './updates.ts';
+import { followCall, originOf, rareSteps } from './updates.ts';
 
 export type SequenceSubject = Pick<ReportSubject, 'nodes' | 'trace' | 'recording' | 'term'> & {
   /** What the system's own picture says about the violation. It may name commands that the reason does not. */
@@ -70,6 +70,10 @@ const errorsUntil = ({ trace }: SequenceSubject, toNs: number): LogQuery => ({
 });
 
 const nodesOf = (events: readonly ClusterEvent[]): readonly string[] => events.flatMap(({ at }) => at?.node ?? []);
+
+/** One step may concern several updates. */
+const onceEach = (steps: readonly ClusterEvent[]): readonly ClusterEvent[] =>
+  steps.filter(({ order }, i) => steps.findIndex((other) => other.order === order) === i);
 
 /** `token 5` and `971`. A small number alone could mean anything. */
 const subjectsIn = (reason: string): readonly string[] => [
@@ -139,7 +143,14 @@ function callsBehind(finding: Finding, wrong: Call, { byIndex, calls }: Summary)
     words.has(text) && same.length === 1 ? same : [],
   );
   const others = finding.others.flatMap((index) => byIndex.get(index) ?? []).reverse();
-  const ranked = new Set([...others.filter(isUpdate), ...(others.some(isUpdate) ? [] : writers.slice(-2)), ...others]);
+  const updates = others.filter(isUpdate);
+  const named = updates.filter((call) => writers.includes(call));
+  // A proof about a list needs the append of each element, but the sentence names the one at issue.
+  const atIssue = updates.length > othersMax && named.length > 0 ? named : updates;
+  const ranked = new Set([
+    ...(updates.length > 0 ? atIssue : writers.slice(-2)),
+    ...others.filter((call) => !isUpdate(call)),
+  ]);
   return [...ranked].filter((call) => call !== wrong).slice(0, othersMax);
 }
 
@@ -151,7 +162,9 @@ export function evidenceOf(finding: Finding | null, summary: Summary, subject: S
   const lastNs = Math.max(...calls.map(endOf));
   const untilNs = isLostUpdate(wrong, finding.kind) && lastNs === endOf(wrong) ? summary.endNs : lastNs;
   const trace = protocolTrace(subject, summary, untilNs);
-  const reader = answeringNode(calls.find((call) => endOf(call) === lastNs) ?? wrong);
+  const reader = answeringNode(
+    calls.find((call) => isLostUpdate(wrong, finding.kind) && endOf(call) === lastNs) ?? wrong,
+  );
   const followed = calls.map((call) => trace && followCall(call, trace, reader));
   const anchors = calls.map((call, i): ClusterEvent => {
     const event = operationEvent(call, finding, call === wrong, answeredBy(call, summary.stories, subject.term));
@@ -171,10 +184,11 @@ export function evidenceOf(finding: Finding | null, summary: Summary, subject: S
     calls.map(clientOf),
   );
   const origin = calls.length === 1 && !isUpdate(wrong) ? originOf(wrong, trace) : [];
-  const ofUpdates = [...origin, ...commands, ...followed.flatMap((one) => one?.events ?? [])];
+  const ofUpdates = [...origin, ...followed.flatMap((one) => one?.events ?? [])];
+  const rare = rareSteps(trace, reader, Math.min(...calls.map(({ invocation }) => invocation.time)));
   const steps =
-    ofUpdates.length > 0 || calls.some((call) => call !== wrong && isUpdate(call))
-      ? ofUpdates
+    ofUpdates.length + commands.length > 0 || calls.some((call) => call !== wrong && isUpdate(call))
+      ? [...commands, ...onceEach([...ofUpdates, ...rare])]
       : namedSteps(reason, trace, reader).events;
   const nodes = new Set([...nodesOf([...anchors, ...steps]), ...followed.flatMap((one) => one?.nodes ?? [])]);
   return { anchors, steps, nodes: finding.kind === 'no-progress' ? null : nodes, untilNs };

@@ -1,8 +1,7 @@
 /** Follows operations through the trace of a protocol: who accepted each, who had it at the response, and where it went then. */
 
 import { equal, fieldsOf, listOf, type Json } from '../../src/core/json.ts';
-import { operationAbout } from '../format/truncate.ts';
-import { duration, moment, value } from '../format/values.ts';
+import { duration, listed, moment, value } from '../format/values.ts';
 import { answeringNode, clientOf, type Call } from '../run/operations.ts';
 import type { Message } from '../space-time/messages.ts';
 import { naming } from '../space-time/named.ts';
@@ -13,6 +12,7 @@ import {
   describeState,
   fewClauses,
   nodeList,
+  noFocus,
   removedBy,
   stepEvent,
   type Focus,
@@ -161,11 +161,13 @@ export function followCall(call: Call, trace: ProtocolTrace, reader: string | nu
   const { key = '' } = call.invocation;
   const { isIn, isHeldAs } = matcherOf(call, request);
   const later = steps.slice((attempts[0] ?? request).index);
-  const places = new Set(
-    later.flatMap(({ changes }) =>
-      changes.filter(({ place, after }) => after.some(({ what }) => isHeldAs(what, place))).map(({ place }) => place),
+  const holdings = later.flatMap(({ changes }) =>
+    changes.flatMap(({ place, after }) =>
+      after.filter(({ what }) => isHeldAs(what, place)).map(({ isDecided }) => ({ place, isDecided })),
     ),
   );
+  const places = new Set(holdings.map(({ place }) => place));
+  const decided = new Set(holdings.filter(({ isDecided }) => isDecided).map(({ place }) => place));
   const isSent = later.some(({ sent }) => sent.some(({ body }) => isIn(body)));
   const focus: Focus = { places, isRelevant: isSent ? isIn : (part) => key !== '' && hasKey(part, key) };
   const arrivals = later.filter(
@@ -183,13 +185,14 @@ export function followCall(call: Call, trace: ProtocolTrace, reader: string | nu
   const removals = later.filter(({ changes }) =>
     changes.some((change) => removedBy(change).some(({ what }) => isHeldAs(what, change.place))),
   );
-  const atReader = arrivals.filter(({ node }) => node === reader);
-  const label = `“${operationAbout(call, '', 50, true)}”`;
+  const atReader = later.filter(({ node, received }) => node === reader && received !== null && isIn(received.body));
   const notable = new Set([
     ...removals.slice(0, 1),
     ...removals.filter(({ node }) => node === reader).slice(0, 1),
     // Without the nodes' state, the arrivals are all that shows a late or a repeated update.
-    ...(places.size > 0 && reached.has(reader ?? '') ? [] : [...atReader.slice(0, 1), ...atReader.slice(1).slice(-1)]),
+    ...(places.size > 0 && (reader === request.node || reached.has(reader ?? ''))
+      ? []
+      : [...atReader.slice(0, 1), ...atReader.slice(1).slice(-1)]),
   ]);
   const isUnseen = isSent && reader !== null && reader !== request.node && atReader.length === 0 && places.size === 0;
   return {
@@ -197,8 +200,13 @@ export function followCall(call: Call, trace: ProtocolTrace, reader: string | nu
     reply: handling.reply,
     details: [
       ...describeHandling(handling, trace, focus, places.size > 0 && !places.has(key)),
-      ...(states.length > 0 ? states.slice(0, 2) : spread),
-      ...(isUnseen ? [`No message that names ${label} reached ${reader} before the violation.`] : []),
+      ...(states.length > 0 ? states.slice(-2) : spread),
+      ...(decided.size > 1
+        ? [
+            `The same request, which must take effect only once, was decided at ${listed([...decided].slice(0, 4).map((place) => `${trace.placeName} ${place}`))}.`,
+          ]
+        : []),
+      ...(isUnseen ? [`Until ${moment(steps.at(-1)?.ns ?? 0)}, no message that names it reached ${reader}.`] : []),
     ],
     events: [...notable].map((step) => stepEvent(step, trace, focus)),
     nodes: [
@@ -221,4 +229,25 @@ export function originOf({ invocation: { key }, completion }: Call, trace: Proto
   return [first, receiver].flatMap((step) =>
     step === undefined ? [] : stepEvent(step, trace, { places: new Set(), isRelevant }),
   );
+}
+
+const rareMax = 3;
+
+/**
+ * A node's steps since `fromNs` with the probes that it reported least often, such as the installation of a snapshot. Those
+ * may change its state without a message that names the update.
+ */
+export function rareSteps(trace: ProtocolTrace, node: string | null, fromNs: number): readonly ClusterEvent[] {
+  const probes = trace.steps
+    .filter((step) => step.node === node && step.ns > fromNs && step.input !== null && step.input.kind !== 'start')
+    .flatMap((step) =>
+      step.records
+        .filter(({ kind, name }) => kind === 'probe' && !/(?:role|term|leader|activities)$/.test(name))
+        .map(({ name }) => ({ name, step })),
+    );
+  return [...Map.groupBy(probes.reverse(), ({ name }) => name).values()]
+    .filter(({ length }) => length <= 2 * rareMax)
+    .sort((a, b) => a.length - b.length)
+    .slice(0, rareMax)
+    .flatMap(([last]) => (last === undefined ? [] : stepEvent(last.step, trace, noFocus)));
 }

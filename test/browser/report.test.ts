@@ -16,6 +16,8 @@ import { opener } from './opening.ts';
 
 const { open, directory } = opener();
 
+const unfold = (page: Page, id: string): Promise<void> => page.locator(`.fold:has(> #${id}) > summary`).click();
+
 const invalid: RunData = sampleRun({ stale: true });
 let report = '';
 beforeAll(async () => {
@@ -64,6 +66,7 @@ describe.each([true, false])('a report opened from disk, JavaScript %s', (javaSc
   it('draws its charts for the width of the screen, and never overflows it', async () => {
     for (const width of [1280, 400]) {
       const { page, noise } = await open(report, { javaScript, width });
+      for (const id of ['nodes', 'latency']) await unfold(page, id);
       const charts = page.locator('.chart svg[role=img]');
       const visible = await Promise.all((await charts.all()).map((chart) => chart.isVisible()));
       expect(visible.filter(Boolean)).toHaveLength(4);
@@ -133,6 +136,7 @@ describe('the space-time diagram of a small run', () => {
 
   /** The diagram of all messages, below that of those which led to the violation. */
   const whole = async (page: Page) => {
+    await unfold(page, 'messages');
     const below = page.locator('#messages details');
     if ((await below.getAttribute('open')) === null) await below.locator('summary').click();
     return below.locator('.space-time');
@@ -140,6 +144,7 @@ describe('the space-time diagram of a small run', () => {
 
   it('begins with the messages that led to the violation', async () => {
     const { page } = await open(drawn, { javaScript: false });
+    await unfold(page, 'messages');
     const few = page.locator('#messages > figure.space-time');
     expect(await few.locator('.arrow').count()).toBeLessThanOrEqual(20);
     expect(await few.locator('figcaption').innerText()).toContain('n1 leads term 6 without entry 1 of term 1');

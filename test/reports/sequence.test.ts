@@ -101,6 +101,7 @@ it('a lost write is reported with its leaders, cut, traffic, disk and log lines'
     'n1 is leader.',
     'The network is cut: n1 | n2.',
     '“write 7” of process 0 at n1 succeeds.',
+    'Answered by n1, leader.',
     'During it, n1 sent 1 message to n2; it received no message from another node.',
     'n2 becomes leader. The last reported role of n1 is leader, too.',
     'became leader term=2',
@@ -111,6 +112,7 @@ it('a lost write is reported with its leaders, cut, traffic, disk and log lines'
     'n1: reads wal (0 B)',
     'The cut n1 | n2 heals.',
     '“read → 0” of process 1 at n2 returned a wrong result.',
+    'Answered by n2, leader.',
   ]);
 });
 
@@ -253,5 +255,16 @@ it('a log excerpt counts repeated lines, and so reaches back to what came before
     '48.000 s (after 38 similar lines) attempt 38',
     '49.000 s (after 39 similar lines) 12:00:49,123 no connection',
     '49.000 s attempt 39',
+  ]);
+});
+
+it('an operation has the faults and the clock of its own node, as they were when it arrived', () => {
+  const faults = [
+    ...fault('clock', 1, 2.5, { nodes: ['n1'], offsetMs: 3_600_000, rate: 1 }),
+    ...fault('partition', 1.5, 7, { edges: [['n1', 'n2']] }),
+    ...fault('pause', 1.7, 7, { nodes: ['n2'] }),
+  ];
+  expect(runOf([], faults).rows?.flatMap(({ conditions }) => conditions || [])).toEqual([
+    'When n1 received it: n1’s clock was 1 h ahead; n1 could not send to n2.',
   ]);
 });

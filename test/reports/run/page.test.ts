@@ -347,7 +347,7 @@ describe('the report of an imported history', () => {
     expect(picture.match(/<g class="bar /g)).toHaveLength(2);
     expect(picture).toMatch(/<g class="link learned"\s*><title>it had been told &lt;so&gt;<\/title>/);
     expect(picture).not.toContain('no arrow');
-    expect(wordsOf(page)).toMatch(/1 more finding and again/);
+    expect(wordsOf(page)).toMatch(/1 more violation and again/);
   });
 
   it('draws no latencies of a history without times', async () => {

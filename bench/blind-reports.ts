@@ -1,0 +1,128 @@
+/**
+ * Prepares a blind reading of reports. It draws mutants from each chapter in turn, finds a failing run of each, and saves the
+ * first three screens of its report without the mutant's name and hints. The key says what each page should show.
+ *
+ *     npm run bench -- blind-reports --pages pages --key key.json [--count 20] [--seed 1]
+ *
+ * A reader who has only the pictures names each cause, and points to it. Compare that with `broken` in the key.
+ */
+
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { forReport } from '../reports/run/evidence.ts';
+import { renderReport } from '../reports/run/page.ts';
+import { random } from '../src/core/random.ts';
+import { silentObserver } from '../src/runner/execute/run-events.ts';
+import { runTest } from '../src/runner/run-test.ts';
+import { readRun, type RunData } from '../src/store/read.ts';
+import { chapters } from '../systems/index.ts';
+import { launchChromium } from '../test/browser/chromium.ts';
+
+/** The reports were developed with these mutants, so they are never drawn. */
+const developedWith: Readonly<Record<string, readonly string[]>> = {
+  'all-reduce': ['added-twice'],
+  barrier: ['counts-requests', 'never-closed'],
+  'ben-or': ['too-few-proposals'],
+  broadcast: ['fifo-only'],
+  'causal-store': ['lww-wall-clock', 'no-convergence'],
+  chain: ['final-too-early', 'orphans-dropped'],
+  config: ['local-reads'],
+  crdt: ['without-tombstones'],
+  'deferred-update': ['lost-update'],
+  epaxos: ['commit-not-safe'],
+  'failure-detector': ['never-taken-back'],
+  'global-snapshot': ['marks-first', 'never-stops'],
+  hotstuff: ['locks-early'],
+  'lamport-mutex': ['asks-nobody'],
+  locks: ['wall-clock'],
+  'multi-master': ['ack-before-sync'],
+  'multi-paxos': ['own-value'],
+  paxos: ['collision-forgotten', 'promise-forgotten'],
+  pbft: ['request-believed'],
+  'primary-backup': ['answers-alone'],
+  'quorum-lock': ['vote-forgotten'],
+  'quorum-store': ['timeout-is-failure', 'wall-clock'],
+  raft: ['forget-vote', 'no-session', 'snapshot-keeps-conflict', 'stale-read'],
+  saga: ['given-back-twice'],
+  semaphore: ['places-kept'],
+  shards: ['copies-some'],
+  'task-queue': ['any-lease-ends'],
+  'two-phase-commit': ['aborts-alone'],
+  viewstamped: ['back-too-early'],
+  zab: ['acknowledged-in-memory'],
+};
+
+const screen = { width: 1280, height: 800 };
+const screens = 3;
+/** A mutant that passes this many runs is replaced by the next of its chapter, and the key lists it. */
+const runsMax = 4;
+
+const { values: options } = parseArgs({
+  options: {
+    pages: { type: 'string', default: 'store/blind/pages' },
+    key: { type: 'string', default: 'store/blind/key.json' },
+    count: { type: 'string', default: '20' },
+    seed: { type: 'string', default: '1' },
+  },
+});
+
+async function failingRun(system: string, mutant: string, storeDirectory: string): Promise<RunData | null> {
+  for (let seed = 1; seed <= runsMax; seed++) {
+    const test = { system, mutant, seed, cluster: 'sim', failFast: true, timeLimitS: 25, storeDirectory } as const;
+    const { runs, valid } = await runTest(test, silentObserver, new AbortController().signal);
+    if (valid === false && runs[0] !== undefined) return readRun(runs[0].directory, forReport);
+  }
+  return null;
+}
+
+/** The command has the mutant's name, and the faults and settings that it needs. */
+const anonymous = (run: RunData): RunData => ({
+  ...run,
+  directory: 'run',
+  test: { ...run.test, mutant: null, command: `npx clew test ${run.test.system} …` },
+});
+
+const source = random(Number(options.seed), 'blind-reports');
+const pools = chapters.map(({ folder, systems }) => [
+  ...source.shuffle(
+    systems.flatMap(({ name: system, mutants }) =>
+      mutants
+        .filter(({ name }) => developedWith[system]?.includes(name) !== true)
+        .map(({ name: mutant, broken }) => ({ chapter: folder, system, mutant, broken })),
+    ),
+  ),
+]);
+
+await mkdir(options.pages, { recursive: true });
+const store = await mkdtemp(join(tmpdir(), 'clew-blind-'));
+const browser = await launchChromium();
+const key = { pages: [] as object[], neverFailed: [] as string[] };
+try {
+  const page = await browser.newPage({ viewport: screen });
+  while (key.pages.length < Number(options.count)) {
+    const drawn = pools[key.pages.length % pools.length]?.pop();
+    if (drawn === undefined) throw new Error('a chapter has no more mutants; lower --count');
+    const run = await failingRun(drawn.system, drawn.mutant, store);
+    if (run === null) {
+      key.neverFailed.push(`${drawn.system} ${drawn.mutant}`);
+      continue;
+    }
+    const name = String(key.pages.length + 1).padStart(2, '0');
+    await page.setContent(await renderReport(anonymous(run)));
+    const height = await page.evaluate<number>('document.documentElement.scrollHeight');
+    for (let i = 0; i < screens && i * screen.height < height; i++) {
+      const clip = { x: 0, y: i * screen.height, ...screen };
+      await page.screenshot({ path: join(options.pages, `${name}-${i + 1}.png`), fullPage: true, clip });
+    }
+    // An invariant or an anomaly may have the same name as the mutant.
+    const showsName = (await page.locator('body').innerText()).includes(drawn.mutant);
+    key.pages.push({ page: name, ...drawn, command: run.test.command, height, showsName });
+    console.log(`page ${name}: ${height} px`);
+  }
+  await writeFile(options.key, `${JSON.stringify(key, null, 2)}\n`);
+} finally {
+  await browser.close();
+  await rm(store, { recursive: true, force: true });
+}

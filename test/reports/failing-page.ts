@@ -1,0 +1,17 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { silentObserver } from '../../src/runner/execute/run-events.ts';
+import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
+import { runTest } from '../../src/runner/run-test.ts';
+
+const runsMax = 30;
+
+/** The report of the first simulated run that fails. Throws if none does. */
+export async function failingPage(options: TestOptions): Promise<string> {
+  for (let seed = 1; seed <= runsMax; seed++) {
+    const test = { seed, cluster: 'sim', failFast: true, timeLimitS: 4, ...options } as const;
+    const { runs, valid } = await runTest(test, silentObserver, new AbortController().signal);
+    if (valid === false) return readFile(join(runs[0]?.directory ?? '', 'report.html'), 'utf8');
+  }
+  throw new Error(`none of ${runsMax} runs fails`);
+}

@@ -1,0 +1,146 @@
+/** A failing report follows the update at issue. */
+
+import { describe, expect, it } from 'vitest';
+import { exceptions } from '../../checkers/exceptions.ts';
+import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import { appendList } from '../../checkers/models/append-list.ts';
+import { register } from '../../checkers/models/register.ts';
+import { isolation } from '../../checkers/spectrum/isolation.ts';
+import { compose, judge, type Checker } from '../../checkers/verdict.ts';
+import { operationAbout } from '../../reports/format/truncate.ts';
+import { renderReport } from '../../reports/run/page.ts';
+import type { History, Json, Operation } from '../../src/history/operation.ts';
+import { pairs, type Pair } from '../../src/history/pairs.ts';
+import type { TraceRecord } from '../../src/store/run.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { failingPage } from './failing-page.ts';
+import { sampleRun } from './sample-run.ts';
+
+type Call = readonly [f: string, value: Json, completion?: Partial<Operation>];
+
+/** Process i calls from second 2i to 2i + 1. */
+const historyOf = (...calls: readonly Call[]): History =>
+  calls
+    .flatMap(([f, value, completion], process) => {
+      const invocation = { process, type: 'invoke', f, value, node: `n${process + 1}` } as const;
+      return [invocation, { ...invocation, type: 'ok', ...completion } as const];
+    })
+    .map((operation, index) => ({ ...operation, index, time: index * 1e9 }));
+
+function pageOf(checker: Checker, history: History, course: readonly TraceRecord[] = []): Promise<string> {
+  const results = {
+    version: 1 as const,
+    ...compose({ [checker.name]: judge(checker, history) }),
+    tookMs: {},
+    hash: null,
+  };
+  return renderReport({ ...sampleRun({ ratePerS: 1 }), history, results, trace: [], course });
+}
+
+/** The text before the first folded section. */
+const openText = (page: string): string =>
+  page
+    .slice(page.indexOf('<body'), page.indexOf('<details class="fold"'))
+    .replaceAll(/<[^>]*>/g, '')
+    .replaceAll(/\s+/g, ' ');
+
+describe('a value that only a failed operation wrote', () => {
+  const failure = { type: 'fail', error: 'too few replicas' } as const;
+
+  it.each([
+    ['write', linearizable(register, { budgetMs: 60_000 }), 35],
+    ['append', linearizable(appendList, { budgetMs: 60_000 }), [35]],
+  ] as const)('is explained by that %s, which the page draws', async (f, checker, value) => {
+    const page = await pageOf(checker, historyOf([f, 35, failure], [f, 135, failure], ['read', null, { value }]));
+    expect(openText(page)).toContain(`the ${f} of 35 by process 0 was reported as failed (too few replicas)`);
+    expect(page.match(/<g class="bar fail"/g)).toHaveLength(1);
+  });
+
+  it('is not explained by one that began after the read', () => {
+    const history = historyOf(['read', null, { value: 35 }], ['write', 35, failure]);
+    expect(judge(linearizable(register, { budgetMs: 60_000 }), history).reason).toContain('nobody had written 35');
+  });
+});
+
+describe('an acknowledged append that a later read lacks', () => {
+  const append = (element: number): Call => ['txn', [['append', 'x', element]]];
+  const read = (...list: number[]): Call => ['txn', [['r', 'x', null]], { value: [['r', 'x', list]] }];
+  const reasonOf = (...calls: Call[]) => judge(isolation('strict-serializable'), historyOf(...calls)).reason;
+
+  it.each([
+    ['no read has it', []],
+    ['an earlier read has it', [read(1, 2)]],
+  ])('is called missing if %s', (_, reads) => {
+    expect(reasonOf(append(1), append(2), ...reads, append(4), read(1, 4))).toMatch(
+      /^process 1 appended 2 to x, and that was acknowledged, but it is missing from a later read: process \d read \[1, 4\]/,
+    );
+  });
+
+  it('differs from one that has only moved', () => {
+    expect(reasonOf(append(1), append(2), read(1, 2), read(2, 1))).toContain(
+      'process 2 read [1, 2], and process 3 read [2, 1]',
+    );
+  });
+});
+
+it('a write is followed to the nodes that had it at its acknowledgement', async () => {
+  const at = (s: number, node: string, kind: string, name: string, detail: Json): TraceRecord => ({
+    time: s * 1e9,
+    node,
+    kind,
+    name,
+    detail,
+  });
+  const store = { type: 'store', value: 7 };
+  const page = await pageOf(linearizable(register, { budgetMs: 60_000 }), historyOf(['write', 7], ['read', null]), [
+    at(0.1, 'n1', 'request', 'process 0', { body: { f: 'write', value: 7 } }),
+    ...['n2', 'n3', 'n4'].map((node) => at(0.1, 'n1', 'send', node, store)),
+    at(0.1, 'n1', 'drop', 'n2', store),
+    at(0.2, 'n3', 'deliver', 'n1', store),
+    at(0.2, 'n3', 'send', 'n2', { type: 'heartbeat', round: 7 }),
+    at(0.3, 'n2', 'deliver', 'n3', { type: 'heartbeat', round: 7 }),
+    at(0.5, 'n1', 'timer', 'give-up', null),
+    at(0.5, 'n1', 'reply', 'process 0', { body: { type: 'ok' } }),
+    at(0.7, 'n4', 'deliver', 'n1', store),
+    at(2.5, 'n2', 'request', 'process 1', { body: { f: 'read' } }),
+    at(2.5, 'n2', 'reply', 'process 1', { body: { type: 'ok' } }),
+  ]);
+  expect(openText(page)).toContain(
+    [
+      'n1 received it at 0.100 s, and responded 400 ms later, on its timer “give-up”.',
+      'n1 sent “store {value 7}” to n2, n3 and n4 (lost on the way to n2).',
+      'By the response, it had reached n3.',
+      'Until 2.500 s, no message that names it reached n2.',
+    ].join(' '),
+  );
+  expect(openText(page)).toContain('n2 received it at 2.500 s, and responded at once');
+});
+
+it('a long result keeps the fields that the sentence names', () => {
+  const value = Object.fromEntries(Array.from({ length: 40 }, (_, i) => [`n${i}`, 100 + i]));
+  const [call] = pairs(historyOf(['read', null, { value }]));
+  expect(operationAbout(call as Pair, 'n17 has too much', 24, false)).toBe('read → …, n17 117');
+});
+
+it('errors that differ in a duration are of one kind, unlike those with another status', () => {
+  const errors = ['no response in 12 ms', 'no response in 1.5 s', 'status 500', 'status 503'];
+  const history = historyOf(...errors.map((error): Call => ['read', null, { type: 'info', error }]));
+  expect(
+    exceptions()
+      .check(history)
+      .errors.map(({ count }) => count),
+  ).toEqual([2, 1, 1]);
+});
+
+describe('the open part of a report', { tags: ['long'] }, () => {
+  const storeDirectory = temporaryFolder('updates');
+
+  it.each([
+    ['causal-store', 'lww-wall-clock', /Causal consistency was violated.* So .*n\d’s clock was .*(?:ahead|behind)/],
+    ['two-phase-commit', 'aborts-alone', /participant \w has waited .* participant \w aborts it/],
+    ['multi-paxos', 'own-value', /The invariant “.*” was violated.*receives “promise .* at slot \d+/],
+    ['locks', 'wall-clock', /Mutual exclusion was violated.*applies “expire lock\d+ \d+”, which removes token/],
+  ])('of %s with %s shows the cause', async (system, mutant, cause) => {
+    expect(openText(await failingPage({ system, mutant, storeDirectory }))).toMatch(cause);
+  });
+});
