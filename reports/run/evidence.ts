@@ -55,6 +55,8 @@ const usable: { readonly [Name in Exclude<keyof Finding, Needed>]-?: (value: unk
   key: (value) => (isText(value) ? value : null),
   about: only(isText),
   brief: only(isText),
+  needsFinalState: only((value) => value === true),
+  isTimeout: only((value) => typeof value === 'boolean'),
   breaks: only(isText),
   unmet: only(isText),
   steps: only((value) => isListOf(value, isText)),

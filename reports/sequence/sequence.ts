@@ -61,8 +61,8 @@ function select(events: readonly ClusterEvent[], anchors: readonly ClusterEvent[
     ...activeAt(untilNs).slice(0, 3),
     ...between.slice(0, 6),
     ...between.toReversed(),
-    // Without an update to follow, the last events are all there is.
-    ...(anchors.length > 1 ? [] : before),
+    // Before an update, only the last outage may matter. Without an update, the last events are all there is.
+    ...(anchors.length > 1 ? before.filter(({ kind }) => kind === 'down' || kind === 'up').slice(0, 2) : before),
   ]);
   return new Set([...ranked].slice(0, rowsMax));
 }

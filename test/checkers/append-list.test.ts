@@ -88,7 +88,7 @@ describe('invalid', () => {
     [
       'a failed append happened after all',
       history([0, 'invoke', 'append', 1], [0, 'fail', 'append', 1, { error: 'refused' }], ...read(1, [1])),
-      'process 1 read x = [1], but nobody had appended 1 before; possible state: []',
+      'process 1 read x = [1], but the append of 1 by process 0 was reported as failed (refused); possible state: []',
       '1 is in list x (operation 2) though its append (operation 0) had failed or was not yet invoked',
     ],
     [

@@ -154,7 +154,7 @@ describe('invalid', () => {
         [1, 'invoke', 'read'],
         [1, 'ok', 'read', 1],
       ),
-      'process 1 read x = 1, but nobody had written 1 before; possible state: absent',
+      'process 1 read x = 1, but the write of 1 by process 0 was reported as failed (refused); possible state: absent',
     ],
     [
       'a write that began after the read had ended',

@@ -9,6 +9,14 @@ import { renderReport } from '../../reports/run/page.ts';
 import type { Json } from '../../src/core/json.ts';
 import { rowsOf } from './chart-rows.ts';
 import { sampleRun } from './sample-run.ts';
+import { figureSections } from '../../reports/campaign/figures.ts';
+import { nightsChart } from '../../reports/nights/chart.ts';
+import { summariseNight } from '../../reports/nights/summary.ts';
+import { causalityBody } from '../../reports/run/causality.ts';
+import { nightsPage } from '../../reports/ui/nights.ts';
+import type { CampaignRecord } from '../../src/store/campaign.ts';
+import type { ExplanationRecord } from '../../src/store/explanation.ts';
+import { badYear } from '../cli/nights/year.ts';
 
 const frame = { endNs: 10e9, faults: [], marks: [] };
 
@@ -102,4 +110,45 @@ describe('clock offsets', () => {
     const offsets = new Map(rowsOf(charts, 'clocks').map(({ seconds, offsetMs }) => [seconds, offsetMs]));
     expect([0, 1, 5, 10].map((seconds) => offsets.get(seconds))).toEqual([0, 100, 4100, 0]);
   });
+});
+
+it('the overview of nights plots the newest failures, and links to their reports', async () => {
+  const [nights, charts] = [badYear(), new PageCharts()];
+  const summary = summariseNight(nights, new Map(nights.failures.map(({ id }) => [id, { report: 'a/report.html' }])));
+  const page = await charts.drawInto(
+    nightsPage(nights, summary, nightsChart(nights, charts), (path) => `../${path}`).body.markup,
+  );
+  expect(page).toContain('<a href="../a/report.html">');
+  expect(page.match(/class="mark-line /g)).toHaveLength(2 * 7);
+});
+
+it('a campaign’s histogram has a bar for each value and group', async () => {
+  const groups = ['<b>', 'own'].map((group) => ({
+    group,
+    runs: 1,
+    counts: [
+      [1, 3],
+      [2, 1],
+    ],
+  }));
+  const charts = new PageCharts();
+  const [section] = figureSections(
+    { figures: [{ title: 'Rounds', by: 'coin', groups }] } as unknown as CampaignRecord,
+    charts,
+  );
+  const page = await charts.drawInto(section?.body.markup ?? '');
+  expect(page.match(/<path [^>]*fill="#(?:0072b2|e69f00)"/g)).toHaveLength(2 * 4);
+  expect(page).not.toContain('<b>');
+});
+
+it('the likelihood of a failure has its moments on the axis', async () => {
+  const likelihoods = [
+    { atMs: 2, futures: 4, failed: 1 },
+    { atMs: 9, futures: 0, failed: 0 },
+  ];
+  const explanation = { likelihoods, jump: null, why: '', runs: 4 } as unknown as ExplanationRecord;
+  const charts = new PageCharts();
+  expect(await charts.drawInto(causalityBody(explanation, charts).markup)).toMatch(
+    />2\.0 ms<\/text>.*>the end<\/text>/,
+  );
 });
