@@ -18,3 +18,13 @@ export const describeSize = ({ operations, faults, nodes, faultKinds = [] }: Sma
 /** The narrowest entry of `accept` that the evidence supports. Null if it would also accept the other causes of the campaign. */
 export const suggestedEntry = ({ failure, smallest, isRemainder }: FailureClass): string | null =>
   isRemainder === true ? null : howToAccept(smallest?.narrowClass ?? failure);
+
+/** The classes by headline, in their order. All open classes of wrong data share one, and each other class has its own. */
+export const byHeadline = (classes: readonly FailureClass[]): readonly (readonly FailureClass[])[] => [
+  ...Map.groupBy(classes, (one) =>
+    one.isWrongData === true && one.accepted === undefined ? 'wrong data' : one,
+  ).values(),
+];
+
+export const describeVariants = ({ length }: readonly FailureClass[]): string =>
+  `${count(length, 'variant')}, which may be one bug or several`;

@@ -33,7 +33,7 @@ import { count, duration, number, sentence } from '../format/values.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { observationSections } from './observations.ts';
 import { unreachedSection } from './unreached.ts';
-import { describeSize, remainderText, suggestedEntry } from './failure-text.ts';
+import { describeSize, remainderText, suggestedEntry, byHeadline, describeVariants } from './failure-text.ts';
 import { PageCharts } from '../charts/page-charts.ts';
 
 const seedsShown = 12;
@@ -128,8 +128,28 @@ function failures(record: CampaignRecord, reportAt: (directory: string) => strin
   const body = html`<p class="note">
       Failures with the same symptom form a class. Each class links to the smallest failing schedule that was found.
     </p>
-    ${all.map((one) => failureCard(one, record, reportAt))}`;
+    ${byHeadline(all).map((classes) => headlineCards(classes, record, reportAt))}`;
   return { id: 'failures', title: 'What failed', body };
+}
+
+/** Of several variants of wrong data, only the first is open. */
+function headlineCards(
+  classes: readonly FailureClass[],
+  record: CampaignRecord,
+  reportAt: (directory: string) => string,
+): Html {
+  if (classes.length === 1) return html`${classes.map((one) => failureCard(one, record, reportAt))}`;
+  const variants = classes.map((one, i) => {
+    const card = failureCard(one, record, reportAt);
+    return i === 0
+      ? card
+      : html`<details>
+          <summary>${one.failure}: ${count(one.count, 'run')}</summary>
+          ${card}
+        </details>`;
+  });
+  return html`<h3>Wrong data: ${describeVariants(classes)}</h3>
+    ${variants}`;
 }
 
 function acceptedFailures(record: CampaignRecord): Section | null {

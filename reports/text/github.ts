@@ -10,8 +10,9 @@ import { fateOf, targetsOf } from '../run/fault-intervals.ts';
 import { answerOf, describeOutcome, describeUnchecked, describeUndecided } from '../campaign/summary.ts';
 import { count, duration, moment, number, sentence, shorten, visibleLine } from '../format/values.ts';
 import { describeUnmatched } from '../../src/store/acceptance.ts';
-import type { CampaignRecord, CampaignTiming } from '../../src/store/campaign.ts';
+import type { CampaignRecord, CampaignTiming, FailureClass } from '../../src/store/campaign.ts';
 import { describeSkipped } from '../format/checks.ts';
+import { byHeadline, describeVariants } from '../campaign/failure-text.ts';
 
 const faultsMax = 50;
 const textMax = 300;
@@ -111,6 +112,23 @@ export function renderGithubCampaign(record: CampaignRecord, { seconds }: Campai
   const subject = `${asked.system}${asked.mutant === null ? '' : `, mutant ${asked.mutant}`}`;
   const never = coverage.filter((reached) => reached.runs === 0).map(({ probe }) => probe);
   const row = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  const classRow = (
+    { failure, count: times, seeds, reason, smallest, accepted }: FailureClass,
+    indent: string,
+  ): string => {
+    const size =
+      smallest === null
+        ? ''
+        : `${count(smallest.operations, 'operation')}, ${count(smallest.faults, 'fault')}, ${count(smallest.nodes, 'node')}`;
+    const first = seeds.slice(0, seedsMax).join(', ');
+    return row(
+      indent + plainMarkdown(failure),
+      number(times),
+      first,
+      size,
+      plainMarkdown(accepted === undefined ? reason : `accepted: ${accepted}`),
+    );
+  };
   return [
     `## ${symbols[answer]} Campaign of ${plainMarkdown(subject)}: ${answer}`,
     '',
@@ -127,20 +145,14 @@ export function renderGithubCampaign(record: CampaignRecord, { seconds }: Campai
           '',
           row('Failure', 'Runs', 'Seeds', 'Minimal', 'Why'),
           row('---', '---', '---', '---', '---'),
-          ...failures.slice(0, classesMax).map(({ failure, count: times, seeds, reason, smallest, accepted }) => {
-            const size =
-              smallest === null
-                ? ''
-                : `${count(smallest.operations, 'operation')}, ${count(smallest.faults, 'fault')}, ${count(smallest.nodes, 'node')}`;
-            const first = seeds.slice(0, seedsMax).join(', ');
-            return row(
-              plainMarkdown(failure),
-              number(times),
-              first,
-              size,
-              plainMarkdown(accepted === undefined ? reason : `accepted: ${accepted}`),
-            );
-          }),
+          ...byHeadline(failures.slice(0, classesMax)).flatMap((classes) =>
+            classes.length === 1
+              ? classes.map((one) => classRow(one, ''))
+              : [
+                  row('wrong data', '', '', '', describeVariants(classes)),
+                  ...classes.map((one) => classRow(one, '↳ ')),
+                ],
+          ),
           ...(failures.length > classesMax ? ['', `${number(failures.length - classesMax)} more in the report.`] : []),
         ]),
   ].join('\n');

@@ -72,6 +72,12 @@ export const dependsOnCause = (all: readonly Acceptance[], failure: string): boo
   acceptanceOf(all, failure) === undefined &&
   all.some((one) => matchesClass(one.failure, failure));
 
+/** Whether this pattern may match some class of the checker `check`. */
+export function mayMatchCheck(pattern: string, check: string): boolean {
+  const [, name = '', next] = /^([^:›*]*)(.?)/.exec(pattern) ?? [];
+  return next === '*' ? check.startsWith(name.trim()) : check === name.trim();
+}
+
 /** The acceptances that apply to the system with this name. */
 export const acceptedFor = (all: readonly Acceptance[], name: string): readonly Acceptance[] =>
   all.filter(({ system = name }) => system === name);

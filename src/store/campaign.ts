@@ -173,6 +173,8 @@ export interface FailureClass extends FailureNames {
   readonly syncScope?: 'file';
   /** Present if each of its runs had an earlier failure that is not accepted: the earliest class of its first run. */
   readonly follows?: string;
+  /** One bug often has several such classes, so summaries show them under one headline. */
+  readonly isWrongData?: true;
   /** Present if other classes have this name with a cause. The runs that are left here may have any. */
   readonly isRemainder?: true;
   /** The directory of the first seed's run, relative to the campaign's. Absent if that run was not stored. */

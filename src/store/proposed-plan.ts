@@ -14,6 +14,8 @@ import { omitUndefined } from '../core/omit-undefined.ts';
 
 /** Replaces these parts of the plan that the campaign draws for `seed`. */
 export type ProposedPlan = Pick<RunPlan, 'seed' | 'simulator' | 'progress' | 'course' | 'avoid'> & {
+  /** See `RunRules.endsEarly`. */
+  readonly accepted?: readonly string[];
   /** The settings that differ from the drawn ones. */
   readonly variations?: RunPlan['settings'];
 };
@@ -25,10 +27,11 @@ export type ProposedPlans = Readonly<Partial<Record<number, ProposedPlan>>>;
 type Draw = (seed: number, variations?: RunPlan['settings']) => RunPlan;
 
 export function proposedPart(
-  { seed, simulator, progress, course, avoid, settings }: RunPlan,
+  { seed, simulator, progress, course, avoid, settings, rules }: RunPlan,
   draw: Draw,
 ): ProposedPlan {
   const drawn = draw(seed).settings;
+  const { accepted = [] } = rules?.endsEarly ?? {};
   const changed = Object.entries(settings).filter(([name, value]) => !isDeepStrictEqual(value, drawn[name]));
   return {
     seed,
@@ -36,6 +39,7 @@ export function proposedPart(
     progress,
     course: withFaultModules(course, []),
     ...omitUndefined({ avoid }),
+    ...(accepted.length > 0 && { accepted }),
     ...(changed.length > 0 && { variations: Object.fromEntries(changed) }),
   };
 }
@@ -54,13 +58,14 @@ export function avoidedBy(
 
 /** Throws a UsageError, which begins with `where`, unless `proposed` is a valid part of a plan of this campaign. */
 export function completePlan(proposed: unknown, draw: Draw, where: string): RunPlan {
-  const { seed, simulator, progress, course, avoid, variations = {} } = isObject(proposed) ? proposed : {};
+  const { seed, simulator, progress, course, avoid, accepted, variations = {} } = isObject(proposed) ? proposed : {};
   if (typeof seed !== 'number' || !Number.isSafeInteger(seed) || seed < 0) {
     throw new UsageError(`${where} is not a schedule: its "seed" must be a whole number`);
   }
   if (!isObject(variations)) throw new UsageError(`${where} is not a schedule: its "variations" must be an object`);
   const drawn = draw(seed, variations as RunPlan['settings']);
-  const plan = planFrom({ ...drawn, simulator, progress, course, ...omitUndefined({ avoid }) }, where);
+  const rules = accepted === undefined ? undefined : { ...drawn.rules, endsEarly: { accepted } };
+  const plan = planFrom({ ...drawn, simulator, progress, course, ...omitUndefined({ avoid, rules }) }, where);
   return { ...plan, course: withFaultModules(plan.course, extensionsOf(drawn).faults) };
 }
 

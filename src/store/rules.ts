@@ -3,7 +3,7 @@
  * and shrinking copy them. Claims and timeouts stay in the definition, since correcting one may be the fix of a failure.
  */
 
-import { list, object, oneOf, type Check } from '../core/checks.ts';
+import { list, object, oneOf, type Check, optional, texts } from '../core/checks.ts';
 
 /** The checks that only some runs have. Each also needs a system that it applies to. */
 export const optionalChecks = [
@@ -31,6 +31,11 @@ export interface RunRules {
   readonly onServerViolation: 'stop' | 'continue';
   /** `restart` stops the run if the system does not survive kills, or is in a crash loop. */
   readonly onCrash: 'stop' | 'restart' | 'leave-down';
+  /**
+   * For a cluster of servers, whose runs are expensive: a broken claim on terms or commits ends the run, and replicas get
+   * only a short wait after an invalid history. `accepted` has the classes of `accept`, whose checks do neither.
+   */
+  readonly endsEarly?: { readonly accepted: readonly string[] };
   /** The history is checked while it grows, and not only at the end. */
   readonly checksIncrementally: boolean;
   /** The nemesis measures the effect of each fault. */
@@ -50,6 +55,7 @@ export const rulesCheck: Check = object({
   onViolation: reaction,
   onServerViolation: reaction,
   onCrash: oneOf(['stop', 'restart', 'leave-down']),
+  endsEarly: optional(object({ accepted: texts })),
   checksIncrementally: flag,
   measuresFaults: flag,
   requiresCoverage: flag,

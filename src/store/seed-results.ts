@@ -24,6 +24,8 @@ export type Milestone = readonly [id: number, atMs: number, machine: number];
 
 export interface SeedFailure extends FailureNames {
   readonly reason: string;
+  /** Its class names a checker of the data, and says little about the bug. */
+  readonly isWrongData?: true;
   /** When it showed. Present for a cluster of servers, where a failure may follow from an earlier one. */
   readonly atMs?: number;
   /** The last scenario, steps and kinds of fault before it. Present for a cluster of servers, and after scenarios. */
@@ -39,7 +41,7 @@ export interface SeedResult extends RunObservations {
   readonly traits?: readonly string[];
   /** Present if it was probed for its cause: how many runs that took. */
   readonly probes?: number;
-  /** Present if the run failed after a power cut on the stricter file system. */
+  /** Present if the run failed after a power cut on the stricter file system had undone a rename or a removal. */
   readonly syncScope?: 'file';
   /** Why there is no verdict; null if there is one. */
   readonly unknown: string | null;

@@ -185,6 +185,8 @@ function outcomeOf(run: Run, ranMs: number, checked: CheckedRun) {
     hash: notes.end.hash ?? cluster.hash(),
     /** Null unless native Linux programs were simulated. */
     native: cluster.native?.() ?? null,
+    /** See `Cluster.nameRestoredMs`; since the test's start. */
+    nameRestoredMs: (cluster.nameRestoredMs?.() ?? Infinity) - time.startMs(),
     /** From the test's start to its end, on the cluster's clock. */
     lastedMs: time.nowMs(),
     /** How often each probe was reached. */

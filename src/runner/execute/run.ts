@@ -38,6 +38,7 @@ import { RestartWatch } from '../check/restart-watch.ts';
 import { rulesOf } from '../plan/rules.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { crashOf } from '../check/crash-classes.ts';
+import { isFatalCheck } from '../check/early-end.ts';
 
 const defaultBudgetMs = 20_000;
 
@@ -170,6 +171,7 @@ function collectRecords(run: Parts) {
     replication.onNodeEvent(event, atMs);
     progress?.onNodeEvent(event, atMs);
     hooks.onEvent?.(event, atMs);
+    if (isServers && replication.brokenTermClaims().some((claim) => isFatalCheck(run, claim))) ending.end();
     if (kind === 'crash' && name === outOfMemory) ending.end();
     else if (kind === 'crash' ? !survivesCrash(node) : kind === 'violation' && onViolation === 'stop') ending.end();
   };

@@ -41,6 +41,7 @@ export const campaignRules = (plan: RunPlan): RunRules => ({
     'final-state': true,
   }),
   ...reactions.search,
+  endsEarly: { accepted: [] },
   ...unmonitored,
 });
 

@@ -288,7 +288,7 @@ async function earlierResults({
   const done = new Set<number>();
   const draw = await drawFor(asked);
   const learning =
-    budgetMs === 0 ? [] : (strategies ?? (await learningStrategies(asked, draw, sum.isAccepted, triedSites)));
+    budgetMs === 0 ? [] : (strategies ?? (await learningStrategies(asked, draw, sum.isAccepted, triedSites, accept)));
   const proposals = proposalsOf(asked, draw, learning);
   const add = (found: SeedResult, source: string): SeedResult => {
     const result = proposals.restored(found, source);

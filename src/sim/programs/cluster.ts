@@ -57,6 +57,7 @@ export function simulatedServices(options: ServicePlatformOptions): ServiceClust
     isUp,
     listens,
     native,
+    nameRestoredMs: () => Math.min(...simulation.machines.map(({ disk }) => disk.nameRestoredUs() ?? Infinity)) / 1000,
     stacks: (mayRun: boolean) => Promise.all(simulation.machines.map((host) => stacksAt(host, mayRun))),
     simulation,
     measureFunctions: (coverage: FunctionCoverage) =>

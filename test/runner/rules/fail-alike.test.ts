@@ -92,7 +92,7 @@ it.for<readonly [string, Target]>([
   ['unique-ids', ids('same-id')],
   ['replicas-agree', ids('diverges')],
   ['majority-progress', ids('needs-n1')],
-  ['progress', { system: noFailover, faults: ['pause', 'partition'] }],
+  ['progress', { system: 'raft', mutant: 'strictly-up-to-date' }],
   ['monotonic-terms', ids('term-falls')],
   ['monotonic-commits', ids('commit-falls')],
   ['one-leader-per-term', ids('two-leaders')],

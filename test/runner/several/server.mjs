@@ -1,6 +1,6 @@
 // Two counters in a file. The arguments switch on bugs that have nothing to do with each other.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -13,6 +13,12 @@ async function add(name) {
   writeFileSync(path, JSON.stringify({ ...load(), [name]: before + 1 }));
   return null;
 }
+
+function replaceHeartbeat() {
+  writeFileSync(`${path}.new`, '');
+  renameSync(`${path}.new`, `${path}.alive`);
+}
+if (bugs.includes('renames')) setInterval(replaceHeartbeat, 5);
 
 let pings = 0;
 

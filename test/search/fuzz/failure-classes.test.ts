@@ -11,15 +11,16 @@ import { smallestFrom } from '../../../src/search/fuzz/shrink/shrink-class.ts';
 import { planOf, several } from '../../runner/several/plans.ts';
 
 it.each([
-  ['file', 'power', 100, true],
-  ['file', 'power', 2500, false],
-  ['file', 'kill', 100, false],
-  ['journal', 'power', 100, false],
+  ['file', 'power', 100, 'crash+renames', true],
+  ['file', 'power', 2500, 'crash+renames', false],
+  ['file', 'power', 100, 'crash', false],
+  ['file', 'kill', 100, 'crash+renames', false],
+  ['journal', 'power', 100, 'crash+renames', false],
 ] as const)(
-  'with syncs of the %s and the fault %s at %d ms, a crash at 2000 ms names the stricter file system: %s',
-  async (syncScope, kind, atMs, isNamed) => {
+  'with syncs of the %s and the fault %s at %d ms, a %s at 2000 ms names the stricter file system: %s',
+  async (syncScope, kind, atMs, bugs, isNamed) => {
     const fault = { kind, node: 'n1', atMs, untilMs: atMs + 100 };
-    const plan = { ...planOf('crash', 'ping@2000 ping@4000', [fault]), simulator: { os: { syncScope } } };
+    const plan = { ...planOf(bugs, 'ping@2000 ping@4000', [fault]), simulator: { os: { syncScope } } };
     const sum = tally([]);
     sum.add(await runSeed(() => plan, 1));
     const { asked } = await resolveFuzz({ system: several });

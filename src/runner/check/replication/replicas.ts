@@ -17,6 +17,7 @@ import { exitedNodes, mayStop, stoppedNodes } from '../bad-disk.ts';
 import { withSubclass } from '../../../core/subclass.ts';
 import { traitorsOf } from '../../plan/planned-faults.ts';
 import { startTimeout } from '../../../cluster/timeouts.ts';
+import { hasFatalHistory } from '../early-end.ts';
 
 const claim = 'replicas-agree';
 export const differentData = 'different data';
@@ -82,10 +83,11 @@ export async function checkMembers(run: Run): Promise<Verdict | null> {
 
 function disagreement(
   run: Run,
-  { problems, lag, subclass, isCutShort, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
+  { problems, lag, subclass, isCutShort, hasRunFailed, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
   since = 'the last operation',
 ): Verdict {
   if (run.ending.signal.aborted) return notChecked('the run ended early');
+  if (hasRunFailed) return notChecked('the run had already failed, and the replicas did not agree within a short wait');
   const when = isCutShort
     ? 'after a short wait, since earlier runs have failed in this way'
     : `${timeoutMsOf(run) / 1000} s after ${since}`;
@@ -217,6 +219,7 @@ async function untilAgreed(
   const isOmitted = (node: NodeId): boolean =>
     !withData.has(node) && [...withData].some((other) => roleOf(system, other) === roleOf(system, node));
   const maxMs = run.plan.badDisk === undefined ? pauseMs.max : pauseMs.maxWithLargeValues;
+  let isInvalid: boolean | undefined;
   for (let delayMs = pauseMs.first; ; delayMs = Math.min(2 * delayMs, maxMs)) {
     const isLast = hasExpired() || run.ending.signal.aborted;
     const { replicas, errors, silent } = await readRound(run, nodes, sources, agreed);
@@ -230,11 +233,22 @@ async function untilAgreed(
     }
     const problems = [...disagreements.map(({ problem }) => problem), ...errors];
     const subclass = classify(replicas, disagreements);
-    const isCutShort = !isLast && clock.now() >= shortDeadline && isKnownStall(run, subclass);
-    if (problems.length === 0 || isLast || isCutShort) {
+    const isOverdue = problems.length > 0 && !isLast && clock.now() >= shortDeadline;
+    const isCutShort = isOverdue && isKnownStall(run, subclass);
+    const hasRunFailed = isOverdue && (isInvalid ??= hasFatalHistory(run, run.notes.log.history));
+    if (problems.length === 0 || isLast || isCutShort || hasRunFailed) {
       const stuckNodes = [...new Set([...disagreements.flatMap(({ lagging = [] }) => lagging), ...silent])];
       const lag = disagreements.find(({ lagging }) => lagging !== undefined)?.problem;
-      return { problems, lag, subclass, isCutShort, stuckNodes, compared, omitted: nodes.filter(isOmitted) };
+      return {
+        problems,
+        lag,
+        subclass,
+        isCutShort,
+        hasRunFailed,
+        stuckNodes,
+        compared,
+        omitted: nodes.filter(isOmitted),
+      };
     }
     await clock.sleep(delayMs);
   }

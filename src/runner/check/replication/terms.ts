@@ -84,6 +84,8 @@ export function termsWatch(
       else if ((name === 'term' || name === 'commit') && typeof detail === 'number')
         onCounter(node, process.status, name, detail, atMs);
     },
+    brokenClaims: (): readonly Claim[] =>
+      problems.size === 0 ? [] : [...problems.keys()].filter((claim) => isClaimed(system, claim)),
     verdicts: () => ({
       'one-leader-per-term': verdictOf(
         'one-leader-per-term',

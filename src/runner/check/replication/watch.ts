@@ -109,6 +109,7 @@ export function replicationWatch(
     backoffMs: (nowMs: number): number => progress?.backoffMs(nowMs) ?? 0,
     hasMajorityStalled: (): boolean => progress?.verdict().valid === false,
     stop: (): void => void (isOver = true),
+    brokenTermClaims: terms.brokenClaims,
     termVerdicts: terms.verdicts,
     /** Null if outages under faults are not judged in this run. */
     progressVerdict: () => progress?.verdict() ?? null,

@@ -5,7 +5,7 @@ import { withoutCause, type FailureNames } from '../../../core/subclass.ts';
 import { rankOf } from '../../../runner/check/races/findings.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import type { FailureClass } from '../../../store/campaign.ts';
-import type { SeedResult } from '../../../store/seed-results.ts';
+import type { SeedResult, SeedFailure } from '../../../store/seed-results.ts';
 
 /** The fields of a failed run that its class keeps, for shrinking and for the summary. */
 export interface FailedRun extends Pick<
@@ -16,7 +16,7 @@ export interface FailedRun extends Pick<
   readonly earlier?: string;
 }
 
-interface Member extends FailedRun, FailureNames {
+interface Member extends FailedRun, FailureNames, Pick<SeedFailure, 'isWrongData'> {
   readonly reason: string;
 }
 
@@ -82,7 +82,7 @@ export function failureClasses(accept: readonly Acceptance[]) {
     failed: (failure: string): readonly FailedRun[] => failed(failure),
     classOf({ failure, count }: ReturnType<typeof counts>[number]): Omit<FailureClass, 'smallest' | 'problem'> {
       const example = exampleOf(failure);
-      const { seed, reason, syncScope, earlierName } = example;
+      const { seed, reason, syncScope, isWrongData, earlierName } = example;
       const accepted = isAccepted(failure) ? acceptanceOf(accept, example)?.reason : undefined;
       const others = failed(failure).flatMap((run) => (run.seed === seed ? [] : run.seed));
       return {
@@ -90,7 +90,7 @@ export function failureClasses(accept: readonly Acceptance[]) {
         seeds: [seed, ...others.sort((a, b) => a - b)].slice(0, classSeedsMax),
         count,
         reason,
-        ...omitUndefined({ syncScope, earlierName, follows: follows(failure), accepted }),
+        ...omitUndefined({ syncScope, isWrongData, earlierName, follows: follows(failure), accepted }),
         ...(causesOf(failure).length > 0 && { isRemainder: true }),
       };
     },
@@ -106,7 +106,7 @@ export function failureClasses(accept: readonly Acceptance[]) {
       const { seed, operations, plan, syncScope, probes, traits } = result;
       const first = firstIn(result);
       for (const { failure } of first) leads.set(failure, leadsOf(failure) + 1);
-      for (const { failure, earlierName, reason } of result.failures) {
+      for (const { failure, earlierName, isWrongData, reason } of result.failures) {
         const earlier =
           first[0]?.atMs === undefined || first.some((one) => one.failure === failure) ? undefined : first[0].failure;
         const runs = classes.get(failure) ?? [];
@@ -116,7 +116,7 @@ export function failureClasses(accept: readonly Acceptance[]) {
           seed,
           operations,
           reason,
-          ...omitUndefined({ earlierName, plan, syncScope, probes, traits, earlier }),
+          ...omitUndefined({ earlierName, isWrongData, plan, syncScope, probes, traits, earlier }),
         });
       }
     },

@@ -1,6 +1,5 @@
 /** The failures of a run as a campaign records them: with their times, and with what preceded each. */
 
-import { isScenarioName } from '../../../../nemesis/scenarios/library.ts';
 import type { Definition } from '../../../../systems/definition.ts';
 import { faultStep } from '../../../history/nemesis-record.ts';
 import { abilitiesOfSystem, isServerCluster } from '../../../runner/resolve/abilities.ts';
@@ -8,7 +7,6 @@ import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import { timeOfFailure, withoutRepeats, namedFailure } from '../../../runner/check/failures.ts';
 import { plannedFaults, type RunPlan } from '../../../store/plan.ts';
 import type { SeedFailure } from '../../../store/seed-results.ts';
-import { extraSteps } from '../../../runner/plan/scenario-mixes.ts';
 
 /** A run may have many steps or faults without any scenario. */
 const actionsMax = 6;
@@ -35,7 +33,7 @@ export function seedFailures(plan: RunPlan, system: Definition, outcome: Outcome
   return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
 }
 
-/** Whether a power cut on the stricter file system came before one of the failures. */
+/** Whether a power cut on the stricter file system has undone a rename or a removal before one of the failures. */
 export function mayNeedStrictDisk(plan: RunPlan, outcome: Outcome): boolean {
   if (plan.simulator.os?.syncScope !== 'file') return false;
   return outcome.failures.some((failure) => {
@@ -43,23 +41,28 @@ export function mayNeedStrictDisk(plan: RunPlan, outcome: Outcome): boolean {
     // Only a crash has an exact time. A lost write may be reported with the time at which it was acknowledged.
     const isCrash = failure.check === 'crashes' && verdict !== undefined;
     const failedMs = isCrash ? timeOfFailure(failure, verdict, outcome.history) : Infinity;
-    return outcome.injected().some(({ kind, atMs }) => kind === 'power' && atMs <= failedMs);
+    return outcome.nameRestoredMs < failedMs;
   });
 }
 
 /** The last scenario that began by `untilMs`, with its conditions, and the extra steps and kinds of fault since then. The latest fault is last. */
-function lastActions(plan: RunPlan, { played, history }: Outcome, untilMs: number): readonly string[] {
+function lastActions(plan: RunPlan, { played, scenarios, history }: Outcome, untilMs: number): readonly string[] {
   const begun = played.filter(({ atMs }) => atMs <= untilMs);
-  const scenario = begun.findLastIndex(({ name }) => isScenarioName(name) && !(name in extraSteps));
+  // Some names are both scenarios and extra steps, so only the record of the scenarios tells them apart.
+  const scenario = scenarios.findLast(({ fromMs }) => fromMs <= untilMs);
+  const fromMs = scenario?.fromMs ?? begun.slice(-actionsMax)[0]?.atMs ?? 0;
+  const steps = begun.filter(({ atMs }) => atMs >= fromMs).map(({ name }) => name);
   // Its conditions begin just before it.
-  const first = begun.findLastIndex(({ name }, index) => index < scenario && isScenarioName(name)) + 1;
-  const fromMs = begun[Math.max(first, begun.length - actionsMax)]?.atMs ?? 0;
+  const opening = steps.slice(0, steps.indexOf(scenario?.name ?? '') + 1);
   // With a bad disk, the scenario says what was done, and all scenarios use the same faults.
   const planned = new Set(plan.badDisk === undefined ? plannedFaults(plan) : []);
   const kinds = history
     .filter(({ process, time }) => process === 'nemesis' && time >= Math.floor(fromMs) * 1e6 && time <= untilMs * 1e6)
     .flatMap(({ f }) => faultStep(f)?.kind ?? [])
     .filter((kind) => planned.has(kind));
-  const names = [...begun.filter(({ atMs }) => atMs >= fromMs).map(({ name }) => name), ...kinds.slice(-actionsMax)];
-  return names.filter((name, i) => names.lastIndexOf(name) === i);
+  const later = [steps, kinds].flatMap((names) => lastOfEach(names).slice(-actionsMax));
+  return [...opening, ...lastOfEach(later).filter((name) => !opening.includes(name))];
 }
+
+const lastOfEach = (names: readonly string[]): readonly string[] =>
+  names.filter((name, i) => names.lastIndexOf(name) === i);

@@ -6,7 +6,7 @@ import { callCountsOf } from '../../../store/exercised.ts';
 import { figuresIn } from '../../../store/figures.ts';
 import type { Outcome } from '../../../runner/execute/execute-plan.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
-import { checkOf, isOfClass } from '../../../runner/check/failures.ts';
+import { checkOf, isOfClass, classOf } from '../../../runner/check/failures.ts';
 import type { Activity, RunHooks } from '../../../runner/execute/run-events.ts';
 import { shrinkListed } from '../shrink/shrink-listed.ts';
 import { prefixCheck } from './determinism.ts';
@@ -113,11 +113,13 @@ export async function runSeed(
   const advice = unknown === null ? undefined : outcome.verdicts['races']?.advice;
   if (failures.length > 0) lastFailed = { plan: JSON.stringify(plan), outcome };
   if (failures.length > 0) onLog?.(log.text(outcome));
+  const wrongData = failures.filter((one) => isWrongData(one, subject)).map(classOf);
   const plain: SeedResult = {
     seed,
     ...(mayNeedStrictDisk(plan, outcome) ? { syncScope: 'file' } : {}),
     failures: seedFailures(plan, subject.system, outcome).map(({ after, ...failure }) => ({
       ...failure,
+      ...(wrongData.includes(failure.failure) && { isWrongData: true as const }),
       // Later runs avoid these actions, which pays only if the failure has ended this run.
       ...(after && subject.workload.nonFatalChecks?.includes(checkOf(failure.failure)) !== true && { after }),
     })),
@@ -174,6 +176,8 @@ function observationsOf({
 export interface ShrunkSeed extends ShrunkPlan {
   /** The seed of the campaign's original run. */
   readonly seed: number;
+  /** `mayNeedStrictDisk` of the original run. */
+  readonly hasRestoredName?: boolean;
   /** As in `Smallest`. */
   readonly narrowClass?: string;
 }
@@ -201,6 +205,7 @@ export async function shrinkSeed(
   if (!failsWith(run)) return { shrunk: null, why: notAgain };
   const ofSeed = (shrunk: ShrunkPlan): ShrunkSeed => ({
     seed,
+    hasRestoredName: mayNeedStrictDisk(plan, run),
     ...shrunk,
     plan: withOriginal(shrunk.plan, plan),
     ...(shrunk.fallback && { fallback: withOriginal(shrunk.fallback, plan) }),

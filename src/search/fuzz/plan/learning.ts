@@ -11,6 +11,10 @@ import { steering } from './steering.ts';
 import { openVariations, swarmOptionsOf, type Draw, type LearningStrategy } from './strategy.ts';
 import { triedSites } from './tried-sites.ts';
 import { unplayedScenarios } from './unplayed-scenarios.ts';
+import { acceptedFor, type Acceptance } from '../../../store/acceptance.ts';
+import { withRules } from '../../../runner/plan/rules.ts';
+import { checkOf } from '../../../runner/check/failures.ts';
+import { livenessChecks } from '../../../runner/check/check-run.ts';
 
 type IsAccepted = (failure: string) => boolean;
 
@@ -19,11 +23,33 @@ export async function learningStrategies(
   draw: Draw,
   isAccepted?: IsAccepted,
   earlierSites?: readonly number[],
+  accept: readonly Acceptance[] = [],
 ): Promise<readonly LearningStrategy[]> {
   const options = await swarmOptionsOf(asked);
   return asked.feedback === undefined
-    ? strategiesFor(options, draw, isAccepted, earlierSites)
+    ? [...strategiesFor(options, draw, isAccepted, earlierSites), ...pastAccepted(options, draw, accept)]
     : [feedback(options, draw)];
+}
+
+/** `RunRules.endsEarly` does not apply to these, so accepting one needs no change of the plan. */
+const otherChecks = ['crashes', 'invariants', ...livenessChecks];
+
+/** A run that ended at an accepted failure would hide the others. Its plan has to say so, or it could not be repeated. */
+function pastAccepted(
+  { system, nodes }: SwarmOptions,
+  draw: Draw,
+  accept: readonly Acceptance[],
+): readonly LearningStrategy[] {
+  const accepted = acceptedFor(accept, system.name)
+    .map(({ failure }) => failure)
+    .filter((failure) => !otherChecks.includes(checkOf(failure)));
+  if (accepted.length === 0 || !isServerCluster(system, nodes ?? null)) return [];
+  return [
+    {
+      next: (seed, proposed) => withRules(proposed ?? draw(seed), { endsEarly: { accepted } }),
+      observe: () => undefined,
+    },
+  ];
 }
 
 /** Only for servers, whose runs are costly. Other systems get through so many runs that chance does the same. */

@@ -95,11 +95,15 @@ async function chosen({ asked, runs }: ShrinkClassOptions): Promise<readonly num
 const lengthOf = ({ plan: { course } }: ShrunkSeed): number => course.operations.length + course.faults.length;
 
 /** For the record of a campaign; `directory` has the run. */
-export function smallestFrom({ plan, seed, isMinimal, narrowClass }: ShrunkSeed, directory: string): Smallest {
+export function smallestFrom(
+  { plan, seed, isMinimal, narrowClass, hasRestoredName = true }: ShrunkSeed,
+  directory: string,
+): Smallest {
   const { operations, faults } = plan.course;
   const sizes = { operations: operations.length, faults: faults.length, nodes: plan.nodes.length };
   const hasPowerCut = faults.some(({ kind }) => kind === 'power');
-  const syncScope = hasPowerCut && plan.simulator.os?.syncScope === 'file' ? ('file' as const) : undefined;
+  const syncScope =
+    hasRestoredName && hasPowerCut && plan.simulator.os?.syncScope === 'file' ? ('file' as const) : undefined;
   const held = describeHolds(faults);
   const lines = stalledLines(faults);
   const stallsAt = lines.length === 0 ? undefined : lines;

@@ -61,6 +61,8 @@ export interface SyncTarget {
 /** Its methods take absolute paths, and check little. The calls of programs go through `calls.ts`. */
 export interface Disk extends View, Pick<PageCache, 'syncAll' | 'interrupt' | 'settle' | 'unsynced'> {
   losePower(cut: PowerCut): void;
+  /** When a power cut first undid a rename or a removal; null if none has. */
+  nameRestoredUs(): number | null;
   /** The entry at an absolute path. Follows symlinks; the last one only if `follows`. */
   find(path: string, syscall: string, follows?: boolean): Entry;
   /** Follows symlinks; the last one only if `follows`. */
@@ -265,6 +267,7 @@ export function makeDisk(options: DiskOptions): Disk {
   const numbers = new InodeNumbers(options.firstInode);
   const { newDirectory, newFile, newLink, root, child, list, ...showing } = makeEntries(options, () => numbers.fresh());
   const durability = new PageCache(nowUs, os.syncScope);
+  let nameRestoredUs: number | null = null;
   const { notify, ...watching } = makeWatchers();
 
   const inMemory: Directory[] = [];
@@ -340,8 +343,11 @@ export function makeDisk(options: DiskOptions): Disk {
     interrupt: () => durability.interrupt(),
     settle: () => durability.settle(),
     unsynced: () => durability.unsynced(),
+    nameRestoredUs: () => nameRestoredUs,
     losePower(cut) {
-      numbers.restored(durability.losePower(cut).flatMap(({ before }) => before ?? []));
+      const restored = durability.losePower(cut).flatMap(({ before }) => before ?? []);
+      if (restored.length > 0) nameRestoredUs ??= nowUs();
+      numbers.restored(restored);
       for (const directory of inMemory) directory.entries.clear();
     },
     mountInMemory(path, mode) {

@@ -1,0 +1,31 @@
+/** Says whether a run of a campaign has failed in a way that makes the rest of it a waste of time. See `RunRules.endsEarly`. */
+
+import { judge } from '../../../checkers/verdict.ts';
+import type { History } from '../../history/operation.ts';
+import { mayMatchCheck } from '../../store/acceptance.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import { rulesOf } from '../plan/rules.ts';
+import { isServerCluster } from '../resolve/abilities.ts';
+import type { Demands } from '../resolve/demands.ts';
+import type { Subject } from '../resolve/extensions.ts';
+
+interface RunParts {
+  readonly plan: RunPlan;
+  readonly subject: Subject;
+  readonly demands: Demands;
+}
+
+/** Whether a failure of this check cuts the run short. */
+export function isFatalCheck({ plan, subject }: RunParts, check: string): boolean {
+  const { endsEarly } = rulesOf(plan);
+  return (
+    endsEarly !== undefined &&
+    isServerCluster(subject.system, plan.nodes.length) &&
+    subject.workload.nonFatalChecks?.includes(check) !== true &&
+    !endsEarly.accepted.some((pattern) => mayMatchCheck(pattern, check))
+  );
+}
+
+/** It runs the workload's checkers, so call it seldom. */
+export const hasFatalHistory = (run: RunParts, history: History): boolean =>
+  run.demands.checkers.some((checker) => isFatalCheck(run, checker.name) && judge(checker, history).valid === false);

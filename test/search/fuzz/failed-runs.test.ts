@@ -1,0 +1,93 @@
+/**
+ * What a campaign does with a run that has failed: when the run ends, what is recorded, and how it is summed up.
+ *
+ * @module-tag long
+ */
+
+import { expect, it } from 'vitest';
+import { renderCampaign } from '../../../reports/campaign/page.ts';
+import { renderGithubCampaign } from '../../../reports/text/github.ts';
+import { campaignText } from '../../../src/cli/campaign-text.ts';
+import { withRules } from '../../../src/runner/plan/rules.ts';
+import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
+import { seedFailures } from '../../../src/search/fuzz/check/seed-failures.ts';
+import { tally } from '../../../src/search/fuzz/check/tally.ts';
+import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { runSeed } from '../../../src/search/fuzz/execute/work.ts';
+import { learningStrategies } from '../../../src/search/fuzz/plan/learning.ts';
+import { applyStrategies, drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
+import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
+import { mayMatchCheck } from '../../../src/store/acceptance.ts';
+import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
+import { runOf } from '../../runner/several/plans.ts';
+
+async function campaignWith(bug: string) {
+  const { asked } = await resolveFuzz({ system: './test/verdicts/ids.clew.mjs', settings: { bug }, faults: ['kill'] });
+  return { asked, draw: await drawFor(asked) };
+}
+
+const operations = [1, 2].map((atMs) => ({ atMs, thread: 0, f: 'generate', key: 'ids', value: null }));
+const twoCalls = { progress: null, course: { kind: 'listed', operations, faults: [], healMs: [] } } as const;
+
+it.each([
+  ['append', true],
+  ['append: lost › needs kill', true],
+  ['append › *', true],
+  ['*lost', true],
+  ['appendix', false],
+  ['crashes: *append*', false],
+])('the entry "%s" may match the checker append: %s', (pattern, expected) => {
+  expect(mayMatchCheck(pattern, 'append')).toBe(expected);
+});
+
+it.each([
+  ['crashes: *', true],
+  ['monotonic-terms', false],
+])('with "%s" accepted, a run ends when a term falls: %s', async (failure, ends) => {
+  const { asked, draw } = await campaignWith('term-falls');
+  const strategies = await learningStrategies(asked, draw, undefined, [], [{ failure, reason: 'known' }]);
+  const plan = completePlan(proposedPart(applyStrategies(strategies, 1) ?? draw(1), draw), draw, 'the plan');
+  const { verdicts, lastedMs } = await runOf({ ...plan, ...twoCalls, course: { ...twoCalls.course, healMs: [5000] } });
+  expect(verdicts['monotonic-terms']?.valid).toBe(false);
+  expect(lastedMs - (verdicts['monotonic-terms']?.atMs ?? 0) < 1000).toBe(ends);
+});
+
+it.each([
+  [[], 'not-checked'],
+  [['always'], 'failed'],
+])('with %j accepted, replicas that differ after an invalid history are %s', async (accepted, status) => {
+  const { draw } = await campaignWith('diverges');
+  const plan = withRules({ ...draw(1), ...twoCalls }, { endsEarly: { accepted } });
+  const subject = await subjectOf(plan);
+  const checkers = () => [{ name: 'always', check: () => ({ valid: false, reason: 'it always fails' }) }];
+  const workload = { ...subject.workload, checkers };
+  const { checks } = await simulate(plan, { ...subject, workload }, { replicas: { timeoutMs: 10_000 } });
+  expect(checks.find(({ name }) => name === 'replicas-agree')?.status).toBe(status);
+});
+
+it('the actions before a failure begin at its scenario, and not at an extra step', async () => {
+  const plan = { ...(await campaignWith('same-id')).draw(1), ...twoCalls };
+  const played = ['storm', 'rollingRestart', 'delayMessages'].map((name, i) => ({ name, atMs: i / 10 }));
+  const scenarios = played.slice(0, 2).map(({ name, atMs }) => ({ name, fromMs: atMs, toMs: null }));
+  const [first] = seedFailures(plan, (await subjectOf(plan)).system, { ...(await runOf(plan)), played, scenarios });
+  expect(first?.after).toEqual(['rollingRestart', 'delayMessages']);
+});
+
+it('summaries have one headline for wrong data, and the name of each variant', async () => {
+  const sum = tally([]);
+  for (const [seed, bug] of ['same-id', 'diverges', 'two-leaders'].entries()) {
+    const { draw } = await campaignWith(bug);
+    sum.add(await runSeed(() => ({ ...draw(1), ...twoCalls }), seed));
+  }
+  const record = sum.record((await campaignWith('none')).asked, { smallest: new Map(), problems: new Map() }, '');
+  const timing = { startedAt: '2026-01-01T00:00:00Z', seconds: 1, jobs: 1, busySeconds: 1 };
+  const text = campaignText(
+    { record, timing, isComplete: true },
+    { directory: 'here', report: 'there', isInterrupted: false },
+    { bold: String, dim: String, green: String, red: String, yellow: String },
+  );
+  expect(text.match(/(?<=\n✗ ).*?(?= {2})/g)).toEqual(['one-leader-per-term', 'wrong data']);
+  for (const { failure } of record.failures) expect(text).toContain(`accept: [{ failure: "${failure}"`);
+  for (const output of [text, await renderCampaign(record, timing), renderGithubCampaign(record, timing)])
+    expect(output).toMatch(/wrong data.*2 variants/i);
+});
