@@ -1,8 +1,9 @@
 /** The bundled faults, and which of them apply to a system. Listings use the order of this file. */
 
-import type { NodeId, System } from '../systems/protocol.ts';
+import type { NodeId, System, SystemFace } from '../systems/protocol.ts';
 import { runsGo, type ServerSystem } from '../systems/server.ts';
 import { unknownSynonym } from '../src/core/synonyms.ts';
+import { attempt } from '../src/core/errors.ts';
 import { adversary } from './faults/adversary.ts';
 import { answer } from './faults/answer.ts';
 import { byzantine } from './faults/byzantine.ts';
@@ -28,6 +29,8 @@ import { quiet } from './faults/quiet.ts';
 import { stall } from './faults/stall.ts';
 import { takeover } from './faults/takeover.ts';
 import { canUpgrade, upgrade, type Upgradable } from './faults/upgrade.ts';
+import { restrictedTo } from './selection/restrict.ts';
+import { baseName } from '../src/history/nemesis-record.ts';
 
 export const faultKinds: readonly FaultKind[] = [partition, packet, kill, pause, clock, disk, power];
 
@@ -109,6 +112,12 @@ export function bundledFault(name: string, kinds = faultKinds, others: readonly 
   throw unknownSynonym('fault', name, [...kinds.map((known) => known.name), ...others]);
 }
 
+/** The system's fault of this name, which may have a shape, role or host. Throws a UsageError if there is none. */
+export function namedFault(argument: string, system: SystemFace & FaultBearer): FaultKind {
+  const [name = '', ...targets] = argument.split(':');
+  return restrictedTo(bundledFault(name, faultKindsOf(system)), targets, system);
+}
+
 /** The same faults, rebuilt for the system under other settings, which may change which nodes can be Byzantine. */
 export function faultsUnder(system: FaultBearer, kinds: readonly FaultKind[]): readonly FaultKind[] {
   const own = faultKindsOf(system).filter(({ isInborn = false }) => isInborn);
@@ -120,12 +129,16 @@ export function faultsUnder(system: FaultBearer, kinds: readonly FaultKind[]): r
  * workload is given, faults meant for other workloads are left out.
  */
 export function survivedFaults(
-  system: Pick<System, 'survives'> & FaultBearer,
+  system: SystemFace & FaultBearer,
   workload?: { readonly name: string },
 ): readonly FaultKind[] {
   const { survives, excludedFaults = [] } = system;
   const isSurvived = (name: string): boolean => survives.includes(name) && !excludedFaults.includes(name);
-  return faultKindsOf(system).filter(
+  // The verdict lists a name that means nothing for this system.
+  const restricted = survives
+    .filter((name) => !survives.includes(baseName(name)) && !excludedFaults.includes(baseName(name)))
+    .flatMap((name) => attempt(() => [namedFault(name, system)], []));
+  return [...faultKindsOf(system), ...restricted].filter(
     ({ name, coveredBy = [], workloads }) =>
       // It would do nothing. It is still known, because stored plans and command lines may name it.
       (name !== 'stall' || system.runsGo !== false) &&

@@ -28,7 +28,7 @@ export interface BadDisk {
   readonly repair?: 'wipe' | 'rejoin';
   /** Default settings for these runs, such as one that makes values larger than a page. */
   readonly settings?: Settings;
-  /** Campaigns have these faults only if `--faults` or `survives` names `disk` or `damage`. */
+  /** Tests and campaigns have these faults only if `--faults` or `survives` names `disk` or `damage`. */
   readonly onRequest?: boolean;
 }
 
@@ -37,7 +37,7 @@ interface Declaration {
   readonly excludedFaults?: readonly string[];
 }
 
-/** The classes for a run that has these kinds of fault. `hasDefaults`: it is part of a campaign with the default faults. */
+/** The classes for a run that has these kinds of fault. `hasDefaults`: its test or campaign has the default faults. */
 export function diskClassesFor(
   { badDisk, excludedFaults = [] }: Declaration,
   kinds: readonly { readonly name: string }[],

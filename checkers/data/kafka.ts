@@ -94,6 +94,15 @@ export interface KafkaOptions extends Options {
   readonly drained: boolean;
 }
 
+/** The keys that mark the final drain in a history of Clew's. `last` is a poll after the time for deliveries has run out. */
+export const drainKeys = { any: 'drain', last: 'end of drain' } as const;
+
+export const isOfDrain = ({ key }: { readonly key?: string }): boolean =>
+  key === drainKeys.any || key === drainKeys.last;
+
+const endsDrain = ({ pair, polled }: Transaction): boolean =>
+  pair.invocation.key === drainKeys.last && isOk(pair) && polled.length === 0;
+
 const isTransaction = ({ invocation: { f } }: Pair): boolean => f === 'send' || f === 'poll' || f === 'txn';
 
 export const kafka: DataKind<Counted, KafkaOptions> = {
@@ -122,7 +131,8 @@ export const kafka: DataKind<Counted, KafkaOptions> = {
     const lag = peaks(behind.map(({ pair, ns }) => ({ time: pair.invocation.time, value: ns / 1e6 })));
     const waiting = peaks(unseen(transactions));
     const acknowledged = transactions.filter(({ pair }) => isOk(pair)).flatMap(({ sent }) => sent);
-    const lostOf = (some: readonly Transaction[]) => lostWrites(logs, some, poller, drained);
+    const isDrained = drained || transactions.some(endsDrain);
+    const lostOf = (some: readonly Transaction[]) => lostWrites(logs, some, poller, isDrained);
     const confirmed = transactions.filter(({ pair }) => isOk(pair));
     const senders = new Map(confirmed.map(({ pair }) => [indexOf(pair), pair]));
     const missing = lostOf(confirmed).flatMap(({ operation, others }) => senders.get(others[0] ?? operation) ?? []);
@@ -131,9 +141,12 @@ export const kafka: DataKind<Counted, KafkaOptions> = {
       const unpolled = sent.filter((message) => !poller.has(textOf(message)));
       return unpolled.slice(lostBySender.get(pair)?.length ?? 0).map(() => pair);
     });
+    const unchecked = unread.length === 0 ? null : `no poll reached ${count(unread.length, 'acknowledged message')}`;
+    const hasDrain = operations.some(({ invocation }) => isOfDrain(invocation));
     return {
       writes: { acknowledged: confirmed.flatMap(({ pair, sent }) => sent.map(() => pair)), missing, unread },
-      unchecked: unread.length === 0 ? null : `no poll reached ${count(unread.length, 'acknowledged message')}`,
+      unchecked,
+      doubt: hasDrain && unchecked !== null ? `${unchecked}, since the final polls did not complete` : null,
       findings: [
         ...contradictions(logs),
         ...lostOf(transactions.filter(isCommitted)),

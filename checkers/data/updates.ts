@@ -190,6 +190,13 @@ function wrongValues({ appends, writes, reads, isErased }: KeyHistory): readonly
     );
 }
 
+/** The nodes that have refused updates, and never served any call. No client could read what only they have. */
+const standbysIn = (operations: readonly Pair[]): readonly string[] =>
+  [...Map.groupBy(operations, homeOf)].flatMap(([node, calls]) => {
+    const refused = calls.some(isOk) ? [] : [...byKey(calls.filter(hasFailed)).values()];
+    return refused.some(({ appends, writes }) => appends.length + writes.length > 0) ? node : [];
+  });
+
 type Counted = 'acknowledged' | 'missing' | 'replaced' | 'read' | 'unread' | 'differing';
 
 const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
@@ -207,6 +214,7 @@ const updatesKind: DataKind<Counted, { mayLose: boolean }> = {
         .filter(({ invocation, completion }) => (invocation.node ?? completion?.node) !== undefined)
         .map(homeOf),
     );
+    for (const standby of standbysIn(operations)) nodes.delete(standby);
     const findings: Finding[] = [];
     const counts = { acknowledged: 0, missing: 0, replaced: 0, read: 0, unread: 0, differing: 0 };
     const writes = { acknowledged: [] as Pair[], missing: [] as Pair[], unread: [] as Pair[] };

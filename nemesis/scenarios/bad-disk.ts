@@ -44,15 +44,44 @@ const updates = { before: [6, 12, 30], untilSite: 40, few: 4, missed: 60 } as co
 
 export type DiskStage = Stage & { readonly disk: HarmedDisk; readonly node: NodeId };
 
+/** Finds the nodes that sync while `write` makes updates. If none does, the data is taken to be behind the gateways. */
+async function findWriters({ groups, view }: Stage, { syncsOf }: HarmedDisk, write: () => Promise<unknown>) {
+  if (syncsOf === undefined) return write().then(() => view.nodes);
+  const nodes = [...new Set(groups.flatMap((group) => group.view.nodes))];
+  const before = await Promise.all(nodes.map(syncsOf));
+  await write();
+  const after = await Promise.all(nodes.map(syncsOf));
+  const writers = nodes.filter((_, i) => (after[i] ?? 0) > (before[i] ?? 0));
+  return writers.length > 0 ? writers : (groups.findLast(({ hasClients }) => !hasClients) ?? groups[0]).view.nodes;
+}
+
+/** The stage of the node's group. */
+function stageOf(stage: Stage, node: NodeId): Stage {
+  const group = stage.groups.find(({ view }) => view.nodes.includes(node));
+  return group === undefined || group.view === stage.view ? stage : { ...stage, ...group, faults: stage.faults };
+}
+
+function drawNode(base: Stage, writers: readonly NodeId[]): NodeId {
+  const { random, groups } = base;
+  const stage = groups.length > 1 ? stageOf(base, random.pick(writers)) : base;
+  const leader = random.next() < odds.leads ? leaderOf(stage) : null;
+  return leader !== null && writers.includes(leader) ? leader : random.pick(writers);
+}
+
 /** Gives a scenario its node and some data, and repairs the node afterwards if it has given up. */
 export const onBadDisk =
   (scenario: (stage: DiskStage) => Promise<unknown>) =>
-  async (stage: Stage): Promise<unknown> => {
-    const { disk, view, load, wait, random, faults, struck } = stage;
+  async (base: Stage): Promise<unknown> => {
+    const { disk, load, wait, random, faults, struck } = base;
     if (disk === undefined) return false;
-    await load.write([leaderOf(stage), ...view.nodes], random.pick(updates.before));
-    await wait.until(() => view.leaders().length > 0, wait.failoverMs());
-    const node = (disk.node ??= random.next() < odds.leads ? leaderOf(stage) : random.pick(view.nodes));
+    const write = async (): Promise<void> => {
+      await load.write([leaderOf(base), ...base.view.nodes], random.pick(updates.before));
+      await wait.until(() => base.view.leaders().length > 0, wait.failoverMs());
+    };
+    if (disk.node !== null) await write();
+    const node = (disk.node ??= drawNode(base, await findWriters(base, disk, write)));
+    const stage = stageOf(base, node);
+    const { view } = stage;
     const result = await scenario({ ...stage, disk, node });
     // A repair discards the node's copy, so the others have to be complete first.
     if (!view.isUp(node) && (await untilReplicated({ ...stage, disk, node })))

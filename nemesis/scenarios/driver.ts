@@ -62,6 +62,9 @@ const attemptsPerKind = 2;
 /** A fault that begins later before the end would test nothing. */
 const shortestMs = 600;
 
+/** The part of a time limit that is kept for the last scenarios. */
+const shareOfLast = 0.4;
+
 /** The time that a test may need to see an effect of this many kinds of fault. */
 export const eachKindWithinMs = (kinds: number): number => kinds * attemptsPerKind * reserveMs;
 
@@ -87,7 +90,8 @@ export class ScenarioDriver {
     this.#stage = stage;
     this.#stages = stage.groups.map((group) => ({ ...stage, ...group }));
     this.#options = options;
-    this.#untilMs = options.untilMs;
+    const sharesTime = options.plan.last !== undefined && options.plan.ending.mayOverrun !== true;
+    this.#untilMs = options.untilMs * (sharesTime ? 1 - shareOfLast : 1);
     this.#unused = [...options.schedule];
   }
 
@@ -112,6 +116,18 @@ export class ScenarioDriver {
     await this.#tryEachKind();
     this.#options.beforeRandom();
     await this.#playRandom(this.#choices(plan.random));
+    await this.#playLast();
+  }
+
+  async #playLast(): Promise<void> {
+    const { plan, nowMs, untilMs, recoveryMs } = this.#options;
+    for (const name of this.#possible(plan.last ?? [])) {
+      if (plan.ending.mayOverrun !== true) this.#setDeadline(untilMs);
+      // Such a scenario may wait for several elections and restarts.
+      else if (await this.#extendUntilServing()) this.#setDeadline(nowMs() + 6 * recoveryMs);
+      else return;
+      if (this.#goesOn()) await this.#play(this.#stagesFor(name)[0] ?? this.#stage, name, 'first');
+    }
   }
 
   async #playRandom(rows: readonly Choice[]): Promise<void> {

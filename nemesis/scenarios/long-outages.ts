@@ -10,6 +10,8 @@ import type { Release } from '../fault.ts';
 /** Shorter partitions have caused no failover, so the leader is cut off until a long lease would have expired. */
 export async function outlastLease(stage: Stage): Promise<void> {
   const { view, faults, load, wait } = stage;
+  // The last scenario has used up a part of the lease. Without a renewal, failovers would seem faster than they are.
+  if (!stage.hasClients && view.hasLeaders) await wait.sleep(durationsMs.crashDetection);
   const leader = likelyLeader(stage);
   if (!stage.hasClients && (await cutFromBackends(stage, leader)).isReplaced) return;
   await faults.takeOut('partition', [leader]);

@@ -30,6 +30,8 @@ export interface ScenarioPlan {
   readonly firstAreHardest: boolean;
   /** The remaining scenarios are drawn from these. */
   readonly random: readonly string[];
+  /** The run ends with these, in order and alone, since a node may stay down after them. */
+  readonly last?: readonly string[];
   readonly hasOptionalSteps: boolean;
   readonly extraSteps: readonly string[];
   /** That a situation in a scenario leads to an extra step. */

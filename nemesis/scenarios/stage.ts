@@ -57,6 +57,8 @@ export interface HarmedDisk {
   readonly classes: readonly DiskFaultClass[];
   /** Null until the first scenario has chosen it. */
   node: NodeId | null;
+  /** How often the node has synced; 0 if that is unknown. Absent if any node will do. */
+  readonly syncsOf?: (node: NodeId) => Promise<number>;
   /** The kinds of damage and the disk faults that the cluster lacks. */
   readonly unsupported: readonly string[];
   /** A fault of the whole disk, for programs without sites. */

@@ -20,6 +20,7 @@ import { capabilitiesOn } from './build/create-cluster.ts';
 import { planTest, type PlannedRun } from './plan/test-plan.ts';
 import { buildPrograms } from './build/programs.ts';
 import { reactions, withRules } from './plan/rules.ts';
+import { declaredDiskFaults } from './plan/test-disks.ts';
 
 export interface RunResult {
   readonly valid: Valid;
@@ -64,7 +65,10 @@ export async function prepareTest(request: TestOptions, leave?: EvidenceOptions[
   await buildPrograms(resolved, selection.kind, request.settings);
   const options = selection.kind === 'sim' ? withPrograms(resolved) : resolved;
   const { plan, runs: total, storeDirectory: store, logs, accept } = options;
-  const capabilities = await capabilitiesOn({ ...plan, cluster: selection.kind }, options, options.faults);
+  const capabilities = await capabilitiesOn({ ...plan, cluster: selection.kind }, options, [
+    ...options.faults,
+    ...declaredDiskFaults(options),
+  ]);
 
   const next = (i: number): PlannedRun => planTest(options, selection, capabilities, plan.seed + i);
   // A fault that can't be injected is a mistake in the options, so it has to show before anything starts.

@@ -15,6 +15,7 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     firstConditions: texts,
     firstAreHardest: flag,
     random: texts,
+    last: optional(texts),
     hasOptionalSteps: flag,
     extraSteps: texts,
     extraStepOdds: number(1),

@@ -12,6 +12,7 @@ import { linearizableKeys } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload } from './workload.ts';
 import { plainReads } from './reads.ts';
+import { contentionOf } from './contention.ts';
 
 const appends: ReadsAndUpdates = {
   name: 'append',
@@ -27,6 +28,7 @@ export const append: Workload = {
   needs: ['read', 'append'],
   mixes: mixesOfKeys,
   updates: ['append'],
+  contention: contentionOf('append'),
   generator: (options) => readsAndUpdates(appends, options),
   reads: { ...plainReads, showsAllUpdates: true },
   finalGenerator: finalReads,

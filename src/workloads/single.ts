@@ -16,6 +16,7 @@ import { requestClient } from './request-client.ts';
 import { setFullKind } from './set/checker.ts';
 import type { Client, Workload } from './workload.ts';
 import { noReads, plainReads } from './reads.ts';
+import { contentionOf } from './contention.ts';
 
 /** Removes the key from operations, for systems without keys. */
 export const unnamed = (client: Client): Client => ({
@@ -31,6 +32,7 @@ function single(name: string, description: string, update: (ordinal: number) => 
     description,
     onRequest: true,
     needs: ['read', f],
+    contention: contentionOf(f),
     mixes: ['reads', 'readers'],
     generator: ({ mix, ...options }) => {
       const keys = { active: 1, operations: Infinity, prefix: name };
@@ -78,10 +80,13 @@ export const growingCounter: Workload = {
   checkers: counter.checkers,
 };
 
+/** The counter rises and falls in long stretches. Otherwise the increments that a crash loses would cancel each other out. */
+const driftAt = (ordinal: number): number => (Math.round(ordinal / 1000) % 2 === 0 ? 3 : -3);
+
 export const singleCounter: Workload = {
   ...single('pn-counter', 'one counter that goes up and down', (ordinal) => ({
     f: 'increment',
-    value: (ordinal % 11) - 5,
+    value: (ordinal % 11) - 5 + driftAt(ordinal),
   })),
   promise: counter.promise,
   checkers: counter.checkers,

@@ -17,6 +17,7 @@ import { passes } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload, WorkloadOptions } from './workload.ts';
 import { transactionReads } from './reads.ts';
+import { transactionContention } from './contention.ts';
 
 const ownKeys = 10;
 const ownSkew = 2;
@@ -82,6 +83,7 @@ export const txnListAppend: Workload = {
   onRequest: true,
   needs: ['txn'],
   updates: ['txn'],
+  contention: transactionContention,
   mixes: [
     ...['reads', 'readers', 'activeKeys', 'keySkew', 'operationsPerKey'],
     ...['transactionLength', 'transactionLengthMin'],

@@ -20,6 +20,7 @@ import { passes } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload } from './workload.ts';
 import { transactionReads } from './reads.ts';
+import { transactionContention } from './contention.ts';
 
 const groupSize = 12;
 /** The values of a group. A predicate selects a half of them, or all. */
@@ -80,6 +81,7 @@ export const txnPredicate: Workload = {
   onRequest: true,
   needs: ['txn'],
   updates: ['txn'],
+  contention: transactionContention,
   generator: ({ seed }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal) })),
   reads: transactionReads,
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),

@@ -14,6 +14,7 @@ import { passes } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload } from './workload.ts';
 import { transactionReads } from './reads.ts';
+import { transactionContention } from './contention.ts';
 
 /** Each write of a value is another possible source of a read, so a pair of keys is replaced after so many transactions. */
 const groupSize = 8;
@@ -43,6 +44,7 @@ export const txnRepeatedValues: Workload = {
   onRequest: true,
   needs: ['txn'],
   updates: ['txn'],
+  contention: transactionContention,
   generator: ({ seed }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal) })),
   reads: transactionReads,
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),

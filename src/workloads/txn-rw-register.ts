@@ -14,6 +14,7 @@ import { linearizableAs } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload, WorkloadMix } from './workload.ts';
 import { transactionReads } from './reads.ts';
+import { transactionContention } from './contention.ts';
 
 const ownKeys = 3;
 const ownTransactions = 60;
@@ -42,6 +43,7 @@ export const txnRwRegister: Workload = {
   onRequest: true,
   needs: ['txn'],
   updates: ['txn'],
+  contention: transactionContention,
   mixes: ['reads', 'activeKeys', 'operationsPerKey', 'transactionLength'],
   generator: ({ seed, mix }) => lift((_context, ordinal) => ({ f: 'txn', value: transaction(seed, ordinal, mix) })),
   reads: transactionReads,

@@ -120,8 +120,9 @@ it.each([
 ])('the final phase of %s finds the only node that serves', async (name, f) => {
   const workload = workloads.find((one) => one.name === name) as Workload;
   const { history } = await run(workload, plans.test, (_call, node) => node !== 'n2');
+  // The drain of all logs has a key of its own.
   const lastByKey = new Map(
-    history.filter(({ key }) => key !== undefined).map((one) => [one.key, `${one.type} ${one.f}`]),
+    history.filter(({ key }) => key !== undefined && key !== 'logs').map((one) => [one.key, `${one.type} ${one.f}`]),
   );
   expect(new Set(lastByKey.values())).toEqual(new Set([`ok ${f}`]));
 });

@@ -139,6 +139,8 @@ export interface ServerMachine extends Machine {
   readonly folder?: string;
   /** The data of a simulated machine. With the capability `damage`, a machine has this or `folder`. */
   dataFiles?(): readonly DataFile[];
+  /** All files that a simulated machine has written, by their absolute paths. */
+  writtenFiles?(): readonly DataFile[];
   /** Empties the directory, while no program runs. Present only with the capability `anew`. */
   empty?(): Promise<void>;
   /** Makes the next `run` use the programs that it gets, on the same data. Absent where it always does. */

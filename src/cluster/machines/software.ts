@@ -30,6 +30,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'checkRestarts'
     | 'containerDigests'
     | 'polledRoles'
+    | 'logFilesRead'
     | 'onStatus'
   >;
   /** Preparation that runs while the machines are being created. */

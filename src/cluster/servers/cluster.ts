@@ -4,7 +4,13 @@
  */
 
 import { secretsOf } from '../../../systems/operations/secrets.ts';
-import { defaultRecoveryS, defaultStartS, neededBy, type ServerSystem } from '../../../systems/server.ts';
+import {
+  defaultRecoveryS,
+  defaultStartS,
+  machinesWithoutClients,
+  neededBy,
+  type ServerSystem,
+} from '../../../systems/server.ts';
 import { messageOf, RunError, UsageError } from '../../core/errors.ts';
 import { isRefusal } from '../../core/stand-in.ts';
 import { NoAnswer, type Cluster, type ServerOptions } from '../cluster.ts';
@@ -131,7 +137,7 @@ const statusObservers = (watched: () => Watch | null): Pick<Cluster, 'polledRole
 
 /** The clients of a definition: how to connect one, and the bugs that their results show. */
 function clientsOf(
-  { system, module }: ServerOptions['deployment'],
+  { system, module, settings }: ServerOptions['deployment'],
   site: () => Site<ServerMachines>,
   driver: () => Driver,
 ) {
@@ -144,6 +150,7 @@ function clientsOf(
       /** The names of the clients' methods. */
       methods: new Set<string>(),
       answersWithinMs: 1000 * answersWithinS(system),
+      canConnectTo: (node: string) => !machinesWithoutClients(system, settings).includes(node),
       mistakes: {
         report: (problem: string) => answers.report(problem),
         early: () => errorOf(answers.earlyProblem()),
@@ -184,13 +191,12 @@ function servers(
   const called = (): Driver => running(driver);
   const clients = clientsOf(deployment, at, called);
   const parts = makeParts(deployment, platform.kind);
-  const needs = neededBy(system);
   /** The system's own nodes, without the servers that it needs. */
-  const own = nodes.filter((node) => !needs.includes(node));
+  const own = nodes.filter((node) => !neededBy(system).includes(node));
   const { answersWithinMs } = clients.about;
   const members = new Members({ system, nodes: own, site: at, driver: called, parts, answersWithinMs });
   const ready = (node: string): Promise<unknown> => called().call({ what: 'ready', node }, connectsWithinMs);
-  const supervisor = new Supervisor({ needs, site: at, ready });
+  const supervisor = new Supervisor({ needs: neededBy(system), site: at, ready });
   const serving = new Set<string>();
   const logs = logPatterns(system, own, at);
   const versions = nodeVersions(at, (what, node) => called().call({ what, node }, connectsWithinMs));
@@ -218,12 +224,13 @@ function servers(
       restart: (node, delayMs) => supervisor.crashed(node, delayMs),
       ...resets,
       ...definitionCalls(system, called),
+      logFilesRead: logs.filesRead,
       async settle() {
         const error = refusal ?? clients.mistake();
         if (error !== null) throw error;
         await watched?.settle();
         assertions?.poll();
-        await Promise.all([platform.kind === 'sim' ? null : logs.readFiles(), reportFailedServices(at())]);
+        await Promise.all([logs.readFiles(), reportFailedServices(at())]);
       },
     },
     load: () => Promise.resolve(),

@@ -4,10 +4,10 @@ import { StringDecoder } from 'node:string_decoder';
 
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
-import type { ServerMachines } from '../machines/platform.ts';
+import type { ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site } from '../machines/software.ts';
 import { lineReader } from '../node-log.ts';
-import { matching, type NodeFiles } from '../storage/node-files.ts';
+import { matchesAny, matching, type NodeFiles } from '../storage/node-files.ts';
 import { causeOfLogLine } from '../../core/cause.ts';
 
 /** The longest quotation. */
@@ -45,22 +45,34 @@ export function logPatterns(
       );
     }
   };
+  let filesRead: number | null = null;
   const checkFiles = async (node: NodeId, files: NodeFiles): Promise<void> => {
     for await (const { name, content } of matching(files, logFiles)) {
+      filesRead = (filesRead ?? 0) + 1;
       const [decoder, read] = [new StringDecoder(), lineReader((line) => check(node, line, name))];
       for await (const chunk of content?.() ?? []) read(decoder.write(chunk));
       read('\n');
     }
   };
+  const checkSimulatedFiles = (machine: ServerMachine): void => {
+    const all = [...(machine.dataFiles?.() ?? []), ...(machine.writtenFiles?.() ?? [])];
+    for (const file of all.filter(({ name }) => matchesAny(name, logFiles))) {
+      filesRead = (filesRead ?? 0) + 1;
+      for (const line of file.read(0, file.bytes).toString().split('\n')) check(machine.name, line, file.name);
+    }
+  };
   return {
+    filesRead: (): number | null => filesRead,
     /** Takes a line that a node has printed. */
     printed: (node: NodeId, line: string): void => check(node, line),
     /** Reads the nodes' `logFiles`. */
     async readFiles(): Promise<void> {
-      if (forbiddenLogs.length === 0) return;
-      for (const { name, files, faulty } of site().machines.all) {
-        if (files === undefined || !nodes.includes(name)) continue;
-        await (faulty?.unhindered(() => checkFiles(name, files)) ?? checkFiles(name, files));
+      if (forbiddenLogs.length === 0 || logFiles.length === 0) return;
+      filesRead = 0;
+      for (const machine of site().machines.all.filter(({ name }) => nodes.includes(name))) {
+        const { name, files, faulty } = machine;
+        if (files === undefined) checkSimulatedFiles(machine);
+        else await (faulty?.unhindered(() => checkFiles(name, files)) ?? checkFiles(name, files));
       }
     },
   };

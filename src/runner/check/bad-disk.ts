@@ -4,7 +4,7 @@ import { formatTrouble, harmsDisk, type AnyTrouble } from '../../../nemesis/targ
 import type { DiskFaultClass } from '../../../systems/bad-disk.ts';
 import type { Definition } from '../../../systems/definition.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
-import type { RunPlan } from '../../store/plan.ts';
+import { machinesOf, type RunPlan } from '../../store/plan.ts';
 import type { Run } from '../execute/run.ts';
 import { isIdleHold } from '../plan/planned-faults.ts';
 import { toleratesMinority } from '../resolve/claims.ts';
@@ -19,18 +19,22 @@ export const mayStop = ({ plan, cluster }: Run, node: NodeId): boolean =>
 /** Asks the node whether it is ready. A replay would not, so call it only after the last operation. */
 export async function stoppedNodes(run: Run): Promise<readonly NodeId[]> {
   const stopped: NodeId[] = [];
-  for (const node of run.plan.nodes)
+  for (const node of machinesOf(run.plan))
     if (mayStop(run, node) && (await run.cluster.faults.hasStopped?.(node)) === true) stopped.push(node);
   return stopped;
 }
 
 /** The nodes that have exited because of their disks. */
 export const exitedNodes = (run: Run): readonly NodeId[] =>
-  run.plan.nodes.filter((node) => mayStop(run, node) && run.cluster.faults.isUp?.(node) === false);
+  machinesOf(run.plan).filter((node) => mayStop(run, node) && run.cluster.faults.isUp?.(node) === false);
 
 /** Whether the system depends on a node that may have stopped. */
 export const mayBeUnavailable = (run: Run): boolean =>
-  run.plan.nodes.some((node) => mayStop(run, node)) && !toleratesMinority(run.subject.system, run.plan.nodes.length);
+  run.notes.replication.groups
+    .filter(({ hasClients }, i) => i === 0 || !hasClients)
+    .some(
+      ({ nodes }) => nodes.some((node) => mayStop(run, node)) && !toleratesMinority(run.subject.system, nodes.length),
+    );
 
 /** Adds the last thing that happened to the disk to the reason of a failure. */
 export function withLastHarm({ plan, faults }: Run, reason: string): string {

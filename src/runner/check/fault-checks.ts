@@ -7,24 +7,29 @@ import { baseName, idleFate, nemesisRecord, type RecordedFault } from '../../his
 import { plannedFaults } from '../../store/plan.ts';
 import type { Run } from '../execute/run.ts';
 import { faultsOfClasses } from '../../../systems/bad-disk.ts';
+import { isInOutage } from './outages.ts';
 
 /** These may do nothing although they were injected. They know that without a measurement. */
 const selfReporting = ['membership', 'power'];
 
 /** Whether a fault is required is left to the checker `faults` in a test, and to the options in a campaign. */
-export function faultChecks({ plan, rules, subject: { system }, notes, faults }: Run): readonly Check[] {
+export function faultChecks(run: Run): readonly Check[] {
+  const { plan, rules, notes, faults } = run;
   if (plan.course.kind !== 'drawn') return [];
   const isScheduled = rules.requiresCoverage || plan.course.schedule.length > 0;
   const isMeasured = rules.measuresFaults;
   const byKind = Map.groupBy(nemesisRecord(notes.log.history).faults, ({ kind }) => kind);
-  const actions = faultActionsOf(system);
+  const actions = faultActionsOf(run.subject.system);
   const resultOf = (name: string): CheckResult | null => {
     const recorded = byKind.get(name) ?? [];
     const isAction = Object.hasOwn(actions, baseName(name));
     const noted = isMeasured ? undefined : faults.effects.get(isAction ? baseName(name) : name);
     if (noted !== undefined) return noted;
-    if (recorded.some((fault) => fault.effect === 'observed' || (!isMeasured && !isAction && wasInjected(fault))))
-      return { status: 'passed' };
+    const effective = recorded.filter(
+      (fault) => fault.effect === 'observed' || (!isMeasured && !isAction && wasInjected(fault)),
+    );
+    if (effective.some(({ fromNs, toNs }) => !isInOutage(run, fromNs, toNs))) return { status: 'passed' };
+    if (effective.length > 0) return { status: 'not-checked', reason: 'it came only while no call succeeded anyway' };
     const last = recorded.findLast(({ isMissed }) => isMissed !== true) ?? recorded.at(-1);
     if (last !== undefined)
       return {

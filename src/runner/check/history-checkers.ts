@@ -16,6 +16,7 @@ import { parseInvocation } from '../../workloads/service/calls.ts';
 import type { Run } from '../execute/run.ts';
 import { serverInvariants } from './server-invariants.ts';
 import { isAmong } from './liveness.ts';
+import { contentionChecker } from '../../workloads/contention.ts';
 
 /** The checkers of the workload, and those that every run has. */
 export function historyCheckers(run: Run): readonly Checker[] {
@@ -29,7 +30,10 @@ export function historyCheckers(run: Run): readonly Checker[] {
   const { asked = [], timeLimitS = run.time.nowMs() / 1000 } = plan.course.kind === 'drawn' ? plan.course : {};
   const invariants = serverInvariants(run);
   const hasAssertions = isServer && watched.broken.length + invariants.assertions.length > 0;
-  return everyRun(demands.checkers, {
+  const { contention } = subject.workload;
+  const coverage =
+    isServer && rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
+  return everyRun([...demands.checkers, ...coverage], {
     crashes: watched.crashes,
     broken: hasInvariants(system, cluster.kind) || hasAssertions ? watched.broken : null,
     servers: isServer

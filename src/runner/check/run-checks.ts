@@ -1,7 +1,7 @@
 /** Lists all checks of a run with their results, and withholds the verdict of a test whose required checks never ran. */
 
 import { checkId, neverChecked, type Check, type CheckResult } from '../../../checkers/checks.ts';
-import type { Verdict } from '../../../checkers/verdict.ts';
+import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
 import { claimNames } from '../../../systems/protocol.ts';
 import { andMore } from '../../history/format.ts';
 import { isClaimed } from '../resolve/claims.ts';
@@ -32,9 +32,19 @@ export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>):
   // A verdict may have an entry for itself, which then replaces the derived one.
   return [
     ...new Map(
-      [...ofVerdicts, ...roleChecks(run), ...faultChecks(run)].map((check) => [checkId(check), check]),
+      [...ofVerdicts, ...roleChecks(run), ...faultChecks(run), ...logFileChecks(run)].map((check) => [
+        checkId(check),
+        check,
+      ]),
     ).values(),
   ];
+}
+
+function logFileChecks({ cluster }: Run): readonly Check[] {
+  const files = cluster.logFilesRead?.() ?? null;
+  if (files === null) return [];
+  const verdict = files > 0 ? { valid: true } : notChecked('no node has such a file to search for "forbiddenLogs"');
+  return [{ kind: 'field', name: 'logFiles', isRequired: false, ...resultOf(verdict) }];
 }
 
 /** `checks` are those of all runs of a test. Null if each required one ran in some run. */

@@ -18,7 +18,7 @@ import {
   stagger,
 } from '../../workloads/generator/index.ts';
 import type { Generator } from '../../workloads/generator/generator.ts';
-import { beginsHealing, lostNodes } from '../../history/nemesis-record.ts';
+import { baseName, beginsHealing, faultStep, lostNodes } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { DrawnCourse, ListedCourse, OperationRecord, StepsCourse } from '../../store/plan.ts';
 import { completionOf } from '../../workloads/completion.ts';
@@ -35,6 +35,7 @@ import { untilAllServed } from '../check/stopped-operations.ts';
 import { readBack } from './scenarios/read-back.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
 import { recoveryMs } from '../plan/timeouts.ts';
+import { withConflictingUpdates } from '../../workloads/contention.ts';
 
 const healTimeoutMs = 15_000;
 /** How long clients continue after healing, if the plan has neither a liveness phase nor a time limit. */
@@ -92,7 +93,8 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   const { workload } = run.subject;
   const options = scenarios === null ? optionsOf(run, course.mix) : withReaders(run, course.mix);
   const all = workload.generator(options);
-  const operations = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
+  const callable = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
+  const operations = course.hasConflictingUpdates === true ? withConflicts(run, callable) : callable;
   const reads = readBack(run, options);
   const load = scenarios === null ? operations : reads.within(operations);
   const paced = course.rate > 0 ? stagger(1 / course.rate, load) : load;
@@ -125,6 +127,27 @@ function withReaders(run: Run, mix: DrawnCourse['mix']): WorkloadOptions {
   if (isMixed || concurrency < 2 * nodes.length || run.subject.workload.mixes?.includes('readers') !== true)
     return options;
   return { ...options, mix: { ...mix, reads: readsOfWriters }, firstReader: concurrency - nodes.length };
+}
+
+function withConflicts({ plan, subject, notes }: Run, operations: Generator): Generator {
+  const { contention } = subject.workload;
+  if (contention === undefined) return operations;
+  const { history } = notes.log;
+  let seen = 0;
+  let lastIndex = -1;
+  let partitions = 0;
+  const faults = () => {
+    for (const { process, type, f, index } of history.slice(seen)) {
+      if (process !== 'nemesis') continue;
+      const { verb, kind = '' } = faultStep(f) ?? {};
+      if (verb === 'start') lastIndex = type === 'invoke' ? Infinity : index;
+      if (f === 'heal') partitions = 0;
+      else if (type !== 'invoke' && baseName(kind) === 'partition') partitions += verb === 'start' ? 1 : -1;
+    }
+    seen = history.length;
+    return { lastIndex, isPartitioned: partitions > 0 };
+  };
+  return withConflictingUpdates({ contention, nodes: plan.nodes.length, faults }, operations);
 }
 
 /** Keeps a thread busy until `isOver` returns true. */

@@ -11,6 +11,8 @@ import { extraSteps, type ScenarioMix } from './scenario-mixes.ts';
 export interface ScenarioTarget {
   readonly seed: number;
   readonly canDirectLoad: boolean;
+  /** Scenarios that follow those of the mix. */
+  readonly last?: readonly string[];
   /** It has several groups of nodes. */
   readonly hasRoles: boolean;
   /** Its status shows when a failover is over, so it needs no long outage. */
@@ -25,7 +27,7 @@ export interface ScenarioTarget {
 export function resolveScenarios(
   policy: Pick<SearchPolicy, 'off'>,
   mix: ScenarioMix,
-  { seed, canDirectLoad, hasRoles, showsFailovers = false, mayOverrun, lastStartMs }: ScenarioTarget,
+  { seed, canDirectLoad, last = [], hasRoles, showsFailovers = false, mayOverrun, lastStartMs }: ScenarioTarget,
 ): ScenarioPlan {
   const has = (layer: Layer): boolean => hasLayer(policy, layer);
   const draw = (...purpose: readonly string[]) => random(seed, 'scenario plan', ...purpose);
@@ -48,6 +50,7 @@ export function resolveScenarios(
     firstConditions: has('conditions') ? mix.firstConditions : [],
     firstAreHardest: mix.firstAreHardest,
     random: mix.random,
+    ...(last.length > 0 && { last }),
     hasOptionalSteps: has('optionalSteps'),
     extraSteps: isDisturbed && has('extraSteps') ? extraSteps.filter(isEnabled) : [],
     extraStepOdds,
@@ -72,6 +75,7 @@ export function withoutNames(plan: ScenarioPlan, names: readonly string[]): Scen
     first: plan.first.filter(isKept),
     firstConditions: plan.firstConditions.filter(isKept),
     random: plan.random.filter(isKept),
+    ...(plan.last && { last: plan.last.filter(isKept) }),
     extraSteps: plan.extraSteps.filter(isKept),
     conditions: plan.conditions.filter(isKept),
   };

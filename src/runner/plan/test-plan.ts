@@ -20,7 +20,7 @@ import { portableFor } from './portable.ts';
 import { commandOf, defaults } from '../resolve/test-options.ts';
 import type { AboutPlan } from '../store/test-record.ts';
 import { abilitiesOfPlan } from '../resolve/abilities.ts';
-import { diskClassesFor, faultsOfClasses, type DiskFaultClass } from '../../../systems/bad-disk.ts';
+import { faultsOfClasses } from '../../../systems/bad-disk.ts';
 import { eachKindWithinMs } from '../../../nemesis/scenarios/driver.ts';
 import { familyOf } from '../../../systems/families.ts';
 import { scenarioGroups } from '../../../systems/groups.ts';
@@ -30,8 +30,9 @@ import { resolveScenarios } from './resolve-scenarios.ts';
 import { drawVariations } from './variations.ts';
 import { testRules } from './rules.ts';
 import { recoveryMs } from './timeouts.ts';
-import { toleratesMinority } from '../resolve/claims.ts';
 import { omittedPacketEffects } from '../resolve/omitted-packets.ts';
+import { unusedDeclarations } from '../resolve/declarations.ts';
+import { declaredDiskFaults, planDisks } from './test-disks.ts';
 
 /** Permanent disk damage is limited to this last part of a run, and to at most half of it. */
 const damagedMs = 60_000;
@@ -97,15 +98,6 @@ function withinTimeLimit(options: ResolvedOptions, system: Subject['system'], ta
   return { ...target, capabilities: { ...target.capabilities, disk: 'the run is too short; raise --time-limit' } };
 }
 
-/** The ways in which scenarios harm the disk of one node. */
-function badDiskClasses({ plan, system, faults }: ResolvedOptions): readonly DiskFaultClass[] {
-  // A test ends with a check of progress, so the system has to do without the harmed node.
-  const classes = toleratesMinority(system, plan.nodes.length) ? diskClassesFor(system, faults, false) : [];
-  const others = faults.filter(({ name }) => !faultsOfClasses(classes).includes(name));
-  // These could hit the data of a second node.
-  return others.some(({ changesQuorum }) => changesQuorum === true) ? [] : classes;
-}
-
 function drawSimulator({ system, world }: ResolvedOptions, seed: number, hasLateCopies: boolean): SimulatorKnobs {
   const knobs = measurable(simulatedWorld(system, knobsOf(world, seed)));
   return hasLateCopies ? { ...knobs, network: { ...knobs.network, copyDelayUs: lateCopiesUs } } : knobs;
@@ -128,18 +120,15 @@ function resolveRun(test: ResolvedOptions, cluster: Omit<FaultTarget, 'machines'
   const capabilities = capabilitiesWithin(cluster.capabilities, system.budget, plan.nodes.length);
   const whole = { kind, machines: machinesOf(plan), capabilities };
   const target = can.runPrograms ? whole : withinTimeLimit(test, system, whole);
-  const faults = faultsFor(test, system, target);
+  const mayReact = test.faultIntervalS === null && can.failOver;
+  const disks = planDisks({ ...test, system, faults: faultsFor(test, system, target) }, target, mayReact);
+  const hasDefaultFaults = test.faultSource === 'all';
   const omitted = [
-    ...(test.faultSource === 'all' ? omittedFaults(system, target) : []),
-    ...omittedPacketEffects(faults, kind, cluster.capabilities),
+    ...(hasDefaultFaults ? omittedFaults(system, target) : []),
+    ...omittedPacketEffects(disks.faults, kind, cluster.capabilities),
+    ...unusedDeclarations({ system, command: 'test', cluster: kind, hasDefaultFaults, whyNoDiskFault: disks.whyNot }),
   ];
-  return {
-    options: { ...test, system, faults },
-    can,
-    settings,
-    capabilities,
-    omitted,
-  };
+  return { options: { ...test, system, faults: disks.faults }, can, mayReact, settings, capabilities, disks, omitted };
 }
 
 /** One run: its plan, its loaded system and workload, and metadata for its record. */
@@ -160,7 +149,7 @@ export function planTest(
   seed: number,
   policy = testPolicy,
 ): PlannedRun {
-  const { options, can, settings, capabilities, omitted } = resolveRun(
+  const { options, can, mayReact, settings, capabilities, disks, omitted } = resolveRun(
     test,
     { kind, capabilities: machines },
     seed,
@@ -169,29 +158,35 @@ export function planTest(
   const { plan: common, system, faults, world } = options;
   const kinds = faults.map(({ name }) => name);
 
-  const mayReact = options.faultIntervalS === null && can.failOver;
-  const badDisk = mayReact ? badDiskClasses(options) : [];
-  const hasScenarios = mayReact && faults.some(({ isInborn }) => isInborn !== true);
+  const badDisk = disks.classes;
+  const hasScenarios = mayReact && (disks.areLast || faults.some(({ isInborn }) => isInborn !== true));
   const scenarios = hasScenarios && {
     reactive: { untilMs: untilHealedMs(common.course.timeLimitS) },
-    scenarios: resolveScenarios(policy, mixOf(policy, badDisk.length > 0 ? 'badDisk' : familyOf(system)), {
-      seed,
-      canDirectLoad: false,
-      hasRoles: scenarioGroups(system, common).length > 1,
-      showsFailovers: !can.outlastTimeouts,
-      // No default suits both a failover of a second and one of a minute.
-      mayOverrun: can.runPrograms && !options.hasTimeLimit,
-      // A limit that is too short to try each kind would leave the test without a verdict.
-      ...(options.hasTimeLimit && {
-        lastStartMs: Math.max(1000 * common.course.timeLimitS, eachKindWithinMs(kinds.length)),
-      }),
-    }),
+    scenarios: resolveScenarios(
+      policy,
+      mixOf(policy, badDisk.length > 0 && !disks.areLast ? 'badDisk' : familyOf(system)),
+      {
+        seed,
+        canDirectLoad: false,
+        last: disks.areLast ? mixOf(policy, 'badDisk').first : [],
+        hasRoles: scenarioGroups(system, common).length > 1,
+        showsFailovers: !can.outlastTimeouts,
+        // No default suits both a failover of a second and one of a minute.
+        mayOverrun: can.runPrograms && !options.hasTimeLimit,
+        // A limit that is too short to try each kind would leave the test without a verdict.
+        ...(options.hasTimeLimit && {
+          lastStartMs: Math.max(1000 * common.course.timeLimitS, eachKindWithinMs(kinds.length)),
+        }),
+      },
+    ),
   };
 
   const intervalS = options.faultIntervalS ?? (mayReact ? reactiveIntervalS : defaults.faultIntervalS);
   const scheduled = faults.filter(({ name }) => !faultsOfClasses(badDisk).includes(name));
   const schedule = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
-  const course = { ...common.course, asked: kinds, schedule, ...scenarios };
+  // The clients of a protocol all go to its leader, where they meet anyway.
+  const conflicts = can.runPrograms && ({ hasConflictingUpdates: true } as const);
+  const course = { ...common.course, asked: kinds, schedule, ...conflicts, ...scenarios };
 
   // For servers, TCP discards duplicates.
   const hasLateCopies = hasScenarios && !can.runPrograms && kinds.includes('packet');
@@ -212,11 +207,12 @@ export function planTest(
   const about: AboutPlan = {
     clusterReason: reason,
     omittedFaults: omitted,
-    command: commandOf({ ...options, cluster: kind, seed }),
+    command: commandOf({ ...options, cluster: kind, seed, needsDefaultFaults: disks.areLast }),
     faultIntervalS: hasScenarios ? 0 : intervalS,
     ...(kind === 'sim' ? { world: { kind: world, traits: traitsOf(plan.simulator) } } : {}),
   };
-  return { plan, subject: judgedBy(plan, options), about };
+  const ofDisks = disks.areLast ? declaredDiskFaults(test) : [];
+  return { plan, subject: judgedBy(plan, { ...options, faults: [...faults, ...ofDisks] }), about };
 }
 
 /**

@@ -6,23 +6,13 @@ import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Checker } from '../../../checkers/verdict.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import { atHost } from '../../../nemesis/selection/host.ts';
-import { atRole } from '../../../nemesis/selection/role.ts';
-import { inShape, shapeNames } from '../../../nemesis/selection/shape.ts';
+import { restrictedTo } from '../../../nemesis/selection/restrict.ts';
 import { bundledFault, faultKindsOf, sparing, survivedFaults, type FaultBearer } from '../../../nemesis/index.ts';
 import { membershipRequests } from '../../../nemesis/faults/membership.ts';
 import { SettingError } from '../../../systems/parts/settings.ts';
 import type { Mutant, Settings, System, SystemFace } from '../../../systems/protocol.ts';
 import { definedIn } from '../../../systems/define.ts';
-import { roleOf, rolesOf } from '../../../systems/roles.ts';
-import {
-  isServerSystem,
-  runsGo,
-  neededBy,
-  serviceOf,
-  settingsHere,
-  type ServerSystem,
-} from '../../../systems/server.ts';
+import { isServerSystem, runsGo, settingsHere, type ServerSystem } from '../../../systems/server.ts';
 import { normalize, type Definition } from '../../../systems/definition.ts';
 import type { NamedHosts } from '../../cluster/ssh/hosts.ts';
 import { unknownName, UsageError, nearestName } from '../../core/errors.ts';
@@ -309,35 +299,10 @@ export function systemUnder(system: Definition, settings: Settings): Definition 
 
 type Bearer = SystemFace & FaultBearer;
 
-/** Restricts a fault to the role or host or, if there is none of that name, the shape. */
-function restricted(kind: FaultKind, target: string, system: SystemFace): FaultKind {
-  const roles = Object.keys(rolesOf(system));
-  if (roles.includes(target)) return atRole(kind, target, (node) => roleOf(system, node) === target);
-  if (roleOf(system, target) !== undefined) return atHost(kind, target);
-  const services =
-    roles.length > 0
-      ? roles.flatMap((role) => [role, `${role}1`])
-      : isServerSystem(system)
-        ? system.compose?.nodes
-        : undefined;
-  const needed = neededBy(system);
-  if (needed.includes(target) || (services?.includes(target) ?? /^n\d+$/.test(target))) return atHost(kind, target);
-  const isReplica = (node: string): boolean => serviceOf(node) === target;
-  if (services !== undefined && [...services, ...needed].some(isReplica)) return atRole(kind, target, isReplica);
-  const shaped = inShape(kind, target);
-  if (shaped !== null) return shaped;
-  const known = [...(services ?? ['n1', 'n2', '…']), ...needed, ...shapeNames(kind)];
-  throw new UsageError(`${kind.name}:${target} names an ${unknownName('host or shape', target, known).message}`);
-}
-
 /** Loads a bundled fault, adapted to the system, or a user's module. `kill:redis` targets one host, and `kill:all` has one shape. */
 async function loadFault(argument: string, system: Bearer): Promise<FaultKind> {
-  const [, name = '', target] = (isModulePath(argument) ? null : /^(.*):(.*)$/.exec(argument)) ?? [];
-  const [, before = '', role = ''] = /^(.*):(.*)$/.exec(name) ?? [];
-  // A shape is chosen among those of the whole cluster, so it is applied before the role.
-  if (target !== undefined && Object.hasOwn(rolesOf(system), role) && !Object.hasOwn(rolesOf(system), target))
-    return { ...(await loadFault(`${before}:${target}:${role}`, system)), name: argument };
-  if (target !== undefined) return restricted(await loadFault(name, system), target, system);
+  const [name = '', ...targets] = isModulePath(argument) ? [argument] : argument.split(':');
+  if (targets.length > 0) return restrictedTo(await loadFault(name, system), targets, system);
   const others = ['all', 'none'];
   const bundled = faultKindsOf(system);
   if (argument === 'byzantine' && system.traitors === undefined) {

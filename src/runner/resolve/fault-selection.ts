@@ -9,6 +9,7 @@ import { UsageError } from '../../core/errors.ts';
 import type { Subject } from './extensions.ts';
 import type { Check } from '../../../checkers/checks.ts';
 import { declaredFaults } from '../../../systems/server.ts';
+import { baseName } from '../../history/nemesis-record.ts';
 
 /** The faults that the options ask for. */
 export interface FaultRequest {
@@ -43,7 +44,7 @@ export function faultsFor(
   return faultsUnder(system, faults.filter(isWanted)).filter((fault) => isInjectable(fault, cluster));
 }
 
-const isInjectable = (fault: FaultKind, { machines, capabilities }: FaultTarget): boolean =>
+export const isInjectable = (fault: FaultKind, { machines, capabilities }: FaultTarget): boolean =>
   fault.shapes(machines, capabilities).length > 0;
 
 /** Returns `faults`. Throws a UsageError with the reason for the first one that the cluster can't inject. */
@@ -66,15 +67,16 @@ export function omittedFaults(system: Subject['system'], cluster: FaultTarget): 
   });
   const declared = system.systemKind === 'servers' ? declaredFaults(system) : [];
   const unlisted = declared.filter(
-    (name) => !system.survives.includes(name) && system.excludedFaults?.includes(name) !== true,
+    (name) => !system.survives.map(baseName).includes(name) && system.excludedFaults?.includes(name) !== true,
   );
   // A fault that only lacks nodes, as a partition of one does, is no omission.
   const larger = { ...cluster, machines: [...machines, 'a', 'b'] };
   const unsupported = survivedFaults(system).filter(
     (fault) =>
       system.survives.includes(fault.name) &&
-      !isInjectable(fault, larger) &&
-      fault.needs.some((need) => capabilities[need] !== true),
+      (fault.name === baseName(fault.name)
+        ? !isInjectable(fault, larger) && fault.needs.some((need) => capabilities[need] !== true)
+        : !isInjectable(fault, cluster)),
   );
   return [
     ...unlisted.map((name) => omitted(name, 'missing in "survives"; list it there or in "excludedFaults"')),

@@ -182,6 +182,8 @@ interface Repeatable extends Pick<Parts['around'], 'world' | 'faultIntervalS' | 
   readonly faults: readonly FaultKind[];
   /** The path of the user's module that a fault comes from, by the name of the fault. */
   readonly faultModules: Readonly<Record<string, string>>;
+  /** A list of its faults would give another run. */
+  readonly needsDefaultFaults?: boolean;
   readonly cluster: ClusterKind;
   readonly hosts?: NamedHosts | undefined;
   readonly seed: number;
@@ -230,7 +232,8 @@ export const testOptions = {
     flag: '--faults <kinds>',
     help: `comma-separated kinds (${clewCommand()} list faults) or modules that export "fault"; all; none (default: all, or with --mutant the faults that expose the bug)`,
     takes: 'faults',
-    again: ({ faults, faultModules }) => faults.map(({ name }) => faultModules[name] ?? name).join(',') || 'none',
+    again: ({ faults, faultModules, needsDefaultFaults }) =>
+      needsDefaultFaults === true ? 'all' : faults.map(({ name }) => faultModules[name] ?? name).join(',') || 'none',
   },
   faultIntervalS: {
     flag: '--fault-interval <time>',

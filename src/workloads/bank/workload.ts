@@ -17,6 +17,7 @@ import type { Client, Workload } from '../workload.ts';
 import { bankKind } from './checker.ts';
 import { Transactions } from './client.ts';
 import { transactionReads } from '../reads.ts';
+import { failoverClient } from '../failover-client.ts';
 
 const accounts = ['a1', 'a2', 'a3', 'a4', 'a5', 'a6', 'a7', 'a8'];
 const balance = 10;
@@ -69,6 +70,9 @@ const banking: Workload = {
   mixes: ['reads'],
   refusals: ['not enough'],
   updates: ['transfer'],
+  contention: {
+    keysOf: ({ f, value }) => (f === 'transfer' ? [(value as Transfer).from, (value as Transfer).to] : []),
+  },
   generator: ({ seed, mix }) =>
     lift((_context, ordinal) => {
       const draw = random(seed, 'bank', ordinal);
@@ -80,7 +84,12 @@ const banking: Workload = {
   finalGenerator: () => eachThread(readAll),
   open(cluster, node, process) {
     const client = requestClient(cluster, node, process);
-    return { ...client, setup: () => open(client, process) };
+    async function setup(): Promise<void> {
+      if (cluster.runsServers !== true) return open(client, process);
+      const anywhere = failoverClient(cluster, node, (at) => requestClient(cluster, at, process));
+      return open(anywhere, process).finally(() => anywhere.close());
+    }
+    return { ...client, setup };
   },
   promise: passes(checker),
   checkers: () => [checker],

@@ -13,6 +13,7 @@ import { aNumber } from '../results.ts';
 import type { Workload, WorkloadOptions } from '../workload.ts';
 import { barrierKind } from './checker.ts';
 import { Barrier } from './client.ts';
+import { failoverClient } from '../failover-client.ts';
 
 const choices = family('barriers');
 
@@ -100,7 +101,11 @@ export const barrier: Workload = {
     const size = sizeFor(options);
     return passedInTheEnd(keys, size, firstRound(size));
   },
-  open: (cluster, node, process) => typedClient(cluster, node, process, doing, { enter: aNumber('the generation') }),
+  // The clients of a primary alone may be too few to fill a barrier.
+  open: (cluster, home, process) =>
+    failoverClient(cluster, home, (node) =>
+      typedClient(cluster, node, process, doing, { enter: aNumber('the generation') }),
+    ),
   promise: passes(checkerOf('barrier', barrierKind)),
   checkers: () => [checkerOf('barrier', barrierKind, { forgottenMs })],
 };

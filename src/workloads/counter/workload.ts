@@ -8,6 +8,7 @@ import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { counterKind, pnCounterKind, settledCounter } from './checker.ts';
 import { plainReads } from '../reads.ts';
+import { contentionOf } from '../contention.ts';
 
 /** Powers of two, so that the difference in a wrong sum shows which increment is missing, as long as few are. */
 const amounts = [1, 2, 4, 8, 16, 32];
@@ -27,6 +28,7 @@ export const counter: Workload = {
   needs: ['read', 'increment'],
   mixes: mixesOfKeys,
   updates: ['increment'],
+  contention: contentionOf('increment'),
   generator: (options) => readsAndUpdates(increments, options),
   reads: plainReads,
   finalGenerator: finalReadsByAll,

@@ -14,6 +14,7 @@ import { serverServiceClient } from '../server-client.ts';
 import type { Workload, WorkloadOptions } from '../workload.ts';
 import { decision as checker } from './checker.ts';
 import { family, uniform } from '../../core/random.ts';
+import { contentionOf } from '../contention.ts';
 
 const ownKeys: KeyOptions = { active: 3, operations: 8 };
 
@@ -38,6 +39,7 @@ const decisionOn = ({ name, description, value: valueOf }: Decided): Workload =>
   name,
   description,
   needs: ['propose'],
+  contention: contentionOf('propose'),
   mixes: ['activeKeys', 'operationsPerKey'],
   // Once all nodes know the decision, further operations on the key test nothing.
   operationsPerKey: [4, 8, 30],

@@ -15,6 +15,7 @@ import { feedKind } from './checker.ts';
 import { compaction, feedOperations, finalOperations } from './generator.ts';
 import { hasRoundedPosition, KnownPositions, positionAdvice, type Cursor } from './positions.ts';
 import { Watcher, type Poll } from './watchers.ts';
+import { contentionOf } from '../contention.ts';
 
 const results: ExpectedResults = {
   change: {
@@ -84,6 +85,7 @@ export function feedWorkload(options: FeedOptions = {}): Workload {
     description: 'updates and deletes at a server, and watchers that must get each of them once and in order',
     needs: ['change', 'read', 'watch'],
     updates: ['change'],
+    contention: contentionOf('change'),
     background: ['watch', 'compact'],
     isExcused: ({ f, value }) => f === 'compact' && fieldsOf(value)['before'] === null,
     nonFatalChecks: [checker.name],

@@ -43,7 +43,13 @@ export interface Invocation {
 export type Step =
   | { readonly kind: 'done' }
   | { readonly kind: 'pending'; readonly rest: Generator }
-  | { readonly kind: 'operation'; readonly operation: Invocation; readonly rest: Generator | null };
+  | {
+      readonly kind: 'operation';
+      readonly operation: Invocation;
+      readonly rest: Generator | null;
+      /** `stagger` does not delay this operation, but the next one by as much more. */
+      readonly isUrgent?: true;
+    };
 
 export interface Generator {
   /** The next step. Pure: the same context gives the same step. */

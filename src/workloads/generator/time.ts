@@ -82,7 +82,7 @@ class Staggered implements Generator {
     if (step.kind === 'pending')
       return { kind: 'pending', rest: new Staggered(this.#intervals, this.#ordinal, this.#due, step.rest) };
     const planned = this.#due ?? step.operation.time;
-    const time = Math.max(planned, step.operation.time);
+    const time = step.isUrgent === true ? step.operation.time : Math.max(planned, step.operation.time);
     const operation = { ...step.operation, time };
     if (step.rest === null) return { kind: 'operation', operation, rest: null };
     const from = time - planned <= latenessMax ? planned : time;

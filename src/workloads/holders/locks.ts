@@ -15,6 +15,7 @@ import { holdersKind } from './checker.ts';
 import { Lock } from './client.ts';
 import { mayBeQueued } from './free-at-end.ts';
 import { byHolders, holdings, leaseResults, leasesMs, takenInTheEnd, type Holdable } from './leases.ts';
+import { contentionOf } from '../contention.ts';
 
 const lock: Holdable = {
   keys: { active: 4, operations: 300, prefix: 'lock' },
@@ -71,6 +72,7 @@ export const locks: Workload = {
   isExcused: mayBeQueued,
   refusals: ['not held', 'old token'],
   updates: ['renew', 'release'],
+  contention: { ...contentionOf('acquire', 'release'), hasSessions: true },
   conditionalUpdates: ['acquire'],
   generator: (options) => holdings(lock, options),
   finalGenerator: (options, keys) => takenInTheEnd(lock, options, keys),

@@ -8,6 +8,7 @@ import { holdersKind } from './checker.ts';
 import { Mutex } from './client.ts';
 import { mayBeQueued } from './free-at-end.ts';
 import { byHolders, holdings, leaseResults, leasesMs, takenInTheEnd, type Holdable } from './leases.ts';
+import { contentionOf } from '../contention.ts';
 
 const mutexes: Holdable = {
   keys: { active: 3, operations: 300, prefix: 'lock' },
@@ -36,6 +37,7 @@ export const mutex: Workload = {
   name: 'mutex',
   description: 'locks that are acquired, renewed and released',
   needs: ['acquire', 'renew', 'release'],
+  contention: { ...contentionOf('acquire', 'release'), hasSessions: true },
   mixes: ['activeKeys', 'operationsPerKey'],
   generator: (options) => holdings(mutexes, options),
   isExcused: mayBeQueued,

@@ -11,6 +11,7 @@ import { holdersKind } from './checker.ts';
 import { Semaphore } from './client.ts';
 import { mayBeQueued } from './free-at-end.ts';
 import { byHolders, holdings, leaseResults, leasesMs, takenInTheEnd, type Holdable } from './leases.ts';
+import { contentionOf } from '../contention.ts';
 
 const size = 3;
 
@@ -71,6 +72,7 @@ export const semaphore: Workload = {
   isExcused: mayBeQueued,
   refusals: ['not held'],
   updates: ['renew', 'release'],
+  contention: { ...contentionOf('acquire', 'release'), hasSessions: true },
   conditionalUpdates: ['acquire'],
   generator: (options) => holdings(permits(options), options),
   finalGenerator: (options, keys) => takenInTheEnd(permits(options), options, keys),

@@ -3,16 +3,18 @@
  * at least once. The queues are drained at the end.
  */
 
-import { checkerOf } from '../../../checkers/data/data-checker.ts';
+import { checkerOf, hasFailed, isOk } from '../../../checkers/data/data-checker.ts';
 import type { Checker } from '../../../checkers/verdict.ts';
 import { canonical } from '../../core/json.ts';
-import { failoverNodesOf, untilFinished } from '../final-work.ts';
+import { failoverNodesOf, fromStates } from '../final-work.ts';
 import { mixesOfKeys, readsAndUpdates, type ReadsAndUpdates } from '../mix.ts';
 import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { totalQueueKind } from './checker.ts';
 import { noReads } from '../reads.ts';
+import { contentionOf } from '../contention.ts';
+import { pairs, type Pair } from '../../history/pairs.ts';
 
 const enqueues: ReadsAndUpdates = {
   name: 'queue',
@@ -27,33 +29,56 @@ const timeoutS = 30;
 
 const againS = 0.5;
 
+interface Drain {
+  readonly key: string;
+  readonly taken: ReadonlySet<string>;
+  /** The acknowledged elements that have not come out. */
+  readonly missing: readonly string[];
+  /** The dequeues of unknown outcome, each of which may have taken one of those. */
+  readonly unanswered: number;
+}
+
+function drainOf(key: string, calls: readonly Pair[] = []): Drain {
+  const { enqueue = [], dequeue = [] } = Object.groupBy(calls, ({ invocation }) => invocation.f);
+  const enqueued = enqueue.filter(isOk).map(({ invocation }) => canonical(invocation.value));
+  const dequeued = new Set(dequeue.filter(isOk).map(({ completion }) => canonical(completion?.value ?? null)));
+  const unanswered = dequeue.filter((call) => !isOk(call) && !hasFailed(call)).length;
+  return { key, taken: new Set(), missing: enqueued.filter((element) => !dequeued.has(element)), unanswered };
+}
+
 /**
- * Dequeues from each key until it is empty. If unfinished elements may be redelivered (`mayComeBack`), the queue must
- * stay empty for the system's `settlesWithinS`.
+ * Dequeues from each key until it is empty, and a server has delivered what it has acknowledged. If unfinished elements
+ * may be redelivered (`mayComeBack`), the queue must stay empty for the system's `settlesWithinS`.
  */
 const emptied =
   (mayComeBack: boolean): Workload['finalGenerator'] =>
-  ({ settlesWithinS, ...options }, used) =>
-    untilFinished<ReadonlySet<string>>(
+  ({ settlesWithinS, history = [], ...options }, used) => {
+    const calls = Map.groupBy(options.isServer === true ? pairs(history) : [], ({ invocation }) => invocation.key);
+    return fromStates<Drain>(
       {
-        first: new Set(),
         timeoutS: settlesWithinS ?? timeoutS,
         failoverNodes: failoverNodesOf(options),
-        next: () => ({ f: 'dequeue', value: null }),
-        after(taken, { type, value }) {
-          if (type !== 'ok') return { state: taken, isProgress: false };
-          if (value === null)
-            return settlesWithinS === undefined || !mayComeBack
-              ? null
-              : { state: taken, isProgress: false, restS: againS };
+        next: ({ key }) => ({ key, f: 'dequeue', value: null }),
+        after(state, { type, value }) {
+          const { taken, missing, unanswered } = state;
+          if (type !== 'ok')
+            return { state: { ...state, unanswered: unanswered + Number(type === 'info') }, isProgress: false };
+          if (value === null) {
+            const waits = missing.length > unanswered || (mayComeBack && settlesWithinS !== undefined);
+            return waits ? { state, isProgress: false, restS: againS } : null;
+          }
           // Some queues may redeliver an element, but that is not progress.
           const element = canonical(value);
-          if (taken.has(element)) return { state: taken, isProgress: false, restS: 0 };
-          return { state: new Set(taken).add(element), isProgress: true };
+          if (taken.has(element)) return { state, isProgress: false, restS: 0 };
+          return {
+            state: { ...state, taken: new Set(taken).add(element), missing: missing.filter((one) => one !== element) },
+            isProgress: true,
+          };
         },
       },
-      used,
+      used.map((key) => drainOf(key, calls.get(key))),
     );
+  };
 
 const queues = (name: string, description: string, checker: Checker, mayComeBack: boolean): Workload => ({
   name,
@@ -62,6 +87,7 @@ const queues = (name: string, description: string, checker: Checker, mayComeBack
   needs: ['enqueue', 'dequeue'],
   mixes: mixesOfKeys,
   updates: ['enqueue'],
+  contention: contentionOf('enqueue', 'dequeue'),
   generator: (options) => readsAndUpdates(enqueues, options),
   reads: { ...noReads, needsFinalReads: true },
   finalGenerator: emptied(mayComeBack),

@@ -11,6 +11,7 @@ import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { setFullKind } from './checker.ts';
 import { plainReads } from '../reads.ts';
+import { contentionOf } from '../contention.ts';
 
 const adds: ReadsAndUpdates = {
   name: 'set',
@@ -27,6 +28,7 @@ export const set: Workload = {
   needs: ['read', 'add'],
   mixes: mixesOfKeys,
   updates: ['add'],
+  contention: contentionOf('add'),
   generator: (options) => readsAndUpdates(adds, options),
   reads: { ...plainReads, showsAllUpdates: true },
   finalGenerator: finalReadsByAll,

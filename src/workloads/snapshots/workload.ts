@@ -12,6 +12,7 @@ const snapshot = { f: 'snapshot', value: null } as const;
 export const snapshots: Workload = {
   name: 'snapshots',
   description: 'snapshots of all nodes, while tokens move between them; each snapshot must contain every token',
+  isStateless: true,
   needs: ['snapshot'],
   generator: () => unfolded<null>(null, () => [snapshot, null]),
   finalGenerator: () => lift([snapshot, snapshot]),

@@ -19,6 +19,7 @@ const pause: Generator = eachThread(sleep(0.5));
 export const suspicions: Workload = {
   name: 'suspicions',
   description: 'each node reports which others it suspects to be down; compared with the injected faults',
+  isStateless: true,
   needs: ['read'],
   comparesNodes: true,
   generator: () => unfolded<null>(null, () => [read, null]),

@@ -114,6 +114,18 @@ function* shared(takes: readonly Take[], dones: ReadonlyMap<number, readonly Pai
   }
 }
 
+/** Finds tasks that no worker got, although the final drain has waited for them. A `take` of unknown outcome may hold one. */
+function undelivered(waiting: readonly Pair[], calls: readonly Pair[], takes: readonly Take[]): readonly Finding[] {
+  const last = calls.findLast(isOk);
+  if (last?.completion?.value !== null || fieldsOf(last.invocation.value)['isOverdue'] !== true) return [];
+  const taken = new Set(takes.map(({ value }) => idOf(value)));
+  const never = waiting.filter((one) => !taken.has(idOf(one.invocation.value)) && acknowledgedAt(one) < indexOf(last));
+  if (never.length <= calls.filter((call) => !isOk(call) && !hasFailed(call)).length) return [];
+  return never.map((one) =>
+    finding('undelivered', one, `enqueued ${formatValue(one.invocation.value)}, which no worker ever got`, last),
+  );
+}
+
 function objection(operation: Pair): string | null {
   const { f, value } = operation.invocation;
   const answer = operation.completion?.value ?? null;
@@ -159,6 +171,11 @@ export const tasksKind: DataKind<'enqueued' | 'taken' | 'again' | 'done'> = {
         }),
         ...unearned(takes, new Map(enqueues.map((enqueue) => [idOf(enqueue.invocation.value), enqueue]))),
         ...shared(takes, dones),
+        ...undelivered(
+          open.filter((one) => !lost.includes(one)),
+          named('take'),
+          takes,
+        ),
       ],
       counts: {
         enqueued: enqueues.filter(isOk).length,

@@ -16,6 +16,7 @@ import { aNumber, nullOr, refusesWith, type ExpectedResults } from '../results.t
 import type { Workload, WorkloadOptions } from '../workload.ts';
 import { tasksKind } from './checker.ts';
 import { TaskQueue, type Task } from './client.ts';
+import { contentionOf } from '../contention.ts';
 
 const ownKeys: KeyOptions = { active: 3, operations: 200, prefix: 'queue' };
 const leasesMs = [300, 600, 1200] as const;
@@ -83,6 +84,8 @@ function operations({ seed, mix }: WorkloadOptions): Generator {
 const lookS = 0.1;
 /** Draining stops if no new task is completed for this long. */
 const timeoutS = 10;
+/** Servers are then asked for this much longer, since the client that goes on alone may be at a standby. */
+const overdueS = 2;
 /** A task whose delivery got lost has to come back before that. */
 const longestLeaseMs = 4800;
 
@@ -92,6 +95,8 @@ interface Emptying {
   readonly done: ReadonlySet<number>;
   /** It doubles when a task could not be completed: in a slow cluster, a short lease always expires before that. */
   readonly leaseMs: number;
+  /** The first and the latest time, in ns, at which `take` has found nothing since the last delivery. */
+  readonly idle?: readonly [from: number, to: number] | undefined;
 }
 
 /** Takes and does tasks until each queue is empty. */
@@ -99,16 +104,22 @@ const emptied = ({ settlesWithinS = timeoutS, ...options }: WorkloadOptions, use
   untilFinished<Emptying>(
     {
       first: { next: 'take', done: new Set(), leaseMs: leasesMs[0] },
-      timeoutS: settlesWithinS,
+      timeoutS: settlesWithinS + (options.isServer === true ? overdueS : 0),
       aloneTimeoutS: 3 * settlesWithinS,
       failoverNodes: failoverNodesOf(options),
-      next({ next, leaseMs }) {
-        if (next === 'take') return { f: 'take', value: { leaseMs } };
+      next({ next, leaseMs, idle: [from, to] = [0, 0] }) {
+        // This tells the checker that the time for deliveries has run out.
+        const overdue = to - from > settlesWithinS * 1e9 && { isOverdue: true };
+        if (next === 'take') return { f: 'take', value: { leaseMs, ...overdue } };
         return next === 'count' ? { f: 'count', value: null } : { f: 'done', value: next };
       },
-      after({ next, done, leaseMs }, { type, f, value }) {
+      after({ next, done, leaseMs, idle }, { type, f, value, time }) {
         const nextLeaseMs = f === 'done' ? Math.min(2 * leaseMs, longestLeaseMs) : leaseMs;
-        const again = { state: { next: 'take', done, leaseMs: nextLeaseMs }, isProgress: false, restS: lookS } as const;
+        const again = {
+          state: { next: 'take', done, leaseMs: nextLeaseMs, idle },
+          isProgress: false,
+          restS: lookS,
+        } as const;
         if (type !== 'ok') return again;
         if (f === 'count') return value === 0 ? null : again;
         if (typeof next === 'object') {
@@ -120,7 +131,8 @@ const emptied = ({ settlesWithinS = timeoutS, ...options }: WorkloadOptions, use
         }
         const { id, lease } = (value ?? {}) as Partial<Task>;
         const found = id === undefined || lease === undefined ? 'count' : { id, lease };
-        return { state: { next: found, done, leaseMs }, isProgress: false, restS: 0 };
+        const stillIdle = found === 'count' ? ([idle?.[0] ?? time, time] as const) : undefined;
+        return { state: { next: found, done, leaseMs, idle: stillIdle }, isProgress: false, restS: 0 };
       },
     },
     used,
@@ -159,6 +171,7 @@ export const tasks: Workload = {
   mixes: ['activeKeys', 'operationsPerKey'],
   refusals: ['not held'],
   updates: ['enqueue', 'done'],
+  contention: { ...contentionOf('enqueue', 'take', 'done'), hasSessions: true },
   generator: operations,
   finalGenerator: emptied,
   open: (cluster, home, process) => typedClient(cluster, home, process, doing, results),

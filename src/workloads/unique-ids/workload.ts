@@ -7,6 +7,7 @@ import { requestClient } from '../request-client.ts';
 import type { Workload } from '../workload.ts';
 import { uniqueIdsKind } from './checker.ts';
 import { noReads } from '../reads.ts';
+import { contentionOf } from '../contention.ts';
 
 const checker = checkerOf('unique-ids', uniqueIdsKind);
 
@@ -15,6 +16,7 @@ export const uniqueIds: Workload = {
   description: 'asks for ids; none is given out twice',
   onRequest: true,
   needs: ['generate'],
+  contention: contentionOf('generate'),
   generator: () => lift(() => ({ f: 'generate', key: 'ids' })),
   // There is nothing to read when the run is over.
   reads: noReads,

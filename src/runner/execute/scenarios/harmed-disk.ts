@@ -6,13 +6,16 @@ import type { TrialFaults } from '../trials/faults.ts';
 import type { NemesisOperations } from './injector.ts';
 
 export function harmedDisk(
-  { plan, rules, faults }: Run,
+  { plan, rules, faults, notes }: Run,
   primitives: TrialFaults,
   nemesis: NemesisOperations,
 ): HarmedDisk | undefined {
   if (plan.badDisk === undefined) return undefined;
   const { real, anew } = faults.target.capabilities;
+  // Among peers, the runs of a campaign get to each node.
+  const needsWriter = rules.requiresCoverage || notes.replication.groups.length > 1;
   return {
+    ...(needsWriter && { syncsOf: async (node) => (await faults.target.observe(node))?.disk?.syncs ?? 0 }),
     classes: plan.badDisk,
     node: null,
     unsupported: [...(real === true ? ['unreadable', 'write-error'] : []), ...(anew === true ? [] : ['wipe'])],

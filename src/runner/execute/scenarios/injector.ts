@@ -18,6 +18,7 @@ import type { TrialFaults } from '../trials/faults.ts';
 import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
 import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
+import { isInOutage } from '../../check/outages.ts';
 
 /** The run's faults, and the variants of them that its cluster has. */
 function allowedKinds({ plan, rules, can, faults, scenarios }: Run, hasLinks: boolean): ReadonlySet<string> {
@@ -138,10 +139,16 @@ function stepQueue(clock: Clock): Serial {
 export type NemesisOperations = ReturnType<typeof nemesisOperations>;
 
 /** Starts and stops faults as operations of the nemesis. Once the run is ending, it does and records nothing. */
-export function nemesisOperations({ cluster, faults: { nemesis }, notes: { log }, time, ending: { signal } }: Run) {
+export function nemesisOperations(run: Run) {
+  const { cluster, time } = run;
+  const { nemesis } = run.faults;
+  const { log } = run.notes;
+  const { signal } = run.ending;
   const nowNs = (): number => Math.round(time.nowMs() * 1e6);
   /** The kinds that have had an effect. */
   const effective = new Set<string>();
+  /** Those that have had it outside an outage. */
+  const tested = new Set<string>();
   const enqueue = stepQueue(cluster.clock);
   let isComposing = false;
   let mayWait = true;
@@ -164,11 +171,15 @@ export function nemesisOperations({ cluster, faults: { nemesis }, notes: { log }
   const inject = async (kind: string, plan: FaultPlan) => {
     const isOnlySampled = slowToMeasure.includes(kind) && (!mayWait || (isComposing && effective.has(kind)));
     const id = nemesis.add(kind, plan, !isOnlySampled);
+    const fromNs = nowNs();
     const { done = null } = await enqueue(() => perform(`start-${kind}`, id));
     let stopped: Promise<Fields> | undefined;
     const release = async (): Promise<void> => {
+      const toNs = nowNs();
       const { evidence } = await (stopped ??= enqueue(() => perform(`stop-${kind}`, id)));
-      if (fieldsOf(evidence)['effect'] === 'observed') effective.add(kind);
+      if (fieldsOf(evidence)['effect'] !== 'observed') return;
+      effective.add(kind);
+      if (!tested.has(kind) && !isInOutage(run, fromNs, toNs)) tested.add(kind);
     };
     return { done, release };
   };
@@ -176,5 +187,5 @@ export function nemesisOperations({ cluster, faults: { nemesis }, notes: { log }
     mayWait = false;
     return work().finally(() => (mayWait = true));
   };
-  return { inject, withoutWaiting, enqueue, effective, onComposing: (): void => void (isComposing = true) };
+  return { inject, withoutWaiting, enqueue, tested, onComposing: (): void => void (isComposing = true) };
 }

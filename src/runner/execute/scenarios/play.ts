@@ -149,7 +149,7 @@ async function play(
     inject: nemesis.inject,
     beforeRejoin: () => haveSameMembers(run, stage),
     beforeRandom: nemesis.onComposing,
-    untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.effective.has(kind)) : []),
+    untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.tested.has(kind)) : []),
     beforeScenario: () =>
       !hasGivenUp(stage) && (ending.limitsRestarts !== true || beginScenario(run, catalog, primitives)),
   }).run();
@@ -172,7 +172,7 @@ interface GroupOptions extends Pick<WaitOptions, 'pause' | 'recoveryMs'> {
 }
 
 function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOptions): Stage['groups'] {
-  const { plan, subject, time, can } = run;
+  const { subject, time, can } = run;
   const { groups, backoffMs } = run.notes.replication;
   const [first, ...others] = groups;
   const groupOf = ({ name, hasClients, view }: typeof first): Group => {
@@ -194,8 +194,7 @@ function groupsOf(run: Run, { loadOf, faults, mayStall, ...forWaits }: GroupOpti
       toleratesMinority: !mayStall && toleratesMinority(subject.system, view.nodes.length),
     };
   };
-  // The checks of a run with a bad disk excuse only a node with clients.
-  return [groupOf(first), ...(plan.badDisk === undefined ? others.map(groupOf) : [])];
+  return [groupOf(first), ...others.map(groupOf)];
 }
 
 const withoutMembership = (faults: Injector): Injector => ({

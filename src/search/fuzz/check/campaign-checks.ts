@@ -10,6 +10,7 @@ import { drawSetup } from '../plan/draw-setup.ts';
 import { swarmOptionsOf } from '../plan/strategy.ts';
 import { expectedWorkloads } from './workload-checks.ts';
 import { expectedDiskFaults, untriedDiskFaults } from '../plan/draw-bad-disk.ts';
+import { unusedDeclarations } from '../../../runner/resolve/declarations.ts';
 
 const namesFaults = ({ faults, hasAllFaults }: CampaignAsked): boolean => faults !== null && hasAllFaults !== true;
 
@@ -28,6 +29,7 @@ export async function expectedChecks(asked: CampaignAsked): Promise<readonly Ski
       reason: 'not drawn by these seeds; run more of them, or name fewer kinds in --faults',
     })),
     ...(isRequired ? [] : [...neverChecked(omittedFaults(system, target)), ...expectedDiskFaults(setup)]),
+    ...neverChecked(unusedDeclarations({ system, command: 'fuzz', cluster: 'sim', hasDefaultFaults: !isRequired })),
     ...(asked.workload === null ? expectedWorkloads(system) : []),
   ];
 }

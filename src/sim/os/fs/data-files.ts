@@ -26,6 +26,9 @@ export const nodeDataFiles = (disk: Disk, directory: string, folders: readonly s
   ...folders.flatMap((folder) => dataFilesBelow(disk, folder, 'written')),
 ];
 
+export const writtenFiles = (disk: Disk): readonly DataFile[] =>
+  dataFilesBelow(disk, '/', 'written').map((file) => ({ ...file, name: `/${file.name}` }));
+
 /** Those of the volumes that only this container writes, or else what it has written over its image. */
 export function containerDataFiles(disk: Disk): readonly DataFile[] {
   const { all = [], written } = disk.mounts ?? {};

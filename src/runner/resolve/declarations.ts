@@ -1,0 +1,177 @@
+/**
+ * What each field of a definition does. A field that asks for a check or a fault is used, refused with a usage error, or
+ * listed as not checked. The compiler demands a row for each field, and test/verdicts a bug for each such field.
+ */
+
+import type { Check } from '../../../checkers/checks.ts';
+import { faultKindsOf, namedFault } from '../../../nemesis/index.ts';
+import { diskClassesFor, type DiskFaultClass } from '../../../systems/bad-disk.ts';
+import type { Definition } from '../../../systems/definition.ts';
+import type { ServerSystem } from '../../../systems/server.ts';
+import { existingCluster, type ClusterKind } from '../../cluster/cluster.ts';
+import { messageOf } from '../../core/errors.ts';
+import { isChecked } from './claims.ts';
+
+export interface Usage {
+  readonly system: Definition;
+  readonly command: 'test' | 'fuzz' | 'doctor';
+  readonly cluster: ClusterKind;
+  /** False if the user has chosen the faults, and so has left the others out on purpose. */
+  readonly hasDefaultFaults: boolean;
+  /** Why the command can't inject a class of `badDisk`, or null. A campaign lists those with its faults. */
+  readonly whyNoDiskFault?: (name: DiskFaultClass) => string | null;
+}
+
+type ServerUsage = Usage & { readonly system: ServerSystem };
+
+/** Returns a clause, or null if the field is used. */
+type WhyUnused = (usage: ServerUsage) => string | null;
+
+type Row =
+  /** It labels the system, says how to run or observe it, or limits other checks. Without it, a run checks no less. */
+  | { readonly asksFor: 'nothing' }
+  /** Without `whyUnused`, each run gives the result of that check or fault, which may be "not checked". */
+  | { readonly asksFor: 'check' | 'fault'; readonly whyUnused?: WhyUnused; readonly isTriedByDoctor?: true };
+
+const passive = { asksFor: 'nothing' } as const;
+const check = { asksFor: 'check' } as const;
+const fault = { asksFor: 'fault' } as const;
+const triedCheck = { ...check, isTriedByDoctor: true } as const;
+
+const joined = (reasons: readonly (string | null)[]): string | null =>
+  [...new Set(reasons)].filter((reason) => reason !== null).join('; ') || null;
+
+const withoutLogs: WhyUnused = ({ cluster }) =>
+  cluster === existingCluster ? 'Clew gets no logs of an existing cluster' : null;
+
+const onlyInCampaigns: WhyUnused = ({ command }) => (command === 'fuzz' ? null : 'only the command "fuzz" uses it');
+
+const unusedSurvives: WhyUnused = ({ system, command }) =>
+  joined(
+    system.survives.map((name) => {
+      if (system.excludedFaults?.includes(name) === true) return null;
+      try {
+        const { isForCampaigns = false } = namedFault(name, system);
+        return isForCampaigns && command === 'test' ? `a test has "${name}" only if --faults names it` : null;
+      } catch (thrown) {
+        return name.includes(':') ? messageOf(thrown) : `this system has no fault "${name}"`;
+      }
+    }),
+  );
+
+const unusedBadDisk: WhyUnused = ({ system, whyNoDiskFault }) => {
+  const named = faultKindsOf(system).filter(({ name }) => system.survives.includes(name));
+  const byReason = Map.groupBy(diskClassesFor(system, named, true), (name) => whyNoDiskFault?.(name) ?? null);
+  return joined([...byReason].map(([reason, names]) => reason && `${names.join(', ')}: ${reason}`));
+};
+
+const unusedDamage: WhyUnused = ({ system: { survives, excludedFaults = [], badDisk } }) =>
+  [...survives, ...excludedFaults].includes('damage') || badDisk?.onRequest === true
+    ? null
+    : 'list "damage" in "survives" or "excludedFaults", or name it in --faults';
+
+export const declarations = {
+  name: passive,
+  description: passive,
+  promise: passive,
+  paper: passive,
+  idiom: passive,
+  install: passive,
+
+  // Which runs there are. A test takes the first size, workload and variation, and a campaign draws them.
+  family: passive,
+  sizes: passive,
+  workloads: triedCheck,
+  variations: passive,
+  settingNames: passive,
+
+  run: passive,
+  image: passive,
+  compose: passive,
+  roles: passive,
+  needs: passive,
+  volume: passive,
+  paths: passive,
+  files: passive,
+  prepare: passive,
+  ready: passive,
+  port: passive,
+  startsInOrder: passive,
+  startsBeforeJoin: passive,
+  afterStart: passive,
+  setup: passive,
+  reset: passive,
+  firstNode: passive,
+  isCarried: passive,
+  client: passive,
+  status: passive,
+  time: passive,
+
+  // These weaken or bound a guarantee.
+  consistency: passive,
+  mayLose: passive,
+  feed: passive,
+  budget: passive,
+  restarts: passive,
+  excludedFaults: passive,
+  startsWithinS: passive,
+  connectsWithinS: passive,
+  answersWithinS: passive,
+  recoversWithinS: passive,
+  settlesWithinS: passive,
+
+  promises: triedCheck,
+  claims: triedCheck,
+  invariant: triedCheck,
+  availability: check,
+  everyCallReturns: check,
+  everyNodeRecovers: { ...check, whyUnused: onlyInCampaigns },
+  forbiddenLogs: { ...check, whyUnused: withoutLogs },
+  logFiles: check,
+  logStatus: {
+    ...check,
+    whyUnused: (usage) =>
+      isChecked(usage.system, 'monotonic-terms') || isChecked(usage.system, 'monotonic-commits')
+        ? withoutLogs(usage)
+        : `"claims" has neither 'monotonic-terms' nor 'monotonic-commits'`,
+  },
+  replicaDigest: {
+    ...triedCheck,
+    whyUnused: ({ system }) => (isChecked(system, 'replicas-agree') ? null : `"claims" lacks 'replicas-agree'`),
+  },
+  memoryLimitMb: {
+    ...check,
+    whyUnused: ({ cluster }) => (cluster === 'sim' ? null : 'only the simulator limits memory'),
+  },
+
+  survives: { ...fault, isTriedByDoctor: true, whyUnused: unusedSurvives },
+  badDisk: { ...fault, whyUnused: unusedBadDisk },
+  damage: { ...fault, whyUnused: unusedDamage },
+  faultCommands: fault,
+  upgrade: fault,
+  join: { ...fault, whyUnused: ({ system }) => (isSet(system.leave) ? null : 'it needs "leave"') },
+  leave: { ...fault, whyUnused: ({ system }) => (isSet(system.join) ? null : 'it needs "join"') },
+  outageS: {
+    ...fault,
+    whyUnused: (usage) => (isSet(usage.system.needs) ? onlyInCampaigns(usage) : 'it is for "needs"'),
+  },
+} as const satisfies Record<keyof ServerSystem, Row>;
+
+const isSet = (value: unknown): boolean =>
+  value !== undefined && value !== null && value !== false && !(Array.isArray(value) && value.length === 0);
+
+function whyUnused(row: Row, usage: ServerUsage): string | null {
+  if (row.asksFor === 'nothing' || (row.asksFor === 'fault' && !usage.hasDefaultFaults)) return null;
+  const reason = row.whyUnused?.(usage) ?? null;
+  return usage.command === 'doctor' && row.isTriedByDoctor !== true ? (reason ?? 'left to a test') : reason;
+}
+
+/** The fields of a definition of servers that this command does not use on this cluster, each with its reason. */
+export function unusedDeclarations(usage: Usage): readonly Check[] {
+  const { system } = usage;
+  if (system.systemKind !== 'servers') return [];
+  return Object.entries<Row>(declarations).flatMap(([name, row]): readonly Check[] => {
+    const reason = isSet(Reflect.get(system, name)) ? whyUnused(row, { ...usage, system }) : null;
+    return reason === null ? [] : [{ kind: 'field', name, isRequired: false, status: 'not-checked', reason }];
+  });
+}

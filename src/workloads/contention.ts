@@ -1,0 +1,204 @@
+/**
+ * Makes updates of one key overlap, and counts those that did. Paced calls hardly ever meet at a fast server, and never
+ * where only one node serves and has one writer.
+ */
+
+import { notChecked, type Checker, type Verdict } from '../../checkers/verdict.ts';
+import { isList, listOf, type Json } from '../core/json.ts';
+import { count, number } from '../history/format.ts';
+import type { Operation } from '../history/operation.ts';
+import { pairs } from '../history/pairs.ts';
+import { threadOf } from './generator/context.ts';
+import type { Context, Generator, Invocation, Step } from './generator/generator.ts';
+import { keysOf } from './reads.ts';
+
+type Call = Pick<Invocation, 'f' | 'key' | 'value'>;
+
+export interface Contention {
+  /** The keys that an update touches. Empty for any other call. */
+  keysOf(call: Call): readonly string[];
+  /** A call depends on its client's earlier ones, so none may be skipped or given to another client. */
+  readonly hasSessions?: boolean;
+}
+
+/** For operations that name their key. */
+export const contentionOf = (...updates: readonly string[]): Contention => ({
+  keysOf: (call) => (updates.includes(call.f) ? keysOf(call) : []),
+});
+
+const stepsOf = ({ f, value }: Call) => (f === 'txn' ? listOf(value).filter(isList) : []);
+const writeSteps: readonly unknown[] = ['w', 'append', 'insert', 'delete'];
+const writesOf = (call: Call) => stepsOf(call).filter(([f]) => writeSteps.includes(f));
+
+export const transactionContention: Contention = { keysOf: (call) => (writesOf(call).length > 0 ? keysOf(call) : []) };
+
+/** The calls between two pairs of updates. */
+const callsBetween = 16;
+/** How many calls may be skipped for a conflicting one. Each uses up a part of its key's operations. */
+const drawsMax = 24;
+const recentKeysMax = 32;
+/** A scenario ends its partition after a few updates. Pairs would use those up before a read has met the deposed leader. */
+const updatesInPartition = 8;
+
+export interface PairOptions {
+  readonly contention: Contention;
+  /** The number of nodes, to which the threads are bound in turn. */
+  readonly nodes: number;
+  /** `lastIndex` is where in the history the latest fault was in place, and infinite while one is starting. */
+  readonly faults: () => { readonly lastIndex: number; readonly isPartitioned: boolean };
+}
+
+interface State {
+  /** By node: the indices of the latest updates that it has acknowledged in a row. */
+  readonly served: readonly (readonly number[])[];
+  readonly inFlight: readonly Operation[];
+  /** The update that has just begun, and gets a second one. */
+  readonly first: Operation | null;
+  readonly callsSincePair: number;
+  readonly pairCount: number;
+  readonly recentKeys: readonly string[];
+}
+
+/** The operations of `load`. Now and then, and for a new key, an update is followed at once by one that conflicts with it. */
+export function withConflictingUpdates(options: PairOptions, load: Generator): Generator {
+  const from = (inner: Generator, state: State): Generator => ({
+    next(context) {
+      const second = secondUpdate(options, state, inner, context);
+      const step = second ?? inner.next(context);
+      if (step.kind === 'done' || step.rest === null) return step;
+      const after =
+        second === null ? state : { ...state, first: null, callsSincePair: 0, pairCount: state.pairCount + 1 };
+      return { ...step, rest: from(step.rest, after) };
+    },
+    update: (context, event) => from(inner.update(context, event), afterEvent(options, state, context, event)),
+  });
+  return from(load, {
+    served: Array.from({ length: options.nodes }, () => []),
+    inFlight: [],
+    first: null,
+    callsSincePair: callsBetween,
+    pairCount: 0,
+    recentKeys: [],
+  });
+}
+
+function afterEvent({ contention, nodes }: PairOptions, state: State, context: Context, event: Operation): State {
+  const { inFlight, callsSincePair, recentKeys } = state;
+  if (event.process === 'nemesis') return state;
+  if (event.type === 'invoke') {
+    const keys = contention.keysOf(event);
+    const isNew = keys.some((key) => !recentKeys.includes(key));
+    const isDue = keys.length > 0 && callsSincePair >= (isNew ? 1 : callsBetween);
+    return {
+      ...state,
+      first: isDue ? event : null,
+      inFlight: keys.length > 0 ? [...inFlight, event] : inFlight,
+      callsSincePair: callsSincePair + 1,
+    };
+  }
+  const invocation = inFlight.find(({ process }) => process === event.process);
+  if (invocation === undefined) return state;
+  const isOk = event.type === 'ok';
+  const node = Number(threadOf(context, event.process)) % nodes;
+  return {
+    ...state,
+    first: state.first === invocation ? null : state.first,
+    inFlight: inFlight.filter((one) => one !== invocation),
+    served: state.served.with(
+      node,
+      isOk ? [...(state.served[node] ?? []), invocation.index].slice(-updatesInPartition) : [],
+    ),
+    recentKeys: isOk
+      ? [...new Set([...contention.keysOf(invocation), ...recentKeys])].slice(0, recentKeysMax)
+      : recentKeys,
+  };
+}
+
+function secondUpdate(
+  options: PairOptions,
+  { first, served, pairCount }: State,
+  load: Generator,
+  context: Context,
+): Step | null {
+  if (first === null) return null;
+  const { contention, nodes } = options;
+  // A node's reader may make this update, and must not block at a leader that has just been cut off.
+  const { lastIndex, isPartitioned } = options.faults();
+  const needed = isPartitioned ? updatesInPartition : 1;
+  const serves = (thread: number): boolean => (served[thread % nodes]?.at(-needed) ?? -1) > lastIndex;
+  const writer = Number(threadOf(context, first.process));
+  const free = context.free.filter((one) => one !== 'nemesis').filter(serves);
+  // Races within a node and between nodes take turns.
+  const thread = free.find((one) => (one % nodes === writer % nodes) === (pairCount % 2 === 0)) ?? free[0];
+  if (thread === undefined || !serves(writer)) return null;
+  if (contention.hasSessions === true) {
+    const step = load.next({ ...context, free: [thread] });
+    return step.kind === 'operation' ? { ...step, isUrgent: true } : null;
+  }
+  const keys = contention.keysOf(first);
+  const ofWriter = { ...context, free: [writer] };
+  const search = (conflictOf: (call: Call) => Json | undefined): Step | null => {
+    let rest: Generator | null = load;
+    for (let draws = 0; draws < drawsMax && rest !== null; draws++) {
+      const step: Step = rest.next(ofWriter);
+      if (step.kind !== 'operation') break;
+      const value = conflictOf(step.operation);
+      if (value !== undefined)
+        return { ...step, operation: { ...step.operation, value, process: context.processOf(thread) }, isUrgent: true };
+      ({ rest } = step);
+    }
+    return null;
+  };
+  const skew = writeSkewWith(first);
+  return (
+    (skew && search(skew)) ??
+    search((call) => (contention.keysOf(call).some((key) => keys.includes(key)) ? call.value : undefined))
+  );
+}
+
+/**
+ * Snapshot isolation aborts one of two writers of a key. It differs from serializability only where each transaction reads
+ * what the other writes, which random ones seldom do. The result makes such a transaction from a drawn write.
+ */
+function writeSkewWith(first: Call): ((call: Call) => Json | undefined) | null {
+  const written = writesOf(first).map(([, key]) => key);
+  const onlyRead = stepsOf(first).flatMap(([f, key]) => (f === 'r' && !written.includes(key) ? [key] : []));
+  if (onlyRead.length === 0) return null;
+  return (call) => {
+    const write = writesOf(call).find(([, key]) => onlyRead.includes(key));
+    return write && [['r', written[0] ?? null, null], write];
+  };
+}
+
+export interface ContentionVerdict extends Verdict {
+  readonly acknowledged: number;
+  /** The acknowledged updates that overlapped another on one of their keys. */
+  readonly overlapping: number;
+}
+
+export const contentionChecker = (contention: Contention): Checker<ContentionVerdict> => ({
+  name: 'contention',
+  description: 'evidence that acknowledged updates of one key overlapped',
+  check(history) {
+    /** By key: the latest completion of the updates that have begun. */
+    const lastEnds = new Map<string, number>();
+    const overlappingEnds = new Set<number>();
+    let acknowledged = 0;
+    for (const { invocation, completion } of pairs(history)) {
+      if (completion?.type !== 'ok') continue;
+      const keys = new Set(contention.keysOf(invocation));
+      if (keys.size > 0) acknowledged++;
+      for (const key of keys) {
+        const lastEnd = lastEnds.get(key) ?? -1;
+        if (lastEnd > invocation.index) overlappingEnds.add(lastEnd).add(completion.index);
+        lastEnds.set(key, Math.max(lastEnd, completion.index));
+      }
+    }
+    const counts = { acknowledged, overlapping: overlappingEnds.size };
+    if (counts.overlapping > 0) return { valid: true, ...counts };
+    const reason = `no two of ${count(acknowledged, 'acknowledged update')} overlapped on one key, so an update that is not atomic would pass; raise --concurrency or --rate`;
+    return { ...notChecked(reason), ...counts };
+  },
+  summary: ({ acknowledged, overlapping }) =>
+    `${number(overlapping)} of ${count(acknowledged, 'acknowledged update')} overlapped another on one key.`,
+});
