@@ -14,6 +14,7 @@ import { keysOf } from '../../workloads/reads.ts';
 import type { Run } from '../execute/run.ts';
 import { isOk, type Call, type CompletedCall, type Session } from './session.ts';
 import { failed, passed, skipped, warning, type Fix, type Step, type StepName } from './steps.ts';
+import { implied, lattice, transactionLattice } from '../../../checkers/spectrum/lattice.ts';
 
 /** Two reads of a key by one client, with different results, around its own update. */
 interface ReadPair {
@@ -49,6 +50,11 @@ export async function recordBaseline(session: Session): Promise<Baseline> {
   const { run, system } = session;
   const thread = session.servingThread();
   const reads = await readAroundUpdate(session, thread);
+  // A drain needs a message that is still to be delivered.
+  if (reads === null)
+    await session.load(lagMs, (calls) =>
+      calls.slice(-1).some((call) => isOk(call) && session.changesData(call.invocation)),
+    );
   const client = { process: session.processOf(thread), node: run.plan.nodes[thread % run.plan.nodes.length] ?? '' };
   const drawn = system.promises === undefined ? Array.from({ length: attempts }, () => session.drawUpdate()) : [];
   const unsent = drawn.flatMap((call) => blindPartOf(call) ?? []).map((call) => ({ ...call, ...client }));
@@ -114,6 +120,16 @@ function guaranteeFix({ subject, demands }: Run): Fix {
 const demandsLinearizability = ({ isLess, checkers }: Run['demands']): boolean =>
   !isLess && checkers.some(({ holdsIf }) => holdsIf === 'linearizable');
 
+function demandsOwnWrites({ atLeast }: Run['demands']): boolean {
+  if (atLeast === null) return false;
+  const models = [atLeast, ...implied(lattice, atLeast), ...implied(transactionLattice, atLeast)];
+  return (
+    models.includes('RYW') ||
+    models.includes('strong-session-serializable') ||
+    models.includes('strong-session-snapshot-isolation')
+  );
+}
+
 const reasonMax = 100;
 
 const detected = (name: StepName, change: string, { reason = '' }: Verdict): Step =>
@@ -124,7 +140,7 @@ const strongerWorkload: Fix = {
   advice: `write "workloads: ['append']", whose reads show every earlier update`,
 };
 
-/** A weak guarantee forbids losses too, but not every workload can tell one from a late update. */
+/** A weak guarantee forbids losses too. A service's model forbids only what its operations can show. */
 function undetectedLoss(name: StepName, change: string, { demands, subject }: Run): Step {
   const detail = `no checker fails ${change}`;
   if (demands.isLess && subject.system.mayLose === true) return skipped(name, `${detail}: "mayLose" allows that`);
@@ -133,9 +149,7 @@ function undetectedLoss(name: StepName, change: string, { demands, subject }: Ru
       field: 'operations',
       advice: 'add an operation that reads what the others have stored',
     });
-  if (subject.workload.updates === undefined || subject.workload.reads === undefined)
-    return skipped(name, `${detail}: the workload ${subject.workload.name} does not read its data again`);
-  return (demands.isLess ? warning : failed)(name, detail, strongerWorkload);
+  return failed(name, detail, strongerWorkload);
 }
 
 export function droppedWrite({ run, history, finalIndex, unsent }: Baseline): Step {
@@ -166,24 +180,37 @@ export function staleRead({ run, history, reads }: Baseline): Step {
   const violation = violationIn(run, history.with(after.index, { ...after, value: before.value }));
   if (violation !== undefined) return detected('stale-read', change, violation);
   const detail = `no checker fails ${change}`;
-  if (demandsLinearizability(demands)) return failed('stale-read', detail, strongerWorkload);
+  if (demandsLinearizability(demands) || demandsOwnWrites(demands))
+    return failed('stale-read', detail, strongerWorkload);
   return skipped('stale-read', `${detail}: ${demands.atLeast ?? `the workload ${subject.workload.name}`} allows that`);
+}
+
+async function readAtEachNode(session: Session, keys: readonly string[]): Promise<readonly CompletedCall[]> {
+  const { plan, subject } = session.run;
+  const calls: CompletedCall[] = [];
+  for (const read of keys.flatMap((key) => subject.workload.reads?.of(key, plan.seed) ?? []))
+    for (const thread of plan.nodes.slice(0, plan.concurrency).keys()) calls.push(await session.call(thread, read));
+  return calls;
 }
 
 /** `session` is a new cluster that no client has used. Its final reads take the place of the baseline's. */
 export async function wipedDisks({ run, history, finalIndex, reads }: Baseline, session: Session): Promise<Step> {
   const { workload } = run.subject;
-  if (workload.background !== undefined)
-    return skipped('wiped-disks', `the streams of the workload ${workload.name} can't continue on new machines`);
-  for (const key of run.notes.watched.keys) session.run.notes.watched.keys.add(key);
-  const calls = await session.finalReads();
-  const served = calls.findLast(isOk);
-  if (served === undefined)
-    return skipped('wiped-disks', `the workload ${workload.name} made no successful final read`);
+  if (workload.isStateless === true) return skipped('wiped-disks', `the workload ${workload.name} stores no data`);
+  const keys = [...run.notes.watched.keys];
+  for (const key of keys) session.run.notes.watched.keys.add(key);
   const earlier = history.slice(0, finalIndex);
+  // Streams can't continue on new machines, and a set-up would write the data again.
+  const calls = await session.beforeSetUp(() =>
+    workload.background === undefined ? session.finalReads(earlier) : readAtEachNode(session, keys),
+  );
+  const served = calls.findLast(isOk);
+  if (calls.length === 0) return skipped('wiped-disks', `the workload ${workload.name} has no final reads`);
+  if (served === undefined)
+    return skipped('wiped-disks', 'no final read succeeded on empty disks, so a test would have no verdict');
   const endTime = earlier.at(-1)?.time ?? 0;
-  // The clients are new, and a process number must keep its thread.
-  const offset = run.plan.concurrency * finalIndex;
+  // As in a test, sessions go on, unless an unknown outcome has ended one. A process number must keep its thread.
+  const offset = earlier.some(({ type }) => type === 'info') ? run.plan.concurrency * finalIndex : 0;
   const later = session.history.map((one) => ({
     ...one,
     process: Number(one.process) + offset,

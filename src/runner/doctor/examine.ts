@@ -24,9 +24,11 @@ import type { PlannedRun } from '../plan/test-plan.ts';
 import { checkErrors, checkMethods } from './clients.ts';
 import { checkHistory, droppedWrite, recordBaseline, staleRead, wipedDisks, type Baseline } from './controls.ts';
 import { checkGroup } from './failovers.ts';
-import { checkAgreement, checkFunctions, checkStatus } from './observers.ts';
+import { checkAgreement, checkFunctions, checkStatus, watchDigests } from './observers.ts';
 import { Session } from './session.ts';
 import { failed, passed, seconds, skipped, type Fix, type Step } from './steps.ts';
+import { neverChecked } from '../../../checkers/checks.ts';
+import { unusedDeclarations } from '../resolve/declarations.ts';
 
 export interface DoctorHooks extends Pick<RunHooks, 'observer' | 'onEvent'> {
   readonly onStep: (step: Step) => void;
@@ -76,6 +78,14 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
       `${system.name}, workload ${subject.workload.name}, cluster ${plan.cluster ?? 'sim'}, seed ${plan.seed}`,
     ),
   );
+  const unused = unusedDeclarations({
+    system,
+    command: 'doctor',
+    cluster: plan.cluster ?? 'sim',
+    hasDefaultFaults: true,
+  });
+  for (const [reason, fields] of Map.groupBy(neverChecked(unused), (field) => field.reason))
+    report(skipped('fields', `${fields.map(({ name }) => name).join(', ')}: ${reason}`));
   const examination = { ...planned, system, hooks, report };
   if (subject.workload.name === testsWorkload) {
     await onCluster(examination, 'start', async (session) => {
@@ -97,9 +107,10 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
 /** Null if later steps would only repeat a failure. */
 async function withoutFaults({ report }: Examination, session: Session): Promise<Baseline | null> {
   report(...(await checkStatus(session)));
+  const checkDigests = await watchDigests(session);
   const methods = await checkMethods(session);
   if (!report(...checkExits(session), ...methods)) return null;
-  report(...(await checkFunctions(session)));
+  report(...(await checkFunctions(session)), ...(await checkDigests()));
   const baseline = await recordBaseline(session);
   const isValid = report(checkHistory(baseline));
   report(await checkAgreement(session));

@@ -10,6 +10,7 @@ import { isChecked, isClaimed } from '../resolve/claims.ts';
 import { shardsLedBy } from './observers.ts';
 import { isOk, type CompletedCall, type MachineGroup, type Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Fix, type Step } from './steps.ts';
+import { watchFunctions } from './dead-node.ts';
 
 /** Waits beyond the definition's limit, and beyond common leases, so that the advice can name a limit that works. */
 const patienceMs = ({ recoveryMs }: Session): number => Math.max(60_000, 2 * recoveryMs);
@@ -49,6 +50,7 @@ export async function* checkGroup(session: Session, group: MachineGroup): AsyncG
     await faults.cut([]);
     return;
   }
+  const checkDead = await watchFunctions(session, group, node);
   await faults.kill(node);
   const [killed, takeover] = await Promise.all([
     checkKilled(session, victim),
@@ -56,12 +58,19 @@ export async function* checkGroup(session: Session, group: MachineGroup): AsyncG
   ]);
   yield killed;
   if (takeover !== null) yield takeover;
+  const ignoring = killed.status === 'passed' ? await checkDead() : [];
+  yield* ignoring;
   yield await restart(session, victim);
   // The first node often has a command of its own, which founds the cluster.
-  const [first = node] = group.nodes;
-  if (first === node) return;
-  await faults.kill(first);
-  yield await restart(session, { group, node: first, shards: [] });
+  const [first = node, second] = group.nodes;
+  // A function that always calls the victim shows only when another node is dead.
+  const other = first === node ? second : first;
+  if (other === undefined) return;
+  const checkOther = await watchFunctions(session, group, other);
+  await faults.kill(other);
+  if ((await checkKilled(session, { group, node: other, shards: [] })).status === 'passed')
+    yield* (await checkOther()).filter(({ fix }) => !ignoring.some((step) => step.fix?.field === fix?.field));
+  yield await restart(session, { group, node: other, shards: [] });
 }
 
 /** The nodes that may take over from each other. A role with a single primary has its replicas in another role. */
@@ -71,7 +80,10 @@ const peersOf = ({ run }: Session, group: MachineGroup): readonly NodeId[] =>
 function whyNot({ system, run, cluster }: Session, fault: 'kill' | 'partition', node: NodeId): string | null {
   const needed = system.needs?.[node];
   const isSpared = typeof needed === 'object' && needed.survives?.includes(fault) === false;
-  if (isSpared || !survivedFaults(run.subject.system).some(({ name }) => name === fault))
+  if (
+    isSpared ||
+    !survivedFaults(run.subject.system).some(({ name }) => [fault, `${fault}:one`, `${fault}:minority`].includes(name))
+  )
     return `the definition does not claim to survive "${fault}"`;
   const capability = cluster.faults.capabilities[fault === 'kill' ? 'kill' : 'cut'];
   return capability === true ? null : capability;

@@ -6,7 +6,7 @@ import { canonical, fieldsOf, formatValue, isList, isObject, type Fields } from 
 import { isLeading } from '../../core/roles.ts';
 import { isClaimed } from '../resolve/claims.ts';
 import { checkReplicas } from '../check/replication/replicas.ts';
-import type { CallResult, MachineGroup, Session } from './session.ts';
+import { resultOf, type CallResult, type MachineGroup, type Session } from './session.ts';
 import { failed, passed, seconds, skipped, warning, type Step } from './steps.ts';
 
 const hasStatus = ({ system }: Session, { nodes: [node = ''], isNeeded }: MachineGroup): boolean =>
@@ -107,6 +107,30 @@ export async function checkFunctions(session: Session): Promise<readonly Step[]>
   return Promise.all(
     (['time', 'invariant'] as const).filter((field) => session.system[field] !== undefined).map(check),
   );
+}
+
+/** Call it before any update, and its result after some. */
+export async function watchDigests(session: Session): Promise<() => Promise<readonly Step[]>> {
+  const { system, cluster, history } = session;
+  const nodes = session
+    .groups()
+    .flatMap((group) => (group.isNeeded || system.replicaDigest === undefined ? [] : group.nodes));
+  const readAll = () => Promise.all(nodes.map((node) => resultOf(cluster.replicaDigest?.(node))));
+  const before = await readAll();
+  const hasChanged = (after: readonly CallResult[]): boolean => canonical(after) !== canonical(before);
+  return async () => {
+    // Unique ids need not be stored.
+    const storesData = history.some((one) => one.type === 'ok' && session.changesData(one) && one.f !== 'generate');
+    if (!storesData || !before.some((one) => 'value' in one && one.value !== null)) return [];
+    if (hasChanged(await session.poll(session.recoveryMs, readAll, hasChanged))) return [];
+    const advice = 'return a checksum of the data that the workload writes, or replicas always agree';
+    return [
+      failed('replicas', '"replicaDigest" returns the same after updates as before', {
+        field: 'replicaDigest',
+        advice,
+      }),
+    ];
+  };
 }
 
 export async function checkAgreement({ run, system }: Session): Promise<Step> {

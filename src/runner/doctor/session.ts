@@ -150,8 +150,9 @@ export class Session {
     return completed as CompletedCall;
   }
 
-  finalReads(): Promise<readonly CompletedCall[]> {
-    return this.#follow(finalReads(this.run, optionsOf(this.run, {})));
+  /** A drain waits for the messages that `history` has acknowledged. */
+  finalReads(history = this.history): Promise<readonly CompletedCall[]> {
+    return this.#follow(finalReads(this.run, { ...optionsOf(this.run, {}), history }));
   }
 
   /** Takes the next update out of the workload. Null unless the workload allows its calls to be left out. */
@@ -173,6 +174,18 @@ export class Session {
     const { updates, reads, background = [] } = this.run.subject.workload;
     if (updates !== undefined) return isAmong(updates, call);
     return !(reads?.isRead(call) ?? call.f === 'read') && !background.includes(call.f);
+  }
+
+  /** Unlike `isUpdate`, it is false where the workload does not say. */
+  changesData(call: Call): boolean {
+    const { updates = [], contention } = this.run.subject.workload;
+    return isAmong(updates, call) || (contention?.keysOf(call).length ?? 0) > 0;
+  }
+
+  /** Runs `work` on the nodes as they have started. The workload's set-up follows with the next call. */
+  async beforeSetUp<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#setUp = Promise.resolve();
+    return work().finally(() => (this.#setUp = null));
   }
 
   /** The thread of the last successful update, whose node is no standby. */

@@ -2,6 +2,7 @@
 
 export type StepName =
   | 'definition'
+  | 'fields'
   | 'start'
   | 'status'
   | 'methods'
