@@ -33,6 +33,7 @@ jobs:
             more-long,
             more-machines,
             more-netns,
+            more-verdicts,
             more-orders,
             more-package,
             netns,

@@ -325,7 +325,7 @@ jobs:
         run: go install github.com/go-delve/delve/cmd/dlv@v1.28.0 && sudo cp "$(go env GOPATH)/bin/dlv" /usr/local/bin/
       - run: >-
           sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" CI=true
-          npm run test:slow -- --exclude 'test/slow/{compose,findings,servers,ssh}/**'
+          npm run test:slow -- --exclude 'test/slow/{compose,findings,servers,ssh,verdicts}/**'
       - name: No quick test needs a lucky seed
         if: ${{ !cancelled() }}
         run: sudo env "PATH=$PATH" CI=true npm run test:other-prng -- "$NIGHT"

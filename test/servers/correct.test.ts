@@ -12,9 +12,9 @@ import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { planTest } from '../../src/runner/plan/test-plan.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import type { Workload } from '../../src/workloads/workload.ts';
-import { protocols } from './correct/correct.clew.ts';
+import { protocols } from './switches/client.ts';
 
-const system = resolve(import.meta.dirname, 'correct/correct.clew.ts');
+const system = resolve(import.meta.dirname, 'switches/correct.clew.ts');
 
 interface Variation extends Partial<TestOptions> {
   readonly bug?: string;

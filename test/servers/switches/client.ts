@@ -1,24 +1,19 @@
-/**
- * The definition of `server.ts` and `protocol-server.ts`. The setting `workload` selects the server and the methods, and
- * `bug` puts a mistake into them.
- */
+/** The clients of `server.ts` and `protocol-server.ts`, for every workload that a server can have. */
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  defineSystem,
   Refused,
   type FeedChange,
   type FeedClient,
   type FeedUpdate,
   type ServerNode,
 } from '../../../src/public/system.ts';
-import { workloads } from '../../../src/workloads/index.ts';
+import { onMessages, port, send, type Response } from './wire.ts';
 
 type Call = (f: string, ...given: readonly unknown[]) => Promise<unknown>;
-type Methods = Readonly<Record<string, ((...given: never[]) => unknown) | undefined>>;
+export type Methods = Readonly<Record<string, ((...given: never[]) => unknown) | undefined>>;
 
 /** By workload: the bundled protocol that `protocol-server.ts` hosts for it. */
 export const protocols: ReadonlyMap<unknown, string> = new Map([
@@ -33,22 +28,25 @@ export const protocols: ReadonlyMap<unknown, string> = new Map([
   ['training', 'messages/all-reduce'],
 ]);
 
-async function open({ host }: ServerNode): Promise<{ readonly call: Call; readonly close: () => void }> {
-  const socket = connect(7000, host);
+export async function open({ host }: ServerNode): Promise<{ readonly call: Call; readonly close: () => void }> {
+  const socket = connect(port, host);
   await once(socket, 'connect');
-  const lines = createInterface(socket)[Symbol.asyncIterator]();
+  const pending: PromiseWithResolvers<Response>[] = [];
+  onMessages(socket, (response) => pending.shift()?.resolve(response as Response));
+  socket.on('close', () => pending.forEach(({ reject }) => reject(new Error('the connection was closed'))));
   const call: Call = async (...request) => {
-    socket.write(`${JSON.stringify(request)}\n`);
-    const line = await lines.next();
-    if (line.done === true) throw new Error('the connection was closed');
-    const { result, refusal } = JSON.parse(line.value) as { readonly result?: unknown; readonly refusal?: string };
+    if (socket.destroyed) throw new Error('the connection was closed');
+    const response = Promise.withResolvers<Response>();
+    pending.push(response);
+    send(socket, request);
+    const { result, refusal } = await response.promise;
     if (refusal !== undefined) throw new Refused(refusal);
     return result ?? null;
   };
   return { call, close: () => socket.destroy() };
 }
 
-function methodsFor(workload: unknown, call: Call): Methods {
+export function methodsFor(workload: unknown, call: Call): Methods {
   const to =
     (f: string) =>
     (...given: readonly unknown[]) =>
@@ -112,12 +110,8 @@ function logs(call: Call): Methods {
       offsets = new Map(keys.map((key) => [key, offsets.get(key) ?? 0]));
     },
     async poll() {
-      const polled: Record<string, readonly unknown[]> = {};
-      for (const [key, from] of offsets) {
-        const log = ((await call('read', key)) ?? []) as readonly unknown[];
-        if (log.length > from) polled[key] = [...log.entries()].slice(from);
-        offsets.set(key, log.length);
-      }
+      const polled = (await call('poll', [...offsets])) as Readonly<Record<string, readonly unknown[]>>;
+      for (const [key, { length }] of Object.entries(polled)) offsets.set(key, (offsets.get(key) ?? 0) + length);
       return [['poll', polled]];
     },
   };
@@ -126,61 +120,17 @@ function logs(call: Call): Methods {
 function feed(call: Call): FeedClient<number> {
   const at = (changes: FeedUpdate['changes'], offset: number) =>
     changes.map((change): FeedChange<number> => [offset, ...change]);
-  const log = async () => (((await call('read', 'log')) ?? []) as readonly FeedUpdate['changes'][]).flatMap(at);
   return {
-    change: async ({ changes }) => at(changes, Number(await call('append', 'log', changes))),
-    read: async (key) => (await log()).findLast((change) => change[1] === key)?.[2] ?? null,
+    change: async ({ changes }) => at(changes, Number(await call('change', changes))),
+    read: async (key) => (await call('read', key)) as number | null,
     async *watch({ after, prefix, signal }) {
       for (let last = after ?? -1; ; await sleep(500, null, { signal })) {
-        const changes = (await log()).filter(([offset, key]) => offset > last && key.startsWith(prefix));
-        last = changes.at(-1)?.[0] ?? last;
-        yield { changes };
+        const { log = [] } = (await call('poll', [['log', last + 1]])) as { log?: [number, FeedUpdate['changes']][] };
+        last += log.length;
+        const changes = log.flatMap(([offset, update]) => at(update, offset));
+        yield { changes: changes.filter(([, key]) => key.startsWith(prefix)) };
       }
     },
   };
 }
 
-const typeError = (): never => {
-  throw new TypeError('token.trim is not a function');
-};
-let acquired = 0;
-
-const bugs: Readonly<Record<string, (right: Methods) => Methods>> = {
-  'no-renew': () => ({ renew: undefined }),
-  'no-token': () => ({ acquire: () => undefined }),
-  'false-for-refusal': () => ({ release: () => false }),
-  'always-throws': () => ({ write: typeError }),
-  'throws-later': ({ acquire = typeError }) => ({
-    acquire: async (...given) => {
-      if (++acquired <= 3) return acquire(...given);
-      await new Promise((resolve) => setTimeout(resolve, 1900));
-      return typeError();
-    },
-  }),
-  'no-client': typeError,
-};
-
-export const system = defineSystem({
-  name: 'correct',
-  workloads: workloads.map(({ name }) => name).filter((name) => name !== 'test-commands'),
-  sizes: [1],
-  port: 7000,
-  answersWithinS: 2,
-  recoversWithinS: 60,
-  run({ name, nodes, settings }) {
-    const protocol = protocols.get(settings['workload']);
-    if (protocol === undefined) return { command: ['node', `${import.meta.dirname}/server.ts`] };
-    const peers = nodes.map((node) => node.name).filter((peer) => peer !== name);
-    return { command: ['node', `${import.meta.dirname}/protocol-server.ts`, protocol, name, ...peers] };
-  },
-  async time(node) {
-    (await open(node)).close();
-    return Date.now();
-  },
-  async client(node) {
-    const { workload, bug } = node.settings;
-    const { call, close } = await open(node);
-    const right = methodsFor(workload, call);
-    return { ...right, ...(typeof bug === 'string' ? bugs[bug]?.(right) : {}), close };
-  },
-});

@@ -1,0 +1,34 @@
+/**
+ * Tests Clew by mutation: with default options, it has to fail each broken server and pass each correct one. This is a
+ * sample, and test/slow/verdicts has all cells.
+ */
+
+import { describe, expect, it } from 'vitest';
+import { declarations } from '../../src/runner/resolve/declarations.ts';
+import { workloads } from '../../src/workloads/index.ts';
+import { protocols } from '../servers/switches/client.ts';
+import { fieldCells, forbiddenBugs, nameOf, workloadCells } from './cells.ts';
+import { testCells } from './test-cells.ts';
+
+const sample = [
+  'append/standbys/not-atomic',
+  'kafka/equal/stops-delivering',
+  'barrier/standbys/none',
+  'badDisk/independent/ignores-write-error',
+];
+
+it('the table has each workload that a server can have', () => {
+  const names = workloads.flatMap(({ name, needs = [] }) => (needs.length === 0 || protocols.has(name) ? [] : name));
+  expect(Object.keys(forbiddenBugs).toSorted()).toEqual(names.toSorted());
+});
+
+it('the table has a bug for each field that asks for a check or a fault', () => {
+  // `leave` comes with `join`. Services, which have `promises` and `outageS`, have their own tests.
+  const covered = ['workloads', 'leave', 'promises', 'outageS', ...fieldCells.map(({ field }) => field)];
+  const asking = Object.entries(declarations).flatMap(([name, { asksFor }]) => (asksFor === 'nothing' ? [] : name));
+  expect(new Set(covered)).toEqual(new Set(asking));
+});
+
+describe('a sample', { tags: ['long'] }, () => {
+  testCells([...workloadCells(), ...fieldCells].filter((cell) => sample.includes(nameOf(cell))));
+});

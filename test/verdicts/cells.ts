@@ -1,0 +1,83 @@
+/** The table of correct and broken servers: each workload with each bug that its guarantee forbids, and each field with its bug. */
+
+import type { Bug, DataBug } from '../servers/switches/bugs.ts';
+import { declarations, type Shape, type Variant } from '../servers/switches/definition.ts';
+
+export interface Cell extends Variant {
+  readonly bug: Bug | 'none';
+  /** A default test can't find this bug, and has to list this check as not checked. */
+  readonly limit?: string;
+}
+
+const ofUpdates = ['not-atomic', 'late-sync'] as const;
+const ofData = [...ofUpdates, 'stale-read', 'duplicate'] as const;
+const ofMessages = [...ofUpdates, 'duplicate', 'stops-delivering'] as const;
+
+/** The workloads that are missing here need a bundled protocol, which has mutants of its own. */
+export const forbiddenBugs: Readonly<Record<string, readonly DataBug[]>> = {
+  register: ofData,
+  append: ofData,
+  counter: ofData,
+  'g-counter': ofData,
+  'pn-counter': ofData,
+  'txn-list-append': ofData,
+  'txn-rw-register': ofData,
+  'txn-repeated-values': ofData,
+  'txn-predicate': ofData,
+  // Adding an element twice changes no set.
+  set: [...ofUpdates, 'stale-read'],
+  // Elements only have to arrive eventually.
+  'g-set': ofUpdates,
+  broadcast: ofUpdates,
+  queue: ofMessages,
+  kafka: ofMessages,
+  tasks: ofMessages,
+  'at-least-once': [...ofUpdates, 'stops-delivering'],
+  feed: [...ofData, 'stops-delivering'],
+  'unique-ids': ofUpdates,
+  decision: ofUpdates,
+  'binary-decision': ofUpdates,
+  mutex: ofUpdates,
+  semaphore: ofUpdates,
+  locks: [...ofUpdates, 'stale-read'],
+  // Only the total is guaranteed, which a lost or repeated transfer keeps.
+  bank: ['not-atomic'],
+  // Each key is written once, and each generation is one update.
+  'long-fork': ['late-sync'],
+  barrier: ['late-sync'],
+  echo: [],
+};
+
+const dataShapes: readonly Shape[] = ['standbys', 'equal', 'gateways'];
+
+/** With `isRotated`, each workload meets each bug in only one shape, and the shapes take turns. */
+export const workloadCells = (isRotated = false): readonly Cell[] =>
+  Object.entries(forbiddenBugs).flatMap(([workload, bugs], row) =>
+    [...bugs, 'none' as const].flatMap((bug, column) =>
+      dataShapes
+        .filter((_, i) => !isRotated || i === (row + column) % dataShapes.length)
+        .map((shape) => ({ workload, shape, bug })),
+    ),
+  );
+
+type Field = keyof typeof declarations;
+
+/** A test does not use these: `damage` needs a real cluster and a place in `survives`, and the other is for campaigns. */
+const limits: readonly Field[] = ['damage', 'everyNodeRecovers'];
+
+export const fieldCells: readonly Cell[] = (Object.keys(declarations) as Field[]).flatMap((field) => {
+  const { bug } = declarations[field];
+  const shapes: readonly Shape[] =
+    field === 'badDisk' ? ['independent', 'independent-stores', 'standbys'] : ['independent'];
+  const common = { workload: 'unique-ids', field };
+  return [
+    ...shapes.flatMap((shape): readonly Cell[] => [
+      { ...common, shape, bug, ...(limits.includes(field) && { limit: `field ${field}` }) },
+      { ...common, shape, bug: 'none' },
+    ]),
+    { ...common, shape: 'independent', bug, isOmitted: true },
+  ];
+});
+
+export const nameOf = ({ workload, field, isOmitted = false, shape, bug }: Cell): string =>
+  `${isOmitted ? 'without ' : ''}${field ?? workload}/${shape}/${bug}`;
