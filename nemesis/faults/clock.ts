@@ -27,7 +27,8 @@ const toleranceMs = 50;
 
 export const clock: FaultKind = {
   name: 'clock',
-  description: 'makes wall clocks jump by up to an hour, drift, or flip between two times, and timers run fast or slow',
+  description:
+    'makes wall clocks jump by up to two hours, drift, or flip between two times, and timers run fast or slow',
   colour: '#2f86a6',
   needs: ['clock', 'timers'],
   shapes: (_nodes, capabilities) => [
