@@ -43,6 +43,8 @@ export function tickLine(tick: Tick, phase: Phase, colours: Colours): string {
   return [
     ...runs,
     `${tick.timeS.toFixed(1).padStart(6)} s`,
+    // A narrow terminal cuts the end of the line.
+    ...(tick.waitingFor === undefined ? [] : [`waiting for ${tick.waitingFor}`]),
     `${thousands(tick.rate)} ops/s`,
     colours.green(`${thousands(tick.ok)} ok`),
     `${thousands(tick.fail)} failed`,

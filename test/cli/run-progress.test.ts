@@ -51,6 +51,12 @@ describe('the progress line', () => {
     expect(tickLine(leaderless, 'run', plain)).not.toContain('leader');
   });
 
+  it('says what the run is waiting for', () => {
+    expect(tickLine(tick(61, { waitingFor: 'the final reads' }), 'heal', plain)).toContain(
+      '61.0 s  waiting for the final reads  ',
+    );
+  });
+
   it('is redrawn at most ten times a second, however fast virtual time passes', () => {
     const { shown, at, text } = watched(true);
     for (let ms = 0; ms < 1000; ms++) {

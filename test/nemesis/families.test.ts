@@ -6,6 +6,7 @@ import { eachKindWithinMs } from '../../nemesis/scenarios/driver.ts';
 import { coverageLine } from '../../reports/run/coverage.ts';
 import { fieldsOf } from '../../src/core/json.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
+import type { RunObserver, Tick } from '../../src/runner/execute/run-events.ts';
 import { scenariosOf } from '../../src/runner/plan/read-scenarios.ts';
 import type { TestOptions } from '../../src/runner/resolve/test-options.ts';
 import { prepareTest } from '../../src/runner/run-test.ts';
@@ -85,8 +86,16 @@ it.each([
   expect(Math.sign(situations?.byzantineLeaders ?? NaN)).toBe(Number(isCounted));
 });
 
-it('the final reads of a chain wait for enough confirmations', async () => {
-  const { verdicts } = await runValid({ system: 'chain', faults: ['byzantine'], timeLimitS: 4 });
+it('the final reads of a chain wait for enough confirmations, and its progress says so', async () => {
+  const ticks: Tick[] = [];
+  const observer: RunObserver = {
+    onEvent: (event) => {
+      if (event.kind === 'tick') ticks.push(event);
+    },
+  };
+  const { verdicts } = await runValid({ system: 'chain', faults: ['byzantine'], timeLimitS: 4 }, { observer });
+  const waitingAt = (s: number) => ticks.find(({ timeS }) => timeS >= s)?.waitingFor;
+  expect([waitingAt(1), waitingAt(10)]).toEqual([undefined, 'the final reads']);
   expect(verdicts['finality']?.valid).toBe(true);
 });
 

@@ -17,6 +17,7 @@ import type { RunHooks } from './run-events.ts';
 import { longestRemovalMs } from './run-faults.ts';
 import { clusterOf } from '../build/create-cluster.ts';
 import { startCluster } from './start-cluster.ts';
+import { pendingWork, withTicks } from './ticks.ts';
 import { runTrials } from './trials/run-trials.ts';
 import { stoppedNodes } from '../check/bad-disk.ts';
 import { faultsByRole } from '../check/role-faults.ts';
@@ -26,7 +27,6 @@ import { listedPlan } from './listed-plan.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
-const tickMs = 100;
 /** How often the history is checked during the run. */
 const checkEveryMs = 500;
 
@@ -71,7 +71,11 @@ async function runPhases(run: Run): Promise<void> {
   hooks.onStart?.();
   const monitoring = monitor(run);
   try {
-    await operate(run);
+    await withTicks(
+      run,
+      () => pendingWork(run),
+      () => operate(run),
+    );
   } finally {
     monitoring.stop();
   }
@@ -80,8 +84,17 @@ async function runPhases(run: Run): Promise<void> {
   notes.replication.stop();
   // Schedules of protocols that were stored without this check keep their hashes.
   if (cluster.runsServers !== true) notes.end.hash = cluster.hash();
-  await checkFailedRestarts(run);
-  if (hooks.replicas !== 'skip' && notes.end.replicas.valid !== false) notes.end.replicas = await checkReplicas(run);
+  await withTicks(
+    run,
+    () => 'all nodes to restart',
+    () => checkFailedRestarts(run),
+  );
+  if (hooks.replicas !== 'skip' && notes.end.replicas.valid !== false)
+    notes.end.replicas = await withTicks(
+      run,
+      () => 'the replicas to agree',
+      () => checkReplicas(run),
+    );
   if (run.demands.isLess) notes.end.stopped = await stoppedNodes(run);
   notes.lastLines.end(Math.min(cluster.clock.now() - time.startMs(), notes.progress?.unservedAtMs() ?? Infinity));
   if (cluster.checkRestarts !== undefined && !notes.watched.hasFaults()) await cluster.checkRestarts(ending.signal);
@@ -119,8 +132,8 @@ function operate(run: Run): Promise<void> {
   return interpret({ ...options, startMs: run.time.startMs(), generator: courseOf(run) });
 }
 
-/** Reports progress, and checks the history as it grows. */
-function monitor({ rules, cluster, hooks, notes, time, ending }: Run): { readonly stop: () => void } {
+/** Checks the history as it grows. */
+function monitor({ rules, cluster, notes, time, ending }: Run): { readonly stop: () => void } {
   const { watched, live } = notes;
   const { after, aside = after } = cluster.clock;
   let isOver = false;
@@ -129,7 +142,6 @@ function monitor({ rules, cluster, hooks, notes, time, ending }: Run): { readonl
     action();
     aside(ms, () => every(ms, action));
   };
-  if (hooks.observer !== undefined) every(tickMs, () => watched.tick(time.nowMs() / 1000));
   if (live !== null) {
     every(checkEveryMs, () => {
       if (live.look(time.nowMs() / 1000) && rules.onViolation === 'stop') ending.end();

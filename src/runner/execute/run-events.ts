@@ -22,6 +22,8 @@ export interface Tick {
   readonly faults: readonly string[];
   /** The node that says it leads, with the highest term when several do; null when none does. Absent until one has. */
   readonly leader?: string | null;
+  /** What keeps the run from ending, such as `the final reads`. Absent until its faults should be over. */
+  readonly waitingFor?: string;
   /** Finished runs, and requested runs. */
   readonly done: number;
   readonly total: number;

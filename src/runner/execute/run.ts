@@ -377,7 +377,7 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
       }
     },
     /** Sends a progress tick to the observer, `timeS` seconds after the test started. */
-    tick(timeS: number): void {
+    tick(timeS: number, waitingFor?: string): void {
       const done = counts.ok + counts.fail + counts.info;
       samples.push({ timeS, done });
       while (samples.length > 1 && timeS - (samples[0]?.timeS ?? 0) > rateWindowS) samples.shift();
@@ -390,6 +390,7 @@ function watchRun({ observer = silentObserver, place = { number: 1, total: 1 } }
         rate: timeS > oldest.timeS ? (done - oldest.done) / (timeS - oldest.timeS) : 0,
         faults: [...new Set(faults.values())],
         ...(hasLeaders ? { leader: leaders[0] ?? null } : {}),
+        ...(waitingFor !== undefined && { waitingFor }),
         done: place.number - 1,
         total: place.total,
       });
