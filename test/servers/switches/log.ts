@@ -9,7 +9,7 @@ export const isRestart = existsSync('log');
 const file = openSync('log', 'a');
 
 function exit(reason: string): never {
-  console.error(reason);
+  process.stderr.write(`${reason}\n`);
   process.exit(1);
 }
 

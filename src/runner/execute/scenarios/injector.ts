@@ -77,7 +77,8 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
       kind !== 'partition' &&
       kind !== 'pause' &&
       run.notes.replication.groups.some((group) => group.nodes.every((node) => nodes.includes(node)));
-    const shape = nodes.length === 1 ? 'one' : isWholeGroup ? 'all' : 'minority';
+    const several = kind === 'power' ? 'majority' : 'minority';
+    const shape = nodes.length === 1 ? 'one' : isWholeGroup ? 'all' : several;
     return kind === 'partition'
       ? { shape, groups: [nodes, machines.filter((node) => !nodes.includes(node))] }
       : { shape, nodes };
