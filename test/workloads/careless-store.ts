@@ -3,6 +3,7 @@
 import type { Cluster, Connection } from '../../src/cluster/cluster.ts';
 import { executePlan, type Outcome } from '../../src/runner/execute/execute-plan.ts';
 import { exactCluster } from '../../src/runner/build/create-cluster.ts';
+import { testRules } from '../../src/runner/plan/rules.ts';
 import { workloads } from '../../src/workloads/index.ts';
 import type { Json, Request, Response } from '../../systems/protocol.ts';
 import { defineSystem } from '../../systems/define.ts';
@@ -126,6 +127,8 @@ export async function runAgainst(
     settings: {},
     simulator: {},
     course: { kind: 'drawn', rate: 100, mix: {}, timeLimitS: 2, schedule: [], lasting: [] } as const,
+    // A run without a liveness phase stands for a test, although its plan was drawn for a campaign.
+    ...(changes?.progress === undefined && { rules: testRules({}) }),
     ...changes,
   };
   const own = { runId: 'careless', directory: null, simulator: {} };
