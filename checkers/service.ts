@@ -57,6 +57,15 @@ export function untested(history: History): Required<Pick<Verdict, 'reason' | 'a
   const idleNs = service.idle.reduce((sum, stretch) => sum + lengthOf(stretch), 0);
   const testedNs = lengthOf(service.tested);
   if (idleNs <= testedNs / 2) return null;
+  const earlier = history.filter(
+    ({ process, type, time }) => process !== 'nemesis' && type !== 'invoke' && time < service.tested.fromNs,
+  );
+  if (earlier.length > 0 && !earlier.some(isServed))
+    return {
+      reason: `most of the run tested nothing: no operation had succeeded before the first fault, and none did for ${duration(idleNs)} of the ${duration(testedNs)} under faults`,
+      advice:
+        'Run the test with --faults none, and look at the errors of its operations. If the system is only slow to start, raise --time-limit.',
+    };
   return {
     reason: `most of the run tested nothing: for ${duration(idleNs)} of the ${duration(testedNs)} under faults no operation succeeded, though the fault that had stopped the system was over`,
     advice:

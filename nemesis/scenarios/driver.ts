@@ -31,6 +31,8 @@ export interface DriverOptions {
   readonly plan: ScenarioPlan;
   readonly seed: number;
   readonly nowMs: () => number;
+  /** How many times as long as usual faults have taken, since the machine is starved. */
+  readonly slowdown?: () => number;
   /** All faults have ended by then, unless the plan may overrun. */
   readonly untilMs: number;
   /** How long the system may take to serve again. */
@@ -220,7 +222,7 @@ export class ScenarioDriver {
     for (let attempt = 0; attempt < attemptsPerKind; attempt++) {
       const kinds = untried();
       for (const [i, kind] of kinds.entries()) {
-        if (nowMs() > (plan.ending.lastStartMs ?? Infinity)) return;
+        if (nowMs() > (plan.ending.lastStartMs ?? Infinity) * (this.#options.slowdown?.() ?? 1)) return;
         // On a system that stays down, each further wait would only take as long.
         mayWait &&= await this.#extendUntilServing();
         this.#setDeadline(nowMs() + Math.max(shortestMs, (this.#untilMs - nowMs()) / (kinds.length - i)));

@@ -51,6 +51,17 @@ test('faults test nothing if an earlier fault has left the system down', () => {
   expect(untested(dead)?.advice).toMatch(/--fault-interval/);
 });
 
+test('no fault is blamed for an outage that began before the first one', () => {
+  const late = history(
+    ...asked(0, 1, 'fail'),
+    ...begun('kill', 0, 1),
+    ...ended('kill', 0, 2),
+    ...asked(2, 20, 'fail'),
+    ...healed(20),
+  );
+  expect(untested(late)?.reason).toContain('no operation had succeeded before the first fault');
+});
+
 test('an outage that lasts as long as its fault, or slightly longer, still counts as a test', () => {
   const recovered = history(
     ...asked(0, 1, 'ok'),

@@ -35,15 +35,13 @@ export function measuredRun({ subject, time, notes, cluster }: Run): MeasuredRun
 }
 
 /** Each violation of these checks is a missed time limit. */
-const timedChecks = ['progress', 'majority-progress', 'successes', 'convergence', 'suspicions'];
+const timedChecks = ['progress', 'majority-progress', 'successes', 'suspicions'];
 /** The same for findings of these kinds, in any check. */
 const timedKinds = [noResponse, neverReturns, 'stuck', 'stalled', 'stands-still', 'unavailable'];
 /** Other checks use these names for wrong data. */
 const timedKindsByCheck: Readonly<Record<string, readonly string[]>> = {
   consistency: ['diverged', 'missing'],
-  'strong-eventual': ['missing'],
   deliveries: ['lost'],
-  sagas: ['half-done'],
 };
 
 /** Starvation during less of a period explains nothing. */
@@ -80,8 +78,13 @@ function excuse(name: string, verdict: WithFindings, { samples, history, endMs, 
   const { findings = [], atMs = endMs } = verdict;
   const isTimedCheck = timedChecks.includes(name) || (name === 'replicas-agree' && verdict.subclass !== differentData);
   if (findings.length === 0) return isTimedCheck && wasStarved(atMs, atMs) ? withheld(verdict) : verdict;
-  const isExcused = ({ kind, operation, isTimeout = false }: Finding): boolean => {
-    const isTimed = isTimedCheck || isTimeout || [...timedKinds, ...(timedKindsByCheck[name] ?? [])].includes(kind);
+  const isExcused = ({ kind, operation, isTimeout = false, needsFinalState = false }: Finding): boolean => {
+    // The final state is whatever the system has reached within its time to settle.
+    const isTimed =
+      isTimedCheck ||
+      isTimeout ||
+      needsFinalState ||
+      [...timedKinds, ...(timedKindsByCheck[name] ?? [])].includes(kind);
     const invocation = history[operation];
     if (!isTimed || invocation === undefined) return isTimed && wasStarved(atMs, atMs);
     const completion = history.find(({ index, process }) => index > operation && process === invocation.process);

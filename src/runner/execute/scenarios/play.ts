@@ -142,6 +142,7 @@ async function play(
     recoveryMs,
     missingKinds: (role) => missingKinds(run, role),
     nowMs: time.nowMs,
+    slowdown: () => cluster.clock.slowdownSince?.(time.startMs()) ?? 1,
     schedule: later.filter(({ kind }) => plan.avoid?.includes(kind) !== true),
     onPossible: (names) => notes.playable.push(...names),
     onPlay: (name) => notes.played.push({ name, atMs: time.nowMs() }),
