@@ -78,12 +78,12 @@ function excuse(name: string, verdict: WithFindings, { samples, history, endMs, 
   const { findings = [], atMs = endMs } = verdict;
   const isTimedCheck = timedChecks.includes(name) || (name === 'replicas-agree' && verdict.subclass !== differentData);
   if (findings.length === 0) return isTimedCheck && wasStarved(atMs, atMs) ? withheld(verdict) : verdict;
-  const isExcused = ({ kind, operation, isTimeout = false, needsFinalState = false }: Finding): boolean => {
+  const isExcused = ({ kind, operation, isTimeout = false, needsFinalState }: Finding): boolean => {
     // The final state is whatever the system has reached within its time to settle.
     const isTimed =
       isTimedCheck ||
       isTimeout ||
-      needsFinalState ||
+      needsFinalState === true ||
       [...timedKinds, ...(timedKindsByCheck[name] ?? [])].includes(kind);
     const invocation = history[operation];
     if (!isTimed || invocation === undefined) return isTimed && wasStarved(atMs, atMs);
