@@ -42,6 +42,8 @@ const timedKinds = [noResponse, neverReturns, 'stuck', 'stalled', 'stands-still'
 const timedKindsByCheck: Readonly<Record<string, readonly string[]>> = {
   consistency: ['diverged', 'missing'],
   deliveries: ['lost'],
+  kafka: ['unseen'],
+  tasks: ['undelivered'],
 };
 
 /** Starvation during less of a period explains nothing. */
