@@ -207,7 +207,7 @@ export class ScenarioDriver {
 
   #firstConditionsOf(name: ScenarioName, { toleratesMinority }: Stage): readonly string[] {
     const { plan } = this.#options;
-    const checksProgress = checkingProgress.includes(name);
+    const checksProgress = [...checkingProgress, ...(plan.last ?? [])].includes(name);
     const applies: Readonly<Record<string, boolean>> = {
       slowDisks: plan.first.includes(name) && !checksProgress,
       divergingClocks: !withoutClockCondition.includes(name) && !(checksProgress && toleratesMinority),
