@@ -53,16 +53,16 @@ it.each([
 });
 
 it.each([
-  [[], 'not-checked'],
-  [['always'], 'failed'],
-])('with %j accepted, replicas that differ after an invalid history are %s', async (accepted, status) => {
+  [[], 'after a short wait'],
+  [['always'], '10 s after the last operation'],
+])('with %j accepted, replicas that differ after an invalid history fail %s', async (accepted, when) => {
   const { draw } = await campaignWith('diverges');
   const plan = withRules({ ...draw(1), ...twoCalls }, { endsEarly: { accepted } });
   const subject = await subjectOf(plan);
   const checkers = () => [{ name: 'always', check: () => ({ valid: false, reason: 'it always fails' }) }];
   const workload = { ...subject.workload, checkers };
-  const { checks } = await simulate(plan, { ...subject, workload }, { replicas: { timeoutMs: 10_000 } });
-  expect(checks.find(({ name }) => name === 'replicas-agree')?.status).toBe(status);
+  const { verdicts } = await simulate(plan, { ...subject, workload }, { replicas: { timeoutMs: 10_000 } });
+  expect(verdicts['replicas-agree']?.reason).toContain(when);
 });
 
 it('the actions before a failure begin at its scenario, and not at an extra step', async () => {

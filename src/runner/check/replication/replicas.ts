@@ -83,14 +83,12 @@ export async function checkMembers(run: Run): Promise<Verdict | null> {
 
 function disagreement(
   run: Run,
-  { problems, lag, subclass, isCutShort, hasRunFailed, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
+  { problems, lag, subclass, shortenedBy, stuckNodes }: Awaited<ReturnType<typeof untilAgreed>>,
   since = 'the last operation',
 ): Verdict {
   if (run.ending.signal.aborted) return notChecked('the run ended early');
-  if (hasRunFailed) return notChecked('the run had already failed, and the replicas did not agree within a short wait');
-  const when = isCutShort
-    ? 'after a short wait, since earlier runs have failed in this way'
-    : `${timeoutMsOf(run) / 1000} s after ${since}`;
+  const when =
+    shortenedBy === null ? `${timeoutMsOf(run) / 1000} s after ${since}` : `after a short wait, since ${shortenedBy}`;
   // A lag decides the subclass, and may explain why the data differs.
   const quoted = [...new Set([lag ?? problems[0], problems[0]])];
   const reason = `${when}, ${quoted.join('; ')}${andMore(problems.length - quoted.length + 1)}`;
@@ -220,6 +218,11 @@ async function untilAgreed(
     !withData.has(node) && [...withData].some((other) => roleOf(system, other) === roleOf(system, node));
   const maxMs = run.plan.badDisk === undefined ? pauseMs.max : pauseMs.maxWithLargeValues;
   let isInvalid: boolean | undefined;
+  const whyShortWait = (subclass: string): string | null => {
+    if (isKnownStall(run, subclass)) return 'earlier runs have failed in this way';
+    isInvalid ??= hasFatalHistory(run, run.notes.log.history);
+    return isInvalid ? 'the history was already invalid' : null;
+  };
   for (let delayMs = pauseMs.first; ; delayMs = Math.min(2 * delayMs, maxMs)) {
     const isLast = hasExpired() || run.ending.signal.aborted;
     const { replicas, errors, silent } = await readRound(run, nodes, sources, agreed);
@@ -234,17 +237,15 @@ async function untilAgreed(
     const problems = [...disagreements.map(({ problem }) => problem), ...errors];
     const subclass = classify(replicas, disagreements);
     const isOverdue = problems.length > 0 && !isLast && clock.now() >= shortDeadline;
-    const isCutShort = isOverdue && isKnownStall(run, subclass);
-    const hasRunFailed = isOverdue && (isInvalid ??= hasFatalHistory(run, run.notes.log.history));
-    if (problems.length === 0 || isLast || isCutShort || hasRunFailed) {
+    const shortenedBy = isOverdue ? whyShortWait(subclass) : null;
+    if (problems.length === 0 || isLast || shortenedBy !== null) {
       const stuckNodes = [...new Set([...disagreements.flatMap(({ lagging = [] }) => lagging), ...silent])];
       const lag = disagreements.find(({ lagging }) => lagging !== undefined)?.problem;
       return {
         problems,
         lag,
         subclass,
-        isCutShort,
-        hasRunFailed,
+        shortenedBy,
         stuckNodes,
         compared,
         omitted: nodes.filter(isOmitted),
