@@ -141,7 +141,7 @@ it.each(Object.keys(places) as (keyof typeof places)[])(
     const [one = '', other = ''] = await page.locator('.next-steps li:first-child').allInnerTexts();
     expect(one).not.toBe(other);
     expect(await page.locator('.compared').last().innerText()).toMatch(
-      /System\s+raft, mutant commit-prior-term\s+raft\n/,
+      /System\s+raft, mutant commit-prior-term\s+raft$/m,
     );
     const [, at] = /^([\d,]+) steps/.exec(await page.locator('.parting').innerText()) ?? [];
     await page.getByRole('link', { name: 'Continue from here' }).first().click();

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { figureSections, describeFigures } from '../../reports/campaign/figures.ts';
 import type { CampaignRecord } from '../../src/store/campaign.ts';
 import { sumOfFigures, figuresIn } from '../../src/store/figures.ts';
+import { PageCharts } from '../../reports/charts/page-charts.ts';
 
 const figures = [{ probe: 'rounds', title: 'Rounds', by: 'coin' }];
 const run = (coin: string, ...numbers: readonly number[]) => {
@@ -35,7 +36,7 @@ it('a campaign has the sum of its runs, for each value of the setting, whatever 
   expect(describeFigures(record)).toEqual([
     'Rounds: coin common: median 1, p99 2, max 2; coin own: median 1, p99 20, max 20',
   ]);
-  const [section] = figureSections(record);
+  const [section] = figureSections(record, new PageCharts());
   const rows = [...(section?.body.markup ?? '').matchAll(/<tr>\s*<td class="number">(.*?)<\/td>(.*?)<\/tr>/gs)];
   expect(rows.map(([, range, cells = '']) => [range, ...(cells.match(/[\d.]+ %/g) ?? [])])).toEqual([
     ['1', '50.0 %', '60.0 %'],
