@@ -50,8 +50,12 @@ export type Part = keyof typeof parts;
 
 export const idOf = ({ on, system, mutant = 'correct', seed }: Case): string => `${on} ${system} ${mutant} ${seed}`;
 
-/** The rows that belong to a part. */
+/** The rows that belong to a part. A system's seed counts only once all of its mutants have been run. */
 export function rowsOf(part: Part, rows: readonly Row[]): readonly Row[] {
-  const ids = new Set(parts[part].map(idOf));
+  const stored = new Set(rows.map(idOf));
+  const groups = [...Map.groupBy(parts[part], ({ system, seed }) => `${system} ${seed}`).values()].map((group) =>
+    group.map(idOf),
+  );
+  const ids = new Set(groups.filter((group) => group.every((id) => stored.has(id))).flat());
   return rows.filter((row) => ids.has(idOf(row)));
 }

@@ -8,10 +8,12 @@ it('the published tables are those of the stored runs', () => {
   expect(readFileSync(resultsPage, 'utf8')).toBe(generatePage());
 });
 
-it('a run without a verdict is neither valid nor a find, and a cell without a run says so', () => {
-  const own = [parts.docker, parts.mutants].flatMap((part) => part.find(({ system }) => system === 'raft') ?? []);
+it('a run without a verdict is neither valid nor a find, and only complete measurements are shown', () => {
+  const own = [parts.docker, parts.mutants]
+    .flatMap((part) => part.filter(({ system }) => system === 'raft'))
+    .slice(0, -1);
   expect(systemsTable(own.map((one) => ({ ...one, valid: 'unknown', commit: '' })))).toContain(
-    '| `raft` | leader | linearizable | unknown | not measured | not measured | 0 of 1 |',
+    '| `raft` | leader | linearizable | unknown | not measured | not measured | 0 of 38 |',
   );
 });
 
