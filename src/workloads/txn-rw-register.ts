@@ -8,13 +8,14 @@ import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { anyRegisters as model } from '../../checkers/models/multi-register.ts';
 import { random } from '../core/random.ts';
 import { lift } from './generator/index.ts';
-import type { Json } from '../history/operation.ts';
+import type { History, Json, Process } from '../history/operation.ts';
 import { finalTransactions } from './final-reads.ts';
 import { linearizableAs } from './promises.ts';
 import { requestClient } from './request-client.ts';
 import type { Workload, WorkloadMix } from './workload.ts';
-import { transactionReads } from './reads.ts';
+import { keysOf, transactionReads } from './reads.ts';
 import { transactionContention } from './contention.ts';
+import type { Checker } from '../../checkers/verdict.ts';
 
 const ownKeys = 3;
 const ownTransactions = 60;
@@ -37,6 +38,41 @@ function transaction(seed: number, ordinal: number, mix: WorkloadMix = {}): Json
   );
 }
 
+/** Gives each transaction the key of its group. No transaction touches two groups. */
+function byGroups(history: History): History {
+  const parents = new Map<string, string>();
+  const groupOf = (key: string): string => {
+    const parent = parents.get(key) ?? key;
+    return parent === key ? key : groupOf(parent);
+  };
+  for (const [first = '', ...others] of history.map(keysOf))
+    for (const key of others) parents.set(groupOf(key), groupOf(first));
+  const current = new Map<Process, string>();
+  return history.map((operation) => {
+    const { process, type } = operation;
+    if (process === 'nemesis') return operation;
+    if (type === 'invoke') current.set(process, groupOf(keysOf(operation)[0] ?? ''));
+    return { ...operation, key: current.get(process) ?? '' };
+  });
+}
+
+/**
+ * Overlapping writes leave retired keys in several possible states, which multiply in a search of the whole history.
+ * Linearizability is local, so a history whose groups are each valid is valid.
+ */
+function strictlySerializable(budgetMs: number): Checker {
+  const whole = linearizable(model, { budgetMs });
+  return {
+    ...whole,
+    ofLess: updates,
+    check(history) {
+      const verdict = whole.check(history);
+      const ofGroups = verdict.valid === 'unknown' ? whole.check(byGroups(history)) : null;
+      return ofGroups?.valid === true ? ofGroups : verdict;
+    },
+  };
+}
+
 export const txnRwRegister: Workload = {
   name: 'txn-rw-register',
   description: 'transactions of reads and writes over a few registers; strictly serializable',
@@ -50,5 +86,5 @@ export const txnRwRegister: Workload = {
   finalGenerator: (options, keys) => finalTransactions(options, keys, 1),
   open: requestClient,
   promise: linearizableAs(model),
-  checkers: (budgetMs) => [{ ...linearizable(model, { budgetMs }), ofLess: updates }],
+  checkers: (budgetMs) => [strictlySerializable(budgetMs)],
 };
