@@ -107,6 +107,8 @@ export function protocolClient(
   /** After `close`, retries stop. */
   let isClosed = false;
 
+  // On a starved machine, retries take the CPU time that the nodes need for their election.
+  const backOff = (): Promise<void> => clock.sleep(stretched(clock, options.backoffMs));
   const after = (node: NodeId): NodeId => nodes[(nodes.indexOf(node) + 1) % nodes.length] ?? home;
 
   /**
@@ -133,7 +135,7 @@ export function protocolClient(
           case 'redirect':
             why = 'no leader';
             target = response.leader !== null && response.leader !== asked ? response.leader : after(asked);
-            if (response.leader === null) await clock.sleep(options.backoffMs);
+            if (response.leader === null) await backOff();
         }
       } catch (thrown) {
         if (!(thrown instanceof NoAnswer)) throw thrown;
@@ -141,7 +143,7 @@ export function protocolClient(
         if (thrown.sent) doubts.push(thrown.message);
         target = after(asked);
       }
-      if (attempt % nodes.length === 0) await clock.sleep(options.backoffMs);
+      if (attempt % nodes.length === 0) await backOff();
     }
   };
 
