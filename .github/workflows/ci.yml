@@ -39,6 +39,7 @@ jobs:
             netns,
             package,
             quick,
+            quick-root,
             raft-docker,
             raft-netns,
             readme,

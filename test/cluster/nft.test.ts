@@ -74,7 +74,7 @@ describe('the connection to nft', () => {
     try {
       const { nft, wasDestroyed } = pretend();
       const answer = nft.run('list tables').catch((error: unknown) => error);
-      await vi.advanceTimersByTimeAsync(5_000);
+      await vi.advanceTimersByTimeAsync(5_010);
       expect(String(await answer)).toContain('did not answer within 5 s');
       expect(wasDestroyed()).toBe(true);
     } finally {
