@@ -14,7 +14,7 @@ export const system = defineSystem({
   ...ids,
   claims: [],
   recoversWithinS: 20,
-  survives: ['kill', 'clock'],
+  survives: ['kill', 'packet'],
   excludedFaults: ['refused'],
   client: (node) => ({
     generate: () => (isDown() ? Promise.reject(new Refused('recovering')) : ids.client(node).generate()),

@@ -133,7 +133,7 @@ it.each([
 ])('%s before the first fault of a kind', async (_, limit, isAfterOutage) => {
   const { file } = await run(`test ./test/verdicts/slow-recovery.clew.mjs --rate 5${limit}`);
   const lines = file('history.jsonl').split('\n');
-  const firstFault = lines.findIndex((line) => line.includes('start-clock'));
+  const firstFault = lines.findIndex((line) => line.includes('start-packet'));
   expect(firstFault).toBeGreaterThan(lines.findIndex((line) => line.includes('recovering')));
   expect(firstFault > lines.findLastIndex((line) => line.includes('recovering'))).toBe(isAfterOutage);
 });
