@@ -257,7 +257,7 @@ module.exports = {
       '^nemesis/',
       [
         '^nemesis/',
-        '^src/cluster/(faults|clock|sites)\\.ts$',
+        '^src/cluster/(faults|clock|sites|timeouts)\\.ts$',
         '^src/history/',
         '^src/workloads/generator/',
         core,
@@ -338,7 +338,7 @@ module.exports = {
       'workloads',
       'A workload is a generator, a client and checkers.',
       '^src/workloads/',
-      ['^src/workloads/', '^src/history/', '^src/cluster/cluster\\.ts$', '^checkers/', systemApi, core],
+      ['^src/workloads/', '^src/history/', '^src/cluster/(cluster|timeouts)\\.ts$', '^checkers/', systemApi, core],
       ['^src/cluster/'],
     ),
     ...only(

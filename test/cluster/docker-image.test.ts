@@ -33,7 +33,7 @@ function pretend(names: readonly string[], events: readonly object[] | Error = [
   const engine: Engine = {
     docker: docker as unknown as Docker,
     address: engineAddress({ DOCKER_HOST: 'unix:///none' }),
-    apart: null,
+    isRootless: false,
     isPodman: false,
     runsOurPrograms: true,
   };

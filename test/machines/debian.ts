@@ -35,7 +35,9 @@ export async function debianRoot(): Promise<string> {
   const options = ['--variant=apt', `--include=${packages.join()}`, `--customize-hook=${unpackKernel}`];
   // mmdebstrap ignores this machine's settings for its mirror.
   const { stdout: settings } = await execa('apt-config', ['dump', '--no-empty', 'Acquire'], { lines: true });
-  options.push(...settings.filter((line) => /^Acquire::(https?::|Check-)/.test(line)).map((line) => `--aptopt=${line}`));
+  options.push(
+    ...settings.filter((line) => /^Acquire::(https?::|Check-)/.test(line)).map((line) => `--aptopt=${line}`),
+  );
   // Its mounts end with the namespace, however it ends.
   await execa('unshare', [
     '--mount',
