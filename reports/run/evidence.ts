@@ -148,6 +148,13 @@ export function firstWrongNs({ history, results }: Pick<RunData, 'history' | 're
   return results?.valid === false ? endOfRunNs : null;
 }
 
+/** When the leading verdict says that its violation showed. Null if it doesn't, or if the trace has a node's own failure. */
+export function foundAtNs(verdicts: readonly Verdict[]): number | null {
+  const failed = verdicts.filter(({ valid }) => valid === false);
+  const atMs = failed.some((verdict) => 'broken' in verdict || 'crashes' in verdict) ? null : failed[0]?.atMs;
+  return typeof atMs === 'number' ? Math.round(atMs * 1e6) : null;
+}
+
 /**
  * Until when messages are relevant. For a lost write, that is the end of the next fault, which may have caused the
  * loss.
@@ -155,7 +162,8 @@ export function firstWrongNs({ history, results }: Pick<RunData, 'history' | 're
 function relevantUntilNs(run: Pick<RunData, 'history' | 'results'>): number | null {
   const wrongNs = firstWrongNs(run);
   const quoted = quotedFinding(Object.values(run.results?.checkers ?? {}));
-  if (wrongNs === null || quoted === null) return wrongNs;
+  if (wrongNs === null) return null;
+  if (quoted === null) return foundAtNs(Object.values(run.results?.checkers ?? {})) ?? wrongNs;
   // A write may fail only after its value was read.
   const byIndex = callsByIndex(pairs(run.history));
   const lastNs = quoted.others.reduce((ns, index) => Math.max(ns, byIndex.get(index)?.completion?.time ?? 0), wrongNs);

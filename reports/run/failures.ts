@@ -1,5 +1,6 @@
 /** Renders the operations of a violation as a timeline and as a table. */
 
+import { baseName } from '../../src/history/nemesis-record.ts';
 import type { Finding } from '../../checkers/finding.ts';
 import { isTestCommand } from '../../src/core/tests-workload.ts';
 import { MISMATCH, type History, type Operation } from '../../src/history/operation.ts';
@@ -7,7 +8,7 @@ import { operationAbout } from '../format/truncate.ts';
 import type { Rules } from '../../src/store/run.ts';
 import { html, type Html } from '../html/html.ts';
 import { linkTo, rowId, type Rows } from './links.ts';
-import { fitsMax, laneFrame, lanes, type LaneFault, type LaneLink, type LaneMoment } from './lanes.ts';
+import { fitsMax, isInTimeOrder, laneFrame, lanes, type LaneFault, type LaneLink, type LaneMoment } from './lanes.ts';
 import { answeringNode, type Call } from './operations.ts';
 import { story } from './story.ts';
 import { moment, number, ofSeveralKeys, operation, outcome } from '../format/values.ts';
@@ -144,12 +145,13 @@ export function picture(
     ${story(shown, failed, { faults: links.length > 0 || isListed ? [] : inForce, hasTimes, linked, isBlamed, about })}
     ${laneFrame(drawn, 'Operations around the failure')}
     <figcaption>
-      Each bar is an operation, from invocation to completion.
+      ${isInTimeOrder(links, hasTimes) ? 'Each bar is an operation, from invocation to completion.' : 'Each bar is an operation, placed by its dependencies and not by time.'}
       ${shown.some((call) => answeringNode(call) !== null) && '‘at’ names the node that answered.'}
       ${isBlamed ? html`The <span class="key failed">red</span> operation ${failedNote}.` : 'No single result is wrong: the condition covers all calls, and these are the last ones.'}
       ${ofType('info').length > 0 && html`<span class="key info">Dashed</span>: no response yet, so it may have taken effect at any time since its invocation, or never.`}
       ${refused.length > 0 && html`<span class="key fail">Grey ⊘</span>: ${meaningOfFailures(refused)}.`}
       ${behind.gone.length > 0 && html`<span class="key fail">Grey †</span>: the client gave up and did nothing more.`}
+      ${links.length === 0 && inForce.some(({ kind = '' }) => ['kill', 'power'].includes(baseName(kind))) && 'Some nodes may restart before their fault’s bar ends.'}
       ${links.length === 0 ? 'The order is exact; distances are not to scale.' : linksKey(links)}
     </figcaption>
   </figure>`;

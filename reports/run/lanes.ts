@@ -48,7 +48,7 @@ export interface LaneOptions {
   readonly moments?: readonly LaneMoment[];
   /** Operations of clients that gave up and did nothing more: their bars end there. */
   readonly gone?: readonly Call[];
-  /** Arrows between bars. If there are any, bars are arranged in columns by these dependencies, not by time. */
+  /** Arrows between bars. Unless `isInTimeOrder`, bars are arranged in columns by these dependencies. */
   readonly links?: readonly LaneLink[];
   /** False for a history without times: it has no time axis. */
   readonly hasTimes?: boolean;
@@ -147,8 +147,15 @@ function place(
   return { of: (index) => placed.get(index) ?? 0, at, width, ticks };
 }
 
+/** Whether bars follow the order of events. Columns would put a reader after a writer that it overlapped. */
+export const isInTimeOrder = (links: readonly LaneLink[], hasTimes = true): boolean =>
+  links.length === 0 ||
+  (hasTimes &&
+    links.some(({ kind, from, to }) => kind === 'learned' && to.invocation.index < (returned(from)?.index ?? -1)));
+
 /** The layout for a timeline with arrows: see `inColumns`. */
 function placeByLinks(shown: readonly Call[], links: readonly LaneLink[], labelOf: LabelOf, hasTimes: boolean): Places {
+  if (isInTimeOrder(links, hasTimes)) return { ...place(shown, labelOf, [], returned), ticks: [] };
   const { of, width } = inColumns(shown, links, (call) => widthOf(labelOf(call)), hasTimes);
   return { of: (index) => of.get(index) ?? 0, at: () => 0, width, ticks: [] };
 }

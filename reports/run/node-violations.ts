@@ -42,12 +42,12 @@ function nodeViolationsIn(verdict: Verdict): readonly NodeViolation[] {
 export const isNodeViolation = ({ answer, verdict }: CheckerLine): boolean =>
   answer === 'invalid' && nodeViolationsIn(verdict).length > 0;
 
-/** Each server has a single invariant, which has no name of its own. */
-function whatItDid({ name, node }: NodeViolation): Html | string {
-  if (name === null) return 'crashed';
-  return name === serverInvariantName(node)
-    ? 'violated its invariant'
-    : html`violated the invariant <code>${name}</code>`;
+/** An invariant may span nodes, so the one at which it fails need not be at fault. */
+function titleOf({ name, node }: NodeViolation, when: string): Html | string {
+  if (name === null) return `${node} crashed ${when}`;
+  // Each server has a single invariant, which has no name of its own.
+  if (name === serverInvariantName(node)) return `The invariant of ${node} failed ${when}`;
+  return html`A violation of <code>${name}</code> was detected on ${node} ${when}`;
 }
 
 /** Ends a user-supplied text with exactly one full stop. */
@@ -81,7 +81,7 @@ export function nodeViolationCard(
   const at = first.atMs < 0 ? 'before the first client operation' : `at ${moment(first.atMs * 1e6)}`;
   const when = first.isStarting ? `during its start-up, ${at}` : at;
   return html`<article class="failure-card">
-    <h3>${first.node} ${whatItDid(first)} ${when}</h3>
+    <h3>${titleOf(first, when)}</h3>
     ${!alreadyShown.includes(first.message) && html`<p class="explanation">${first.message}</p>`}
     ${describeRule(first, rules, lines.every(isNodeViolation))}
     ${

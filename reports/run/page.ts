@@ -245,7 +245,8 @@ function lostWrites({ subject, summary, faults, charts }: View): Section | null 
 function sequence({ subject, summary, quoted, timelines }: View): Section | null {
   const diagnosis = timelines.find(([id]) => id === 'dependencies')?.[1].legend ?? '';
   const found = sequenceOf({ ...subject, diagnosis }, summary, quoted);
-  return found === null ? null : { id: 'sequence', title: 'What led to it', body: sequenceView(found) };
+  const hasOthers = summary.checkers.filter(({ answer }) => answer === 'invalid').length > 1;
+  return found === null ? null : { id: 'sequence', title: 'What led to it', body: sequenceView(found, hasOthers) };
 }
 
 function stacks({ subject }: View): Section | null {

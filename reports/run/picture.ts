@@ -303,9 +303,10 @@ export function pictureBody(picture: Picture, around: Around): Html | null {
   const marks = lanes.flatMap((lane) => lane.marks);
   if (marks.length === 0) return null;
   const seen = new Set(marks.map(({ state }) => state));
-  const key = Object.entries(states)
-    .filter(([state]) => seen.has(state))
-    .map(([state, colour]) => [`activity ${colour}`, state] as const);
+  const shown = Object.entries(states).filter(([state]) => seen.has(state));
+  const key = [...Map.groupBy(shown, ([, colour]) => colour)].map(
+    ([colour, same]) => [`activity ${colour}`, same.map(([state]) => state).join(' / ')] as const,
+  );
   const left = lanes.length - lanesMax;
   if (isGraph({ lanes })) {
     return html`<p class="note">${picture.legend}</p>

@@ -157,7 +157,7 @@ export function subjectOfRun(run: RunData & { readonly place?: string }): Report
       ['Nodes', `${number(test.nodes.length)} in ${test.cluster}`],
       ...(traitors === '' ? [] : [['Byzantine nodes', traitors] as const]),
       ['Clients', number(test.concurrency)],
-      cut === null ? ['Ran for', ran] : ['Ran to the first violation', partOfLimit(test, endOf(run))],
+      ['Ran for', cut === null ? ran : `${partOfLimit(test, endOf(run))} (--fail-fast)`],
       // A shrunk run has its own PRNG seed. Used as a campaign seed, that number would give a different run.
       ...(test.command.includes(' replay ') ? [] : [['Seed', String(test.seed)] as const]),
       ...promiseFacts(test),

@@ -38,6 +38,8 @@ function describeConditions(faults: readonly FaultInterval[], node: string, ns: 
   const others = active.filter(
     ({ kind, cut, nodes }) => cut === undefined && nodes.includes(node) && !describedElsewhere.includes(baseName(kind)),
   );
+  // How a fault moves between nodes, which follows a comma, makes no difference to one node.
+  const actions = new Set(others.map((fault) => faultAction(fault).replace(/, .*/, '')));
   return [
     ...describeClock(
       active.flatMap((fault) => clockChanges({ ...fault, toNs: Infinity })),
@@ -45,7 +47,7 @@ function describeConditions(faults: readonly FaultInterval[], node: string, ns: 
       ns,
     ),
     ...describeLinks(active, node),
-    ...(others.length === 0 ? [] : [`faults at ${node}: ${[...new Set(others.map(faultAction))].join(', ')}`]),
+    ...(others.length === 0 ? [] : [`faults at ${node}: ${[...actions].join(', ')}`]),
   ].join('; ');
 }
 

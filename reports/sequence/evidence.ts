@@ -6,6 +6,7 @@ import { namedIn, operationAbout } from '../format/truncate.ts';
 import { shorten, value } from '../format/values.ts';
 import { clientNaming, clientsIn } from '../protocols/removals.ts';
 import { answeredBy } from '../protocols/responder.ts';
+import { foundAtNs } from '../run/evidence.ts';
 import { answeringNode, clientOf, describeWrong, isLostUpdate, type Call } from '../run/operations.ts';
 import type { ReportSubject } from '../run/subject.ts';
 import type { Summary } from '../run/summary.ts';
@@ -89,7 +90,9 @@ function commandsNamedIn(reason: string, trace: ProtocolTrace): readonly Cluster
 
 function nodeEvidence(subject: SequenceSubject, summary: Summary): Evidence {
   const record = subject.trace.find(wentWrong);
-  const ns = record?.time ?? summary.endNs;
+  // A stall may be over long before the run is.
+  const foundNs = record?.time ?? foundAtNs(summary.checkers.map(({ verdict }) => verdict));
+  const ns = foundNs ?? summary.endNs;
   const trace = protocolTrace(subject, summary, ns);
   const reason =
     record?.kind === 'violation' && typeof record.detail === 'string'
@@ -100,7 +103,7 @@ function nodeEvidence(subject: SequenceSubject, summary: Summary): Evidence {
   const event: ClusterEvent = {
     kind: 'violation',
     ns,
-    text: `${record === undefined ? 'Found at the end' : 'Violation'}: ${shorten(reason, reasonMax)}`,
+    text: `${foundNs === null ? 'Found at the end' : 'Violation'}: ${shorten(reason, reasonMax)}`,
     details: state,
     ...(record === undefined ? { logs: errorsUntil(subject, ns) } : { at: { node: record.node, ns } }),
   };

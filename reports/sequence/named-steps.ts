@@ -27,6 +27,7 @@ function placesIn(text: string, { steps, termName, placeName }: ProtocolTrace): 
   const byPlace = Map.groupBy(changes, ({ place }) => place);
   const numbers = thingsIn(text)
     .filter(({ name }) => name === placeName || ![termName, 'process', 'and'].includes(name))
+    .sort((a, b) => Number(b.name === placeName) - Number(a.name === placeName))
     .map(({ number }) => String(number));
   const named = [
     ...numbers.filter((number) => byPlace.has(number)).slice(0, 1),

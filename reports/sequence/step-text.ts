@@ -92,11 +92,17 @@ function describeSender({ received, input, ns, isDuplicate }: NodeStep): string 
   return `${received.from}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`;
 }
 
+function describeSenders(steps: readonly NodeStep[]): string {
+  const senders = [...Map.groupBy(steps, describeSender)].map(([sender, { length }]) =>
+    length === 1 ? sender : `${sender} (${length} times)`,
+  );
+  return `${nodeList(senders.slice(0, 2 * itemsMax))}${senders.length > 2 * itemsMax ? ', and more' : ''}`;
+}
+
 /** One clause for each distinct message that these steps received. */
 export const describeReceived = (steps: readonly NodeStep[], focus: Focus): readonly string[] =>
   [...Map.groupBy(steps, ({ input }) => likenessOf(input?.detail ?? null, focus)).values()].map(
-    (same) =>
-      `${quote(same[0]?.input?.detail ?? null, focus)} from ${nodeList(same.slice(0, 2 * itemsMax).map(describeSender))}${same.length > 2 * itemsMax ? ', and more' : ''}`,
+    (same) => `${quote(same[0]?.input?.detail ?? null, focus)} from ${describeSenders(same)}`,
   );
 
 /** The first and the last ones, since those say how an exchange began and what ended it. */

@@ -34,24 +34,26 @@ function handlingOf(call: Call, steps: readonly NodeStep[]): Handling | null {
   const { invocation, completion } = call;
   const during = steps.filter(({ ns }) => ns >= invocation.time && ns <= (completion?.time ?? Infinity));
   const requests = during.filter(({ input }) => input?.kind === 'request' && input.name === clientOf(call));
+  const responder = answeringNode(call);
+  const candidates = requests.filter(({ node }) => responder === null || node === responder);
   // A client may also open a session, or call the operation by another name.
-  const own = requests.filter(({ input }) => fieldsOf(bodyOf(input))['f'] === invocation.f);
-  const request = own.findLast(({ node }) => node === answeringNode(call)) ?? own.at(-1) ?? requests.at(-1);
+  const own = candidates.filter(({ input }) => fieldsOf(bodyOf(input))['f'] === invocation.f);
+  const request = own.at(-1) ?? candidates.at(-1);
   if (request === undefined) return null;
   const replyIn = ({ records }: NodeStep) =>
     records.find(({ kind, name }) => kind === 'reply' && name === clientOf(call));
   const reply = during.find(
     (step) => step.index >= request.index && step.node === request.node && replyIn(step) !== undefined,
   );
+  const isRedirect = (step: NodeStep): boolean => fieldsOf(bodyOf(replyIn(step)))['type'] === 'redirect';
+  // The client went on after a redirect, so that is not how the operation ended.
+  if (reply !== undefined && isRedirect(reply)) return null;
   return {
     request,
     reply,
     end: reply ?? during.at(-1) ?? request,
     attempts: requests.filter(
-      (step) =>
-        step.index < request.index &&
-        equal(bodyOf(step.input), bodyOf(request.input)) &&
-        fieldsOf(bodyOf(replyIn(step)))['type'] !== 'redirect',
+      (step) => step.index < request.index && equal(bodyOf(step.input), bodyOf(request.input)) && !isRedirect(step),
     ),
   };
 }
@@ -152,7 +154,7 @@ export interface FollowedCall {
   readonly nodes: readonly string[];
 }
 
-/** `reader` is the node that gave the wrong response. Null if the trace lacks the request. */
+/** `reader` is the node that gave the wrong response. Null if the trace lacks the attempt that ended the call. */
 export function followCall(call: Call, trace: ProtocolTrace, reader: string | null): FollowedCall | null {
   const { steps } = trace;
   const handling = handlingOf(call, steps);
@@ -203,7 +205,7 @@ export function followCall(call: Call, trace: ProtocolTrace, reader: string | nu
       ...(states.length > 0 ? states.slice(-2) : spread),
       ...(decided.size > 1
         ? [
-            `The same request, which must take effect only once, was decided at ${listed([...decided].slice(0, 4).map((place) => `${trace.placeName} ${place}`))}.`,
+            `The same request was decided at ${listed([...decided].slice(0, 4).map((place) => `${trace.placeName} ${place}`))}. That is normal after a retry, provided that it takes effect only once.`,
           ]
         : []),
       ...(isUnseen ? [`Until ${moment(steps.at(-1)?.ns ?? 0)}, no message that names it reached ${reader}.`] : []),

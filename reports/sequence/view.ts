@@ -17,10 +17,13 @@ function item({ kind, ns, text, details, conditions, logs, skipped }: SequenceRo
     </li>`;
 }
 
-export function sequenceView(rows: readonly SequenceRow[]): Html {
+/** `hasOthers`: the page also shows what other checkers found, which may concern other keys. */
+export function sequenceView(rows: readonly SequenceRow[], hasOthers: boolean): Html {
   return html`<p class="note">
-      Only what the run recorded about the violation. A node’s faults are stated where they change, and need not be the
-      cause. ${rows.some(({ logs }) => logs.length > 0) && 'Their log lines are picked by keywords.'}
+      Only what the run recorded about
+      ${hasOthers ? 'the violation in the headline, not about the others' : 'the violation'}. A node’s faults are stated
+      where they change, and need not be the cause.
+      ${rows.some(({ logs }) => logs.length > 0) && 'Their log lines are picked by keywords.'}
     </p>
     <ol class="sequence">
       ${rows.map(item)}

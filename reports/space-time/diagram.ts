@@ -236,7 +236,19 @@ export function withProcesses(records: readonly TraceRecord[], calls: readonly C
     owners.set(name, left);
     known.add(left);
   }
+  // A connection that carried only retries matches no invocation, but shares its session with one that does.
+  for (const names of connectionsBySession(records)) {
+    const [owner, ...others] = new Set(names.flatMap((name) => owners.get(name) ?? []));
+    if (owner !== undefined && others.length === 0) for (const name of names) owners.set(name, owner);
+  }
   return records.map((record) => ({ ...record, name: owners.get(record.name) ?? record.name }));
+}
+
+function connectionsBySession(records: readonly TraceRecord[]): readonly (readonly string[])[] {
+  const requests = records.filter(({ kind, name }) => kind === 'request' && isAnonymous(name));
+  return [...Map.groupBy(requests, ({ detail }) => fieldsOf(fieldsOf(detail)['body'])['session'])]
+    .filter(([session]) => typeof session === 'number')
+    .map(([, same]) => same.map(({ name }) => name));
 }
 
 const isAnonymous = (client: string): boolean => /^connection \d+$/.test(client);

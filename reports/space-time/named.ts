@@ -13,9 +13,9 @@ interface Thing {
   readonly number: number | string;
 }
 
-/** What a sentence names by a word and a number: `transaction 80`, `saga s10`. */
+/** What a sentence names by a word and a number: `transaction 80`, `saga s10`, but not `prepared 6.1`. */
 export const thingsIn = (text: string): readonly Thing[] =>
-  [...text.matchAll(/\b([a-z]{3,}) ([a-z]?\d+)\b/g)].map(([, name = '', id = '']) => ({
+  [...text.matchAll(/\b([a-z]{3,}) ([a-z]?\d+)\b(?!\.\d)/g)].map(([, name = '', id = '']) => ({
     name,
     number: /^\d/.test(id) ? Number(id) : id,
   }));

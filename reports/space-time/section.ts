@@ -202,7 +202,7 @@ export function violationOf(
       lostBy: null,
     });
   }
-  // A liveness failure has no single moment, so show the end of the run.
+  // A liveness failure has no single moment, so show the last messages that were read.
   if (found.length === 0 && otherwise !== null) {
     found.push({ at: { seq: last, ns: records.at(-1)?.time ?? 0 }, text: otherwise, shownBy: [], lostBy: null });
   }

@@ -1,12 +1,18 @@
 /** The events before a cluster's violation, from small made-up runs. */
 
 import { expect, it } from 'vitest';
+import { forReport } from '../../reports/run/evidence.ts';
 import { shortReason } from '../../reports/run/short-reason.ts';
 import { summarise, type Summarised } from '../../reports/run/summary.ts';
+import type { SequenceSubject } from '../../reports/sequence/evidence.ts';
 import { sequenceOf } from '../../reports/sequence/sequence.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
+import type { RunData } from '../../src/store/read.ts';
 import type { TestRecord, TraceRecord } from '../../src/store/run.ts';
 import { logExcerpts } from '../../reports/run/log-excerpts.ts';
+import { describeReceived, noFocus } from '../../reports/sequence/step-text.ts';
+import { stepsOf } from '../../reports/sequence/steps.ts';
+import { thingsIn } from '../../reports/space-time/named.ts';
 
 const at = (s: number, node: string, kind: string, name = kind, detail: Json = null): TraceRecord => ({
   time: s * 1e9,
@@ -16,12 +22,12 @@ const at = (s: number, node: string, kind: string, name = kind, detail: Json = n
   detail,
 });
 const role = (s: number, node: string, name: string | null) => at(s, node, 'probe', 'role', name);
-const fault = (kind: string, fromS: number, toS: number, done: Json) =>
+const fault = (kind: string, fromS: number, toS: number, done: Json, shape = 'listed') =>
   [fromS, toS].map((s, i) => ({
     process: 'nemesis',
     type: 'info',
     f: `${i === 0 ? 'start' : 'stop'}-${kind}`,
-    value: { id: fromS, shape: 'listed', done },
+    value: { id: fromS, shape, done },
     time: s * 1e9,
   }));
 
@@ -30,7 +36,7 @@ function runOf(
   trace: readonly TraceRecord[],
   faults: ReturnType<typeof fault> = [],
   reason = 'a stale read',
-  more: Partial<Pick<Summarised, 'nodes' | 'polledRoles'>> = {},
+  more: Partial<Pick<Summarised, 'nodes' | 'polledRoles'> & Pick<SequenceSubject, 'recording'>> = {},
 ) {
   const history = [
     { process: 0, type: 'invoke', f: 'write', value: 7, node: 'n1', time: 2e9 },
@@ -63,6 +69,7 @@ function runOf(
   });
   const rows = sequenceOf(subject, summary, finding);
   return {
+    subject,
     summary,
     rows,
     lines: rows?.flatMap(({ text, details, logs }) => [text, ...details, ...logs.map((log) => log.text)]),
@@ -266,5 +273,45 @@ it('an operation has the faults and the clock of its own node, as they were when
   ];
   expect(runOf([], faults).rows?.flatMap(({ conditions }) => conditions || [])).toEqual([
     'When n1 received it: n1’s clock was 1 h ahead; n1 could not send to n2.',
+  ]);
+});
+
+it.each(['n1', 'n2'])('an attempt that %s redirected is not described as the one that was answered', (node) => {
+  const attempt = (s: number, to: string, name: string, type: string) => [
+    at(s, to, 'request', name, { body: { f: 'read', session: 5, sequence: 1 }, latencyMs: 0 }),
+    at(s, to, 'reply', name, { body: { type }, latencyMs: 0 }),
+  ];
+  const wrongRow = (records: readonly TraceRecord[]) =>
+    runOf([], [], undefined, { recording: { test: {} as TestRecord, records } }).rows?.find(
+      ({ kind }) => kind === 'violation',
+    );
+  const redirected = attempt(99, node, 'connection 1', 'redirect');
+  expect(wrongRow(redirected)).toMatchObject({ ns: 100e9, details: [] });
+  expect(wrongRow([...redirected, ...attempt(99.5, 'n2', 'connection 2', 'ok')])?.details).toEqual([
+    'n2 received it at 99.500 s, and responded at once, without waiting for another node.',
+  ]);
+});
+
+it('the events of a stall end when it was found, and not with the run', () => {
+  const { subject, summary } = runOf([role(1, 'n1', 'leader'), role(50, 'n2', 'leader')]);
+  const checkers = summary.checkers.map((line) => ({ ...line, verdict: { ...line.verdict, atMs: 11_000 } }));
+  expect(sequenceOf(subject, { ...summary, checkers }, null)?.map(({ ns }) => ns / 1e9)).toEqual([1, 11]);
+  const results = { valid: false, checkers: { stall: { valid: false, atMs: 11_000 } } };
+  expect(forReport.wrongAt({ history: [], results } as unknown as RunData)).toBe(11e9);
+});
+
+it('a part of a dotted id is not taken for the subject of a violation', () => {
+  expect(thingsIn('n4 has prepared 16.1 as number 5.')).toEqual([{ name: 'number', number: 5 }]);
+});
+
+it('a sender of equal messages is named once', () => {
+  const steps = stepsOf([1, 2].map((s) => at(s, 'n2', 'deliver', 'n1', { type: 'vote' })));
+  expect(describeReceived(steps, noFocus)).toEqual(['“vote” from n1 (2 times)']);
+});
+
+it('faults with the same effect on a node are named once', () => {
+  const faults = ['clog', 'swizzle'].flatMap((shape, i) => fault('packet', i, 7, { nodes: ['n1'] }, shape));
+  expect(runOf([], faults).rows?.flatMap(({ conditions }) => conditions || [])).toEqual([
+    'When n1 received it: faults at n1: packets held back.',
   ]);
 });

@@ -16,7 +16,7 @@ const entries: readonly Omit<Operation, 'index'>[] = [
   { process: 0, type: 'ok', f: 'read', value: 3, time: 30_001e6, node: 'n1' },
 ];
 const history = entries.map((entry, index): Operation => ({ index, ...entry }));
-const around = (operations = history) => {
+const around = (operations: readonly Operation[] = history) => {
   const shown = pairs(operations);
   const failed = shown.at(-1);
   if (failed === undefined) throw new Error('the read is there');
@@ -71,6 +71,16 @@ describe('lanes', () => {
     expect(cas?.from).toBeGreaterThan(write?.to ?? 0);
     expect(read?.from).toBeGreaterThan(cas?.to ?? 0);
     expect(open?.to).toBeGreaterThan(read?.to ?? 0);
+  });
+
+  it('draw a reader as overlapping its writer if it did, despite the arrow between them', () => {
+    const { shown, failed } = around(
+      timed(...did(0, 'write', 1).slice(0, 1), ...did(1, 'read', 1), ...did(0, 'write', 1).slice(1)),
+    );
+    const links = shown.slice(0, 1).map((from) => ({ from, to: failed, kind: 'learned' as const, text: '' }));
+    const [write, read] = bars(lanes(shown, failed, { links }).drawing.markup).values();
+    expect(read?.from).toBeGreaterThan(write?.from ?? Infinity);
+    expect(read?.to).toBeLessThan(write?.to ?? 0);
   });
 
   it('leave room for every label', () => {

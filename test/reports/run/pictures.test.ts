@@ -144,3 +144,8 @@ it('malformed reports are skipped', () => {
   expect(activitiesIn(records, words, 10e9).lanes).toEqual([]);
   expect(activitiesIn(records.slice(0, 5), { ...words, unit: 'round' }, 10e9).lanes).toEqual([]);
 });
+
+it('states of one colour share an entry of the legend', () => {
+  const marks = [mark('a', 'cars', 0, { to: 1e9 }), mark('b', 'hotels', 0, { to: 1e9 })];
+  expect(pageOf([{ name: 'x', marks }], { states: { cars: 'green', hotels: 'green' } })).toContain('cars / hotels');
+});

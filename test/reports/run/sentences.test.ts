@@ -65,7 +65,9 @@ describe('the section "What went wrong"', () => {
     const crashes = { valid: false, reason: 'n3', crashes: [{ node: 'n3', atMs: 4_300, message: 'it saw two' }] };
     const page = await pageOf([], { invariants, crashes });
     expect(page.match(/<article class="failure-card">/g)).toHaveLength(1);
-    expect(wordsOf(page)).toContain('n1 violated the invariant one-leader at 4.100 s 2 later violations or crashes');
+    expect(wordsOf(page)).toContain(
+      'A violation of one-leader was detected on n1 at 4.100 s 2 later violations or crashes',
+    );
   });
 
   it('says what clients observed after a node’s violation', async () => {
@@ -135,9 +137,9 @@ describe('the section "What went wrong"', () => {
     const page = async (timeLimitS: number): Promise<string> =>
       renderReport({ ...run, history: cut, test: { ...run.test, failFast: true, timeLimitS } });
     expect(await page(90)).not.toContain('<div class="remarks">');
-    expect(wordsOf(await page(90))).toMatch(/Ran to the first violation \d+ s of \d+ s/);
+    expect(wordsOf(await page(90))).toMatch(/Ran for \d+ s of \d+ s \(--fail-fast\)/);
     // A run may overrun the default limit.
-    expect(wordsOf(await page(10))).toMatch(/Ran to the first violation \d+ s (?!of)/);
+    expect(wordsOf(await page(10))).toMatch(/Ran for \d+ s \(--fail-fast\)/);
   });
 });
 
