@@ -102,6 +102,6 @@ it('every message is delivered eventually: when the fault ends, or after half a 
 
 it('the adversary fault needs a system that defines one, and a cluster that can read messages', () => {
   expect(survivedFaults(benOr as unknown as System).map(({ name }) => name)).toContain('adversary');
-  expect(survivedFaults({ survives: ['adversary'] })).toEqual([]);
+  expect(survivedFaults({ name: 'plain', survives: ['adversary'] } as unknown as System)).toEqual([]);
   expect(adversary.shapes(['n1', 'n2'], { ...realProcesses } as never)).toEqual([]);
 });

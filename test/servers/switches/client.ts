@@ -133,4 +133,3 @@ function feed(call: Call): FeedClient<number> {
     },
   };
 }
-

@@ -28,7 +28,9 @@ const runWith =
 function behindGateways(stores: number): Fields {
   return {
     roles: { store: { count: stores, hasClients: false }, gateway: { count: 2 } },
-    run: runWith(({ role, nodes }) => role === 'store' ? {} : { STORES: nodes.flatMap((node) => (node.role === 'store' ? node.host : [])).join() }),
+    run: runWith(({ role, nodes }) =>
+      role === 'store' ? {} : { STORES: nodes.flatMap((node) => (node.role === 'store' ? node.host : [])).join() },
+    ),
   };
 }
 
@@ -57,15 +59,36 @@ export const declarations = {
   forbiddenLogs: { bug: 'prints-panic', fields: { forbiddenLogs: [/PANIC/] } },
   logFiles: { bug: 'logs-panic', fields: { logFiles: ['server.log'] }, besides: { forbiddenLogs: [/PANIC/] } },
   claims: { bug: 'reports-old-term', fields: { claims: ['monotonic-terms'] }, besides: { status } },
-  logStatus: { bug: 'logs-old-term', fields: { logStatus: [/term (?<term>\d+)/] }, besides: { status, claims: ['monotonic-terms'] } },
-  invariant: { bug: 'broken-index', fields: { invariant: async (node) => (await call<string | null>(node, 'verify')) ?? undefined } },
-  replicaDigest: { bug: 'diverges', fields: { replicaDigest: (node) => call(node, 'digest') }, besides: { claims: ['replicas-agree'] } },
-  survives: { bug: 'late-sync', fields: { survives: ['pause', 'kill:one', 'power:all'] }, besides: { survives: ['pause'] } },
+  logStatus: {
+    bug: 'logs-old-term',
+    fields: { logStatus: [/term (?<term>\d+)/] },
+    besides: { status, claims: ['monotonic-terms'] },
+  },
+  invariant: {
+    bug: 'broken-index',
+    fields: { invariant: async (node) => (await call<string | null>(node, 'verify')) ?? undefined },
+  },
+  replicaDigest: {
+    bug: 'diverges',
+    fields: { replicaDigest: (node) => call(node, 'digest') },
+    besides: { claims: ['replicas-agree'] },
+  },
+  survives: {
+    bug: 'late-sync',
+    fields: { survives: ['pause', 'kill:one', 'power:all'] },
+    besides: { survives: ['pause'] },
+  },
   badDisk: { bug: 'ignores-write-error', fields: { badDisk: { survives: ['errors'] } } },
   damage: { bug: 'ignores-corruption', fields: { damage: { files: ['log'], mayRefuse: true } } },
-  faultCommands: { bug: 'compaction-loses', fields: { faultCommands: { compact: { request: (node) => call(node, 'compact') } } } },
+  faultCommands: {
+    bug: 'compaction-loses',
+    fields: { faultCommands: { compact: { request: (node) => call(node, 'compact') } } },
+  },
   upgrade: { bug: 'upgrade-loses', fields: { upgrade: { run: runWith(() => ({ VERSION: '2' })) } } },
-  join: { bug: 'joins-with-old-prefix', fields: { join: () => Promise.resolve(`${Date.now()}-`), leave: () => Promise.resolve() } },
+  join: {
+    bug: 'joins-with-old-prefix',
+    fields: { join: () => Promise.resolve(`${Date.now()}-`), leave: () => Promise.resolve() },
+  },
   everyCallReturns: { bug: 'drops-request', fields: { everyCallReturns: true }, besides: { claims: [] } },
   everyNodeRecovers: { bug: 'refuses-after-restart', fields: { everyNodeRecovers: true }, besides: { claims: [] } },
   availability: { bug: 'refuses-often', fields: { availability: () => 0.3 }, besides: { claims: [] } },

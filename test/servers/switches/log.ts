@@ -20,7 +20,10 @@ export function recover(): readonly Request[] {
   const broken = records.findIndex(([sum, text = '']) => sum !== String(crc32(text)));
   const count = broken < 0 ? lines.length : broken;
   if (count < lines.length - 1 && !has('ignores-corruption') && !has('late-sync')) exit('the log is corrupt');
-  ftruncateSync(file, lines.slice(0, count).reduce((bytes, line) => bytes + line.length + 1, 0));
+  ftruncateSync(
+    file,
+    lines.slice(0, count).reduce((bytes, line) => bytes + line.length + 1, 0),
+  );
   fsyncSync(file);
   fsyncSync(openSync('.', 'r'));
   return records.slice(0, count).map(([, text = '']) => JSON.parse(text) as Request);

@@ -12,7 +12,8 @@ export interface Response {
   readonly refusal?: string;
 }
 
-export const send = (socket: Socket, message: Request | Response): void => void socket.write(`${JSON.stringify(message)}\n`);
+export const send = (socket: Socket, message: Request | Response): void =>
+  void socket.write(`${JSON.stringify(message)}\n`);
 
 export function onMessages(socket: Socket, receive: (message: unknown) => void): void {
   let rest = '';
