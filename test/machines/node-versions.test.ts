@@ -1,5 +1,6 @@
 /** The gate runs the README's commands on Node 20. These need its Docker engine too. */
 
+import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
@@ -16,6 +17,8 @@ async function asNewUser(node: number, ...lines: string[]): Promise<string> {
 }
 
 beforeAll(async () => {
+  // The new user reads the compose project in it.
+  chmodSync(folder, 0o755);
   await execa('bash', ['-c', importShellImage]);
   return () => execa('docker', ['rmi', shellImage]);
 });

@@ -1,7 +1,7 @@
 /** Loads and validates the systems, workloads and faults that users name, by bundled name or by module path. */
 
 import { existsSync, readdirSync } from 'node:fs';
-import { access, readFile } from 'node:fs/promises';
+import { access, constants, readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Checker } from '../../../checkers/verdict.ts';
@@ -76,10 +76,12 @@ function checkParts(what: string, value: unknown, parts: Readonly<Record<string,
   throw new UsageError(`${what} needs ${missing.map(([name, part]) => `"${name}" (${part})`).join(', ')}`);
 }
 
-/** The absolute path of a module. Throws a UsageError if it does not exist. */
+/** The absolute path of a module. Throws a UsageError if it can't be read. */
 async function moduleAt(path: string, name: string): Promise<string> {
   const module = resolve(path);
-  await access(module).catch(() => {
+  await access(module, constants.R_OK).catch((thrown: unknown) => {
+    if ((thrown as NodeJS.ErrnoException).code === 'EACCES')
+      throw new UsageError(`this user may not read the ${name} file ${module}`);
     throw new UsageError(`no such ${name} file: ${module}`);
   });
   return module;
