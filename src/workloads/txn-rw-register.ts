@@ -39,7 +39,7 @@ function transaction(seed: number, ordinal: number, mix: WorkloadMix = {}): Json
 }
 
 /** Gives each transaction the key of its group. No transaction touches two groups. */
-function byGroups(history: History): History {
+export function byGroups(history: History): History {
   const parents = new Map<string, string>();
   const groupOf = (key: string): string => {
     const parent = parents.get(key) ?? key;

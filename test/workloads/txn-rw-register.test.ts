@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { atTime, initialContext } from '../../src/workloads/generator/context.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { txnRwRegister } from '../../src/workloads/txn-rw-register.ts';
+import { byGroups, txnRwRegister } from '../../src/workloads/txn-rw-register.ts';
 
 it('transactions touch two registers, sometimes overlap, and write unique values', () => {
   let generator = txnRwRegister.generator({ seed: 1, concurrency: 1, nodes: ['n1'] });
@@ -22,4 +22,24 @@ it('transactions touch two registers, sometimes overlap, and write unique values
   // Three pairs in each group of 60 transactions.
   expect(pairs.size).toBe(30);
   expect(Math.min(...pairs.values())).toBeGreaterThan(5);
+});
+
+it('a later transaction joins the groups of earlier ones, and a completion has the group of its invocation', () => {
+  const transactions = [
+    ['a', 'b'],
+    ['c', 'd'],
+    ['x', 'y'],
+    ['b', 'd'],
+  ];
+  const operations = [
+    ...transactions.map((keys, process) => ({
+      process,
+      type: 'invoke' as const,
+      value: keys.map((key) => ['r', key, null]),
+    })),
+    ...transactions.map((_, process) => ({ process, type: 'info' as const, value: null })),
+  ];
+  const history = operations.map((operation, index) => ({ ...operation, f: 'txn', index, time: index }));
+  const groups = byGroups(history).map(({ key }) => key);
+  expect(groups.map((group) => groups.indexOf(group))).toEqual([0, 0, 2, 0, 0, 0, 2, 0]);
 });
