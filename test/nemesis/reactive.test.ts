@@ -145,6 +145,7 @@ it('a real run of a protocol has disk faults, unless it is only long enough for 
   expect(plannedFaults(short.plan)).toEqual(plannedFaults(long.plan).filter((kind) => kind !== 'disk'));
   expect(short.about.omittedFaults).toMatchObject([
     { name: 'disk', reason: expect.stringContaining('too short') as string },
+    ...(long.about.omittedFaults ?? []),
   ]);
 });
 
