@@ -1,7 +1,7 @@
 /** The account of a run: each claim, assertion, test command and requested fault has passed, failed, or was not checked. */
 
-/** `checker` is any verdict that is no claim of the definition, and `field` a field of the definition. */
-export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault' | 'workload' | 'field';
+/** A `claim` is one of the definition's claims, or another of its fields. `checker` is any other verdict. */
+export type CheckKind = 'checker' | 'claim' | 'assertion' | 'command' | 'fault' | 'workload';
 
 export interface CheckSubject {
   readonly kind: CheckKind;

@@ -72,7 +72,7 @@ export const fieldCells: readonly Cell[] = (Object.keys(declarations) as Field[]
   const common = { workload: 'unique-ids', field };
   return [
     ...shapes.flatMap((shape): readonly Cell[] => [
-      { ...common, shape, bug, ...(limits.includes(field) && { limit: `field ${field}` }) },
+      { ...common, shape, bug, ...(limits.includes(field) && { limit: `claim ${field}` }) },
       { ...common, shape, bug: 'none' },
     ]),
     { ...common, shape: 'independent', bug, isOmitted: true },

@@ -118,7 +118,7 @@ describe('a declaration', () => {
   it.each([
     ['server.log', { verdict: 'invalid' }],
     ['/nodes/*/*.log', { verdict: 'invalid' }],
-    ['other.log', { verdict: 'valid', notChecked: ['field logFiles'] }],
+    ['other.log', { verdict: 'valid', notChecked: ['claim logFiles'] }],
   ])('of the log file %s is searched in the simulator', async (file, expected) => {
     const system = define('echo', `forbiddenLogs: [/started/], logFiles: ['${file}']`);
     expect(await runDefinition(system, { ...brief, rate: 10 })).toMatchObject(expected);

@@ -44,7 +44,7 @@ function logFileChecks({ cluster }: Run): readonly Check[] {
   const files = cluster.logFilesRead?.() ?? null;
   if (files === null) return [];
   const verdict = files > 0 ? { valid: true } : notChecked('no node has such a file to search for "forbiddenLogs"');
-  return [{ kind: 'field', name: 'logFiles', isRequired: false, ...resultOf(verdict) }];
+  return [{ kind: 'claim', name: 'logFiles', isRequired: false, ...resultOf(verdict) }];
 }
 
 /** `checks` are those of all runs of a test. Null if each required one ran in some run. */

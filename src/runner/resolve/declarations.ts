@@ -172,6 +172,6 @@ export function unusedDeclarations(usage: Usage): readonly Check[] {
   if (system.systemKind !== 'servers') return [];
   return Object.entries<Row>(declarations).flatMap(([name, row]): readonly Check[] => {
     const reason = isSet(Reflect.get(system, name)) ? whyUnused(row, { ...usage, system }) : null;
-    return reason === null ? [] : [{ kind: 'field', name, isRequired: false, status: 'not-checked', reason }];
+    return reason === null ? [] : [{ kind: 'claim', name, isRequired: false, status: 'not-checked', reason }];
   });
 }
