@@ -115,3 +115,8 @@ describe('a host that does not respond', () => {
     expect(await watchProgress(clock, computing(10, false))()).toBe(false);
   });
 });
+
+test.each([3, null, 'two'])("a user's checker stays invalid if its findings are %s, and no list", (findings) => {
+  const own = { valid: false, reason: 'wrong data', findings };
+  expect(starvedVerdicts({ own }, { samples: [], history: [], endMs: 1000, limitMs: 100 })).toEqual({});
+});

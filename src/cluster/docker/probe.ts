@@ -44,7 +44,7 @@ interface Markers {
   readonly mounts: boolean;
 }
 
-/** It sends `token` to whoever connects, and broadcasts datagrams for the bridge's rules to count. */
+/** The container's program sends `token` to each TCP client, and broadcasts datagrams that the bridge's rules count. */
 const programOf = (token: string, subnet: string): string => `
 process.stdin.on('end', () => process.exit()).resume();
 const socket = dgram.createSocket('udp4').bind(() => {

@@ -6,7 +6,7 @@ import { notChecked, type Verdict, type Checker } from '../../../checkers/verdic
 import { andMore } from '../../history/format.ts';
 import type { Run } from '../execute/run.ts';
 
-interface WithFindings extends Verdict {
+export interface WithFindings extends Verdict {
   readonly findings?: readonly Finding[];
   /** How many there are of each kind. */
   readonly violations?: Readonly<Record<string, number>>;
@@ -18,14 +18,14 @@ export const hasFinalState = ({ rules, notes }: Run): boolean =>
   rules.checks.includes('final-state') && notes.end.isComplete;
 
 /** A user's checker may have anything under that name. */
-const findingsIn = ({ findings }: WithFindings): readonly Finding[] =>
+export const findingsIn = ({ findings }: WithFindings): readonly Finding[] =>
   Array.isArray(findings) ? (findings as Finding[]) : [];
 
 /** Whether the first finding of a verdict rests on the final state. */
 export const needsFinalState = (verdict: Verdict | undefined): boolean =>
   verdict !== undefined && findingsIn(verdict)[0]?.needsFinalState === true;
 
-/** The verdict of the checker without such findings. What they were about is listed as not checked. */
+/** Removes the findings that need the final state from a verdict, and lists their checks as not checked. */
 export function withoutFinalFindings({ name, ...checker }: Checker, verdict: WithFindings): WithFindings {
   const all = verdict.valid === false ? findingsIn(verdict) : [];
   const { dropped, kept = [] } = Object.groupBy(all, (one) => (one.needsFinalState === true ? 'dropped' : 'kept'));

@@ -10,10 +10,10 @@ import type { History } from '../../history/operation.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import type { Run } from '../execute/run.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
+import { findingsIn, type WithFindings } from './final-state.ts';
 import { differentData } from './replication/replicas.ts';
 
 type Verdicts = Readonly<Record<string, Verdict>>;
-type WithFindings = Verdict & { readonly findings?: readonly Finding[] };
 
 /** Times are in ms after the test started. */
 export interface MeasuredRun {
@@ -77,7 +77,8 @@ function withheld({ reason }: Verdict): Verdict {
 function excuse(name: string, verdict: WithFindings, { samples, history, endMs, limitMs }: MeasuredRun): WithFindings {
   const wasStarved = (fromMs: number, toMs: number): boolean =>
     starvationDuring(samples, Math.max(0, fromMs - limitMs), toMs) !== null;
-  const { findings = [], atMs = endMs } = verdict;
+  const { atMs = endMs } = verdict;
+  const findings = findingsIn(verdict);
   const isTimedCheck = timedChecks.includes(name) || (name === 'replicas-agree' && verdict.subclass !== differentData);
   if (findings.length === 0) return isTimedCheck && wasStarved(atMs, atMs) ? withheld(verdict) : verdict;
   const isExcused = ({ kind, operation, isTimeout = false, needsFinalState }: Finding): boolean => {
