@@ -5,9 +5,18 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { expect, it } from 'vitest';
 
 const root = resolve(import.meta.dirname, '..');
-const pages = globSync(['*.md', '{docs,bench,test}/*.md', '{docs,bench,test}/*/*.md', 'bench/known-bugs/*/*.md'], {
-  cwd: root,
-});
+const pages = globSync(
+  [
+    '*.md',
+    '{src/*,nemesis,checkers,reports,systems}/README.md',
+    '{docs,bench,test}/*.md',
+    '{docs,bench,test}/*/*.md',
+    'bench/known-bugs/*/*.md',
+  ],
+  {
+    cwd: root,
+  },
+);
 
 /** A page without its blocks of code, in which `#` and `](` mean something else. */
 const prose = (path: string): string =>
