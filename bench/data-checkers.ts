@@ -1,0 +1,76 @@
+/**
+ * What `clew check --checker` takes for a long valid history within its default budgets, beside a process that only
+ * calls `JSON.parse` on each line of the same file. Both figures are the CPU time of the whole process. An operation has
+ * two lines: its invocation and its completion.
+ *
+ * `npm run bench -- data-checkers [CHECKER...] [--operations 1000000] [--keep FOLDER] [--write]`
+ */
+
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { messageOf, unknownName } from '../src/core/errors.ts';
+import { formatOperation } from '../src/history/writer.ts';
+import type { DataKindName } from '../src/workloads/index.ts';
+import { numbered, operationsOf, type Rounds } from './lib/data-histories.ts';
+import { figure, line, markdown, megabytes, writeSection } from './lib/performance-page.ts';
+import { costOf, launcher } from './lib/process-cost.ts';
+
+const cases: Partial<Record<DataKindName, Rounds>> = {
+  'unique-ids': numbered((n) => ({ f: 'generate', output: n })),
+};
+
+const { values: options, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { operations: { type: 'string' }, keep: { type: 'string' }, write: { type: 'boolean' } },
+});
+const operations = Number(options.operations ?? 1_000_000);
+const unknown = positionals.find((name) => !(name in cases));
+if (unknown !== undefined) throw unknownName('checker', unknown, Object.keys(cases));
+
+const parseEachLine = `const bytes = process.getBuiltinModule('node:fs').readFileSync(process.argv[1]);
+for (let at = 0, end; (end = bytes.indexOf(10, at)) >= 0; at = end + 1) JSON.parse(bytes.toString('utf8', at, end));`;
+
+function writeHistory(file: string, rounds: Rounds): void {
+  let text = '';
+  for (const operation of operationsOf(rounds(operations))) {
+    text += formatOperation(operation);
+    if (text.length < 1 << 16) continue;
+    appendFileSync(file, text);
+    text = '';
+  }
+  appendFileSync(file, text);
+}
+
+function measure(checker: string, file: string): readonly string[] {
+  const parsing = costOf(['--eval', parseEachLine, file]);
+  try {
+    const { ms, mb } = costOf([launcher, 'check', file, '--checker', checker]);
+    return [(ms / parsing.ms).toFixed(1), megabytes(mb)];
+  } catch (thrown) {
+    console.error(messageOf(thrown));
+    process.exitCode = 1;
+    return ['not valid', ''];
+  }
+}
+
+const columns = ['checker', 'operations', 'file', 'CPU time / `JSON.parse`', 'peak memory'];
+const rows: (readonly string[])[] = [];
+const folder = options.keep ?? mkdtempSync(join(tmpdir(), 'clew-data-checkers-'));
+mkdirSync(folder, { recursive: true });
+console.log(markdown({ columns, rows }));
+try {
+  for (const [checker, rounds] of Object.entries(cases)) {
+    if (positionals.length > 0 && !positionals.includes(checker)) continue;
+    const file = join(folder, `${checker}-${operations}.jsonl`);
+    if (!existsSync(file)) writeHistory(file, rounds);
+    const row = [checker, figure(operations), megabytes(statSync(file).size / 1e6), ...measure(checker, file)];
+    if (options.keep === undefined) rmSync(file);
+    rows.push(row);
+    console.log(line(row));
+  }
+} finally {
+  if (options.keep === undefined) rmSync(folder, { recursive: true });
+}
+if (options.write === true) writeSection('data-checkers', 'npm run bench -- data-checkers', { columns, rows });
