@@ -99,7 +99,7 @@ export function planFrom(value: unknown, path: string): RunPlan {
     throw wrong(fieldOf(place, 'cluster'), '"sim", since its "course" has the kind "steps"', cluster);
   const scenario = originalPlan(plan);
   if (scenario !== null) {
-    planFrom(scenario, `the scenario of ${path}`);
+    planFrom(scenario, `the original run of ${path}`);
     if (scenario.course.kind !== 'drawn' || extensionsOf(scenario).faults.length > 0)
       throw wrong(fieldOf(place, 'scenario'), 'a drawn course without fault modules', scenario.course);
   }

@@ -55,4 +55,4 @@ export const ratesOf = (plan: RunPlan): readonly FailureRate[] =>
   plan.measured?.digest === digestOf(plan) ? plan.measured.rates : [];
 
 export const describeRate = ({ of, failures, runs }: FailureRate): string =>
-  `${failures} of ${runs} variations of its ${of} failed`;
+  `${failures} of ${runs} variations of its ${of === 'scenario' ? 'original run' : of} failed`;

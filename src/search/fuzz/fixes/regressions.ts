@@ -66,7 +66,7 @@ export async function readRegression(file: string, system: string, workload?: st
 export async function checkOriginal(plan: RunPlan, path: string, named: NamedExtensions = {}): Promise<void> {
   const scenario = originalPlan(plan);
   if (scenario === null) return;
-  const source = `the scenario of ${path}`;
+  const source = `the original run of ${path}`;
   if (named.system === undefined) await refuseChosenCommands(scenario, await subjectOf(scenario), source);
   await checkPlan(scenario, source);
 }

@@ -118,7 +118,7 @@ export class Situation {
   #hasFaults({ injected }: VariationRun): boolean {
     const kinds = new Set(isListed(this.#stored) ? this.#stored.course.faults.map(({ kind }) => kind) : []);
     const isInjected = kinds.size === 0 || injected().some(({ kind }) => kinds.has(kind));
-    return isInjected || this.#miss(`the scenario injects no ${[...kinds].join(' or ')}`);
+    return isInjected || this.#miss(`the original run injects no ${[...kinds].join(' or ')}`);
   }
 
   /** A rate without calls also counted the runs that missed their sites. */

@@ -82,7 +82,7 @@ describe('a scenario', () => {
 
   it('is validated, and names no code', () => {
     const changed = (fields: object) => reread({ ...plan, scenario: { ...plan.scenario, ...fields } });
-    expect(() => changed({ nodes: ['../n1'] })).toThrow('the scenario of the plan is not a schedule');
+    expect(() => changed({ nodes: ['../n1'] })).toThrow('the original run of the plan is not a schedule');
     expect(() => changed({ course: { ...drawn.course, faultModules: ['./mine.ts'] } })).toThrow(
       'without fault modules',
     );

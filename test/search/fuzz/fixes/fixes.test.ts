@@ -179,7 +179,7 @@ describe('a regression file', () => {
       const plan = planIn(minimal);
       const file = join(project, 'lost.json');
       writeFileSync(file, JSON.stringify({ ...plan, course: { ...plan.course, operations: [], faults: [] } }));
-      expect((await run('keep', file)).stdout).toContain('variations of its scenario failed');
+      expect((await run('keep', file)).stdout).toContain('variations of its original run failed');
       expect((await run('replay', file)).stdout).toContain('is not fixed');
       const kept = keptFile('raft');
       writeFileSync(kept, JSON.stringify({ ...planIn(kept), mutant: null }));
