@@ -1,0 +1,38 @@
+/** The reference has a row for each field of the types that users implement. */
+
+import { readFileSync } from 'node:fs';
+import { expect, expectTypeOf, it } from 'vitest';
+import { packageRoot } from '../../src/core/package.ts';
+import type { Json, ServerStatus, ServerSystem } from '../../src/public/system.ts';
+
+const read = (path: string): string => readFileSync(`${packageRoot}${path}`, 'utf8');
+
+function fieldsOf(source: string, type: string): readonly string[] {
+  const [body = ''] = new RegExp(`^export (?:interface|type) ${type} [^]*?^}`, 'm').exec(read(source)) ?? [];
+  return body.match(/(?<=^ {2}(?:readonly )?)\w+(?=\??[:(])/gm) ?? [];
+}
+
+/** The names in the first column of the tables below a heading. */
+function documentedIn(page: string, heading: string): readonly string[] {
+  const sections = read(`docs/reference/${page}`).split(/^## /m);
+  const cells = sections.find((section) => section.startsWith(`${heading}\n`))?.match(/^\|[^|]+/gm) ?? [];
+  return cells.flatMap((cell) => cell.match(/(?<=`)\w+/g) ?? []);
+}
+
+it.each([['ServerStatus', 'systems/server-status.ts', 'definitions.md', 'The status of a node']])(
+  'each field of %s is documented',
+  (type, source, page, heading) => {
+    const fields = fieldsOf(source, type);
+    const documented = documentedIn(page, heading);
+    expect(fields.length).toBeGreaterThan(10);
+    expect(fields.filter((field) => !documented.includes(field))).toEqual([]);
+  },
+);
+
+// The type checker judges these.
+type Returned = Awaited<ReturnType<NonNullable<ServerSystem['status']>>>;
+expectTypeOf<ServerStatus>().toExtend<Returned>();
+expectTypeOf<ServerStatus & { lag: number }>().toExtend<Returned>();
+expectTypeOf<Record<string, Json>>().toExtend<Returned>();
+expectTypeOf<{ term: string }>().toExtend<Returned>();
+expectTypeOf<{ term: string }>().not.toExtend<ServerStatus>();
