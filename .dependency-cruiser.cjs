@@ -4,7 +4,7 @@
 const ours = '^(src|nemesis|checkers|systems|reports|bench|test)/';
 const core = '^src/core/';
 const systemApi =
-  '^systems/((protocol|server|define|definition|server-node|fault-commands|feed|refused|bad-disk|roles|test-suite)\\.ts$|operations/)';
+  '^systems/((protocol|server|define|definition|server-node|fault-commands|feed|refused|bad-disk|roles|sql-statement|test-suite)\\.ts$|operations/)';
 /** The table that says how troubles are written down and told. */
 const troubles = '^nemesis/target/troubles\\.ts$';
 /** What judges and draws one kind of data. What judges a service's own operations calls its developer's class. */
@@ -197,7 +197,7 @@ module.exports = {
         '^src/history/',
         '^src/core/(json|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
       ],
-      ['^src/core/(assertion-results|crash-output)\\.ts$', '^systems/test-suite\\.ts$'],
+      ['^src/core/(assertion-results|crash-output)\\.ts$', '^systems/(sql-statement|test-suite)\\.ts$'],
     ),
     {
       name: 'dependencies-below-properties',

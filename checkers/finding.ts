@@ -3,6 +3,7 @@
  * programs read it as JSON. A checker fills in the first four fields, and any others that it can.
  */
 
+import type { SqlStatement } from '../systems/sql-statement.ts';
 import type { SubHistory } from './explanation/sub-history.ts';
 import { firstWithEveryKind } from '../src/core/arrays.ts';
 
@@ -65,6 +66,8 @@ export interface Finding {
   readonly repeats?: number;
   /** For a service without a model: the calls as they ran, and in the sequential order that comes nearest. */
   readonly sideBySide?: SideBySide;
+  /** In a run with the SQL client: the statements of its operations. */
+  readonly sql?: readonly { readonly operation: number; readonly statements: readonly SqlStatement[] }[];
 }
 
 export type SideBySide = Readonly<Record<'concurrent' | 'sequential', readonly SideBySideRow[]>>;
@@ -119,7 +122,7 @@ export const listedFindings = <Found extends Pick<Finding, 'kind' | 'about'>>(
 
 /** The same finding with all history indices mapped through `at`. */
 export const renumbered = (finding: Finding, at: (index: number) => number): Finding => {
-  const { arrows, smallest, orders, around } = finding;
+  const { arrows, smallest, orders, around, sql } = finding;
   return {
     ...finding,
     operation: at(finding.operation),
@@ -128,6 +131,7 @@ export const renumbered = (finding: Finding, at: (index: number) => number): Fin
     ...(smallest && { smallest: { ...smallest, positions: smallest.positions.map(at) } }),
     ...(orders && { orders: orders.map(({ order, state }) => ({ order: order.map(at), state })) }),
     ...(around && { around: around.map(at) }),
+    ...(sql && { sql: sql.map((one) => ({ ...one, operation: at(one.operation) })) }),
   };
 };
 

@@ -70,6 +70,7 @@ const usable: { readonly [Name in Exclude<keyof Finding, Needed>]-?: (value: unk
   misses: only((value) => isListOf(value, isText)),
   repeats: only(isIndex),
   sideBySide: only(isSideBySide),
+  sql: only((value) => isListOf(value, isSql)),
 };
 type Needed = 'kind' | 'reason' | 'operation' | 'others';
 
@@ -89,6 +90,16 @@ function isSideBySide(value: unknown): value is NonNullable<Finding['sideBySide'
   const isRow = (row: unknown): row is object =>
     isObject(row) && isIndex(row['number']) && isText(row['call']) && isText(row['response']);
   return isObject(value) && isListOf(value['concurrent'], isRow) && isListOf(value['sequential'], isRow);
+}
+
+function isSql(value: unknown): value is NonNullable<Finding['sql']>[number] {
+  const isResponse = (one: unknown) => isObject(one) && isText(one['text']) && Number.isFinite(one['atMs']);
+  const isStatement = (one: unknown): one is object =>
+    isObject(one) &&
+    isText(one['sql']) &&
+    Number.isFinite(one['sentMs']) &&
+    (one['response'] === undefined || isResponse(one['response']));
+  return isObject(value) && isIndex(value['operation']) && isListOf(value['statements'], isStatement);
 }
 
 const isOrder = (value: unknown): value is NonNullable<Finding['orders']>[number] =>

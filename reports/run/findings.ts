@@ -22,6 +22,7 @@ import type { SpectrumResult, SpectrumVerdict } from '../../checkers/spectrum/sp
 import { answerMark } from './banner.ts';
 import { describeReason } from './spectrum.ts';
 import { wideTable } from '../html/wide-table.ts';
+import { statementsView } from '../transactions/client-statements.ts';
 
 /** How many preceding operations the timeline shows if the finding names no others. */
 const precedingMax = 8;
@@ -242,7 +243,7 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
     ${known !== undefined && steps.length > 0 && html`<p class="explanation conclusion">${conclusionOf(reason, cycle !== null)}</p>`}
     ${wrong !== undefined && orderList(orders, wrong, context)}
     ${known !== undefined && html`<p class="note">${known}${repeats > 1 && ' This is its earliest occurrence.'}</p>`}
-    ${more}
+    ${isDrawn && statementsView(finding, byIndex)} ${more}
   </article>`;
 }
 

@@ -5,12 +5,14 @@ import { html, type Html } from '../html/html.ts';
 import { seconds } from '../space-time/svg.ts';
 import { overNumbers, wideTable } from '../html/wide-table.ts';
 import { count } from '../format/values.ts';
-import type { Row, SideBySide } from './side-by-side.ts';
+import type { Column, Row, SideBySide } from './side-by-side.ts';
 
 const statementMax = 240;
 const answerMax = 100;
 
-function cellOf({ kind, text, answer, line, note }: Row): Html {
+export type TableRow = Omit<Row, 'at'> & { readonly at: Pick<Row['at'], 'ns'> };
+
+function cellOf({ kind, text, answer, line, note }: TableRow): Html {
   const quoted = html`<code title="${text}">${truncateText(text, statementMax)}</code>`;
   const content = { statement: quoted, waits: text, 'goes on': text, reply: html`response: ${quoted}` }[kind];
   return html`${line !== null && html`<small>${line}</small>`}${content}
@@ -18,7 +20,7 @@ function cellOf({ kind, text, answer, line, note }: Row): Html {
   ${note !== null && html`<b>${note}</b>`}`;
 }
 
-export function sideBySideView({ race, columns, rows, leftOut }: SideBySide): Html {
+export function sideBySideTable(columns: readonly Column[], rows: readonly TableRow[]): Html {
   /** A solid line runs down a column while its request is active, and a dotted one while it is blocked. */
   const stateOf = (column: number, place: number): string => {
     const last = rows.slice(0, place + 1).findLast((row) => row.column === column);
@@ -43,12 +45,16 @@ export function sideBySideView({ race, columns, rows, leftOut }: SideBySide): Ht
       ${cells}
     </tr>`;
   });
+  return wideTable([overNumbers('s'), ...heads], body, 'side-by-side');
+}
+
+export function sideBySideView({ race, columns, rows, leftOut }: SideBySide): Html {
   return html`${race !== null && html`<p><strong>${race.name}:</strong> ${race.sentence}</p>`}
     <p class="note">
       One column per request. Statements appear in the order in which PostgreSQL received them.
       ${leftOut > 0 && `${count(leftOut, 'earlier row')} left out.`}
     </p>
-    ${wideTable([overNumbers('s'), ...heads], body, 'side-by-side')}`;
+    ${sideBySideTable(columns, rows)}`;
 }
 
 export const sideBySideStyle = `

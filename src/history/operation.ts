@@ -32,6 +32,9 @@ export type History = readonly Operation[];
 /** The error of a compare-and-set that was executed and found another value. */
 export const MISMATCH = 'mismatch';
 
+/** The error of an operation in which the SQL client got two rows with the same primary key. */
+export const DUPLICATE_ROWS = 'duplicate rows';
+
 /** The error of an operation that was in flight when the run was interrupted. */
 export const INTERRUPTED = 'interrupted';
 

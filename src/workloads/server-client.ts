@@ -19,11 +19,15 @@ export function serverServiceClient(
   results: ExpectedResults = {},
 ): ProtocolClient {
   const connection = cluster.connect(node);
+  const statementsOfLast = (): Pick<Answered, 'statements'> => {
+    const statements = connection.statements?.();
+    return statements === undefined ? {} : { statements };
+  };
   const command = async (request: Request): Promise<Answered> => {
     const { f, value = null } = request;
     try {
       const answer = await connection.request(request, cluster.clients?.answersWithinMs ?? answersWithinMs);
-      const by = answer.node === undefined ? {} : { node: answer.node };
+      const by = { ...(answer.node === undefined ? {} : { node: answer.node }), ...statementsOfLast() };
       if (answer.type !== 'ok')
         return { type: 'fail', value, ...by, error: answer.type === 'redirect' ? 'sent elsewhere' : answer.error };
       const result = answer.value ?? null;
@@ -34,7 +38,7 @@ export function serverServiceClient(
       return { type: 'info', value, error };
     } catch (thrown) {
       if (!(thrown instanceof NoAnswer)) throw thrown;
-      return { type: thrown.sent ? 'info' : 'fail', value, error: thrown.message };
+      return { type: thrown.sent ? 'info' : 'fail', value, error: thrown.message, ...statementsOfLast() };
     }
   };
   return { query: command, command, close: connection.close };

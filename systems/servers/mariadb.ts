@@ -5,6 +5,7 @@
  * |---|---|
  * | `isolation` | of transactions: `read uncommitted`, `read committed`, `repeatable read` (the default), `serializable` |
  * | `snapshot` | `ON` or `OFF` (the default): `innodb_snapshot_isolation`, since 10.6.18, 10.11.8 and 11.4.2 |
+ * | `sql` | `varied` (the default), or `plain`: only upserts, and selects by primary key |
  * | any other | a server option, such as `innodb-flush-log-at-trx-commit=0` |
  */
 

@@ -7,22 +7,23 @@
  * | `replication` | `sync` (the default): strict synchronous mode. `async`: Patroni's own default, where a failover loses commits |
  * | `ttl` | the primary's lease in seconds: 20 (the default, and Patroni's minimum) or 30 (Patroni's default) |
  * | `etcds` | the number of etcd servers: 1 (the default), 3 or 5 |
+ * | `isolation`, `sql` | as for `postgres` |
  *
  * Runs are checked against the guarantee of `sync`, so a run with `async` shows what it gives up.
  */
 
 import { defineSystem } from '../define.ts';
 import type { Json } from '../protocol.ts';
-import { Refused, type Program, type ServerClient, type ServerNode } from '../server.ts';
-import { connect, queryRow } from './postgres-connection.ts';
+import type { MicroOperation, Program, ServerClient, ServerNode } from '../server.ts';
+import { connect, dialect, openClient, promiseOf, queryRow, replicaDigest } from './postgres-common.ts';
 import { choiceOf } from './settings.ts';
+import { createSqlTables } from './sql-client.ts';
+import { hasCode, type SqlDialect } from './sql-dialects.ts';
 import { untilSuccess } from './until.ts';
 
 const etcdPort = 2379;
 const etcdPeerPort = 2380;
 const apiPort = 8008;
-/** `read_only_sql_transaction`, which a standby returns for any write. */
-const readOnly = '25006';
 
 const url = ({ host }: ServerNode, port: number): string => `http://${host}:${port}`;
 const etcdsOf = ({ nodes }: ServerNode) => nodes.filter(({ role }) => role === 'etcd');
@@ -91,22 +92,21 @@ const nodeThatIs = (check: 'primary' | 'synchronous', nodes: readonly ServerNode
     throw new Error(`no node passes Patroni's health check /${check}`);
   });
 
+const primaryDialect: SqlDialect = {
+  ...dialect,
+  // Only a commit that has written to the log waits for the standby. Without that, a deposed primary could serve
+  // stale reads in either mode, or show a commit that the failover loses.
+  begin: (isolation) => [
+    `begin isolation level ${isolation} read write`,
+    "select pg_logical_emit_message(true, 'clew', '')",
+  ],
+  // A standby answers a write with `read_only_sql_transaction`, and that `begin` with `feature_not_supported`.
+  isDefiniteFailure: (error) => dialect.isDefiniteFailure(error) || hasCode(error, 'code', '25006', '0A000'),
+};
+
 async function client(node: ServerNode): Promise<ServerClient> {
-  const connection = await connect(node);
-  async function extend(key: string, elements: readonly Json[]) {
-    const sql = 'insert into lists values ($1, $2) on conflict (k) do update set v = lists.v || excluded.v returning v';
-    try {
-      return (await connection.query<{ v: Json }>(sql, [key, JSON.stringify(elements)])).rows[0]?.v;
-    } catch (thrown) {
-      throw (thrown as { readonly code?: string }).code === readOnly ? new Refused('standby') : thrown;
-    }
-  }
-  return {
-    // Only commits wait for the standby. A plain `select` at a deposed primary may be stale in either mode.
-    read: (key) => extend(key, []),
-    append: (key, element) => extend(key, [element]),
-    close: () => connection.end(),
-  };
+  const sql = await openClient(node, primaryDialect);
+  return { ...sql, read: async (key) => ((await sql.txn([['r', key, null]])) as readonly MicroOperation[])[0]?.[2] };
 }
 
 export const system = defineSystem({
@@ -114,10 +114,11 @@ export const system = defineSystem({
   description: 'PostgreSQL with automatic failover by Patroni and etcd; one row for each key',
   promise: 'in synchronous mode, no failover loses an acknowledged commit',
   paper: 'Patroni documentation, Replication modes',
-  workloads: ['append'],
+  consistency: (workload, settings) => (workload.startsWith('txn') ? promiseOf(settings) : 'linearizable'),
+  workloads: ['append', 'txn-list-append', 'txn-rw-register', 'txn-repeated-values', 'txn-predicate'],
   // No `majority-progress`: in synchronous mode, only one of the standbys may take over.
   claims: ['replicas-agree'],
-  settingNames: ['replication', 'ttl', 'etcds'],
+  settingNames: ['replication', 'ttl', 'etcds', 'isolation', 'sql'],
   sizes: [3],
   paths: ['/usr/lib/postgresql/*/bin'],
   install: "apt-get install etcd-server postgresql pipx && pipx install 'patroni[etcd3,psycopg2-binary]'",
@@ -137,11 +138,8 @@ export const system = defineSystem({
   async setup(nodes) {
     const primary = await nodeThatIs('primary', nodes);
     if (isSynchronous(primary)) await nodeThatIs('synchronous', nodes);
-    await queryRow(primary, 'create table lists (k text primary key, v jsonb)');
+    await createSqlTables(await connect(primary), dialect);
   },
   client,
-  async replicaDigest(node) {
-    if (node.role === 'etcd') return null;
-    return (await queryRow<Json>(node, "select md5(string_agg(t::text, '' order by k)) from lists t")) ?? null;
-  },
+  replicaDigest: async (node) => (node.role === 'etcd' ? null : replicaDigest(node)),
 });

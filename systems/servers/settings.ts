@@ -3,6 +3,7 @@
 import { UsageError } from '../../src/core/errors.ts';
 import type { Json } from '../protocol.ts';
 import type { ServerNode } from '../server-node.ts';
+import { sqlVariants, type SqlVariant } from './sql-variants.ts';
 
 /** The first of `values` is the default. Any other value is refused: a misspelt one would test the default. */
 export function choiceOf<const Value extends Json>(
@@ -15,6 +16,10 @@ export function choiceOf<const Value extends Json>(
   const known = values.map((value) => JSON.stringify(value)).join(', ');
   throw new UsageError(`the setting ${name} must be one of ${known}, not ${JSON.stringify(settings[name])}`);
 }
+
+/** What the SQL client leaves out. With `sql=plain`, it sends only upserts and selects by primary key. */
+export const omittedSql = (settings: ServerNode['settings']): readonly SqlVariant[] =>
+  choiceOf(settings, 'sql', ['varied', 'plain']) === 'plain' ? sqlVariants : [];
 
 /** The value as JSON, with spaces up to the length of the setting `bytes`. */
 export const paddedJson = (settings: Parameters<typeof choiceOf>[0], value: unknown): Buffer =>

@@ -15,6 +15,7 @@ import {
   type ServerPlace,
   type ServerSystem,
 } from '../../../systems/server.ts';
+import type { SqlStatement } from '../../../systems/sql-statement.ts';
 import { messageOf, withoutStack } from '../../core/errors.ts';
 import type { HttpTrouble } from '../faults.ts';
 import { asksItself, isBug, isMistake, mistakeIn } from './answers.ts';
@@ -57,11 +58,13 @@ export type Call =
   | { readonly what: 'advance-counters'; readonly node: string; readonly count: number }
   /** Returns how many requests faults have affected so far. */
   | { readonly what: 'disturb'; readonly service: string; readonly troubles: readonly HttpTrouble[] }
-  /** `client`: a name that the caller has chosen. */
+  /** `client`: a name that the caller has chosen. Returns true for a client that records its statements. */
   | { readonly what: 'open'; readonly client: string; readonly node: string }
   | { readonly what: 'invoke'; readonly client: string; readonly f: string; readonly key: string; readonly value: Json }
   /** Opens and closes a client, and returns an `Inspected`. */
   | { readonly what: 'methods'; readonly node: string }
+  /** Returns the SQL statements of an `invoke` that has failed or timed out. */
+  | { readonly what: 'statements'; readonly client: string }
   | { readonly what: 'close'; readonly client: string };
 
 /** The result of an `invoke`. `host` is null if the client's own node responded. For the other fields see `Answers`. */
@@ -71,6 +74,7 @@ export type Invoked = {
   readonly isNothing?: boolean;
   readonly mistake?: string;
   readonly bug?: string;
+  readonly statements?: readonly SqlStatement[];
 };
 
 /** The names of a client's methods, or the bug that keeps `client` from creating one. */
@@ -163,7 +167,10 @@ export function answering(
       case 'disturb':
         return outside.disturb(call.service, call.troubles);
       case 'open':
-        return (clients.set(call.client, await open(nodeOf(call.node))), null);
+        clients.set(call.client, await open(nodeOf(call.node)));
+        return clients.get(call.client)?.takeStatements === undefined ? null : true;
+      case 'statements':
+        return clients.get(call.client)?.takeStatements?.() ?? [];
       case 'methods':
         return inspectClient(system, nodeOf(call.node));
       case 'invoke':
@@ -249,7 +256,13 @@ async function invoke(
   const mistake = mistakeIn(f, answer);
   if (mistake !== null) return { ...nothing, mistake };
   const host = isOwn ? null : (client.host?.() ?? null);
-  return { value: (answer ?? null) as Json, host, ...(answer === undefined ? { isNothing: true } : {}) };
+  const statements = client.takeStatements?.();
+  return {
+    value: (answer ?? null) as Json,
+    host,
+    ...(statements && { statements }),
+    ...(answer === undefined ? { isNothing: true } : {}),
+  };
 }
 
 async function reach({ host }: ServerNode, port: number | undefined): Promise<void> {

@@ -6,7 +6,7 @@ import { NoAnswer, type Answerer, type Connection } from '../cluster.ts';
 import type { Answers } from './answers.ts';
 import { CallFailed, type Driver, type Invoked } from './calls.ts';
 
-/** The timeout for closing a client. */
+/** The timeout for closing a client, and for fetching its statements. */
 const closesWithinMs = 1_000;
 
 export interface ClientOptions {
@@ -26,6 +26,8 @@ export function connectClient(
   node: NodeId,
 ): Connection {
   let client: string | null = null;
+  let recordsStatements = false;
+  let statements: Invoked['statements'];
   const drop = (): void => {
     if (client !== null) driver.call({ what: 'close', client }, closesWithinMs).catch(() => undefined);
     client = null;
@@ -35,19 +37,21 @@ export function connectClient(
   return {
     node,
     async request({ f, key = '', value = null }: Request, timeoutMs: number): Promise<Response & Answerer> {
+      statements = undefined;
       if (client === null) {
         const opened = nextName();
         try {
-          await driver.call({ what: 'open', client: opened, node }, connectsWithinMs);
+          recordsStatements = (await driver.call({ what: 'open', client: opened, node }, connectsWithinMs)) === true;
         } catch (thrown) {
           driver.call({ what: 'close', client: opened }, closesWithinMs).catch(() => undefined);
           throw noAnswer(thrown, false);
         }
         client = opened;
       }
+      const call = { what: 'invoke', client, f, key, value } as const;
       try {
-        const call = { what: 'invoke', client, f, key, value } as const;
         const answer = (await driver.call(call, timeoutMs)) as Invoked;
+        ({ statements } = answer);
         answers.record(f, key, answer, value);
         const wrong = answer.mistake ?? answer.bug;
         if (wrong !== undefined) throw new Error(wrong);
@@ -56,11 +60,16 @@ export function connectClient(
         if (f === 'transfer' && answer.value === false) return { type: 'fail', error: 'not enough', ...answerer };
         return { type: 'ok', value: answer.value, ...answerer };
       } catch (thrown) {
+        if (recordsStatements) {
+          const fetched = driver.call({ what: 'statements', client: call.client }, closesWithinMs);
+          statements = (await fetched.catch(() => undefined)) as Invoked['statements'];
+        }
         if (thrown instanceof CallFailed && thrown.isRefused) return { type: 'fail', error: thrown.message };
         drop();
         throw noAnswer(thrown, true);
       }
     },
+    statements: () => statements,
     close: drop,
   };
 }

@@ -21,6 +21,7 @@ import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
 import { finalReadsVerdict } from './final-reads.ts';
 import { measuredRun, starvedVerdicts } from './starvation.ts';
+import { withStatements } from './statements.ts';
 import { hasFinalState, withoutFinalFindings } from './final-state.ts';
 
 /** What shrinking needs of a run that has confirmed a failure. */
@@ -107,7 +108,7 @@ function judgeRun(run: Run, earlier: Verdicts) {
   const tookMs: Record<string, number> = {};
   const check = (checker: Checker): void => {
     const began = performance.now();
-    const verdict = judge(checker, log.history);
+    const verdict = withStatements(judge(checker, log.history), log.statements);
     verdicts[checker.name] = hasFinalState(run) ? verdict : withoutFinalFindings(checker, verdict);
     tookMs[checker.name] = Math.round(performance.now() - began);
   };

@@ -1,5 +1,6 @@
 /** Chooses the checkers that judge the history of a finished run. */
 
+import { duplicateRows } from '../../../checkers/duplicate-rows.ts';
 import { everyRun } from '../../../checkers/every-run.ts';
 import { hungCalls } from '../../../checkers/hung-calls.ts';
 import { serverErrors } from '../../../checkers/server-errors.ts';
@@ -33,7 +34,8 @@ export function historyCheckers(run: Run): readonly Checker[] {
   const { contention } = subject.workload;
   const coverage =
     isServer && rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
-  return everyRun([...demands.checkers, ...coverage], {
+  const ofSql = notes.log.statements.size > 0 ? [duplicateRows] : [];
+  return everyRun([...ofSql, ...demands.checkers, ...coverage], {
     crashes: watched.crashes,
     broken: hasInvariants(system, cluster.kind) || hasAssertions ? watched.broken : null,
     servers: isServer

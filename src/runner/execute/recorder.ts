@@ -1,5 +1,6 @@
 /** Records the history of a run. */
 
+import type { SqlStatement } from '../../../systems/sql-statement.ts';
 import type { Invocation } from '../../workloads/generator/generator.ts';
 import type { History, Operation, OperationType } from '../../history/operation.ts';
 import type { Completion } from '../../workloads/workload.ts';
@@ -7,6 +8,8 @@ import type { Completion } from '../../workloads/workload.ts';
 export interface Recorder {
   /** All that happened so far; grows. */
   readonly history: History;
+  /** The SQL of the completed operations, by the indices of their invocations. */
+  readonly statements: ReadonlyMap<number, readonly SqlStatement[]>;
   /** Records an invocation. `node` is the node that the client is bound to; the operation may name another. */
   invoke(invocation: Invocation, time: number, node?: string): Operation;
   /**
@@ -21,6 +24,7 @@ export interface Recorder {
  */
 export function recorder(sink: (operation: Operation) => void): Recorder {
   const history: Operation[] = [];
+  const statements = new Map<number, readonly SqlStatement[]>();
   let last = 0;
 
   const add = (
@@ -55,8 +59,11 @@ export function recorder(sink: (operation: Operation) => void): Recorder {
 
   return {
     history,
+    statements,
     invoke: (invocation, time, bound) => add(invocation, 'invoke', invocation, invocation.node ?? bound, time),
-    complete: (invoked, completion, time) =>
-      add(invoked, completion.type, completion, completion.node ?? invoked.node, time),
+    complete(invoked, completion, time) {
+      if (completion.statements !== undefined) statements.set(invoked.index, completion.statements);
+      return add(invoked, completion.type, completion, completion.node ?? invoked.node, time);
+    },
   };
 }
