@@ -135,7 +135,7 @@ describe('code anywhere', { tags: ['long'] }, () => {
   });
 
   it('may print in a benchmark, and export a default in a configuration file', async () => {
-    expect(await reported('bench/lib/ticker.ts', 'console.log(1);\nexport {};')).toEqual([]);
+    expect(await reported('bench/lib/main.ts', 'console.log(1);\nexport {};')).toEqual([]);
     expect(await reported('vitest.config.ts', 'export default 1;')).toEqual([]);
   });
 });
