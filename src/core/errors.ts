@@ -22,7 +22,7 @@ export function unknownName(
   known: readonly string[],
   nearest = nearestName(name, known),
 ): UsageError {
-  const list = known.length > 0 ? known.join(', ') : 'none';
+  const list = known.length > 0 ? [...new Set(known)].join(', ') : 'none';
   return new UsageError(
     `unknown ${what} "${name}"${nearest !== undefined ? `; did you mean "${nearest}"?` : ''} (known: ${list})`,
   );
