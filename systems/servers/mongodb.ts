@@ -100,6 +100,8 @@ export const system = defineSystem({
   workloads: ['append', 'txn-list-append'],
   claims: ['replicas-agree', 'majority-progress', 'monotonic-terms', 'one-leader-per-term'],
   settingNames: ['w', 'read', 'txnRead'],
+  // Its timeouts use the wall clock. A jump can delay an election by as long, or make mongod abort in a change of role.
+  excludedFaults: ['clock'],
   sizes: [3],
   install: 'micromamba install -c conda-forge mongodb',
   // A secondary that has just chosen the lost primary as its sync source waits 30 s for it, and no setting shortens that.
