@@ -67,7 +67,9 @@ function adjusted(plan: RunPlan): RunPlan | null {
   const schedule = course.schedule
     .filter(({ atMs }) => atMs < lengthMs)
     .map((fault) => ({ ...fault, forMs: Math.min(fault.forMs, lengthMs - fault.atMs) }));
-  return schedule.some(isFault) ? { ...plan, progress: null, course: { ...course, schedule, lasting: [] } } : null;
+  // Scenarios would go on after the schedule.
+  const { reactive: _reactive, scenarios: _scenarios, ...timed } = course;
+  return schedule.some(isFault) ? { ...plan, progress: null, course: { ...timed, schedule, lasting: [] } } : null;
 }
 
 const settings = Object.fromEntries(

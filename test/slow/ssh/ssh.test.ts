@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { findTool } from '../../../src/cluster/tools.ts';
 import { canHaveHosts, names, startHosts, type Hosts } from './hosts.ts';
 
@@ -42,6 +42,12 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
     expect(latest('schedule.json')).not.toMatch(/h1|10\.99/);
   });
 
+  /** Waits until the condition holds. If Clew exits before that, it fails with Clew's error. */
+  async function whileRunning(run: ReturnType<Hosts['clew']>, condition: () => Promise<boolean>): Promise<void> {
+    const ended = run.then(({ stderr }) => `Clew has exited: ${stderr}`);
+    expect(await vi.waitUntil(() => Promise.race([ended, condition()]), patiently)).toBe(true);
+  }
+
   /** Starts a long run with a partition, and resolves when a host drops packets. */
   async function partitioned(faults = 'partition', system = 'raft') {
     const run = hosts.clew(
@@ -57,9 +63,9 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
       '--seed',
       '1',
     );
-    await expect
-      .poll(async () => (await hosts.on('h2', 'nft list ruleset')).stdout, patiently)
-      .toMatch(/counter by_cut \{\s*packets [1-9]/);
+    await whileRunning(run, async () =>
+      /counter by_cut \{\s*packets [1-9]/.test((await hosts.on('h2', 'nft list ruleset')).stdout),
+    );
     return { run };
   }
 
@@ -98,7 +104,7 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
       join(hosts.folder, 'flagged.mjs'),
       `import { system as etcd } from ${JSON.stringify(etcd)};
       const flag = { shapes: ['all'], start: () => ['touch', '/var/tmp/flag'], stop: () => ['rm', '-f', '/var/tmp/flag'] };
-      export const system = { ...etcd, faultCommands: { flag } };`,
+      export const system = { ...etcd, faultCommands: { ...etcd.faultCommands, flag } };`,
     );
     const run = hosts.clew(
       'test',
@@ -112,7 +118,7 @@ describe.skipIf(!canHaveHosts)('--cluster ssh', () => {
       '5',
     );
     const killAgent = `[ -e /var/tmp/flag ] && p=$(grep -lszx 'agent[.]cjs' /proc/[0-9]*/cmdline) && kill -9 $(echo $p | cut -d/ -f3)`;
-    await expect.poll(async () => (await hosts.on('h2', killAgent)).exitCode, patiently).toBe(0);
+    await whileRunning(run, async () => (await hosts.on('h2', killAgent)).exitCode === 0);
     const { exitCode, stderr } = await run;
     expect([exitCode, stderr]).toEqual([255, expect.stringContaining('lost the connection to h2')]);
   });
