@@ -61,7 +61,7 @@ const anywhere = {
   isolate: false,
   setupFiles: ['test/setup.ts'],
   globalSetup: ['test/no-store.ts'],
-  // Tests of checkers judge this share of their random histories; `slow` judges all of them, and many more.
+  // Tests of checkers judge this share of their random histories; the release suite judges all of them.
   env: { ...env, CLEW_ROUNDS: process.env['CLEW_ROUNDS'] ?? '0.25' },
 };
 
@@ -92,7 +92,7 @@ export default defineConfig({
       { name: 'long', description: 'what npm test leaves to test:long: whole campaigns, processes of their own' },
       {
         name: 'exhaustive',
-        description: 'costly further cases, which a plain .ci/run leaves to the jobs named more-*',
+        description: 'costly further cases, which the gate leaves to .ci/run release',
       },
       { name: 'pinned', description: 'pins a run, which another PRNG changes', skip: hasOtherPrng },
       ...platformTags,
@@ -103,7 +103,7 @@ export default defineConfig({
         exclude: ['test/{go,netns,docker,browser,package,compat,machines,slow}/**', ...needVite],
       }),
       project('unit-vite', needVite, 120_000, { ...anywhere, ...byVite }),
-      project('slow', ['test/slow/**/*.test.ts'], 600_000),
+      project('slow', ['test/slow/**/*.test.ts'], 600_000, { fileParallelism: false, globalSetup: ['test/sample.ts'] }),
       // The first test builds Go's standard library, which the others then find.
       project('go', ['test/go/**/*.test.ts'], 600_000, oneByOne),
       project('netns', ['test/netns/**/*.test.ts'], 300_000, oneByOne),

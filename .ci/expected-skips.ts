@@ -1,4 +1,4 @@
-/** The tests that `.ci/run` may skip. Any other skip fails it. */
+/** The tests that either suite of `.ci/run` may skip. Any other skip fails it. */
 
 export interface Skip {
   readonly file: string;
@@ -29,13 +29,15 @@ const expectedSkips: readonly ExpectedSkip[] = [
   },
   {
     pattern: /^test\/docs\/command-lines.*: clew: .*(galera|mariadb|mongo|kafka|nats|rabbitmq|zookeeper|valkey)/i,
-    why: 'only the nightly workflow installs these servers',
+    why: 'the gate does not install these servers',
   },
   {
     pattern: /^test\/netns\/.*MariaDB|^test\/compat\/.*: needs mariadbd$/,
-    why: 'only the nightly workflow installs MariaDB',
+    why: 'only the release suite installs MariaDB',
   },
   { pattern: /^test\/compat\/.*: needs postgresql-15\.18$/, why: 'this stored run replays only on PostgreSQL 15.18' },
+  { pattern: /^test\/slow\/compose\/official/, why: 'official images are pulled only with CLEW_PULLS_IMAGES=1' },
+  { pattern: /: pins a run, which another PRNG changes$/, why: 'the job other-prng changes every pinned run' },
   { pattern: /^test\/go\/posix.*: Node\.js has no locks$/, why: 'Node.js has no flock' },
   {
     pattern: /^test\/netns\/packets.*delayed by netem/,

@@ -2,7 +2,7 @@
  * How long it takes to decide whether answers could have come from the class of a promise: ten clients that are always busy with one object,
  * for services in which the order matters more and less. The ratio is to calling the class once for each call, in the same process.
  *
- * `npm run bench -- promises [--write]`
+ * `npm run bench -- promises [--only text] [--write]`
  */
 
 import { parseArgs } from 'node:util';
@@ -12,7 +12,9 @@ import { answeredAgain, busyHistory, promisesOf } from '../test/workloads/servic
 import { services, type Service } from '../test/workloads/service/services.ts';
 import { figure, markdown, median, ratio, seconds, writeSection, type Table } from './lib/performance-page.ts';
 
-const { values: asked } = parseArgs({ options: { write: { type: 'boolean', default: false } } });
+const { values: asked } = parseArgs({
+  options: { only: { type: 'string', default: '' }, write: { type: 'boolean', default: false } },
+});
 
 const clients = 10;
 const seeds = [1, 2, 3, 4, 5];
@@ -52,7 +54,8 @@ const cell = (all: readonly number[]): string => {
   return open === 0 ? seconds(median(all)) : `${open} of ${all.length} undecided`;
 };
 
-const rows = Object.entries(services).map(([name, service]) => {
+const selected = Object.entries(services).filter(([name]) => name.includes(asked.only));
+const rows = selected.map(([name, service]) => {
   const right = histories(service, 200, 0);
   const took = times(service, right);
   const most = sizes.findLast((size) => times(service, histories(service, size, 0)).every((ms) => ms < budgetMs)) ?? 0;
@@ -69,4 +72,4 @@ const table: Table = {
   rows,
 };
 console.log(markdown(table));
-if (asked.write) writeSection('promises', 'npm run bench -- promises', table);
+if (asked.write) writeSection('promises', 'npm run bench -- promises', table, asked.only);

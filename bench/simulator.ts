@@ -10,7 +10,7 @@
  * has at least some 300,000 events, and the first round of each load does not count: what is measured is code that is
  * compiled, as it is in a campaign after its first seconds.
  *
- * `npm run bench -- simulator [--nodes 5] [--write]`
+ * `npm run bench -- simulator [--nodes 5] [--seconds VIRTUAL] [--write]`
  */
 
 import { parseArgs } from 'node:util';
@@ -30,9 +30,11 @@ import { figure, line, markdown, median, megabytes, writeSection } from './lib/p
 const { values: asked } = parseArgs({
   options: {
     nodes: { type: 'string', default: '5' },
+    seconds: { type: 'string' },
     write: { type: 'boolean', default: false },
   },
 });
+if (asked.write && asked.seconds !== undefined) throw new RangeError('--write needs whole runs: leave out --seconds');
 const nodes = Array.from({ length: Number(asked.nodes) }, (_, i) => `n${i + 1}`);
 /** Operations per second, 0 for none, and for how many seconds of virtual time. */
 const loads = [
@@ -41,7 +43,7 @@ const loads = [
   { rate: 20, virtualS: 900 },
   { rate: 100, virtualS: 240 },
   { rate: 1000, virtualS: 60 },
-] as const;
+].map(({ rate, virtualS }) => ({ rate, virtualS: Number(asked.seconds ?? virtualS) }));
 type Load = (typeof loads)[number];
 const rounds = 5;
 

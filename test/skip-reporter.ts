@@ -8,7 +8,7 @@ import { skipsFile, type Skip } from '../.ci/expected-skips.ts';
 /** Null unless the test is left to another command. */
 function whyFiltered(test: TestCase, { config }: Vitest): string | null {
   if (config.tagsFilter?.includes(test.tags.includes('exhaustive') ? '!exhaustive' : 'exhaustive') === true)
-    return 'left to another job of .ci/run by the tag exhaustive';
+    return 'left to the other suite of .ci/run by the tag exhaustive';
   const isLong = test.tags.includes('long');
   if (config.tagsFilter?.includes('long') === true && !isLong) return 'not tagged long: npm test runs them';
   if (config.tagsFilter?.includes('!long') === true && isLong)

@@ -28,14 +28,6 @@ jobs:
             docker,
             go,
             long,
-            more-compat,
-            more-go,
-            more-long,
-            more-machines,
-            more-netns,
-            more-orders,
-            more-package,
-            more-verdicts,
             netns,
             package,
             quick,
@@ -61,10 +53,6 @@ jobs:
             { sudo apt-get update -q && sudo apt-get install -q -y "linux-modules-extra-$(uname -r)" && sudo modprobe sch_netem; } ||
             echo '::warning::this kernel has no netem: its delays are not measured'
       - run: .ci/run ${{ matrix.job }}
-        if: matrix.job != 'more-machines'
-      # Its other users have to reach the checkout.
-      - run: chmod o+x "$HOME" && sudo env "PATH=$PATH" .ci/run more-machines
-        if: matrix.job == 'more-machines'
   binaries:
     runs-on: ubuntu-24.04
     container: debian:12

@@ -8,8 +8,14 @@ permissions:
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
+  release-suite:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/release-suite
   release:
-    needs: ci
+    needs: [ci, release-suite]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

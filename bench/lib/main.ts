@@ -1,16 +1,7 @@
 /** `npm run bench -- NAME [arguments]` runs `bench/NAME.ts` or `bench/NAME/run.ts`. Without a name it lists them. */
 
-import { globSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-
-const folder = resolve(import.meta.dirname, '..');
-const benchmarks = new Map(
-  globSync(['*.ts', '*/run.ts'], { cwd: folder }).map((path) => [
-    path.replace(/([\\/]run)?\.ts$/, ''),
-    resolve(folder, path),
-  ]),
-);
+import { benchmarks } from './benchmarks.ts';
 
 const name = process.argv[2] ?? '--help';
 const file = benchmarks.get(name);

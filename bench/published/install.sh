@@ -1,19 +1,17 @@
 #!/bin/sh
 # Installs the servers of the published results and of products.ts on Debian 12 or Ubuntu 24.04: packages, and the rest into the folder $1.
-# Needs root, Go, Maven and micromamba. Afterwards, add $1/bin to PATH, and set KAFKA_HOME to $1/kafka.
+# Needs root, Go and micromamba. Afterwards, add $1/bin to PATH, and set KAFKA_HOME to $1/kafka.
 set -eu
+script=$(realpath "$0")
 mkdir -p "$1/bin" "$1/kafka"
 cd "$1"
 
-# Packages must not start their services.
-if [ ! -e /usr/sbin/policy-rc.d ]; then
-  printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d
-  chmod +x /usr/sbin/policy-rc.d
-  trap 'rm /usr/sbin/policy-rc.d' EXIT
-fi
-DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+"$(dirname "$script")/../../.ci/apt-install" \
   mariadb-server galera-4 rsync lsof rabbitmq-server etcd-server postgresql default-jre-headless nftables \
-  haproxy python3-venv
+  haproxy maven python3-venv
+
+# The folder is complete if this version of the script has finished in it.
+if cmp -s "$script" installed-by.sh; then exit; fi
 
 micromamba create -y -p "$PWD/mongodb" -c conda-forge mongodb=8.3.7
 micromamba create -y -p "$PWD/valkey" -c conda-forge valkey-server=9.1.0
@@ -37,3 +35,5 @@ cat > kafka/pom.xml << 'END'
 </project>
 END
 mvn -q -B -f kafka/pom.xml dependency:copy-dependencies -DoutputDirectory=libs
+
+cp "$script" installed-by.sh

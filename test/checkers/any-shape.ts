@@ -207,9 +207,9 @@ export const histories = (fs: readonly string[]): fc.Arbitrary<History> =>
       return history;
     });
 
-/** Gives each of the `judges` so many histories. The seed is always the same. */
-export function judgeAnyShape(numRuns: number): void {
+/** Gives each of the `judges` so many histories. */
+export function judgeAnyShape(numRuns: number, seed = 7): void {
   test.each(judges)('$name handles values of any shape', ({ fs, run }) => {
-    fc.assert(fc.property(histories(fs), run), { seed: 7, numRuns });
+    fc.assert(fc.property(histories(fs), run), { seed, numRuns });
   });
 }

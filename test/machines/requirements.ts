@@ -7,5 +7,5 @@ const packages = { mmdebstrap: 'mmdebstrap', 'qemu-system-x86_64': 'qemu-system-
 export function setup(): void {
   if (process.getuid?.() !== 0) throw new Error('the tests of other machines need root on Debian or Ubuntu');
   const missing = Object.entries(packages).flatMap(([tool, name]) => (findTool(tool) === null ? name : []));
-  if (missing.length > 0) throw new Error(`run ".ci/run more-machines", which installs ${missing.join(', ')}`);
+  if (missing.length > 0) throw new Error(`run ".ci/run release machines", which installs ${missing.join(', ')}`);
 }

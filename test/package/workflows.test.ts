@@ -7,7 +7,7 @@ import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { createVitest, parseCLI } from 'vitest/node';
 import { parse } from 'yaml';
-import { groups, planNight } from '../../.ci/night.ts';
+import { examples, planNight } from '../../.ci/night.ts';
 import { systems } from '../../systems/index.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -52,8 +52,7 @@ it.each(workflows)('%s is a workflow without errors', async (path) => {
 it('all actions use supported versions, in the docs too', () => {
   const files = [
     ...workflows,
-    '.github/actions/setup/action.yml',
-    '.github/actions/servers/action.yml',
+    ...globSync('.github/actions/*/action.yml', { cwd: root }),
     ...globSync(`${root}/{docs/**/*.md,*.md}`, { exclude: ['**/node_modules'] }).map((path) => relative(root, path)),
   ];
   const used = files.flatMap((file) =>
@@ -74,7 +73,7 @@ it('the parser reports an invalid workflow', () => {
 });
 
 interface Job {
-  readonly if?: string;
+  readonly needs?: readonly string[] | string;
   readonly 'timeout-minutes'?: number;
   readonly strategy?: { readonly matrix: Readonly<Record<string, readonly unknown[] | string>> };
   readonly steps: readonly {
@@ -102,7 +101,6 @@ it.each(workflows.filter((path) => path.startsWith('examples')))('%s uploads its
 const jobsOf = (workflow: string) =>
   (parse(read(`.github/workflows/${workflow}.yml`)) as { readonly jobs: Readonly<Record<string, Job>> }).jobs;
 const nightly = Object.values(jobsOf('nightly'));
-const groupOf = (job: Job): string | undefined => /outputs\.group == '(.+)'/.exec(job.if ?? '')?.[1];
 const linesOf = async (command: string): Promise<readonly string[]> =>
   (await execa(command, { cwd: root, shell: true, preferLocal: true, lines: true })).stdout;
 
@@ -111,14 +109,18 @@ it('ci.yml runs every job of .ci/run', async () => {
   expect(jobsOf('ci')['ci']?.strategy?.matrix['job']).toEqual(names);
 });
 
-it('some workflow runs every test file', async () => {
+it('the release suite runs every night, and a release needs both suites', () => {
+  for (const workflow of ['nightly', 'release'])
+    expect(jobsOf(workflow)['release-suite']?.steps.at(-1)?.uses).toBe('./.github/actions/release-suite');
+  expect(read('.github/actions/release-suite/action.yml')).toMatch(/ sudo .* \.ci\/run release$/m);
+  expect(jobsOf('release')['release']?.needs).toEqual(['ci', 'release-suite']);
+});
+
+it('one of the two suites runs every test file', async () => {
   const { scripts } = JSON.parse(read('package.json')) as { readonly scripts: Readonly<Record<string, string>> };
-  const commands = [
-    ...(await linesOf('.ci/run --list')),
-    ...nightly.flatMap(({ steps }) => steps.map(({ run }) => run)),
-  ];
+  const commands = [...(await linesOf('.ci/run --list')), ...(await linesOf('.ci/run release --list'))];
   // Tags and names select no files, so many commands have the same list.
-  const selections = new Set<string>();
+  const selections = new Set(commands.join('\n').match(/(?<=npx vitest run ).*/g));
   for (const [, name = '', args = ''] of commands.join('\n').matchAll(/npm (?:run )?(test\S*)(?: -- (.*))?/g)) {
     const options = /^vitest run (.*)/.exec(scripts[name] ?? '')?.[1];
     if (options !== undefined) selections.add(`${options} ${args}`.replaceAll(/--tags-filter=\S+|-t \S+/g, '').trim());
@@ -139,7 +141,7 @@ it('some workflow runs every test file', async () => {
   expect(files.filter((file) => !covered.has(file))).toEqual([]);
 });
 
-it.each(groups)('a night of the group %s takes at most 10 runner hours', (group) => {
+it('a night takes at most 10 runner hours', () => {
   const sizeOf = (values: readonly unknown[] | string): number =>
     (typeof values === 'string' ? planNight(1).systems : values).length;
   const minutesOf = (job: Job): number =>
@@ -147,13 +149,16 @@ it.each(groups)('a night of the group %s takes at most 10 runner hours', (group)
       (all, values) => all * sizeOf(values),
       job['timeout-minutes'] ?? Infinity,
     );
-  const jobs = nightly.filter((job) => (groupOf(job) ?? group) === group);
-  expect(jobs.reduce((sum, job) => sum + minutesOf(job), 0)).toBeLessThanOrEqual(600);
+  expect(nightly.reduce((sum, job) => sum + minutesOf(job), 0)).toBeLessThanOrEqual(600);
 });
 
-it('every nightly job, and every system with mutants, gets its turn within two weeks', () => {
+it('every fixed example gets its night', () => {
+  expect(examples.length).toBeGreaterThan(5);
+  expect(new Set(examples.map((_, i) => planNight(100 + i).example))).toEqual(new Set(examples));
+});
+
+it('every system with mutants gets its turn within two weeks', () => {
   const nights = Array.from({ length: 14 }, (_, i) => planNight(100 + i));
-  expect(new Set(nights.map(({ group }) => group))).toEqual(new Set(nightly.flatMap((job) => groupOf(job) ?? [])));
   const tested = nights.flatMap((night) => night.systems.map(({ name }) => name));
   expect(systems.filter(({ name, mutants }) => mutants.length > 0 && !tested.includes(name))).toEqual([]);
 });

@@ -6,6 +6,7 @@ import { byCase, runOnLinux } from '../sim/linux/cases.ts';
 import { canCompile } from '../sim/linux/compile.ts';
 import { simulated, type SimulatedOptions } from '../sim/linux/simulated.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { sampleSeeds } from '../sample.ts';
 
 const folder = temporaryFolder('linux-seeds');
 
@@ -17,7 +18,7 @@ describe.runIf(canCompile)('system calls under preemption', () => {
   let linux: Awaited<ReturnType<typeof runOnLinux>>;
   beforeAll(async () => void (linux = await runOnLinux(folder)));
 
-  it.for(Array.from({ length: 40 }, (_, i) => i + 1))('behave as on Linux with seed %i', async (seed) => {
+  it.for(sampleSeeds(40, 4))('behave as on Linux with seed %i', async (seed) => {
     const actual = byCase((await simulated([linux.program], { seed, onStart })).lines);
     for (const [name, expected] of linux.real)
       if (expected[0]?.startsWith('skipped') !== true) expect(actual.get(name), name).toEqual(expected);

@@ -1,5 +1,5 @@
 name: servers
-description: Installs the servers of bench/published into /opt/servers
+description: Installs the servers of bench/published into /opt/clew-servers
 runs:
   using: composite
   steps:
@@ -11,5 +11,5 @@ runs:
         sudo rm -rf /var/lib/mysql /etc/mysql
         curl --fail --location https://conda.anaconda.org/conda-forge/linux-64/micromamba-2.9.0-0.tar.bz2 |
           sudo tar -xj -C /usr/local bin/micromamba
-        sudo env "PATH=$PATH" bench/published/install.sh /opt/servers
+        sudo env "PATH=$PATH" bench/published/install.sh /opt/clew-servers
       shell: bash

@@ -2,8 +2,9 @@ import { expect, test } from 'vitest';
 import { rounds } from '../../checkers/rounds.ts';
 import { judgeRows } from '../../checkers/transactions/row-trial.ts';
 import { tell } from '../print.ts';
+import { sample } from '../../sample.ts';
 
-test.each([...Array(10).keys()])(
+test.each(sample([...Array(10).keys()], 1))(
   'on 100,000 random histories with repeated values and predicates, every level matches its definition: part %i of 10',
   (part) => {
     const tally = judgeRows(rounds(10_000), `many, rows ${part}`, 1);

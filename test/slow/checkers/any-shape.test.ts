@@ -1,4 +1,6 @@
+import { describe } from 'vitest';
 import { judgeAnyShape } from '../../checkers/any-shape.ts';
+import { sampleSeeds } from '../../sample.ts';
 
-// A million histories in all.
-judgeAnyShape(15_000);
+// The twenty seeds have a million histories in all.
+describe.each(sampleSeeds(20, 1))('seed %i', (seed) => judgeAnyShape(750, seed));

@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { findings, installedCases } from './installed.ts';
 import { without, type Cause } from './patches.ts';
+import { sample } from '../../sample.ts';
 
 const folder = installedCases();
 
@@ -117,7 +118,7 @@ const fuzz = (words: readonly string[]) =>
 
 const lastSeed = 200;
 
-it.for(faults)('a campaign of $page finds $says $set', { timeout: 1_800_000 }, async (fault) => {
+it.for(sample(faults, 2))('a campaign of $page finds $says $set', { timeout: 1_800_000 }, async (fault) => {
   const { page, system = page, set, isLong, needsCargo, prepare, says, cause, not } = fault;
   if (needsCargo) await execa('cargo', ['build', '--locked'], { cwd: join(folder, system) });
   if (prepare !== undefined)
@@ -140,12 +141,14 @@ it.for(faults)('a campaign of $page finds $says $set', { timeout: 1_800_000 }, a
   expect(readFileSync(join(findings, `${page}.md`), 'utf8')).toContain(command);
 });
 
-it.for([
+const controls = [
   ['others/files', 'write-file-atomic'],
   ['others/locks', 'by-the-clock'],
   ['invalidation/invalidation', 'lru-cache'],
   ['invalidation/invalidation', 'p-memoize-9'],
-] as const)('%s passes %s, which keeps the promise', async ([definition, library]) => {
+] as const;
+
+it.for(sample(controls, 1))('%s passes %s, which keeps the promise', async ([definition, library]) => {
   const { stdout } = await fuzz([`./${definition}.clew.mjs`, '--set', `library=${library}`, '--seeds', '1..30']);
   expect(stdout).toContain('✓ 30 runs, nothing failed');
 });

@@ -13,7 +13,8 @@ const bin = join(store, 'ids.wasm');
 const isBuilt = (): boolean =>
   ['wasm32-wasip1', 'wasm32-wasi'].some((target) => {
     const words = ['--edition=2021', `--target=${target}`, '-o', bin, join(import.meta.dirname, 'ids.rs')];
-    return spawnSync(process.env['RUSTC'] ?? 'rustc', words).status === 0;
+    // Debian's library for WASI works only with Debian's compiler, which rustup's may hide.
+    return [process.env['RUSTC'] ?? 'rustc', '/usr/bin/rustc'].some((rustc) => spawnSync(rustc, words).status === 0);
   });
 
 it('a node in Rust is the same run twice, and its panic is told', async ({ skip }) => {

@@ -6,12 +6,16 @@ import { columnsBuilder } from '../../../src/history/columns-builder.ts';
 import { kinds } from '../../checkers/linearizability/general/kinds.ts';
 import { never, partsOf, trials } from '../../checkers/linearizability/general/trial.ts';
 import { tell } from '../print.ts';
+import { sample } from '../../sample.ts';
 
-test.each(Object.entries(kinds))('many random histories of a %s are decided as by brute force', (name, kind) => {
-  const split = trials(kind, 15_000);
-  tell(name, split);
-  expect(Math.min(split.valid, split.invalid)).toBeGreaterThan(1500);
-});
+test.each(sample(Object.entries(kinds), 2))(
+  'many random histories of a %s are decided as by brute force',
+  (name, kind) => {
+    const split = trials(kind, 15_000);
+    tell(name, split);
+    expect(Math.min(split.valid, split.invalid)).toBeGreaterThan(1500);
+  },
+);
 
 test('a million sequential operations of one process need no backtracking', () => {
   const model = complete(register as Model<unknown>);

@@ -6,8 +6,9 @@ import {
   repeatedStrings,
 } from '../../checkers/linearizability/methods/kv-appends-trial.ts';
 import { kvTrials } from '../../checkers/linearizability/methods/register-trial.ts';
+import { sample } from '../../sample.ts';
 
-test.each(Object.entries({ ...kvTrials, ...appendTrials }))('many random histories: %s', (name, trial) => {
+test.each(sample(Object.entries({ ...kvTrials, ...appendTrials }), 2))('many random histories: %s', (name, trial) => {
   const { valid, invalid, inapplicable } = judge(trial, 25_000, `many, ${name}`);
   expect(Math.min(valid, invalid)).toBeGreaterThan(4000);
   expect(inapplicable).toBe(0);

@@ -5,12 +5,15 @@ import {
   prioritiesKnown,
 } from '../../checkers/linearizability/methods/container-trial.ts';
 import { judge } from '../../checkers/linearizability/methods/judge-method.ts';
+import { sample } from '../../sample.ts';
 
-test.each([
+const trials = [
   ['removals known', prioritiesKnown, 40_000],
   ['removals of unknown outcome', priorities, 60_000],
   ['not empty at first', prioritiesFromInit, 20_000],
-] as const)('many random histories of a priority queue: %s', (name, trial, count) => {
+] as const;
+
+test.each(sample(trials, 1))('many random histories of a priority queue: %s', (name, trial, count) => {
   const { valid, invalid, inapplicable } = judge(trial, count, name);
   expect(Math.min(valid, invalid)).toBeGreaterThan(count / 4);
   expect(inapplicable).toBeLessThan(count / 1000);

@@ -7,6 +7,7 @@ import { expect, it } from 'vitest';
 import { firstFailure, source } from '../../sim/durability/campaign.ts';
 import { canCompile, compile } from '../../sim/linux/compile.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { sampleSeeds } from '../../sample.ts';
 
 const folder = temporaryFolder('engines');
 
@@ -17,12 +18,12 @@ function build(engine: string): string {
 }
 
 it.runIf(canCompile).each(['sqlite3', 'lmdb', 'leveldb', 'bbolt'])(
-  '%s fails without syncs, and passes 100 seeds with them',
+  '%s fails without syncs, and passes with them',
   { timeout: 3_600_000 },
   async (engine) => {
     const program = build(engine);
     expect(await firstFailure(program, 'unsafe', 10)).not.toBeNull();
-    expect(await firstFailure(program, 'safe', 100)).toBeNull();
+    expect(await firstFailure(program, 'safe', sampleSeeds(100, 5))).toBeNull();
   },
 );
 
@@ -37,6 +38,6 @@ it.runIf(canCompile)(
       '-lsqlite3',
       '-DJOURNAL="delete"',
     );
-    expect(await firstFailure(program, 'safe', 40, ['disk'])).toBeNull();
+    expect(await firstFailure(program, 'safe', sampleSeeds(40, 5), ['disk'])).toBeNull();
   },
 );

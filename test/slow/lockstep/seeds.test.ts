@@ -4,11 +4,12 @@ import { expect, it } from 'vitest';
 import { installed } from '../../../src/sim/servers/postgres/installed.ts';
 import { database, play } from '../../sim/lockstep/clients.ts';
 import { run, tours } from '../../sim/lockstep/run.ts';
+import { sampleSeeds } from '../../sample.ts';
 
-it.skipIf(installed().found.length === 0)('200 seeds are the same twice', { timeout: 1_800_000 }, async () => {
+it.skipIf(installed().found.length === 0)('each seed is the same run twice', { timeout: 1_800_000 }, async () => {
   const prepared = await database();
   const differ: number[] = [];
-  for (let seed = 1; seed <= 200; seed++) {
+  for (const seed of sampleSeeds(200, 20)) {
     const [first, second] = [play(prepared, seed), play(prepared, seed)];
     if (first.heard.join('\n') !== second.heard.join('\n')) differ.push(seed);
   }

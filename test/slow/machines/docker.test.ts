@@ -6,6 +6,7 @@ import { dockerSupport } from '../../../src/cluster/docker/probe.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { killedControl, manyMoments } from '../../cluster/killed-control.ts';
 import { serverConformance } from '../../cluster/server-conformance.ts';
+import { sample } from '../../sample.ts';
 
 const module = fileURLToPath(new URL('../../servers/store-compose.ts', import.meta.url));
 const found = (await dockerSupport()) === true ? ((await import(module)) as { readonly system: ServerSystem }) : null;
@@ -16,7 +17,7 @@ describe.skipIf(found === null)('with Docker', async () => {
     'servers of an image': '../servers/store-image.ts',
     'a compose project': '../servers/store-compose.ts',
   };
-  killedControl('docker', software, manyMoments);
+  killedControl('docker', software, sample(manyMoments, 2));
 
   if (found === null) return;
   const { system } = found;

@@ -2,10 +2,13 @@ import { it } from 'vitest';
 import { managers, npm } from '../../package/old-project.ts';
 import { commitCheckout, expectNodeUnchanged } from '../../package/on-node-20.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { sample } from '../../sample.ts';
 
 const folder = temporaryFolder('git');
 
-it.each(managers.filter((manager) => manager !== npm))(
+const others = managers.filter((manager) => manager !== npm);
+
+it.each(sample(others, 1))(
   'the project keeps its Node when $name installs Clew from git',
   { timeout: 1_200_000 },
   async (manager) => {

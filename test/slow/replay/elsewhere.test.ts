@@ -9,6 +9,7 @@ import { clew, clewAlone, main } from '../../cli/clew.ts';
 import { copyProject, makeProject, parsed, testWords, type Language } from '../../replay/project.ts';
 import { canSimulate } from '../../sim/linux/compile.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { sample } from '../../sample.ts';
 
 const tools = { c: 'gcc', go: 'go', wasm: 'go', java: 'javac', python: '/usr/bin/python3', node: 'sh' } as const;
 const isRoot = process.getuid?.() === 0;
@@ -52,9 +53,9 @@ describe.each(Object.keys(tools) as Language[])('a failure of a program in %s', 
     ({ hash } = parsed({ stdout }));
   });
 
-  it('replays exactly in ten other folders', async ({ skip }) => {
+  it('replays exactly in other folders', async ({ skip }) => {
     skip(!isInstalled, lacks);
-    for (const [i, path] of paths.entries())
+    for (const [i, path] of sample([...paths.entries()], 2))
       expectExact(await clew(replay, {}, undefined, copyProject(home, join(folder, 'copies', path), i)));
   });
 

@@ -15,6 +15,7 @@ import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
 import { planOf, subjectOf, systemNamed } from '../../search/fuzz/plans.ts';
 import { expectToTell } from '../../reports/first-screen.ts';
 import { testSeeds } from './seeds.ts';
+import { sample } from '../../sample.ts';
 
 const storeDirectory = mkdtempSync(join(tmpdir(), 'clew-mutants-'));
 afterAll(() => {
@@ -64,12 +65,15 @@ describe('the report of a planted bug', () => {
     expect(all.length).toBeGreaterThan(120);
   });
 
-  it.each(all)('in $system ($mutant) has the reason, what is wrong in red, and what led to it', async (killed) => {
-    const seed = testSeeds[killed.system]?.[killed.mutant];
-    const ofTest = seed === undefined ? null : await testOf(killed, seed);
-    const directory = ofTest ?? (await campaignOf(killed));
-    expect(directory).not.toBeNull();
-    expectToTell(readFileSync(join(directory ?? '', 'report.html'), 'utf8'));
-    rmSync(directory ?? '', { recursive: true, force: true });
-  });
+  it.each(sample(all, 15))(
+    'in $system ($mutant) has the reason, what is wrong in red, and what led to it',
+    async (killed) => {
+      const seed = testSeeds[killed.system]?.[killed.mutant];
+      const ofTest = seed === undefined ? null : await testOf(killed, seed);
+      const directory = ofTest ?? (await campaignOf(killed));
+      expect(directory).not.toBeNull();
+      expectToTell(readFileSync(join(directory ?? '', 'report.html'), 'utf8'));
+      rmSync(directory ?? '', { recursive: true, force: true });
+    },
+  );
 });

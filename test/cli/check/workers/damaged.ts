@@ -152,8 +152,8 @@ function read(bytes: Buffer, options: Parameters<typeof readColumnsSync>[1]): Co
   }
 }
 
-/** Damages each format so often. The seed is always the same. */
-export function readDamaged(numRuns: number): void {
+/** Damages each format so often. */
+export function readDamaged(numRuns: number, seed = 5): void {
   test.each(formats)('%s: a damaged history gives a verdict or a one-line error', (format) => {
     const damaged = fc
       .tuple(fc.constantFrom(...samples[format]), fc.array(damages, { minLength: 1, maxLength: 4 }))
@@ -172,7 +172,7 @@ export function readDamaged(numRuns: number): void {
         histories++;
         judge.run(wholeHistoryOf(found.columns).history);
       }),
-      { seed: 5, numRuns },
+      { seed, numRuns },
     );
     expect(histories).toBeGreaterThan(numRuns / 20);
   });

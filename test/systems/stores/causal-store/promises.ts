@@ -15,11 +15,11 @@ const points = [
   'session-waits',
 ];
 
-/** `rounds` times four runs of each workload. */
-export async function keepsItsPromises(rounds: number, timeLimitS: number): Promise<void> {
+/** Each round has four runs of each workload, with seeds that depend on its number. */
+export async function keepsItsPromises(rounds: readonly number[], timeLimitS: number): Promise<void> {
   const met = new Set<string>();
   for (const workload of ['kv-sessions', 'kv-fixed-sessions']) {
-    for (let round = 0; round < rounds; round++) {
+    for (const round of rounds) {
       for (const seen of await runs({ seed: 1000 + 4 * round, runs: 4, timeLimitS, workload })) {
         const where = `${workload}, seed ${seen.seed}`;
         expect(seen.broken, where).toBe(false);

@@ -8,7 +8,7 @@ const timeLimitS = 20;
 const faultIntervalS = 4;
 
 it('is causally convergent under all faults, and its nodes agree after healing', { tags: ['long', 'exhaustive'] }, () =>
-  keepsItsPromises(1, timeLimitS),
+  keepsItsPromises([0], timeLimitS),
 );
 
 describe('a run of the mutant', () => {
