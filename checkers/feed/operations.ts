@@ -1,4 +1,4 @@
-/** Validates and reads the operations of the workload `feed`. docs/guides/feeds.md specifies them. */
+/** Validates and reads the operations of the workload `feed`. docs/reference/feeds.md specifies them. */
 
 import {
   fieldsOf,

@@ -19,15 +19,16 @@ function documentedIn(page: string, heading: string): readonly string[] {
   return cells.flatMap((cell) => cell.match(/(?<=`)\w+/g) ?? []);
 }
 
-it.each([['ServerStatus', 'systems/server-status.ts', 'definitions.md', 'The status of a node']])(
-  'each field of %s is documented',
-  (type, source, page, heading) => {
-    const fields = fieldsOf(source, type);
-    const documented = documentedIn(page, heading);
-    expect(fields.length).toBeGreaterThan(10);
-    expect(fields.filter((field) => !documented.includes(field))).toEqual([]);
-  },
-);
+it.each([
+  ['ServerStatus', 'systems/server-status.ts', 'definitions.md', 'The status of a node'],
+  ['Workload', 'src/workloads/workload.ts', 'extensions.md', 'A workload'],
+  ['FaultKind', 'nemesis/fault.ts', 'extensions.md', 'A fault'],
+])('each field of %s is documented', (type, source, page, heading) => {
+  const fields = fieldsOf(source, type);
+  const documented = documentedIn(page, heading);
+  expect(fields.length).toBeGreaterThan(10);
+  expect(fields.filter((field) => !documented.includes(field))).toEqual([]);
+});
 
 // The type checker judges these.
 type Returned = Awaited<ReturnType<NonNullable<ServerSystem['status']>>>;
