@@ -21,6 +21,11 @@ export interface Verdict {
   readonly atMs?: number;
   /** For an invalid verdict: the nodes that have stopped serving or catching up, while others go on. */
   readonly stuckNodes?: readonly string[];
+  /**
+   * For a verdict on an outage: when the last update that succeeded was invoked, and when the next one was invoked
+   * at its node, in ms after the test started. The outage began between these times.
+   */
+  readonly outageStart?: { readonly fromMs: number; readonly toMs: number };
   /** For an unknown verdict: what to do to get a definite one. */
   readonly advice?: string;
   /** Something suspicious that is no violation, in a sentence or two. It is shown next to the run's verdict. */

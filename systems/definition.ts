@@ -23,6 +23,8 @@ const serverFields = [
   'availability',
   'invariant',
   'settingNames',
+  'crashesAtOnce',
+  'restartGroup',
 ] as const;
 type WithoutServerFields = Readonly<Partial<Record<(typeof serverFields)[number], never>>>;
 

@@ -2,6 +2,16 @@
 
 import type { ServerNode } from './server-node.ts';
 
+/** Thrown by a `request`, or by the `start` of a `commandFault`, that has found the system to be wrong. The run is invalid. */
+export class Violation extends Error {
+  override readonly name = 'Violation';
+  /** Clew recognises the error by this field, since your module may have another copy of this class. */
+  readonly isViolation = true;
+}
+
+export const isViolation = (thrown: unknown): thrown is Violation =>
+  (thrown as Partial<Violation> | null | undefined)?.isViolation === true;
+
 type Place = Pick<ServerNode, 'name' | 'host' | 'directory'>;
 
 /** The node that the fault hits, and all nodes. */
@@ -16,6 +26,11 @@ export interface FaultCommands {
   readonly changesQuorum?: boolean;
   /** The command that begins the fault. It has to end within 30 s. */
   readonly start: (node: FaultedNode) => readonly string[];
+  /**
+   * Gets what `start` has printed, whatever its exit code, or the text that `request` has returned. Return a sentence that
+   * says what is wrong, which makes the run invalid, or return nothing.
+   */
+  readonly check?: (output: string) => string | undefined;
   /** The command that ends the fault. It also runs if `start` has failed, and if Clew dies. */
   readonly stop?: (node: FaultedNode) => readonly string[];
 }
@@ -23,8 +38,8 @@ export interface FaultCommands {
 /** An action that needs no tool on the node: a function, which runs where the clients do. */
 export interface FaultRequest extends Omit<FaultCommands, 'start'> {
   /**
-   * Asks the node for the action, within 30 s. A text that it returns is recorded as the fault's effect. If it throws, the
-   * action counts as refused.
+   * Asks the node for the action, within 30 s. A text that it returns is recorded as the fault's effect. If it throws a
+   * `Violation`, the run is invalid. After any other error the action counts as refused, and the verdict shows the error.
    */
   readonly request: (node: ServerNode) => Promise<unknown>;
 }

@@ -16,6 +16,7 @@ import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, Releas
 import { drawGroup, groupShapes, resolveGroup, type GroupShape } from '../selection/group.ts';
 import { durationText, weigh, type Finding } from '../effects/measure.ts';
 import { struckShare } from './strikes.ts';
+import { isViolation } from '../../systems/fault-commands.ts';
 
 /** The node that a `commandFault` hits. */
 export interface CommandNode extends NodePlace {
@@ -53,7 +54,8 @@ const strikeWindow = 1.25;
 
 /**
  * Makes a fault for real servers out of commands. A command that fails counts as refused, since other faults may keep a
- * node from executing it. Any other error of `start`, and any error of `stop`, leaves the run without a verdict.
+ * node from executing it. A `Violation` from `start` makes the run invalid. Any other error of `start`, and any error of
+ * `stop`, leaves the run without a verdict.
  */
 export function commandFault(definition: CommandFaultDefinition): FaultKind {
   if (typeof definition.start !== 'function')
@@ -66,6 +68,7 @@ export function commandFault(definition: CommandFaultDefinition): FaultKind {
     async begin(target, name, seed) {
       const node = commandNode(target, name, seed);
       const started = Promise.resolve().then(() => definition.start(node));
+      target.watchCommand?.(definition.name, name, started);
       const ended = started.catch(() => undefined);
       return { started, stop: () => ended.then(() => definition.stop?.(node)) };
     },
@@ -220,6 +223,7 @@ async function findingOf({ started }: RunningAction): Promise<Finding> {
     const text = typeof result === 'string' ? brief(result) : '';
     return { effect: 'observed', detail: text === '' ? 'ran the commands' : `ran the commands: ${text}` };
   } catch (thrown) {
+    if (isViolation(thrown)) return { effect: 'observed', detail: `found a violation: ${brief(thrown.message)}` };
     if (!(thrown instanceof CommandFailed)) throw thrown;
     return { effect: 'unknown', detail: `refused: ${brief(thrown.message)}` };
   }

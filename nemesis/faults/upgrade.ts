@@ -1,7 +1,7 @@
 /**
  * The `upgrade` fault: a rolling upgrade. One node after the other is killed or shut down, and starts on its old data
  * with the new version; the next follows when it is ready. If the definition allows it, they return to the old
- * version in the end.
+ * version in the end. A plan with `to` is one step between two phases of a test, and its node keeps that version.
  * A strike may hit a node during its first start with the other version, while it converts its data.
  */
 
@@ -9,7 +9,7 @@ import type { NodeVersions, Version } from '../../src/cluster/faults.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import type { NodeId } from '../../systems/protocol.ts';
-import { definitionAt, definitionsOf } from '../../systems/roles.ts';
+import { definitionsOf } from '../../systems/roles.ts';
 import type { ServerSystem } from '../../systems/server.ts';
 import { background, untilStopped, type Pause } from '../background.ts';
 import type { ActiveFault, FaultKind, NemesisTarget } from '../fault.ts';
@@ -20,6 +20,8 @@ import { durationText, weigh, type Finding } from '../effects/measure.ts';
 import { struckShare } from './strikes.ts';
 import { majorityOf } from '../topology.ts';
 import { shutdownGraceMs } from './victim.ts';
+import { startTimeout } from '../../src/cluster/timeouts.ts';
+import { upgradeAt } from '../../systems/version-phases.ts';
 
 const pollMs = 10;
 /** The assumed time until a node is ready, before the run has measured it. */
@@ -81,7 +83,8 @@ async function changeVersion(rollout: Rollout, node: NodeId, to: Version, pause:
     finding: { effect, detail: struck === null ? detail : `${detail} (${struck})` },
   });
   const startedMs = clock.now();
-  while (clock.now() < startedMs + timeoutMs && (await pause(pollMs))) {
+  const hasExpired = startTimeout(clock, timeoutMs);
+  while (!hasExpired() && (await pause(pollMs))) {
     if (target.state(node).status !== 'running') return step(false, 'unknown', 'is held down by another fault');
     const after = await versions.serving(node);
     if (after === null) continue;
@@ -91,7 +94,7 @@ async function changeVersion(rollout: Rollout, node: NodeId, to: Version, pause:
     return step(true, 'observed', `went from ${from} to ${after.version}`);
   }
   const waited = durationText(clock.now() - startedMs);
-  return step(false, 'observed', `was started with the ${to} version, and was not ready after ${waited}`);
+  return step(false, 'unknown', `was started with the ${to} version, and was not ready after ${waited}`);
 }
 
 /** Changes the version of one node after the other, in the background. */
@@ -102,9 +105,10 @@ function roll(rollout: Rollout, nodes: readonly NodeId[], to: Version) {
   let isLast = false;
   const changeAll = async (pause: Pause): Promise<void> => {
     for (const node of nodes) {
-      // Like an administrator, it takes down no node while another is not back from its change of version.
-      const others = Promise.all(target.nodes.filter((one) => one !== node).map((one) => versions.serving(one)));
-      if ((await Promise.race([others, untilStopped(pause)]))?.includes(null) !== false) return;
+      // No version changes while a node is not back from its own change. A rollback would hide that it never comes back.
+      const all = Promise.all(target.nodes.map((one) => versions.serving(one)));
+      if ((await Promise.race([all, untilStopped(pause)]))?.includes(null) !== false) return;
+      if (target.mayKill([node]).length === 0) return;
       const step = await changeVersion(rollout, node, to, pause);
       steps.push(step);
       if (!step.isReady || isLast) return;
@@ -166,9 +170,15 @@ function inject(
   };
 }
 
+/** Ends only when the nodes are ready with that version, or one of them has timed out. */
+function changeForGood(rollout: Rollout, nodes: readonly NodeId[], to: Version): ActiveFault {
+  const finish = roll(rollout, nodes, to);
+  const evidence = async () => weigh(await finish('all'));
+  return { done: { nodes, to }, observe: evidence, undo: evidence };
+}
+
 export function upgrade(system: Upgradable): FaultKind {
   const timeoutMs = 1000 * Math.max(readyWithinS, system.recoversWithinS ?? 0);
-  const upgradeAt = (node: NodeId) => (node in (system.needs ?? {}) ? undefined : definitionAt(system, node).upgrade);
   const isOnlyImage = definitionsOf(system).some(
     (one) => one.upgrade?.image !== undefined && one.upgrade.run === undefined,
   );
@@ -196,18 +206,17 @@ export function upgrade(system: Upgradable): FaultKind {
       if (versions === undefined) throw new UsageError('this cluster has only one version of its nodes');
       const order = planNodes(plan, 'order', target.nodes);
       const prng = plan['isStruck'] === true ? random(planNumber(plan, 'seed'), 'strike') : null;
-      const canRollBack = (node: NodeId): boolean => upgradeAt(node)?.canRollBack === true;
+      const canRollBack = (node: NodeId): boolean => upgradeAt(system, node)?.canRollBack === true;
+      const rollout = { target, versions, timeoutMs, prng, isClean: plan['isClean'] === true };
+      const { to } = plan;
       return Promise.resolve(
         oneAtATime(versions, () =>
-          inject(
-            { target, versions, timeoutMs, prng, isClean: plan['isClean'] === true },
-            order,
-            size(order.length),
-            canRollBack,
-          ),
+          to === 'old' || to === 'new'
+            ? changeForGood(rollout, order, to)
+            : inject(rollout, order, size(order.length), canRollBack),
         ),
       );
     },
   };
-  return hitting(kind, (nodes) => nodes.filter((node) => upgradeAt(node) !== undefined));
+  return hitting(kind, (nodes) => nodes.filter((node) => upgradeAt(system, node) !== undefined));
 }

@@ -33,6 +33,8 @@ export interface DriverOptions {
   readonly nowMs: () => number;
   /** How many times as long as usual faults have taken, since the machine is starved. */
   readonly slowdown?: () => number;
+  /** When these scenarios begin, if others came before them. */
+  readonly fromMs?: number;
   /** All faults have ended by then, unless the plan may overrun. */
   readonly untilMs: number;
   /** How long the system may take to serve again. */
@@ -78,6 +80,8 @@ export class ScenarioDriver {
   /** The stage of each group. */
   readonly #stages: readonly Stage[];
   readonly #options: DriverOptions;
+  readonly #fromMs: number;
+  readonly #lengthMs: number;
   #untilMs: number;
   /** The essentials that were played, which the first scenarios do not repeat. */
   readonly #played: (readonly [ScenarioName, Stage])[] = [];
@@ -93,16 +97,18 @@ export class ScenarioDriver {
     this.#stages = stage.groups.map((group) => ({ ...stage, ...group }));
     this.#options = options;
     const sharesTime = options.plan.last !== undefined && options.plan.ending.mayOverrun !== true;
-    this.#untilMs = options.untilMs * (sharesTime ? 1 - shareOfLast : 1);
+    this.#fromMs = options.fromMs ?? 0;
+    this.#lengthMs = options.untilMs - this.#fromMs;
+    this.#untilMs = this.#fromMs + this.#lengthMs * (sharesTime ? 1 - shareOfLast : 1);
     this.#unused = [...options.schedule];
   }
 
-  /** Resolves when all of its faults have ended. */
-  async run(): Promise<void> {
+  /** Resolves when all of its faults have ended, to whether the run may go on with other scenarios. */
+  async run(): Promise<boolean> {
     const stage = this.#stage;
     const { view, load } = stage;
-    const { plan, untilMs, schedule } = this.#options;
-    this.#setDeadline(untilMs / 4);
+    const { plan, schedule } = this.#options;
+    this.#setDeadline(this.#fromMs + this.#lengthMs / 4);
     // Some faults have to meet the first requests.
     if (schedule[0]?.atMs === 0) await this.#scheduled(this.#unused.shift());
     await load.untilServed(view.nodes);
@@ -119,6 +125,7 @@ export class ScenarioDriver {
     this.#options.beforeRandom();
     await this.#playRandom(this.#choices(plan.random));
     await this.#playLast();
+    return !this.#isOver;
   }
 
   async #playLast(): Promise<void> {
@@ -159,7 +166,7 @@ export class ScenarioDriver {
   /** A campaign leaves the second half of its run to scenarios that overlap other faults. */
   #hasTimeForFirst(): boolean {
     const { plan, nowMs } = this.#options;
-    return this.#goesOn() && (plan.ending.triesEachKind === true || nowMs() < this.#untilMs / 2);
+    return this.#goesOn() && (plan.ending.triesEachKind === true || nowMs() < (this.#fromMs + this.#untilMs) / 2);
   }
 
   /** Yields each step only when the one before has ended, since that decides whether it is needed. */
@@ -193,7 +200,7 @@ export class ScenarioDriver {
       // On a system that stays down, each further step would only wait for as long.
       if (mayOverrun && nowMs() > untilMs && !view.isServing(nowMs() - recoveryMs)) return;
     }
-    if (mayOverrun && this.#goesOn()) this.#untilMs = Math.max(untilMs, nowMs() + untilMs / 2);
+    if (mayOverrun && this.#goesOn()) this.#untilMs = Math.max(untilMs, nowMs() + this.#lengthMs / 2);
   }
 
   async #playFirst(): Promise<void> {

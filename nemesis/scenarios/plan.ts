@@ -32,6 +32,8 @@ export interface ScenarioPlan {
   readonly random: readonly string[];
   /** The run ends with these, in order and alone, since a node may stay down after them. */
   readonly last?: readonly string[];
+  /** The scenarios are played in each phase of an upgrade. Only for a steady load. */
+  readonly hasVersionPhases?: boolean;
   readonly hasOptionalSteps: boolean;
   readonly extraSteps: readonly string[];
   /** That a situation in a scenario leads to an extra step. */

@@ -8,6 +8,7 @@ import { html, type Html } from '../html/html.ts';
 import { band, bandHeight, type StandingPeriod } from './members.ts';
 import { moment, shorten } from '../format/values.ts';
 import { characterWidth, drawFaultLanes, faultLanes } from '../run/fault-lanes.ts';
+import { versionBand, versionBandHeight, type NodeVersions } from './versions.ts';
 
 /** A period in which a node's role and term did not change. */
 export interface RolePeriod {
@@ -205,9 +206,14 @@ function row(story: NodeStory, axis: TimeAxis, y: number, term: string): Html {
     })}`;
 }
 
+/** What is drawn below the bar of each node. */
+interface Bands {
+  readonly standings?: readonly (readonly StandingPeriod[])[] | null;
+  readonly versions?: NodeVersions;
+}
+
 /**
- * Draws the timelines as SVG, above the faults. `marks` are the times of violations, drawn as vertical lines. `standings` gives each
- * node's cluster membership.
+ * Draws the timelines as SVG, above the faults. `marks` are the times of violations, drawn as vertical lines.
  */
 export function timeline(
   stories: readonly NodeStory[],
@@ -216,7 +222,7 @@ export function timeline(
   endNs: number,
   width: Width,
   term = 'term',
-  standings: readonly (readonly StandingPeriod[])[] = [],
+  { standings = null, versions = new Map() }: Bands = {},
 ): Html {
   const lanes = faultLanes(faults);
   const nameLengths = [...lanes.keys(), ...stories.map(({ node }) => node)].map(({ length }) => length);
@@ -226,7 +232,8 @@ export function timeline(
   );
   const axis = timeAxis(width, endNs, Math.max(margin.left, longest * characterWidth + 8));
   const top = 8;
-  const height = rowHeight + (standings.length > 0 ? bandGap + bandHeight : 0);
+  const ofStandings = standings === null ? 0 : bandGap + bandHeight;
+  const height = rowHeight + ofStandings + (versions.size > 0 ? 2 * bandGap + versionBandHeight : 0);
   const { drawing, bottom } = drawFaultLanes(lanes, axis, top + stories.length * height);
   const grid = axisTicks(axis).map((ns) => `M${axis.x(ns).toFixed(1)} 0V${bottom}`);
   return html`<svg
@@ -236,7 +243,8 @@ export function timeline(
   >
     <g class="axis"><path d="${grid.join('')}" /></g>
     ${drawing} ${stories.map((story, i) => row(story, axis, top + i * height, term))}
-    ${standings.map((periods, i) => band(periods, axis, top + i * height + barHeight + bandGap))}
+    ${stories.map(({ node }, i) => versionBand(versions.get(node) ?? [], axis, top + i * height + barHeight + bandGap + ofStandings))}
+    ${standings?.map((periods, i) => band(periods, axis, top + i * height + barHeight + bandGap))}
     ${marks.map((ns) => html`<path class="failure" d="M${axis.x(ns).toFixed(1)} 0V${bottom}" />`)}
     ${axisMarks(axis, bottom)}
   </svg>`;

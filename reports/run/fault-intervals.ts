@@ -152,6 +152,7 @@ export function faultAction(fault: FaultInterval): string {
   const { kind, shape, done, cut } = fault;
   const changes = new Set(clockChanges(fault).map(describeChange).filter(Boolean));
   if (changes.size > 0) return `${kind} ${[...changes].join(' or ')}`;
+  if (baseName(kind) === 'upgrade' && fieldsOf(done)['to'] === 'old') return 'rollback';
   // The links say more than the shape of a partition.
   if (baseName(kind) === 'partition' && cut !== undefined) return kind;
   const name = `${faultName(fault)} ${shape === 'listed' ? listedShape(done) : shape.replace(targetChoice, '')}`.trim();

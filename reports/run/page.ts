@@ -61,6 +61,7 @@ import { hasScenarios, scenarioAt } from './fault-lanes.ts';
 import { omitUndefined } from '../../src/core/omit-undefined.ts';
 import { swatch } from '../html/swatch.ts';
 import { openSections } from './folding.ts';
+import { versionKey } from '../protocols/versions.ts';
 
 /** Everything that several sections of the page need. */
 interface View {
@@ -319,9 +320,9 @@ function nodes({ subject, summary, faults, marks }: View): Section | null {
   const meaning = periods.some((period) => period.term !== null) ? `The number in a bar is the node’s ${term}.` : '';
   const belongs = standings === null ? '' : 'The band below a node shows when it is a cluster member.';
   const isPolled = stories.some(({ polled = [] }) => polled.length > 0);
-  const body = html`${legend([...roles, ...unnamed, ...paused, ...standingKey(standings ?? [])])}
+  const body = html`${legend([...roles, ...unnamed, ...paused, ...standingKey(standings ?? []), ...versionKey(summary.versions)])}
     <figure class="chart">
-      ${bothWidths((width) => timeline(stories, faults, marks, summary.endNs, width, term, standings ?? []))}
+      ${bothWidths((width) => timeline(stories, faults, marks, summary.endNs, width, term, summary))}
       <figcaption>
         ${hasScenarios(faults) && kindsLegend(faults)} ${meaning}
         ${isPolled && 'Roles are polled, so a bar lasts until a poll has shown a change.'} ${belongs}

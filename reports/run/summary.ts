@@ -2,7 +2,7 @@
 
 import type { Composed, Verdict } from '../../checkers/verdict.ts';
 import type { History, Json } from '../../src/history/operation.ts';
-import { canonical, listOf } from '../../src/core/json.ts';
+import { canonical, fieldsOf, listOf } from '../../src/core/json.ts';
 import { describeUnseen } from '../../src/history/nemesis-record.ts';
 import { pairs } from '../../src/history/pairs.ts';
 import { acceptedIn } from '../../src/store/acceptance.ts';
@@ -32,6 +32,8 @@ import type { PolledRole } from '../../src/core/roles.ts';
 import type { ProgramFailure } from '../../src/core/crash-output.ts';
 import { programFailuresOf } from '../../src/store/crashes.ts';
 import { describeUpheld, describeViolated } from './guarantee.ts';
+import { describeVersionsAt, nodeVersions, type NodeVersions } from '../protocols/versions.ts';
+import { describeOutageStart } from './outage-start.ts';
 
 /**
  * `unfinished`: the run ended before there was a verdict. `placed`: the history was only classified among the
@@ -86,6 +88,7 @@ export interface Summary {
   readonly stories: readonly NodeStory[];
   /** Each node's cluster membership over time; null if it never changed. */
   readonly standings: ReturnType<typeof standings>;
+  readonly versions: NodeVersions;
   /** From the start of the test to its last operation. */
   readonly endNs: number;
 }
@@ -270,6 +273,16 @@ function adviceOf({ verdict }: CheckerLine, checkCommand: Summarised['checkComma
   return `Check the history again with a larger budget: ${checkCommand(verdict.model)} ${open.raise} ${more}`;
 }
 
+/** When the verdict's first violation showed, in ns. Null if it names no time. */
+function timeOfViolation(verdict: Verdict | undefined, byIndex: ReadonlyMap<number, Call>): number | null {
+  if (verdict === undefined) return null;
+  const call = byIndex.get(findingsIn(verdict)[0]?.operation ?? -1);
+  if (call !== undefined) return (call.completion ?? call.invocation).time;
+  const { broken, crashes } = fieldsOf(verdict as unknown as Json);
+  const { atMs = verdict.atMs } = fieldsOf(listOf(broken ?? crashes)[0]);
+  return typeof atMs === 'number' ? Math.ceil(atMs * 1e6) : null;
+}
+
 export function summarise(run: Summarised): Summary {
   const checkers = Object.entries(run.results?.checkers ?? {})
     .map(([name, verdict]): CheckerLine => ({
@@ -293,6 +306,8 @@ export function summarise(run: Summarised): Summary {
   const brief = finding && fullReason.replace(finding.reason, () => finding.brief ?? finding.reason);
   // Even after a violation, a client that misreports failures has to be investigated first.
   const doubt = checkers.find(({ name, answer: verdict }) => name === 'refusals' && verdict === 'unknown');
+  const versions = nodeVersions(run.nodes, run.trace, endNs);
+  const violationNs = answer === 'invalid' ? timeOfViolation(checkers[0]?.verdict, byIndex) : null;
   const remarks = [
     ...acceptedIn(run.results).failures.map(({ failure, reason: why }) =>
       sentence(`the failure "${failure}" is accepted: ${why}`),
@@ -302,6 +317,11 @@ export function summarise(run: Summarised): Summary {
       : null,
     run.cut,
     ...checkers.map(({ verdict }) => verdict.warning ?? null),
+    describeOutageStart(
+      checkers.map(({ verdict }) => verdict),
+      faults,
+    ),
+    violationNs === null ? null : describeVersionsAt(versions, violationNs),
     silentForLong(run.results, endNs),
     downForLong(stories, faults, run.history, endNs),
     stoodIn(run.trace),
@@ -333,6 +353,7 @@ export function summarise(run: Summarised): Summary {
     faults,
     stories,
     standings: standings(run.nodes, run.trace, endNs),
+    versions,
     endNs,
   };
 }

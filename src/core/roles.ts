@@ -20,5 +20,11 @@ export interface PolledRole {
 /** The probe for an exit that the definition expects, after which the node is restarted. */
 export const restartProbe = 'exited on purpose';
 
+/** The probe for a node's first start with the other version. Its detail is `old` or `new`. */
+export const versionProbe = 'changed its version';
+
+/** The probe for the end of a call of `restartGroup`. Its detail is the error, or null. */
+export const groupRestartProbe = 'restarted its group';
+
 /** A Byzantine node that has each kind of its system in turn. A kind of the system's own with this name takes its place. */
 export const mixedKind = 'mixed';

@@ -19,6 +19,7 @@ export type { Random } from '../core/random.ts';
 export { random } from '../core/random.ts';
 
 export { commandFault, type CommandFaultDefinition, type CommandNode } from '../../nemesis/faults/command.ts';
+export { Violation } from '../../systems/fault-commands.ts';
 export { allDone, background } from '../../nemesis/background.ts';
 export { type Finding, untilObserved, weigh } from '../../nemesis/effects/measure.ts';
 export { someNodes } from '../../nemesis/selection/group.ts';

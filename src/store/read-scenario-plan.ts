@@ -16,6 +16,7 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     firstAreHardest: flag,
     random: texts,
     last: optional(texts),
+    hasVersionPhases: optional(flag),
     hasOptionalSteps: flag,
     extraSteps: texts,
     extraStepOdds: number(1),

@@ -7,13 +7,14 @@
  * | `wsrep-sync-wait` | 1: a transaction first waits until its node has applied all earlier commits; 0 by default |
  * | any other | a server option, such as `innodb-flush-log-at-trx-commit=0` |
  *
- * If all nodes stop one after the other, an administrator has to found the cluster again. So `--faults all` has no
- * kills; `kill:one` and `power:all` need no administrator.
+ * If all nodes stop one after the other, an operator has to bootstrap the cluster again, which `restartGroup` does.
  */
 
 import { defineSystem } from '../define.ts';
 import type { ServerNode } from '../server.ts';
 import { client, execute, prepare, promiseOf, serverCommand, setup } from './mariadb-common.ts';
+import type { Operator } from '../operator.ts';
+import { untilSuccess } from './until.ts';
 
 const options = ({ name, host, nodes }: ServerNode): readonly string[] => [
   ...['--wsrep-on=ON', '--wsrep-provider=/usr/lib/galera/libgalera_smm.so', '--wsrep-provider-options=gcache.size=16M'],
@@ -31,6 +32,41 @@ async function stateOf(node: ServerNode): Promise<string> {
   return row?.['Value'] ?? 'unknown';
 }
 
+async function ready(node: ServerNode): Promise<void> {
+  const state = await stateOf(node);
+  if (state !== 'Synced') throw new Error(`its state is ${state}`);
+}
+
+/** Nodes that have crashed together find each other again within this time. */
+const selfRecoveryMs = 15_000;
+
+/** The last commit that a stopped node has. Null if a state transfer was interrupted, which leaves unusable data. */
+async function positionOf(node: ServerNode, { run }: Operator) {
+  const script = '[ -e data/sst_in_progress ] || "$@" --user=root --wsrep-recover 2>&1 || true';
+  const output = await run(['sh', '-c', script, 'sh', ...serverCommand(node, options(node))], node);
+  const [, uuid, seqno] = /Recovered position: ([\da-f-]+):(\d+)/.exec(output) ?? [];
+  return uuid === undefined ? null : { node, uuid, seqno: Number(seqno) };
+}
+
+/** Unless the cluster recovers by itself, bootstraps it from the node with the most commits. Any other would lose some. */
+async function restartGroup(nodes: readonly ServerNode[], operator: Operator): Promise<void> {
+  const hasRecovered = await untilSuccess(() => Promise.any(nodes.map(ready)), selfRecoveryMs).then(
+    () => true,
+    () => false,
+  );
+  if (hasRecovered) return;
+  await Promise.all(nodes.map(operator.stop));
+  const positions = await Promise.all(nodes.map((node) => positionOf(node, operator)));
+  const [latest] = positions.filter((position) => position !== null).sort((a, b) => b.seqno - a.seqno);
+  if (latest === undefined) throw new Error('no node has recovered its position');
+  const state = `version: 2.1\nuuid: ${latest.uuid}\nseqno: -1\nsafe_to_bootstrap: 1`;
+  await operator.run(['sh', '-c', 'echo "$1" > data/grastate.dat', 'sh', state], latest.node);
+  // With their saved view of the old cluster, the others could restore that beside the new one.
+  for (const node of nodes) await operator.run(['rm', '-f', 'data/gvwstate.dat'], node);
+  await operator.start(latest.node, ['--wsrep-new-cluster']);
+  await untilSuccess(() => ready(latest.node));
+}
+
 export const system = defineSystem({
   name: 'galera',
   description: 'MariaDB with Galera, where every node accepts writes; one row for each key',
@@ -43,14 +79,14 @@ export const system = defineSystem({
     'transactions as on one server, up to snapshot isolation; available while a majority of the nodes are connected',
   paper: 'MariaDB Galera Cluster documentation',
   workloads: ['txn-list-append', 'txn-rw-register', 'append'],
-  survives: ['partition', 'packet', 'pause', 'backup-lock'],
+  survives: ['partition', 'packet', 'kill', 'pause', 'power', 'backup-lock'],
   claims: ['replicas-agree'],
   sizes: [3],
   paths: ['/usr/sbin'],
   install: 'apt-get install mariadb-server galera-4 rsync lsof',
   startsInOrder: true,
   startsWithinS: 400,
-  recoversWithinS: 40,
+  recoversWithinS: 90,
   prepare,
   run(node, isRestart = false) {
     const founds = node.index === 0 && !isRestart ? ['--wsrep-new-cluster'] : [];
@@ -59,10 +95,8 @@ export const system = defineSystem({
   },
   // A node gives up if it finds no majority within 30 s of its start, or if its state transfer breaks.
   restarts: ({ status, output }) => status === 'code 1' && output.includes('Aborting'),
-  async ready(node) {
-    const state = await stateOf(node);
-    if (state !== 'Synced') throw new Error(`its state is ${state}`);
-  },
+  ready,
+  restartGroup,
   setup,
   client,
   faultCommands: {

@@ -12,7 +12,11 @@ const program = resolve(import.meta.dirname, 'client-program.mjs');
 function driverOf(command: readonly string[]) {
   const system = defineSystem({ name: 'other', workloads: ['register'], client: clientProgram({ command }) });
   const places = [{ name: 'n1', host: '10.0.0.1', directory: '/' }];
-  const answer = answering(system, { places, settings: {} }, { run: () => Promise.resolve('') });
+  const answer = answering(
+    system,
+    { places, settings: {} },
+    { run: () => Promise.resolve(''), operate: () => Promise.resolve() },
+  );
   return {
     answer,
     open: (client: string) => answer({ what: 'open', client, node: 'n1' }),

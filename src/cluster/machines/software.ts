@@ -20,6 +20,7 @@ export interface Software<Own extends Machines = Machines> {
     | 'inputs'
     | 'settle'
     | 'callDefinition'
+    | 'outputOf'
     | 'replicaDigest'
     | 'restart'
     | 'reset'

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
-import { faultActionsOf } from '../../../systems/fault-commands.ts';
+import { faultActionsOf, isViolation } from '../../../systems/fault-commands.ts';
 import type { Json } from '../../../systems/protocol.ts';
 import {
   partsOf,
@@ -38,7 +38,18 @@ export interface ControlSide {
   readonly line: (text: string) => void;
   /** Runs a program on a node's machine, and resolves to its output. */
   readonly run: (node: string, command: readonly string[]) => Promise<string>;
+  readonly operate: (step: OperatorStep) => Promise<void>;
 }
+
+/** See `Operator`. */
+export interface OperatorStep {
+  readonly action: 'stop' | 'start';
+  readonly node: string;
+  readonly extraArguments?: readonly string[];
+}
+
+/** What the client process can call at the control node. */
+export type Orders = Pick<ControlSide, 'run' | 'operate'>;
 
 export type Call =
   | { readonly what: 'ready' | 'status' | 'time' | 'invariant' | 'replicaDigest'; readonly node: string }
@@ -51,6 +62,8 @@ export type Call =
     }
   /** The `request` of this entry of `faultCommands`. Returns a `RequestResult`. */
   | { readonly what: 'request'; readonly node: string; readonly name: string }
+  /** The `restartGroup` of this node's role. Returns a `RequestResult`. */
+  | { readonly what: 'restart-group'; readonly node: string }
   | { readonly what: 'setup'; readonly resets?: true }
   | { readonly what: 'role-setup'; readonly role: string }
   /** For a needed server: its `initialize`; saving its data; restoring what was saved last; its `tables`. */
@@ -80,7 +93,7 @@ export type Invoked = {
 /** The names of a client's methods, or the bug that keeps `client` from creating one. */
 export type Inspected = { readonly methods: readonly string[] } | { readonly bug: string };
 
-export type RequestResult = { readonly text: string } | { readonly bug: string };
+export type RequestResult = { readonly text: string } | { readonly violation: string } | { readonly bug: string };
 
 /** The user's function threw or timed out. */
 export class CallFailed extends Error {
@@ -103,7 +116,7 @@ export interface Driver {
 export function answering(
   system: ServerSystem,
   { places, settings, module = '' }: Pick<ClientsConfig, 'places' | 'settings'> & { readonly module?: string },
-  control: Pick<ControlSide, 'run'>,
+  control: Orders,
 ): (call: Call) => Promise<unknown> {
   const outside = answerOutside(system);
   const parts = partsOf(system, places, settings, (needed) => (typeof needed === 'function' ? { port: 80 } : needed));
@@ -149,6 +162,8 @@ export function answering(
       }
       case 'request':
         return requestAction(system, call.name, nodeOf(call.node));
+      case 'restart-group':
+        return restartGroup(partOf(call.node), control);
       case 'setup':
         if (call.resets === true) await system.reset?.(nodes);
         return (await system.setup?.(nodes), null);
@@ -195,6 +210,22 @@ async function requestAction(system: ServerSystem, name: string, node: ServerNod
   try {
     const result = await faultActionsOf(system)[name]?.request?.(node);
     return { text: typeof result === 'string' ? result : '' };
+  } catch (thrown) {
+    if (isViolation(thrown)) return { violation: reasonOf(thrown) };
+    if (!isBug(thrown)) throw thrown;
+    return { bug: reasonOf(thrown) };
+  }
+}
+
+async function restartGroup({ server, runs }: ServerPart, control: Orders): Promise<RequestResult> {
+  const nodes = server.nodes.filter(({ role }) => role === server.role);
+  try {
+    await runs.restartGroup?.(nodes, {
+      stop: ({ name }) => control.operate({ action: 'stop', node: name }),
+      start: ({ name }, extraArguments = []) => control.operate({ action: 'start', node: name, extraArguments }),
+      run: (command, { name }) => control.run(name, command),
+    });
+    return { text: '' };
   } catch (thrown) {
     if (!isBug(thrown)) throw thrown;
     return { bug: reasonOf(thrown) };

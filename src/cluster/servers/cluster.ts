@@ -37,6 +37,8 @@ import { Supervisor } from './supervisor.ts';
 import { nodeVersions } from './versions.ts';
 import { watch, type Watch } from './watch.ts';
 import { testRunner } from './test-runner.ts';
+import { GroupRestarts } from './group-restarts.ts';
+import { crashOutput } from '../../core/crash-output.ts';
 
 /** Default timeouts in seconds, long enough for a busy machine. A system may override them. */
 const limits = { startsWithinS: defaultStartS, connectsWithinS: 5, answersWithinS: 5 };
@@ -76,8 +78,13 @@ function numberedNames(): (name: string) => string {
   };
 }
 
-function controlSide({ machines: { all }, emit }: Site<ServerMachines>, parts: Parts): ControlSide {
+function controlSide(
+  { machines: { all }, emit }: Site<ServerMachines>,
+  parts: Parts,
+  groups: GroupRestarts,
+): ControlSide {
   return {
+    operate: (step) => groups.operate(step),
     line(text) {
       for (const { name } of all) emit(name, 'log', `clients: ${text}`);
     },
@@ -133,6 +140,11 @@ const definitionCalls = (
 const statusObservers = (watched: () => Watch | null): Pick<Cluster, 'polledRoles' | 'onStatus'> => ({
   polledRoles: () => watched()?.roles ?? [],
   onStatus: (listener) => watched()?.onStatus(listener),
+});
+
+const machineObservers = (site: () => Site<ServerMachines> | null): Pick<Cluster, 'containerDigests' | 'outputOf'> => ({
+  containerDigests: () => site()?.machines.digests,
+  outputOf: (node) => crashOutput(running(site()).look(node).printed),
 });
 
 /** The clients of a definition: how to connect one, and the bugs that their results show. */
@@ -202,8 +214,8 @@ function servers(
   const versions = nodeVersions(at, (what, node) => called().call({ what, node }, connectsWithinMs));
   const onMistake = (error: UsageError): unknown => (refusal ??= error);
   const disks = serverDisks(at, platform.kind !== 'sim' && faultNeeds.includes('disk'));
-  const hadDiskError = disks.hasFailed;
-  const life = lifecycle({ site: at, parts, members, supervisor, versions, serving, onMistake, hadDiskError });
+  const groups = new GroupRestarts({ system, nodes: own, site: at, ready, driver: called, platform, onMistake });
+  const life = lifecycle({ site: at, parts, members, supervisor, groups, versions, serving, onMistake, disks });
   const hasFailed = (node: string): boolean => platform.hasFailed?.(node) === true || disks.hasFailed(node);
   const damage = new ServerDamage({ system, parts, runId, site: at, ready, hasFailed });
   const commands = commandFaults({ system, platform, site: at, driver: called, parts });
@@ -220,7 +232,7 @@ function servers(
       checkRestarts: (signal) => checkRestarts({ system, site: at(), stateOfNode: life.restartStateOf, signal }),
       clients: clients.about,
       ...statusObservers(() => watched),
-      containerDigests: () => site?.machines.digests,
+      ...machineObservers(() => site),
       restart: (node, delayMs) => supervisor.crashed(node, delayMs),
       ...resets,
       ...definitionCalls(system, called),
@@ -239,7 +251,7 @@ function servers(
       assertions = watchAssertions(started, (node) => hasFailed(node) || damage.mayExit(node), tests?.onSetUp);
       const assigned = await parts.assign(started.machines.all);
       const connecting = started.machines
-        .startClients({ module, settings, ...assigned }, controlSide(started, parts), startsWithinMs)
+        .startClients({ module, settings, ...assigned }, controlSide(started, parts, groups), startsWithinMs)
         .then((connected) => (driver = connected));
       const start = { system, site: started, driver: connecting, parts, serving, startsWithinMs, connectsWithinMs };
       const names = await startServers(start).catch((thrown: unknown) => {

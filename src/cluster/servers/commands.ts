@@ -1,6 +1,6 @@
 /** Lets faults run commands on the machines of servers, and begin the actions of the definition's `faultCommands`. */
 
-import { faultActionsOf, type FaultAction } from '../../../systems/fault-commands.ts';
+import { faultActionsOf, Violation, type FaultAction } from '../../../systems/fault-commands.ts';
 import type { NodeId } from '../../../systems/protocol.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { messageOf, unknownName, UsageError } from '../../core/errors.ts';
@@ -68,7 +68,20 @@ async function sendRequest({ driver }: CommandOptions, node: NodeId, name: strin
       throw new CommandFailed(messageOf(thrown));
     })) as RequestResult;
   if ('bug' in result) throw new UsageError(`"request" of the fault ${name} threw an error: ${result.bug}`);
+  if ('violation' in result) throw new Violation(result.violation);
   return result.text;
+}
+
+/** Rejects with a Violation if the action's `check` finds one in its output. */
+async function checked(running: Promise<string>, check: NonNullable<FaultAction['check']>): Promise<string> {
+  const output = await running.catch((thrown: unknown) => {
+    // A tool that verifies data usually fails if it finds something.
+    if (thrown instanceof CommandFailed && thrown.output !== '') return thrown.output;
+    throw thrown;
+  });
+  const problem = check(output);
+  if (typeof problem === 'string') throw new Violation(problem);
+  return running;
 }
 
 function beginAction(options: CommandOptions, node: NodeId, name: string): RunningAction {
@@ -89,9 +102,10 @@ function beginAction(options: CommandOptions, node: NodeId, name: string): Runni
   const stopLine = lineOf('stop');
   // The host knows how to end the fault before it begins, in case Clew dies in between.
   const registered = Promise.resolve(stopLine === null ? undefined : platform.faults?.atEnd?.(node, stopLine));
-  const started = registered.then(() =>
+  const running = registered.then(() =>
     startLine === null ? sendRequest(options, node, name) : runCommand(options, node, startLine),
   );
+  const started = action.check === undefined ? running : checked(running, action.check);
   const ended = started.catch(() => undefined);
   let isStopped = false;
   return {

@@ -13,8 +13,8 @@ import type { ClientsPlace, ServerMachines } from '../machines/platform.ts';
 import { callsByLine } from '../calls-by-line.ts';
 import { nothingPrinted, withLine } from '../../core/printed.ts';
 import { within } from '../settled.ts';
-import { failureOf, type Driver } from './calls.ts';
-import type { Answers, DriverConfig, Orders } from './driver.ts';
+import { failureOf, type Driver, type Orders } from './calls.ts';
+import type { Answers, DriverConfig } from './driver.ts';
 import { quoted } from '../../core/crash-output.ts';
 import { realClock } from '../clock.ts';
 import { startTimeout } from '../timeouts.ts';
@@ -27,7 +27,7 @@ const connectEveryMs = 20;
  */
 export const startDriver =
   ({ home, detours = null, runClients }: ClientsPlace): ServerMachines['startClients'] =>
-  async (config, { line, run }, withinMs) => {
+  async (config, { line, ...orders }, withinMs) => {
     const socketPath = join(home, 'driver');
     let printed = nothingPrinted;
     let hasEnded = false;
@@ -40,7 +40,7 @@ export const startDriver =
         hasEnded = true;
       },
     });
-    return connectDriver({ run }, socketPath, withinMs, () => hasEnded).catch((thrown: unknown) => {
+    return connectDriver(orders, socketPath, withinMs, () => hasEnded).catch((thrown: unknown) => {
       throw new RunError(`${messageOf(thrown)}; ${quoted(printed)}`);
     });
   };

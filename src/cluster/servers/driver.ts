@@ -11,7 +11,7 @@ import { messageOf } from '../../core/errors.ts';
 import { provideEntries } from '../../core/user-modules.ts';
 import { callsByLine } from '../calls-by-line.ts';
 import { takeDetours } from './detour.ts';
-import { answering, failureOf, type Call, type ClientsConfig, type ControlSide } from './calls.ts';
+import { answering, failureOf, type Call, type ClientsConfig, type Orders } from './calls.ts';
 
 export interface DriverConfig extends ClientsConfig {
   readonly socketPath: string;
@@ -21,9 +21,6 @@ export interface DriverConfig extends ClientsConfig {
 
 /** What the control process can call. Throws a `CallFailed`. */
 export type Answers = { readonly answer: (call: Call) => Promise<unknown> };
-
-/** What this process can call at the control process. */
-export type Orders = Pick<ControlSide, 'run'>;
 
 /** Serves calls until the process is ended. */
 export async function runDriver(config: DriverConfig): Promise<void> {
@@ -45,6 +42,7 @@ export async function runDriver(config: DriverConfig): Promise<void> {
     { places, settings, module },
     {
       run: async (node, command) => (control as Orders).run(node, command),
+      operate: async (step) => (control as Orders).operate(step),
     },
   );
   const answers: Answers = {

@@ -1,10 +1,10 @@
 /** Starts the programs of servers, and decides whether an exit is a crash. */
 
 import type { NodeId } from '../../../systems/protocol.ts';
-import { programsOf } from '../../../systems/server.ts';
+import { programsOf, type Program } from '../../../systems/server.ts';
 import { messageOf, UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
-import { restartProbe } from '../../core/roles.ts';
+import { restartProbe, versionProbe } from '../../core/roles.ts';
 import type { NodeVersions, Version } from '../faults.ts';
 import type { RestartState, ServerMachine, ServerMachines } from '../machines/platform.ts';
 import type { Site, Software } from '../machines/software.ts';
@@ -13,19 +13,21 @@ import type { Members } from './members.ts';
 import type { Parts } from './parts.ts';
 import type { Supervisor } from './supervisor.ts';
 import { crashOutput } from '../../core/crash-output.ts';
+import type { GroupRestarts } from './group-restarts.ts';
 
 interface LifecycleOptions {
   readonly site: () => Site<ServerMachines>;
   readonly parts: Parts;
   readonly members: Members;
   readonly supervisor: Supervisor;
+  readonly groups: GroupRestarts;
   readonly versions: NodeVersions;
   /** Nodes that became ready after their first start. */
   readonly serving: ReadonlySet<NodeId>;
   /** Takes a bug in the definition, which leaves the run without a verdict. */
   readonly onMistake: (error: UsageError) => void;
-  /** Whether the node's programs may have seen an error of a real disk. */
-  readonly hadDiskError: (node: NodeId) => boolean;
+  /** `hasFailed` says whether the node's programs may have seen an error of a real disk. */
+  readonly disks: { readonly hasFailed: (node: NodeId) => boolean };
 }
 
 /** A server that exits on purpose would often do so again at once. */
@@ -36,15 +38,22 @@ type Lifecycle = Pick<Software<ServerMachines>, 'run' | 'ended' | 'restarts' | '
   readonly restartStateOf: (node: NodeId) => RestartState | null;
 };
 
+const withArguments = (program: Program, extra: readonly string[]): Program => ({
+  ...program,
+  command: [...program.command, ...extra],
+  ...(program.simulated && { simulated: withArguments(program.simulated, extra) }),
+});
+
 export function lifecycle({
   site,
   parts,
   members,
   supervisor,
+  groups,
   versions,
   serving,
   onMistake,
-  hadDiskError,
+  disks,
 }: LifecycleOptions): Lifecycle {
   const labels = new Map<NodeId, string | undefined>();
   /** The version of each node's last start. */
@@ -71,16 +80,21 @@ export function lifecycle({
       site().emit(name, 'start', 'start');
       lastStarts.set(name, { startedAtMs: site().clock.now(), exit: null });
       members.started(name);
+      if (isRestart) groups.started(name);
       const { runs, server } = parts.of(machine);
       const version = versions.of(name);
       if (version !== (running.get(name) ?? 'old')) {
         site().emit(name, 'log', `${name} starts with the ${version} version`);
+        site().emit(name, 'probe', versionProbe, version);
         await machine.replacePrograms?.();
         running.set(name, version);
       }
       const { run, image } = (version === 'new' ? runs.upgrade : undefined) ?? {};
       const asked = programsOf(run === undefined ? runs : { run }, server, isRestart, members.joined(name));
-      const programs = asked.map((program) => ({ ...program, ...omitUndefined({ image }) }));
+      const programs = asked.map((program, i) => ({
+        ...(i === 0 ? withArguments(program, groups.extraArguments(name)) : program),
+        ...omitUndefined({ image }),
+      }));
       labels.set(name, programs[0]?.label);
       if (serving.has(name)) supervisor.started(name);
       await parts.run(machine, programs);
@@ -95,7 +109,7 @@ export function lifecycle({
     },
     restarts(node, how) {
       if (supervisor.exited(node)) return true;
-      if (hadDiskError(node)) {
+      if (disks.hasFailed(node)) {
         // A program may notice the error only after the fault has ended.
         supervisor.crashed(node, restartDelayMs, 'exit');
         return true;
@@ -112,6 +126,6 @@ export function lifecycle({
       const isSupervised = restartCounts.has(node) && !members.mayEnd(node) && (status !== 'down' || isRestarting);
       return isSupervised ? (lastStarts.get(node) ?? null) : null;
     },
-    faults: (control) => members.faults(supervisor.faults(control)),
+    faults: (control) => groups.faults(members.faults(supervisor.faults(control))),
   };
 }

@@ -23,6 +23,7 @@ import { finalReadsVerdict } from './final-reads.ts';
 import { measuredRun, starvedVerdicts } from './starvation.ts';
 import { withStatements } from './statements.ts';
 import { hasFinalState, withoutFinalFindings } from './final-state.ts';
+import { withOutageStarts } from './outages.ts';
 
 /** What shrinking needs of a run that has confirmed a failure. */
 export interface Confirmation {
@@ -128,11 +129,14 @@ function judgeRun(run: Run, earlier: Verdicts) {
     if (verdict?.valid === false && notes.end.silentNode !== null)
       verdicts[name] = { ...verdict, reason: `${verdict.reason}; ${notes.end.silentNode}` };
   }
+  Object.assign(verdicts, withOutageStarts(run, verdicts));
   if (cluster.kind !== 'sim') Object.assign(verdicts, starvedVerdicts(verdicts, measuredRun(run)));
   noteUnsupported(verdicts, cluster.native?.());
   const checked = Object.fromEntries(Object.entries(verdicts).filter(([, { isChecked }]) => isChecked !== false));
   const exceptions = notes.exceptions.verdict();
   if (exceptions !== null) checked['logged-exceptions'] = exceptions;
+  const commands = run.faults.commands.verdict(run.faults.target.records);
+  if (commands !== null) checked['command-errors'] = commands;
   const ordered = plan.found === undefined ? checked : leadingWith(plan.found.failure, checked);
   const failures = failuresOfRun(run, ordered, stuck);
   const undecided = Object.values(checked).find(({ valid }) => valid === 'unknown');

@@ -8,8 +8,9 @@ import type { NodeId } from '../../../systems/protocol.ts';
 import type { Run } from '../execute/run.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
 import { describeException } from '../../core/logged-exceptions.ts';
-import { describeFailure } from '../../core/crash-output.ts';
+import { describeFailure, type ProgramFailure } from '../../core/crash-output.ts';
 import { startTimeout } from '../../cluster/timeouts.ts';
+import type { Crash } from '../../../checkers/crashes.ts';
 
 const pollMs = 250;
 /** Without `startsWithinS`, a restart may take this long, or this many times as long as the first start. */
@@ -57,19 +58,48 @@ async function untilBack(run: Run, node: NodeId): Promise<boolean> {
   return true;
 }
 
-/** Waits for the silent nodes that have had an uncaught exception. One that does not come back has crashed, which ends the run. */
+/** Records the failure as a crash, and ends the run. */
+function failRestart(
+  { notes, ending }: Run,
+  crash: Pick<Crash, 'node' | 'atMs'>,
+  program: ProgramFailure,
+  waitedFromMs: number,
+): void {
+  notes.watched.crashes.push({ ...crash, message: describeFailure(program), program });
+  notes.end.violationMs = waitedFromMs;
+  ending.end();
+}
+
+/** A node has to become ready after a change of its version. The cluster polls it, so this sends nothing. */
+async function checkVersionChanges(run: Run): Promise<void> {
+  const { cluster, notes, time, ending } = run;
+  const latest = new Map(notes.restarts.versionChanges.map((change) => [change.node, change]));
+  for (const { node, to, atMs } of latest.values()) {
+    const fromMs = time.nowMs();
+    const hasExpired = startTimeout(cluster.clock, timeoutMsOf(run));
+    const isDue = (): boolean =>
+      cluster.faults.versions?.of(node) === to && mustStart(run, node) && !ending.signal.aborted;
+    while ((await cluster.faults.versions?.serving(node)) === null && isDue()) {
+      if (hasExpired()) {
+        const problem = `it never became ready after its ${to === 'new' ? 'upgrade' : 'rollback'}`;
+        failRestart(run, { node, atMs }, { problem, output: cluster.outputOf?.(node) ?? { last: [] } }, fromMs);
+      } else await cluster.clock.sleep(pollMs);
+    }
+  }
+}
+
+/** Waits for the nodes that have changed their version, and for the silent nodes that have had an uncaught exception. One that does not come back has crashed, which ends the run. */
 export async function checkFailedRestarts(run: Run): Promise<void> {
-  const { notes, time, ending } = run;
+  const { notes, time } = run;
   for (const node of [...notes.restarts.silentSinceMs.keys()]) {
     const exception = notes.exceptions.sinceStart(node);
     const fromMs = time.nowMs();
     if (exception?.isUncaught !== true || (await untilBack(run, node))) continue;
     const output = { last: [], uncaught: describeException(exception) };
     const program = { problem: 'it never became ready after a restart', output };
-    notes.watched.crashes.push({ node, atMs: exception.atMs, message: describeFailure(program), program });
-    notes.end.violationMs = fromMs;
-    ending.end();
+    failRestart(run, { node, atMs: exception.atMs }, program, fromMs);
   }
+  if (notes.restarts.versionChanges.length > 0) await checkVersionChanges(run);
 }
 
 /** The nodes that have had a status, but none in the time for recovery since their restart. */
@@ -85,6 +115,11 @@ function overdueNodes({ notes: { restarts }, subject, time }: Run): readonly Nod
 export async function areNodesBack(run: Run): Promise<boolean> {
   await checkFailedRestarts(run);
   for (const node of overdueNodes(run)) if (!(await untilBack(run, node))) return false;
+  const { clock, nodes, faults } = run.cluster;
+  // Until then a node counts as crashed, so the next scenario could crash no other.
+  const hasExpired = startTimeout(clock, run.timeouts.failoverMs);
+  while (nodes.some((node) => faults.isBack?.(node) === false) && !hasExpired() && !run.ending.signal.aborted)
+    await clock.sleep(pollMs);
   return !run.ending.signal.aborted;
 }
 

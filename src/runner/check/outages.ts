@@ -1,8 +1,10 @@
-/** Tells the faults that met a working system from those that only met an outage, and so tested nothing. */
+/** Relates outages to faults: when an outage began, and which faults only met an outage and so tested nothing. */
 
 import { firstWhere } from '../../core/arrays.ts';
 import type { Run } from '../execute/run.ts';
 import { trialsOf } from '../../store/plan.ts';
+import type { Verdict } from '../../../checkers/verdict.ts';
+import type { Operation } from '../../history/operation.ts';
 
 /** An outage must have lasted this long when the fault begins. */
 const leadNs = 3e9;
@@ -18,4 +20,49 @@ export function isInOutage({ can, plan, subject, notes }: Run, fromNs: number, t
     .slice(indexAt(fromNs - leadNs), indexAt(toNs))
     .filter(({ process, f }) => process !== 'nemesis' && !background.includes(f));
   return calls.length > 0 && !calls.some(({ type }) => type === 'ok');
+}
+
+/** Undefined unless updates had been failing for a while at `atNs`. */
+function outageStart({ notes }: Run, atNs: number): Verdict['outageStart'] {
+  const pending = new Map<Operation['process'], Operation>();
+  const updates: Operation[] = [];
+  let lastServed: Operation | undefined;
+  for (const operation of notes.log.history) {
+    const { process, type, time } = operation;
+    if (time >= atNs) break;
+    if (process === 'nemesis') continue;
+    const invocation = pending.get(process);
+    pending.delete(process);
+    if (type === 'invoke' && notes.replication.view.isUpdate(operation)) {
+      pending.set(process, operation);
+      updates.push(operation);
+    } else if (type === 'ok' && invocation !== undefined && invocation.index > (lastServed?.index ?? -1))
+      lastServed = invocation;
+  }
+  const { index = -1, time = 0, node } = lastServed ?? {};
+  const later = updates.filter((one) => one.index > index);
+  // A standby refuses updates all the time.
+  const firstFailed = later.find((one) => one.node === node) ?? later[0];
+  if (firstFailed === undefined || atNs - time < leadNs) return undefined;
+  return { fromMs: time / 1e6, toMs: firstFailed.time / 1e6 };
+}
+
+/** The verdicts that report an outage, each with its `outageStart`. */
+export function withOutageStarts(
+  run: Run,
+  verdicts: Readonly<Record<string, Verdict>>,
+): Readonly<Record<string, Verdict>> {
+  const entries = ['majority-progress', 'progress', 'availability'].flatMap((name) => {
+    const verdict = verdicts[name];
+    if (
+      verdict === undefined ||
+      verdict.isChecked === false ||
+      (verdict.valid === true && verdict.warning === undefined)
+    )
+      return [];
+    const atMs = verdict.atMs ?? run.notes.progress?.unservedAtMs() ?? Infinity;
+    const start = outageStart(run, Math.floor(1e6 * Math.min(atMs, run.time.nowMs())));
+    return start === undefined ? [] : [[name, { ...verdict, outageStart: start }] as const];
+  });
+  return Object.fromEntries(entries);
 }

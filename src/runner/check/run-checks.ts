@@ -9,6 +9,12 @@ import { faultChecks } from './fault-checks.ts';
 import { isModulePath } from '../resolve/modules.ts';
 import type { Run } from '../execute/run.ts';
 import { roleChecks } from './role-faults.ts';
+import { phaseChecks } from './version-phases.ts';
+import { crashLimitOf } from '../../../systems/operator.ts';
+import { roleGroups } from '../../../systems/groups.ts';
+import { definitionsOf } from '../../../systems/roles.ts';
+import { baseName } from '../../history/nemesis-record.ts';
+import { plannedFaults } from '../../store/plan.ts';
 
 const resultOf = ({ valid, reason = 'no reason was given' }: Verdict): CheckResult =>
   valid === true ? { status: 'passed' } : { status: valid === false ? 'failed' : 'not-checked', reason };
@@ -32,11 +38,38 @@ export function checksOf(run: Run, verdicts: Readonly<Record<string, Verdict>>):
   // A verdict may have an entry for itself, which then replaces the derived one.
   return [
     ...new Map(
-      [...ofVerdicts, ...roleChecks(run), ...faultChecks(run), ...logFileChecks(run)].map((check) => [
-        checkId(check),
-        check,
-      ]),
+      [
+        ...ofVerdicts,
+        ...roleChecks(run),
+        ...faultChecks(run),
+        ...phaseChecks(run),
+        ...fullOutageChecks(run),
+        ...logFileChecks(run),
+      ].map((check) => [checkId(check), check]),
     ).values(),
+  ];
+}
+
+/** Only for a definition that limits its crashes, or needs an operator after them. */
+function fullOutageChecks({ plan, subject: { system }, faults }: Run): readonly Check[] {
+  if (plan.course.kind !== 'drawn' || !plannedFaults(plan).some((kind) => ['kill', 'power'].includes(baseName(kind))))
+    return [];
+  const skipped = (name: string, reason: string): Check => ({
+    kind: 'fault',
+    name,
+    isRequired: false,
+    status: 'not-checked',
+    reason,
+  });
+  const isLimited = roleGroups(system, plan).some(({ nodes }) => crashLimitOf(system, nodes) < nodes.length);
+  const ofLimit = isLimited ? [skipped('crash of all nodes', '"crashesAtOnce" rules it out')] : [];
+  if (definitionsOf(system).every(({ restartGroup }) => restartGroup === undefined)) return ofLimit;
+  const calls = faults.commands.results.filter(({ name }) => name === 'restartGroup');
+  return [
+    ...ofLimit,
+    calls.some(({ error }) => error === null)
+      ? { kind: 'fault', name: 'restartGroup', isRequired: false, status: 'passed' }
+      : skipped('restartGroup', calls.length > 0 ? 'each call of it failed' : 'no crash took the majority away'),
   ];
 }
 

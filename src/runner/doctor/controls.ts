@@ -90,7 +90,8 @@ function verdictsOn({ demands }: Run, operations: History): readonly (Verdict & 
   return [...checkers, ...model].map((checker) => ({ ...judge(checker, history), checker: checker.name }));
 }
 
-const violationIn = (run: Run, history: History) => verdictsOn(run, history).find(({ valid }) => valid === false);
+export const violationIn = (run: Run, history: History) =>
+  verdictsOn(run, history).find(({ valid }) => valid === false);
 
 export function checkHistory({ run, history }: Baseline): Step {
   const refused = judge(refusals(), history);

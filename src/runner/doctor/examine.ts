@@ -1,6 +1,7 @@
 /**
  * Checks a definition step by step, on two clusters in turn. The first has no faults, and gives the history for the
  * controls. The second stands for the first with wiped disks, which works on every platform, and then loses a node of each role.
+ * A definition with a second version gets a third cluster, which is upgraded.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -29,6 +30,9 @@ import { Session } from './session.ts';
 import { failed, passed, seconds, skipped, type Fix, type Step } from './steps.ts';
 import { neverChecked } from '../../../checkers/checks.ts';
 import { unusedDeclarations } from '../resolve/declarations.ts';
+import { canUpgrade } from '../../../nemesis/faults/upgrade.ts';
+import { checkFullOutage } from './full-outage.ts';
+import { checkUpgrade } from './upgrade.ts';
 
 export interface DoctorHooks extends Pick<RunHooks, 'observer' | 'onEvent'> {
   readonly onStep: (step: Step) => void;
@@ -102,6 +106,10 @@ export async function examine(options: TestOptions, hooks: DoctorHooks): Promise
     report(await wipedDisks(baseline, session));
     await withFaults(examination, session);
   });
+  if (canUpgrade(system))
+    await onCluster(examination, 'upgrade', async (session) => {
+      for await (const step of checkUpgrade(session)) report(step);
+    });
 }
 
 /** Null if later steps would only repeat a failure. */
@@ -119,14 +127,22 @@ async function withoutFaults({ report }: Examination, session: Session): Promise
 }
 
 async function withFaults({ report }: Examination, session: Session): Promise<void> {
+  let hasFailed = false;
   for (const group of session.groups()) {
     for await (const step of checkGroup(session, group)) {
+      hasFailed ||= step.status === 'failed';
       if (report(step) || step.name !== 'restart') continue;
       // The exit of a node of another group may be why clients are not served.
       report(...checkExits(session, group.nodes));
       return;
     }
     if (!report(...checkExits(session))) return;
+  }
+  // A mistake in the client would look like a cluster that stays down.
+  if (hasFailed) return;
+  for (const group of session.groups()) {
+    const step = await checkFullOutage(session, group);
+    if (step !== null && !report(step, ...checkExits(session))) return;
   }
 }
 
@@ -143,7 +159,7 @@ function checkExits({ run, system }: Session, reported: readonly string[] = []):
 /** Null if the cluster does not start, which fails the step `name`. */
 async function onCluster<Result>(
   { plan, subject, system, hooks, report }: Examination,
-  name: 'start' | 'wiped-disks',
+  name: 'start' | 'wiped-disks' | 'upgrade',
   work: (session: Session) => Promise<Result>,
 ): Promise<Result | null> {
   const cluster = await clusterOf(plan, subject, {

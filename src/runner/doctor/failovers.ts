@@ -13,14 +13,14 @@ import { failed, passed, seconds, skipped, warning, type Fix, type Step } from '
 import { watchFunctions } from './dead-node.ts';
 
 /** Waits beyond the definition's limit, and beyond common leases, so that the advice can name a limit that works. */
-const patienceMs = ({ recoveryMs }: Session): number => Math.max(60_000, 2 * recoveryMs);
+export const patienceMs = ({ recoveryMs }: Session): number => Math.max(60_000, 2 * recoveryMs);
 /** The sockets of a killed process may close a moment after its exit. */
 const closesWithinMs = 2000;
 
 /** A new cluster may serve before it can fail over, since its monitors have yet to discover the replicas. */
 const warmUpMaxMs = 15_000;
 
-const longerLimit = (tookMs: number): Fix => ({
+export const longerLimit = (tookMs: number): Fix => ({
   field: 'recoversWithinS',
   advice: `write "recoversWithinS: ${5 * Math.ceil((2 * tookMs) / 5000)}"`,
 });
@@ -100,7 +100,7 @@ async function victimOf(session: Session, group: MachineGroup): Promise<Victim> 
   return { group, node: group.nodes.find((node) => node === serving) ?? group.nodes[0] ?? '', shards: [] };
 }
 
-const hasClients = ({ run }: Session): boolean => run.subject.workload.name !== testsWorkload;
+export const hasClients = ({ run }: Session): boolean => run.subject.workload.name !== testsWorkload;
 
 /** Null for a compose service that Clew has no readiness check for. */
 function readinessOf(session: Session, { group, node }: Victim): Pick<Runs, 'ready' | 'port'> | null {
@@ -110,7 +110,7 @@ function readinessOf(session: Session, { group, node }: Victim): Pick<Runs, 'rea
 }
 
 /** Runs the workload until it succeeds at one of `nodes`. Returns the time of that, or null. */
-async function untilServed(session: Session, nodes = session.run.plan.nodes, timeoutMs = patienceMs(session)) {
+export async function untilServed(session: Session, nodes = session.run.plan.nodes, timeoutMs = patienceMs(session)) {
   if (!hasClients(session)) return { atMs: session.nowMs(), error: '' };
   const { updates, needs = [] } = session.run.subject.workload;
   const successOf = (calls: readonly CompletedCall[]): CompletedCall | undefined => {

@@ -16,6 +16,9 @@ export type StepName =
   | 'kill'
   | 'failover'
   | 'restart'
+  | 'full-outage'
+  | 'upgrade'
+  | 'rollback'
   | 'exits';
 
 export interface Fix {

@@ -92,10 +92,10 @@ function drawnCourse(run: Run, course: DrawnCourse): Generator {
   const { plan, cluster, faults, scenarios } = run;
   const { workload } = run.subject;
   const options = scenarios === null ? optionsOf(run, course.mix) : withReaders(run, course.mix);
-  const all = workload.generator(options);
+  const reads = readBack(run, options);
+  const all = reads.withoutRetired(workload.generator(options));
   const callable = cluster.clients === undefined ? all : withMethods(workload, all, cluster.clients.methods);
   const operations = course.hasConflictingUpdates === true ? withConflicts(run, callable) : callable;
-  const reads = readBack(run, options);
   const load = scenarios === null ? operations : reads.within(operations);
   const paced = course.rate > 0 ? stagger(1 / course.rate, load) : load;
   const { timeLimitS } = course;

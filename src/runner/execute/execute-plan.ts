@@ -101,6 +101,7 @@ async function runPhases(run: Run): Promise<void> {
   await cluster.settle?.();
   notes.end.silentNode = describeSilentNode(run);
   notes.exceptions.stop();
+  run.faults.commands.stop();
 }
 
 /** Runs the plan's clients and nemesis. */

@@ -6,14 +6,14 @@
 
 import { effectSampler } from '../../../nemesis/effects/sampler.ts';
 import type { FaultKind } from '../../../nemesis/fault.ts';
-import { memoryBudget } from '../../../nemesis/selection/memory.ts';
+import { memoryBudget, type MemoryBudget } from '../../../nemesis/selection/memory.ts';
 import { makeNemesis, type Nemesis } from '../../../nemesis/nemesis.ts';
 import { begin, recordingTarget, type RecordingTarget } from '../../../nemesis/target/records.ts';
 import { strikesOf } from '../../../nemesis/faults/strikes.ts';
 import { nemesisTarget } from '../../../nemesis/target/target.ts';
 import { troubleName, type FaultRecord } from '../../../nemesis/target/troubles.ts';
 import type { SystemFace } from '../../../systems/protocol.ts';
-import { neededBy } from '../../../systems/server.ts';
+import { isServerSystem, neededBy } from '../../../systems/server.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { type ListedCourse, type RunPlan, reactiveOf } from '../../store/plan.ts';
 import { administered } from '../../workloads/protocol-client.ts';
@@ -24,6 +24,10 @@ import { messageOf } from '../../core/errors.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { rulesOf } from '../plan/rules.ts';
 import { traitorsOf } from '../plan/planned-faults.ts';
+import { CommandWatch } from '../check/commands.ts';
+import { crashLimit } from '../../../nemesis/selection/crash-limit.ts';
+import { isViolation } from '../../../systems/fault-commands.ts';
+import { roleGroups } from '../../../systems/groups.ts';
 
 interface RunTime {
   readonly startMs: () => number;
@@ -83,14 +87,16 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
   const clientFaults = new ClientFaults(concurrency);
   /** By kind of fault, the results that the history does not show. */
   const effects = new Map<string, CheckResult>();
+  const commands = new CommandWatch(nowMs);
 
-  const control = withActionResults(administered(cluster), effects);
-  const merging = nemesisTarget(control, memory, clientFaults);
+  const control = withActionResults(administered(cluster), effects, commands);
+  const merging = nemesisTarget(control, withCrashLimit(memory, plan, system, cluster), clientFaults);
   // The listed plan of a reactive test has to give the same run. Timed tests keep the times of earlier releases.
   const waits = !isMeasured || (reactiveOf(plan) !== undefined && cluster.faults.capabilities.real !== true);
   const recording = recordingTarget(merging, startMs, { waits });
   const target: RecordingTarget = {
     ...recording,
+    watchCommand: (name, node, result) => commands.watch(name, node, result),
     // The faults with which another, such as an upgrade, may interrupt its own work.
     strikes: strikesOf(recording, {
       selected: course.kind === 'drawn' ? [...(course.asked ?? []), ...course.schedule.map(({ kind }) => kind)] : [],
@@ -103,21 +109,36 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
       return recording.clear(timeoutMs);
     },
   };
-  return { target, clientFaults, memory, effects, healMs };
+  return { target, clientFaults, memory, effects, commands, healMs };
+}
+
+function withCrashLimit(memory: MemoryBudget, plan: RunPlan, system: SystemFace, cluster: Cluster): MemoryBudget {
+  const { isBack } = cluster.faults;
+  if (isBack === undefined || !isServerSystem(system)) return memory;
+  const own = roleGroups(system, plan).filter(({ nodes }) => !nodes.some((node) => neededBy(system).includes(node)));
+  const limit = crashLimit(system, own, isBack);
+  cluster.onEvent(({ kind, node }) => (kind === 'start' ? limit.onStart(node) : undefined));
+  return { ...memory, spend: (nodes) => memory.spend(limit.spend(nodes)) };
 }
 
 /** An administrator's action may end long after its fault, which does not wait for it. */
-function withActionResults(control: FaultControl, effects: Map<string, CheckResult>): FaultControl {
+function withActionResults(
+  control: FaultControl,
+  effects: Map<string, CheckResult>,
+  commands: CommandWatch,
+): FaultControl {
   const { beginAction } = control;
   if (beginAction === undefined) return control;
   return {
     ...control,
     beginAction(node, name) {
       const action = beginAction(node, name);
+      commands.watch(name, node, action.started);
       action.started.then(
         () => effects.set(name, { status: 'passed' }),
         (error: unknown) => {
-          if (!effects.has(name))
+          if (isViolation(error)) effects.set(name, { status: 'passed' });
+          else if (!effects.has(name))
             effects.set(name, { status: 'not-checked', reason: `it was refused: ${messageOf(error)}` });
         },
       );

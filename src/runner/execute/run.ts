@@ -11,7 +11,7 @@ import { sometimesPrefix } from '../../cluster/servers/assertions.ts';
 import { RunError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { fieldsOf, type Fields } from '../../core/json.ts';
-import { isLeading, restartProbe } from '../../core/roles.ts';
+import { groupRestartProbe, isLeading, restartProbe } from '../../core/roles.ts';
 import { beginsHealing, faultStep } from '../../history/nemesis-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { RunPlan } from '../../store/plan.ts';
@@ -175,6 +175,8 @@ function collectRecords(run: Parts) {
     if (kind === 'crash' && name === outOfMemory) ending.end();
     else if (kind === 'crash' ? !survivesCrash(node) : kind === 'violation' && onViolation === 'stop') ending.end();
   };
+  faults.commands.onViolation = (name, node, detail) =>
+    onNodeEvent({ kind: 'violation', name, node, detail, at: cluster.clock.now() });
   let early: NodeEvent[] | null = [];
   cluster.onEvent((event) => {
     if (early === null) onNodeEvent(event);
@@ -239,7 +241,7 @@ function finalRecords() {
 }
 
 /** Observes the logs and statuses of servers. */
-function serverWatches({ subject: { system }, cluster, time, ending, rules }: Parts, digests: DigestWatch) {
+function serverWatches({ subject: { system }, cluster, time, ending, rules, faults }: Parts, digests: DigestWatch) {
   const exceptions = new ExceptionWatch(cluster.nodes.filter((node) => !neededBy(system).includes(node)));
   const restarts = new RestartWatch();
   return {
@@ -248,6 +250,9 @@ function serverWatches({ subject: { system }, cluster, time, ending, rules }: Pa
     onNodeEvent(event: NodeEvent, atMs: number): void {
       exceptions.onNodeEvent(event, atMs);
       restarts.onNodeEvent(event, atMs);
+      const { kind, name, node, detail } = event;
+      if (kind === 'probe' && name === groupRestartProbe)
+        faults.commands.add('restartGroup', node, typeof detail === 'string' ? detail : null);
     },
     onStatus: (node: string, status: Fields): void => {
       restarts.onStatus(node);

@@ -13,6 +13,7 @@ export interface ScenarioTarget {
   readonly canDirectLoad: boolean;
   /** Scenarios that follow those of the mix. */
   readonly last?: readonly string[];
+  readonly hasVersionPhases?: boolean;
   /** It has several groups of nodes. */
   readonly hasRoles: boolean;
   /** Its status shows when a failover is over, so it needs no long outage. */
@@ -27,7 +28,16 @@ export interface ScenarioTarget {
 export function resolveScenarios(
   policy: Pick<SearchPolicy, 'off'>,
   mix: ScenarioMix,
-  { seed, canDirectLoad, last = [], hasRoles, showsFailovers = false, mayOverrun, lastStartMs }: ScenarioTarget,
+  {
+    seed,
+    canDirectLoad,
+    last = [],
+    hasVersionPhases = false,
+    hasRoles,
+    showsFailovers = false,
+    mayOverrun,
+    lastStartMs,
+  }: ScenarioTarget,
 ): ScenarioPlan {
   const has = (layer: Layer): boolean => hasLayer(policy, layer);
   const draw = (...purpose: readonly string[]) => random(seed, 'scenario plan', ...purpose);
@@ -51,6 +61,7 @@ export function resolveScenarios(
     firstAreHardest: mix.firstAreHardest,
     random: mix.random,
     ...(last.length > 0 && { last }),
+    ...(hasVersionPhases && { hasVersionPhases }),
     hasOptionalSteps: has('optionalSteps'),
     extraSteps: isDisturbed && has('extraSteps') ? extraSteps.filter(isEnabled) : [],
     extraStepOdds,

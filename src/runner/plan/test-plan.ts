@@ -159,29 +159,31 @@ export function planTest(
   const kinds = faults.map(({ name }) => name);
 
   const badDisk = disks.classes;
-  const hasScenarios = mayReact && (disks.areLast || faults.some(({ isInborn }) => isInborn !== true));
+  const isOnBadDisk = badDisk.length > 0 && !disks.areLast;
+  const hasVersionPhases =
+    can.playVersionPhases && kinds.includes('upgrade') && test.faultIntervalS === null && !isOnBadDisk;
+  const hasScenarios =
+    hasVersionPhases || (mayReact && (disks.areLast || faults.some(({ isInborn }) => isInborn !== true)));
   const scenarios = hasScenarios && {
     reactive: { untilMs: untilHealedMs(common.course.timeLimitS) },
-    scenarios: resolveScenarios(
-      policy,
-      mixOf(policy, badDisk.length > 0 && !disks.areLast ? 'badDisk' : familyOf(system)),
-      {
-        seed,
-        canDirectLoad: false,
-        last: disks.areLast ? mixOf(policy, 'badDisk').first : [],
-        hasRoles: scenarioGroups(system, common).length > 1,
-        showsFailovers: !can.outlastTimeouts,
-        // No default suits both a failover of a second and one of a minute.
-        mayOverrun: can.runPrograms && !options.hasTimeLimit,
-        // A limit that is too short to try each kind would leave the test without a verdict.
-        ...(options.hasTimeLimit && {
-          lastStartMs: Math.max(1000 * common.course.timeLimitS, eachKindWithinMs(kinds.length)),
-        }),
-      },
-    ),
+    scenarios: resolveScenarios(policy, mixOf(policy, isOnBadDisk ? 'badDisk' : familyOf(system)), {
+      seed,
+      canDirectLoad: false,
+      last: disks.areLast ? mixOf(policy, 'badDisk').first : [],
+      hasVersionPhases,
+      hasRoles: scenarioGroups(system, common).length > 1,
+      showsFailovers: !can.outlastTimeouts,
+      // No default suits both a failover of a second and one of a minute.
+      mayOverrun: can.runPrograms && !options.hasTimeLimit,
+      // A limit that is too short to try each kind would leave the test without a verdict.
+      ...(options.hasTimeLimit && {
+        lastStartMs: Math.max(1000 * common.course.timeLimitS, eachKindWithinMs(kinds.length)),
+      }),
+    }),
   };
 
-  const intervalS = options.faultIntervalS ?? (mayReact ? reactiveIntervalS : defaults.faultIntervalS);
+  const intervalS =
+    options.faultIntervalS ?? (mayReact || hasVersionPhases ? reactiveIntervalS : defaults.faultIntervalS);
   const scheduled = faults.filter(({ name }) => !faultsOfClasses(badDisk).includes(name));
   const schedule = drawSchedule({ ...options, faults: scheduled }, capabilities, seed, intervalS);
   // The clients of a protocol all go to its leader, where they meet anyway.

@@ -11,6 +11,7 @@ import { plannedFaults, type RunPlan } from '../../store/plan.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { isRemoval } from '../../../nemesis/scenarios/stage.ts';
 import { definitionsOf, rolesOf } from '../../../systems/roles.ts';
+import { canUpgrade } from '../../../nemesis/faults/upgrade.ts';
 
 export interface TestTarget {
   readonly system: Definition;
@@ -68,6 +69,8 @@ export function abilitiesOf({ system, workload, nodes, cluster, isNative, faults
     observeService: !hasTests,
     /** Scenarios take nodes out until the others have taken over. */
     failOver,
+    /** Scenarios are played in each phase of an upgrade, also on a single node. */
+    playVersionPhases: playScenarios && canUpgrade(system),
     /** Where nothing shows a failover, faults last for minutes. A compose project may have a standby that is no node. */
     outlastTimeouts: !hasStatus && (failOver || (playScenarios && system.compose !== undefined)),
     /** Trials stop a call at one of its steps. */

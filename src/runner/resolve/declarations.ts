@@ -113,6 +113,8 @@ export const declarations = {
   feed: passive,
   budget: passive,
   restarts: passive,
+  crashesAtOnce: passive,
+  restartGroup: passive,
   excludedFaults: passive,
   startsWithinS: passive,
   connectsWithinS: passive,
@@ -148,7 +150,7 @@ export const declarations = {
   badDisk: { ...fault, whyUnused: unusedBadDisk },
   damage: { ...fault, whyUnused: unusedDamage },
   faultCommands: fault,
-  upgrade: fault,
+  upgrade: { ...fault, isTriedByDoctor: true },
   join: { ...fault, whyUnused: ({ system }) => (isSet(system.leave) ? null : 'it needs "leave"') },
   leave: { ...fault, whyUnused: ({ system }) => (isSet(system.join) ? null : 'it needs "join"') },
   outageS: {

@@ -7,7 +7,7 @@ import { isObject } from '../../core/json.ts';
 
 const shared = [
   ...(['run', 'image', 'volume', 'files', 'prepare', 'afterStart', 'paths', 'port', 'ready', 'status'] as const),
-  ...(['restarts', 'upgrade', 'setup'] as const),
+  ...(['restarts', 'upgrade', 'setup', 'crashesAtOnce', 'restartGroup'] as const),
 ] satisfies readonly (keyof Role)[];
 const known: readonly string[] = [...shared, 'count', 'hasClients'];
 

@@ -79,6 +79,11 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   roles: [object, '{ controller: { count: 3, hasClients: false }, broker: {} }'],
   upgrade: [object, "{ image: 'redis:8' }"],
   restarts: [{ what: 'true, false or a function', is: (value) => flag.is(value) || action.is(value) }, 'true'],
+  crashesAtOnce: [
+    { what: "a positive whole number or 'minority'", is: (value) => isWhole(value) || value === 'minority' },
+    "'minority'",
+  ],
+  restartGroup: [action, 'async (nodes, { stop, start, run }) => { … }'],
   volume: [text, "'/data'"],
   logFiles: [texts, "['logs/*.log']"],
   forbiddenLogs: [patterns, '[/panic/]'],
@@ -218,10 +223,17 @@ function checkFaultCommands(system: ServerSystem, refuse: (why: string) => never
     const bundled = faultKindsOf({ ...system, faultCommands: {} }).map((kind) => kind.name);
     if (!/^[a-z][\w-]*$/i.test(name)) wrong('needs a name of letters, digits and hyphens');
     if ([...bundled, 'all', 'none', 'each'].includes(name)) wrong('has the name of a bundled fault: choose another');
-    const { request, start = request, stop = start, shapes: own = shapes } = isObject(commands) ? commands : {};
+    const {
+      request,
+      start = request,
+      stop = start,
+      check = start,
+      shapes: own = shapes,
+    } = isObject(commands) ? commands : {};
     if (request !== undefined && request !== start) wrong('has both "start" and "request": keep one');
     if (!action.is(start) || !action.is(stop))
       wrong(`needs functions that return commands: write "start: ({ host }) => ['ping', host]"`);
+    if (!action.is(check)) wrong(`has a "check" that is no function: write "check: (output) => undefined"`);
     if (!Array.isArray(own) || own.length === 0 || !own.every((shape) => shapes.includes(shape)))
       wrong(`has "shapes" that are not a list of ${shapes.join(', ')}`);
   }

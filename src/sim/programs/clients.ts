@@ -63,17 +63,19 @@ export function startClients(
     const command = { argv: ['/usr/bin/node'], env: clientEnvironment(), directory: '/' };
     const ready = (system: ServerSystem, answers: Answering, failureOf: FailureOf): void => {
       Object.assign(process.self, { [starterKey]: simulatedStarter(process, config.module) });
+      const atControl = <Result>(order: () => Promise<Result>): Promise<Result> =>
+        new Promise((done, failed) => {
+          const back = (action: () => void): void => void process.after(0, 'program ended', action);
+          outside(() => {
+            order().then(
+              (result) => back(() => done(result)),
+              (thrown: unknown) => back(() => failed(new Error(messageOf(thrown)))),
+            );
+          });
+        });
       const answer = answers(system, config, {
-        run: (node, command) =>
-          new Promise((done, failed) => {
-            const back = (action: () => void): void => void process.after(0, 'program ended', action);
-            outside(() => {
-              control.run(node, command).then(
-                (printed) => back(() => done(printed)),
-                (thrown: unknown) => back(() => failed(new Error(messageOf(thrown)))),
-              );
-            });
-          }),
+        run: (node, command) => atControl(() => control.run(node, command)),
+        operate: (step) => atControl(() => control.operate(step)),
       });
       // An uncaught error in one client's library must not kill the clients of the other nodes.
       process.self.on('uncaughtException', (thrown) => {

@@ -156,6 +156,7 @@ function periodResults(system: Definition, view: ClusterView, nodeCount: number)
       sinceMs,
       verdict: {
         ...failedClaim(system, 'majority-progress', describe(period, nowMs), omitUndefined({ atMs, subclass })),
+        atMs,
         lateAttempts,
       },
     };

@@ -19,6 +19,10 @@ import type { AnyTrouble } from '../../../../nemesis/target/troubles.ts';
 import { shutdownGraceMs } from '../../../../nemesis/faults/victim.ts';
 import { packetEffects } from '../../../cluster/faults.ts';
 import { isInOutage } from '../../check/outages.ts';
+import { noRelease } from '../../../../nemesis/scenarios/steps.ts';
+
+export const hasVersionPhases = ({ plan, scenarios }: Run): boolean =>
+  scenarios?.hasVersionPhases === true && plan.avoid?.includes('upgrade') !== true;
 
 /** The run's faults, and the variants of them that its cluster has. */
 function allowedKinds({ plan, rules, can, faults, scenarios }: Run, hasLinks: boolean): ReadonlySet<string> {
@@ -26,6 +30,8 @@ function allowedKinds({ plan, rules, can, faults, scenarios }: Run, hasLinks: bo
   const { clog, disk, slow, real } = capabilities;
   const planned = plannedFaults(plan).filter((kind) => plan.avoid?.includes(kind) !== true);
   const kinds = new Set(planned.filter((kind) => hasLinks || kind !== 'partition'));
+  // Versions then change only between the phases.
+  if (scenarios?.hasVersionPhases === true) kinds.delete('upgrade');
   // A clog is a partition while it lasts, so the system has to survive both.
   if (kinds.has('packet') && kinds.has('partition') && clog === true) kinds.add('clog');
   if (kinds.has('packet'))
@@ -112,8 +118,12 @@ export function injectorOf(run: Run, { inject }: TrialFaults, nemesis: NemesisOp
       faults.target.versions?.of(node) === 'old' &&
       'client' in system &&
       definitionAt(system, node).upgrade?.run !== undefined,
-    takeOut(how, nodes) {
+    takeOut(how, wanted) {
       const kind = how === 'shutdown' ? 'kill' : how;
+      // The history must not name a node that `crashesAtOnce` has spared.
+      const nodes =
+        run.can.runPrograms && (kind === 'kill' || kind === 'power') ? faults.target.mayKill(wanted) : wanted;
+      if (nodes.length === 0 && wanted.length > 0) return Promise.resolve(noRelease);
       const grace = how === 'shutdown' && { graceMs: shutdownGraceMs };
       if (!isPrimitive) return start(kind, { ...planFor(kind, nodes), ...grace });
       if (kind === 'partition') return injectAll({ kind, edges: separate(nodes, machines) });

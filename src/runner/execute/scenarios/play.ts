@@ -11,18 +11,20 @@ import { steadyLoad } from '../../../../nemesis/scenarios/steady-load.ts';
 import { Waits, type WaitOptions } from '../../../../nemesis/scenarios/waits.ts';
 import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/os/isolation/thread.ts';
-import { reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
+import { machinesOf, reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
 import { toleratesOneWayCuts } from '../../check/replication/majority-progress.ts';
 import type { Run } from '../run.ts';
 import { trialFaults, type TrialFaults } from '../trials/faults.ts';
 import { haveSameMembers, inspect, settle, type Directed } from './after-scenario.ts';
 import { directedLoad, measuringFailovers } from './directed-load.ts';
-import { injectorOf, nemesisOperations } from './injector.ts';
+import { hasVersionPhases, injectorOf, nemesisOperations, type NemesisOperations } from './injector.ts';
 import { harmedDisk, hasGivenUp } from './harmed-disk.ts';
 import { missingKinds } from '../../check/role-faults.ts';
 import type { ReadBack } from './read-back.ts';
 import { toleratesMinority } from '../../resolve/claims.ts';
 import { timeoutsOf } from '../../plan/timeouts.ts';
+import { playVersionPhases, type PhaseOptions } from '../../../../nemesis/scenarios/version-phases.ts';
+import { versionPhases } from '../../../../systems/version-phases.ts';
 
 const startsWithinMs = 30_000;
 /** Where operations don't show whether the system serves, no wait for one lasts longer. */
@@ -45,10 +47,11 @@ export function playUnderSteadyLoad(
     const primitives = trialFaults(run, {}, pause, firstPrimitiveId);
     const loadOf = (wait: Waits) => steadyLoad(wait, readBack.run);
     await play(run, scenarios, {
-      schedule,
+      schedule: schedule.filter(({ kind }) => kind !== 'upgrade' || !hasVersionPhases(run)),
       pause,
       loadOf,
       primitives,
+      ...(hasVersionPhases(run) && { earlierData: readBack }),
       afterScenario: (stage) => settle(run, stage),
     }).catch(ending.fail);
     isOver = true;
@@ -84,12 +87,16 @@ export async function playUnderDirectedLoad(parts: Omit<Directed, 'load'>, scena
 }
 
 type PlayOptions = Pick<DriverOptions, 'schedule' | 'afterScenario'> &
-  Pick<GroupOptions, 'pause' | 'loadOf'> & { readonly primitives: TrialFaults };
+  Pick<GroupOptions, 'pause' | 'loadOf'> & {
+    readonly primitives: TrialFaults;
+    /** Present if the scenarios are played in each phase of an upgrade. */
+    readonly earlierData?: ReadBack;
+  };
 
 async function play(
   run: Run,
   scenarios: ScenarioPlan,
-  { schedule, pause, primitives, loadOf, ...forDriver }: PlayOptions,
+  { schedule, pause, primitives, loadOf, earlierData, ...forDriver }: PlayOptions,
 ): Promise<void> {
   const { plan, subject, cluster, time, notes, can } = run;
   const { triedSites, ending } = scenarios;
@@ -134,7 +141,7 @@ async function play(
   const releases: Release[] = [];
   for (const fault of schedule.filter(isInitial)) releases.push((await nemesis.inject(fault.kind, fault.plan)).release);
   const kinds = [...new Set(later.map(({ kind }) => kind))];
-  await new ScenarioDriver(stage, {
+  const options: DriverOptions = {
     ...forDriver,
     plan: scenarios,
     seed: plan.seed,
@@ -153,10 +160,25 @@ async function play(
     untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.tested.has(kind)) : []),
     beforeScenario: () =>
       !hasGivenUp(stage) && (ending.limitsRestarts !== true || beginScenario(run, catalog, primitives)),
-  }).run();
+  };
+  if (earlierData === undefined) await new ScenarioDriver(stage, options).run();
+  else await playVersionPhases(stage, { ...options, ...phaseOptions(run, stage, earlierData, nemesis) });
   for (const release of releases) await release();
   unlisten?.();
   if (triedSites !== undefined) notes.trials.sites = catalog.coverage();
+}
+
+function phaseOptions(run: Run, { wait }: Stage, readBack: ReadBack, nemesis: NemesisOperations): PhaseOptions {
+  const { plan, subject, cluster } = run;
+  const { versions } = cluster.faults;
+  const prng = random(plan.seed, 'version phases');
+  return {
+    phases: versionPhases(subject.system, prng.shuffle(machinesOf(plan)), (nodes) => 1 + prng.int(nodes - 1)),
+    hasVersion: async (node, version) => versions?.of(node) === version && (await versions.serving(node)) !== null,
+    retireKeys: readBack.retireKeys,
+    readEarlierData: ({ leavesSome }) => readBack.readRetired(leavesSome, (isDone) => wait.until(isDone, Infinity)),
+    forgetTriedKinds: () => nemesis.tested.clear(),
+  };
 }
 
 /** Returns a function that records the scenario's end. */

@@ -1,10 +1,10 @@
 /**
  * Interrupts a steady load for reads of the latest updates. After a crash, the next write to a register would hide that
- * the one before was lost.
+ * the one before was lost. The same goes for the data of one version, after a change to the other.
  */
 
 import type { Process } from '../../../history/operation.ts';
-import type { Generator } from '../../../workloads/generator/generator.ts';
+import type { Context, Generator } from '../../../workloads/generator/index.ts';
 import { retryReads } from '../../../workloads/read-retries.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
@@ -12,17 +12,38 @@ import type { Run } from '../run.ts';
 
 /** The keys of earlier updates have mostly been retired, so the final reads see their loss. */
 const updatesMax = 20;
+/** How many keys of earlier phases a phase reads. The final reads cover all of them. */
+const retiredReadMax = 24;
+/** A generator has moved on once `lookAhead` operations in a row use other keys. */
+const skipped = { most: 20_000, lookAhead: 200 } as const;
 
 export type ReadBack = ReturnType<typeof readBack>;
 
-function latestReads({ plan, subject, cluster, can, notes }: Run) {
-  const { reads } = subject.workload;
-  // The invariants of a protocol show such a loss.
-  if (!can.runPrograms || reads === undefined || reads.showsAllUpdates === true) return [];
+type During = (isDone: () => boolean) => Promise<unknown>;
+
+/** The keys of the last `count` successful updates. */
+function updatedKeys({ notes }: Run, count: number): readonly string[] {
   const updates = notes.log.history.filter((one) => one.type === 'ok' && notes.replication.view.isUpdate(one));
-  return [...new Set(updates.slice(-updatesMax).flatMap(keysOf))]
-    .flatMap((key) => reads.of(key, plan.seed) ?? [])
-    .filter(({ f }) => cluster.clients?.methods.has(f) !== false);
+  return [...new Set(updates.slice(-count).flatMap(keysOf))];
+}
+
+/** Whether an update can hide the loss of an earlier one. The invariants of a protocol show such a loss anyway. */
+const mayHideLoss = ({ can, subject: { workload } }: Run): boolean =>
+  can.runPrograms && workload.reads !== undefined && workload.reads.showsAllUpdates !== true;
+
+/** Skips operations until the generator has moved on from these keys. One with fixed keys is returned as it is. */
+function beyondKeys(load: Generator, context: Context, keys: ReadonlySet<string>): Generator {
+  const idle = { ...context, free: context.threads };
+  let rest = load;
+  let afterLastUse = load;
+  for (let draws = 0, unused = 0; draws < skipped.most; draws++) {
+    const step = rest.next(idle);
+    if (step.kind !== 'operation' || step.rest === null) break;
+    rest = step.rest;
+    if (keysOf(step.operation).some((key) => keys.has(key))) [afterLastUse, unused] = [rest, 0];
+    else if (++unused === skipped.lookAhead) return afterLastUse;
+  }
+  return load;
 }
 
 export function readBack(run: Run, options: WorkloadOptions) {
@@ -53,16 +74,44 @@ export function readBack(run: Run, options: WorkloadOptions) {
       );
     },
   });
+  /** The keys of the earlier phases of an upgrade. */
+  let retired: readonly string[] = [];
+  const retiring = (load: Generator, known: readonly string[]): Generator => ({
+    next(context) {
+      const step = load.next(context);
+      return step.kind === 'done' || step.rest === null ? step : { ...step, rest: retiring(step.rest, known) };
+    },
+    update(context, event) {
+      const rest = load.update(context, event);
+      return retiring(known === retired ? rest : beyondKeys(rest, context, new Set(retired)), retired);
+    },
+  });
+  const read = async (keys: readonly string[], during: During): Promise<void> => {
+    const reads = keys
+      .flatMap((key) => run.subject.workload.reads?.of(key, run.plan.seed) ?? [])
+      .filter(({ f }) => run.cluster.clients?.methods.has(f) !== false);
+    if (reads.length === 0) return;
+    request = retryReads(options, reads);
+    await during(() => request === null);
+    request = null;
+  };
   return {
     /** The operations of `load`, except while there are such reads. */
     within: (load: Generator): Generator => interrupt(load, null, []),
-    /** Calls `during`, and makes no other call until each key has been read or that has ended. */
-    async run(during: (isDone: () => boolean) => Promise<unknown>): Promise<void> {
-      const reads = latestReads(run);
-      if (reads.length === 0) return;
-      request = retryReads(options, reads);
-      await during(() => request === null);
-      request = null;
+    /** The operations of the workload, which moves on to other keys at each call of `retireKeys`. */
+    withoutRetired: (load: Generator): Generator =>
+      run.scenarios?.hasVersionPhases === true && mayHideLoss(run) ? retiring(load, retired) : load,
+    /** Calls `during`, and makes no other call until each of the latest keys has been read or that has ended. */
+    run: (during: During): Promise<void> => read(mayHideLoss(run) ? updatedKeys(run, updatesMax) : [], during),
+    retireKeys: (): void => void (retired = updatedKeys(run, Infinity)),
+    /** The same for a sample of the retired keys. Each is read several times, since only some nodes may have lost it. */
+    readRetired(leavesSome: boolean, during: During): Promise<void> {
+      const stride = Math.ceil(retired.length / retiredReadMax) * (leavesSome ? 2 : 1);
+      const sample = retired.filter((_, i) => i % stride === 0);
+      return read(
+        sample.flatMap((key) => run.plan.nodes.map(() => key)),
+        during,
+      );
     },
   };
 }

@@ -12,6 +12,12 @@ import { trialMoves } from '../../../store/plan.ts';
 const profiles = {
   failovers: { share: 2, scenarios: mixes.failovers, openingScenarios: mixes.firstFailovers },
   disturbedFailovers: { share: 30, scenarios: mixes.failovers },
+  versionPhases: {
+    share: 10,
+    nativeClusterShare: 70,
+    scenarios: { ...mixes.failovers, ending: { mayOverrun: true } },
+    openingScenarios: mixes.firstFailovers,
+  },
   sites: { share: 15, nativeClusterShare: 100, scenarios: mixes.sites, openingScenarios: mixes.firstSites },
   renames: { share: 3, nativeClusterShare: 30, scenarios: mixes.renames },
   failoversAtSites: { share: 10, nativeClusterShare: 150, scenarios: mixes.failoversAtSites },
@@ -73,6 +79,7 @@ export const campaignPolicy: CampaignPolicy = {
     ],
     nativeCluster: [
       'failovers',
+      'versionPhases',
       'sites',
       'storms',
       'plainFailovers',
@@ -97,6 +104,7 @@ export const campaignPolicy: CampaignPolicy = {
     service: [
       'timedFailovers',
       'failovers',
+      'versionPhases',
       'races',
       'disturbedFailovers',
       'allMoves',

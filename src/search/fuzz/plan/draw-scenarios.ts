@@ -63,6 +63,12 @@ export function drawFailovers(setup: Setup, mix: ScenarioMix, odds: number): Run
   return underSteadyLoad(plan, drawScenarios(setup, mix), plan.progress?.fromMs ?? lengthMs);
 }
 
+/** Scenarios in each phase of an upgrade. */
+export function drawVersionPhases(setup: Setup, mix: ScenarioMix): RunPlan {
+  const scenarios = { ...drawScenarios(setup, mix), hasVersionPhases: true };
+  return drawOnlyScenarios(setup, scenarios, lengthsMs.programs, 'usual');
+}
+
 /** A run with no faults but those of its scenarios. Random delays would blur them, as they would trials. */
 function drawOnlyScenarios(
   setup: Setup,

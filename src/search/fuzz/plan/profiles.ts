@@ -9,7 +9,7 @@ import type { WorkloadMix } from '../../../workloads/workload.ts';
 import { drawPlan, withShapes, type Choices } from './draw-plan.ts';
 import { groupsOf, kindsNamed, withFewestNodes, type Setup } from './draw-setup.ts';
 import { connectionMoves, drawTrials, faultMoves, raceMoves, someOf } from './draw-trials.ts';
-import { drawEveryFault, drawFailovers, drawLongOutages, drawSiteSearch } from './draw-scenarios.ts';
+import { drawEveryFault, drawFailovers, drawLongOutages, drawSiteSearch, drawVersionPhases } from './draw-scenarios.ts';
 import { swarm } from './swarm.ts';
 import { drawTests } from './draw-tests.ts';
 import { mixOf } from '../../../runner/plan/policy.ts';
@@ -92,6 +92,15 @@ export const profiles = {
   disturbedFailovers: {
     appliesTo: (setup) => allowsFailovers(setup) && allowsLoad(setup) && setup.can.runPrograms,
     draw: (setup) => drawFailovers(setup, mixOf(setup.policy, 'disturbedFailovers'), 0.5),
+  },
+  /** In other runs, a node changes its version too seldom for any scenario to meet a whole cluster of new nodes. */
+  versionPhases: {
+    appliesTo: (setup) => allowsLoad(setup) && setup.can.playVersionPhases && hasFault(setup, 'upgrade'),
+    draw: (setup, isOpening) =>
+      drawVersionPhases(
+        setup.can.failOver ? withFewestNodes(setup, 3) : setup,
+        mixOf(setup.policy, 'versionPhases', isOpening),
+      ),
   },
   /** Faults at single lines of native programs. */
   sites: {
