@@ -8,7 +8,7 @@ import { adversary } from './faults/adversary.ts';
 import { answer } from './faults/answer.ts';
 import { byzantine } from './faults/byzantine.ts';
 import { client } from './faults/client.ts';
-import { clock } from './faults/clock.ts';
+import { boundedClock, clock } from './faults/clock.ts';
 import { connection } from './faults/connection.ts';
 import { damage } from './faults/damage.ts';
 import { definedFaults } from './faults/defined.ts';
@@ -59,11 +59,16 @@ export function sparing(kind: FaultKind, { needs = {} }: Needing): FaultKind {
 }
 
 /** The parts of a system definition that faults use. */
-export type FaultBearer = Pick<System, 'traitors' | 'moves' | 'budget' | 'adversary'> &
+export type FaultBearer = Pick<System, 'traitors' | 'moves' | 'budget' | 'adversary' | 'maxClockSkewMs'> &
   Administered &
   Needing &
   Upgradable &
   Pick<ServerSystem, 'faultCommands' | 'damage' | 'badDisk' | 'excludedFaults'> & { readonly runsGo?: boolean };
+
+function adaptedTo({ needs, maxClockSkewMs }: FaultBearer, kind: FaultKind): FaultKind {
+  if (kind === kill && needs !== undefined) return killBeside(Object.keys(needs));
+  return kind === clock && maxClockSkewMs !== undefined ? boundedClock(maxClockSkewMs) : kind;
+}
 
 /**
  * All faults for a system: the common ones, client faults, and those that need support from the system, such as
@@ -71,9 +76,7 @@ export type FaultBearer = Pick<System, 'traitors' | 'moves' | 'budget' | 'advers
  */
 export const faultKindsOf = (system: FaultBearer): readonly FaultKind[] =>
   [
-    ...faultKinds.map((kind) =>
-      kind === kill && system.needs !== undefined ? killBeside(Object.keys(system.needs)) : kind,
-    ),
+    ...faultKinds.map((kind) => adaptedTo(system, kind)),
     client,
     answer,
     quiet,

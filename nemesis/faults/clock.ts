@@ -55,6 +55,28 @@ export const clock: FaultKind = {
   },
 };
 
+/**
+ * `clock` for a system with `maxClockSkewMs`. The target enforces that bound. This asks for no more than the target allows,
+ * so that the history has the real offsets.
+ */
+export function boundedClock(maxSkewMs: number): FaultKind {
+  // A drift has no bound, and the two times of a smaller strobe can't be told apart.
+  const omitted = maxSkewMs / 2 < 2 * toleranceMs ? ['drift', 'strobe'] : ['drift'];
+  return {
+    ...clock,
+    shapes: (nodes, capabilities) => clock.shapes(nodes, capabilities).filter((shape) => !omitted.includes(shape)),
+    apply(plan, target) {
+      if (plan.shape === 'timers') return clock.apply(plan, target);
+      // Offsets add up, so a clock has one fault at a time.
+      const nodes = planNodes(plan, 'nodes', target.nodes).filter((node) => target.isSkewed?.(node) !== true);
+      // A plan that was stored before the definition had its bound may have any shape.
+      const askedMs = plan.shape === 'drift' ? Math.sign(planNumber(plan, 'rate') - 1) * maxSkewMs : planNumber(plan, 'offsetMs');
+      const offsetMs = Math.sign(askedMs) * Math.min(Math.abs(askedMs), maxSkewMs / 2);
+      return clock.apply({ ...plan, shape: omitted.includes(plan.shape) ? 'jump' : plan.shape, nodes, offsetMs }, target);
+    },
+  };
+}
+
 function draw(random: Random, all: readonly NodeId[], shape: string): FaultPlan {
   const nodes = someNodes(random, all, 1 + random.int(all.length));
   const sign = random.pick([-1, 1]);

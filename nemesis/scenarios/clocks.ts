@@ -28,7 +28,7 @@ export async function divergeClocks(stage: Stage): Promise<readonly Release[]> {
   const size = Math.max(1, nodes.length >> 1);
   const direction = random.pick([-1, 1]);
   const opposite =
-    random.next() < clockSkews.driftProbability
+    random.next() < clockSkews.driftProbability && stage.faults.allows('clock.drift')
       ? { shape: 'drift', rate: 1 - direction * random.pick(clockSkews.drifts) }
       : jump(stage, -direction, 'any');
   return [

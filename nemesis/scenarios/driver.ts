@@ -9,6 +9,7 @@ import { baseName } from '../../src/history/nemesis-record.ts';
 import type { FaultPlan, Release, ScheduledFault } from '../fault.ts';
 import { majorityOf } from '../topology.ts';
 import { surveyFunctions } from './at-sites.ts';
+import { divergeClocks } from './clocks.ts';
 import { playComposed, type Choice } from './compose.ts';
 import { conditions, firstConditions, type Condition } from './conditions.ts';
 import {
@@ -22,8 +23,10 @@ import {
   type ScenarioName,
 } from './library.ts';
 import { restoreMembers } from './maintenance.ts';
-import { composition, durationsMs } from './odds.ts';
+import { clockSkews, composition, durationsMs } from './odds.ts';
+import type { SkewCoverage } from './skew-coverage.ts';
 import { hasSites, isRemoval, type Stage } from './stage.ts';
+import { leaderOf } from './steps.ts';
 import { drawAtGroup } from './tiers.ts';
 import type { ScenarioPlan } from './plan.ts';
 
@@ -44,6 +47,9 @@ export interface DriverOptions {
   /** The faults between scenarios. Those whose time passes in a scenario are skipped. */
   readonly schedule: readonly ScheduledFault[];
   readonly inject: (kind: string, plan: FaultPlan) => Promise<{ readonly done: Json; readonly release: Release }>;
+  readonly skew: SkewCoverage;
+  /** Returns a function that says whether the statuses of the replicas agree. */
+  readonly watchAgreement: () => () => boolean;
   /** The kinds that have to show an effect, and have not yet. */
   readonly untried: () => readonly string[];
   /** Gets the scenarios, extra steps and conditions of the plan that this system allows. */
@@ -88,6 +94,7 @@ export class ScenarioDriver {
   readonly #unused: ScheduledFault[];
   /** How often each scenario has been played. */
   readonly #plays = new Map<ScenarioName, number>();
+  #randomTurns = 0;
   #isOver = false;
   /** How long scenarios have waited for sites in vain. */
   #missedMs = 0;
@@ -124,8 +131,47 @@ export class ScenarioDriver {
     await this.#tryEachKind();
     this.#options.beforeRandom();
     await this.#playRandom(this.#choices(plan.random));
+    if (plan.ending.completesSkew === true) await this.#completeSkew();
     await this.#playLast();
     return !this.#isOver;
+  }
+
+  #skewsClocks(): boolean {
+    return this.#options.plan.firstConditions.includes('divergingClocks') && this.#stage.faults.allows('clock.jump');
+  }
+
+  #missingSkewMs(): number {
+    return this.#skewsClocks() ? this.#options.skew.missingMs(clockSkews.share, clockSkews.afterHealingMs) : 0;
+  }
+
+  /**
+   * On a slow machine or system, the scenarios and recoveries that need true clocks may take all the time. The run then goes
+   * on under one uninterrupted skew. Skewing the clocks earlier would excuse the outages that those scenarios look for.
+   */
+  async #completeSkew(): Promise<void> {
+    const { plan, seed, nowMs, skew, watchAgreement } = this.#options;
+    const stage = { ...this.#stage, random: random(seed, 'remaining skew') };
+    const { faults, load, wait } = stage;
+    const kinds = (['partition', 'kill'] as const).filter((kind) => faults.allows(kind) && !skew.hasOverlapped(kind));
+    if (this.#isOver || !this.#skewsClocks() || (this.#missingSkewMs() === 0 && kinds.length === 0)) return;
+    this.#setDeadline(Infinity);
+    // A restart might repair a system that is stuck or has diverged, before the final checks see that.
+    const isHealthy = (await this.#extendUntilServing()) && (await wait.until(watchAgreement()));
+    const resets = await divergeClocks(stage);
+    const endMs = nowMs() + this.#missingSkewMs();
+    if (isHealthy) {
+      for (const kind of kinds) {
+        const victims = [leaderOf(stage)];
+        const bringBack = await faults.takeOut(kind, victims);
+        await load.untilReplaced(victims);
+        await bringBack();
+        await wait.recovery();
+      }
+      this.#untilMs = endMs;
+      await this.#playRandom(this.#choices(plan.random));
+    }
+    await wait.until(() => nowMs() >= endMs, Infinity);
+    for (const reset of resets) await reset();
   }
 
   async #playLast(): Promise<void> {
@@ -141,8 +187,8 @@ export class ScenarioDriver {
 
   async #playRandom(rows: readonly Choice[]): Promise<void> {
     this.#setDeadline(this.#untilMs);
-    for (let turn = 0; this.#goesOn() && rows.length + this.#unused.length > 0; turn++) {
-      const choice = key(this.#options.seed, 'turn', turn);
+    while (this.#goesOn() && rows.length + this.#unused.length > 0) {
+      const choice = key(this.#options.seed, 'turn', this.#randomTurns++);
       const row = pickByName(rows, choice);
       const releaseOther =
         row === undefined || random(choice, 'scheduled').next() < composition.scheduled
@@ -335,7 +381,10 @@ export class ScenarioDriver {
       : this.#choices(plan.extraSteps).filter((step) => isPossible(base, scenarios[step.name]));
     const possible = isFirst
       ? this.#allowed(firstConditions, this.#firstConditionsOf(name, base))
-      : this.#allowed(conditions, plan.conditions);
+      : {
+          ...this.#allowed(conditions, plan.conditions),
+          ...(this.#missingSkewMs() > 0 && { divergingClocks: firstConditions.divergingClocks }),
+        };
     const isAlone = isFirst || (releaseOther === undefined && extraSteps.length + Object.keys(possible).length === 0);
     const stage: Stage = {
       ...base,

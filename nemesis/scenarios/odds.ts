@@ -251,4 +251,7 @@ export const clockSkews = {
   /** How far a rate is from 1. Leases commonly allow for rates that differ by a factor of 2. */
   drifts: [0.125, 0.25],
   jumpLastsMs: 200,
+  /** The least share of a test with skewed clocks. It is above a third, since the time after healing is only estimated. */
+  share: 0.4,
+  afterHealingMs: 10_000,
 } as const;

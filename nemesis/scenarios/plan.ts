@@ -6,6 +6,8 @@ export interface Ending {
   readonly mayOverrun?: boolean;
   /** Each kind of fault has to show an effect before the end. */
   readonly triesEachKind?: boolean;
+  /** They go on until clocks have been skewed for a minimum share of the run, and during a partition and a crash. */
+  readonly completesSkew?: boolean;
   /** No scenario begins after a program has crashed, or after the run has used up its restarts. */
   readonly limitsRestarts?: boolean;
   /** Under a directed load, none begins after this many calls. */

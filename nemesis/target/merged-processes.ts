@@ -19,6 +19,7 @@ export interface MergedProcesses {
   startRepaired(node: NodeId): Promise<void>;
   state(node: NodeId): NodeState;
   skewMs(node: NodeId): number;
+  isSkewed(node: NodeId): boolean;
   skewSlackMs(node: NodeId): number;
   skewChanges(node: NodeId): number;
   /**
@@ -58,7 +59,7 @@ interface Held {
 }
 
 /** The state transitions of node processes. */
-function changes(control: FaultControl) {
+function changes(control: FaultControl, limitMs: number) {
   const { clock } = control;
   const become = (process: Held, status: NodeState['status']) => {
     process.status = status;
@@ -104,7 +105,7 @@ function changes(control: FaultControl) {
     if (process.clockStale && process.status === 'running') {
       countChange(process, cause);
       const askedAt = clock.now();
-      const skew = totalSkew(process, askedAt);
+      const skew = totalSkew(process, askedAt, limitMs);
       await control.skew(node, skew);
       process.clockSlackMs = Math.abs(skew.rate - 1) * (clock.now() - askedAt);
       process.clockStale = false;
@@ -114,10 +115,11 @@ function changes(control: FaultControl) {
   return { revive, settle };
 }
 
-export function mergedProcesses(control: FaultControl): MergedProcesses {
+/** No wall clock gets further than `limitMs` from the true time, whatever a stored plan or a user's fault asks for. */
+export function mergedProcesses(control: FaultControl, limitMs = Infinity): MergedProcesses {
   const { clock } = control;
   const held = heldOf(control.nodes, clock.now());
-  const { revive, settle } = changes(control);
+  const { revive, settle } = changes(control, limitMs);
   /** Adds `item` and settles the node; removes it again when that fails. A release that failed can be tried again. */
   const add = async <T extends object>(
     node: NodeId,
@@ -178,7 +180,8 @@ export function mergedProcesses(control: FaultControl): MergedProcesses {
       const { status, since } = held(node);
       return { status, since };
     },
-    skewMs: (node) => totalSkew(held(node), clock.now()).offsetMs,
+    skewMs: (node) => totalSkew(held(node), clock.now(), limitMs).offsetMs,
+    isSkewed: (node) => held(node).shares.size > 0,
     skewSlackMs: (node) => held(node).clockSlackMs,
     skewChanges: (node) => held(node).clockChanges,
     clear(node) {
@@ -235,7 +238,12 @@ function shareMs({ skew, setAt }: Share, now: number): number {
 }
 
 /** Offsets and drifts add up, so that taking one away leaves exactly the others. */
-function totalSkew({ shares }: Held, now: number): Skew {
+function totalSkew({ shares }: Held, now: number, limitMs: number): Skew {
+  if (limitMs < Infinity) {
+    // A drift would exceed any limit in time, so only offsets count.
+    const sumMs = [...shares].reduce((sum, { skew }) => sum + skew.offsetMs, 0);
+    return { offsetMs: Math.max(-limitMs, Math.min(limitMs, sumMs)), rate: 1 };
+  }
   let offsetMs = 0;
   let rate = 1;
   for (const share of shares) {

@@ -25,9 +25,10 @@ export function nemesisTarget(
   control: FaultControl,
   memory: MemoryBudget = memoryBudget(),
   clientControl: ClientControl = noClients,
+  maxClockSkewMs = Infinity,
 ): NemesisTarget {
   const merged = mergedTroubles(control);
-  const nodes = mergedProcesses(control);
+  const nodes = mergedProcesses(control, maxClockSkewMs / 2);
   const losePower = async (node: NodeId): Promise<boolean> =>
     (control.losePower ?? unsupported(control, 'power'))(node);
   const own = ownWays(control, merged, nodes, losePower, clientControl) as Readonly<
@@ -59,16 +60,13 @@ export function nemesisTarget(
     isPartitioned,
     isCut: (edge) =>
       isPartitioned(edge) || merged.present('packet.clogged').some(({ clogged }) => hasEdge(clogged, edge)),
-    delayOf(edge) {
-      const rules = mergeRules(merged.present('packet.rules').flatMap((one) => one.rules));
-      const rule = rules.find(({ edges }) => edges.some((other) => edgeKey(other) === edgeKey(edge)));
-      return { delayMs: rule?.delayMs ?? 0, jitterMs: rule?.jitterMs ?? 0 };
-    },
+    delayOf: (edge) => delayOf(merged, edge),
     state: (node) => ({
       ...nodes.state(node),
       ...(control.hasLeft?.(node) === true ? { status: 'dead' as const } : {}),
     }),
     skewMs: nodes.skewMs,
+    isSkewed: nodes.isSkewed,
     skewSlackMs: nodes.skewSlackMs,
     skewChanges: nodes.skewChanges,
     timerRate: (node) => product(merged.present('clock.timerRate', node).map(({ timerRate }) => timerRate)),
@@ -121,6 +119,12 @@ export function nemesisTarget(
     },
   };
   return target;
+}
+
+function delayOf(merged: MergedTroubles, edge: Edge) {
+  const rules = mergeRules(merged.present('packet.rules').flatMap((one) => one.rules));
+  const rule = rules.find(({ edges }) => edges.some((other) => edgeKey(other) === edgeKey(edge)));
+  return { delayMs: rule?.delayMs ?? 0, jitterMs: rule?.jitterMs ?? 0 };
 }
 
 /** The troubles that need more than one call to the cluster with a merged value. */

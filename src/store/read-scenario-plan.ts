@@ -26,6 +26,7 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     ending: object({
       mayOverrun: optional(flag),
       triesEachKind: optional(flag),
+      completesSkew: optional(flag),
       limitsRestarts: optional(flag),
       callsMax: optional(number()),
       lastStartMs: optional(moment),

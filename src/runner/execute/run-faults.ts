@@ -90,7 +90,12 @@ function faultTarget(plan: RunPlan, system: SystemFace, cluster: Cluster, { star
   const commands = new CommandWatch(nowMs);
 
   const control = withActionResults(administered(cluster), effects, commands);
-  const merging = nemesisTarget(control, withCrashLimit(memory, plan, system, cluster), clientFaults);
+  const merging = nemesisTarget(
+    control,
+    withCrashLimit(memory, plan, system, cluster),
+    clientFaults,
+    system.maxClockSkewMs,
+  );
   // The listed plan of a reactive test has to give the same run. Timed tests keep the times of earlier releases.
   const waits = !isMeasured || (reactiveOf(plan) !== undefined && cluster.faults.capabilities.real !== true);
   const recording = recordingTarget(merging, startMs, { waits });

@@ -72,6 +72,7 @@ export function resolveScenarios(
       ...mix.ending,
       ...omitUndefined({ lastStartMs }),
       mayOverrun: mayOverrun && mix.ending.mayOverrun === true,
+      ...(lastStartMs === undefined && mix.firstConditions.includes('divergingClocks') && { completesSkew: true }),
     },
   };
   return withoutNames(plan, [...policy.off, ...(mix.omitted ?? [])]);

@@ -112,6 +112,7 @@ export const declarations = {
   mayLose: passive,
   feed: passive,
   budget: passive,
+  maxClockSkewMs: passive,
   restarts: passive,
   crashesAtOnce: passive,
   restartGroup: passive,

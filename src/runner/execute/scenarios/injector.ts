@@ -2,6 +2,7 @@
 
 import type { FaultPlan, Release } from '../../../../nemesis/fault.ts';
 import { needSurvives } from '../../../../nemesis/index.ts';
+import { SkewCoverage } from '../../../../nemesis/scenarios/skew-coverage.ts';
 import type { Injector, RemovalKind } from '../../../../nemesis/scenarios/stage.ts';
 import { separate } from '../../../../nemesis/topology.ts';
 import { faultActionsOf } from '../../../../systems/fault-commands.ts';
@@ -25,7 +26,7 @@ export const hasVersionPhases = ({ plan, scenarios }: Run): boolean =>
   scenarios?.hasVersionPhases === true && plan.avoid?.includes('upgrade') !== true;
 
 /** The run's faults, and the variants of them that its cluster has. */
-function allowedKinds({ plan, rules, can, faults, scenarios }: Run, hasLinks: boolean): ReadonlySet<string> {
+function allowedKinds({ plan, subject, rules, can, faults, scenarios }: Run, hasLinks: boolean): ReadonlySet<string> {
   const { capabilities } = faults.target;
   const { clog, disk, slow, real } = capabilities;
   const planned = plannedFaults(plan).filter((kind) => plan.avoid?.includes(kind) !== true);
@@ -40,6 +41,7 @@ function allowedKinds({ plan, rules, can, faults, scenarios }: Run, hasLinks: bo
   // A lost retransmission doubles TCP's backoff after a partition, which the check after each scenario can't know.
   if (scenarios?.faults === 'primitive') kinds.delete('packet.loss');
   if (kinds.has('clock') && capabilities.clock === true) kinds.add('clock.jump');
+  if (kinds.has('clock.jump') && subject.system.maxClockSkewMs === undefined) kinds.add('clock.drift');
   if (kinds.has('kill') && can.runPrograms) kinds.add('shutdown');
   if (kinds.has('pause') && slow === true) kinds.add('slowNode');
   // A slow sync only pauses a thread. But a test reports on exactly the faults that it has named.
@@ -160,6 +162,7 @@ export function nemesisOperations(run: Run) {
   const effective = new Set<string>();
   /** Those that have had it outside an outage. */
   const tested = new Set<string>();
+  const skew = new SkewCoverage(time.nowMs);
   const enqueue = stepQueue(cluster.clock);
   let isComposing = false;
   let mayWait = true;
@@ -184,9 +187,11 @@ export function nemesisOperations(run: Run) {
     const id = nemesis.add(kind, plan, !isOnlySampled);
     const fromNs = nowNs();
     const { done = null } = await enqueue(() => perform(`start-${kind}`, id));
+    const onEnd = skew.onFault(kind, plan);
     let stopped: Promise<Fields> | undefined;
     const release = async (): Promise<void> => {
       const toNs = nowNs();
+      onEnd();
       const { evidence } = await (stopped ??= enqueue(() => perform(`stop-${kind}`, id)));
       if (fieldsOf(evidence)['effect'] !== 'observed') return;
       effective.add(kind);
@@ -198,5 +203,5 @@ export function nemesisOperations(run: Run) {
     mayWait = false;
     return work().finally(() => (mayWait = true));
   };
-  return { inject, withoutWaiting, enqueue, tested, onComposing: (): void => void (isComposing = true) };
+  return { inject, withoutWaiting, enqueue, tested, skew, onComposing: (): void => void (isComposing = true) };
 }

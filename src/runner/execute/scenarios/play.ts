@@ -13,6 +13,7 @@ import { random } from '../../../core/random.ts';
 import { thread } from '../../../sim/os/isolation/thread.ts';
 import { machinesOf, reactiveOf, trialsOf, type DrawnCourse } from '../../../store/plan.ts';
 import { toleratesOneWayCuts } from '../../check/replication/majority-progress.ts';
+import { statusAgreement } from '../../check/replication/replicas.ts';
 import type { Run } from '../run.ts';
 import { trialFaults, type TrialFaults } from '../trials/faults.ts';
 import { haveSameMembers, inspect, settle, type Directed } from './after-scenario.ts';
@@ -155,6 +156,8 @@ async function play(
     onPlay: (name) => notes.played.push({ name, atMs: time.nowMs() }),
     onScenario: (name) => recordScenario(run, name),
     inject: nemesis.inject,
+    skew: nemesis.skew,
+    watchAgreement: () => statusAgreement(run),
     beforeRejoin: () => haveSameMembers(run, stage),
     beforeRandom: nemesis.onComposing,
     untried: () => (ending.triesEachKind === true ? kinds.filter((kind) => !nemesis.tested.has(kind)) : []),
