@@ -70,9 +70,13 @@ export function boundedClock(maxSkewMs: number): FaultKind {
       // Offsets add up, so a clock has one fault at a time.
       const nodes = planNodes(plan, 'nodes', target.nodes).filter((node) => target.isSkewed?.(node) !== true);
       // A plan that was stored before the definition had its bound may have any shape.
-      const askedMs = plan.shape === 'drift' ? Math.sign(planNumber(plan, 'rate') - 1) * maxSkewMs : planNumber(plan, 'offsetMs');
+      const askedMs =
+        plan.shape === 'drift' ? Math.sign(planNumber(plan, 'rate') - 1) * maxSkewMs : planNumber(plan, 'offsetMs');
       const offsetMs = Math.sign(askedMs) * Math.min(Math.abs(askedMs), maxSkewMs / 2);
-      return clock.apply({ ...plan, shape: omitted.includes(plan.shape) ? 'jump' : plan.shape, nodes, offsetMs }, target);
+      return clock.apply(
+        { ...plan, shape: omitted.includes(plan.shape) ? 'jump' : plan.shape, nodes, offsetMs },
+        target,
+      );
     },
   };
 }

@@ -4,17 +4,11 @@ import type { NodeId } from '../../systems/protocol.ts';
 import type { FaultPlan, Release } from '../fault.ts';
 import { clockSkews } from './odds.ts';
 import type { Stage } from './stage.ts';
-import { keepCalling, leaderOf, logUniform, noRelease, othersThan, remove } from './steps.ts';
+import { keepCalling, leaderOf, logUniform, noRelease, othersThan, remove, startSampled } from './steps.ts';
 
 /** Its effect is only sampled: waiting for a drift to grow would hold up the other faults. */
-async function skew({ faults }: Stage, nodes: readonly NodeId[], plan: FaultPlan): Promise<Release> {
-  let release = noRelease;
-  if (nodes.length > 0)
-    await faults.withoutWaiting(async () => {
-      release = await faults.start('clock', { ...plan, nodes: nodes.toSorted() });
-    });
-  return release;
-}
+const skew = async (stage: Stage, nodes: readonly NodeId[], plan: FaultPlan): Promise<Release> =>
+  nodes.length === 0 ? noRelease : startSampled(stage, 'clock', { ...plan, nodes: nodes.toSorted() });
 
 const jump = (stage: Stage, direction: number, range: keyof typeof clockSkews.offsetsMs): FaultPlan => ({
   shape: 'jump',

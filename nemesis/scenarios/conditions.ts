@@ -7,7 +7,7 @@ import type { Release } from '../fault.ts';
 import { divergeClocks } from './clocks.ts';
 import type { Stage } from './stage.ts';
 import { stallSyncs } from './stalled-syncs.ts';
-import { slowDisks } from './steps.ts';
+import { slowDisks, startSampled } from './steps.ts';
 
 export interface Condition {
   /** For `Injector.allows`. */
@@ -18,6 +18,7 @@ export interface Condition {
 }
 
 const skewsMs = [300, 3000, 600_000] as const;
+const duplicated = { duplicate: 0.2 };
 
 const packets = (effect: string, odds: number, ...amounts: readonly Readonly<Record<string, number>>[]): Condition => ({
   needs: `packet.${effect}`,
@@ -30,7 +31,7 @@ const packets = (effect: string, odds: number, ...amounts: readonly Readonly<Rec
 export const conditions = {
   slowLinks: packets('delay', 0.5, { delayMs: 1, jitterMs: 10 }, { delayMs: 5, jitterMs: 40 }),
   lossyLinks: packets('loss', 0.35, { loss: 0.03 }, { loss: 0.1 }, { loss: 0.2 }),
-  duplicates: packets('duplicate', 0.5, { duplicate: 0.2 }),
+  duplicates: packets('duplicate', 0.5, duplicated),
   reordering: packets('reorder', 0.4, { reorder: 0.05 }, { reorder: 0.2 }),
   slowDisks: {
     needs: 'slowSync',
@@ -52,8 +53,20 @@ export const conditions = {
   },
 } satisfies Record<string, Condition>;
 
-/** The other conditions are faults that take a real cluster long to measure. */
+/** An administrator keeps moving data, so that the scenario's faults interrupt some of the moves. */
+async function moveData({ faults, random }: Stage): Promise<readonly Release[]> {
+  const move = faults.transient.find(({ kind }) => kind.name === 'move');
+  return move?.shapes.includes('many') === true ? [await faults.start('move', move.draw(random, 'many'))] : [];
+}
+
+/** The conditions of the scenarios with which a run begins. Slow or lossy links would leave time for fewer of those. */
 export const firstConditions = {
   slowDisks: { ...conditions.slowDisks, odds: 1 },
   divergingClocks: { needs: 'clock.jump', odds: 1, begin: divergeClocks },
+  movingData: { needs: 'move', odds: 1, begin: moveData },
+  duplicates: {
+    ...conditions.duplicates,
+    odds: 1,
+    begin: async (stage) => [await startSampled(stage, 'packet', { shape: 'duplicate-all', ...duplicated })],
+  },
 } satisfies Record<string, Condition>;

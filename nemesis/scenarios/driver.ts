@@ -261,11 +261,11 @@ export class ScenarioDriver {
   #firstConditionsOf(name: ScenarioName, { toleratesMinority }: Stage): readonly string[] {
     const { plan } = this.#options;
     const checksProgress = [...checkingProgress, ...(plan.last ?? [])].includes(name);
-    const applies: Readonly<Record<string, boolean>> = {
-      slowDisks: plan.first.includes(name) && !checksProgress,
-      divergingClocks: !withoutClockCondition.includes(name) && !(checksProgress && toleratesMinority),
-    } satisfies Record<keyof typeof firstConditions, boolean>;
-    return plan.firstConditions.filter((condition) => applies[condition] === true);
+    return plan.firstConditions.filter((condition) =>
+      condition === 'divergingClocks'
+        ? !withoutClockCondition.includes(name) && !(checksProgress && toleratesMinority)
+        : plan.first.includes(name) && !checksProgress,
+    );
   }
 
   /** A verdict needs an effect of each kind, so these run after the scenarios' time, too: alone, and again if none was measurable. */

@@ -4,7 +4,19 @@ import type { NodeId } from '../../systems/protocol.ts';
 import { anyFollower, fallBehind } from './catch-up.ts';
 import { durationsMs, renameOdds, updateCounts } from './odds.ts';
 import type { SiteStage, Stage } from './stage.ts';
-import { chance, driveCatchUp, holdDuring, leaderOf, runCommand, type Drive, type Target } from './steps.ts';
+import {
+  chance,
+  driveCatchUp,
+  holdDuring,
+  keepCalling,
+  leaderOf,
+  othersThan,
+  remove,
+  runCommand,
+  slowDisks,
+  type Drive,
+  type Target,
+} from './steps.ts';
 
 /**
  * All nodes lose power right after an update. Other crashes seldom show a missing sync: a killed server keeps its page
@@ -18,6 +30,20 @@ export async function powerOutage(stage: Stage): Promise<void> {
   for (const node of nodes) stage.struck.add(node);
   load.nextKey();
   await load.readAfter?.(restart);
+}
+
+/** Each node in turn crashes while it waits for its disk. On a fast disk, a crash seldom meets a write that is not synced. */
+export async function crashesInSyncs(stage: Stage): Promise<void> {
+  const { load, random } = stage;
+  for (const node of othersThan(stage)) {
+    const stallMs = random.pick(durationsMs.stall);
+    const speedUp = await slowDisks(stage, [node], () => 2 * stallMs);
+    await keepCalling(stage, stallMs);
+    const restart = await remove(stage, 'crash', [node]);
+    await speedUp();
+    await restart();
+    await load.untilServed([node]);
+  }
 }
 
 const nameChanges: ReadonlySet<string> = new Set(['rename', 'unlink', 'rmdir', 'link']);

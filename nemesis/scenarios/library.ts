@@ -9,7 +9,7 @@ import { clockJumpsUnderLoad, staleLease } from './clocks.ts';
 import { coordinatorCrash } from './coordinators.ts';
 import { movingSessions, writesOnBothSides } from './leaderless.ts';
 import { connectedMinority } from './connected-minority.ts';
-import { crashBetweenRenames, powerOutage } from './durability.ts';
+import { crashBetweenRenames, powerOutage, crashesInSyncs } from './durability.ts';
 import { storm } from './storm.ts';
 import * as failovers from './failovers.ts';
 import * as maintenance from './maintenance.ts';
@@ -109,6 +109,7 @@ export const scenarios = {
   coordinatorCrash: { run: coordinatorCrash, needs: ['crash'], minNodes: 1 },
   writesOnBothSides: { run: writesOnBothSides, needs: ['isolate'], minNodes: 2 },
   movingSessions: { run: movingSessions, needs: ['isolate', 'crash'], minNodes: 3 },
+  crashesInSyncs: { run: crashesInSyncs, needs: ['crash', 'slowSync'], minNodes: 1 },
   // Without a leader these failovers hit any node, and test the overlap of quorums.
   isolatedNode: { run: failovers.deposedLeader, needs: ['suspend'], minNodes: 2 },
   rotatingIsolation: { run: failovers.divergingLogs, needs: ['isolate'], minNodes: 3 },

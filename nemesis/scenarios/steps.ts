@@ -4,7 +4,7 @@ import type { Edge } from '../../src/cluster/faults.ts';
 import type { OpenSiteHold, Site } from '../../src/cluster/sites.ts';
 import { pickWeighted } from '../../src/core/random.ts';
 import type { NodeId } from '../../systems/protocol.ts';
-import type { Release } from '../fault.ts';
+import type { FaultPlan, Release } from '../fault.ts';
 import { edgesOf, minorityOf, separate } from '../topology.ts';
 import { byLoad, durationsMs, odds, type Removal } from './odds.ts';
 import { hasSites, type RemovalKind, type SiteStage, type Stage } from './stage.ts';
@@ -38,6 +38,15 @@ export const waysToRemove = ({ load, faults }: Stage, how: Removal) =>
   Object.entries(byLoad[load.kind].removals[how]).flatMap(([kind, weight]) =>
     faults.allows(kind) ? [{ kind: kind as RemovalKind, weight }] : [],
   );
+
+/** Starts a fault whose end does not wait for a measurement. */
+export async function startSampled({ faults }: Stage, kind: string, plan: FaultPlan): Promise<Release> {
+  let release = noRelease;
+  await faults.withoutWaiting(async () => {
+    release = await faults.start(kind, plan);
+  });
+  return release;
+}
 
 /** Queues the messages on these edges. Unlike after a partition, TCP delivers them as soon as the fault ends. */
 export const clog = ({ faults }: Stage, clogged: readonly Edge[]): Promise<Release> =>

@@ -86,10 +86,10 @@ it('scenarios go on although a Byzantine node and another fault stop the system'
   expect(played.map(({ name }) => name)).toContain('muteNode');
 });
 
-it('the opening has slow disks and wrong clocks, but not while it checks that a majority serves', async () => {
+it('the opening has slow disks, wrong clocks and duplicates, but not while it checks that a majority serves', async () => {
   const { played } = await run({ timeLimitS: 20 });
-  expect(played.slice(0, 8).map(({ name }) => name)).toEqual(
-    'deposedLeader slowDisks divergingClocks majorityCrash slowDisks divergingClocks divergingLogs bareMajority'.split(
+  expect(played.slice(0, 10).map(({ name }) => name)).toEqual(
+    'deposedLeader slowDisks divergingClocks duplicates majorityCrash slowDisks divergingClocks duplicates divergingLogs bareMajority'.split(
       ' ',
     ),
   );

@@ -10,7 +10,7 @@ const { test } = scenarioMixes;
 const beginningWith = (...first: readonly ScenarioName[]): ScenarioMix => ({
   ...test,
   first: [...first, ...test.first.filter((name) => !first.includes(name))],
-  firstConditions: ['slowDisks', 'divergingClocks'],
+  firstConditions: ['slowDisks', 'divergingClocks', 'movingData'],
   random: [...new Set([...test.random, ...first])],
 });
 
@@ -25,6 +25,7 @@ const leaderless: ScenarioMix = {
     'shiftingMajority',
     'deafNode',
     'crashBetweenMajorities',
+    'crashesInSyncs',
   ),
   omitted: [
     'deposedLeader',
@@ -56,3 +57,12 @@ export const familyMixes: Readonly<Record<Family, ScenarioMix>> = {
   /** Each partition forks the chain, so it gets a second one. */
   chain: { ...leaderless, first: ['writesOnBothSides', ...leaderless.first] },
 };
+
+/**
+ * For a simulated protocol, whose first scenarios fill most of its test. TCP hides duplicates from servers, and a real
+ * cluster would spend time on starting and ending that fault for each scenario.
+ */
+export const withDuplicates = (mix: ScenarioMix): ScenarioMix => ({
+  ...mix,
+  firstConditions: [...mix.firstConditions, 'duplicates'],
+});

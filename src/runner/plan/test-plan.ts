@@ -25,6 +25,7 @@ import { eachKindWithinMs } from '../../../nemesis/scenarios/driver.ts';
 import { familyOf } from '../../../systems/families.ts';
 import { scenarioGroups } from '../../../systems/groups.ts';
 import { placeInOpening } from '../../store/opening.ts';
+import { withDuplicates } from './family-mixes.ts';
 import { mixOf, testPolicy, type SearchPolicy } from './policy.ts';
 import { resolveScenarios } from './resolve-scenarios.ts';
 import { drawVariations } from './variations.ts';
@@ -164,9 +165,10 @@ export function planTest(
     can.playVersionPhases && kinds.includes('upgrade') && test.faultIntervalS === null && !isOnBadDisk;
   const hasScenarios =
     hasVersionPhases || (mayReact && (disks.areLast || faults.some(({ isInborn }) => isInborn !== true)));
+  const mix = mixOf(policy, isOnBadDisk ? 'badDisk' : familyOf(system));
   const scenarios = hasScenarios && {
     reactive: { untilMs: untilHealedMs(common.course.timeLimitS) },
-    scenarios: resolveScenarios(policy, mixOf(policy, isOnBadDisk ? 'badDisk' : familyOf(system)), {
+    scenarios: resolveScenarios(policy, kind === 'sim' && !can.runPrograms ? withDuplicates(mix) : mix, {
       seed,
       canDirectLoad: false,
       last: disks.areLast ? mixOf(policy, 'badDisk').first : [],
