@@ -8,12 +8,8 @@ import { shorten } from '../format/values.ts';
 import { html, type Html } from '../html/html.ts';
 import { logLine, withoutColours } from '../text/node-logs.ts';
 import { framesView } from './view.ts';
+import { beginsFatalReport, beginsGoroutine, frameTextIn, isThreadDeath } from '../../src/core/exception-syntax.ts';
 
-/** How Go, a JVM, Python, Rust and the simulator's WebAssembly begin the report of a fatal error. */
-const firstLine =
-  /^(?:panic: |fatal (?:error|trap): |Exception in thread |Traceback \(most recent|thread '.*panicked at )/;
-/** A frame of a JVM or of Node.js, whose report begins with the message. */
-const frameLine = /^\s+at \S/;
 /** Lines with a longer pause between them are about different events. */
 const pauseNs = 0.1e9;
 /** The process may outlive the thread that has died. An exception that is only logged must be recent. */
@@ -23,10 +19,11 @@ const lineMax = 300;
 
 function startOfReport(lines: readonly { readonly text: string; readonly ns: number }[], crashNs: number): number {
   const isRecent = ({ ns }: { readonly ns: number }): boolean => crashNs - ns <= recentNs;
-  const fatal = lines.findIndex((line) => isRecent(line) && firstLine.test(line.text));
+  const fatal = lines.findIndex((line) => isRecent(line) && beginsFatalReport(line.text));
   if (fatal >= 0) return fatal;
-  const logged = lines.findIndex((line, i) => isRecent(line) && frameLine.test(lines[i + 1]?.text ?? ''));
-  return logged >= 0 ? logged : lines.findLastIndex(({ text }) => text.startsWith('Exception in thread '));
+  // A JVM and Node.js begin a report with its message.
+  const logged = lines.findIndex((line, i) => isRecent(line) && frameTextIn(lines[i + 1]?.text ?? '') !== undefined);
+  return logged >= 0 ? logged : lines.findLastIndex(({ text }) => isThreadDeath(text));
 }
 
 /** The lines of the stack that the node has printed before this crash; empty if there is none. */
@@ -38,7 +35,7 @@ export function printedStack(trace: readonly TraceRecord[], node: string, crashN
     .map((record) => ({ text: withoutColours(logLine(record)), ns: record.time }));
   const start = startOfReport(lines, crashNs);
   const report = start < 0 ? [] : lines.slice(start);
-  const goroutines = report.flatMap(({ text }, i) => (/^goroutine \d+ /.test(text) ? i : []));
+  const goroutines = report.flatMap(({ text }, i) => (beginsGoroutine(text) ? i : []));
   const pause = report.findIndex(({ ns }, i) => ns - (report[i - 1]?.ns ?? ns) > pauseNs);
   // Go prints the goroutine that has failed first.
   return report.slice(0, Math.min(goroutines[1] ?? Infinity, pause < 0 ? Infinity : pause)).map(({ text }) => text);

@@ -1,17 +1,9 @@
 /** The output that explains why a program failed, as a record. A crash's message and its class are both derived from it. */
 
-import { causedBy, describeException, exceptionsIn } from './logged-exceptions.ts';
+import { namedError, withoutCausedBy } from './exception-syntax.ts';
+import { describeException, exceptionsIn } from './logged-exceptions.ts';
 import { omitUndefined } from './omit-undefined.ts';
-import {
-  errorField,
-  jvmException,
-  levelOf,
-  levels,
-  namedError,
-  staleMs,
-  type Printed,
-  type RecentOutput,
-} from './printed.ts';
+import { errorField, jvmException, levelOf, levels, staleMs, type Printed, type RecentOutput } from './printed.ts';
 
 export interface CrashOutput {
   readonly last: readonly string[];
@@ -86,7 +78,7 @@ export function decisiveLine(output: CrashOutput, { withErrorField = false } = {
   const lines = output.last.map(kept);
   // A JVM prints the root cause last, and may log its shutdown after that.
   const rootCause = [first ?? '', ...lines].findLast((line) => jvmException.test(line));
-  if (rootCause !== undefined) return { line: rootCause.replace(causedBy, ''), isError: true };
+  if (rootCause !== undefined) return { line: withoutCausedBy(rootCause), isError: true };
   const thrown = lines.findLastIndex((line) => placeAtEnd.test(line));
   if (thrown >= 0) {
     // A multi-line error has its location after its last line.

@@ -6,7 +6,7 @@
 import { causeOfLogLine } from './cause.ts';
 import { jvmException, nothingPrinted, pauseMs, staleMs, withLine, type Printed } from './printed.ts';
 import { decisiveLine, type CrashOutput } from './crash-output.ts';
-import { causedBy } from './logged-exceptions.ts';
+import { continuesException, withoutCausedBy } from './exception-syntax.ts';
 
 /** A line that a logger has marked as an error, and the exception that follows it. */
 export interface LoggedError {
@@ -29,7 +29,7 @@ export function withLoggedErrors(errors: readonly LoggedError[], line: string, a
   const last = errors.at(-1);
   if (last === undefined || atMs - last.atMs > pauseMs) return errors;
   // After its stack, only a cause belongs to the exception.
-  const isOwn = /^\s|^Caused by: /.test(line) || (last.printed.last.length === 1 && /^[\w$.]+(?::|$)/.test(line));
+  const isOwn = continuesException(line) || (last.printed.last.length === 1 && /^[\w$.]+(?::|$)/.test(line));
   return errors.with(-1, {
     ...last,
     printed: isOwn ? withLine(last.printed, line) : { ...last.printed, isFinal: true },
@@ -41,8 +41,8 @@ export function firstLoggedError(errors: readonly LoggedError[], atMs: number): 
   return errors
     .filter((one) => atMs - one.atMs <= staleMs)
     .map(({ line, printed }) => printed.last.findLast((one) => jvmException.test(one)) ?? line.replace(errorLevel, ''))
-    .find((one) => !ofNetwork.test(one))
-    ?.replace(causedBy, '');
+    .map(withoutCausedBy)
+    .find((one) => !ofNetwork.test(one));
 }
 
 /** The subclass of a crash. Undefined if its class has the logged error already. */

@@ -3,7 +3,19 @@
 import { attempt } from './errors.ts';
 import { fieldsOf, type Fields } from './json.ts';
 import { omitUndefined } from './omit-undefined.ts';
-import { beginsUncaught, goFrameIn } from './logged-exceptions.ts';
+import {
+  beginsGoroutine,
+  beginsUncaught,
+  continuesException,
+  endsNodeReport,
+  frameTextIn,
+  goFrameIn,
+  isGoPanic,
+  isInGoDump,
+  isOmittedFrames,
+  namedError,
+  redisCrashIn,
+} from './exception-syntax.ts';
 
 export interface Printed {
   readonly last: readonly string[];
@@ -41,14 +53,10 @@ export const levels = [
   /\bfatal\b|\bpanic\b/i,
 ];
 
-/** Matches the type of an exception. */
-export const namedError = /[a-zA-Z](?:Error|Exception)\b/;
-
 export const levelOf = (line: string): number => levels.findLastIndex((level) => level.test(line));
 
 /** Matches an exception of a JVM, once `withLine` has appended its first stack frame. */
 export const jvmException = /^\S.* at [^\s()]+\((?:[\w$]+\.\w+(?::\d+)?|Native Method|Unknown Source)\)(?: ~?\[.*\])?$/;
-const omittedFrames = /^\s+\.\.\. \d+ (?:more|common frames omitted)$/;
 
 const fieldsIn = (line: string): Fields => (line.startsWith('{') ? attempt(() => JSON.parse(line) as Fields, {}) : {});
 
@@ -86,11 +94,10 @@ function readLine(text: string): { readonly line: string; readonly level: number
 function withGoStack(printed: Printed, line: string): Printed {
   const { goStack = '', ...plain } = printed;
   const frame = goFrameIn(line, goStack);
-  const isOfStack = frame !== null || /^(?:$|goroutine |created by |\.\.\.|\S+\(.*\)$)/.test(line);
-  if (!isOfStack) return summarize(plain, line);
+  if (frame === null && !isInGoDump(line)) return summarize(plain, line);
   const { last, error, isPlaced } = printed;
   if (frame === null || isPlaced || frame.isRuntime) return { ...printed, goStack: line };
-  const found = last.findLastIndex((one) => /^(?:panic|fatal error): /.test(one));
+  const found = last.findLastIndex(isGoPanic);
   if (found < 0) return { ...printed, isPlaced: true };
   const placed = `${last[found] ?? ''} at ${frame.name.replaceAll(/[(*)]/g, '')} (${frame.file})`;
   return {
@@ -116,10 +123,6 @@ export const simulatorNotice = /^.+ differs in the simulator: |^\S+ stands in fo
 /** What package managers and `go run` print after the program has ended. */
 const epilogue = /^(?:npm (?:error|ERR!)|\s*ELIFECYCLE\b|error Command failed|info Visit |exit status \d+$)/;
 
-/** The line of a crash report of Redis or Valkey that gives the cause. Hundreds follow, which all reports share. */
-const redisCrash =
-  /^\d+:[MSX] .*? # (?:==> )?(Guru Meditation: .*|\S+ '.*' is not true|\w+ \S+ crashed by signal: \d+)/;
-
 /** Enough for a long backtrace. The tail is cut only at twice this length, since cutting copies it. */
 const tailLength = 32_000;
 
@@ -131,20 +134,19 @@ export function withLine(printed: Printed, text: string): Printed {
 
 function summarize(printed: Printed, text: string): Printed {
   const { line, level } = readLine(text);
-  const [, cause] = redisCrash.exec(line) ?? [];
+  const cause = redisCrashIn(line);
   if (cause !== undefined) return { ...printed, uncaught: cause, isFinal: true };
   if (printed.goStack !== undefined) return withGoStack(printed, line);
-  if (/^goroutine \d+ .*\]:$/.test(line)) {
-    const panic = printed.last.findLast((one) => /^(?:panic|fatal error): /.test(one));
+  if (beginsGoroutine(line)) {
+    const panic = printed.last.findLast(isGoPanic);
     return withGoStack({ ...printed, ...omitUndefined({ uncaught: panic }) }, line);
   }
   const [, refused] = refusal.exec(line) ?? [];
   if (refused !== undefined) return { ...printed, refusals: [...(printed.refusals ?? []), refused] };
   if (simulatorNotice.test(line) || (printed.uncaught !== undefined && epilogue.test(line))) return printed;
   if (printed.isInFields === true && /^[\s}]/.test(line)) return { ...printed, isInFields: !line.startsWith('}') };
-  if (line.trim() === '' || omittedFrames.test(line)) return printed;
-  // Node.js ends the report of an uncaught error with its version.
-  if (/^Node\.js v\d+\.\d+\.\d+$/.test(line)) {
+  if (line.trim() === '' || isOmittedFrames(line)) return printed;
+  if (endsNodeReport(line)) {
     return { ...printed, ...omitUndefined({ uncaught: nonEmpty(printed.report) ?? lastErrorIn(printed.last) }) };
   }
   const opensFields = /^(?:\s+at |\[\w*Error\b).* \{$/.test(line);
@@ -171,7 +173,7 @@ function withEntry(printed: Printed, line: string, level: number): Printed {
   const previous = last.at(-1);
   if (previous !== undefined) {
     // Keep only the first stack frame that is not in Node or a JavaScript built-in.
-    const [, location] = /^\s+at (.+)$/.exec(line) ?? [];
+    const location = frameTextIn(line);
     if (location !== undefined) {
       if (printed.isPlaced || location.includes('node:') || location.endsWith('(<anonymous>)')) return printed;
       const placed = `${previous} at ${location}`;
@@ -248,7 +250,7 @@ export function withRecentOutput(recent: RecentOutput | null, text: string, atMs
   const gapMs = atMs - (recent?.atMs ?? -Infinity);
   const isUncaught = beginsUncaught(line);
   if (recent?.isUncaught === true) {
-    const isOfReport = gapMs <= pauseMs || (gapMs <= staleMs && /^\s|^Caused by: /.test(line));
+    const isOfReport = gapMs <= pauseMs || (gapMs <= staleMs && continuesException(line));
     if (isOfReport) return { ...recent, printed: withLine(recent.printed, text), atMs };
     if (!isErrorLine && !isUncaught) return recent;
   }
