@@ -32,8 +32,7 @@ export function historyCheckers(run: Run): readonly Checker[] {
   const invariants = serverInvariants(run);
   const hasAssertions = isServer && watched.broken.length + invariants.assertions.length > 0;
   const { contention } = subject.workload;
-  const coverage =
-    isServer && rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
+  const coverage = rules.requiresCoverage && contention !== undefined ? [contentionChecker(contention)] : [];
   const ofSql = notes.log.statements.size > 0 ? [duplicateRows] : [];
   return everyRun([...ofSql, ...demands.checkers, ...coverage], {
     crashes: watched.crashes,

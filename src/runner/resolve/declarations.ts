@@ -4,13 +4,15 @@
  */
 
 import type { Check } from '../../../checkers/checks.ts';
-import { faultKindsOf, namedFault } from '../../../nemesis/index.ts';
+import { faultKindsOf, namedFault, survivedFaults } from '../../../nemesis/index.ts';
 import { diskClassesFor, type DiskFaultClass } from '../../../systems/bad-disk.ts';
 import type { Definition } from '../../../systems/definition.ts';
+import type { System } from '../../../systems/protocol.ts';
 import type { ServerSystem } from '../../../systems/server.ts';
 import { existingCluster, type ClusterKind } from '../../cluster/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import { isChecked } from './claims.ts';
+import { baseName } from '../../history/nemesis-record.ts';
 
 export interface Usage {
   readonly system: Definition;
@@ -22,16 +24,14 @@ export interface Usage {
   readonly whyNoDiskFault?: (name: DiskFaultClass) => string | null;
 }
 
-type ServerUsage = Usage & { readonly system: ServerSystem };
-
 /** Returns a clause, or null if the field is used. */
-type WhyUnused = (usage: ServerUsage) => string | null;
+type WhyUnused<Kind = ServerSystem> = (usage: Usage & { readonly system: Kind }) => string | null;
 
-type Row =
+type Row<Kind = ServerSystem> =
   /** It labels the system, says how to run or observe it, or limits other checks. Without it, a run checks no less. */
   | { readonly asksFor: 'nothing' }
   /** Without `whyUnused`, each run gives the result of that check or fault, which may be "not checked". */
-  | { readonly asksFor: 'check' | 'fault'; readonly whyUnused?: WhyUnused; readonly isTriedByDoctor?: true };
+  | { readonly asksFor: 'check' | 'fault'; readonly whyUnused?: WhyUnused<Kind>; readonly isTriedByDoctor?: true };
 
 const passive = { asksFor: 'nothing' } as const;
 const check = { asksFor: 'check' } as const;
@@ -44,9 +44,10 @@ const joined = (reasons: readonly (string | null)[]): string | null =>
 const withoutLogs: WhyUnused = ({ cluster }) =>
   cluster === existingCluster ? 'Clew gets no logs of an existing cluster' : null;
 
-const onlyInCampaigns: WhyUnused = ({ command }) => (command === 'fuzz' ? null : 'only the command "fuzz" uses it');
+const onlyInCampaigns: WhyUnused<unknown> = ({ command }) =>
+  command === 'fuzz' ? null : 'only the command "fuzz" uses it';
 
-const unusedSurvives: WhyUnused = ({ system, command }) =>
+const unusedSurvives: WhyUnused<unknown> = ({ system, command }) =>
   joined(
     system.survives.map((name) => {
       if (system.excludedFaults?.includes(name) === true) return null;
@@ -160,21 +161,64 @@ export const declarations = {
   },
 } as const satisfies Record<keyof ServerSystem, Row>;
 
+/** The row of a field that defines the fault of this name. */
+const defines = (name: string): Row<System> => ({
+  ...fault,
+  whyUnused: ({ system }) =>
+    survivedFaults(system).some((kind) => baseName(kind.name) === name) ? null : `"survives" lacks '${name}'`,
+});
+
+/** The fields that only protocols have. */
+const protocolDeclarations = {
+  create: passive,
+  under: passive,
+  testSettings: passive,
+  steadyClocks: passive,
+  mutants: passive,
+  notPlanted: passive,
+  // A campaign reports these, and they decide no verdict.
+  figures: passive,
+  coverage: passive,
+
+  invariants: check,
+  moves: defines('move'),
+  adversary: defines('adversary'),
+  membership: defines('membership'),
+  traitors: defines('byzantine'),
+} as const satisfies Record<Exclude<keyof System, keyof ServerSystem>, Row<System>>;
+
+const { workloads, claims, survives } = declarations;
+const sharedDeclarations = { workloads, claims, survives };
+
 const isSet = (value: unknown): boolean =>
   value !== undefined && value !== null && value !== false && !(Array.isArray(value) && value.length === 0);
 
-function whyUnused(row: Row, usage: ServerUsage): string | null {
+function whyUnused<Kind>(row: Row<Kind>, usage: Usage & { readonly system: Kind }): string | null {
   if (row.asksFor === 'nothing' || (row.asksFor === 'fault' && !usage.hasDefaultFaults)) return null;
   const reason = row.whyUnused?.(usage) ?? null;
   return usage.command === 'doctor' && row.isTriedByDoctor !== true ? (reason ?? 'left to a test') : reason;
 }
 
-/** The fields of a definition of servers that this command does not use on this cluster, each with its reason. */
+function unusedOf<Kind>(
+  rows: Readonly<Record<string, Row<Kind>>>,
+  usage: Usage & { readonly system: Kind },
+): readonly Check[] {
+  const { system } = usage;
+  const otherKind = system.systemKind === 'servers' ? 'a protocol' : 'a definition of servers';
+  return Object.entries({ ...declarations, ...protocolDeclarations }).flatMap(
+    ([name, { asksFor }]): readonly Check[] => {
+      if (asksFor === 'nothing' || !isSet(system.droppedFields?.[name] ?? Reflect.get(system, name))) return [];
+      const row = rows[name];
+      const reason = row === undefined ? `only ${otherKind} has this field` : whyUnused(row, usage);
+      return reason === null ? [] : [{ kind: 'claim', name, isRequired: false, status: 'not-checked', reason }];
+    },
+  );
+}
+
+/** The fields of a definition that this command does not use on this cluster, each with its reason. */
 export function unusedDeclarations(usage: Usage): readonly Check[] {
   const { system } = usage;
-  if (system.systemKind !== 'servers') return [];
-  return Object.entries<Row>(declarations).flatMap(([name, row]): readonly Check[] => {
-    const reason = isSet(Reflect.get(system, name)) ? whyUnused(row, { ...usage, system }) : null;
-    return reason === null ? [] : [{ kind: 'claim', name, isRequired: false, status: 'not-checked', reason }];
-  });
+  return system.systemKind === 'servers'
+    ? unusedOf<ServerSystem>(declarations, { ...usage, system })
+    : unusedOf<System>({ ...sharedDeclarations, ...protocolDeclarations }, { ...usage, system });
 }
