@@ -51,6 +51,7 @@ function verdictOf(history: History, { withinMs, mayFail, untilMs, describe }: H
     const since = met.length === 0 ? 'it began, with no fault meanwhile' : 'the last fault had ended';
     findings.set(invocation.f, {
       kind: neverReturns,
+      isTimeout: true,
       about: invocation.f,
       reason: `${describe(invocation)} had not returned ${Math.floor(calmNs / 1e9)} s after ${since}`,
       operation: invocation.index,

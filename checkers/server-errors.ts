@@ -125,7 +125,7 @@ function verdictOf(history: History, options: ServerErrorsOptions): ServerErrors
     if (findings.has(name)) continue;
     const wasStalled = stalls.some(({ fromNs }) => fromNs < completion.time);
     findings.set(name, {
-      kind: text === undefined ? noResponse : 'server error',
+      ...(text === undefined ? { kind: noResponse, isTimeout: true } : { kind: 'server error' }),
       about: invocation.f,
       reason: `${describe(invocation)} got ${got}, without any fault${wasStalled ? ' but stalls of goroutines' : ''}`,
       operation: invocation.index,

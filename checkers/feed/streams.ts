@@ -119,7 +119,9 @@ class StreamCheck {
       deadline.ended === ''
         ? ['stalled', 'stayed open after the faults, but']
         : ['unavailable', `ended (${deadline.ended}); its watcher kept trying after the faults, but`];
-    this.#report(kind, missing.position, `${state} was never notified that ${missing.text}`, [by, missing.by]);
+    this.#report(kind, missing.position, `${state} was never notified that ${missing.text}`, [by, missing.by], {
+      isTimeout: true,
+    });
   }
 
   *#overdue(

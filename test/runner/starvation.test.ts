@@ -27,7 +27,7 @@ describe('the verdicts of a run of 60 s', () => {
   const found = (...kinds: string[]) => ({
     valid: false as const,
     reason: kinds[0] ?? '',
-    findings: kinds.map((kind) => ({ kind, reason: kind, operation: 0, others: [] })),
+    findings: kinds.map((kind) => ({ kind, reason: kind, operation: 0, others: [], isTimeout: kind === 'stuck' })),
   });
 
   test('a stall during starvation has no verdict, and the starvation is stated', () => {
@@ -53,6 +53,7 @@ describe('the verdicts of a run of 60 s', () => {
       linearizable: found('stale read'),
       set: found('lost'),
       'strong-eventual': found('diverged'),
+      consistency: found('diverged'),
       'replicas-agree': { ...stall, subclass: 'different data' },
     };
     expect(Object.keys(starvedVerdicts(verdicts, starved(0, 60)))).toEqual(['machine']);

@@ -1,15 +1,12 @@
 /** A slow machine is no broken system: withholds the verdict on time limits that were missed during starvation. */
 
 import type { Finding } from '../../../checkers/finding.ts';
-import { neverReturns } from '../../../checkers/hung-calls.ts';
-import { noResponse } from '../../../checkers/server-errors.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { starvationIn, starvedSince, type CpuSample, type Starvation } from '../../cluster/starvation/samples.ts';
 import { duration } from '../../history/format.ts';
 import type { History } from '../../history/operation.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import type { Run } from '../execute/run.ts';
-import { timeoutsOf } from '../plan/timeouts.ts';
 import { findingsIn, type WithFindings } from './final-state.ts';
 import { differentData } from './replication/replicas.ts';
 
@@ -24,27 +21,20 @@ export interface MeasuredRun {
   readonly limitMs: number;
 }
 
-export function measuredRun({ subject, time, notes, cluster }: Run): MeasuredRun {
+export function measuredRun({ timeouts, time, notes, cluster }: Run): MeasuredRun {
   const startMs = time.startMs();
   return {
     samples: starvedSince(startMs).map((one) => ({ ...one, fromMs: one.fromMs - startMs, toMs: one.toMs - startMs })),
     history: notes.log.history,
     endMs: cluster.clock.now() - startMs,
-    limitMs: timeoutsOf(subject.system).failoverMs,
+    limitMs: timeouts.failoverMs,
   };
 }
 
 /** Each violation of these checks is a missed time limit. */
 const timedChecks = ['progress', 'majority-progress', 'successes', 'suspicions'];
-/** The same for findings of these kinds, in any check. */
-const timedKinds = [noResponse, neverReturns, 'stuck', 'stalled', 'stands-still', 'unavailable'];
-/** Other checks use these names for wrong data. */
-const timedKindsByCheck: Readonly<Record<string, readonly string[]>> = {
-  consistency: ['diverged', 'missing'],
-  deliveries: ['lost'],
-  kafka: ['unseen'],
-  tasks: ['undelivered'],
-};
+/** Undelivered messages may only be late. Other checks use these names for wrong data. */
+const lateDeliveries: Readonly<Record<string, string>> = { deliveries: 'lost', kafka: 'unseen' };
 
 /** Starvation during less of a period explains nothing. */
 const leastFraction = 0.25;
@@ -83,11 +73,7 @@ function excuse(name: string, verdict: WithFindings, { samples, history, endMs, 
   if (findings.length === 0) return isTimedCheck && wasStarved(atMs, atMs) ? withheld(verdict) : verdict;
   const isExcused = ({ kind, operation, isTimeout = false, needsFinalState }: Finding): boolean => {
     // The final state is whatever the system has reached within its time to settle.
-    const isTimed =
-      isTimedCheck ||
-      isTimeout ||
-      needsFinalState === true ||
-      [...timedKinds, ...(timedKindsByCheck[name] ?? [])].includes(kind);
+    const isTimed = isTimedCheck || isTimeout || needsFinalState === true || lateDeliveries[name] === kind;
     const invocation = history[operation];
     if (!isTimed || invocation === undefined) return isTimed && wasStarved(atMs, atMs);
     const completion = history.find(({ index, process }) => index > operation && process === invocation.process);

@@ -102,7 +102,7 @@ function* stuck(entered: readonly Pair[], size: number, forgottenMs: number, hea
   const left = last.filter(isOk);
   const reason = `the barrier opens for ${count(size, 'participant')}; ${toText(last)} waited there together, and ${left.length === 0 ? 'nobody' : `only ${toText(left)}`} ${left.length > 1 ? 'were' : 'was'} let out`;
   const others = last.filter((pair) => pair !== failed).map(indexOf);
-  yield { kind: 'stuck', reason, operation: indexOf(failed), others };
+  yield { kind: 'stuck', isTimeout: true, reason, operation: indexOf(failed), others };
 }
 
 const namedMax = 4;

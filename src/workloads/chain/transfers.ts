@@ -96,7 +96,13 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
       const found: Finding[] = [];
       const say: Say = (kind, why, others = []) => {
         const indices = others.flatMap((other) => (other === undefined ? [] : [indexOf(other)]));
-        found.push({ kind, reason: `${node} showed ${why}`, operation: indexOf(pair), others: indices });
+        found.push({
+          kind,
+          reason: `${node} showed ${why}`,
+          operation: indexOf(pair),
+          others: indices,
+          ...(kind === 'stuck' && { isTimeout: true }),
+        });
       };
       const after = replayed(read, asked, say);
       if (after === null) return found;

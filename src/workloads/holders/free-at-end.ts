@@ -62,6 +62,7 @@ function stuckFinding(operations: readonly Pair[], healthyFromNs: number): reado
   return [
     {
       kind: 'stuck',
+      isTimeout: true,
       reason: `no client could acquire it in the end: it was ${times}`,
       operation: indexOf(last),
       others: [],
@@ -103,7 +104,7 @@ function expiredFinding(operations: readonly Pair[], healthyFromNs: number): rea
     if (heldNs < 2 * leaseNs + stuckAfterMs * 1e6) continue;
     const held = `after ${duration(heldNs)} without a fault or a renewal, and its lease was at most ${duration(leaseNs)}`;
     const reason = `no client could acquire it in the end: ${processOf(last)} still saw token ${token} ${held}`;
-    return [{ kind: 'stuck', reason, operation: indexOf(last), others: [indexOf(known)] }];
+    return [{ kind: 'stuck', isTimeout: true, reason, operation: indexOf(last), others: [indexOf(known)] }];
   }
   return [];
 }

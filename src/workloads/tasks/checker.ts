@@ -121,9 +121,10 @@ function undelivered(waiting: readonly Pair[], calls: readonly Pair[], takes: re
   const taken = new Set(takes.map(({ value }) => idOf(value)));
   const never = waiting.filter((one) => !taken.has(idOf(one.invocation.value)) && acknowledgedAt(one) < indexOf(last));
   if (never.length <= calls.filter((call) => !isOk(call) && !hasFailed(call)).length) return [];
-  return never.map((one) =>
-    finding('undelivered', one, `enqueued ${formatValue(one.invocation.value)}, which no worker ever got`, last),
-  );
+  return never.map((one) => ({
+    ...finding('undelivered', one, `enqueued ${formatValue(one.invocation.value)}, which no worker ever got`, last),
+    isTimeout: true,
+  }));
 }
 
 function objection(operation: Pair): string | null {

@@ -103,7 +103,7 @@ function standstill(shown: readonly Shown[]): Finding | null {
   // It is no stall if the highest step was not yet reached in the first quarter of the reads.
   if (seconds < timeoutS || shown.slice(0, shown.length / 4).every((one) => one.step < step)) return null;
   const reason = `training is stalled: no worker got beyond step ${number(step)} in ${seconds.toFixed(1)} s, though nothing was broken any more`;
-  return { kind: 'stands-still', reason, operation: indexOf(last), others: [indexOf(first)] };
+  return { kind: 'stands-still', isTimeout: true, reason, operation: indexOf(last), others: [indexOf(first)] };
 }
 
 const indexOf = ({ read }: Shown): number => read.invocation.index;
