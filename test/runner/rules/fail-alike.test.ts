@@ -96,6 +96,7 @@ it.for<readonly [string, Target]>([
   ['monotonic-terms', ids('term-falls')],
   ['monotonic-commits', ids('commit-falls')],
   ['one-leader-per-term', ids('two-leaders')],
+  ['crashes', { system: './examples/bad-disk/store.clew.ts', settings: { bug: 'leftover' }, faults: ['disk', 'kill'] }],
   ['crashes', service('crash')],
   ['errors', service('500')],
   ['promise', service('likes')],

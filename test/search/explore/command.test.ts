@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { clew, clewAlone } from '../../cli/clew.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
+import { readPlan } from '../../../src/store/read-plan.ts';
 
 const store = temporaryFolder('explore');
 
@@ -14,6 +15,19 @@ it('clew explore stores a finding as a run that replay repeats', async () => {
   expect(code).toBe(1);
   const [, schedule = ''] = /replay (\S+)/.exec(stdout) ?? [];
   expect((await clew(['replay', schedule, '--store', store])).code).toBe(1);
+});
+
+it('the regression file of an explored run fails alike', { tags: ['long'] }, async () => {
+  const run = (...args: string[]) => clew(args, {}, undefined, store);
+  const { stdout } = await run('explore', 'paxos', '--mutant', 'own-value');
+  const [, schedule = ''] = /replay (\S+)/.exec(stdout) ?? [];
+  expect(await run('keep', schedule, '--budget', '1s')).toMatchObject({ code: 0, stderr: '' });
+  const [file = ''] = globSync('clew-regressions/**/*.json', { cwd: store });
+  const replayed = await run('replay', file);
+  const failure = (await readPlan(resolve(store, file))).found?.failure ?? '';
+  expect(failure).toMatch(/^invariants: /);
+  for (const output of [stdout, replayed.stdout]) expect(output).toContain(failure.replace('invariants: ', ''));
+  expect(replayed.code).toBe(1);
 });
 
 it('clew explore checks only invariants if operations take several requests, and says so', async () => {

@@ -39,13 +39,25 @@ describe.runIf(canSimulateProjects)('a container with a bad disk', () => {
     expect(text).toMatch(/runs with each fault: disk 4 .* sites: tried [1-9]/);
   });
 
-  it('fails on a damaged file, whose bytes the report names', { timeout: 300_000 }, async () => {
-    const { folder, read, run } = project('damage');
-    const { code, text } = await run(
-      'fuzz ./db.mjs --faults damage --seeds 1..40 --jobs 1 --fail-fast --shrink-budget 3',
-    );
-    const place = /db’s disk at [^:]+: (?:flipped 1 bit|made a block) of log .*\(bytes? \d+/;
-    expect(code, text).toBe(1);
-    expect(globSync('store/**/report.html', { cwd: folder }).some((path) => place.test(read(path)))).toBe(true);
-  });
+  it(
+    'fails on a damaged file, whose bytes the report names, and so does its regression file',
+    { timeout: 300_000 },
+    async () => {
+      const { folder, read, run } = project('damage');
+      const { code, text } = await run(
+        'fuzz ./db.mjs --faults damage --seeds 1..40 --jobs 1 --fail-fast --shrink-budget 3',
+      );
+      const place = /db’s disk at [^:]+: (?:flipped 1 bit|made a block) of log .*\(bytes? \d+/;
+      expect(code, text).toBe(1);
+      expect(globSync('store/**/report.html', { cwd: folder }).some((path) => place.test(read(path)))).toBe(true);
+
+      const [schedule = ''] = globSync('store/*/campaign-*/failures/*/schedule.json', { cwd: folder });
+      const kept = await run(`keep ${schedule} --system ./db.mjs --budget 1s`);
+      expect(kept.code, kept.text).toBe(0);
+      const [file = ''] = globSync('clew-regressions/**/*.json', { cwd: folder });
+      const replayed = await run(`replay ${file} --system ./db.mjs`);
+      expect(replayed.code, replayed.text).toBe(1);
+      expect(read('store/latest/report.html')).toMatch(place);
+    },
+  );
 });
