@@ -17,9 +17,11 @@
 import type { Guarantee } from '../sessions/lists.ts';
 import type { IsolationLevel } from '../transactions/levels.ts';
 import type { Valid } from '../verdict.ts';
+import { boundedLevels, type BoundedLevel } from './bounded-levels.ts';
 
 export type SpectrumModel =
   | IsolationLevel
+  | BoundedLevel['model']
   | 'linearizable'
   | 'read-after-write'
   | 'sequential'
@@ -152,6 +154,7 @@ export const transactionLattice: readonly (SpectrumEntry & { readonly model: Iso
     'cursor-stability',
   ]),
   level('consistent-view', 'consistent view (PL-2+)', 'each transaction reads a consistent state', [
+    'monotonic-atomic-view',
     'cursor-stability',
   ]),
   level('update-atomic', 'update atomic', 'as read atomic, and no update is lost', ['cursor-stability', 'read-atomic']),
@@ -161,8 +164,14 @@ export const transactionLattice: readonly (SpectrumEntry & { readonly model: Iso
   ]),
   level('read-atomic', 'read atomic', 'all of a transaction is seen, or nothing', [
     'strong-session-read-committed',
-    'read-committed',
+    'monotonic-atomic-view',
   ]),
+  level(
+    'monotonic-atomic-view',
+    'monotonic atomic view',
+    'after a read has seen one write of a transaction, later reads see all its writes',
+    ['read-committed'],
+  ),
   level(
     'strong-read-committed',
     'strong read committed',
@@ -212,19 +221,6 @@ export const levelsOnRequest: readonly SpectrumModel[] = [
   'read-uncommitted',
 ];
 
-/**
- * The levels for histories of transactions on registers. Read committed here is that of Biswas and Enea. It includes
- * session order, and no read of a transaction may miss what an earlier read of it had shown. So cursor stability does
- * not imply it.
- */
-export const registerLattice: readonly SpectrumEntry[] = transactionLattice.map((entry) => ({
-  ...entry,
-  ...(entry.model === 'read-committed'
-    ? { promise: 'reads return only committed values, and never go back to older ones within a transaction' }
-    : {}),
-  implies: entry.model === 'cursor-stability' ? ['read-uncommitted'] : entry.implies,
-}));
-
 const closures = new WeakMap<readonly SpectrumEntry[], Map<SpectrumModel, Set<SpectrumModel>>>();
 
 /** All models that `model` implies, transitively. */
@@ -269,6 +265,11 @@ const aliases: Readonly<Record<string, SpectrumModel>> = {
   psi: 'parallel-snapshot-isolation',
   'pl-2.99': 'repeatable-read',
   'pl-2+': 'consistent-view',
+  'pl-3u': 'update-serializable',
+  'pl-fcv': 'forward-consistent-view',
+  'pl-msr': 'monotonic-snapshot-read',
+  'pl-2l': 'monotonic-view',
+  mav: 'monotonic-atomic-view',
   'pl-cs': 'cursor-stability',
   rola: 'update-atomic',
   'causal-cerone': 'TCC',
@@ -290,25 +291,8 @@ const aliases: Readonly<Record<string, SpectrumModel>> = {
   eventual: 'convergence',
 };
 
-/**
- * Known levels that Clew does not decide, each with the next stronger and next weaker level that it does.
- * docs/guides/transactions.md says why.
- */
-const undecided: Readonly<Record<string, readonly [stronger: IsolationLevel, weaker: IsolationLevel]>> = {
-  'update-serializable': ['serializable', 'consistent-view'],
-  'pl-3u': ['serializable', 'consistent-view'],
-  'forward-consistent-view': ['snapshot-isolation', 'consistent-view'],
-  'pl-fcv': ['snapshot-isolation', 'consistent-view'],
-  prefix: ['strong-session-snapshot-isolation', 'TCC'],
-  'monotonic-snapshot-read': ['snapshot-isolation', 'read-committed'],
-  'pl-msr': ['snapshot-isolation', 'read-committed'],
-  'monotonic-view': ['consistent-view', 'read-committed'],
-  'pl-2l': ['consistent-view', 'read-committed'],
-  'monotonic-atomic-view': ['read-atomic', 'read-committed'],
-};
-
 const spectrumModels: readonly SpectrumModel[] = [
-  ...new Set([...lattice, ...transactionLattice].map(({ model }) => model)),
+  ...new Set([...lattice, ...transactionLattice, ...boundedLevels].map(({ model }) => model)),
 ];
 
 /** Models that have one name for operations and another for transactions. */
@@ -331,14 +315,6 @@ export function spectrumModelNamed(name: string): SpectrumModel | null {
   return spectrumModels.find((model) => model.toLowerCase() === small) ?? null;
 }
 
-/** For a level that Clew does not decide, a sentence that names the alternatives; null for all other names. */
-export function insteadOf(name: string): string | null {
-  const small = plainName(name);
-  if (!Object.hasOwn(undecided, small)) return null;
-  const [stronger, weaker] = undecided[small] as (typeof undecided)[string];
-  return `${name} is not decided; ${stronger} implies it, and ${weaker} follows from it`;
-}
-
 /** Clojure writes names with a colon. */
 const plainName = (name: string): string =>
   name
@@ -352,7 +328,7 @@ export const spectrumNames: readonly string[] = [...spectrumModels, ...Object.ke
 
 /** The display name of a model, for histories of operations or of transactions. */
 export function titleOf(model: SpectrumModel, of: 'operations' | 'transactions'): string {
-  return entryOf(model, of)?.title ?? model;
+  return (entryOf(model, of) ?? boundedLevels.find((one) => one.model === model))?.title ?? model;
 }
 
 function entryOf(model: SpectrumModel, of: 'operations' | 'transactions'): SpectrumEntry | undefined {

@@ -62,6 +62,7 @@ import { afterPacked } from './packed.ts';
 import { isMisread, transactionAnalysis } from '../transactions/transactions.ts';
 import { watchLists } from '../transactions/watch-lists.ts';
 import { judge, type Checker, type DescribedChecker, type Valid, type Verdict } from '../verdict.ts';
+import { boundedLevels, type BoundedLevel } from './bounded-levels.ts';
 import { findingsOf } from './findings.ts';
 import { checkReadAfterWrite, type ReadAfterWriteVerdict } from './read-after-write.ts';
 import { describeOverBudget, verdictsBySources } from './place-by-sources.ts';
@@ -70,7 +71,6 @@ import {
   lattice,
   levelsOnRequest,
   modelFor,
-  registerLattice,
   type SpectrumEntry,
   type SpectrumModel,
   describeStrongest,
@@ -146,7 +146,7 @@ export interface SpectrumOptions {
    * reads say which updates the node had seen.
    */
   readonly only?: readonly SpectrumModel[];
-  /** A model to add to the default, which omits read-after-write and, on registers, weak levels such as read uncommitted. */
+  /** A model to add to the default, which omits read-after-write and some rarely used isolation levels. */
   readonly also?: SpectrumModel | null;
   /** Anomalies to tolerate in transactions on lists. */
   readonly allowed?: readonly ReadAnomaly[];
@@ -163,21 +163,22 @@ export function latticeOf(columns: HistoryColumns): {
   readonly entries: readonly SpectrumEntry[];
 } {
   if (!columns.names.some(isTransaction)) return { of: 'operations', entries: lattice };
-  return { of: 'transactions', entries: isOfLists(columns) ? transactionLattice : registerLattice };
+  return { of: 'transactions', entries: transactionLattice };
 }
 
 const isOfLists = ({ lists, values }: HistoryColumns): boolean => lists !== undefined || areOnLists(values);
 
 /** The models to check if the caller requested none. */
-function defaultModels(
-  { values }: HistoryColumns,
-  entries: readonly SpectrumEntry[],
-  also?: SpectrumModel | null,
-): readonly SpectrumModel[] {
-  const isOnRequest = (model: SpectrumModel): boolean =>
-    model !== also &&
-    (model === 'read-after-write' || (entries === registerLattice && levelsOnRequest.includes(model)));
-  const models = entries.map(({ model }) => model).filter((model) => !isOnRequest(model));
+function defaultModels(columns: HistoryColumns, also?: SpectrumModel | null): readonly SpectrumModel[] {
+  const { values } = columns;
+  const { of, entries } = latticeOf(columns);
+  const onRequest = [
+    'read-after-write',
+    'monotonic-atomic-view',
+    ...(of === 'transactions' && !isOfLists(columns) ? levelsOnRequest : []),
+  ];
+  const models = entries.map(({ model }) => model).filter((model) => !onRequest.includes(model));
+  if (also !== undefined && also !== null) models.push(also);
   return values.some((value) => reportedState(value) !== null)
     ? models
     : models.filter((model) => model !== 'strong-eventual');
@@ -192,10 +193,12 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
   const { of, entries } = latticeOf(columns);
   const results = new Map<SpectrumModel, Placed>();
   const requested = new Set<SpectrumModel>(
-    options.only?.map((model) => modelFor(model, of)) ?? defaultModels(columns, entries, options.also),
+    options.only?.map((model) => modelFor(model, of)) ?? defaultModels(columns, options.also),
   );
+  const bounded = boundedLevels.filter(({ model }) => of === 'transactions' && requested.has(model));
+  const needed = new Set([...requested, ...bounded.flatMap(({ stronger, weaker }) => [stronger, weaker])]);
   const board: Board = {
-    isOpen: (model) => requested.has(model) && !results.has(model),
+    isOpen: (model) => needed.has(model) && !results.has(model),
     get: (model) => results.get(model)?.valid,
     set(model, verdict, more = {}) {
       const { valid, reason, anomaly } = verdict;
@@ -209,12 +212,13 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
   };
   let found: Pick<SpectrumVerdict, 'anomalies' | 'unseen' | 'assumed'> = {};
   const open = notUnderstood(columns.unread);
-  if (open !== null) for (const model of requested) board.set(model, { valid: 'unknown', reason: open });
+  if (open !== null) for (const model of needed) board.set(model, { valid: 'unknown', reason: open });
   else if (held.length > 0) for (const level of held) board.set(level, { valid: true });
   else if (of === 'operations') placeOperations(columns, resolved, board);
-  else if (entries === transactionLattice) found = placeLists(columns, resolved, board);
+  else if (isOfLists(columns)) found = placeLists(columns, resolved, board);
   else found = placeTransactions(columns, resolved, board);
-  const models = entries.flatMap(({ model, title, promise }): readonly SpectrumResult[] => {
+  for (const level of bounded) results.set(level.model, fromBounds(level, results));
+  const models = [...entries, ...bounded].flatMap(({ model, title, promise }): readonly SpectrumResult[] => {
     const found = requested.has(model) ? results.get(model) : undefined;
     if (found === undefined) return [];
     const result = needsTimestamps(model, found) ? { model, valid: 'unknown' as const, reason: noTimes(model) } : found;
@@ -267,6 +271,18 @@ function noTimes(model: SpectrumModel): string {
 }
 
 type Placed = Omit<SpectrumResult, 'title' | 'promise'>;
+
+function fromBounds({ model, stronger, weaker }: BoundedLevel, results: ReadonlyMap<SpectrumModel, Placed>): Placed {
+  const [upper, lower] = [results.get(stronger), results.get(weaker)];
+  if (upper?.valid === true) return { model, valid: true, follows: stronger };
+  if (lower?.valid === false) {
+    const { follows = weaker, reason, anomaly } = lower;
+    return { model, valid: false, follows, ...omitUndefined({ reason, anomaly }) };
+  }
+  const undecided = [upper, lower].find((bound) => bound?.valid === 'unknown');
+  const between = `the history satisfies ${weaker} but not ${stronger}, and Clew has no search for ${model}, which lies between them`;
+  return { model, valid: 'unknown', reason: undecided?.reason ?? between };
+}
 
 /** Records the verdicts, and propagates them through the lattice. */
 interface Board {
@@ -476,7 +492,10 @@ function placeLists(
     return {};
   }
   const graph = listGraph(columns, lists);
-  const { breaches, anomalies } = listLevels(graph, { allowed });
+  const { breaches, anomalies } = listLevels(graph, {
+    allowed,
+    also: board.isOpen('monotonic-atomic-view') ? ['monotonic-atomic-view'] : [],
+  });
   // Explain the weakest level that fails. The levels that hold then follow from the strongest one.
   for (const { model } of transactionLattice.toReversed()) {
     const breach = breaches.get(model) ?? null;
@@ -518,6 +537,12 @@ function assumed(...taken: Parameters<typeof describeAssumptions>): Pick<Spectru
   return sentences.length === 0 ? {} : { assumed: sentences };
 }
 
+/**
+ * The read committed of Biswas and Enea is quick to decide. Unlike that of Adya and Elle, it includes session order and
+ * a monotonic view, so it implies all of these.
+ */
+const belowMonotonicSessions = ['read-committed', 'monotonic-atomic-view', 'strong-session-read-committed'] as const;
+
 /** Transactions on registers. */
 function placeTransactions(columns: HistoryColumns, options: Resolved, board: Board): Pick<SpectrumVerdict, 'assumed'> {
   const { init, now = () => performance.now(), explains = true, assumptions = {} } = options;
@@ -551,16 +576,17 @@ function placeTransactions(columns: HistoryColumns, options: Resolved, board: Bo
     const model = each.model === 'causal' ? 'TCC' : each.model;
     // A read that is wrong by itself violates every level.
     const isForAll = isWrong && levels.some(board.isOpen);
-    if (!board.isOpen(model) && !isForAll) continue;
-    const verdict = verdictOf(each);
+    const isReadCommitted = model === 'read-committed';
+    if (!(isReadCommitted ? belowMonotonicSessions.some(board.isOpen) : board.isOpen(model)) && !isForAll) continue;
+    const verdict = isReadCommitted && isWrong ? misreadsOf(each) : verdictOf(each);
     if (verdict.valid === 'unknown') continue;
-    const evidence = relations === null ? {} : explained(verdict, relations, options);
+    if (isReadCommitted && !isWrong) {
+      // If this stricter model fails, the search for sources decides these levels.
+      if (verdict.valid) for (const level of belowMonotonicSessions.filter(board.isOpen)) board.set(level, verdict);
+      continue;
+    }
+    const evidence = relations === null ? {} : explained(verdict, relations, options, isWrong ? isMisread : undefined);
     board.set(model, verdict, evidence);
-    if (!isForAll || relations === null) continue;
-    // Some of these levels allow the model's other violations.
-    const misread = verdict.violations.every(isMisread) ? verdict : misreadsOf(each);
-    const shown = levels.some(board.isOpen) ? explained(misread, relations, options, isMisread) : {};
-    for (const level of levels.toReversed()) if (board.isOpen(level)) board.set(level, misread, shown);
   }
   const broken = levels.toReversed().flatMap((level) => {
     const answer = answers?.get(level);
@@ -650,7 +676,10 @@ const describeOmissions = (valid: true | 'unknown'): string =>
 /** The models that hold and are not implied by another that holds. Convergence is independent of the others. */
 function strongestOf(entries: readonly SpectrumEntry[], models: readonly SpectrumResult[]): readonly SpectrumModel[] {
   const holding = models.filter(({ valid }) => valid === true).map(({ model }) => model);
-  return holding.filter((model) => !holding.some((other) => implied(entries, other).has(model)));
+  const isImplied = (model: SpectrumModel): boolean =>
+    holding.some((other) => implied(entries, other).has(model)) ||
+    boundedLevels.some((one) => one.model === model && holding.includes(one.stronger));
+  return holding.filter((model) => !isImplied(model));
 }
 
 // Judging a spectrum against a model that the system guarantees.
@@ -662,7 +691,7 @@ export function promising(verdict: SpectrumVerdict, promised: SpectrumModel | nu
   const model = modelFor(promised, of);
   const found = models.find((one) => one.model === model);
   if (found === undefined) {
-    const known = (of === 'transactions' ? registerLattice : lattice).map((one) => one.model);
+    const known = (of === 'transactions' ? transactionLattice : lattice).map((one) => one.model);
     const reason = `a history of ${of} has no model ${model} (it has: ${known.join(', ')})`;
     return { ...verdict, valid: 'unknown', reason, promised: model };
   }

@@ -26,6 +26,7 @@ export type IsolationLevel =
   | 'update-atomic'
   | 'TCC'
   | 'read-atomic'
+  | 'monotonic-atomic-view'
   | 'strong-read-committed'
   | 'strong-session-read-committed'
   | 'read-committed'
@@ -44,6 +45,7 @@ export type Order = 'none' | 'session' | 'real-time';
  * - `lost-update`: dependency cycles, and an rw edge with an opposite ww edge on the same key.
  * - `atomic`, `causal`, `update-atomic`: dependency cycles, and cycles in which a transaction read an older version
  *   than one that was visible to it: directly, transitively, or because it overwrote that version.
+ * - `monotonic`: the same, where only the writers of a transaction's earlier reads are visible to a read.
  */
 export type Forbidden =
   | 'ww'
@@ -52,6 +54,7 @@ export type Forbidden =
   | 'separate rw'
   | 'any rw'
   | 'lost-update'
+  | 'monotonic'
   | 'atomic'
   | 'causal'
   | 'update-atomic';
@@ -64,6 +67,7 @@ export const levelRules: Readonly<Record<IsolationLevel, { readonly forbidden: F
   'read-committed': { forbidden: 'dependencies', order: 'none' },
   'strong-session-read-committed': { forbidden: 'dependencies', order: 'session' },
   'strong-read-committed': { forbidden: 'dependencies', order: 'real-time' },
+  'monotonic-atomic-view': { forbidden: 'monotonic', order: 'none' },
   'read-atomic': { forbidden: 'atomic', order: 'session' },
   TCC: { forbidden: 'causal', order: 'session' },
   'cursor-stability': { forbidden: 'lost-update', order: 'none' },

@@ -19,7 +19,7 @@ import {
   type ReadAnomaly,
 } from './levels.ts';
 import { WR, WW, type ListGraph, type ReadFinding } from './list-graph.ts';
-import { missedWrite } from './missed-writes.ts';
+import { missedAfterSeen, missedWrite } from './missed-writes.ts';
 import { forbiddenCycle } from './unread-order.ts';
 
 /** A violation of a level: a cycle, or an anomaly of reads. */
@@ -37,13 +37,15 @@ export interface ListLevels {
 export interface ListLevelsOptions {
   /** Read anomalies to tolerate. */
   readonly allowed?: readonly ReadAnomaly[];
+  /** Levels to decide besides the default ones, which lack monotonic atomic view. */
+  readonly also?: readonly IsolationLevel[];
   /** Only this level. */
   readonly only?: IsolationLevel;
 }
 
 type Breaches = ReadonlyMap<IsolationLevel, Breach | null>;
 
-export function listLevels(graph: ListGraph, { allowed = [], only }: ListLevelsOptions = {}): ListLevels {
+export function listLevels(graph: ListGraph, { allowed = [], also = [], only }: ListLevelsOptions = {}): ListLevels {
   const findings = graph.findings.filter(({ name }) => !allowed.includes(name));
   const all = searched(graph);
   const breachOf = (level: IsolationLevel): Breach | null => {
@@ -52,9 +54,11 @@ export function listLevels(graph: ListGraph, { allowed = [], only }: ListLevelsO
     if (finding !== undefined) return { kind: 'reads', name: finding.name, finding };
     const { forbidden, order } = levelRules[level];
     const steps =
-      forbidden === 'atomic' || forbidden === 'causal' || forbidden === 'update-atomic'
-        ? (judge(all, all.outgoing('session'), 'dependencies', 'session').cycle ?? missedWrite(all, forbidden))
-        : forbiddenCycle(all, forbidden, order);
+      forbidden === 'monotonic'
+        ? (forbiddenCycle(all, 'dependencies', order) ?? missedAfterSeen(all))
+        : forbidden === 'atomic' || forbidden === 'causal' || forbidden === 'update-atomic'
+          ? (judge(all, all.outgoing('session'), 'dependencies', 'session').cycle ?? missedWrite(all, forbidden))
+          : forbiddenCycle(all, forbidden, order);
     return steps === null ? null : { kind: 'cycle', name: cycleName(steps), steps };
   };
 
@@ -76,6 +80,7 @@ export function listLevels(graph: ListGraph, { allowed = [], only }: ListLevelsO
   settle(ladders.none);
   settle(ladders['real-time']);
   settle(ladders.session);
+  settle(also);
   return { breaches, anomalies: anomaliesIn(all, findings, breaches) };
 }
 
@@ -180,6 +185,7 @@ const allowedCycles: Readonly<Record<Forbidden, readonly CycleName[]>> = {
   ww: ['G1c', 'G-single', 'G-nonadjacent', 'G2-item'],
   dependencies: ['G-single', 'G-nonadjacent', 'G2-item'],
   'lost-update': ['G-nonadjacent', 'G2-item'],
+  monotonic: ['G-nonadjacent', 'G2-item'],
   atomic: ['G-nonadjacent', 'G2-item'],
   causal: ['G-nonadjacent', 'G2-item'],
   'update-atomic': ['G-nonadjacent', 'G2-item'],

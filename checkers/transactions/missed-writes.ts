@@ -99,6 +99,32 @@ function directlyMissed(all: Searched, byReads: boolean): readonly CycleStep[] |
 }
 
 /**
+ * For monotonic atomic view (Bailis et al., "Highly available transactions", VLDB 2014): finds a read that misses an
+ * append of a transaction which an earlier read has seen. Requires that dependencies have no cycle.
+ */
+export function missedAfterSeen(all: Searched): readonly CycleStep[] | null {
+  const { graph } = all;
+  const { columns, lists, happened, firstVersion, version, rowOf } = graph;
+  const groups = all.within('none');
+  for (let row = 0; row < columns.count; row++) {
+    if (happened[row] === 0 || groups[row] === 0) continue;
+    /** By key: the length of the shortest read after the current one. */
+    const later = new Map<number, number>();
+    for (let m = (lists.start[row + 1] as number) - 1; m >= (lists.start[row] as number); m--) {
+      if (!isRead(graph, m)) continue;
+      const [key, length] = [lists.key[m] as number, lists.length[m] as number];
+      for (let i = 0; later.size > 0 && i < length; i++) {
+        const writer = rowOf[version[(firstVersion[key] as number) + i] as number] ?? row;
+        if (writer !== row && happened[writer] === 1 && groups[writer] === groups[row] && misses(graph, later, writer))
+          return [step(writer, row, 'wr'), missed(row, writer)];
+      }
+      later.set(key, Math.min(length, later.get(key) ?? length));
+    }
+  }
+  return null;
+}
+
+/**
  * For update atomic. Of two writers of unread appends to one key, the one that missed a write of the other must come
  * first. Finds a cycle among these forced ww edges.
  */

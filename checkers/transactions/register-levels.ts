@@ -12,7 +12,7 @@ import type { Accesses } from '../dependencies/accesses.ts';
 import { cyclicComponents } from '../../src/core/components.ts';
 import type { Groups } from '../dependencies/groups.ts';
 import type { Relations } from '../dependencies/relations.ts';
-import { implied, registerLattice } from '../spectrum/lattice.ts';
+import { implied, transactionLattice } from '../spectrum/lattice.ts';
 import { assumedCycle, assumedOrders, writersOfBoth, type AssumedOrder, type Assumptions } from './assumptions.ts';
 import { timeline, type Timeline } from './events.ts';
 import { firstOrder } from './first-order.ts';
@@ -33,7 +33,7 @@ export function rulesOf(level: RegisterLevel): OrderRules {
  */
 function implies(a: RegisterLevel, b: RegisterLevel): boolean {
   const [one, other] = [a, b].map((level) => (level === 'repeatable-read' ? 'serializable' : level));
-  return one === other || implied(registerLattice, one as RegisterLevel).has(other as RegisterLevel);
+  return one === other || implied(transactionLattice, one as RegisterLevel).has(other as RegisterLevel);
 }
 
 export type LevelAnswer =

@@ -1,7 +1,7 @@
 /** `clew maelstrom test`: translates the options of Maelstrom into those of `clew test` or `clew fuzz`. */
 
 import { Command, Option as Flag } from 'commander';
-import { implied, insteadOf, modelFor, transactionLattice } from '../../checkers/spectrum/lattice.ts';
+import { implied, modelFor, transactionLattice } from '../../checkers/spectrum/lattice.ts';
 import { storedPath, whyNotRun } from '../../systems/servers/maelstrom-program.ts';
 import { topologies } from '../../systems/servers/maelstrom-topologies.ts';
 import { latencyDistributions } from '../cluster/local/latencies.ts';
@@ -87,11 +87,7 @@ function namedNodes(list: string): readonly string[] {
 
 /** Picks the model that implies all others in the list. */
 function strongestModel(list: string): readonly string[] {
-  const models = list.split(',').map((name) => {
-    const instead = insteadOf(name);
-    if (instead !== null) throw new UsageError(`--consistency-models: ${instead}`);
-    return modelFor(modelNamed(name), 'transactions');
-  });
+  const models = list.split(',').map((name) => modelFor(modelNamed(name), 'transactions'));
   const strongest = models.find((one) =>
     models.every((other) => other === one || implied(transactionLattice, one).has(other)),
   );

@@ -7,6 +7,10 @@ export const historyLimits = {
   rowBytes: 4 * 1024 * 1024,
   /** For a file of sessions, which is parsed in one go. */
   sessionsBytes: 256 * 1024 * 1024,
+  /** Files and folders in a zip archive, which are all listed before a budget can end the read. */
+  zipEntries: 100_000,
+  /** For the history in a zip archive, once it is unpacked. */
+  zippedBytes: 16 * 2 ** 30,
   /** Nesting depth of lists and objects. */
   depth: 500,
   /** Characters of one number: converting digits to a bigint takes more than linear time. */

@@ -8,7 +8,15 @@ import { omitUndefined } from '../core/omit-undefined.ts';
 import type { HistoryColumns } from './columns.ts';
 import { historyLimits } from './limits.ts';
 import type { Json } from './operation.ts';
-import { bytesAtOnce, bytesOfFile, unpacked, unpackedAtOnce, type Bytes, type Chunks } from './readers/bytes.ts';
+import {
+  bytesAtOnce,
+  bytesOfFile,
+  checkIsFile,
+  unpacked,
+  unpackedAtOnce,
+  type Bytes,
+  type Chunks,
+} from './readers/bytes.ts';
 import { chooseReader, type FormOptions, type Reading } from './readers/choose.ts';
 import { headBytes, type Format } from './readers/formats.ts';
 import type { HistoryBuilder } from './readers/history-builder.ts';
@@ -64,8 +72,8 @@ export interface ColumnsRead {
 }
 
 /**
- * Reads the history in `source`: a path, `-` for standard input, or chunks of bytes. Throws a UsageError for everything
- * that is wrong with it: `file:line:column: expected …, found …`.
+ * Reads the history in `source`: a path, also of a `.zip` with one run, `-` for standard input, or chunks of bytes.
+ * Throws a UsageError for everything that is wrong with it: `file:line:column: expected …, found …`.
  */
 export async function readColumns(source: string | Chunks, options: ReadColumnsOptions = {}): Promise<ColumnsRead> {
   const { name, bytes } = await opened(source, options);
@@ -112,6 +120,12 @@ async function opened(
   { stdin, name }: ReadColumnsOptions,
 ): Promise<{ name: string; bytes: Bytes }> {
   if (typeof source !== 'string') return { name: name ?? 'history', bytes: { chunks: each(source), size: undefined } };
+  if (/\.zip$/i.test(source)) {
+    checkIsFile(source);
+    const inside = await (await import('./readers/zip.ts')).zippedHistory(source);
+    // The size that an archive states is no basis for reserving memory.
+    return { name: `${source}/${inside.name}`, bytes: { chunks: inside.chunks, size: undefined } };
+  }
   if (source !== '-') return { name: source, bytes: await bytesOfFile(source) };
   if (stdin === undefined) throw new UsageError('cannot read the history -: there is no standard input here');
   return { name: name ?? 'standard input', bytes: { chunks: stdin, size: undefined } };

@@ -3,15 +3,21 @@
  * Verdicts mention a later model only if it was requested, which these types rule out.
  */
 
+import { boundedLevels } from '../../checkers/spectrum/bounded-levels.ts';
 import * as lattice from '../../checkers/spectrum/lattice.ts';
 import * as spectrum from '../../checkers/spectrum/spectrum.ts';
 import type { ConvergenceVerdict } from '../../checkers/eventual/convergence.ts';
 import type { StrongEventualVerdict } from '../../checkers/eventual/strong-eventual.ts';
 import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
+import type * as levels from '../../checkers/transactions/levels.ts';
 import type { DescribedChecker } from '../../checkers/verdict.ts';
 import type { HistoryColumns } from '../history/columns.ts';
 
-export type SpectrumModel = Exclude<lattice.SpectrumModel, 'read-after-write'>;
+const laterModels = ['read-after-write', 'monotonic-atomic-view', ...boundedLevels.map(({ model }) => model)] as const;
+type LaterModel = (typeof laterModels)[number];
+
+export type SpectrumModel = Exclude<lattice.SpectrumModel, LaterModel>;
+export type IsolationLevel = Exclude<levels.IsolationLevel, LaterModel>;
 
 export interface SpectrumResult extends spectrum.SpectrumResult {
   readonly model: SpectrumModel;
@@ -33,7 +39,7 @@ export interface SpectrumOptions extends spectrum.SpectrumOptions {
 /** Looks up a model by name, ignoring case and accepting spaces (`SNAPSHOT ISOLATION`); null if there is none. */
 export function spectrumModelNamed(name: string): SpectrumModel | null {
   const model = lattice.spectrumModelNamed(name);
-  return model === 'read-after-write' ? null : model;
+  return laterModels.some((later) => later === model) ? null : (model as SpectrumModel | null);
 }
 
 export const checkSpectrum = spectrum.checkSpectrum as (

@@ -130,7 +130,7 @@ function isForbidden(problem: Problem, { sees }: Rules, cycle: readonly Edge[]):
   const [anti, ...more] = cycle.filter(isAnti);
   if (anti === undefined || sees === 'serial' || sees === 'items') return true;
   if (sees === 'snapshot') return !cycle.some((edge, i) => isAnti(edge) && isAnti(cycle.at(i - 1) as Edge));
-  if (more.length > 0) return false;
+  if (more.length > 0 || sees === 'committed') return false;
   // The other edges make the missed version visible.
   const path = cycle.filter((edge) => edge !== anti);
   if (sees === 'known') return true;

@@ -4,7 +4,7 @@
  */
 
 import type { Budget } from '../../budget.ts';
-import { implied, registerLattice } from '../../spectrum/lattice.ts';
+import { implied, transactionLattice } from '../../spectrum/lattice.ts';
 import type { IsolationLevel } from '../levels.ts';
 import { committedProblem, uncommittedProblem, type Built, type WrongRead } from './build-problem.ts';
 import { Problem } from './problem.ts';
@@ -55,7 +55,7 @@ const shortcuts: readonly IsolationLevel[] = [
   'strong-read-committed',
 ];
 
-const implies = (a: IsolationLevel, b: IsolationLevel): boolean => a === b || implied(registerLattice, a).has(b);
+const implies = (a: IsolationLevel, b: IsolationLevel): boolean => a === b || implied(transactionLattice, a).has(b);
 
 /** `requested` has the strongest level first. */
 export function decideBySources(

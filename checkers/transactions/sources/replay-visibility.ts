@@ -54,6 +54,7 @@ export function visibilityReplay(
   let work = 0;
   /** The last version that is visible to the read and later than its source, or -1. */
   const missedBy = (r: number): number => {
+    if (rules.sees === 'committed') return -1;
     const versions = versionsFor(r);
     const end = index[source[r] as number] ?? versions.length;
     for (let i = versions.length - 1; i > end; i--, work++)

@@ -9,6 +9,7 @@ import { levelRules, type IsolationLevel, type Order } from '../levels.ts';
  * - `nothing`: none.
  *
  * The others name the transactions that are visible to the read:
+ * - `committed`: no transaction, so any committed version will do.
  * - `earlier reads`: the sources of the earlier statements of its transaction.
  * - `reads`: the sources of all reads of its transaction, and its session predecessors. `causal`: transitively.
  * - `reads and writes`: also the earlier writers of the keys that its transaction writes. `known`: transitively.
@@ -19,6 +20,7 @@ export type Sees =
   | 'snapshot'
   | 'items'
   | 'nothing'
+  | 'committed'
   | 'earlier reads'
   | 'reads'
   | 'causal'
@@ -33,7 +35,8 @@ export interface Rules {
 
 const seen = {
   ww: 'nothing',
-  dependencies: 'earlier reads',
+  dependencies: 'committed',
+  monotonic: 'earlier reads',
   atomic: 'reads',
   causal: 'causal',
   'update-atomic': 'reads and writes',
@@ -46,8 +49,7 @@ const seen = {
 export function rulesFor(level: IsolationLevel): Rules {
   const { forbidden, order } = levelRules[level];
   if (level === 'repeatable-read') return { sees: 'items', order };
-  // On registers, read committed is that of Biswas and Enea, which includes session order.
-  return { sees: seen[forbidden], order: level === 'read-committed' ? 'session' : order };
+  return { sees: seen[forbidden], order };
 }
 
 export const needsOnlyOrder = ({ sees }: Rules): boolean => ['serial', 'snapshot', 'items', 'nothing'].includes(sees);

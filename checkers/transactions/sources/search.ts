@@ -96,7 +96,7 @@ function acceptedByAll(problem: Problem, rules: Rules): (read: number, version: 
   /** By read: the next of a ring of such reads. */
   const next = Int32Array.from(key, (_, r) => r);
   const last = new Int32Array(problem.keys.length).fill(-1);
-  const isRepeatable = rules.sees !== 'earlier reads' && rules.sees !== 'overwritten';
+  const isRepeatable = !['committed', 'earlier reads', 'overwritten'].includes(rules.sees);
   for (let r = 0; isRepeatable && r < key.length; r++) {
     if (guard[r] !== ALWAYS || mayBeStale(problem, rules, r)) continue;
     const before = last[key[r] as number] as number;

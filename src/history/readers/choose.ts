@@ -77,11 +77,8 @@ export type Reading = FormOptions & ScanOptions;
 export function chooseReader(head: string, options: Reading): Chosen {
   const { source, tolerateCut, note } = options;
   if (head === '') throw problemAt(source, 1, 1, { expected: 'an operation', found: 'an empty file' });
-  if (head.startsWith('JEPSEN')) {
-    throw new UsageError(
-      `${source} is Jepsen's binary form of a whole test: its history is in history.edn, in the same folder`,
-    );
-  }
+  const container = describeContainer(head, source);
+  if (container !== null) throw new UsageError(`${source} is ${container}`);
   // Trailing NUL bytes may be the remains of a truncated last line.
   if (head.includes('\0') && /^\0|\0[^\0]/.test(head))
     throw problemAt(source, 1, 1, { expected: 'text', found: 'binary data' });
@@ -114,6 +111,19 @@ export function chooseReader(head: string, options: Reading): Chosen {
   }
   return { before, ...readerOf(format, head, options) };
 }
+
+/** For a binary file that holds a history: what it is, and how to get the history. */
+function describeContainer(head: string, source: string): string | null {
+  if (head.startsWith('JEPSEN') || source.endsWith('.fressian'))
+    return "Jepsen's binary form of a whole test: its history is in history.edn, in the same folder";
+  if (head.startsWith('PK\u0003\u0004'))
+    return 'a zip archive: unpack it, or give "clew check" or readColumns its path, which has to end in .zip';
+  return head.slice(0, tarHeaderBytes).includes('\0ustar')
+    ? 'a tar archive: unpack it with "tar -xf", and name the history in it'
+    : null;
+}
+
+const tarHeaderBytes = 512;
 
 const sqlProblem = {
   expected:

@@ -3,8 +3,9 @@
  *
  * | operation | invocation | completion |
  * |---|---|---|
- * | `enqueue` | the element | |
+ * | `enqueue`, `publish` | the element | |
  * | `dequeue` | | the element; null, or a failure, if there was none |
+ * | `fetch` | | the next few elements, as a list; an empty one if there were none |
  * | `drain` | | all elements that were left, as a list |
  */
 
@@ -25,6 +26,9 @@ import {
   type Finding,
   type Id,
 } from '../../../checkers/data/data-checker.ts';
+
+/** Jepsen's tests of message brokers say `publish` and `fetch`. */
+const callOf = (f: string) => (f === 'drain' || f === 'fetch' ? f : f === 'publish' ? 'enqueue' : queueCalls.of(f));
 
 interface Taken {
   readonly value: Json;
@@ -56,19 +60,20 @@ function queueHistory(operations: readonly Pair[]): QueueHistory {
   let takenAt = -1;
   for (const pair of operations) {
     const { f, value } = pair.invocation;
-    const isDrain = f === 'drain';
-    if (queueCalls.of(f) === 'enqueue') {
+    const call = callOf(f);
+    const isBatch = call === 'drain' || call === 'fetch';
+    if (call === 'enqueue') {
       if (hasFailed(pair)) failed.set(idOf(value), pair);
       else enqueues.push(pair);
       if (isOk(pair)) enqueuedAt = Math.max(enqueuedAt, acknowledgedAt(pair));
-    } else if (isDrain || queueCalls.of(f) === 'dequeue') {
+    } else if (call !== undefined) {
       const got = pair.completion?.value ?? null;
       if (isOk(pair)) {
-        const elements = isDrain && got !== null && isList(got) ? got : got === null ? [] : [got];
+        const elements = isBatch && got !== null && isList(got) ? got : got === null ? [] : [got];
         for (const element of elements) taken.push({ value: element, by: pair });
         if (elements.length > 0) takenAt = indexOf(pair);
       } else if (!hasFailed(pair)) {
-        if (isDrain) excuse = 'a drain without a response may have taken';
+        if (isBatch) excuse = `a ${call} without a response may have taken`;
         else unanswered++;
       }
     }
@@ -84,8 +89,10 @@ function queueHistory(operations: readonly Pair[]): QueueHistory {
 /** Whether the queue was empty after the operation: a drain takes all that is there. */
 function foundNothingMore({ invocation, completion }: Pair): boolean {
   const { type = 'info', value = null, error = null } = completion ?? {};
-  if (invocation.f !== 'drain' && queueCalls.of(invocation.f) !== 'dequeue') return false;
-  if (type === 'ok') return value === null || invocation.f === 'drain';
+  const call = callOf(invocation.f);
+  if (call === undefined || call === 'enqueue') return false;
+  if (type === 'ok')
+    return value === null || call === 'drain' || (call === 'fetch' && isList(value) && value.length === 0);
   return type === 'fail' && (error === null || /empty|exhausted/.test(error));
 }
 
@@ -133,7 +140,7 @@ function unearned({ enqueues, failed, taken }: QueueHistory): readonly Finding[]
 export const queueKind: DataKind<'enqueued' | 'dequeued'> = {
   description: 'elements that come out of a queue more often than they were put in, or that were never enqueued',
   operations: ['enqueue', 'dequeue', 'drain'],
-  knows: (f) => queueCalls.of(f) !== undefined,
+  knows: (f) => callOf(f) !== undefined,
   options: {},
   examine(operations) {
     const history = queueHistory(operations);
@@ -155,7 +162,7 @@ type TotalCounts = 'enqueued' | 'dequeued' | 'missing' | 'duplicates' | 'recover
 export const totalQueueKind: DataKind<TotalCounts, { once: boolean }> = {
   description: 'elements that were put into a queue and never come out, or that were never enqueued',
   operations: ['enqueue', 'dequeue', 'drain'],
-  knows: (f) => queueCalls.of(f) !== undefined,
+  knows: (f) => callOf(f) !== undefined,
   options: { once: false },
   examine(operations, { once }) {
     const history = queueHistory(operations);

@@ -1,5 +1,7 @@
 import { describe, expect, it, test } from 'vitest';
-import { insteadOf, spectrumModelNamed } from '../../../checkers/spectrum/lattice.ts';
+import { spectrumModelNamed } from '../../../checkers/spectrum/lattice.ts';
+import { checkSpectrum, promising } from '../../../checkers/spectrum/spectrum.ts';
+import { readColumnsSync } from '../../../src/history/read-columns.ts';
 
 /** All names of `elle.consistency-model` (jepsen-io/elle). */
 const elle = `PL-1 PL-2 PL-2+ PL-2.99 PL-2L PL-3 PL-3U PL-CS PL-FCV PL-MSR PL-SI PL-SS strong-PL-1 strong-PL-2
@@ -12,19 +14,61 @@ const elle = `PL-1 PL-2 PL-2+ PL-2.99 PL-2L PL-3 PL-3U PL-CS PL-FCV PL-MSR PL-SI
   strong-snapshot-isolation update-serializable view-serializable writes-follow-reads`.split(/\s+/);
 
 describe('names of models', () => {
-  it.each(elle)('Elle’s %s is known, or alternatives are suggested', (name) => {
-    const isKnown = spectrumModelNamed(`:${name}`) !== null;
-    expect(insteadOf(name) === null).toBe(isKnown);
+  it.each(elle)('Elle’s %s is known', (name) => {
+    expect(spectrumModelNamed(`:${name}`)).not.toBeNull();
   });
 
   test('do not include the properties of Object.prototype', () => {
-    for (const name of ['constructor', '__proto__', 'toString'])
-      expect([spectrumModelNamed(name), insteadOf(name)]).toEqual([null, null]);
+    for (const name of ['constructor', '__proto__', 'toString']) expect(spectrumModelNamed(name)).toBeNull();
+  });
+});
+
+describe.each([
+  ['lists', 'append', '[1]'],
+  ['registers', 'w', '1'],
+])('on %s', (_kind, write, seen) => {
+  /** One client makes the transactions, one after the other. */
+  function columnsOf(...transactions: readonly string[]) {
+    const line = (type: string, value: string) => `{:type :${type}, :process 0, :f :txn, :value [${value}]}\n`;
+    const lines = transactions.map(
+      (one) => line('invoke', one.replaceAll('SEEN', 'nil')) + line('ok', one.replaceAll('SEEN', seen)),
+    );
+    return readColumnsSync(Buffer.from(lines.join(''))).columns;
+  }
+  const both = `[:${write} :x 1] [:${write} :y 1]`;
+  const histories = {
+    'a serial history': columnsOf(both, '[:r :x SEEN] [:r :y SEEN]'),
+    'a stale read': columnsOf(both, '[:r :x nil]'),
+    'a write that appears': columnsOf(both, '[:r :x nil] [:r :y SEEN]'),
+    'a write that disappears': columnsOf(both, '[:r :x SEEN] [:r :y nil]'),
+    'a read of a later write': columnsOf('[:r :x SEEN]', both),
+    'a cycle of reads': columnsOf(`[:${write} :x 1] [:r :y SEEN]`, `[:${write} :y 1] [:r :x SEEN]`),
+  };
+
+  test.each([
+    ['PL-2', 'a write that disappears', true],
+    ['strong-PL-2', 'a write that disappears', true],
+    ['PL-2', 'a read of a later write', true],
+    ['strong-session-PL-2', 'a read of a later write', false],
+    ['PL-2', 'a cycle of reads', false],
+    ['monotonic-atomic-view', 'a stale read', true],
+    ['monotonic-atomic-view', 'a write that appears', true],
+    ['monotonic-atomic-view', 'a write that disappears', false],
+    ['PL-FCV', 'a serial history', true],
+    ['PL-FCV', 'a write that appears', false],
+    ['prefix', 'a stale read', false],
+    ['PL-2L', 'a write that appears', 'unknown'],
+  ] as const)('%s judges %s as %s', (name, history, valid) => {
+    const level = spectrumModelNamed(name) ?? expect.unreachable();
+    for (const options of [{ only: [level] }, { also: level }]) {
+      const verdict = promising(checkSpectrum(histories[history], options), level);
+      expect(verdict.valid).toBe(valid);
+      if (valid === false) expect(verdict.findings).not.toEqual([]);
+    }
   });
 
-  test('a level that is not decided comes with its neighbours', () => {
-    expect(insteadOf('PL-FCV')).toBe(
-      'PL-FCV is not decided; snapshot-isolation implies it, and consistent-view follows from it',
-    );
+  test('a verdict mentions no level that the public types lack, unless it was requested', () => {
+    for (const columns of Object.values(histories))
+      expect(JSON.stringify(checkSpectrum(columns))).not.toMatch(/monotonic-atomic-view|update-serializable/);
   });
 });

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { checkTransactions } from '../transactions/every-model.ts';
-import { implied, describeStrongest, registerLattice, type SpectrumModel } from '../../../checkers/spectrum/lattice.ts';
+import {
+  implied,
+  describeStrongest,
+  transactionLattice,
+  type SpectrumModel,
+} from '../../../checkers/spectrum/lattice.ts';
 import { checkSpectrum, type SpectrumResult } from '../../../checkers/spectrum/spectrum.ts';
 import type { Valid } from '../../../checkers/verdict.ts';
 import { columnsOf } from '../../../src/history/columns-builder.ts';
@@ -59,16 +64,18 @@ describe('the lattice', () => {
       const alone = Object.fromEntries(
         checkTransactions(columns).map(({ model, valid }) => [model === 'causal' ? 'TCC' : model, valid]),
       );
-      const only = registerLattice.map(({ model }) => model);
+      const only = transactionLattice.map(({ model }) => model);
       const { of, models } = checkSpectrum(columns, { explains: false, only });
       if (of !== 'transactions') continue;
       for (const { model, valid } of models) {
         const own = alone[model];
+        // That read committed is the stricter one of Biswas and Enea. rows.test.ts compares Adya's with its definition.
+        if (model === 'read-committed' && own === false) continue;
         if (own !== undefined && own !== 'unknown') expect([seed, model, valid]).toEqual([seed, model, own]);
       }
       const held = answers(models);
-      for (const a of registerLattice) {
-        if (held[a.model] === true) for (const b of implied(registerLattice, a.model)) expect(held[b]).toBe(true);
+      for (const a of transactionLattice) {
+        if (held[a.model] === true) for (const b of implied(transactionLattice, a.model)) expect(held[b]).toBe(true);
       }
       if (held['read-committed'] === false) refuted++;
     }

@@ -33,6 +33,7 @@ const levels: readonly IsolationLevel[] = [
   'cursor-stability',
   'TCC',
   'read-atomic',
+  'monotonic-atomic-view',
   'strong-read-committed',
   'strong-session-read-committed',
   'read-committed',
@@ -268,6 +269,7 @@ function graphLevels(
     ['strong-session-read-committed', isRead && isAcyclic(any(dependencies, session))],
     ['strong-read-committed', isRead && isAcyclic(any(dependencies, realTime))],
     ['cursor-stability', isRead && isAcyclic(dependencies) && losesNothing],
+    ['monotonic-atomic-view', isRead && isAcyclic(dependencies) && happened.every((one) => isMonotonic(one, happened))],
     ['read-atomic', isAtomic && missesNothing(any(session, seen))],
     ['TCC', isAtomic && missesNothing(closure(any(session, seen)))],
     ['update-atomic', isAtomic && missesNothing(any(session, seen, ww))],
@@ -275,6 +277,16 @@ function graphLevels(
     ['parallel-snapshot-isolation', isAtomic && missesNothing(closure(any(dependencies, session)))],
     ['repeatable-read', isRead && isAcyclic(any(dependencies, rw))],
   ];
+}
+
+/** After a read has shown an element of another transaction, each later read has all its elements of that key. */
+function isMonotonic(reader: Transaction, all: readonly Transaction[]): boolean {
+  const reads = readsOf(reader);
+  return all.every((writer) => {
+    const seen = reads.findIndex(([key, list]) => appendsOf(writer, key).some((element) => list.includes(element)));
+    const later = writer === reader || seen < 0 ? [] : reads.slice(seen + 1);
+    return later.every(([key, list]) => appendsOf(writer, key).every((element) => list.includes(element)));
+  });
 }
 
 /** Each read returns what the last one did, or some version, with what the transaction appended since. */

@@ -21,7 +21,10 @@ export function judgeLists(count: number, purpose: string): Tally {
     const transactions = randomLists(random(seed, purpose));
     const columns = columnsOf(historyOf(transactions));
     // Some have no append, and look like registers.
-    const { models } = checkSpectrum({ ...columns, lists: listColumnsOf(columns) }, { explains: false });
+    const { models } = checkSpectrum(
+      { ...columns, lists: listColumnsOf(columns) },
+      { explains: false, also: 'monotonic-atomic-view' },
+    );
     const found = new Map(models.map(({ model, valid }) => [model, valid]));
     for (const [level, holds] of definedLevels(transactions)) {
       const side = tally.get(level);

@@ -115,7 +115,7 @@ function runsOf(all: Case, of: Transaction): readonly Run[] {
 }
 
 function orderOf(level: IsolationLevel): (a: Transaction, b: Transaction) => boolean {
-  const sessions = ['parallel-snapshot-isolation', 'update-atomic', 'TCC', 'read-atomic', 'read-committed'];
+  const sessions = ['parallel-snapshot-isolation', 'update-atomic', 'TCC', 'read-atomic'];
   const isOfSessions = level.startsWith('strong-session') || sessions.includes(level);
   return (a, b) =>
     a.outcome === 'ok' && a.ended < b.began && (isOfSessions ? a.process === b.process : level.startsWith('str'));
@@ -185,7 +185,8 @@ function pastsOf(
     const past = new Set(direct.flatMap((at) => [at, ...(isTransitive ? (done[at]?.past ?? []) : [])]));
     const sees = (read: Read, at: number): boolean => {
       if (level === 'cursor-stability') return read.isItem && run.writes.has(read.key);
-      if (!level.endsWith('read-committed')) return past.has(at);
+      if (level.endsWith('read-committed')) return false;
+      if (level !== 'monotonic-atomic-view') return past.has(at);
       return run.reads.some((other, i) => other.at < read.at && sources[i] === at);
     };
     if (run.reads.every((read, i) => writersOf(read.key).every((at) => at <= (sources[i] ?? -1) || !sees(read, at))))

@@ -96,3 +96,14 @@ it('an element is not lost if an operation without a response may have taken it,
     reason: `${reason} may still be in the queue: no client found it empty in the end`,
   });
 });
+
+it('a message that was published and never fetched is lost only once a fetch has come back empty', () => {
+  const validOf = (...last: readonly Line[]) =>
+    dataChecker('total-queue').check(
+      history(...did(0, 'publish', 1), ...did(0, 'publish', 2), ...did(1, 'fetch', null, [1]), ...last),
+    ).valid;
+  expect(validOf()).toBe('unknown');
+  expect(validOf(...did(1, 'fetch', null, [2]))).toBe(true);
+  expect(validOf(...did(1, 'fetch', null, []))).toBe(false);
+  expect(validOf(begun(2, 'fetch', null), ...did(1, 'fetch', null, []))).toBe('unknown');
+});
