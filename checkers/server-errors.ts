@@ -34,7 +34,7 @@ export interface ServerErrorsVerdict extends Verdict {
 export const noResponse = 'no response';
 
 /** A delay below this does not plausibly trigger a timeout in the service. */
-const shortNs = 200e6;
+export const shortNs = 200e6;
 
 /** The HTTP helpers report `500 text`, after the node's name if the outcome is unknown. 503 means "retry later". */
 const serverError = /^(?:[\w.-]+: )?((?!503)5\d\d(?: [^]*)?)$/;
@@ -44,12 +44,12 @@ const textMax = 200;
 /** Whether a call ended with a 5xx status that does not ask the client to retry later. */
 export const isServerError = (completion: Operation | null): boolean => serverError.test(completion?.error ?? '');
 
-interface Call {
+export interface Call {
   readonly invocation: Operation;
   readonly completion: Operation;
 }
 
-const durationOf = ({ invocation, completion }: Call): number => completion.time - invocation.time;
+export const durationOf = ({ invocation, completion }: Call): number => completion.time - invocation.time;
 
 /** How long the effects of a long hold may outlast it, at least. */
 const afterHoldNs = 1e9;

@@ -53,6 +53,9 @@ const generalHeadlines: ReadonlyMap<string, string> = new Map([
   ['crashes', 'A node crashed'],
   ['availability', 'Availability was violated'],
   ['progress', 'Liveness was violated'],
+  ['duplicate-rows', 'A primary key has two rows'],
+  ['unexpected-errors', 'Calls failed without any fault'],
+  ['slowdown', 'Responses kept slowing down'],
   ['returns', 'A call never returned'],
   ['test-commands', 'A test failed'],
 ]);

@@ -17,6 +17,8 @@ export const optionalChecks = [
   'server-errors',
   // With `everyCallReturns`, no call hangs.
   'hung-calls',
+  // Before the first fault, clients get no unexpected errors, and responses don't keep slowing down.
+  'without-faults',
   // The last reads show the settled state. A list that lacks the final phase can't have this check.
   'final-state',
 ] as const;

@@ -62,8 +62,15 @@ export const workloadCells = (isRotated = false): readonly Cell[] =>
 
 type Field = keyof typeof declarations;
 
-/** A test does not use these: `damage` needs a real cluster and a place in `survives`, and the other is for campaigns. */
-const limits: readonly Field[] = ['damage', 'everyNodeRecovers'];
+/** What a default test does not use, with the check that it lists. */
+const limits: Partial<Record<Field, string>> = {
+  // It needs a real cluster and a place in `survives`.
+  damage: 'claim damage',
+  // It is for campaigns.
+  everyNodeRecovers: 'claim everyNodeRecovers',
+  // The first fault comes too soon. without-faults.test.ts finds its bugs.
+  failsOn: 'checker unexpected-errors',
+};
 
 export const fieldCells: readonly Cell[] = (Object.keys(declarations) as Field[]).flatMap((field) => {
   const { bug } = declarations[field];
@@ -72,7 +79,7 @@ export const fieldCells: readonly Cell[] = (Object.keys(declarations) as Field[]
   const common = { workload: 'unique-ids', field };
   return [
     ...shapes.flatMap((shape): readonly Cell[] => [
-      { ...common, shape, bug, ...(limits.includes(field) && { limit: `claim ${field}` }) },
+      { ...common, shape, bug, ...(limits[field] !== undefined && { limit: limits[field] }) },
       { ...common, shape, bug: 'none' },
     ]),
     { ...common, shape: 'independent', bug, isOmitted: true },

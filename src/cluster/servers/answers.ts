@@ -89,6 +89,8 @@ interface CallResult {
 
 /** Tracks the results of all clients of a run. */
 export class Answers {
+  /** The messages of all errors other than `Refused`. */
+  readonly thrownErrors = new Set<string>();
   #mistake: string | null = null;
   readonly #updated = new Set<string>();
   readonly #done = new Set<string>();

@@ -20,6 +20,8 @@ export interface ClientOptions {
   readonly nodeAt: (host: string | null) => NodeId | undefined;
 }
 
+const isRefusal = (thrown: unknown): boolean => thrown instanceof CallFailed && thrown.isRefused;
+
 /** Connects a client to one node. After any error other than a refusal, the client is replaced by a new one. */
 export function connectClient(
   { driver, answers, connectsWithinMs, nextName, nodeAt }: ClientOptions,
@@ -32,8 +34,11 @@ export function connectClient(
     if (client !== null) driver.call({ what: 'close', client }, closesWithinMs).catch(() => undefined);
     client = null;
   };
-  const noAnswer = (thrown: unknown, isSent: boolean): NoAnswer =>
-    withoutStack(() => new NoAnswer(`${node}: ${messageOf(thrown)}`, isSent));
+  const noAnswer = (thrown: unknown, isSent: boolean): NoAnswer => {
+    const message = `${node}: ${messageOf(thrown)}`;
+    if (!isRefusal(thrown)) answers.thrownErrors.add(message);
+    return withoutStack(() => new NoAnswer(message, isSent));
+  };
   return {
     node,
     async request({ f, key = '', value = null }: Request, timeoutMs: number): Promise<Response & Answerer> {
@@ -64,7 +69,7 @@ export function connectClient(
           const fetched = driver.call({ what: 'statements', client: call.client }, closesWithinMs);
           statements = (await fetched.catch(() => undefined)) as Invoked['statements'];
         }
-        if (thrown instanceof CallFailed && thrown.isRefused) return { type: 'fail', error: thrown.message };
+        if (isRefusal(thrown)) return { type: 'fail', error: messageOf(thrown) };
         drop();
         throw noAnswer(thrown, true);
       }

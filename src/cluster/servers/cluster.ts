@@ -163,6 +163,7 @@ function clientsOf(
       methods: new Set<string>(),
       answersWithinMs: 1000 * answersWithinS(system),
       canConnectTo: (node: string) => !machinesWithoutClients(system, settings).includes(node),
+      thrownErrors: answers.thrownErrors,
       mistakes: {
         report: (problem: string) => answers.report(problem),
         early: () => errorOf(answers.earlyProblem()),

@@ -21,6 +21,7 @@ import { mayBeUnavailable, withLastHarm } from './bad-disk.ts';
 import { errorCheckers, historyCheckers } from './history-checkers.ts';
 import { finalReadsVerdict } from './final-reads.ts';
 import { measuredRun, starvedVerdicts } from './starvation.ts';
+import { verdictsWithoutFaults } from './without-faults.ts';
 import { withStatements } from './statements.ts';
 import { hasFinalState, withoutFinalFindings } from './final-state.ts';
 import { withOutageStarts } from './outages.ts';
@@ -116,6 +117,7 @@ function judgeRun(run: Run, earlier: Verdicts) {
   historyCheckers(run).forEach(check);
   if (plan.progress !== null) verdicts['progress'] = progressVerdict(run, stuck, hasCrashedLate);
   errorCheckers(run).forEach(check);
+  Object.assign(verdicts, verdictsWithoutFaults(run));
   Object.assign(verdicts, claimVerdicts(run, verdicts['progress']));
   // These say whether the checkers had enough to judge. If so, they are only listed among the checks.
   const coverage = omitUndefined({

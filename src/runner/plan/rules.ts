@@ -38,6 +38,8 @@ export const campaignRules = (plan: RunPlan): RunRules => ({
     'same-members': true,
     'server-errors': true,
     'hung-calls': true,
+    // A campaign has slow and lossy networks and disks, which its histories don't record as faults.
+    'without-faults': false,
     'final-state': true,
   }),
   ...reactions.search,
@@ -75,6 +77,7 @@ function impliedRules(plan: RunPlan): RunRules {
       'same-members': version >= 6,
       'server-errors': version >= 3,
       'hung-calls': version >= 3,
+      'without-faults': false,
       'final-state': true,
     }),
     ...reactions[plan.failFast === undefined ? byDefault : plan.failFast ? 'stop' : 'continue'],

@@ -129,6 +129,7 @@ export const declarations = {
   invariant: triedCheck,
   availability: check,
   everyCallReturns: check,
+  failsOn: { ...check, whyUnused: ({ command }) => (command === 'fuzz' ? 'only the command "test" uses it' : null) },
   everyNodeRecovers: { ...check, whyUnused: onlyInCampaigns },
   forbiddenLogs: { ...check, whyUnused: withoutLogs },
   logFiles: check,

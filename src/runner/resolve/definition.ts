@@ -3,7 +3,7 @@
 import { distance } from 'fastest-levenshtein';
 import { spectrumModelNamed, spectrumNames } from '../../../checkers/spectrum/lattice.ts';
 import { feedFlags } from '../../../systems/feed.ts';
-import { programsOf, sampleParts, type ServerSystem } from '../../../systems/server.ts';
+import { failsOnNames, programsOf, sampleParts, type ServerSystem } from '../../../systems/server.ts';
 import { postgres } from '../../sim/servers/postgres.ts';
 import { redis } from '../../sim/servers/redis.ts';
 import { faultKinds, faultKindsOf, serviceFaults } from '../../../nemesis/index.ts';
@@ -45,6 +45,10 @@ const valueLists: Kind = {
 const claims: Kind = {
   what: `a list out of ${claimNames.join(', ')}`,
   is: listOf((value) => claimNames.some((name) => name === value)),
+};
+const failsOn: Kind = {
+  what: `a list out of ${failsOnNames.join(', ')}`,
+  is: listOf((value) => failsOnNames.some((name) => name === value)),
 };
 const family: Kind = { what: `one of ${families.join(', ')}`, is: (value) => families.some((name) => name === value) };
 const isFeedOption = ([name, value]: readonly [string, unknown]): boolean =>
@@ -111,6 +115,7 @@ const fields: { readonly [Name in keyof Required<ServerSystem>]: readonly [Kind,
   recoversWithinS: [number, '10'],
   startsBeforeJoin: [flag, 'true'],
   everyNodeRecovers: [flag, 'true'],
+  failsOn: [failsOn, "['unexpected-errors']"],
   everyCallReturns: [flag, 'true'],
   settlesWithinS: [number, '60'],
   memoryLimitMb: [{ what: 'a positive whole number', is: isWhole }, '1024'],

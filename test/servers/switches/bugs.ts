@@ -28,6 +28,8 @@ export type Bug =
   | 'upgrade-loses'
   | 'joins-with-old-prefix'
   | 'drops-request'
+  | 'closes-connection'
+  | 'slows-down'
   | 'refuses-often'
   | 'refuses-after-restart'
   | 'leaks';

@@ -90,6 +90,11 @@ export const declarations = {
     fields: { join: () => Promise.resolve(`${Date.now()}-`), leave: () => Promise.resolve() },
   },
   everyCallReturns: { bug: 'drops-request', fields: { everyCallReturns: true }, besides: { claims: [] } },
+  failsOn: {
+    bug: 'closes-connection',
+    fields: { failsOn: ['unexpected-errors', 'slowdown'] },
+    besides: { claims: [] },
+  },
   everyNodeRecovers: { bug: 'refuses-after-restart', fields: { everyNodeRecovers: true }, besides: { claims: [] } },
   availability: { bug: 'refuses-often', fields: { availability: () => 0.3 }, besides: { claims: [] } },
   memoryLimitMb: { bug: 'leaks', fields: { memoryLimitMb: 64 } },

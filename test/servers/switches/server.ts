@@ -6,6 +6,7 @@
 import { once } from 'node:events';
 import { appendFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { has } from './bugs.ts';
 import { Refusal } from './methods.ts';
 import { onMessages, port, send, type Request } from './wire.ts';
@@ -76,6 +77,8 @@ async function serve(): Promise<(client: Socket) => void> {
     if (has('logs-old-term') && requests === 20) process.stdout.write('term 1\nterm 2\n');
     if (has('leaks') && requests <= 30) leaked.push(Buffer.alloc(10 << 20));
     if (has('drops-request') && requests % 100 === 0) await once(client, 'end').catch(() => null);
+    if (has('closes-connection') && requests % 10 === 0) client.destroy();
+    if (has('slows-down')) await sleep(40 * process.uptime());
     if (has('refuses-often') && requests % 4 > 0) throw new Refusal('busy');
     if (has('refuses-after-restart') && isRestart && process.env['ID_PREFIX'] === 'n1-') throw new Refusal('starting');
     if (method === 'acquire') return acquire(client, String(key), value);

@@ -1,0 +1,60 @@
+/** Trouble that servers have without faults is a warning, or a failure if the definition lists it in `failsOn`. */
+
+import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
+import { callsBeforeFaults, slowdown, unexpectedErrors, type RealMachine } from '../../../checkers/without-faults.ts';
+import { sentence } from '../../../reports/format/values.ts';
+import { failsOnNames, type FailsOnName } from '../../../systems/server.ts';
+import { starvationIn } from '../../cluster/starvation/samples.ts';
+import { testsWorkload } from '../../core/tests-workload.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Run } from '../execute/run.ts';
+import { measuredRun } from './starvation.ts';
+import { withStatements } from './statements.ts';
+
+function machineOf(run: Run): RealMachine {
+  if (run.cluster.kind === 'sim') return null;
+  const { samples, limitMs } = measuredRun(run);
+  return {
+    starvedNs: (fromNs, toNs) => starvationIn(samples, fromNs / 1e6, toNs / 1e6).starvedMs * 1e6,
+    recoveryNs: limitMs * 1e6,
+  };
+}
+
+function warningOf(name: FailsOnName, { reason = '' }: Verdict): Verdict {
+  const summary = sentence(reason);
+  const ifExpected =
+    name === 'unexpected-errors'
+      ? ' If the error is normal and the operation had no effect, let the client throw Refused.'
+      : '';
+  return {
+    valid: true,
+    summary,
+    warning: `${summary}${ifExpected} "failsOn: ['${name}']" in the definition makes this a failure.`,
+    checks: [{ kind: 'checker', name, isRequired: false, status: 'failed', reason }],
+  };
+}
+
+/** A check that the definition does not list has a verdict only if it warns. */
+export function verdictsWithoutFaults(run: Run): Readonly<Record<string, Verdict>> {
+  const { subject, rules, cluster, notes } = run;
+  const { system, workload } = subject;
+  if (system.systemKind !== 'servers' || !rules.checks.includes('without-faults')) return {};
+  const { failsOn = [], promises } = system;
+  if (workload.name === testsWorkload)
+    return Object.fromEntries(failsOn.map((name) => [name, notChecked('test commands record no single requests')]));
+  const calls = callsBeforeFaults(notes.log.history, (notes.watched.crashes[0]?.atMs ?? Infinity) * 1e6);
+  const isUnexpected = ({ f, error }: Operation): boolean =>
+    error !== undefined &&
+    cluster.clients?.thrownErrors?.has(error) === true &&
+    promises?.operations[f]?.mayFail !== true;
+  const machine = machineOf(run);
+  const verdicts: Record<string, Verdict> = {};
+  for (const name of failsOnNames) {
+    const verdict = name === 'slowdown' ? slowdown(calls, machine) : unexpectedErrors(calls, isUnexpected, machine);
+    // The errors of a service with `operations` have a stricter checker already.
+    const mayWarn = name === 'slowdown' || promises === undefined;
+    if (failsOn.includes(name)) verdicts[name] = withStatements(verdict, notes.log.statements);
+    else if (verdict.valid === false && mayWarn) verdicts[name] = warningOf(name, verdict);
+  }
+  return verdicts;
+}
