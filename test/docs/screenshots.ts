@@ -93,7 +93,7 @@ try {
     if (end === null) throw new Error(`the page of ${name} does not show ${screenshot.endsBefore}`);
     const clip = { x: 0, y: 0, width, height: end.y - 4 };
     await page.screenshot({ path: join(packageRoot, `docs/images/${name}.png`), fullPage: true, clip });
-    console.log(`docs/images/${name}.png`);
+    process.stdout.write(`docs/images/${name}.png\n`);
   }
 } finally {
   await browser.close();
