@@ -14,10 +14,12 @@ import { messageOf, unknownName } from '../src/core/errors.ts';
 import { formatOperation } from '../src/history/writer.ts';
 import type { DataKindName } from '../src/workloads/index.ts';
 import { numbered, operationsOf, type Rounds } from './lib/data-histories.ts';
+import { sendsAndPolls } from './lib/kafka-history.ts';
 import { figure, line, markdown, megabytes, writeSection } from './lib/performance-page.ts';
 import { costOf, launcher } from './lib/process-cost.ts';
 
 const cases: Partial<Record<DataKindName, Rounds>> = {
+  kafka: sendsAndPolls,
   'unique-ids': numbered((n) => ({ f: 'generate', output: n })),
 };
 

@@ -8,7 +8,7 @@ import { testsWorkload } from '../core/tests-workload.ts';
 
 /** Filters out operations that the client has no method for. Throws a UsageError if a required method is missing. */
 export function withMethods(
-  { name, needs = [] }: Pick<Workload, 'name' | 'needs'>,
+  { name, needs = [], compoundOperations = {} }: Pick<Workload, 'name' | 'needs' | 'compoundOperations'>,
   operations: Generator,
   methods: ReadonlySet<string>,
 ): Generator {
@@ -21,5 +21,8 @@ export function withMethods(
       `the workload ${name} needs clients with ${missing.join(' and ')} (those of the definition have ${there})`,
     );
   }
-  return filter(({ type, f }) => type !== 'invoke' || methods.has(f), operations);
+  return filter(
+    ({ type, f }) => type !== 'invoke' || (compoundOperations[f] ?? [f]).every((one) => methods.has(one)),
+    operations,
+  );
 }

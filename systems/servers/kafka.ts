@@ -5,7 +5,9 @@
  *
  * | setting | values |
  * |---|---|
- * | `acks` | `all` (the default), or 1: the leader acknowledges a message before any follower has it |
+ * | `acks` | `all` (the default), or 1: the leader acknowledges a message before any follower has it. Transactions always use `all` |
+ * | `isolation` | `read_committed` (the default), or `read_uncommitted`: consumers also get the messages of aborted transactions |
+ * | `retryEndTxn` | `true`: a producer repeats a commit or abort that has no response after a second, on a new connection (KAFKA-17754) |
  * | `controllers` | their number; 3 by default |
  * | any other | a property of the servers, such as `min.insync.replicas`, which is 2 by default |
  */
@@ -14,17 +16,17 @@ import { UsageError } from '../../src/core/errors.ts';
 import { defineSystem } from '../define.ts';
 import { quickStartFlags } from './java.ts';
 import type { Program, ServerNode } from '../server.ts';
+import { client, clientSettings } from './kafka-client.ts';
 import {
   brokerPort,
-  client,
   controllerPort,
   createTopic,
   metadataAt,
   partitionsLedBy,
   quorumAt,
   rotateReplicas,
-} from './kafka-client.ts';
-import { choiceOf } from './settings.ts';
+} from './kafka-cluster.ts';
+import { untilSuccess } from './until.ts';
 
 const clusterId = 'Y2xldy1rYWZrYS10ZXN0cw';
 /** Several servers share the machine, and none runs for long. */
@@ -38,10 +40,11 @@ function java(...words: readonly string[]): Program {
 }
 
 function properties({ role, index, host, nodes, settings }: ServerNode): string {
-  // Only clients use it, but an error there would look like an outage.
-  choiceOf(settings, 'acks', ['all', -1, 1, '-1', '1']);
-  const { acks: _acks, controllers: _controllers, ...overrides } = settings;
+  // This also validates the clients' settings, since an error in a client would look like an outage.
+  const ownNames = ['controllers', ...Object.keys(clientSettings(settings))];
+  const overrides = Object.fromEntries(Object.entries(settings).filter(([name]) => !ownNames.includes(name)));
   const voters = nodes.filter((node) => node.role === 'controller');
+  const replicas = Math.min(3, nodes.length - voters.length);
   return Object.entries({
     'process.roles': role,
     'node.id': index,
@@ -50,7 +53,7 @@ function properties({ role, index, host, nodes, settings }: ServerNode): string 
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': voters.map((node) => `${node.index}@${node.host}:${controllerPort}`).join(),
     'log.dirs': 'data',
-    // The cleaner takes 128 MB, and no topic is compacted.
+    // The cleaner takes 128 MB, and no run is long enough to need compaction.
     'log.cleaner.enable': false,
     'min.insync.replicas': 2,
     // With the defaults of 9 s and 30 s, few faults would last long enough for a failover.
@@ -59,10 +62,32 @@ function properties({ role, index, host, nodes, settings }: ServerNode): string 
     'replica.lag.time.max.ms': 10_000,
     // How soon a partition moves to its preferred leader; 300 by default.
     'leader.imbalance.check.interval.seconds': 5,
+    // The coordinators' topics have 50 partitions each by default, which slows every restart.
+    'offsets.topic.num.partitions': 1,
+    'offsets.topic.replication.factor': replicas,
+    'transaction.state.log.num.partitions': 3,
+    'transaction.state.log.replication.factor': replicas,
+    'transaction.state.log.min.isr': Math.min(2, replicas),
+    // By default, a dead producer blocks consumers for 10 s beyond its timeout, and a dead consumer keeps its partitions for 45 s.
+    'transaction.abort.timed.out.transaction.cleanup.interval.ms': 1_000,
+    'group.consumer.min.session.timeout.ms': 6_000,
+    'group.consumer.session.timeout.ms': 6_000,
     ...overrides,
   })
     .map(([name, value]) => `${name}=${String(value)}\n`)
     .join('');
+}
+
+/** Kafka creates the topics of its coordinators when a client first needs them, which is slow and fails during most faults. */
+async function useCoordinators(broker: ServerNode): Promise<void> {
+  const user = await client(broker);
+  try {
+    await user.init({ id: broker.name, timeoutMs: 1_000 });
+    user.subscribe();
+    await user.poll();
+  } finally {
+    await user.close();
+  }
 }
 
 export const system = defineSystem({
@@ -70,7 +95,7 @@ export const system = defineSystem({
   description: 'replicated logs of Apache Kafka, with brokers and controllers',
   promise: 'with acks=all, no acknowledged message is lost while one in-sync replica keeps its data',
   paper: 'Apache Kafka documentation, Design: Replication',
-  workloads: ['kafka'],
+  workloads: ['kafka', 'kafka-txn'],
   // Kafka does not sync its logs, and relies on replicas that keep their power.
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'reassign'],
   sizes: [3],
@@ -99,6 +124,10 @@ export const system = defineSystem({
       request: rotateReplicas,
     },
   },
-  setup: (nodes) => createTopic(nodes.filter(({ role }) => role === 'broker')),
+  async setup(nodes) {
+    const brokers = nodes.filter(({ role }) => role === 'broker');
+    await createTopic(brokers);
+    await Promise.all(brokers.map((broker) => untilSuccess(() => useCoordinators(broker))));
+  },
   client,
 });

@@ -73,6 +73,8 @@ const cases: Readonly<Record<string, Case>> = {
     updates: [['send', [['send', 'p', 1]], [['send', 'p', [0, 1]]]]],
     reads: twice(['poll', [['poll']], [['poll', { p: [[0, 1]] }]]]),
   },
+  // It only counts outcomes. The checker `kafka` of the same workload reads the results.
+  'kafka-txn': { updates: [], reads: [['txn', [['send', 'p', 1]]]], strange: [] },
   'unique-ids': { updates: [], reads: [['generate', null, 1]], strange: [null] },
   bank: { ...readAfter('transfer', { from: 0, to: 1, amount: 1 }, [4, 6]), strange: [...strangeResults, [4, 5], null] },
   transfers: chain,

@@ -35,8 +35,8 @@ async function run(workload: string, { bug, changed, history = [], ...more }: Va
 }
 
 const valid = { failures: [], unknown: null };
-/** `test-commands` calls no client: test/sim/containers. */
-const withClients = workloads.filter(({ name }) => name !== 'test-commands');
+/** `test-commands` calls no client: test/sim/containers. `kafka-txn` has a server of its own: test/verdicts/broker.test.ts. */
+const withClients = workloads.filter(({ name }) => name !== 'test-commands' && name !== 'kafka-txn');
 const { served = [], refused = [] } = Object.groupBy(withClients, ({ needs }) => (needs ? 'served' : 'refused'));
 
 describe('a correct server', () => {

@@ -19,7 +19,8 @@ const sample = [
 
 it('the table has each workload that a server can have', () => {
   const names = workloads.flatMap(({ name, needs = [] }) => (needs.length === 0 || protocols.has(name) ? [] : name));
-  expect(Object.keys(forbiddenBugs).toSorted()).toEqual(names.toSorted());
+  // Transactions on logs need a server of their own, whose bugs are in broker.test.ts.
+  expect([...Object.keys(forbiddenBugs), 'kafka-txn'].toSorted()).toEqual(names.toSorted());
 });
 
 it('the table has a bug for each field that asks for a check or a fault', () => {

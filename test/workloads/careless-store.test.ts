@@ -51,7 +51,7 @@ const all = (models: readonly string[], what: string) => Object.fromEntries(mode
 
 it('the table has a row for each workload that server clients support', () => {
   // The clients of "transfers" have sessions, which only protocols know. What has no names is for nodes of Maelstrom (test/maelstrom).
-  const others = ['transfers', 'broadcast', 'echo', 'g-counter', 'g-set', 'kafka', 'pn-counter'];
+  const others = ['transfers', 'broadcast', 'echo', 'g-counter', 'g-set', 'kafka', 'kafka-txn', 'pn-counter'];
   // These test a service, not a store. The mutants of their bundled systems show that their checkers find bugs.
   const services = [
     ...['kv-sessions', 'kv-fixed-sessions', 'decision', 'binary-decision', 'siblings', 'suspicions', 'chain', 'locks'],

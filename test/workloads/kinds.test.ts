@@ -25,7 +25,7 @@ const found: readonly (readonly [workload: string, mutant: string, check: string
 
 it('every onRequest workload has a case', () => {
   // What has no names is for nodes of Maelstrom: test/maelstrom.
-  const others = ['broadcast', 'echo', 'g-counter', 'g-set', 'kafka', 'pn-counter'];
+  const others = ['broadcast', 'echo', 'g-counter', 'g-set', 'kafka', 'kafka-txn', 'pn-counter'];
   // No protocol has scans: test/netns/known-servers.test.ts has its case.
   others.push('txn-predicate');
   const special = workloads.flatMap(({ name, onRequest = false }) =>

@@ -11,10 +11,12 @@
  * | `:error` | any form |
  * | `:key` | any form: the key, as in Porcupine's histories of a key-value store |
  * | `:rebalance-log` | maps with `:keys`: partitions that a consumer of Kafka got or lost meanwhile |
+ * | `:seek-to-beginning?` | a boolean, in an `assign` of such a consumer: if true, the operation gets the key `drainKeys.seek` |
  */
 
 import { placeIn } from '../../core/arrays.ts';
 import { canonical, isFields, isList, jsonText } from '../../core/json.ts';
+import { drainKeys } from '../drain-keys.ts';
 import type { ListBuilder } from '../list-builder.ts';
 import type { Json } from '../operation.ts';
 import { hashBytes, textTable, type TextTable } from '../text-table.ts';
@@ -148,8 +150,15 @@ export function operationReader(
     }
     cursor.at++;
     if (read.type < 0) throw new SyntaxProblem(start, ':type in the operation', 'none');
+    if (read.left.length > 0 && read.key < 0 && names.name(read.f) === 'assign') takeSeek(read, keys);
     return read;
   };
+}
+
+function takeSeek(read: EdnOperation, keys: LateNames): void {
+  const seek = read.left.find(([name, value]) => name === 'seek-to-beginning?' && typeof value === 'boolean');
+  read.left = read.left.filter((field) => field !== seek);
+  if (seek?.[1] === true) read.key = keys.of(drainKeys.seek);
 }
 
 /** Clears the record for the operation at `start`. */

@@ -33,7 +33,7 @@ const annotations: ReadonlySet<string> = new Set([
   ...['traceid', 'spanid', 'attempt', 'attempts', 'retry', 'retries', 'seed', 'comment'],
   ...['comments', 'remark', 'remarks', 'description', 'explanation'],
   // Jepsen's clients and generators.
-  ...['final?', 'exception', 'position', 'link', 'clockoffsets', 'debug', 'trace', 'via', 'cause'],
+  ...['final?', 'exception', 'position', 'link', 'clockoffsets', 'debug', 'trace', 'via', 'cause', 'pollms'],
   ...[
     'txninfo',
     'debuginfo',

@@ -62,7 +62,7 @@ const neverSucceeded = (table: readonly MethodAtNode[]) =>
 
 export async function checkMethods(session: Session): Promise<readonly Step[]> {
   const { cluster, run } = session;
-  const { name, needs = [] } = run.subject.workload;
+  const { name, needs = [], compoundOperations = {} } = run.subject.workload;
   const missing = needs.filter((method) => cluster.clients?.methods.has(method) !== true);
   if (missing.length > 0)
     return missing.map((one) => failed('methods', `the workload ${name} needs the method "${one}"`, methodFix(one)));
@@ -77,7 +77,8 @@ export async function checkMethods(session: Session): Promise<readonly Step[]> {
   const broken = neverSucceeded(table).map(([method, row]) => brokenMethod(session, method, row));
   if (broken.some(({ status }) => status === 'failed')) return broken;
   const problem = (await wrongResults(session)) ?? (await wrongCas(session, calls)) ?? brokenNodes(session, table);
-  const uncalled = needs.filter((method) => !table.some((cell) => cell.method === method));
+  const called = table.flatMap(({ method }) => compoundOperations[method] ?? method);
+  const uncalled = needs.filter((method) => !called.includes(method));
   return [
     ...(problem?.status === 'failed' ? [] : [passed('methods', describeTable(table))]),
     ...(uncalled.length === 0 ? [] : [skipped('methods', `the workload did not get to ${uncalled.join(', ')}`)]),
@@ -108,7 +109,13 @@ function brokenMethod(session: Session, method: string, row: readonly MethodAtNo
     const mayFail = cause?.outcome === 'refused' || system.promises.operations[method]?.mayFail === true;
     return (mayFail ? warning : failed)('methods', detail, { field, advice: 'correct its request, or its arguments' });
   }
-  const isRequired = method === 'cas' || run.subject.workload.needs?.includes(method) === true;
+  const { needs = [], compoundOperations = {} } = run.subject.workload;
+  const parts = compoundOperations[method];
+  if (parts !== undefined) {
+    const advice = `it calls the methods ${parts.join(', ')}, which docs/reference/workloads.md describes`;
+    return failed('methods', detail, { field: 'client', advice });
+  }
+  const isRequired = method === 'cas' || needs.includes(method);
   const advice = `${methodFix(method).advice}. Tables that it needs are created in "setup"`;
   return (isRequired || cause?.outcome !== 'refused' ? failed : warning)('methods', detail, { field, advice });
 }

@@ -112,13 +112,13 @@ function readinessOf(session: Session, { group, node }: Victim): Pick<Runs, 'rea
 /** Runs the workload until it succeeds at one of `nodes`. Returns the time of that, or null. */
 export async function untilServed(session: Session, nodes = session.run.plan.nodes, timeoutMs = patienceMs(session)) {
   if (!hasClients(session)) return { atMs: session.nowMs(), error: '' };
-  const { updates, needs = [] } = session.run.subject.workload;
+  const { updates, needs = [], compoundOperations = {} } = session.run.subject.workload;
   const successOf = (calls: readonly CompletedCall[]): CompletedCall | undefined => {
     // Where a workload names no updates, some of its methods may need no server.
     const missing = new Set(updates === undefined ? needs : []);
     return calls.find((call) => {
       if (!isOk(call) || !nodes.includes(call.node)) return false;
-      missing.delete(call.invocation.f);
+      for (const method of compoundOperations[call.invocation.f] ?? [call.invocation.f]) missing.delete(method);
       return updates === undefined ? missing.size === 0 : session.isUpdate(call.invocation);
     });
   };
