@@ -22,8 +22,8 @@ export interface Verdict {
   /** For an invalid verdict: the nodes that have stopped serving or catching up, while others go on. */
   readonly stuckNodes?: readonly string[];
   /**
-   * For a verdict on an outage: when the last update that succeeded was invoked, and when the next one was invoked
-   * at its node, in ms after the test started. The outage began between these times.
+   * For a verdict on an outage: when the last update that succeeded was invoked, and when its node got the next
+   * call that did not succeed, in ms after the test started. The outage began between these times.
    */
   readonly outageStart?: { readonly fromMs: number; readonly toMs: number };
   /** For an unknown verdict: what to do to get a definite one. */

@@ -24,28 +24,35 @@ const stepOdds = { cleanShutdown: 0.5, strike: 0.3 } as const;
 
 /** The length of each phase in a run that may overrun, as a share of the run's time. */
 const shareOfPhase = 0.5;
+/** How long one node takes to change its version, before the run has measured it. */
+const assumedRestartMs = 1000;
 
 /** Resolves when all faults have ended. It leaves out the remaining phases if the time is over, or a node stays down. */
 export async function playVersionPhases(stage: Stage, options: DriverOptions & PhaseOptions): Promise<void> {
-  const { plan, phases, nowMs, untilMs } = options;
+  const { plan, phases, nowMs } = options;
   const { mayOverrun = false } = plan.ending;
   const played = new Set<string>();
+  let restartMs = assumedRestartMs;
   for (const [index, phase] of phases.entries()) {
     const seed = key(options.seed, 'phase', index);
-    if (index > 0 && !(await enter(stage, phase, { ...options, seed }))) return;
-    const remaining = phases.length - index;
-    const isLast = remaining === 1;
+    const later = phases.slice(index + 1);
+    const isLast = later.length === 0;
+    const beganMs = nowMs();
+    if (index > 0) {
+      if (!(await enter(stage, phase, { ...options, seed }))) return;
+      restartMs = (nowMs() - beganMs) / phase.nodes.length;
+      if (!mayOverrun) stage.wait.deadlineMs = nowMs() + lengthOfPhase(options, later, restartMs) / 2;
+      await options.readEarlierData({ leavesSome: phase.name === 'mixed' });
+    }
     const fromMs = nowMs();
-    // Under a time limit, only the last phase tries each kind of fault.
-    const reservedMs = isLast ? 0 : Math.min(eachKindWithinMs(options.untried().length), untilMs - fromMs) / 3;
-    const lengthMs = mayOverrun ? shareOfPhase * untilMs : Math.max(0, untilMs - fromMs - reservedMs) / remaining;
+    const lengthMs = lengthOfPhase(options, later, restartMs);
     if (mayOverrun) options.forgetTriedKinds();
     const goesOn = await new ScenarioDriver(stage, {
       ...options,
       seed,
       fromMs,
       untilMs: fromMs + lengthMs,
-      plan: planOfPhase(plan, played, isLast),
+      plan: planOfPhase(plan, phase, played, isLast),
       untried: mayOverrun || isLast ? options.untried : () => [],
       onPlay(name) {
         played.add(name);
@@ -58,16 +65,36 @@ export async function playVersionPhases(stage: Stage, options: DriverOptions & P
   }
 }
 
+/** Under a time limit, phases share what the restarts leave. Only the last one then tries each kind of fault. */
+function lengthOfPhase(
+  { plan, nowMs, untilMs, untried }: DriverOptions,
+  later: readonly VersionPhase[],
+  restartMs: number,
+): number {
+  if (plan.ending.mayOverrun === true) return shareOfPhase * untilMs;
+  const leftMs = Math.max(0, untilMs - nowMs());
+  if (later.length === 0) return leftMs;
+  const reservedMs = restartMs * later.flatMap(({ nodes }) => nodes).length + eachKindWithinMs(untried().length) / 4;
+  return Math.max(leftMs / 3, leftMs - reservedMs) / (1 + later.length);
+}
+
 /** A phase has time for only a few of the first scenarios, so it begins with those that earlier phases have left out. */
-function planOfPhase({ last, ...plan }: ScenarioPlan, played: ReadonlySet<string>, isLast: boolean): ScenarioPlan {
+function planOfPhase(
+  { last, ...plan }: ScenarioPlan,
+  phase: VersionPhase,
+  played: ReadonlySet<string>,
+  isLast: boolean,
+): ScenarioPlan {
   const first = plan.first.toSorted((a, b) => Number(played.has(a)) - Number(played.has(b)));
-  // One long wait for a failover is enough to learn the system's timeouts.
-  const essentials = plan.essentials.filter((name) => name !== 'outlastLease' || !played.has(name));
+  // Under a time limit, the same essentials would fill each phase. One long wait is enough to learn the system's timeouts.
+  const isRepeated = (name: string): boolean =>
+    (plan.ending.mayOverrun === true || phase.name === 'new') && name !== 'outlastLease';
+  const essentials = plan.essentials.filter((name) => isRepeated(name) || !played.has(name));
   return { ...plan, essentials, first, ...(isLast && last !== undefined && { last }) };
 }
 
 /** Resolves to whether the phase was reached. */
-async function enter(stage: Stage, { name, nodes, to }: VersionPhase, options: DriverOptions & PhaseOptions) {
+async function enter(stage: Stage, { nodes, to }: VersionPhase, options: DriverOptions & PhaseOptions) {
   const { plan, nowMs, untilMs, recoveryMs } = options;
   const extendDeadline = (): void => {
     const deadlineMs = plan.ending.mayOverrun === true ? nowMs() + 3 * recoveryMs : untilMs;
@@ -95,6 +122,5 @@ async function enter(stage: Stage, { name, nodes, to }: VersionPhase, options: D
     if (!goesOn || !(await options.hasVersion(node, to))) return false;
   }
   extendDeadline();
-  await options.readEarlierData({ leavesSome: name === 'mixed' });
   return true;
 }

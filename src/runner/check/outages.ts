@@ -25,22 +25,24 @@ export function isInOutage({ can, plan, subject, notes }: Run, fromNs: number, t
 /** Undefined unless updates had been failing for a while at `atNs`. */
 function outageStart({ notes }: Run, atNs: number): Verdict['outageStart'] {
   const pending = new Map<Operation['process'], Operation>();
-  const updates: Operation[] = [];
+  /** The calls that have not succeeded. Reads count, since they replace the updates after some crashes. */
+  const unserved = new Set<Operation>();
   let lastServed: Operation | undefined;
   for (const operation of notes.log.history) {
     const { process, type, time } = operation;
     if (time >= atNs) break;
-    if (process === 'nemesis') continue;
     const invocation = pending.get(process);
-    pending.delete(process);
-    if (type === 'invoke' && notes.replication.view.isUpdate(operation)) {
+    if (type === 'invoke' && process !== 'nemesis') {
       pending.set(process, operation);
-      updates.push(operation);
-    } else if (type === 'ok' && invocation !== undefined && invocation.index > (lastServed?.index ?? -1))
-      lastServed = invocation;
+      unserved.add(operation);
+    } else if (type === 'ok' && invocation !== undefined) {
+      unserved.delete(invocation);
+      if (notes.replication.view.isUpdate(invocation) && invocation.index > (lastServed?.index ?? -1))
+        lastServed = invocation;
+    }
   }
   const { index = -1, time = 0, node } = lastServed ?? {};
-  const later = updates.filter((one) => one.index > index);
+  const later = [...unserved].filter((one) => one.index > index);
   // A standby refuses updates all the time.
   const firstFailed = later.find((one) => one.node === node) ?? later[0];
   if (firstFailed === undefined || atNs - time < leadNs) return undefined;

@@ -17,6 +17,7 @@ import { isAmong } from '../check/liveness.ts';
 import type { Run } from '../execute/run.ts';
 import { clientPool, type ClientPool } from '../execute/threads.ts';
 import { timeoutsOf } from '../plan/timeouts.ts';
+import { beyondKeys } from '../../workloads/beyond-keys.ts';
 
 export type Call = Pick<Operation, 'f' | 'key' | 'value'>;
 
@@ -168,6 +169,14 @@ export class Session {
       if (type === 'invoke' && this.isUpdate(call)) return call;
     }
     return null;
+  }
+
+  /** Later calls use other keys, if the workload allows that. */
+  retireKeys(): void {
+    const { subject, notes } = this.run;
+    if (subject.workload.reads === undefined || subject.workload.reads.showsAllUpdates === true) return;
+    const threads = this.#context.threads.filter((thread) => thread !== 'nemesis');
+    this.#workload = beyondKeys(this.#generator(), { ...this.#context, threads }, notes.watched.keys);
   }
 
   isUpdate(call: Call): boolean {

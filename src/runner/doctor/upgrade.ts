@@ -47,6 +47,7 @@ async function changeAll(session: Session, nodes: readonly NodeId[], to: Version
   if (versions === undefined) return skipped(name, 'this cluster has only one version of its nodes');
   const failure = (detail: string, node = nodes[0] ?? '') =>
     failed(name, detail, { field: 'upgrade', group: roleOf(system, node), advice: advice[to] });
+  session.retireKeys();
   for (const node of nodes) {
     const problem = await change(session, versions, node, to);
     if (problem !== null) return failure(problem, node);

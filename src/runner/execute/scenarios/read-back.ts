@@ -4,18 +4,17 @@
  */
 
 import type { Process } from '../../../history/operation.ts';
-import type { Context, Generator } from '../../../workloads/generator/index.ts';
+import type { Generator } from '../../../workloads/generator/index.ts';
 import { retryReads } from '../../../workloads/read-retries.ts';
 import { keysOf } from '../../../workloads/reads.ts';
 import type { WorkloadOptions } from '../../../workloads/workload.ts';
 import type { Run } from '../run.ts';
+import { beyondKeys } from '../../../workloads/beyond-keys.ts';
 
 /** The keys of earlier updates have mostly been retired, so the final reads see their loss. */
 const updatesMax = 20;
 /** How many keys of earlier phases a phase reads. The final reads cover all of them. */
 const retiredReadMax = 24;
-/** A generator has moved on once `lookAhead` operations in a row use other keys. */
-const skipped = { most: 20_000, lookAhead: 200 } as const;
 
 export type ReadBack = ReturnType<typeof readBack>;
 
@@ -30,21 +29,6 @@ function updatedKeys({ notes }: Run, count: number): readonly string[] {
 /** Whether an update can hide the loss of an earlier one. The invariants of a protocol show such a loss anyway. */
 const mayHideLoss = ({ can, subject: { workload } }: Run): boolean =>
   can.runPrograms && workload.reads !== undefined && workload.reads.showsAllUpdates !== true;
-
-/** Skips operations until the generator has moved on from these keys. One with fixed keys is returned as it is. */
-function beyondKeys(load: Generator, context: Context, keys: ReadonlySet<string>): Generator {
-  const idle = { ...context, free: context.threads };
-  let rest = load;
-  let afterLastUse = load;
-  for (let draws = 0, unused = 0; draws < skipped.most; draws++) {
-    const step = rest.next(idle);
-    if (step.kind !== 'operation' || step.rest === null) break;
-    rest = step.rest;
-    if (keysOf(step.operation).some((key) => keys.has(key))) [afterLastUse, unused] = [rest, 0];
-    else if (++unused === skipped.lookAhead) return afterLastUse;
-  }
-  return load;
-}
 
 export function readBack(run: Run, options: WorkloadOptions) {
   /** The reads that a scenario waits for, as they were before the first of them. */
