@@ -69,6 +69,7 @@ export function boundedClock(maxSkewMs: number): FaultKind {
       if (plan.shape === 'timers') return clock.apply(plan, target);
       // Offsets add up, so a clock has one fault at a time.
       const nodes = planNodes(plan, 'nodes', target.nodes).filter((node) => target.isSkewed?.(node) !== true);
+      if (nodes.length === 0) return steady(nodes, { offsetMs: 0, rate: 1 }, target);
       // A plan that was stored before the definition had its bound may have any shape.
       const askedMs =
         plan.shape === 'drift' ? Math.sign(planNumber(plan, 'rate') - 1) * maxSkewMs : planNumber(plan, 'offsetMs');

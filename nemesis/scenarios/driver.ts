@@ -261,11 +261,15 @@ export class ScenarioDriver {
   #firstConditionsOf(name: ScenarioName, { toleratesMinority }: Stage): readonly string[] {
     const { plan } = this.#options;
     const checksProgress = [...checkingProgress, ...(plan.last ?? [])].includes(name);
-    return plan.firstConditions.filter((condition) =>
-      condition === 'divergingClocks'
-        ? !withoutClockCondition.includes(name) && !(checksProgress && toleratesMinority)
-        : plan.first.includes(name) && !checksProgress,
-    );
+    const mayBeDisturbed = plan.first.includes(name) && !checksProgress;
+    const applies: Readonly<Record<string, boolean>> = {
+      slowDisks: mayBeDisturbed,
+      movingData: mayBeDisturbed,
+      // A late copy of a message makes a crashed node look alive, which would excuse its peers for not noticing the crash.
+      duplicates: mayBeDisturbed && name !== 'crashInRecovery',
+      divergingClocks: !withoutClockCondition.includes(name) && !(checksProgress && toleratesMinority),
+    } satisfies Record<keyof typeof firstConditions, boolean>;
+    return plan.firstConditions.filter((condition) => applies[condition] === true);
   }
 
   /** A verdict needs an effect of each kind, so these run after the scenarios' time, too: alone, and again if none was measurable. */

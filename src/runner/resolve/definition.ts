@@ -145,14 +145,21 @@ const nullable: readonly Kind[] = [action, number];
 const toText = (value: unknown): string =>
   typeof value === 'function' ? 'a function' : attempt(() => JSON.stringify(value), String(value));
 
+const example = (name: keyof typeof fields): string => `write "${name}: ${fields[name][1]}"`;
+const wrongType = (name: keyof typeof fields, value: unknown): string =>
+  `"${name}" is ${toText(value)}, and has to be ${fields[name][0].what}: ${example(name)}`;
+
+/** For a protocol. A wrong bound would leave its clocks true, or set them to no number. */
+export function checkMaxClockSkew(module: string, { maxClockSkewMs }: { readonly maxClockSkewMs?: unknown }): void {
+  if (maxClockSkewMs !== undefined && !isWhole(maxClockSkewMs))
+    throw new UsageError(`the definition in ${module} is wrong: ${wrongType('maxClockSkewMs', maxClockSkewMs)}`);
+}
+
 /** Throws a UsageError that names the first mistake in the definition that `module` exports. */
 export function checkDefinition(module: string, definition: Readonly<Record<string, unknown>>): void {
   const refuse = (why: string): never => {
     throw new UsageError(`the definition in ${module} is wrong: ${why}`);
   };
-  const example = (name: keyof typeof fields): string => `write "${name}: ${fields[name][1]}"`;
-  const wrongType = (name: keyof typeof fields, value: unknown): string =>
-    `"${name}" is ${toText(value)}, and has to be ${fields[name][0].what}: ${example(name)}`;
   const typo = names.flatMap((name) => {
     const written = definition[name] === undefined ? misspelt(name, definition) : undefined;
     return written === undefined ? [] : [{ name, written }];

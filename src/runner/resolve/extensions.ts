@@ -24,7 +24,7 @@ import type { CampaignAsked } from '../../store/campaign.ts';
 import { extensionsOf, type RunPlan } from '../../store/plan.ts';
 import { workloadOf, workloads } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { checkDefinition } from './definition.ts';
+import { checkDefinition, checkMaxClockSkew } from './definition.ts';
 import { exportsOf, isExported } from './exports.ts';
 import { importModule } from './load-module.ts';
 import { isModulePath } from './modules.ts';
@@ -140,6 +140,7 @@ export async function loadAnySystem(argument: string): Promise<LoadedSystem<Defi
     const isServer = isObject(value) && (isServerSystem(system) || definedIn in value);
     if (isServer) checkDefinition(module, value);
     checkParts(`the system that ${module} exports`, system, isServer ? serverParts : systemParts);
+    if (!isServer) checkMaxClockSkew(module, system);
     if (!isServerSystem(system)) return { module, system: normalize(system) };
     if (system.compose === undefined) return { module, system: normalizedServers(system) };
     const { withProject } = await import('../../cluster/servers/compose/definition.ts');
