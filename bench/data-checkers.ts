@@ -11,17 +11,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf, unknownName } from '../src/core/errors.ts';
-import { formatOperation } from '../src/history/writer.ts';
-import type { DataKindName } from '../src/workloads/index.ts';
-import { numbered, operationsOf, type Rounds } from './lib/data-histories.ts';
-import { sendsAndPolls } from './lib/kafka-history.ts';
+import { cases } from './lib/data-cases.ts';
+import { linesOf, type Rounds } from './lib/data-histories.ts';
 import { figure, line, markdown, megabytes, writeSection } from './lib/performance-page.ts';
 import { costOf, launcher } from './lib/process-cost.ts';
-
-const cases: Partial<Record<DataKindName, Rounds>> = {
-  kafka: sendsAndPolls,
-  'unique-ids': numbered((n) => ({ f: 'generate', output: n })),
-};
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -36,8 +29,8 @@ for (let at = 0, end; (end = bytes.indexOf(10, at)) >= 0; at = end + 1) JSON.par
 
 function writeHistory(file: string, rounds: Rounds): void {
   let text = '';
-  for (const operation of operationsOf(rounds(operations))) {
-    text += formatOperation(operation);
+  for (const one of linesOf(rounds(operations))) {
+    text += one;
     if (text.length < 1 << 16) continue;
     appendFileSync(file, text);
     text = '';

@@ -1,6 +1,6 @@
-/** Valid histories of any length for the data checkers. */
+/** Turns rounds of calls into the lines of a history. */
 
-import type { Json, Operation } from '../../src/history/operation.ts';
+import type { Json } from '../../src/history/operation.ts';
 
 /** An operation that succeeds. */
 export interface Call {
@@ -24,15 +24,16 @@ export const numbered = (call: (n: number) => Call): Rounds =>
     for (let first = 0; first < operations; first += clients) yield round((process) => call(first + process));
   };
 
-/** The history as a run on five nodes records it. */
-export function* operationsOf(rounds: Iterable<readonly Call[]>): Generator<Operation> {
+/** The lines of the history, as a run on five nodes writes them. */
+export function* linesOf(rounds: Iterable<readonly Call[]>): Generator<string> {
   let index = 0;
   for (const calls of rounds) {
-    for (const type of ['invoke', 'ok'] as const) {
+    for (const type of ['invoke', 'ok']) {
       for (const [process, { f, key, input = null, output = input }] of calls.entries()) {
-        const [value, node] = [type === 'ok' ? output : input, `n${(process % 5) + 1}`];
-        const operation = { index, process, type, f, value, time: index++ * 1e5, node };
-        yield key === undefined ? operation : Object.assign(operation, { key });
+        const head = `"index":${index},"process":${process},"type":"${type}","f":"${f}"`;
+        const tail = `"time":${++index}00000,"node":"n${(process % 5) + 1}"`;
+        const value = JSON.stringify(type === 'ok' ? output : input);
+        yield `{${head}${key === undefined ? '' : `,"key":"${key}"`},"value":${value},${tail}}\n`;
       }
     }
   }

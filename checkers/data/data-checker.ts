@@ -7,7 +7,7 @@
  * Each key is checked separately, unless a kind says that its keys belong together.
  */
 
-import { canonical, equal, isFields, listOf, formatValue, type Fields } from '../../src/core/json.ts';
+import { canonical, equal, isFields, isList, listOf, formatValue, type Fields } from '../../src/core/json.ts';
 import { nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { History, Json } from '../../src/history/operation.ts';
@@ -108,9 +108,10 @@ export function checkerOf<Counted extends string, Own extends Options>(
     description,
     needsFinalState: kind.needsFinalRead === true,
     check(history) {
-      const stranger = firstObjection(history, kind);
+      const calls = pairs(history);
+      const stranger = firstObjection(calls, kind);
       if (stranger !== null) return verdictOn([], { valid: 'unknown', reason: stranger }, { counts: {} });
-      const { counts, findings, doubt, overTime, writes, unchecked } = examineKeys(history, kind, {
+      const { counts, findings, doubt, overTime, writes, unchecked } = examineKeys(history, calls, kind, {
         ...kind.options,
         ...options,
       });
@@ -195,11 +196,11 @@ export function notKnown(
 
 /** The objection to the first malformed operation, or null. */
 function firstObjection(
-  history: History,
+  calls: readonly Pair[],
   { objection, operations, knows }: KnownOperations & { readonly objection?: DataKind['objection'] },
 ): string | null {
   if (objection === undefined) return null;
-  for (const pair of pairs(history)) {
+  for (const pair of calls) {
     const { f } = pair.invocation;
     const found = operations.includes(f) || knows?.(f) === true ? objection(pair) : null;
     if (found !== null) return `${processOf(pair)}: ${found}`;
@@ -209,6 +210,7 @@ function firstObjection(
 
 function examineKeys<Counted extends string, Own extends Options>(
   history: History,
+  calls: readonly Pair[],
   { examine, isWhole = false }: DataKind<Counted, Own>,
   options: Own,
 ): {
@@ -226,7 +228,7 @@ function examineKeys<Counted extends string, Own extends Options>(
   const writes: Writes[] = [];
   const unchecked: (string | null)[] = [];
   const healthyFromNs = healthyFrom(history);
-  const byKey = Map.groupBy(pairs(history), ({ invocation }) => (isWhole ? undefined : invocation.key));
+  const byKey = Map.groupBy(calls, ({ invocation }) => (isWhole ? undefined : invocation.key));
   for (const [key, operations] of byKey) {
     const examined = examine(operations, options, healthyFromNs, history);
     const where = key === undefined ? '' : `${key}: `;
@@ -338,15 +340,20 @@ export const nameOf = (key: Json): string => (typeof key === 'string' ? key : ca
 
 const names = { r: ['r', 'read'], w: ['w', 'write'] } as const;
 
+/** Whether `value` is a transaction that only reads, or only writes. */
+export function hasOnly(value: Json, kind: keyof typeof names): value is readonly (readonly Json[])[] {
+  const [short, long] = names[kind];
+  return (
+    isList(value) && value.length > 0 && value.every((one) => isList(one) && (one[0] === short || one[0] === long))
+  );
+}
+
 /** Keys and values of a transaction that only reads, or only writes; null for everything else. */
 export function accesses(value: Json, kind: keyof typeof names): ReadonlyMap<string, Json> | null {
+  if (!hasOnly(value, kind)) return null;
   const found = new Map<string, Json>();
-  for (const access of listOf(value)) {
-    const [name, key = null, held = null] = listOf(access);
-    if (name !== names[kind][0] && name !== names[kind][1]) return null;
-    found.set(nameOf(key), held);
-  }
-  return found.size === 0 ? null : found;
+  for (const access of value) found.set(nameOf(access[1] ?? null), access[2] ?? null);
+  return found;
 }
 
 export const indexOf = ({ invocation }: Pair): number => invocation.index;

@@ -8,8 +8,7 @@
  * | `insert` of `g2` | `[a, b]` under a key, or `[key, [a, b]]` | |
  */
 
-import { addTo } from '../../src/core/arrays.ts';
-import { canonical, isList, formatValue } from '../../src/core/json.ts';
+import { isList, formatValue, type Fields } from '../../src/core/json.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { count } from '../../src/history/format.ts';
 import {
@@ -44,21 +43,28 @@ export const causalReverse: DataKind<'writes' | 'reads'> = {
   examine(operations) {
     const writes = operations.filter((pair) => pair.invocation.f === 'write' && !hasFailed(pair));
     const acknowledged = writes.filter(isOk).sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
-    const writeOf = new Map<Id, Pair>();
-    for (const write of writes.toReversed()) writeOf.set(idOf(write.invocation.value), write);
+    /** By value: its first write, and the last read so far that has returned it. */
+    const written = new Map<Id, { readonly write: Pair; seenBy: Pair | null }>();
+    for (const write of writes.toReversed()) written.set(idOf(write.invocation.value), { write, seenBy: null });
+    const ofAcknowledged = acknowledged.map(({ invocation }) => written.get(idOf(invocation.value)));
+    const unwritten: Json[] = [];
     const reads = operations.filter((pair) => pair.invocation.f === 'read' && isOk(pair));
     const findings = reads.flatMap((read): readonly Finding[] => {
-      const seen = new Set(valuesIn(read).map(idOf));
       let latest: Pair | null = null;
-      for (const id of seen) {
-        const write = writeOf.get(id);
-        if (write !== undefined && (latest === null || indexOf(write) > indexOf(latest))) latest = write;
+      for (const value of valuesIn(read)) {
+        const found = written.get(idOf(value));
+        if (found === undefined) unwritten.push(value);
+        else {
+          found.seenBy = read;
+          if (latest === null || indexOf(found.write) > indexOf(latest)) latest = found.write;
+        }
       }
       if (latest === null) return [];
-      // This loop takes at most about `seen.size` steps: by then it has found a missing write, or there is none.
-      for (const earlier of acknowledged) {
+      // This loop takes about as many steps as the read has values: by then it has found a missing write, or there is none.
+      for (let i = 0; i < acknowledged.length; i++) {
+        const earlier = acknowledged[i] as Pair;
         if (acknowledgedAt(earlier) > indexOf(latest)) break;
-        if (seen.has(idOf(earlier.invocation.value))) continue;
+        if (ofAcknowledged[i]?.seenBy === read) continue;
         const [with_, without] = [formatValue(latest.invocation.value), formatValue(earlier.invocation.value)];
         const reason = `${readerOf(read)} read ${with_} without ${without}, though the write of ${without} completed before the write of ${with_} began`;
         const others = [indexOf(earlier), indexOf(latest)];
@@ -67,8 +73,7 @@ export const causalReverse: DataKind<'writes' | 'reads'> = {
       return [];
     });
     const invoked = new Set(operations.map(({ invocation }) => idOf(invocation.value)));
-    const isUnknown = (value: Json): boolean => !invoked.has(idOf(value));
-    const unknown = reads.map((read) => valuesIn(read).find(isUnknown)).find((value) => value !== undefined);
+    const unknown = unwritten.find((value) => !invoked.has(idOf(value)));
     const doubt = unknown === undefined ? null : `a read returned ${formatValue(unknown)}, which no client wrote`;
     return { findings, doubt, counts: { writes: acknowledged.length, reads: reads.length } };
   },
@@ -81,20 +86,20 @@ export const causalReverse: DataKind<'writes' | 'reads'> = {
 // Keys that only grow.
 
 /** Null for a value of another shape. */
-function entriesIn(value: Json): readonly (readonly [string, Json])[] | null {
+function valuesByKey(value: Json): Fields | null {
   if (typeof value !== 'object') return null;
-  const entries = isList(value) && value.length > 0 ? accesses(value, 'r') : Object.entries(value ?? {});
-  return entries && [...entries];
+  if (!isList(value)) return value ?? {};
+  const entries = value.length === 0 ? [] : accesses(value, 'r');
+  return entries && Object.fromEntries(entries);
 }
 
-const hasNumbers = (value: Json): boolean =>
-  entriesIn(value)?.every(([, held]) => held === null || typeof held === 'number') === true;
-
-/** Keys and numbers that an operation saw or wrote. */
-function numbersIn({ completion }: Pair): ReadonlyMap<string, number> {
-  const entries = entriesIn(completion?.value ?? null) ?? [];
-  return new Map(entries.filter((entry): entry is [string, number] => typeof entry[1] === 'number'));
+function hasNumbers(value: Json): boolean {
+  const values = valuesByKey(value);
+  return values !== null && Object.values(values).every((held) => held === null || typeof held === 'number');
 }
+
+/** What an operation saw or wrote. */
+const numbersIn = ({ completion }: Pair): Fields => valuesByKey(completion?.value ?? null) ?? {};
 
 export const monotonic: DataKind<'operations', { realtime: boolean }> = {
   description: 'operations on monotonic keys that have no valid order: one key grew between them while another shrank',
@@ -102,32 +107,34 @@ export const monotonic: DataKind<'operations', { realtime: boolean }> = {
   options: { realtime: true },
   objection: (pair) => resultObjection(pair, 'numbers by key', hasNumbers),
   examine(operations, { realtime }) {
-    const seen = operations.filter(isOk).flatMap((operation) => {
-      const numbers = numbersIn(operation);
-      return numbers.size === 0 ? [] : [{ operation, numbers }];
-    });
-    const order = precedence(seen.map(({ operation }) => operation));
-    if (realtime) order.realTime();
-    const byKey = new Map<string, Map<number, number[]>>();
-    for (const [index, { numbers }] of seen.entries()) {
-      for (const [key, number] of numbers) {
-        const values = byKey.get(key) ?? new Map<number, number[]>();
-        byKey.set(key, values);
-        addTo(values, number, index);
+    const seen: Pair[] = [];
+    /** By key: the operations that saw it, as indices in `seen`, and what each of them saw. */
+    const byKey = new Map<string, { readonly indices: number[]; readonly numbers: number[] }>();
+    for (const operation of operations.filter(isOk)) {
+      const [values, index] = [numbersIn(operation), seen.length];
+      for (const key of Object.keys(values)) {
+        const number = values[key];
+        if (typeof number !== 'number') continue;
+        let ofKey = byKey.get(key);
+        if (ofKey === undefined) byKey.set(key, (ofKey = { indices: [], numbers: [] }));
+        ofKey.indices.push(index);
+        ofKey.numbers.push(number);
+        seen[index] = operation;
       }
     }
-    for (const [key, values] of byKey) {
+    const order = precedence(seen);
+    if (realtime) order.realTime();
+    for (const [key, { indices, numbers }] of byKey) {
       const grew: Because = (from, to) =>
-        `${key} grew from ${numbersIn(from).get(key) ?? 0} to ${numbersIn(to).get(key) ?? 0}`;
-      let passed = -1;
-      for (const [, indices] of [...values].sort(([a], [b]) => a - b)) {
-        const next = order.moment();
-        if (passed >= 0) order.before(passed, next, grew);
-        for (const index of indices) {
-          if (passed >= 0) order.before(passed, index, grew);
-          order.before(index, next, grew);
+        `${key} grew from ${Number(numbersIn(from)[key] ?? 0)} to ${Number(numbersIn(to)[key] ?? 0)}`;
+      let [passed, next, current] = [-1, -1, NaN];
+      for (const i of numbers.map((_, at) => at).sort((a, b) => (numbers[a] as number) - (numbers[b] as number))) {
+        if (numbers[i] !== current) {
+          [passed, next, current] = [next, order.moment(), numbers[i] as number];
+          if (passed >= 0) order.before(passed, next, grew);
         }
-        passed = next;
+        if (passed >= 0) order.before(passed, indices[i] as number, grew);
+        order.before(indices[i] as number, next, grew);
       }
     }
     const cycle = order.cycle();
@@ -149,7 +156,7 @@ export const g2: DataKind<'inserts'> = {
   objection: ({ invocation: { key, value } }) =>
     key !== undefined || isList(value) ? null : `insert takes [key, [a, b]], not ${formatValue(value)}`,
   examine(operations) {
-    const inserted = new Map<string, Pair>();
+    const inserted = new Map<Id, Pair>();
     const findings: Finding[] = [];
     let inserts = 0;
     for (const pair of operations) {
@@ -159,8 +166,8 @@ export const g2: DataKind<'inserts'> = {
       // With a key there is one pair of transactions here.
       const row =
         key === undefined && value !== null && typeof value === 'object' && isList(value) ? (value[0] ?? null) : null;
-      const first = inserted.get(canonical(row));
-      if (first === undefined) inserted.set(canonical(row), pair);
+      const first = inserted.get(idOf(row));
+      if (first === undefined) inserted.set(idOf(row), pair);
       else {
         const where = key === undefined ? ` for ${formatValue(row)}` : '';
         const reason = `${processOf(first)} and ${processOf(pair)} both inserted a row${where}, though each first checks for the row of the other`;

@@ -35,9 +35,11 @@ export function precedence(operations: readonly Pair[]): Precedence {
   const edges = triples();
   const reasons: Because[] = [endedBefore];
   const numbers = new Map<Because, number>([[endedBefore, 0]]);
+  let reason = 0;
   const moment = (): number => nodes++;
   const before: Precedence['before'] = (from, to, because = endedBefore) => {
-    edges.push(from, to, placeIn(numbers, reasons, because, because));
+    if (reasons[reason] !== because) reason = placeIn(numbers, reasons, because, because);
+    edges.push(from, to, reason);
   };
 
   return {
@@ -50,12 +52,12 @@ export function precedence(operations: readonly Pair[]): Precedence {
       let latest = -1;
       let next = 0;
       for (const [operation, { invocation }] of operations.entries()) {
+        const earlier = latest;
         for (let end = ends[next]; end !== undefined && end.at < invocation.index; end = ends[++next]) {
-          const passed = moment();
-          if (latest >= 0) before(latest, passed);
-          before(end.operation, passed);
-          latest = passed;
+          if (latest === earlier) latest = moment();
+          before(end.operation, latest);
         }
+        if (earlier >= 0 && earlier !== latest) before(earlier, latest);
         if (latest >= 0) before(latest, operation);
       }
     },

@@ -5,20 +5,21 @@
  * delivery.
  */
 
-import { canonical, equal, isList, formatValue, type Fields } from '../../src/core/json.ts';
+import { equal, isList, formatValue, type Fields } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
+import { idOf, type Id } from '../data/data-checker.ts';
 
 export interface MadeUpdate {
   readonly f: string;
   readonly fields: Fields;
-  /** The ids, as text, of the updates that its replica had seen before; null if unknown. */
-  readonly knew: ReadonlySet<string> | null;
+  /** The ids of the updates that its replica had seen before; null if unknown. */
+  readonly knew: ReadonlySet<Id> | null;
   /** The state of its replica after the update; null if unknown. */
   readonly state: Json;
 }
 
-/** Keyed by id, as text. */
-export type MadeUpdates = ReadonlyMap<string, MadeUpdate>;
+/** Keyed by id. */
+export type MadeUpdates = ReadonlyMap<Id, MadeUpdate>;
 
 /**
  * Returns true if `state` is legal after these updates, otherwise a description of the expected states. Null if too
@@ -30,22 +31,29 @@ const sum = (updates: MadeUpdates): number =>
   [...updates.values()].reduce((total, { fields }) => total + Number(fields['by']), 0);
 
 /** The values of a field in all updates of this kind. */
-const fieldIn = (updates: MadeUpdates, f: string, field: string): ReadonlySet<Json> =>
-  new Set([...updates.values()].flatMap((update) => (update.f === f ? [update.fields[field] ?? null] : [])));
+function fieldIn(updates: MadeUpdates, f: string, field: string): readonly Json[] {
+  const values: Json[] = [];
+  for (const update of updates.values()) if (update.f === f) values.push(update.fields[field] ?? null);
+  return values;
+}
 
-function without(all: Iterable<Json>, some: Iterable<Json>): readonly Json[] {
-  const excluded = new Set(Array.from(some, canonical));
-  return [...all].filter((one) => !excluded.has(canonical(one)));
+/** Like `idOf`, but a string stands for itself if no other value's id can equal it. Quoting every element is slow. */
+const elementId = (value: Json): Id =>
+  typeof value === 'string' && !value.startsWith('\0') ? value : typeof value === 'number' ? value : `\0${idOf(value)}`;
+
+function without(all: readonly Json[], some: readonly Json[]): readonly Json[] {
+  const excluded = new Set(some.map(elementId));
+  return [...new Set(all)].filter((one) => !excluded.has(elementId(one)));
 }
 
 const exactly = (right: Json, state: Json): true | string => equal(right, state) || formatValue(right);
 
 /** Elements in any order. */
-const elements = (right: Iterable<Json>, state: Json): true | string => {
-  const all = [...new Map(Array.from(right, (one) => [canonical(one), one])).values()];
-  const isRight = isList(state) && equal([...state].map(canonical).sort(), all.map(canonical).sort());
-  return isRight || `${formatValue(all)}, in any order`;
-};
+function elements(right: readonly Json[], state: Json): true | string {
+  const left = new Set(right.map(elementId));
+  if (isList(state) && state.length === left.size && state.every((one) => left.delete(elementId(one)))) return true;
+  return `${formatValue([...new Map(right.map((one) => [elementId(one), one])).values()])}, in any order`;
+}
 
 /** The updates of kind `f` that no other update with the same `subject` had seen; null if visibility is unknown. */
 function unreplaced(updates: MadeUpdates, f: string, subject: string | null): readonly MadeUpdate[] | null {
@@ -53,8 +61,12 @@ function unreplaced(updates: MadeUpdates, f: string, subject: string | null): re
   if (all.some(({ knew }) => knew === null)) return null;
   const isSame = (one: MadeUpdate, other: MadeUpdate): boolean =>
     subject === null || equal(one.fields[subject] ?? null, other.fields[subject] ?? null);
-  return [...updates].flatMap(([id, update]) =>
-    update.f === f && !all.some((other) => isSame(update, other) && other.knew?.has(id) === true) ? [update] : [],
+  const ids = [...updates.keys()];
+  // The last updates have seen the most, so the search from the end is short.
+  return all.filter(
+    (update, i) =>
+      update.f === f &&
+      all.findLastIndex((other) => other.knew?.has(ids[i] as Id) === true && isSame(update, other)) < 0,
   );
 }
 
@@ -64,22 +76,20 @@ const valuesOf = (updates: readonly MadeUpdate[], field: string): readonly Json[
 /**
  * The pieces that deletes removed from a text: those present before a `delete` and absent after it. Null if unknown.
  */
-function deletedFrom(updates: MadeUpdates): ReadonlySet<Json> | null {
-  const byDelete = new Map<string, readonly Json[]>();
-  const deletes = [...updates].filter(([, { f }]) => f === 'delete');
-  const inOrder = deletes.sort(([, a], [, b]) => (a.knew?.size ?? 0) - (b.knew?.size ?? 0));
-  for (const [id, { knew, state }] of inOrder) {
+function deletedFrom(updates: MadeUpdates): readonly Json[] | null {
+  const deleted: { readonly by: Id; readonly piece: Json }[] = [];
+  const all = [...updates];
+  const inserts = all.filter(([, { f }]) => f === 'insert');
+  const deletes = all.filter(([, { f }]) => f === 'delete');
+  for (const [id, { knew, state }] of deletes.sort(([, a], [, b]) => (a.knew?.size ?? 0) - (b.knew?.size ?? 0))) {
     if (knew === null || !isList(state)) return null;
-    const before = new Set(
-      [...updates].flatMap(([other, { f, fields }]) =>
-        f === 'insert' && knew.has(other) ? [fields['text'] ?? null] : [],
-      ),
-    );
-    for (const [earlier, taken] of byDelete) if (knew.has(earlier)) for (const piece of taken) before.delete(piece);
-    for (const piece of state) before.delete(piece);
-    byDelete.set(id, [...before]);
+    for (const [insert, { fields }] of inserts) {
+      const piece = fields['text'] ?? null;
+      if (!knew.has(insert) || state.includes(piece)) continue;
+      if (!deleted.some((earlier) => earlier.piece === piece && knew.has(earlier.by))) deleted.push({ by: id, piece });
+    }
   }
-  return new Set([...byDelete.values()].flat());
+  return deleted.map(({ piece }) => piece);
 }
 
 /** The pieces of a text after these updates, in no particular order. Null if unknown. */
@@ -151,20 +161,20 @@ export const definitions: Readonly<Record<string, Definition>> = {
  * collaborative text editing", 2016). Returns the index of the first result that contradicts the earlier ones, or -1.
  */
 export function disordered(answers: readonly Json[]): number {
-  const behind = new Map<string, Set<string>>();
-  const leadsTo = (from: string, to: string, looked = new Set<string>()): boolean => {
+  const behind = new Map<Id, Set<Id>>();
+  const leadsTo = (from: Id, to: Id, looked = new Set<Id>()): boolean => {
     if (from === to) return true;
     if (looked.has(from)) return false;
     looked.add(from);
     return [...(behind.get(from) ?? [])].some((next) => leadsTo(next, to, looked));
   };
   return answers.findIndex((answer) => {
-    const pieces = isList(answer) ? answer.map(canonical) : [];
+    const pieces = isList(answer) ? answer.map(elementId) : [];
     return pieces.some((piece, i) => {
       const next = pieces[i + 1];
       if (next === undefined || behind.get(piece)?.has(next) === true) return false;
       if (leadsTo(next, piece)) return true;
-      behind.set(piece, (behind.get(piece) ?? new Set()).add(next));
+      behind.set(piece, (behind.get(piece) ?? new Set<Id>()).add(next));
       return false;
     });
   });

@@ -45,43 +45,38 @@ class LowWater {
   }
 }
 
+interface ReadLimits {
+  readonly states: LowWater;
+  /** By key: the positions of the changes that reads found. */
+  readonly changes: ReadonlyMap<string, LowWater>;
+}
+
 export class Bounds {
   /** How far the log had got. It includes the positions that only a stream reveals, perhaps much later. */
   readonly reached = new HighWater();
   readonly #log: Log;
   readonly #readers = new Map<Update, Read[]>();
+  /** Only those that are reads. */
   readonly #proofs = new Map<Update, Pair>();
   /** By key: the first request to delete it whose response has no position. */
   readonly #unreportedDeletes = new Map<string, number>();
-  readonly #laterUpdates: LowWater;
-  readonly #laterReads: LowWater;
-  /** By key: the positions of the changes that reads found. */
-  readonly #laterValues: ReadonlyMap<string, LowWater>;
+  // Only operations without positions need these two, so they are built on demand.
+  #laterUpdates: LowWater | undefined;
+  #readLimits: ReadLimits | undefined;
   readonly #windows = new Map<Update, Window>();
 
   constructor(log: Log) {
     this.#log = log;
-    this.#laterUpdates = new LowWater(Array.from(log.placed, ([{ by }, { position }]) => [by, below(position)]));
     for (const { by, requested, reported, isRefused } of log.feed.updates.toReversed())
       for (const [key, value] of requested)
         if (value === null && reported === null && !isRefused) this.#unreportedDeletes.set(key, indexOf(by));
     this.#findProofs();
     this.#findFloors();
-    const current = log.feed.reads
-      .filter(({ mayLag }) => mayLag !== true)
-      .flatMap((read) => this.#limitsOf(read) ?? []);
-    this.#laterReads = new LowWater(current.map(({ by, state }) => [by, state]));
-    this.#laterValues = new Map(
-      Array.from(
-        Map.groupBy(current, ({ key }) => key),
-        ([key, reads]) => [key, new LowWater(reads.map(({ by, change }) => [by, change]))],
-      ),
-    );
   }
 
   /** The first operation whose end shows that the update has happened: itself, or a read of its value. */
   proofOf(update: Update): Pair | undefined {
-    return this.#proofs.get(update);
+    return this.#proofs.get(update) ?? (isOk(update.by) && !update.isRefused ? update.by : undefined);
   }
 
   /** The position that the log had reached when the operation began. */
@@ -92,7 +87,7 @@ export class Bounds {
   ofRead({ by, at, mayLag = false }: Read): Window {
     if (at !== undefined) return { floor: at, ceiling: atMost(at) };
     const floor = mayLag ? beginning : this.floorOf(by);
-    return { floor, ceiling: this.#laterUpdates.after(acknowledgedAt(by)) };
+    return { floor, ceiling: this.#updatesAfter(acknowledgedAt(by)) };
   }
 
   ofUpdate(update: Update): Window {
@@ -105,6 +100,12 @@ export class Bounds {
 
   /** Returns a test whether a later change of an entry's key may have happened by the end of an operation. */
   replacements(counts: (value: Json, update: Update) => boolean): (entry: Entry, operation: Pair) => boolean {
+    let byKey: ReadonlyMap<string, HighWater> | undefined;
+    return ({ key, position }, operation) =>
+      (byKey ??= this.#ceilingsByKey(counts)).get(key)?.hasPassed(position, acknowledgedAt(operation)) === true;
+  }
+
+  #ceilingsByKey(counts: (value: Json, update: Update) => boolean): ReadonlyMap<string, HighWater> {
     const byKey = new Map<string, HighWater>();
     for (const update of this.#log.feed.updates)
       for (const [key, value] of changesOf(update)) {
@@ -113,31 +114,48 @@ export class Bounds {
         byKey.set(key, highest);
         highest.add(indexOf(update.by), this.ofUpdate(update).ceiling.position, update.by);
       }
-    return ({ key, position }, operation) => byKey.get(key)?.hasPassed(position, acknowledgedAt(operation)) === true;
+    return byKey;
   }
 
   #findProofs(): void {
-    const { updates, reads } = this.#log.feed;
-    for (const update of updates) if (isOk(update.by) && !update.isRefused) this.#proofs.set(update, update.by);
-    for (const read of reads) {
+    for (const read of this.#log.feed.reads) {
       const source = this.#log.sourceOf(read);
       if (source === undefined) continue;
-      addTo(this.#readers, source, read);
+      if (!this.#log.placed.has(source)) addTo(this.#readers, source, read);
       if (acknowledgedAt(read.by) < acknowledgedAt(this.proofOf(source) ?? source.by))
         this.#proofs.set(source, read.by);
     }
   }
 
+  #updatesAfter(index: number): Ceiling {
+    this.#laterUpdates ??= new LowWater(
+      Array.from(this.#log.placed, ([{ by }, { position }]) => [by, below(position)]),
+    );
+    return this.#laterUpdates.after(index);
+  }
+
+  #findReadLimits(): ReadLimits {
+    const current = this.#log.feed.reads
+      .filter(({ mayLag }) => mayLag !== true)
+      .flatMap((read) => this.#limitsOf(read) ?? []);
+    const byKey = Map.groupBy(current, ({ key }) => key);
+    return {
+      states: new LowWater(current.map(({ by, state }) => [by, state])),
+      changes: new Map(
+        Array.from(byKey, ([key, reads]) => [key, new LowWater(reads.map(({ by, change }) => [by, change]))]),
+      ),
+    };
+  }
+
   #findFloors(): void {
     const log = this.#log;
     const { responses, updates, reads } = log.feed;
-    const events = [
-      ...responses.map((response) => ({ by: response.by, position: highestOf(response) })),
-      ...updates.map((update) => ({ by: update.by, position: log.positionOf(update) })),
-      ...reads,
-    ].filter(({ by }) => isOk(by));
+    const events = [...responses, ...updates, ...reads].filter(({ by }) => isOk(by));
     for (const event of events.sort((a, b) => acknowledgedAt(a.by) - acknowledgedAt(b.by))) {
-      const position = 'found' in event ? this.#earliestState(event) : event.position;
+      // A read can be a response too.
+      if ('changes' in event) this.reached.add(acknowledgedAt(event.by), highestOf(event), event.by);
+      const position =
+        'found' in event ? this.#earliestState(event) : 'requested' in event ? log.positionOf(event) : undefined;
       this.reached.add(acknowledgedAt(event.by), position ?? beginning, event.by);
     }
   }
@@ -164,12 +182,13 @@ export class Bounds {
     const doneAt = acknowledgedAt(this.proofOf(update) ?? update.by);
     const readers = (this.#readers.get(update) ?? []).map((read) => ({ key: read.key, ...this.ofRead(read) }));
     const writes = changesOf(update).filter(([, value]) => value !== null);
+    const { states, changes } = (this.#readLimits ??= this.#findReadLimits());
     let floor = this.floorOf(update.by);
     const ceiling = [
-      this.#laterReads.after(doneAt),
-      ...writes.flatMap(([key]) => this.#laterValues.get(key)?.after(doneAt) ?? []),
+      states.after(doneAt),
+      ...writes.flatMap(([key]) => changes.get(key)?.after(doneAt) ?? []),
       ...readers.map((reader) => reader.ceiling),
-    ].reduce(lower, this.#laterUpdates.after(doneAt));
+    ].reduce(lower, this.#updatesAfter(doneAt));
     for (const reader of readers) floor = later(floor, this.#log.last(reader.key, reader.floor)?.position ?? beginning);
     return { floor, ceiling };
   }

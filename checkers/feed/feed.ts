@@ -29,6 +29,25 @@ export interface Change {
 
 export const changeId = ({ position, key }: Change): string => `${formatPosition(position)} ${key}`;
 
+/** For a key of a Map. Most positions are one number, which is much faster there than its text. */
+export const positionId = (position: Position): number | string =>
+  position.length === 1 && typeof position[0] === 'number' ? position[0] : formatPosition(position);
+
+/** A map from a key of the store and an id, which saves building a string of both. */
+export class KeyedMap<Value> {
+  readonly #byKey = new Map<string, Map<number | string, Value>>();
+
+  get(key: string, id: number | string): Value | undefined {
+    return this.#byKey.get(key)?.get(id);
+  }
+
+  set(key: string, id: number | string, value: Value): void {
+    const byId = this.#byKey.get(key);
+    if (byId === undefined) this.#byKey.set(key, new Map([[id, value]]));
+    else byId.set(id, value);
+  }
+}
+
 /** A request to change some keys at one position. */
 export interface Update {
   readonly by: Pair;

@@ -1,16 +1,16 @@
 /** Builds one log from all changes that were acknowledged, read or delivered, and finds those that do not fit into it. */
 
 import { firstWhere } from '../../src/core/arrays.ts';
-import { canonical, equal, type Json } from '../../src/core/json.ts';
+import { equal, type Json } from '../../src/core/json.ts';
 import type { Pair } from '../../src/history/pairs.ts';
-import { acknowledgedAt, findingOf, indexOf, processOf, type Finding } from '../data/data-checker.ts';
+import { acknowledgedAt, findingOf, idOf, indexOf, processOf, type Finding } from '../data/data-checker.ts';
 import {
   beginning,
-  changeId,
+  KeyedMap,
   compare,
   describeChange,
   describePosition,
-  formatPosition,
+  positionId,
   highestOf,
   isAfter,
   unbounded,
@@ -28,16 +28,20 @@ export const firstAfter = (sorted: readonly Pick<Change, 'position'>[], position
 
 /** The highest position so far, at each index of the history. */
 export class HighWater {
-  readonly #steps: { readonly index: number; readonly position: Position; readonly by: Pair }[] = [];
+  readonly #steps: Pick<Entry, 'position' | 'by'>[] = [];
+  readonly #indices: number[] = [];
 
   /** Call it in the order of the indices. */
   add(index: number, position: Position, by: Pair): void {
-    if (isAfter(position, this.#steps.at(-1)?.position ?? beginning)) this.#steps.push({ index, position, by });
+    if (!isAfter(position, this.#steps.at(-1)?.position ?? beginning)) return;
+    this.#steps.push({ position, by });
+    this.#indices.push(index);
   }
 
   before(index: number): Pick<Entry, 'position' | 'by'> | undefined {
-    const steps = this.#steps;
-    return steps[firstWhere(0, steps.length, (i) => (steps[i]?.index ?? Infinity) >= index) - 1];
+    const indices = this.#indices;
+    const after = firstWhere(0, indices.length, (i) => (indices[i] as number) >= index);
+    return after === 0 ? undefined : this.#steps[after - 1];
   }
 
   hasPassed(position: Position, index: number): boolean {
@@ -58,29 +62,28 @@ export class Log {
   readonly placed = new Map<Update, Entry>();
   /** Deletions that were requested in time, but by an unknown update. */
   readonly anonymousDeletions: Entry[] = [];
-  readonly #byId = new Map<string, Entry>();
+  readonly #byId = new KeyedMap<Entry>();
+  /** In the order in which they were seen. */
+  readonly #known: Entry[] = [];
   readonly #byKey: ReadonlyMap<string, readonly Entry[]>;
   readonly #deletionsByKey: ReadonlyMap<string, readonly Entry[]>;
-  readonly #writers = new Map<string, Update>();
+  readonly #writers = new KeyedMap<Update>();
   /** By position. Only its own response ties an update that only deletes to a position. */
-  readonly #owners = new Map<string, Update>();
+  readonly #owners = new Map<number | string, Update>();
   readonly #seen = new HighWater();
 
   constructor(feed: Feed, guarantees: Guarantees) {
     this.feed = feed;
     this.guarantees = guarantees;
     for (const update of feed.updates)
-      for (const [key, value] of update.requested)
-        if (value !== null) this.#writers.set(canonical([key, value]), update);
+      for (const [key, value] of update.requested) if (value !== null) this.#writers.set(key, idOf(value), update);
     this.#addResponses();
     // If one write of an update has happened, so have its others.
     for (const [{ requested }, { position, by }] of this.placed)
-      for (const [key, value] of requested) {
-        const entry = { position, key, value, by };
-        if (value !== null && !this.#byId.has(this.#idOf(entry))) this.#byId.set(this.#idOf(entry), entry);
-      }
+      for (const [key, value] of requested)
+        if (value !== null && this.#entryAt(position, key) === undefined) this.#insert({ position, key, value, by });
     this.#checkDeletions();
-    this.entries = [...this.#byId.values()].sort((a, b) => compare(a.position, b.position));
+    this.entries = this.#known.toSorted((a, b) => compare(a.position, b.position));
     this.#byKey = Map.groupBy(this.entries, ({ key }) => key);
     this.#deletionsByKey = Map.groupBy(
       this.entries.filter(({ value }) => value === null),
@@ -89,7 +92,7 @@ export class Log {
   }
 
   writerOf(key: string, value: Json): Update | undefined {
-    return this.#writers.get(canonical([key, value]));
+    return this.#writers.get(key, idOf(value));
   }
 
   positionOf(update: Update): Position | undefined {
@@ -104,7 +107,7 @@ export class Log {
   /** The update that wrote what the read found, if one can have. */
   sourceOf({ by, key, found }: Read): Update | undefined {
     if (found === null) return undefined;
-    const change = 'value' in found ? found : this.#byId.get(this.#idOf({ ...found, key, value: null }));
+    const change = 'value' in found ? found : this.#entryAt(found.position, key);
     const writer = this.writerOf(key, change?.value ?? null);
     return writer?.isRefused === false && indexOf(writer.by) < acknowledgedAt(by) ? writer : undefined;
   }
@@ -144,13 +147,19 @@ export class Log {
     );
   }
 
-  #idOf(change: Change): string {
-    return this.guarantees.singleKey ? formatPosition(change.position) : changeId(change);
+  #entryAt(position: Position, key: string): Entry | undefined {
+    return this.#byId.get(this.guarantees.singleKey ? '' : key, positionId(position));
+  }
+
+  #insert(entry: Entry): void {
+    this.#byId.set(this.guarantees.singleKey ? '' : entry.key, positionId(entry.position), entry);
+    this.#known.push(entry);
   }
 
   #addResponses(): void {
     const { updates, responses } = this.feed;
-    const byOperation = new Map(updates.map((update) => [update.by, update]));
+    const byOperation = new Map<Pair, Update>();
+    for (const update of updates) byOperation.set(update.by, update);
     const inOrder = responses.toSorted((a, b) => acknowledgedAt(a.by) - acknowledgedAt(b.by));
     for (const response of inOrder) {
       const { by, changes, upTo, mayLag = false } = response;
@@ -162,7 +171,7 @@ export class Log {
         const [own, other] = [upTo ?? highest, floor.position].map((one) => describePosition(this.feed, one));
         this.findings.push(blame('order', by, `got ${own} after ${processOf(floor.by)} had got ${other}`, floor.by));
       }
-      for (const change of changes) this.#add({ ...change, by }, update);
+      for (const { position, key, value } of changes) this.#add({ position, key, value, by }, update);
       this.#seen.add(acknowledgedAt(by), highest, by);
     }
   }
@@ -170,8 +179,8 @@ export class Log {
   /** `acknowledged` is the update whose response has the change. */
   #add(entry: Entry, acknowledged: Update | undefined): void {
     const { key, value, by } = entry;
-    const known = this.#byId.get(this.#idOf(entry));
-    if (known === undefined) this.#byId.set(this.#idOf(entry), entry);
+    const known = this.#entryAt(entry.position, key);
+    if (known === undefined) this.#insert(entry);
     else if (known.key !== key || !equal(known.value, value)) {
       this.#contradict(entry, known);
       return;
@@ -194,9 +203,9 @@ export class Log {
       return;
     }
     this.placed.set(update, entry);
-    const owner = this.#owners.get(formatPosition(position));
+    const owner = this.#owners.get(positionId(position));
     if (owner !== undefined) this.#contradict(entry, this.placed.get(owner) as Entry);
-    else this.#owners.set(formatPosition(position), update);
+    else this.#owners.set(positionId(position), update);
     if (by !== update.by && !isAfter(position, this.seenBefore(update.by)))
       this.#report('order', entry, `which was requested only after that ${this.feed.unit}`, update.by);
   }
@@ -207,10 +216,9 @@ export class Log {
       .filter((update) => !update.isRefused && update.reported === null && !this.placed.has(update))
       .flatMap(({ by, requested }) => [...requested].flatMap(([key, value]) => (value === null ? { by, key } : [])));
     const unused = Map.groupBy(requests.reverse(), ({ key }) => key);
-    // Deletions were added in the order in which they were seen.
-    for (const entry of this.#byId.values()) {
+    for (const entry of this.#known) {
       if (entry.value !== null) continue;
-      const owner = this.#owners.get(formatPosition(entry.position));
+      const owner = this.#owners.get(positionId(entry.position));
       if (owner !== undefined) {
         const isReported = owner.reported?.some(({ key }) => key === entry.key) ?? true;
         if (!isReported || owner.requested.get(entry.key) !== null)

@@ -39,8 +39,9 @@ interface Observation extends Window {
 
 function* observationsOf(log: Log, bounds: Bounds): Iterable<Observation> {
   for (const update of log.feed.updates) {
+    if (update.reported !== null) continue;
     const proof = bounds.proofOf(update) ?? log.placed.get(update)?.by;
-    if (proof === undefined || update.reported !== null) continue;
+    if (proof === undefined) continue;
     for (const [key, value] of update.requested)
       if (value === null || !log.placed.has(update)) yield { key, value, update, proof, ...bounds.ofUpdate(update) };
   }

@@ -15,8 +15,8 @@ import { baseName, nemesisRecord } from '../../src/history/nemesis-record.ts';
 import type { History } from '../../src/history/operation.ts';
 import type { Pair } from '../../src/history/pairs.ts';
 import { plainName } from '../../src/history/readers/field-reader.ts';
-import { acknowledgedAt, hasFailed, isOk, isWhole, nameOf, resultObjection } from '../data/data-checker.ts';
-import { beginning, formatPosition } from './feed.ts';
+import { acknowledgedAt, hasFailed, idOf, isOk, isWhole, nameOf, resultObjection } from '../data/data-checker.ts';
+import { beginning, formatPosition, KeyedMap } from './feed.ts';
 import type { Change, Feed, Guarantees, Message, Position, Read, Response, Stream, Update, Write } from './feed.ts';
 
 const isListOf = (value: Json | undefined, fits: (item: Json) => boolean): boolean =>
@@ -132,13 +132,13 @@ function shapeObjection(operation: Pair): string | null {
 
 /** Why the updates of a history can't be told apart; null if they can. */
 export function repeatedWrite({ updates }: Feed): string | null {
-  const written = new Set<string>();
-  for (const [key, value] of updates.flatMap(({ requested }) => [...requested])) {
-    const id = nameOf([key, value]);
-    if (value !== null && written.has(id))
-      return `two updates set ${key} to ${formatValue(value)}, and the checker needs unique values`;
-    written.add(id);
-  }
+  const written = new KeyedMap<true>();
+  for (const { requested } of updates)
+    for (const [key, value] of requested) {
+      if (value !== null && written.get(key, idOf(value)) === true)
+        return `two updates set ${key} to ${formatValue(value)}, and the checker needs unique values`;
+      written.set(key, idOf(value), true);
+    }
   return null;
 }
 
@@ -171,14 +171,14 @@ function parseRead(by: Pair, mayLag: boolean): Read & Response {
   const fields = isFields(result) ? result : fieldsOf({ value: result });
   const { value = null } = fields;
   const [position, upTo] = [fields['position'], fields['upTo']].map(parseOptional);
-  const read = { by, key, at: upTo, upTo, mayLag };
-  if (position !== undefined) return { ...read, found: { position }, changes: [{ position, key, value }] };
-  return { ...read, found: value === null ? null : { value }, changes: [] };
+  if (position === undefined)
+    return { by, key, at: upTo, upTo, mayLag, found: value === null ? null : { value }, changes: [] };
+  return { by, key, at: upTo, upTo, mayLag, found: { position }, changes: [{ position, key, value }] };
 }
 
 /** A response that leaves out a requested delete says that the key did not exist. */
 function skippedDeletes({ by, requested, reported }: Update): readonly Read[] {
-  if (reported === null) return [];
+  if (reported === null || ![...requested.values()].includes(null)) return [];
   const changed = new Set(reported.map(({ key }) => key));
   const skipped = [...requested].filter(([key, value]) => value === null && !changed.has(key));
   return skipped.map(([key]) => ({ by, key, at: reported[0]?.position, found: null }));

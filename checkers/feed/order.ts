@@ -30,9 +30,10 @@ export function* checkOrder(log: Log, bounds: Bounds): Iterable<Finding> {
 /** Writes that have happened, but that the other operations leave no position for. */
 export function* unplaceableWrites(log: Log, bounds: Bounds): Iterable<Finding> {
   for (const update of log.feed.updates) {
+    if (log.placed.has(update)) continue;
     const proof = bounds.proofOf(update);
     const write = changesOf(update).find(([, value]) => value !== null);
-    if (proof === undefined || write === undefined || log.placed.has(update)) continue;
+    if (proof === undefined || write === undefined) continue;
     const { floor, ceiling } = bounds.ofUpdate(update);
     if (isAfter(ceiling.position, floor)) continue;
     const [after, before] = [floor, ceiling.position].map((position) => describePosition(log.feed, position));
@@ -43,6 +44,7 @@ export function* unplaceableWrites(log: Log, bounds: Bounds): Iterable<Finding> 
 
 /** Gives each deletion the request whose window ends first, which finds a matching if there is one. */
 function* misplacedDeletions(log: Log, bounds: Bounds): Iterable<Finding> {
+  if (log.anonymousDeletions.length === 0) return;
   const requests = new Map<string, Window[]>();
   for (const update of log.feed.updates.filter((one) => !log.placed.has(one)))
     for (const [key, value] of changesOf(update)) if (value === null) addTo(requests, key, bounds.ofUpdate(update));

@@ -22,14 +22,14 @@ export function* checkReads(log: Log, bounds: Bounds): Iterable<Finding> {
       yield blame('unexpected', by, `read ${formatValue(found.value)} from ${key}, which no client had written`);
       continue;
     }
-    const got = `got ${key}${at === undefined ? '' : ` at ${describePosition(feed, at)}`}`;
+    const got = (): string => `got ${key}${at === undefined ? '' : ` at ${describePosition(feed, at)}`}`;
     if (at !== undefined && position !== undefined && isAfter(position, at))
-      yield blame('order', by, `${got} and saw its change of ${describePosition(feed, position)}`);
+      yield blame('order', by, `${got()} and saw its change of ${describePosition(feed, position)}`);
     const last = log.last(key, bounds.ofRead(read).floor);
     const ceiling = position === undefined ? source && bounds.ofUpdate(source).ceiling : atMost(position);
     if (last === undefined || (ceiling === undefined ? mayBeGone(read, last) : allows(ceiling, last.position)))
       continue;
-    yield blame('stale', by, `${got} and did not see that ${describeChange(feed, last)}`, last.by);
+    yield blame('stale', by, `${got()} and did not see that ${describeChange(feed, last)}`, last.by);
   }
 }
 
@@ -48,11 +48,15 @@ export function* overwrittenReads(log: Log, bounds: Bounds): Iterable<Finding> {
   for (const update of log.feed.updates) for (const [key] of changesOf(update)) addTo(updates, key, update);
   const current = log.feed.reads.filter(({ mayLag }) => mayLag !== true);
   for (const [key, reads] of Map.groupBy(current, (read) => read.key)) {
-    const readers = Map.groupBy(reads, (read) => log.sourceOf(read));
+    const lastReads = new Map<Update, Pair>();
+    for (const read of reads) {
+      const source = log.sourceOf(read);
+      if (source !== undefined) lastReads.set(source, lastInvoked(lastReads.get(source) ?? source.by, read.by));
+    }
     const writes: Zone[] = [];
     const deletes: Zone[] = [];
     for (const update of updates.get(key) ?? []) {
-      const last = (readers.get(update) ?? []).map(({ by }) => by).reduce(lastInvoked, update.by);
+      const last = lastReads.get(update) ?? update.by;
       (update.requested.get(key) === null ? deletes : writes).push({
         first: bounds.proofOf(update) ?? update.by,
         last,
@@ -80,8 +84,9 @@ function indexZones(zones: readonly Zone[]) {
     const best = longest.at(-1) ?? zone;
     longest.push(indexOf(zone.last) > indexOf(best.last) ? zone : best);
   }
+  const beginnings = sorted.map(({ first }) => acknowledgedAt(first));
   const latest = (index: number): Zone | undefined =>
-    longest[firstWhere(0, sorted.length, (i) => acknowledgedAt((sorted[i] as Zone).first) >= index) - 1];
+    longest[firstWhere(0, sorted.length, (i) => (beginnings[i] as number) >= index) - 1];
   return { sorted, latest };
 }
 
@@ -101,6 +106,7 @@ function* unexplainedMisses(
   writes: readonly Zone[],
   deletes: readonly Zone[],
 ): Iterable<Conflict> {
+  if (misses.length === 0) return;
   const { latest } = indexZones(writes);
   let end = -1;
   const ends = deletes.map(({ first }) => (end = Math.max(end, acknowledgedAt(first))));

@@ -7,7 +7,8 @@ import { acknowledgedAt, findingOf, indexOf, processOf, type Finding } from '../
 import type { Bounds } from './bounds.ts';
 import {
   beginning,
-  changeId,
+  KeyedMap,
+  positionId,
   compare,
   describeChange,
   describePosition,
@@ -70,20 +71,22 @@ class StreamCheck {
   readonly #log: Log;
   readonly #context: Context;
   readonly #slice: Slice;
-  readonly #received = new Set<string>();
-  /** All that the stream ever delivers, which tells a late change from a missing one. */
-  readonly #eventually: ReadonlySet<string>;
+  /**
+   * All that the stream ever delivers, which tells a late change from a missing one, with whether it has arrived yet. A
+   * history may have many streams, so it is kept only from the stream's first message to its last.
+   */
+  #arrived: KeyedMap<boolean> | undefined;
   readonly #end: Position;
 
   constructor(stream: Stream, context: Context, slice: Slice) {
-    const changes = stream.messages.flatMap((message) => message.changes);
     this.stream = stream;
     this.reached = this.#marked = stream.after;
     this.#log = context.log;
     this.#context = context;
     this.#slice = slice;
-    this.#eventually = new Set(changes.map(changeId));
-    this.#end = changes.reduce((last, { position }) => later(last, position), stream.after);
+    this.#end = stream.after;
+    for (const { changes } of stream.messages)
+      for (const { position } of changes) this.#end = later(this.#end, position);
   }
 
   check(message: Message): void {
@@ -95,6 +98,19 @@ class StreamCheck {
     if (isAfter(to, from)) this.spans.push({ stream: this.stream, by, from, to });
     if (compacted !== undefined) this.#checkCompaction(compacted, by);
     if (deadline !== undefined) this.#checkDeadline(deadline, by);
+    if (message === this.stream.messages.at(-1)) this.#arrived = undefined;
+  }
+
+  #deliveries(): KeyedMap<boolean> {
+    if (this.#arrived !== undefined) return this.#arrived;
+    this.#arrived = new KeyedMap();
+    for (const { changes } of this.stream.messages)
+      for (const { key, position } of changes) this.#arrived.set(key, positionId(position), false);
+    return this.#arrived;
+  }
+
+  #delivers({ key, position }: Change): boolean {
+    return this.#deliveries().get(key, positionId(position)) !== undefined;
   }
 
   #checkCompaction(compacted: Position, by: Pair): void {
@@ -149,7 +165,7 @@ class StreamCheck {
     for (const change of changes) {
       const [kind, remark] = this.#problemOf(change, from) ?? [];
       if (kind !== undefined) this.#report(kind, change.position, `saw that ${this.#text(change)}${remark}`, [by]);
-      this.#received.add(changeId(change));
+      this.#deliveries().set(change.key, positionId(change.position), true);
       this.reached = later(this.reached, change.position);
     }
     this.reached = later(this.reached, upTo ?? from);
@@ -168,7 +184,7 @@ class StreamCheck {
   #gapAfter(from: Position, by: Pair): readonly Entry[] {
     const missing: Entry[] = [];
     for (const entry of this.#slice.due(from, this.reached, by)) {
-      if (this.#eventually.has(changeId(entry))) continue;
+      if (this.#delivers(entry)) continue;
       missing.push(entry);
       if (entry.value !== null) break;
     }
@@ -180,7 +196,8 @@ class StreamCheck {
     const { position, key } = change;
     const { atLeastOnce } = this.#log.guarantees;
     if (!key.startsWith(this.stream.prefix)) return ['unwatched-key', ', which is none of its keys'];
-    if (this.#received.has(changeId(change))) return atLeastOnce ? null : ['repeated', ', for the second time'];
+    if (this.#deliveries().get(key, positionId(position)) === true)
+      return atLeastOnce ? null : ['repeated', ', for the second time'];
     if (!isAfter(position, this.stream.after)) return atLeastOnce ? null : ['before-start', ''];
     if (isAfter(this.reached, position)) return ['out-of-order', `, after ${this.#at(this.reached)}`];
     if (compare(from, position) === 0) return ['torn', ', in a later message than the rest of that update'];
@@ -197,9 +214,9 @@ class StreamCheck {
     }
     const first = this.#slice.due(from, upTo, by).next().value;
     // A gap that later changes confirm is not the marker's fault.
-    if (first === undefined || (!this.#eventually.has(changeId(first)) && !isAfter(first.position, this.#end))) return;
+    if (first === undefined || (!this.#delivers(first) && !isAfter(first.position, this.#end))) return;
     const clause = `${marker}, but had not been notified that ${this.#text(first)}`;
-    const kind = this.#eventually.has(changeId(first)) ? 'early-marker' : 'marker-over-gap';
+    const kind = this.#delivers(first) ? 'early-marker' : 'marker-over-gap';
     this.#report(kind, first.position, clause, [by, first.by], { misses: [this.#at(first.position)] });
   }
 
@@ -248,9 +265,12 @@ export function checkStreams(
     compactedBefore,
     trimmedBefore: trimsSilently ? compactedBefore : () => beginning,
   };
-  const isCoalesced = bounds.replacements(() => coalesces);
-  const isExcused: Excuse = (entry, by) => isAfter(context.trimmedBefore(by), entry.position) || isCoalesced(entry, by);
-  const slices = new Map(streams.map(({ prefix }) => [prefix, new Slice(isExcused)]));
+  const isCoalesced = bounds.replacements(() => true);
+  const isExcused: Excuse = (entry, by) =>
+    isAfter(context.trimmedBefore(by), entry.position) || (coalesces && isCoalesced(entry, by));
+  const slices = new Map(
+    Array.from(new Set(streams.map(({ prefix }) => prefix)), (prefix) => [prefix, new Slice(isExcused)]),
+  );
   for (const entry of log.entries) for (const slice of underPrefixes(slices, entry.key)) slice.entries.push(entry);
 
   const checks = streams.map((stream) => new StreamCheck(stream, context, slices.get(stream.prefix) as Slice));

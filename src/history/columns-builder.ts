@@ -5,7 +5,7 @@ import { ABSENT, NEVER, outcomeOf, outcomes, type FailedCas, type HistoryColumns
 import { listBuilder } from './list-builder.ts';
 import { hasAppends } from './list-columns.ts';
 import { MISMATCH, type History, type Json } from './operation.ts';
-import { valueTable } from './value-table.ts';
+import { valueList, valueTable } from './value-table.ts';
 
 export interface ColumnsBuilder {
   /** Interns a name, a key or a value, and returns its number. */
@@ -20,6 +20,8 @@ export interface ColumnsBuilder {
   readonly names: readonly string[];
   readonly keys: readonly string[];
   readonly values: readonly Json[];
+  /** Whether equal values always have the same number. */
+  readonly internsValues: boolean;
   /** The row that `process` has open, or -1. */
   open(process: number): number;
   /** The fields of a row. */
@@ -51,10 +53,10 @@ export interface ColumnsBuilder {
 const growth = 1.5;
 const capacityAtFirst = 128;
 
-export function columnsBuilder(failedCas?: FailedCas): ColumnsBuilder {
+export function columnsBuilder(failedCas?: FailedCas, internsValues = true): ColumnsBuilder {
   const names = interner();
   const keys = interner();
-  const values = valueTable();
+  const values = internsValues ? valueTable() : valueList();
   const errors = new Map<number, string>();
   const lasting = new Map<number, number>();
   const openRows = openTable();
@@ -80,6 +82,7 @@ export function columnsBuilder(failedCas?: FailedCas): ColumnsBuilder {
     names: names.all,
     keys: keys.all,
     values: values.all,
+    internsValues,
     open: openRows.get,
     fOf: (row) => rows.f[row] as number,
     keyOf: (row) => rows.key[row] as number,

@@ -1,5 +1,6 @@
 /** Converts a columnar history back into a list of operations. */
 
+import { firstWhere } from '../core/arrays.ts';
 import { ABSENT, NEVER, outcomes, type HistoryColumns } from './columns.ts';
 import { listTransaction } from './list-columns.ts';
 import { MISMATCH, type History, type Operation, type OperationType } from './operation.ts';
@@ -30,41 +31,52 @@ export function historyOf(columns: HistoryColumns, rows?: ArrayLike<number>): Hi
 }
 
 /**
- * Like `historyOf`, but with nodes and nemesis operations, for columns that were read with `run`. `clients` is
- * `historyOf(columns)`, and `clientOf` maps an index in `history` to the index in `clients`.
+ * Like `historyOf`, but with nodes and nemesis operations, for columns that were read with `run`. `clientOf` maps an
+ * index in `history` to the index in `historyOf(columns)`.
  */
 export function wholeHistoryOf(columns: HistoryColumns): {
   readonly history: History;
-  readonly clients: History;
   readonly clientOf: (index: number) => number;
 } {
-  const clients = historyOf(columns);
-  const { run } = columns;
-  if (run === undefined || (run.nodes.length === 0 && run.nemesis.length === 0))
-    return { history: clients, clients, clientOf: (index) => index };
+  const { invoked, completed, invokedAt, completedAt, run } = columns;
   const positions = positionsOf(columns);
+  const rowAt = new Int32Array((positions.at(-1) ?? -1) + 1);
+  for (let row = 0; row < columns.count; row++) {
+    rowAt[invoked[row] as number] = row;
+    if (completed[row] !== NEVER) rowAt[completed[row] as number] = row;
+  }
+  const hasTimes = [invokedAt, completedAt].some((times) => times.some((time) => !Number.isNaN(time)));
   const history: Operation[] = [];
-  const places: number[] = [];
-  let next = 0;
+  let [next, latest] = [0, 0];
   const take = (until: number): void => {
-    for (; next < clients.length && (positions[next] as number) < until; next++) {
-      const node = run.nodes[run.node[positions[next] as number] as number];
-      places.push(next);
-      history.push({
-        ...(clients[next] as Operation),
-        index: history.length,
-        ...(node === undefined ? {} : { node }),
-      });
+    for (; next < positions.length && (positions[next] as number) < until; next++) {
+      const position = positions[next] as number;
+      const row = rowAt[position] as number;
+      const time = timeOf(columns, row, position);
+      if (!Number.isNaN(time)) latest = time;
+      const node = run?.node[position] ?? -1;
+      history.push(
+        operationOf(
+          columns,
+          row,
+          position,
+          history.length,
+          hasTimes ? latest : next,
+          node < 0 ? undefined : run?.nodes[node],
+        ),
+      );
     }
   };
-  for (const operation of run.nemesis) {
+  const ofNemesis = (run?.nemesis ?? []).map((operation) => {
     take(operation.index);
     const time = Number.isNaN(operation.time) ? (history.at(-1)?.time ?? 0) : operation.time;
-    places.push(next);
-    history.push({ ...operation, index: history.length, time });
-  }
+    return history.push({ ...operation, index: history.length, time }) - 1;
+  });
   take(Infinity);
-  return { history, clients, clientOf: (index) => places[index] ?? index };
+  return {
+    history,
+    clientOf: (index) => index - firstWhere(0, ofNemesis.length, (i) => (ofNemesis[i] as number) >= index),
+  };
 }
 
 /** The positions of the operations of `historyOf(columns)`, in their order. */
@@ -85,32 +97,45 @@ export function linesOf({
   readonly columns: HistoryColumns;
   readonly lineOf: (position: number) => number;
 }): (index: number) => number {
-  const positions = positionsOf(columns);
-  return (index) => lineOf(positions[index] ?? index);
+  let positions: Int32Array | undefined;
+  return (index) => lineOf((positions ??= positionsOf(columns))[index] ?? index);
 }
 
 const timeOf = ({ invoked, invokedAt, completedAt }: HistoryColumns, row: number, position: number): number =>
   (invoked[row] === position ? invokedAt[row] : completedAt[row]) as number;
 
-function operationOf(columns: HistoryColumns, row: number, position: number, index: number, time: number): Operation {
+function operationOf(
+  columns: HistoryColumns,
+  row: number,
+  position: number,
+  index: number,
+  time: number,
+  node?: string,
+): Operation {
   const isInvocation = columns.invoked[row] === position;
-  const key = columns.key[row] as number;
-  const value = (isInvocation ? columns.input[row] : columns.output[row]) as number;
+  const keyNumber = columns.key[row] as number;
+  const valueNumber = (isInvocation ? columns.input[row] : columns.output[row]) as number;
   const outcome = columns.outcome[row] as number;
   const error = isInvocation ? undefined : outcome === outcomes.mismatch ? MISMATCH : columns.errors.get(row);
-  return {
-    index,
-    process: columns.process[row] as number,
-    type: isInvocation ? 'invoke' : completionType(outcome),
-    f: columns.names[columns.f[row] as number] as string,
-    ...(key < 0 ? {} : { key: columns.keys[key] as string }),
-    value:
-      columns.lists === undefined || value !== ABSENT
-        ? (columns.values[value] as Operation['value'])
-        : listTransaction(columns.lists, row, !isInvocation && outcome === outcomes.ok),
-    time,
-    ...(error === undefined ? {} : { error }),
-  };
+  const process = columns.process[row] as number;
+  const type = isInvocation ? 'invoke' : completionType(outcome);
+  const f = columns.names[columns.f[row] as number] as string;
+  const key = keyNumber < 0 ? undefined : columns.keys[keyNumber];
+  const value =
+    columns.lists === undefined || valueNumber !== ABSENT
+      ? (columns.values[valueNumber] as Operation['value'])
+      : listTransaction(columns.lists, row, !isInvocation && outcome === outcomes.ok);
+  // A literal for each shape is several times as fast as spreading the optional fields, and takes less memory.
+  let operation: Operation;
+  if (key === undefined)
+    operation =
+      node === undefined ? { index, process, type, f, value, time } : { index, process, type, f, value, time, node };
+  else
+    operation =
+      node === undefined
+        ? { index, process, type, f, key, value, time }
+        : { index, process, type, f, key, value, time, node };
+  return error === undefined ? operation : { ...operation, error };
 }
 
 function completionType(outcome: number): OperationType {

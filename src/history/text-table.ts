@@ -3,7 +3,7 @@
  *
  * What is stored where: the bytes of entry `e` are `arena[starts[e]]` up to `arena[starts[e + 1]]`, its hash and the
  * number it was given are `hashes[e]` and `numbers[e]`. `slots[hash & mask]`, or one of those that follow, is `e + 1`;
- * a slot with 0 is free. The table is a cache: it takes no texts longer than 255 bytes and stops at 32 MiB.
+ * a slot with 0 is free. The table is a cache: it takes no long texts, and stops at 32 MiB.
  */
 
 export interface TextTable {
@@ -25,10 +25,11 @@ export function hashBytes(bytes: Uint8Array, from: number, to: number): number {
   return hash;
 }
 
-const lengthMax = 255;
 const arenaMax = 32 * 1024 * 1024;
 
-export function textTable(): TextTable {
+/** With `entriesMax`, it forgets all texts whenever it has that many, and so has room for longer ones. */
+export function textTable(entriesMax = Infinity): TextTable {
+  const lengthMax = Math.max(255, arenaMax / entriesMax);
   let count = 0;
   let arena = new Uint8Array(4096);
   let starts = new Int32Array(257);
@@ -69,16 +70,20 @@ export function textTable(): TextTable {
       }
     },
     add(bytes, from, to, hash, number) {
+      if (count === entriesMax) {
+        count = 0;
+        slots.fill(0);
+      }
       const start = starts[count] as number;
       const end = start + to - from;
       if (to - from > lengthMax || end > arenaMax) return number;
       if (count === hashes.length) grow();
       if (end > arena.length) {
-        const wider = new Uint8Array(arena.length * 2);
+        const wider = new Uint8Array(Math.max(end, arena.length * 2));
         wider.set(arena);
         arena = wider;
       }
-      arena.set(bytes.subarray(from, to), start);
+      for (let i = 0; i < to - from; i++) arena[start + i] = bytes[from + i] as number;
       slots[free(hash)] = count + 1;
       hashes[count] = hash;
       numbers[count] = number;

@@ -110,6 +110,13 @@ export function valueTable(): ValueTable {
   };
 }
 
+/** Gives each value but null a new number. Interning a million different objects takes longer than parsing them. */
+export function valueList(): ValueTable {
+  const all: Json[] = [null];
+  const numberOf = (value: Json): number => (value === null ? ABSENT : all.push(value) - 1);
+  return { all, numberOf, integer: numberOf, text: (text, parse) => numberOf(parse(text)) };
+}
+
 function hash(value: number): number {
   const h = Math.imul(value | 0, 0x9e3779b1) ^ Math.imul((value / 0x100000000) | 0, 0x85ebca6b);
   return (h ^ (h >>> 15)) >>> 0;

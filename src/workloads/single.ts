@@ -5,7 +5,7 @@
 
 import { checkerOf, indexOf, isOk, processOf, type DataKind } from '../../checkers/data/data-checker.ts';
 import { updates } from '../../checkers/data/updates.ts';
-import { canonical, formatValue } from '../core/json.ts';
+import { equal, formatValue } from '../core/json.ts';
 import { lift, type Template } from './generator/index.ts';
 import { count } from '../history/format.ts';
 import { counter } from './counter/workload.ts';
@@ -101,7 +101,7 @@ export const echoKind: DataKind<'echoes'> = {
     const findings = echoes.flatMap((pair) => {
       const { value: sent } = pair.invocation;
       const received = pair.completion?.value ?? null;
-      if (canonical(received) === canonical(sent)) return [];
+      if (equal(received, sent)) return [];
       const reason = `${processOf(pair)} sent ${formatValue(sent)} and got ${formatValue(received)} back`;
       return [{ kind: 'changed', reason, operation: indexOf(pair), others: [] }];
     });

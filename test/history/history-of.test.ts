@@ -64,7 +64,8 @@ test('the full history, with nodes and nemesis, can be rebuilt from its columns'
             },
       );
       const { columns } = await readColumns([Buffer.from(jsonText(written, style))], { format: 'clew', run: true });
-      const { history: whole, clients, clientOf } = wholeHistoryOf(columns);
+      const { history: whole, clientOf } = wholeHistoryOf(columns);
+      const clients = historyOf(columns);
       expect(whole).toEqual(written);
       for (const { index, process, f } of whole) if (process !== 'nemesis') expect(clients[clientOf(index)]?.f).toBe(f);
     }),

@@ -32,12 +32,13 @@ function initObjection(init: Json, checker: string): string | null {
 }
 
 export const ofData = ({ read: how, checker, options, init }: DataOptions): Question => ({
-  read: { ...how, run: true },
+  read: { ...how, run: true, internsValues: false },
   decide(read) {
-    const { history, clients, clientOf } = wholeHistoryOf(read.columns);
-    const { summary, ...judged } = withIndices(judge(dataChecker(checker, options), history), clientOf);
+    const { history, clientOf } = wholeHistoryOf(read.columns);
+    const whole = judge(dataChecker(checker, options), history);
+    const { summary, ...judged } = withIndices(whole, clientOf);
     const open =
-      notKnown(clients, read.columns.unread, checker, dataKinds[checker]) ?? initObjection(init ?? null, checker);
+      notKnown(history, read.columns.unread, checker, dataKinds[checker]) ?? initObjection(init ?? null, checker);
     const idle = judged.valid === true ? untested(history) : null;
     const verdict: DataVerdict =
       open !== null
@@ -57,7 +58,7 @@ export const ofData = ({ read: how, checker, options, init }: DataOptions): Ques
         says: [...leadSentences(leadOf([verdict]), false), verdict.reason, verdict.summary, verdict.advice].filter(
           (sentence) => sentence !== undefined,
         ),
-        proof: proofLines(verdict, clients, lineOf),
+        proof: open === null ? proofLines(whole, history, (index) => lineOf(clientOf(index))) : [],
         how: ' checked',
       }),
       json: () => ({ checker, ...verdict }),

@@ -61,6 +61,8 @@ export interface FormOptions {
   readonly packed?: boolean;
   /** Also read the nodes that clients called and the nemesis operations, into `run`. */
   readonly run?: boolean;
+  /** @internal False: equal values may get different numbers, which is much faster. Only `--checker` can work with that. */
+  readonly internsValues?: boolean;
 }
 
 export interface Chosen {
@@ -153,6 +155,7 @@ function historyBuilders(
         options.packed === true && !hasLists && head.length >= headBytes / 2 ? new TransactionPacker() : undefined,
       run: options.run === true ? runBuilder() : undefined,
       ignore,
+      internsValues: options.internsValues,
       joinsStatements: options.transactions,
       ...more,
       sparse: isAlone || more.sparse !== false,

@@ -46,6 +46,7 @@ export interface HistoryBuilderOptions extends OrderOptions {
   readonly ignore?: readonly string[] | undefined;
   /** Whether rows with single statements are joined into transactions. */
   readonly joinsStatements?: boolean | undefined;
+  readonly internsValues?: boolean | undefined;
   /** Describes a position in messages. The default is `on line 1`. */
   readonly placeOf?: (position: number) => string;
 }
@@ -130,7 +131,7 @@ const tooManyNames: SequenceProblem = {
 
 export function createHistoryBuilder(options: HistoryBuilderOptions = {}): HistoryBuilder {
   const { nil = 'absent', failedCas, lists = null, run = null, ignore, packer, joinsStatements = false } = options;
-  const builder = columnsBuilder(failedCas);
+  const builder = columnsBuilder(failedCas, options.internsValues);
   const order = new Order(options);
   const processes = new Processes();
   const names = new OperationNames(builder);

@@ -19,12 +19,15 @@ import { kinds, NEWLINE, CommonLine, type Extent } from './common-line.ts';
 /** Returned instead of a value's number if the value is invalid JSON. */
 const NO_JSON = -Infinity;
 
+/** Enough for a completion to share the value of its invocation, and few enough to stay in the processor's cache. */
+const recentValues = 2048;
+
 export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions): Scanner {
   const { builder, lists, packer, run } = historyBuilder;
   const { origin } = historyBuilder.order;
   const names = textTable();
   const keys = textTable();
-  const values = textTable();
+  const values = textTable(builder.internsValues ? Infinity : recentValues);
   const errors = textTable();
   const nodes = textTable();
   const errorTexts: string[] = [];

@@ -8,12 +8,13 @@
  * | `txn` | `[["r", account, null], …]`: the same | the same with balances; null is 0 |
  */
 
-import { fieldsOf, formatValue, isFields, isList } from '../../core/json.ts';
+import { fieldsOf, formatValue, isFields, isList, type Fields } from '../../core/json.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import {
   accesses,
+  hasOnly,
   acknowledgedAt,
   indexOf,
   isOk,
@@ -26,25 +27,28 @@ import {
 
 interface Balances {
   readonly read: Pair;
-  readonly byAccount: readonly (readonly [account: string, balance: Json])[];
+  readonly byAccount: Fields;
   readonly total: number;
 }
 
-const isRead = ({ invocation: { f, value } }: Pair): boolean =>
-  f === 'read' || (f === 'txn' && accesses(value, 'r') !== null);
+const isRead = ({ invocation: { f, value } }: Pair): boolean => f === 'read' || (f === 'txn' && hasOnly(value, 'r'));
 
 /** Null for a value of another shape. `names` are those of the positions in a list. */
 function parseBalances(value: Json, names: readonly Json[] = []): Balances['byAccount'] | null {
-  if (value === null || isFields(value)) return Object.entries(value ?? {});
+  if (value === null || isFields(value)) return value ?? {};
   const accessed = accesses(value, 'r');
-  if (accessed !== null) return Array.from(accessed, ([account, balance]) => [account, balance ?? 0]);
+  if (accessed !== null)
+    return Object.fromEntries(Array.from(accessed, ([account, balance]) => [account, balance ?? 0]));
   const isVector = isList(value) && value.every((balance) => balance === null || typeof balance === 'number');
-  return isVector ? value.map((balance, i) => [nameOf(names[i] ?? i), balance]) : null;
+  return isVector ? Object.fromEntries(value.map((balance, i) => [nameOf(names[i] ?? i), balance])) : null;
 }
 
 function balancesOf(read: Pair, { accounts }: BankOptions): Balances {
-  const byAccount = parseBalances(read.completion?.value ?? null, accounts ?? []) ?? [];
-  const total = byAccount.reduce((sum, [, balance]) => sum + (typeof balance === 'number' ? balance : 0), 0);
+  const byAccount = parseBalances(read.completion?.value ?? null, accounts ?? []) ?? {};
+  const total = Object.values(byAccount).reduce<number>(
+    (sum, balance) => sum + (typeof balance === 'number' ? balance : 0),
+    0,
+  );
   return { read, byAccount, total };
 }
 
@@ -74,10 +78,15 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
       const says = (kind: string, what: string, others: readonly Pair[] = []): readonly Finding[] => [
         { kind, reason: `${readerOf(read)} read ${what}`, operation: indexOf(read), others: others.map(indexOf) },
       ];
-      const unknownAccount = byAccount.find(([account]) => accounts?.has(account) === false);
+      const find = (isWrong: (balance: Json) => boolean) => {
+        const at = Object.values(byAccount).findIndex(isWrong);
+        return at < 0 ? undefined : Object.entries(byAccount)[at];
+      };
+      const unknownAccount =
+        accounts === null ? undefined : Object.keys(byAccount).find((account) => !accounts.has(account));
       if (unknownAccount !== undefined)
-        return says('unknown-account', `an account ${unknownAccount[0]}, which does not exist`);
-      const empty = byAccount.find(([, balance]) => typeof balance !== 'number');
+        return says('unknown-account', `an account ${unknownAccount}, which does not exist`);
+      const empty = find((balance) => typeof balance !== 'number');
       if (empty !== undefined)
         return says('no-balance', `${formatValue(empty[1])} as the balance of account ${empty[0]}`);
       if (sum !== total) {
@@ -93,12 +102,13 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
         const others = mostCommon === null ? (why?.others ?? []) : [mostCommon.read];
         return says('wrong-total', `${sum} in all accounts together, and ${proof}${why?.text ?? ''}`, others);
       }
-      const overdrawn = byAccount.find(([, balance]) => typeof balance === 'number' && balance < 0);
+      const overdrawn = find((balance) => typeof balance === 'number' && balance < 0);
       if (overdrawn === undefined || options.negative) return [];
       return says('overdrawn', `${formatValue(overdrawn[1])} as the balance of account ${overdrawn[0]}`);
     });
     const transfers = operations.filter((pair) => pair.invocation.f === 'transfer' && isOk(pair)).length;
-    const isCompared = options.total !== null || reads.filter(({ byAccount }) => byAccount.length > 0).length > 1;
+    const isCompared =
+      options.total !== null || reads.filter(({ byAccount }) => Object.values(byAccount).length > 0).length > 1;
     return { findings, counts: { transfers, reads: isCompared ? reads.length : 0 } };
   },
   tested: 'reads',
@@ -146,9 +156,9 @@ const movedMax = 10;
 
 /** The accounts whose new balance is not the old one plus what they received minus what they paid. */
 function unexplained(before: Balances, after: Balances, moved: readonly Moved[]) {
-  const held = new Map(before.byAccount);
+  const held = new Map(Object.entries(before.byAccount));
   const sum = (some: readonly Moved[]): number => some.reduce((all, { amount }) => all + amount, 0);
-  return after.byAccount.flatMap(([account, now]) => {
+  return Object.entries(after.byAccount).flatMap(([account, now]) => {
     const had = held.get(account);
     const got = sum(moved.filter(({ to }) => to === account)) - sum(moved.filter(({ from }) => from === account));
     return typeof had !== 'number' || typeof now !== 'number' || now === had + got ? [] : [{ account, had, now }];

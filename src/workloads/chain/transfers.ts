@@ -21,50 +21,68 @@ import { isTransfer, opening, readIn, readObjection, type Read, type Transfer } 
 
 type Say = (kind: string, why: string, others?: readonly (Pair | undefined)[]) => void;
 
+interface Submission {
+  readonly pair: Pair;
+  readonly transfer: Transfer;
+}
+
 /** All submitted transfers, by id. */
-type Asked = ReadonlyMap<Id, { readonly pair: Pair; readonly transfer: Transfer }>;
+type Asked = ReadonlyMap<Id, Submission>;
 
 const balanceOf = (balances: ReadonlyMap<string, number>, account: string): number => balances.get(account) ?? opening;
 
-/** Replays the transfers of a read and returns the resulting balances. Null if a transfer is invalid. */
-function replayed({ transfers, pair }: Read, asked: Asked, say: Say): ReadonlyMap<string, number> | null {
-  const balances = new Map<string, number>();
-  const seen = new Set<Id>();
-  for (const id of transfers.map(idOf)) {
+/** The state after some valid transfers. */
+interface Ledger {
+  readonly transfers: Json[];
+  readonly seen: Set<Id>;
+  readonly balances: Map<string, number>;
+  /** The index of the last invocation among them. */
+  submittedAt: number;
+}
+
+const emptyLedger = (): Ledger => ({ transfers: [], seen: new Set(), balances: new Map(), submittedAt: -1 });
+
+/** Whether the read only adds transfers, as most do, so that its replay can go on from this ledger. */
+const continues = (ledger: Ledger, { transfers, pair }: Read): boolean =>
+  ledger.submittedAt < acknowledgedAt(pair) && ledger.transfers.every((id, i) => id === transfers[i]);
+
+/** Applies the transfers of the read that the ledger lacks. False if one is invalid. */
+function replay(ledger: Ledger, { transfers, pair }: Read, asked: Asked, say: Say): boolean {
+  const { balances, seen } = ledger;
+  for (const listed of transfers.slice(ledger.transfers.length)) {
+    const id = idOf(listed);
     const { pair: asking, transfer } = asked.get(id) ?? {};
     if (transfer === undefined || asking === undefined || hasFailed(asking) || indexOf(asking) > acknowledgedAt(pair)) {
       say('from-nowhere', `transfer ${id}, which no client had submitted`, [asking]);
-      return null;
+      return false;
     }
     const { from, to, amount } = transfer;
     const left = balanceOf(balances, from) - amount;
     if (seen.has(id) || left < 0) {
       const why = seen.has(id) ? 'is there twice' : `takes ${amount} from ${from}, which had ${left + amount}`;
       say(seen.has(id) ? 'twice' : 'spent-twice', `transfer ${id}, which ${why}`, [asking]);
-      return null;
+      return false;
     }
     seen.add(id);
+    ledger.transfers.push(listed);
+    ledger.submittedAt = Math.max(ledger.submittedAt, indexOf(asking));
     balances.set(from, left);
     balances.set(to, balanceOf(balances, to) + amount);
   }
-  return balances;
+  return true;
 }
 
 /** Finds a transfer that the node accepted but has neither in its chain nor pending, although the account can pay. */
-function forgotten({ node, pair, transfers, waiting }: Read, asked: Asked, balances: ReadonlyMap<string, number>) {
-  const there = new Set([...transfers, ...waiting].map(idOf));
+function forgotten({ pair, waiting }: Read, asked: Asked, accepted: readonly Submission[], { seen, balances }: Ledger) {
+  const missing = accepted.filter((one) => acknowledgedAt(one.pair) < indexOf(pair) && !seen.has(one.transfer.id));
+  if (missing.length === 0) return undefined;
+  const pending = new Set(waiting.map(idOf));
   const left = new Map(balances);
   for (const id of waiting.map(idOf)) {
     const { from, amount } = asked.get(id)?.transfer ?? { from: '', amount: 0 };
     left.set(from, balanceOf(left, from) - amount);
   }
-  return [...asked.values()].find(
-    ({ pair: asking, transfer: { id, from, amount } }) =>
-      !there.has(id) &&
-      readerOf(asking) === node &&
-      acknowledgedAt(asking) < indexOf(pair) &&
-      balanceOf(left, from) >= amount,
-  );
+  return missing.find(({ transfer: { id, from, amount } }) => !pending.has(id) && balanceOf(left, from) >= amount);
 }
 
 export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMostS: number | null }> = {
@@ -88,7 +106,13 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
         return pair.invocation.f === 'transfer' && isTransfer(value) ? [[value.id, { pair, transfer: value }]] : [];
       }),
     );
-    const lastAsked = Math.max(0, ...[...asked.values()].map(({ pair }) => (pair.completion ?? pair.invocation).time));
+    const lastAsked = [...asked.values()].reduce(
+      (last, { pair }) => Math.max(last, (pair.completion ?? pair.invocation).time),
+      0,
+    );
+    const byNode = Map.groupBy(asked.values(), ({ pair }) => readerOf(pair));
+    const ledgers = new Map<string, Ledger>();
+    const placed = new Set<Id>();
     const lateNs = waitsMostS === null ? Infinity : Math.max(lastAsked, healthyFromNs) + waitsMostS * 1e9;
     const reads = operations.flatMap((pair) => readIn(pair) ?? []);
     const findings = reads.flatMap((read): readonly Finding[] => {
@@ -104,8 +128,12 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
           ...(kind === 'stuck' && { isTimeout: true }),
         });
       };
-      const after = replayed(read, asked, say);
-      if (after === null) return found;
+      const view = confirmations === 0 ? node : `${node} ${confirmations}`;
+      let ledger = ledgers.get(view);
+      if (ledger === undefined || !continues(ledger, read)) ledgers.set(view, (ledger = emptyLedger()));
+      for (const id of read.transfers.slice(ledger.transfers.length)) placed.add(idOf(id));
+      if (!replay(ledger, read, asked, say)) return found;
+      const after = ledger.balances;
       const wrong = Object.entries(balances).find(([account, balance]) => balance !== balanceOf(after, account));
       if (wrong !== undefined) {
         const [account, balance] = wrong;
@@ -113,7 +141,7 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
         say('wrong-balance', `a balance of ${formatValue(balance)} for ${account}, where its transfers leave ${right}`);
       }
       if (confirmations > 0) return found;
-      const lost = forgotten(read, asked, after);
+      const lost = forgotten(read, asked, byNode.get(node) ?? [], ledger);
       if (lost !== undefined) {
         const { id, from } = lost.transfer;
         say(
@@ -132,7 +160,6 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
       }
       return found;
     });
-    const placed = new Set(reads.flatMap(({ transfers }) => transfers.map(idOf)));
     return { findings, counts: { transfers: placed.size, reads: reads.length } };
   },
   tested: 'reads',

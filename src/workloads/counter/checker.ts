@@ -7,6 +7,7 @@
  * | `read` | | the value |
  */
 
+import { firstWhere } from '../../core/arrays.ts';
 import { formatValue } from '../../core/json.ts';
 import type { Json } from '../../history/operation.ts';
 import type { LesserPromise } from '../../../checkers/verdict.ts';
@@ -70,23 +71,20 @@ export const counterKind: DataKind<'adds' | 'reads'> = {
     const reads = readsOf(operations);
     const adds = operations.filter((pair) => amountOf(pair) !== 0);
     const ended = adds.filter(isOk).sort((a, b) => (a.completion?.index ?? 0) - (b.completion?.index ?? 0));
-    const certain = runningSum(ended, ({ completion }) => completion?.index ?? 0);
-    const begun = runningSum(adds, indexOf);
-    const concurrent = concurrentAdds(reads, adds, ended);
-    // `reads` are in invocation order, as `certain` needs. `begun` is queried in completion order below.
-    const bounds = new Map(reads.map((read) => [read, certain(indexOf(read))]));
-    for (const read of reads.toSorted((a, b) => (a.completion?.index ?? 0) - (b.completion?.index ?? 0))) {
+    const [certain, begun] = [runningSum(ended, acknowledgedAt), runningSum(adds, indexOf)];
+    const concurrentWith = concurrentAdds(adds);
+    for (const read of reads) {
       const value = seenBy(read);
       if (typeof value !== 'number') {
         findings.push(noNumber(read));
         continue;
       }
-      const sure = bounds.get(read) ?? noSum;
+      const sure = certain(indexOf(read));
       const possible = begun(read.completion?.index ?? 0);
       const least = sure.positive + possible.negative;
       const most = possible.positive + sure.negative;
       if (value >= least && value <= most) {
-        const open = value === least || value === most ? undefined : concurrent.get(read);
+        const open = value === least || value === most ? undefined : concurrentWith(read, sure.count, possible.count);
         if (open !== undefined) findings.push(...noSubset(read, value, sure.positive + sure.negative, open));
         continue;
       }
@@ -108,29 +106,32 @@ export const counterKind: DataKind<'adds' | 'reads'> = {
 /** A read with more concurrent additions is checked only against its bounds: their subsets leave few gaps. */
 const concurrentMax = 10;
 
-/** For each read that has few of them, the additions that may or may not count. `ended` is in completion order. */
+/**
+ * Returns a function that lists the additions that may or may not count for a read, if they are few. It takes the reads
+ * in invocation order, with the numbers of additions that must and that may count.
+ */
 function concurrentAdds(
-  reads: readonly Pair[],
   adds: readonly Pair[],
-  ended: readonly Pair[],
-): ReadonlyMap<Pair, readonly Pair[]> {
-  const concurrent = new Map<Pair, readonly Pair[]>();
+): (read: Pair, sure: number, possible: number) => readonly Pair[] | undefined {
   // Sums of fractions depend on their order.
-  if (!adds.every((add) => Number.isInteger(amountOf(add)))) return concurrent;
-  const open = new Set<Pair>();
-  let [begun, done] = [0, 0];
-  for (const read of reads) {
-    for (let add = adds[begun]; add !== undefined && indexOf(add) < indexOf(read); add = adds[++begun]) open.add(add);
-    for (let add = ended[done]; add !== undefined && acknowledgedAt(add) < indexOf(read); add = ended[++done])
-      open.delete(add);
-    const during = adds.slice(begun, begun + concurrentMax + 1).filter((add) => indexOf(add) < acknowledgedAt(read));
-    if (open.size + during.length <= concurrentMax) concurrent.set(read, [...open, ...during]);
-  }
-  return concurrent;
+  if (!adds.every((add) => Number.isInteger(amountOf(add)))) return () => undefined;
+  let open: Pair[] = [];
+  let next = 0;
+  return (read, sure, possible) => {
+    if (possible - sure > concurrentMax) return undefined;
+    while (next < possible) open.push(adds[next++] as Pair);
+    open = open.filter((add) => acknowledgedAt(add) > indexOf(read));
+    return open.slice(0, possible - sure);
+  };
 }
 
+const hasSubset = (amounts: readonly number[], sum: number, from = 0): boolean =>
+  sum === 0 ||
+  (from < amounts.length &&
+    (hasSubset(amounts, sum - (amounts[from] as number), from + 1) || hasSubset(amounts, sum, from + 1)));
+
 function noSubset(read: Pair, value: number, known: number, concurrent: readonly Pair[]): readonly Finding[] {
-  if (sumsOf(concurrent.map(amountOf))(value - known)) return [];
+  if (hasSubset(concurrent.map(amountOf), value - known)) return [];
   const reason = `${readerOf(read)} read ${value}; the earlier additions make ${known}, and no subset of the ${count(concurrent.length, 'concurrent addition')} explains the difference`;
   return [{ kind: 'wrong-sum', reason, operation: indexOf(read), others: concurrent.map(indexOf) }];
 }
@@ -141,21 +142,17 @@ interface Sum {
   readonly count: number;
 }
 
-const noSum: Sum = { positive: 0, negative: 0, count: 0 };
-
-/** Returns a function that sums all amounts before an index. Call it with increasing indices. */
+/** Returns a function that sums all amounts before an index. `adds` are sorted by `at`. */
 function runningSum(adds: readonly Pair[], at: (add: Pair) => number): (index: number) => Sum {
-  let sum = noSum;
+  const indices = adds.map(at);
+  const [positive, negative] = [new Float64Array(adds.length + 1), new Float64Array(adds.length + 1)];
+  adds.map(amountOf).forEach((amount, i) => {
+    positive[i + 1] = (positive[i] as number) + Math.max(0, amount);
+    negative[i + 1] = (negative[i] as number) + Math.min(0, amount);
+  });
   return (index) => {
-    for (let add = adds[sum.count]; add !== undefined && at(add) < index; add = adds[sum.count]) {
-      const amount = amountOf(add);
-      sum = {
-        positive: sum.positive + Math.max(0, amount),
-        negative: sum.negative + Math.min(0, amount),
-        count: sum.count + 1,
-      };
-    }
-    return sum;
+    const before = firstWhere(0, indices.length, (i) => (indices[i] as number) >= index);
+    return { positive: positive[before] as number, negative: negative[before] as number, count: before };
   };
 }
 
@@ -220,7 +217,7 @@ export const pnCounterKind: DataKind<'adds' | 'reads'> = {
   examine(operations) {
     const adds = operations.filter((pair) => amountOf(pair) !== 0);
     const finals = finalReads(readsOf(operations), adds);
-    const begun = Math.min(...finals.map(indexOf));
+    const begun = finals.reduce((first, read) => Math.min(first, indexOf(read)), Infinity);
     const isKnown = (add: Pair): boolean => isOk(add) && (add.completion?.index ?? Infinity) < begun;
     const findings = wrongSums(adds, { finals, isKnown, isAnyEnough: false });
     return {

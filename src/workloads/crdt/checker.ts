@@ -11,16 +11,24 @@
  */
 
 import { reportedState, type ReportedState } from '../../../checkers/eventual/strong-eventual.ts';
-import { definitions, disordered, textBefore, type MadeUpdate } from '../../../checkers/eventual/data-types.ts';
 import {
+  definitions,
+  disordered,
+  textBefore,
+  type MadeUpdate,
+  type MadeUpdates,
+} from '../../../checkers/eventual/data-types.ts';
+import {
+  idOf,
   indexOf,
   isOk,
   readerOf,
   resultObjection,
   type DataKind,
   type Finding,
+  type Id,
 } from '../../../checkers/data/data-checker.ts';
-import { canonical, fieldsOf, isList, listOf, formatValue, type Json } from '../../core/json.ts';
+import { fieldsOf, isList, listOf, formatValue, type Json } from '../../core/json.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import { crdtPicture } from './picture.ts';
@@ -35,26 +43,31 @@ interface Answer extends ReportedState {
 const typeOf = ({ invocation: { key = '' } }: Pair): string => key.slice(0, key.indexOf(':'));
 
 function answersOf(operations: readonly Pair[]): readonly Answer[] {
-  return operations.flatMap((pair) => {
-    const reported = isOk(pair) ? reportedState(pair.completion?.value ?? null) : null;
-    return reported === null ? [] : [{ pair, ...reported }];
-  });
+  const answers: Answer[] = [];
+  for (const pair of operations) {
+    const reported = reportedBy(pair);
+    if (reported !== null) answers.push({ pair, seen: reported.seen, state: reported.state });
+  }
+  return answers;
 }
 
+const reportedBy = (pair: Pair): ReportedState | null =>
+  isOk(pair) ? reportedState(pair.completion?.value ?? null) : null;
+
 /** All updates that may have happened. For one without a response, it is unknown what its replica had seen. */
-function updatesOf(operations: readonly Pair[], answers: readonly Answer[]): ReadonlyMap<string, MadeUpdate> {
-  const answered = new Map(answers.map((answer) => [answer.pair, answer]));
-  return new Map(
-    operations.flatMap((pair): readonly [string, MadeUpdate][] => {
-      const { f, value } = pair.invocation;
-      const fields = fieldsOf(value);
-      if (f === 'read') return [];
-      const id = canonical(fields['id'] ?? null);
-      const { seen, state = null } = answered.get(pair) ?? {};
-      const knew = seen === undefined ? null : new Set(seen.map(canonical).filter((other) => other !== id));
-      return [[id, { f, fields, knew, state }]];
-    }),
-  );
+function updatesOf(operations: readonly Pair[]): MadeUpdates {
+  const updates = new Map<Id, MadeUpdate>();
+  for (const pair of operations) {
+    const { f, value } = pair.invocation;
+    if (f === 'read') continue;
+    const fields = fieldsOf(value);
+    const id = idOf(fields['id'] ?? null);
+    const reported = reportedBy(pair);
+    const knew = reported && new Set(reported.seen.map(idOf));
+    knew?.delete(id);
+    updates.set(id, { f, fields, knew, state: reported?.state ?? null });
+  }
+  return updates;
 }
 
 /** Whether an insert's own response shows the piece somewhere other than the requested position. */
@@ -65,11 +78,9 @@ function misplaced({ pair, state }: Answer): boolean {
 }
 
 /** For each response, the text whose order it shows. That of a delete includes the removed piece; false if none fits. */
-function textsOf(operations: readonly Pair[], answers: readonly Answer[]): readonly Json[] {
-  const updates = updatesOf(operations, answers);
+function textsOf(updates: MadeUpdates, answers: readonly Answer[]): readonly Json[] {
   return answers.map(({ pair: { invocation }, state }) => {
-    const update =
-      invocation.f === 'delete' ? updates.get(canonical(fieldsOf(invocation.value)['id'] ?? null)) : undefined;
+    const update = invocation.f === 'delete' ? updates.get(idOf(fieldsOf(invocation.value)['id'] ?? null)) : undefined;
     return (update && textBefore(update, updates)) ?? listOf(state);
   });
 }
@@ -78,20 +89,15 @@ function textsOf(operations: readonly Pair[], answers: readonly Answer[]): reado
  * Returns a judge of reported states: true if the state follows from its updates, otherwise a clause with the expected
  * state. Null if the type's definition can't decide.
  */
-function judgeOf(
-  operations: readonly Pair[],
-  answers: readonly Answer[],
-): (answer: ReportedState) => string | true | null {
+function judgeOf(operations: readonly Pair[], updates: MadeUpdates): (answer: ReportedState) => string | true | null {
   const [first] = operations;
   const define = definitions[first === undefined ? '' : typeOf(first)];
-  const updates = updatesOf(operations, answers);
   return (answer) => {
-    const seen = new Map(
-      answer.seen.flatMap((id) => {
-        const update = updates.get(canonical(id));
-        return update === undefined ? [] : [[canonical(id), update]];
-      }),
-    );
+    const seen = new Map<Id, MadeUpdate>();
+    for (const id of answer.seen) {
+      const update = updates.get(idOf(id));
+      if (update !== undefined) seen.set(idOf(id), update);
+    }
     const right = define?.(seen, answer.state) ?? null;
     if (right === null || right === true) return right;
     return `the ${count(seen.size, 'update')} that it has seen ${seen.size === 1 ? 'gives' : 'give'} ${right}`;
@@ -113,14 +119,15 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
     const type = first === undefined ? '' : typeOf(first);
     const define = definitions[type];
     const answers = answersOf(operations);
-    const judge = judgeOf(operations, answers);
+    const updates = updatesOf(operations);
+    const judge = judgeOf(operations, updates);
     const findings: Finding[] = [];
     const indices = new Map(
-      operations.map((pair) => [canonical(fieldsOf(pair.invocation.value)['id'] ?? null), indexOf(pair)]),
+      operations.map((pair) => [idOf(fieldsOf(pair.invocation.value)['id'] ?? null), indexOf(pair)]),
     );
     const add = (kind: string, { pair, state, seen }: Answer, why: string): void => {
       const reason = `${readerOf(pair)} has the state ${formatValue(state)}, ${why}`;
-      const others = seen.flatMap((id) => indices.get(canonical(id)) ?? []).filter((index) => index !== indexOf(pair));
+      const others = seen.flatMap((id) => indices.get(idOf(id)) ?? []).filter((index) => index !== indexOf(pair));
       findings.push({
         kind,
         reason,
@@ -137,7 +144,7 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
         add('place', answer, 'and the text that it inserted is at the wrong position');
     }
     if (type === 'text') {
-      const texts = textsOf(operations, answers);
+      const texts = textsOf(updates, answers);
       const wrongDelete = answers[texts.indexOf(false)];
       if (wrongDelete !== undefined) add('place', wrongDelete, 'and its delete removed too few or too many pieces');
       const torn = answers[disordered(answers.map(({ state }) => state))];
@@ -149,7 +156,7 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
     return { findings, counts: { answers: define === undefined ? 0 : answers.length - undecided, undecided } };
   },
   judgeOfReads(operations) {
-    const judge = judgeOf(operations, answersOf(operations));
+    const judge = judgeOf(operations, updatesOf(operations));
     return (answer: Json) => {
       const reported = reportedState(answer);
       const right = reported === null ? null : judge(reported);

@@ -11,7 +11,9 @@
  * invoked (`fifo`), and also the messages that a read had shown there (`causal`).
  */
 
+import { firstWhere } from '../../core/arrays.ts';
 import {
+  acknowledgedAt,
   finalReads,
   idOf,
   indexOf,
@@ -51,7 +53,8 @@ function readsOf(operations: readonly Pair[]): readonly Read[] {
   return reads.map((pair) => {
     const { order = null, delivered = [] } = fieldsOf(pair.completion?.value);
     const messages = listOf(delivered);
-    const places = new Map(messages.map((message, i) => [idOf(message), i] as const).reverse());
+    const places = new Map<Id, number>();
+    for (let i = messages.length - 1; i >= 0; i--) places.set(idOf(messages[i] as Json), i);
     return { pair, node: readerOf(pair), order, delivered: messages, places };
   });
 }
@@ -61,7 +64,7 @@ function integrity(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>, add: Ad
   for (const read of reads) {
     for (const [place, message] of read.delivered.entries()) {
       const send = sends.get(idOf(message));
-      if (read.places.get(idOf(message)) !== place)
+      if (read.places.size < read.delivered.length && read.places.get(idOf(message)) !== place)
         add('duplicate', read, [send], `delivered ${formatValue(message)} twice`);
       const isSent = send !== undefined && send.completion?.type !== 'fail';
       if (!isSent || indexOf(send) > (read.pair.completion?.index ?? 0)) {
@@ -72,7 +75,13 @@ function integrity(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>, add: Ad
 }
 
 /** Agreement: a message that was acknowledged, or delivered by any node, is eventually delivered by all. */
-function agreement(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>, settledFromNs: number, add: Add): void {
+function agreement(
+  reads: readonly Read[],
+  sends: ReadonlyMap<Id, Pair>,
+  shownBy: ReadonlyMap<Id, Read>,
+  settledFromNs: number,
+  add: Add,
+): void {
   const updates = [...sends.values()];
   const last = new Set(
     finalReads(
@@ -80,7 +89,6 @@ function agreement(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>, settled
       updates,
     ),
   );
-  const shownBy = new Map(reads.flatMap((read) => [...read.places.keys()].map((id) => [id, read] as const)));
   for (const read of reads) {
     if (!last.has(read.pair) || read.pair.invocation.time < settledFromNs) continue;
     for (const [id, send] of sends) {
@@ -92,21 +100,33 @@ function agreement(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>, settled
   }
 }
 
-/** The last of those with the most messages. Among concurrent reads, it need not be the last one invoked. */
-const longestOf = (reads: readonly Read[]): Read | undefined =>
-  reads.reduce<Read | undefined>(
-    (best, read) => (read.delivered.length >= (best?.delivered.length ?? 0) ? read : best),
-    undefined,
-  );
+/** The one with more messages, or else the later one. Of concurrent reads, the earlier one may have more. */
+const longer = (a: Read | undefined, b: Read): Read =>
+  a !== undefined && (a.delivered.length - b.delivered.length || indexOf(a.pair) - indexOf(b.pair)) > 0 ? a : b;
+
+/** How many of `sorted`, which is in completion order, had completed when `operation` was invoked. */
+const completedBefore = (sorted: readonly Pair[], operation: Pair): number =>
+  firstWhere(0, sorted.length, (i) => acknowledgedAt(sorted[i] as Pair) > indexOf(operation));
+
+/** Returns a function that finds the longest of the reads that had completed when an operation was invoked. */
+function longestBefore(reads: readonly Read[]): (operation: Pair) => Read | undefined {
+  const sorted = reads.toSorted((a, b) => acknowledgedAt(a.pair) - acknowledgedAt(b.pair));
+  const longest: (Read | undefined)[] = [undefined];
+  for (const read of sorted) longest.push(longer(longest.at(-1), read));
+  const calls = sorted.map(({ pair }) => pair);
+  return (operation) => longest[completedBefore(calls, operation)];
+}
 
 /** A node's delivered messages never change or move. */
 function permanence(reads: readonly Read[], add: Add): void {
   for (const own of Map.groupBy(reads, ({ node }) => node).values()) {
-    const inTime = own.toSorted((a, b) => indexOf(a.pair) - indexOf(b.pair));
-    for (const [i, read] of inTime.entries()) {
-      const earlier = inTime.slice(0, i);
-      const isOver = ({ pair }: Read): boolean => (pair.completion?.index ?? Infinity) < indexOf(read.pair);
-      for (const before of [longestOf(earlier.filter(isOver)), longestOf(earlier)]) {
+    const longestCompleted = longestBefore(own);
+    let longestInvoked: Read | undefined;
+    for (const read of own) {
+      const earlier = [longestCompleted(read.pair), longestInvoked];
+      longestInvoked = longer(longestInvoked, read);
+      const isOver = ({ pair }: Read): boolean => acknowledgedAt(pair) < indexOf(read.pair);
+      for (const before of earlier) {
         if (before === undefined) continue;
         // A concurrent read may have seen more.
         const expected = isOver(before) ? before.delivered : before.delivered.slice(0, read.delivered.length);
@@ -124,31 +144,66 @@ function permanence(reads: readonly Read[], add: Add): void {
  * there.
  */
 interface Causes {
-  readonly sent: readonly Id[];
+  /** All messages that the node has acknowledged, in that order. The first `sentBefore` are predecessors. */
+  readonly sent: readonly Json[];
+  readonly sentBefore: number;
   readonly read: Read | undefined;
 }
 
 function causes(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>): ReadonlyMap<Id, Causes> {
-  const all = [...sends];
-  return new Map(
-    all.map(([id, send]) => {
-      const node = readerOf(send);
-      const isBefore = (pair: Pair): boolean =>
-        isOk(pair) && readerOf(pair) === node && (pair.completion?.index ?? Infinity) < indexOf(send);
-      const sent = all.flatMap(([other, pair]) => (isBefore(pair) ? [other] : []));
-      return [id, { sent, read: longestOf(reads.filter(({ pair, order }) => order !== 'fifo' && isBefore(pair))) }];
-    }),
+  const found = new Map<Id, Causes>();
+  const readsAt = Map.groupBy(
+    reads.filter(({ order }) => order !== 'fifo'),
+    ({ node }) => node,
   );
+  for (const [node, own] of Map.groupBy(sends.values(), readerOf)) {
+    const acknowledged = own.filter(isOk).sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
+    const sent = acknowledged.map(({ invocation }) => invocation.value);
+    const readBefore = longestBefore(readsAt.get(node) ?? []);
+    for (const send of own)
+      found.set(idOf(send.invocation.value), {
+        sent,
+        sentBefore: completedBefore(acknowledged, send),
+        read: readBefore(send),
+      });
+  }
+  return found;
 }
+
+/** Returns a function that gives the last place in the read of a list's first messages; infinite if the read lacks one. */
+function lastPlaces({ places }: Read): (messages: readonly Json[], length: number) => number {
+  const byList = new Map<readonly Json[], number[]>();
+  return (messages, length) => {
+    let last = byList.get(messages);
+    if (last === undefined) byList.set(messages, (last = [-1]));
+    for (let i = last.length - 1; i < length; i++)
+      last.push(Math.max(last[i] as number, places.get(idOf(messages[i] as Json)) ?? Infinity));
+    return last[length] as number;
+  };
+}
+
+const isPrefix = (read: Read, other: Read): boolean =>
+  read.delivered.every((message, i) => message === other.delivered[i]);
 
 function orderOfCauses(reads: readonly Read[], sends: ReadonlyMap<Id, Pair>, add: Add): void {
   const before = causes(reads, sends);
-  for (const read of reads) {
-    if (read.order === 'none') continue;
+  /** By node: a read without a violation. Its prefixes have none either, and most earlier reads are prefixes. */
+  const inOrder = new Map<string, Read>();
+  for (const read of reads.toReversed()) {
+    const later = inOrder.get(read.node);
+    if (read.order === 'none' || (later !== undefined && isPrefix(read, later))) continue;
+    inOrder.set(read.node, read);
+    const lastPlace = lastPlaces(read);
     for (const [id, place] of read.places) {
-      const { sent = [], read: seen } = before.get(id) ?? {};
+      const { sent = [], sentBefore = 0, read: seen } = before.get(id) ?? {};
+      if (
+        lastPlace(sent, sentBefore) <= place &&
+        (seen === undefined || lastPlace(seen.delivered, seen.delivered.length) <= place)
+      )
+        continue;
+      inOrder.delete(read.node);
       const isLater = (earlier: Id): boolean => (read.places.get(earlier) ?? Infinity) > place;
-      const ofNode = sent.find(isLater);
+      const ofNode = sent.slice(0, sentBefore).map(idOf).find(isLater);
       const cause = ofNode ?? [...(seen?.places.keys() ?? [])].find(isLater);
       if (cause === undefined) continue;
       const [first, second] = [sends.get(cause), sends.get(id)];
@@ -197,16 +252,17 @@ export const deliveriesKind: DataKind<'delivered' | 'reads', { readonly settlesW
     );
     integrity(reads, sends, add);
     const settledFromNs = Math.max(lastSent, healthyFromNs) + settlesWithinS * 1e9;
-    agreement(reads, sends, settledFromNs, add);
+    const shownBy = new Map<Id, Read>();
+    for (const read of reads) for (const id of read.places.keys()) shownBy.set(id, read);
+    agreement(reads, sends, shownBy, settledFromNs, add);
     permanence(reads, add);
     orderOfCauses(reads, sends, add);
     oneOrder(reads, add);
-    const delivered = new Set(reads.flatMap(({ places }) => [...places.keys()]));
     const settled = reads.map(({ pair }) => pair).filter(({ invocation }) => invocation.time >= settledFromNs);
     return {
       findings,
       unchecked: unreadUpdates(settled, [...sends.values()]),
-      counts: { delivered: delivered.size, reads: reads.length },
+      counts: { delivered: shownBy.size, reads: reads.length },
     };
   },
   tested: 'reads',

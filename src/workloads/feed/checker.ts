@@ -11,6 +11,7 @@ import { feedPicture } from './picture.ts';
 
 /** One bug shows in hundreds of streams, and would push the others out of a verdict's list. */
 function firstOfEachKind(findings: readonly Finding[], operations: readonly Pair[]): readonly Finding[] {
+  if (findings.length === 0) return findings;
   const ends = new Map(operations.map((pair) => [indexOf(pair), acknowledgedAt(pair)]));
   const endOf = ({ operation }: Finding): number => ends.get(operation) ?? operation;
   return Array.from(Map.groupBy(findings, ({ kind, about = '' }) => `${kind} ${about}`).values(), (all) => ({

@@ -117,8 +117,8 @@ function orderFindings(known: readonly OfToken[]): readonly Finding[] {
       const last = latest.at(-1);
       if (last === undefined || isLater(over, last)) latest.push(over);
     }
-    const first = latest[firstWhere(0, latest.length, (i) => isLater(latest[i] as OfToken, one))];
-    if (first === undefined) continue;
+    if (!isLater(latest.at(-1) ?? one, one)) continue;
+    const first = latest[firstWhere(0, latest.length, (i) => isLater(latest[i] as OfToken, one))] as OfToken;
     const isOld = first.token > one.token && one.place > 0;
     const holder = isOld ? given.get(one.token) : undefined;
     const found = contradiction('order', first, one, ', and after that ');

@@ -62,25 +62,31 @@ export function sizeOf(operations: readonly Pair[], most: number): number {
 
 /** The holdings of one key, in invocation order. */
 export function holdingsOf(operations: readonly Pair[]): readonly Holding[] {
-  const ofProcess = Map.groupBy(operations, ({ invocation }) => invocation.process);
-  return operations
-    .filter((pair) => pair.invocation.f === 'acquire' && isOk(pair) && pair.completion?.value !== false)
-    .map((acquire) => {
+  /** Each acquire, with the operations of its process up to the next one, which gives up the holding. */
+  const attempts: { readonly acquire: Pair; readonly own: Pair[]; next: Pair | null }[] = [];
+  const current = new Map<Process, (typeof attempts)[number]>();
+  for (const pair of operations) {
+    const last = current.get(pair.invocation.process);
+    if (pair.invocation.f !== 'acquire') last?.own.push(pair);
+    else {
+      if (last !== undefined) last.next = pair;
+      const attempt = { acquire: pair, own: [], next: null };
+      attempts.push(attempt);
+      current.set(pair.invocation.process, attempt);
+    }
+  }
+  return attempts
+    .filter(({ acquire }) => isOk(acquire) && acquire.completion?.value !== false)
+    .map(({ acquire, own, next }) => {
       const { process } = acquire.invocation;
       const { leaseMs = Infinity, permits = 1 } = wishOf(acquire.invocation);
       const token = acquire.completion?.value ?? null;
-      const later = (ofProcess.get(process) ?? []).filter(
-        ({ invocation }) => invocation.index > acquire.invocation.index,
-      );
-      // A new acquire gives up the previous holding.
-      const next = later.findIndex(({ invocation }) => invocation.f === 'acquire');
-      const own = next < 0 ? later : later.slice(0, next);
       const release = own.find(({ invocation }) => invocation.f === 'release');
       const lost = own.find(({ completion }) => completion?.type === 'info');
       const until = Math.min(
         release?.invocation.time ?? Infinity,
         lost?.completion?.time ?? Infinity,
-        later[next]?.invocation.time ?? Infinity,
+        next?.invocation.time ?? Infinity,
       );
       const sureUntil = ({ invocation }: Pair): number => invocation.time + (leaseMs / 2) * 1e6;
       const granted = [acquire, ...own.filter((pair) => pair.invocation.f === 'renew' && isOk(pair))];
@@ -110,7 +116,7 @@ function joined(spans: readonly Span[]): readonly Span[] {
     const last = result.at(-1);
     if (span.until <= span.from) continue;
     if (last !== undefined && span.from <= last.until)
-      result.splice(-1, 1, { from: last.from, until: Math.max(last.until, span.until) });
+      result[result.length - 1] = { from: last.from, until: Math.max(last.until, span.until) };
     else result.push(span);
   }
   return result;
@@ -122,15 +128,12 @@ export interface Excess extends Span {
 }
 
 export function excessOf(holdings: readonly Holding[], most: number): readonly Excess[] {
-  const edges = holdings
-    .flatMap((holding) =>
-      holding.sure.flatMap(({ from, until }) => [
-        { at: from, holding, begins: true },
-        { at: until, holding, begins: false },
-      ]),
-    )
-    // What ends at a moment makes room for what begins there.
-    .sort((a, b) => a.at - b.at || Number(a.begins) - Number(b.begins));
+  const edges: { readonly at: number; readonly holding: Holding; readonly begins: boolean }[] = [];
+  for (const holding of holdings)
+    for (const { from, until } of holding.sure)
+      edges.push({ at: from, holding, begins: true }, { at: until, holding, begins: false });
+  // What ends at a moment makes room for what begins there.
+  edges.sort((a, b) => a.at - b.at || Number(a.begins) - Number(b.begins));
   const out = new Set<Holding>();
   const found: Excess[] = [];
   let permits = 0;

@@ -6,6 +6,8 @@
 import { addTo } from '../../core/arrays.ts';
 import {
   accesses,
+  hasOnly,
+  nameOf,
   hasFailed,
   indexOf,
   isOk,
@@ -34,21 +36,17 @@ export const longForkKind: DataKind<'writes' | 'reads'> = {
   operations: ['txn', 'read', 'write'],
   options: {},
   objection: (pair) =>
-    accesses(pair.invocation.value, 'w') === null
-      ? resultObjection(pair, '[["r", key, value], …] unless it only writes', (value) => accesses(value, 'r') !== null)
+    !hasOnly(pair.invocation.value, 'w')
+      ? resultObjection(pair, '[["r", key, value], …] unless it only writes', (value) => hasOnly(value, 'r'))
       : null,
   examine(operations) {
     const written = new Set<string>();
-    const groups = new Map<string, GroupRead[]>();
+    const groups = new Map<string, Pair[]>();
     let doubt: string | null = null;
     let writes = 0;
     for (const pair of operations) {
-      const values = isOk(pair) ? accesses(pair.completion?.value ?? null, 'r') : null;
-      if (values !== null) {
-        const group = [...values.keys()].sort().join('\n');
-        const size = [...values.values()].filter((value) => value !== null).length;
-        addTo(groups, group, { read: pair, values, size });
-      }
+      const result = isOk(pair) ? (pair.completion?.value ?? null) : null;
+      if (hasOnly(result, 'r')) addTo(groups, groupOf(result.map((read) => nameOf(read[1] ?? null))), pair);
       for (const key of hasFailed(pair) ? [] : (accesses(pair.invocation.value, 'w')?.keys() ?? [])) {
         if (written.has(key)) doubt ??= `key ${key} was written twice, and the order of its values is not known`;
         written.add(key);
@@ -56,22 +54,42 @@ export const longForkKind: DataKind<'writes' | 'reads'> = {
       }
     }
     const all = [...groups.values()];
-    const findings = all.flatMap((reads) => forksIn(reads.sort((a, b) => a.size - b.size)));
-    return { findings: doubt === null ? findings : [], doubt, counts: { writes, reads: all.flat().length } };
+    const findings = all.flatMap((reads) => forksIn(reads.map(groupReadOf).sort((a, b) => a.size - b.size)));
+    return {
+      findings: doubt === null ? findings : [],
+      doubt,
+      counts: { writes, reads: all.reduce((sum, { length }) => sum + length, 0) },
+    };
   },
   tested: 'reads',
   untested: 'no transaction only read',
   summary: ({ writes, reads }) => `${count(reads, 'read')} saw ${count(writes, 'write')} in one order.`,
 };
 
+function groupOf(keys: readonly string[]): string {
+  const isSorted = keys.every((key, i) => i === 0 || (keys[i - 1] as string) < key);
+  return (isSorted ? keys : [...new Set(keys)].sort()).join('\n');
+}
+
+function groupReadOf(read: Pair): GroupRead {
+  const values = accesses(read.completion?.value ?? null, 'r') ?? new Map<string, Json>();
+  let size = 0;
+  for (const value of values.values()) if (value !== null) size++;
+  return { read, values, size };
+}
+
+function onlyIn(a: GroupRead, b: GroupRead): string | undefined {
+  for (const [key, value] of a.values) if (value !== null && (b.values.get(key) ?? null) === null) return key;
+  return undefined;
+}
+
 function forksIn(reads: readonly GroupRead[]): readonly Finding[] {
   const findings: Finding[] = [];
   for (const [i, less] of reads.entries()) {
     const more = reads[i + 1];
     if (more === undefined) break;
-    const onlyIn = (a: GroupRead, b: GroupRead): string | undefined =>
-      [...a.values].find(([key, value]) => value !== null && (b.values.get(key) ?? null) === null)?.[0];
-    const [first, second] = [onlyIn(less, more), onlyIn(more, less)];
+    const first = onlyIn(less, more);
+    const second = first === undefined ? undefined : onlyIn(more, less);
     if (first === undefined || second === undefined) continue;
     const reason =
       `${readerOf(less.read)} saw the write of ${first} and not that of ${second}, ` +

@@ -9,6 +9,7 @@
  * | `read` | | `{ service: { left, taken: { "saga/step": amount, … } }, … }` |
  */
 
+import { addTo } from '../../core/arrays.ts';
 import { fieldsOf, isFields, isList, formatValue } from '../../core/json.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
@@ -32,7 +33,8 @@ interface Stock {
 
 interface Saga {
   readonly name: string;
-  readonly steps: readonly Step[];
+  /** `id` is the name under which a stock lists the step. */
+  readonly steps: readonly { readonly service: string; readonly amount: number; readonly id: string }[];
   readonly call: Pair;
 }
 
@@ -53,19 +55,28 @@ export const sagasKind: DataKind<'sagas' | 'compensated' | 'reads' | 'partial'> 
     const all = operations.filter(({ invocation }) => invocation.f === 'saga').map(sagaOf);
     const calls = operations.filter((pair) => pair.invocation.f === 'read' && isOk(pair));
     const reads = calls.map((call, i) => readOf(call, i === calls.length - 1));
-    const findings = reads.flatMap((read) => [
+    const byStep: StepIndex = new Map();
+    for (const { steps, call } of all) for (const { id, service } of steps) addTo(byStep, id, { service, call });
+    let partial = 0;
+    const findings = reads.flatMap((read) => {
       // First, since a step that was done under another name also seems to be missing.
-      ...strangers(read, all),
-      ...all.flatMap((saga) => misplaced(read, saga) ?? []),
-      ...miscounted(read, reads[0]),
-      ...all.flatMap((saga) => wrongAmounts(read, saga)),
-    ]);
-    const isPartial = (read: Read): boolean => all.some((saga) => shareOf(saga, read) === 'some');
+      const found = [...strangers(read, byStep)];
+      const wrongAmounts: Finding[] = [];
+      let isPartial = false;
+      for (const saga of all) {
+        const share = shareOf(saga, read, wrongAmounts);
+        const wrong = misplaced(read, saga, share);
+        if (wrong !== null) found.push(wrong);
+        isPartial ||= share === 'some';
+      }
+      if (isPartial) partial++;
+      return [...found, ...miscounted(read, reads[0]), ...wrongAmounts];
+    });
     const counts = {
       sagas: all.length,
       compensated: all.filter(({ call }) => hasFailed(call)).length,
       reads: reads.length,
-      partial: reads.filter(isPartial).length,
+      partial,
     };
     return { findings, counts };
   },
@@ -101,7 +112,11 @@ function sagaOf(call: Pair): Saga {
     readonly saga: string;
     readonly steps: readonly Step[];
   };
-  return { name: saga, steps, call };
+  return {
+    name: saga,
+    steps: steps.map(([service, amount], step) => ({ service, amount, id: `${saga}/${step}` })),
+    call,
+  };
 }
 
 function readOf(call: Pair, isLast: boolean): Read {
@@ -109,14 +124,25 @@ function readOf(call: Pair, isLast: boolean): Read {
   return { call, stocks: new Map(Object.entries(value as unknown as Readonly<Record<string, Stock>>)), isLast };
 }
 
-/** How many of a saga's steps a read found. */
-function shareOf({ name, steps }: Saga, { stocks }: Read): 'all' | 'some' | 'none' {
-  const found = steps.filter(([service], step) => stocks.get(service)?.taken[`${name}/${step}`] !== undefined);
-  return found.length === steps.length ? 'all' : found.length > 0 ? 'some' : 'none';
+type Share = 'all' | 'some' | 'none';
+
+/** How many of a saga's steps a read found. Those that took another amount are added to `wrongAmounts`. */
+function shareOf({ name, steps, call }: Saga, read: Read, wrongAmounts: Finding[]): Share {
+  let found = 0;
+  for (const { service, amount, id } of steps) {
+    const taken = read.stocks.get(service)?.taken[id];
+    if (taken === undefined) continue;
+    found++;
+    if (taken === amount) continue;
+    const reason = `saga ${name} asked ${service} for ${amount}, and took ${taken}`;
+    wrongAmounts.push({ kind: 'miscounted', reason, operation: indexOf(read.call), others: [indexOf(call)] });
+  }
+  return found === steps.length ? 'all' : found > 0 ? 'some' : 'none';
 }
 
-function misplaced(read: Read, { name, steps, call }: Saga): Finding | null {
-  const share = shareOf({ name, steps, call }, read);
+type StepIndex = Map<string, { readonly service: string; readonly call: Pair }[]>;
+
+function misplaced(read: Read, { name, call }: Saga, share: Share): Finding | null {
   const finding = (kind: string, what: string): Finding => {
     return { kind, reason: `${processOf(call)} ${what}`, operation: indexOf(read.call), others: [indexOf(call)] };
   };
@@ -134,22 +160,14 @@ function misplaced(read: Read, { name, steps, call }: Saga): Finding | null {
 }
 
 /** Finds units that were taken by no step of any saga invoked so far. */
-function strangers(read: Read, all: readonly Saga[]): readonly Finding[] {
-  const begun = all.filter(({ call }) => indexOf(call) < (read.call.completion?.index ?? Infinity));
-  const known = new Set(begun.flatMap(({ name, steps }) => steps.map(([of], step) => `${of} ${name}/${step}`)));
+function strangers(read: Read, byStep: StepIndex): readonly Finding[] {
+  const end = read.call.completion?.index ?? Infinity;
   return [...read.stocks].flatMap(([service, { taken }]) => {
-    const call = Object.keys(taken).find((each) => !known.has(`${service} ${each}`));
+    const isKnown = (id: string) =>
+      byStep.get(id)?.some((step) => step.service === service && indexOf(step.call) < end) === true;
+    const call = Object.keys(taken).find((id) => !isKnown(id));
     const reason = `the call ${call ?? ''} took stock from ${service}, but it is not a step of any saga`;
     return call === undefined ? [] : [{ kind: 'unexpected', reason, operation: indexOf(read.call), others: [] }];
-  });
-}
-
-function wrongAmounts(read: Read, { name, steps, call }: Saga): readonly Finding[] {
-  return steps.flatMap(([service, amount], step) => {
-    const taken = read.stocks.get(service)?.taken[`${name}/${step}`] ?? amount;
-    if (taken === amount) return [];
-    const reason = `saga ${name} asked ${service} for ${amount}, and took ${taken}`;
-    return [{ kind: 'miscounted', reason, operation: indexOf(read.call), others: [indexOf(call)] }];
   });
 }
 

@@ -34,6 +34,8 @@ interface Element {
   readonly add: Pair;
   /** The index of the first completion that shows it to be in the set; infinite if there is none. */
   known: number;
+  /** The read that was last seen to return it. Marking elements is much faster than building a set for each read. */
+  seenBy: Pair | null;
 }
 
 interface SetHistory {
@@ -62,7 +64,7 @@ function setHistory(operations: readonly Pair[]): SetHistory {
       const id = idOf(value);
       const element = elements.get(id);
       if (hasFailed(pair)) failed.set(id, pair);
-      else if (element === undefined) elements.set(id, { value, add: pair, known: acknowledgedAt(pair) });
+      else if (element === undefined) elements.set(id, { value, add: pair, known: acknowledgedAt(pair), seenBy: null });
       else element.known = Math.min(element.known, acknowledgedAt(pair));
     }
   }
@@ -75,15 +77,22 @@ const elementsIn = ({ completion }: Pair): readonly Json[] => {
   return isList(value) ? value : [value];
 };
 
+function markSeen(elements: SetHistory['elements'], read: Pair): void {
+  for (const value of elementsIn(read)) {
+    const element = elements.get(idOf(value));
+    if (element !== undefined) element.seenBy = read;
+  }
+}
+
 /** Elements that are known to be in the set, and that one of the final reads lacks. */
 function lostElements({ adds, reads, elements }: SetHistory): readonly Finding[] {
   const findings: Finding[] = [];
-  const left = new Map([...elements].filter(([, { known }]) => known < Infinity));
+  const lost = new Set<Pair>();
   for (const read of finalReads(reads, adds)) {
-    const seen = new Set(elementsIn(read).map(idOf));
-    for (const [id, { value, add, known }] of left) {
-      if (seen.has(id) || known > indexOf(read)) continue;
-      left.delete(id);
+    markSeen(elements, read);
+    for (const { value, add, known, seenBy } of elements.values()) {
+      if (seenBy === read || known > indexOf(read) || lost.has(add)) continue;
+      lost.add(add);
       const reason = `${processOf(add)} added ${formatValue(value)}, and the last read of ${readerOf(read)} lacks it`;
       findings.push({ kind: 'lost', reason, operation: indexOf(read), others: [indexOf(add)] });
     }
@@ -160,16 +169,17 @@ export const setFullKind: DataKind<'stable' | 'stale' | 'reads', { linearizable:
     const { elements, reads } = history;
     const twice = new Map<Id, Finding>();
     for (const read of reads) {
-      const seen = new Set<Id>();
+      const unexpected = new Set<Id>();
       for (const value of elementsIn(read)) {
         const id = idOf(value);
         const element = elements.get(id);
         if (element !== undefined) element.known = Math.min(element.known, acknowledgedAt(read));
-        if (seen.has(id) && !twice.has(id)) {
+        if ((element?.seenBy === read || unexpected.has(id)) && !twice.has(id)) {
           const reason = `${readerOf(read)} read ${formatValue(value)} twice in one set`;
           twice.set(id, { kind: 'duplicate', reason, operation: indexOf(read), others: [] });
         }
-        seen.add(id);
+        if (element === undefined) unexpected.add(id);
+        else element.seenBy = read;
       }
     }
     const lost = lostElements(history);
@@ -197,22 +207,18 @@ function staleElements({ elements, reads }: SetHistory): { stable: number; stale
   const stale: Finding[] = [];
   const last = reads.at(-1);
   if (last === undefined) return { stable: 0, stale };
-  const left = new Map<Id, Element>();
-  for (const value of elementsIn(last)) {
-    const element = elements.get(idOf(value));
-    if (element !== undefined) left.set(idOf(value), element);
-  }
-  const stable = left.size;
-  for (const read of reads.toReversed()) {
-    const seen = new Set(elementsIn(read).map(idOf));
-    for (const [id, { value, add, known }] of left) {
-      if (seen.has(id)) continue;
-      left.delete(id);
-      if (known > indexOf(read)) continue;
+  markSeen(elements, last);
+  let left = [...elements.values()].filter(({ seenBy }) => seenBy === last);
+  const stable = left.length;
+  for (const read of reads.slice(0, -1).reverse()) {
+    markSeen(elements, read);
+    for (const { value, add, known, seenBy } of left) {
+      if (seenBy === read || known > indexOf(read)) continue;
       const reason = `${processOf(add)} added ${formatValue(value)}, and ${readerOf(read)} did not find it afterwards`;
       stale.push({ kind: 'stale', reason, operation: indexOf(read), others: [indexOf(add)] });
     }
-    if (left.size === 0) break;
+    left = left.filter(({ seenBy }) => seenBy === read);
+    if (left.length === 0) break;
   }
   return { stable, stale };
 }

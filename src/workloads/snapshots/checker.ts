@@ -17,8 +17,8 @@ interface Recorded {
 }
 
 const recordedIn = (value: Json): readonly Recorded[] =>
-  Object.entries(fieldsOf(value)).map(([node, part]) => {
-    const { held = NaN, moving = {}, clock = {} } = fieldsOf(part);
+  Object.keys(fieldsOf(value)).map((node) => {
+    const { held = NaN, moving = {}, clock = {} } = fieldsOf(fieldsOf(value)[node]);
     const onTheirWay = Object.values(fieldsOf(moving)).reduce<number>((sum, each) => sum + Number(each), 0);
     return { node, held: Number(held), moving: onTheirWay, clock: fieldsOf(clock) };
   });
@@ -48,11 +48,9 @@ export const snapshotsKind: DataKind<'snapshots', { readonly each: number }> = {
       const finding = (kind: string, reason: string): Finding[] => [
         { kind, reason, operation: invocation.index, others: [] },
       ];
-      const early = all.flatMap((one) =>
-        all.filter((other) => knows(one, other.node) > knows(other, other.node)).map((other) => ({ one, other })),
-      )[0];
-      if (early !== undefined) {
-        const { one, other } = early;
+      for (const one of all) {
+        const other = all.find((sender) => sender !== one && knows(one, sender.node) > knows(sender, sender.node));
+        if (other === undefined) continue;
         return finding(
           'inconsistent',
           `a snapshot records that ${one.node} received a message from ${other.node}, but not that ${other.node} sent it`,

@@ -38,7 +38,7 @@ interface Take {
   readonly id: number;
   readonly lease: number;
   /** How often the task was taken, where the queue counts that. */
-  readonly attempt?: number;
+  readonly attempt: number | undefined;
   readonly value: Json;
 }
 
@@ -52,7 +52,10 @@ const surelyHeldUntil = ({ by: { invocation } }: Take): number =>
 function takesIn(operations: readonly Pair[]): readonly Take[] {
   return operations
     .filter((pair) => pair.invocation.f === 'take' && isOk(pair) && pair.completion?.value !== null)
-    .map((by) => ({ by, ...(by.completion?.value as unknown as Omit<Take, 'by'>) }))
+    .map((by) => {
+      const { id, lease, attempt, value } = by.completion?.value as unknown as Omit<Take, 'by'>;
+      return { by, id, lease, attempt, value };
+    })
     .sort((a, b) => a.lease - b.lease);
 }
 
@@ -90,6 +93,15 @@ const leaseOf = (done: Pair | undefined): number =>
 function* shared(takes: readonly Take[], dones: ReadonlyMap<number, readonly Pair[]>): Iterable<Finding> {
   for (const [id, all] of Map.groupBy(takes, (take) => take.id)) {
     const [done, again] = (dones.get(id) ?? []).filter(isOk).sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
+    // A task that was taken once, before its only completion, breaks none of these rules.
+    const [only] = all;
+    if (
+      all.length === 1 &&
+      again === undefined &&
+      only?.lease === leaseOf(done) &&
+      indexOf(only.by) < indexOf(done as Pair)
+    )
+      continue;
     const what = formatValue(all[0]?.value ?? null);
     for (const [i, take] of all.entries()) {
       const before = all[i - 1];
@@ -156,11 +168,13 @@ export const tasksKind: DataKind<'enqueued' | 'taken' | 'again' | 'done'> = {
     );
     const open = enqueues.filter((enqueue) => isOk(enqueue) && !over.has(idOf(enqueue.invocation.value)));
     const emptied = named('count').findLast((pair) => isOk(pair) && pair.completion?.value === 0);
-    const lost = open.filter((enqueue) => emptied !== undefined && acknowledgedAt(enqueue) < indexOf(emptied));
+    const isLost = (enqueue: Pair): boolean => emptied !== undefined && acknowledgedAt(enqueue) < indexOf(emptied);
+    const lost = open.filter(isLost);
+    const takesOf = Map.groupBy(lost.length === 0 ? [] : takes, ({ value }) => idOf(value));
     return {
       findings: [
         ...lost.map((enqueue) => {
-          const taken = takes.filter(({ value }) => idOf(value) === idOf(enqueue.invocation.value)).map(({ by }) => by);
+          const taken = (takesOf.get(idOf(enqueue.invocation.value)) ?? []).map(({ by }) => by);
           const by = taken.at(-1);
           const fate =
             by === undefined
@@ -173,7 +187,7 @@ export const tasksKind: DataKind<'enqueued' | 'taken' | 'again' | 'done'> = {
         ...unearned(takes, new Map(enqueues.map((enqueue) => [idOf(enqueue.invocation.value), enqueue]))),
         ...shared(takes, dones),
         ...undelivered(
-          open.filter((one) => !lost.includes(one)),
+          open.filter((one) => !isLost(one)),
           named('take'),
           takes,
         ),
@@ -182,7 +196,7 @@ export const tasksKind: DataKind<'enqueued' | 'taken' | 'again' | 'done'> = {
         enqueued: enqueues.filter(isOk).length,
         taken: takes.length,
         again: takes.length - new Set(takes.map(({ id }) => id)).size,
-        done: [...dones.values()].flat().filter(isOk).length,
+        done: named('done').filter(isOk).length,
       },
       doubt:
         open.length > lost.length

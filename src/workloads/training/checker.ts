@@ -79,7 +79,7 @@ export const trainingKind: DataKind<'reads' | 'steps'> = {
     });
     const stuck = standstill(shown.filter(({ read }) => read.invocation.time >= healthyFromNs));
     if (stuck !== null) findings.push(stuck);
-    return { findings, counts: { reads: shown.length, steps: Math.max(0, ...shown.map(({ step }) => step)) } };
+    return { findings, counts: { reads: shown.length, steps: lastStep(shown) } };
   },
   tested: 'steps',
   untested: 'nothing was trained',
@@ -99,12 +99,14 @@ function standstill(shown: readonly Shown[]): Finding | null {
   const last = shown.at(-1);
   if (first === undefined || last === undefined) return null;
   const seconds = (last.read.invocation.time - first.read.invocation.time) / 1e9;
-  const step = Math.max(...shown.map((one) => one.step));
+  const step = lastStep(shown);
   // It is no stall if the highest step was not yet reached in the first quarter of the reads.
   if (seconds < timeoutS || shown.slice(0, shown.length / 4).every((one) => one.step < step)) return null;
   const reason = `training is stalled: no worker got beyond step ${number(step)} in ${seconds.toFixed(1)} s, though nothing was broken any more`;
   return { kind: 'stands-still', isTimeout: true, reason, operation: indexOf(last), others: [indexOf(first)] };
 }
+
+const lastStep = (shown: readonly Shown[]): number => shown.reduce((last, { step }) => Math.max(last, step), 0);
 
 const indexOf = ({ read }: Shown): number => read.invocation.index;
 

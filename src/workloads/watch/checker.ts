@@ -65,13 +65,13 @@ const writtenBy = ({ invocation: { f, value } }: Pair): Json => (f === 'delete' 
 function responseOf(by: Pair): Response {
   const { f, key = '' } = by.invocation;
   const { revision, modified, value = null, isDone, entries, changes, next, compacted } = resultOf(by);
-  const current = { by, upTo: [Number(revision)] };
-  if (f === 'get') return { ...current, changes: modified === 0 ? [] : [changeAt(modified, key, value)] };
+  const upTo = [Number(revision)];
+  if (f === 'get') return { by, upTo, changes: modified === 0 ? [] : [changeAt(modified, key, value)] };
   if (f !== 'watch')
-    return { ...current, changes: isDone === true && isUpdate(by) ? [changeAt(revision, key, writtenBy(by))] : [] };
+    return { by, upTo, changes: isDone === true && isUpdate(by) ? [changeAt(revision, key, writtenBy(by))] : [] };
   if (compacted !== undefined) return { by, upTo: [Number(compacted)], mayLag: true, changes: [] };
   if (entries !== undefined)
-    return { ...current, changes: (entries as Listed).map(([name, held, at]) => changeAt(at, name, held)) };
+    return { by, upTo, changes: (entries as Listed).map(([name, held, at]) => changeAt(at, name, held)) };
   return { by, upTo: [Number(next) - 1], mayLag: true, changes: (changes as Watched).map((one) => changeAt(...one)) };
 }
 
@@ -83,7 +83,7 @@ const updateOf = (by: Pair): Update => ({
 });
 
 /** A list of entries also says that the other `keys` with its prefix did not exist. */
-function readsOf(response: Response, keys: readonly string[]): readonly Read[] {
+function readsOf(response: Response, keys: ReadonlySet<string>): readonly Read[] {
   const { by, changes, upTo: at, mayLag = false } = response;
   const { f, key = '', value } = by.invocation;
   const { isDone, expected } = resultOf(by);
@@ -93,7 +93,7 @@ function readsOf(response: Response, keys: readonly string[]): readonly Read[] {
     return [{ by, key, at: [revisionOf(response) - 1], found: foundAt(Number(expected)) }];
   if (f !== 'watch' || mayLag) return [];
   const listed = new Map(changes.map((change) => [change.key, change.position[0]]));
-  return keys
+  return [...keys]
     .filter((one) => one.startsWith(nameOf(value)))
     .map((one) => ({ by, key: one, at, found: foundAt(listed.get(one)) }));
 }
@@ -124,7 +124,8 @@ function feedOf(operations: readonly Pair[]): Feed {
     .filter(isOk)
     .sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b))
     .map(responseOf);
-  const keys = [...new Set(responses.flatMap(({ changes }) => changes.map(({ key }) => key)))];
+  const keys = new Set<string>();
+  for (const { changes } of responses) for (const { key } of changes) keys.add(key);
   return {
     unit: 'revision',
     updates: operations.filter(isUpdate).map(updateOf),
