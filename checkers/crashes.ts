@@ -5,7 +5,7 @@
 
 import type { Check } from './checks.ts';
 import { notApplicable, type Checker, type Verdict } from './verdict.ts';
-import { andMore, count } from '../src/history/format.ts';
+import { andMoreViolations, count } from '../src/history/format.ts';
 import { serverInvariantName } from '../src/history/server-invariant.ts';
 import type { ProgramFailure } from '../src/core/crash-output.ts';
 
@@ -52,7 +52,7 @@ export function crashes(
       if (first === undefined) return { valid: true, crashes: [], ...counted };
       return {
         valid: false,
-        reason: `${first.node} crashed: ${first.message}${first.subclass === undefined ? '' : `; ${first.frames === undefined ? 'after the error' : 'its stack'}: ${first.subclass}`}${andMore(crashes.length)}`,
+        reason: `${first.node} crashed: ${first.message}${first.subclass === undefined ? '' : `; ${first.frames === undefined ? 'after the error' : 'its stack'}: ${first.subclass}`}${andMoreViolations(crashes.length)}`,
         crashes: [...crashes],
         ...counted,
       };
@@ -123,7 +123,11 @@ export function invariants(
     check() {
       const [first] = broken;
       if (first !== undefined)
-        return { valid: false, reason: `${first.name}: ${first.message}${andMore(broken.length)}`, ...evidence };
+        return {
+          valid: false,
+          reason: `${first.name}: ${first.message}${andMoreViolations(broken.length)}`,
+          ...evidence,
+        };
       if (polled !== null && polled.silent.length > 0) {
         const reason = `it is unknown whether the invariant holds at the end: no response from ${polled.silent.join(', ')}`;
         return { valid: 'unknown', reason, ...evidence };

@@ -13,7 +13,7 @@ import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { History, Json } from '../../src/history/operation.ts';
 import { pairs, type Pair } from '../../src/history/pairs.ts';
 import { notUnderstood } from '../../src/history/readers/unread.ts';
-import { andMore, count } from '../../src/history/format.ts';
+import { andMore, andMoreViolations, count } from '../../src/history/format.ts';
 import { listedFindings, type Finding } from '../finding.ts';
 import type { Picture } from '../picture.ts';
 import { notChecked, type DescribedChecker, type Verdict } from '../verdict.ts';
@@ -166,7 +166,7 @@ export function verdictOn<Evidence extends object>(
   for (const { kind } of findings) violations[kind] = (violations[kind] ?? 0) + 1;
   const [first] = findings;
   const verdict: Verdict =
-    first === undefined ? otherwise : { valid: false, reason: `${first.reason}${andMore(findings.length)}` };
+    first === undefined ? otherwise : { valid: false, reason: `${first.reason}${andMoreViolations(findings.length)}` };
   return { ...verdict, ...evidence, violations, findings: listedFindings(findings, findingsMax) };
 }
 

@@ -6,7 +6,7 @@
  */
 
 import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
-import { andMore } from '../../src/history/format.ts';
+import { andMoreViolations } from '../../src/history/format.ts';
 import { accessesOf, initialOf, type Accesses } from '../dependencies/accesses.ts';
 import { operationSentence } from '../dependencies/describe.ts';
 import { listedFindings, type Finding } from '../finding.ts';
@@ -40,7 +40,7 @@ export function checkReadAfterWrite(columns: HistoryColumns, init: Init = null):
     .sort((a, b) => a.operation - b.operation);
   const [first] = findings;
   if (first === undefined) return { valid: true, findings };
-  const reason = `${first.reason}${andMore(findings.length)}`;
+  const reason = `${first.reason}${andMoreViolations(findings.length)}`;
   return { valid: false, reason, findings: listedFindings(findings, findingsMax) };
 }
 

@@ -60,7 +60,11 @@ export function headlineOf(graph: Quoted, breach: Breach): string {
       element === -1 ? nameOf(graph, key) : `${nameOf(graph, key)}, element ${formatElement(graph, element)}`;
     return `${[...new Set(rows.map((row) => who(graph, row)))].join(' and ')}: ${description} (${what})`;
   }
-  const sentence = describeStaleRead(graph, breach.steps) ?? describeSkew(graph, breach.steps, skews[kind?.name ?? '']);
+  const sentence =
+    describeStaleRead(graph, breach.steps) ??
+    describeSkew(graph, breach.steps, skews[kind?.name ?? '']) ??
+    describeMissedAppend(graph, breach.steps) ??
+    describePartialWrite(graph, breach.steps);
   if (sentence !== null) return sentence;
   const count = new Set(breach.steps.map(({ from }) => from)).size;
   return `no order of ${count} transactions explains what they read${includedOrder(breach.name)}: ${description}`;
@@ -101,6 +105,35 @@ function describeStaleRead(graph: Quoted, steps: readonly CycleStep[]): string |
   if (proof === null) return null;
   const writer = before.kind === 'session' ? 'it had itself' : `${who(graph, missed.to)} had`;
   return `${describeMiss(graph, missed.from, proof)}, which ${writer} appended before that transaction began (stale read)`;
+}
+
+/** Null unless one read misses an append that a chain of other transactions places before it. */
+function describeMissedAppend(graph: Quoted, steps: readonly CycleStep[]): string | null {
+  const [missed, ...others] = steps.filter(({ kind }) => !['ww', 'wr', 'session', 'real-time'].includes(kind));
+  if (missed?.kind !== 'rw' || others.length > 0 || steps.length < 3) return null;
+  const proof = proofOf(graph, missed);
+  if (proof === null) return null;
+  const seen = steps.find((step) => step.kind === 'wr' && proofOf(graph, step)?.first === proof.second);
+  const isEarlier = steps.some(
+    ({ kind, from, to }) => (kind === 'session' || kind === 'real-time') && from === seen?.to && to === missed.from,
+  );
+  const miss = describeMiss(graph, missed.from, proof);
+  return seen !== undefined && isEarlier
+    ? `${miss}, which an earlier read by ${who(graph, seen.to)} already had`
+    : `${miss}, although other transactions show that ${who(graph, missed.to)} had appended it before`;
+}
+
+/** Null unless reads have one append of a transaction, and lack another that should precede what they have. */
+function describePartialWrite(graph: Quoted, steps: readonly CycleStep[]): string | null {
+  if (steps.length !== 2 || !steps.every(({ kind }) => kind === 'ww' || kind === 'wr')) return null;
+  const proofs = steps.flatMap((step) => {
+    const proof = proofOf(graph, step);
+    return proof === null ? [] : [{ ...step, ...proof }];
+  });
+  const unread = proofs.find(({ kind, second }) => kind === 'ww' && (graph.place[second] as number) < 0);
+  const read = proofs.find((proof) => proof !== unread);
+  if (unread === undefined || read === undefined) return null;
+  return `only part of a transaction of ${who(graph, unread.to)} is visible: a read of ${nameOf(graph, read.key)} has its ${elementOf(graph, read.first)}, but a read of ${nameOf(graph, unread.key)} lacks its ${elementOf(graph, unread.second)} and has ${elementOf(graph, unread.first)} of a later transaction`;
 }
 
 const describeMiss = (graph: Quoted, reader: number, { key, first, second }: Proof): string =>

@@ -77,7 +77,16 @@ export function narrativeView({ subjects, steps, leftOut }: Narrative, run: Narr
   const endNs = violated?.at.ns ?? toNs;
   // For an object, the steps already include the other operations of the finding.
   const isOfKey = subjects[0] === shownBy.at(-1)?.invocation.key;
-  const answered = isOfKey ? shownBy.slice(-1) : shownBy;
+  const isNarrated = (call: Call): boolean =>
+    steps.some(
+      ({ client, at }) =>
+        client === clientOf(call) && at.ns >= call.invocation.time && at.ns <= (call.completion?.time ?? Infinity),
+    );
+  const answered = isOfKey
+    ? shownBy.slice(-1)
+    : shownBy.filter(
+        (call) => call === shownBy.at(-1) || isNarrated(call) || steps.every(({ client }) => client === null),
+      );
   const rows: readonly Row[] = [
     ...[...new Map(faults.map((fault) => [`${fault.words} ${fault.fromNs}`, fault])).values()]
       .filter((fault) => baseName(fault.kind) !== 'kill' && fault.fromNs <= toNs && (fault.toNs ?? Infinity) >= fromNs)

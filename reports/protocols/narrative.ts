@@ -24,6 +24,7 @@ export interface Step {
   readonly client: string | null;
   /** Why the step is incorrect, as a clause; null if it is correct. */
   readonly flaw: string | null;
+  readonly otherFlaws: readonly string[];
   readonly from: string | null;
   readonly refers: readonly Json[];
   readonly read: Json;
@@ -61,7 +62,7 @@ function stepsIn(records: readonly TraceRecord[], calls: readonly Call[]): reado
   const clients = clientsIn(withProcesses(records, calls));
   return records.flatMap((record, seq): readonly Step[] => {
     if (!isNarrated(record)) return [];
-    const { text, session = null, flaw, from, refers, read = null, values } = fieldsOf(record.detail);
+    const { text, session = null, flaw, otherFlaws, from, refers, read = null, values } = fieldsOf(record.detail);
     const step = {
       at: { seq, ns: record.time },
       node: record.node,
@@ -69,6 +70,7 @@ function stepsIn(records: readonly TraceRecord[], calls: readonly Call[]): reado
       text: textOf(text) ?? '',
       client: clients.get(session) ?? null,
       flaw: textOf(flaw),
+      otherFlaws: listOf(otherFlaws).flatMap((other) => textOf(other) ?? []),
       from: textOf(from),
     };
     return [{ ...step, refers: listOf(refers), read, values: listOf(values).map(textOf) }];
@@ -79,7 +81,12 @@ function stepsIn(records: readonly TraceRecord[], calls: readonly Call[]): reado
 export function narrativeOf(input: NarrativeInput): Narrative | null {
   const { records, calls, violated, shownBy } = input;
   if (violated === null) return null;
-  const all = stepsIn(records, calls).filter(({ at }) => compare(at, violated.at) <= 0);
+  const reported = stepsIn(records, calls).filter(({ at }) => compare(at, violated.at) <= 0);
+  const begun = begunBy(shownBy, reported).map(naming);
+  const all = reported.map((step) => ({
+    ...step,
+    flaw: step.otherFlaws.find((flaw) => begun.some((isIn) => isIn(flaw))) ?? step.flaw,
+  }));
   const key = shownBy.at(-1)?.invocation.key;
   const ofKey = all.filter(({ about }) => about === key);
   const [subjects, steps] =
@@ -108,17 +115,20 @@ function ofSubjects(
   return [subjects, fewOf(withoutRepeats(all.filter(({ about }) => subjects.includes(about))))];
 }
 
-/** The last subject that began among these, and on which their steps for a named key depend, such as the move of its shard. */
+/**
+ * The first subject that was active among these, and on which their steps for a named key depend, directly or not. Of a shard's moves,
+ * that is the one after the update.
+ */
 function referredBy(subjects: readonly string[], all: readonly Step[], sentence: string): readonly string[] {
-  const keys = wordsIn(sentence).filter((word) => /^\D+\d+$/.test(word));
+  const keys = keysIn(sentence);
   const own = all.filter(({ about }) => subjects.includes(about));
-  const referred = new Set(
-    own.filter(({ text }) => wordsIn(text).some((word) => keys.includes(word))).flatMap(({ refers }) => refers),
-  );
-  const last = all.findLast(
-    ({ about, at }) => referred.has(about) && !subjects.includes(about) && at.ns >= (own[0]?.at.ns ?? 0),
-  );
-  return last === undefined ? [] : [last.about];
+  const since = all.filter(({ at }) => at.ns >= (own[0]?.at.ns ?? 0));
+  const referred = new Set(own.filter((step) => mentions(step, keys)).flatMap(({ refers }) => refers));
+  for (const { about, refers } of since.toReversed()) {
+    if (referred.has(about)) for (const other of refers) referred.add(other);
+  }
+  const first = since.find(({ about }) => referred.has(about) && !subjects.includes(about));
+  return first === undefined ? [] : [first.about];
 }
 
 const causeOf = ({ at, node, about, text, flaw }: Step): string =>
@@ -132,25 +142,39 @@ function namedIn(sentence: string, all: readonly Step[]): readonly string[] {
   });
 }
 
-/**
- * The subjects that the sentence names, and those started by the finding's operations. If none has an incorrect step,
- * adds the subject of the last incorrect step, on the same key if there is one.
- */
-function subjectsOf(all: readonly Step[], sentence: string, shownBy: readonly Call[]): readonly string[] {
-  const begun = shownBy.flatMap((call) => {
+const begunBy = (calls: readonly Call[], all: readonly Step[]): readonly string[] =>
+  calls.flatMap((call) => {
     const { invocation, completion } = call;
     const isOfCall = ({ client, at }: Step): boolean =>
       client === clientOf(call) && at.ns >= invocation.time && at.ns <= (completion?.time ?? Infinity);
     return all.findLast(isOfCall)?.about ?? [];
   });
-  const subjects = new Set([...namedIn(sentence, all), ...begun]);
+
+const keysIn = (sentence: string): readonly string[] => wordsIn(sentence).filter((word) => /^\D+\d+$/.test(word));
+const mentions = ({ text }: Step, keys: readonly string[]): boolean =>
+  wordsIn(text).some((word) => keys.includes(word));
+
+/**
+ * The subjects that the sentence names, and those started by the finding's operations. If none has an incorrect step,
+ * adds the subject of the last incorrect step, on the same key if there is one.
+ */
+function subjectsOf(all: readonly Step[], sentence: string, shownBy: readonly Call[]): readonly string[] {
+  const subjects = new Set([...namedIn(sentence, all), ...begunBy(shownBy, all)]);
   const flawed = all.filter(({ flaw }) => flaw !== null);
   const key = shownBy.at(-1)?.invocation.key;
   const own = firstWrongStep(flawed, [...subjects], all);
   const wrong = own ?? flawed.findLast(({ text }) => key === undefined || wordsIn(text).includes(key));
   // An invariant that concerns no subject, such as one about replication, has other causes.
-  if (wrong === undefined || (own === undefined && shownBy.length === 0)) return [...subjects];
-  return [...new Set([...subjects, wrong.about, ...namedIn(wrong.flaw ?? '', all)])];
+  if (wrong === undefined || (own === undefined && shownBy.length === 0)) {
+    // A proof may pass through transactions on other keys, which only establish an order.
+    const keys = keysIn(sentence);
+    const onKeys = [...subjects].filter((subject) =>
+      all.some((step) => step.about === subject && mentions(step, keys)),
+    );
+    return onKeys.length > 1 ? onKeys : [...subjects];
+  }
+  const atIssue = own === undefined ? subjects : [...namedIn(sentence, all), ...begunBy(shownBy.slice(-1), all)];
+  return [...new Set([...atIssue, wrong.about, ...namedIn(wrong.flaw ?? '', all)])];
 }
 
 /** Drops repeated steps: a retried call gets the same response again. */

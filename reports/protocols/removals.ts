@@ -65,6 +65,18 @@ export function clientNaming(records: readonly TraceRecord[], calls: readonly Ca
     });
 }
 
+/** Replaces `session 3878026552016902` in a text by the name of its client, where that is known. */
+export function sessionNaming(records: readonly TraceRecord[], calls: readonly Call[]): (text: string) => string {
+  let clients: ReadonlyMap<Json, string> | undefined;
+  return (text) =>
+    text
+      .replaceAll(/\bsession (\d{5,})/g, (_, session: string) => {
+        clients ??= clientsIn(withProcesses(records, calls));
+        return clients.get(Number(session)) ?? `session …${session.slice(-4)}`;
+      })
+      .replaceAll(/(?<=request )\d{11,}(\d{4})/g, '…$1');
+}
+
 const textIn = (fields: Fields, name: string): string => {
   const text = fields[name];
   return typeof text === 'string' ? text : '';

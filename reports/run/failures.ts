@@ -148,7 +148,7 @@ export function picture(
       ${isInTimeOrder(links, hasTimes) ? 'Each bar is an operation, from invocation to completion.' : 'Each bar is an operation, placed by its dependencies and not by time.'}
       ${shown.some((call) => answeringNode(call) !== null) && '‘at’ names the node that answered.'}
       ${isBlamed ? html`The <span class="key failed">red</span> operation ${failedNote}.` : 'No single result is wrong: the condition covers all calls, and these are the last ones.'}
-      ${ofType('info').length > 0 && html`<span class="key info">Dashed</span>: no response yet, so it may have taken effect at any time since its invocation, or never.`}
+      ${ofType('info').length > 0 && html`<span class="key info">Dashed</span>: its outcome is unknown, so it may have taken effect at any time since its invocation, or never.`}
       ${refused.length > 0 && html`<span class="key fail">Grey ⊘</span>: ${meaningOfFailures(refused)}.`}
       ${behind.gone.length > 0 && html`<span class="key fail">Grey †</span>: the client gave up and did nothing more.`}
       ${links.length === 0 && inForce.some(({ kind = '' }) => ['kill', 'power'].includes(baseName(kind))) && 'Some nodes may restart before their fault’s bar ends.'}
@@ -185,5 +185,6 @@ export function titleOf(
   return html`${key !== null && !isTestCommand(invocation) && html`Key <code>${key}</code>: `}<code
       >${operationAbout(call, about, titleMax, false)}</code
     >
-    by process ${String(invocation.process)} ${hasTimes ? `at ${moment(time)}` : `in line ${number(lineOf(index))}`}`;
+    by process ${String(invocation.process)}
+    ${hasTimes ? `(${completion === null ? 'invoked' : 'completed'} at ${moment(time)})` : `in line ${number(lineOf(index))}`}`;
 }

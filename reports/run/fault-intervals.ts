@@ -13,6 +13,7 @@ import {
 } from '../../src/history/nemesis-record.ts';
 import type { History, Json } from '../../src/history/operation.ts';
 import { clockChanges, describeChange } from './clocks.ts';
+import { packetEffectNames } from '../../src/cluster/faults.ts';
 
 export interface FaultInterval extends Idle {
   readonly kind: string;
@@ -144,6 +145,10 @@ function listedShape(done: Json): string {
   const [first = done] = listOf(fieldsOf(done)['parts']);
   const { trouble, clogged, perEventMs } = fieldsOf(first);
   if (clogged !== undefined) return 'clog';
+  const rules = listOf(fieldsOf(first)['rules']).map(fieldsOf);
+  const effects = packetEffectNames.filter((name) => rules.some((rule) => Number(rule[name]) > 0));
+  // The names end with their units, as `delayMs` does.
+  if (effects.length > 0) return effects.map((name) => name.replace(/[A-Z].*/, '')).join(' and ');
   return perEventMs === undefined ? text(fieldsOf(trouble)['kind']) : 'slow';
 }
 

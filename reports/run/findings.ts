@@ -110,7 +110,7 @@ function describePart(
     <h4>${minimal ? 'Minimal failing history' : 'Reduced failing history'}</h4>
     <p class="note">
       ${says}, whatever else
-      happened.${minimal && length > 1 && ' All of them are needed to show it.'}${
+      happened.${
         leftOut > 0 &&
         ` Of their transactions, ${count(leftOut, 'read or write', 'reads and writes')} that ${leftOut === 1 ? 'does not matter is' : 'do not matter are'} left out.`
       }${isShortened && ' Lists show only the elements that these transactions appended.'}${calls.length < length && ` The picture shows only the ${number(calls.length)} that are named in the first steps below.`}
@@ -128,7 +128,9 @@ function operationsOf(finding: Finding, context: FailureContext, isDrawn: boolea
   const main = minimalPart ?? inContext;
   if (main === null) return null;
   const blame = finding.kind === notLinearizable ? 'cannot be linearized' : describeWrong(main.failed, finding.kind);
-  const note = finding.unmet === undefined ? blame : null;
+  const isWriteCycle = cycleOf(finding)?.every(({ edge }) => edge === 'ww') === true;
+  const note =
+    finding.unmet !== undefined ? null : isWriteCycle ? 'completes the cycle, and need not be at fault itself' : blame;
   const drawn = ({ calls, failed, indexOf }: Shown): Html => {
     const byPosition = new Map(calls.map((call) => [indexOf(call.invocation.index), call]));
     const links = linksOf(finding, minimalPart === null ? context.byIndex : byPosition);

@@ -63,7 +63,7 @@ function describeRule({ name }: NodeViolation, rules: Rules | null, isUnnoticed:
   return html`<p>The invariant: ${stopped(promise)}</p>
     ${loss !== undefined && html`<p>Possible effect on clients: ${stopped(loss)}${unnoticed}</p>`}
     ${
-      clients !== null && html`<p>It protects this guarantee: ${stopped(clients)}${loss === undefined && unnoticed}</p>`
+      loss === undefined && clients !== null && html`<p>It protects this guarantee: ${stopped(clients)}${unnoticed}</p>`
     }`;
 }
 

@@ -27,7 +27,11 @@ export function endOf({
   readonly trace: readonly TraceRecord[];
 }): number {
   const isSilent = !history.some(({ process }) => process !== 'nemesis');
-  return Math.max(history.at(-1)?.time ?? 0, isSilent ? (trace.at(-1)?.time ?? 0) : 0);
+  return Math.max(
+    history.at(-1)?.time ?? 0,
+    trace.find(({ kind }) => kind === 'violation')?.time ?? 0,
+    isSilent ? (trace.at(-1)?.time ?? 0) : 0,
+  );
 }
 
 /** A client's operation; `completion` is null when none was recorded. */

@@ -41,7 +41,7 @@ import { spectrumIn } from './spectrum.ts';
 import { subjectOfHistory, subjectOfRun, type CheckedHistory, type ReportSubject } from './subject.ts';
 import { summarise, type Summary, describeFaults } from './summary.ts';
 import { checkersTable, faultsTable, legend, latencyTable, settingsTable } from './tables.ts';
-import { clientNaming, takenFrom, type Taken } from '../protocols/removals.ts';
+import { clientNaming, sessionNaming, takenFrom, type Taken } from '../protocols/removals.ts';
 import { hasRoles, roleKey, timeline } from '../protocols/timeline.ts';
 import { answeredBy } from '../protocols/responder.ts';
 import { sideBySide, type SideBySide } from '../transactions/side-by-side.ts';
@@ -230,10 +230,17 @@ function leaders({ subject: { recording, term }, summary: { checkers } }: View):
 function failure(view: View): Section | null {
   const { summary } = view;
   const [body, led] = [wentWrong(summary, contextOf(view)), leaders(view)];
+  const table = anomaliesTable(summary.lead.anomalies);
+  // With a trace, the cause follows, and the banner has the counts already.
+  const anomalies =
+    table === null || view.subject.recording === null
+      ? table
+      : html`<details>
+          <summary>What the anomalies mean</summary>
+          ${table}
+        </details>`;
   const title = summary.answer === 'invalid' ? 'What went wrong' : 'Why there is no verdict';
-  return body === null && led === null
-    ? null
-    : { id: 'failure', title, body: html`${led} ${body} ${anomaliesTable(summary.lead.anomalies)}` };
+  return body === null && led === null ? null : { id: 'failure', title, body: html`${led} ${body} ${anomalies}` };
 }
 
 function lostWrites({ subject, summary, faults, charts }: View): Section | null {
@@ -247,7 +254,13 @@ function sequence({ subject, summary, quoted, timelines }: View): Section | null
   const diagnosis = timelines.find(([id]) => id === 'dependencies')?.[1].legend ?? '';
   const found = sequenceOf({ ...subject, diagnosis }, summary, quoted);
   const hasOthers = summary.checkers.filter(({ answer }) => answer === 'invalid').length > 1;
-  return found === null ? null : { id: 'sequence', title: 'What led to it', body: sequenceView(found, hasOthers) };
+  return found === null
+    ? null
+    : {
+        id: 'sequence',
+        title: 'What led to it',
+        body: sequenceView(found, hasOthers, subject.recording?.test.settings),
+      };
 }
 
 function stacks({ subject }: View): Section | null {
@@ -582,9 +595,10 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     : summary.answer === 'invalid'
       ? openSections(wrong, [...explanations, ...own, lost, causes.length === 0 ? sent : null])
       : all;
+  const reason = sessionNaming(subject.recording?.records ?? [], summary.calls)(summary.reason);
   return document({
     title: `${summary.answer}: ${subject.title}`,
-    header: banner(subject, { ...summary, answered: describeCause(view) }, view.rows),
+    header: banner(subject, { ...summary, reason, answered: describeCause(view) }, view.rows),
     sections: all.filter((section) => open.includes(section)),
     folded: all.filter((section) => !open.includes(section)),
     footer: subject.footer,

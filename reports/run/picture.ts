@@ -314,6 +314,7 @@ export function pictureBody(picture: Picture, around: Around): Html | null {
   }
   return html`<p class="note">
       ${picture.legend} ${unit === undefined && 'Intervals too short to draw appear only in the table.'}
+      ${unit === undefined && around.faults.length > 0 && 'Shaded: a fault is active.'}
       ${left > 0 && `${count(left, 'more lane')} ${left === 1 ? 'is' : 'are'} not drawn.`}
     </p>
     ${legend(key)}

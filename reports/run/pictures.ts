@@ -15,6 +15,7 @@ import { dependenciesIn } from '../protocols/dependencies.ts';
 import { findingsIn, quotedFinding } from './evidence.ts';
 import type { ReportSubject } from './subject.ts';
 import { value } from '../format/values.ts';
+import { naming } from '../space-time/named.ts';
 
 interface Report {
   readonly lane: string;
@@ -70,6 +71,19 @@ function lanesOverTime(reports: readonly TraceRecord[], endNs: number): readonly
   return sorted.map(([name, { marks }]) => ({ name, marks }));
 }
 
+/** Of a picture in columns, only the lanes that the violation names, if any. Each of their rows becomes a lane with a label. */
+function focused(picture: Picture, reason: string): Picture {
+  const named = picture.lanes.filter(({ name }) => name !== '' && naming(name)(reason));
+  if (picture.unit === undefined || named.length === 0) return picture;
+  const lanes = named.flatMap((lane) =>
+    [...Map.groupBy(lane.marks, ({ name, row = name }) => `${lane.name} at ${row}`)].map(([name, marks]) => ({
+      name,
+      marks,
+    })),
+  );
+  return { ...picture, lanes: lanes.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })) };
+}
+
 /** The run is untrusted input, so a list in its results may be anything. */
 const listIn = <Item>(list: readonly Item[] = []): readonly Item[] =>
   Array.isArray(list) ? (list as readonly Item[]) : [];
@@ -115,6 +129,8 @@ export function picturesOf(subject: ReportSubject, endNs: number): readonly (rea
       : [['dependencies', dependenciesOf(subject, dependencies, endNs)] as const]),
     ...ofKinds,
     ...own.map((picture, i) => [`picture-${i + 1}`, picture] as const),
-    ...overTime.filter((picture) => flawIn(picture) === null).map((picture) => ['activities', picture] as const),
+    ...overTime
+      .filter((picture) => flawIn(picture) === null)
+      .map((picture) => ['activities', focused(picture, results?.reason ?? '')] as const),
   ];
 }

@@ -10,6 +10,8 @@ import { formatPayload, noFocus, type ProtocolTrace } from './step-text.ts';
 import type { NodeStep } from './steps.ts';
 
 const textMax = 150;
+const stateMax = 400;
+const aftermathNs = 0.5e9;
 
 function describeCommand({ name, detail }: TraceRecord, { clients }: ProtocolTrace): string {
   const { f, value: argument = null, session, came, went } = fieldsOf(detail);
@@ -25,7 +27,14 @@ function describeCommand({ name, detail }: TraceRecord, { clients }: ProtocolTra
     changes: removed.filter((one) => added.includes(one)),
     adds: added.filter((one) => !removed.includes(one)),
   }).flatMap(([verb, names]) => (names.length === 0 ? [] : `${verb} ${shorten(listed(names), textMax)}`));
-  const command = [value(f), name, argument === null ? '' : formatPayload(argument, noFocus)].filter(Boolean).join(' ');
+  const command = [
+    value(f),
+    name,
+    f === 'expire' ? 'lease' : '',
+    argument === null ? '' : formatPayload(argument, noFocus),
+  ]
+    .filter(Boolean)
+    .join(' ');
   return `applies ${owned(`“${shorten(command, textMax)}”`, session)}${effects.length === 0 ? '' : `, which ${effects.join(', and ')}`}`;
 }
 
@@ -47,10 +56,18 @@ function commandsOn(key: string, trace: ProtocolTrace) {
   const isOfKey = naming(key);
   for (const step of trace.steps) {
     for (const record of step.records.filter((one) => isOfThings(one) && (one.name === key || one.name === ''))) {
-      const { session, sequence } = fieldsOf(record.detail);
+      const { session, sequence, state } = fieldsOf(record.detail);
       const identity = JSON.stringify(record.detail);
       if (effective.has(identity)) continue;
-      const event = eventAt(step, describeCommand(record, trace));
+      const event = {
+        ...eventAt(step, describeCommand(record, trace)),
+        // One step may apply several commands.
+        order: step.index + step.records.indexOf(record) / step.records.length,
+        details:
+          typeof state === 'string'
+            ? [`State of ${record.name || 'the store'} after it: ${shorten(state, stateMax)}`]
+            : [],
+      };
       effective.set(identity, event);
       if (!trace.clients.has(session ?? null)) internal.push(event);
       others.set(`(${value(session)}.${value(sequence)})`, null);
@@ -58,7 +75,10 @@ function commandsOn(key: string, trace: ProtocolTrace) {
     for (const { what, isDecided } of key === '' ? [] : step.changes.flatMap(({ after }) => after)) {
       const request = what.slice(what.lastIndexOf(' ') + 1);
       if (isDecided && !others.has(request) && isOfKey(what))
-        others.set(request, eventAt(step, `commits “${shorten(trace.withClient(what), textMax)}”`));
+        others.set(
+          request,
+          eventAt(step, `commits “${shorten(trace.withClient(what).replace(/^expire \S+/, '$& lease'), textMax)}”`),
+        );
     }
   }
   return {
@@ -69,7 +89,7 @@ function commandsOn(key: string, trace: ProtocolTrace) {
 }
 
 /**
- * The most telling first: those that name one of the `subjects`, then those of the `clients` and of the nodes themselves,
+ * The most telling first: those that name one of the `subjects` or what is `missing`, then those of the `clients` and of the nodes themselves,
  * and then the latest. Empty unless the nodes report the effects of their commands.
  */
 export function commandEvents(
@@ -77,8 +97,14 @@ export function commandEvents(
   key: string,
   subjects: readonly string[],
   clients: readonly string[],
+  missing: readonly string[] = [],
 ): readonly ClusterEvent[] {
-  const { effective, internal, others } = commandsOn(key, trace);
+  const all = commandsOn(key, trace);
+  // A loss may be noticed much later, and the commands in between say nothing about it.
+  const untilNs = all.effective.findLast(({ text }) => missing.some((thing) => naming(thing)(text)))?.ns ?? Infinity;
+  const [effective = [], internal = [], others = []] = [all.effective, all.internal, all.others].map((events) =>
+    events.filter(({ ns }) => ns <= untilNs + aftermathNs),
+  );
   if (effective.length === 0) return [];
   const mentioning = (
     events: readonly ClusterEvent[],
@@ -90,9 +116,9 @@ export function commandEvents(
       .slice(-most)
       .reverse();
   const ranked = new Set([
-    ...mentioning(effective, subjects, 6),
+    ...mentioning(effective, [...missing, ...subjects], 6),
     ...clients.flatMap((client) => mentioning(effective, [client], 2)),
-    ...internal.slice(-4).reverse(),
+    ...internal.slice(-2).reverse(),
     ...effective.slice(-4).reverse(),
   ]);
   const fromNs = Math.min(...[...ranked].map(({ ns }) => ns));

@@ -7,8 +7,8 @@ import { faultAction, type FaultInterval } from '../run/fault-intervals.ts';
 import { nodeList } from './step-text.ts';
 import type { ClusterEvent } from './events.ts';
 
-/** Exits and restarts have rows of their own. */
-const describedElsewhere = ['clock', 'kill', 'power'];
+/** Exits, restarts and takeovers have rows of their own. */
+const describedElsewhere = ['clock', 'kill', 'power', 'takeover', 'adversary'];
 
 function describeLinks(active: readonly FaultInterval[], node: string): readonly string[] {
   const edges = active
@@ -31,7 +31,7 @@ function describeConditions(faults: readonly FaultInterval[], node: string, ns: 
   const active = faults.filter(
     (fault) =>
       fault.fromNs <= ns &&
-      (ns <= fault.toNs || !fault.ended) &&
+      (ns < fault.toNs || !fault.ended) &&
       idleFate(fault) === undefined &&
       fault.effect !== 'absent',
   );
@@ -54,9 +54,13 @@ function describeConditions(faults: readonly FaultInterval[], node: string, ns: 
 /** For events in order of time: the conditions of each one's node, or nothing if they were the same at its last event. */
 export function conditionChanges(faults: readonly FaultInterval[]): (event: ClusterEvent) => string {
   const stated = new Map<string, string>();
+  const statedNs = new Map<string, number>();
   return ({ at, ns }) => {
     if (at === undefined) return '';
     const [before = '', now] = [stated.get(at.node), describeConditions(faults, at.node, at.ns)];
+    // An operation's row is at its response, so earlier rows may have described a later moment than its request.
+    if (at.ns < (statedNs.get(at.node) ?? -Infinity)) return '';
+    statedNs.set(at.node, at.ns);
     stated.set(at.node, now);
     if (now === before) return '';
     return `${at.ns < ns ? `When ${at.node} received it` : 'At that time'}: ${now || `${at.node}’s faults had ended`}.`;

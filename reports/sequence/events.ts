@@ -176,6 +176,16 @@ function placeOfDeath(kill: FaultInterval, faults: readonly FaultInterval[]): st
   return `${site.isThread ? stall : ''} before ${site.place}`;
 }
 
+/** For faults that act again and again, and whose single actions the history does not have. */
+const faultMeanings: ReadonlyMap<string, readonly string[]> = new Map([
+  [
+    'takeover asked',
+    ['Each leader is asked to transfer its leadership, and then receives no messages until another node leads.'],
+  ],
+  ['takeover slow', ['Each leader gets a slow clock, and is cut off until another node leads.']],
+  ['adversary', ['An adversary reads every message, and chooses when it arrives.']],
+]);
+
 export function faultEvents(faults: readonly FaultInterval[], nodes: readonly string[]): readonly ClusterEvent[] {
   return faults.flatMap((fault): readonly ClusterEvent[] => {
     if (isKill(fault) || idleFate(fault) !== undefined) return [];
@@ -193,8 +203,11 @@ export function faultEvents(faults: readonly FaultInterval[], nodes: readonly st
       return [
         {
           ...period,
-          details,
-          isReconfiguration: ['membership', 'move', 'takeover'].includes(fault.kind),
+          details: [
+            ...details,
+            ...(faultMeanings.get(`${fault.kind} ${fault.shape}`) ?? faultMeanings.get(fault.kind) ?? []),
+          ],
+          isReconfiguration: ['membership', 'move', 'takeover', 'adversary'].includes(fault.kind),
           text: `Fault: ${faultLabel(fault)}${ended ? `, for ${duration(toNs - fromNs)}` : ''}.`,
         },
       ];

@@ -16,14 +16,17 @@ import type { ClusterEvent } from './events.ts';
 import type { LogQuery } from './logs.ts';
 import { keyIn, namedSteps } from './named-steps.ts';
 import type { ProtocolTrace } from './step-text.ts';
-import { stepsOf } from './steps.ts';
+import { bodyOf, stepsOf } from './steps.ts';
 import { commandEvents } from './commands.ts';
 import { followCall, originOf, rareSteps } from './updates.ts';
+import { explainedSteps } from './explanations.ts';
+import { fieldsOf } from '../../src/core/json.ts';
 
-export type SequenceSubject = Pick<ReportSubject, 'nodes' | 'trace' | 'recording' | 'term'> & {
-  /** What the system's own picture says about the violation. It may name commands that the reason does not. */
-  readonly diagnosis?: string;
-};
+export type SequenceSubject = Pick<ReportSubject, 'nodes' | 'trace' | 'recording' | 'term'> &
+  Partial<Pick<ReportSubject, 'rules'>> & {
+    /** What the system's own picture says about the violation. It may name commands that the reason does not. */
+    readonly diagnosis?: string;
+  };
 
 export interface Evidence {
   /** The operations of the finding, or the violation of a node. */
@@ -38,7 +41,7 @@ export interface Evidence {
 
 const operationMax = 70;
 const reasonMax = 200;
-const othersMax = 3;
+const othersMax = 4;
 
 const endOf = ({ invocation, completion }: Call): number => (completion ?? invocation).time;
 const isUpdate = ({ invocation }: Call): boolean => invocation.value !== null && invocation.f !== 'read';
@@ -58,6 +61,8 @@ function protocolTrace(
     nodes,
     termName: term,
     placeName: recording.test.holdings?.place ?? 'place',
+    labels: recording.test.holdings?.labels ?? { decided: 'decided', undecided: '' },
+    keys: new Set(records.filter(({ kind }) => kind === 'request').map((record) => fieldsOf(bodyOf(record))['key'])),
     withClient: clientNaming(records, calls),
     clients: clientsIn(records),
   };
@@ -98,7 +103,10 @@ function nodeEvidence(subject: SequenceSubject, summary: Summary): Evidence {
     record?.kind === 'violation' && typeof record.detail === 'string'
       ? `${record.name}: ${record.detail}`
       : summary.reason;
-  const { events = [], state = [] } = trace === null ? {} : namedSteps(`${reason} ${subject.diagnosis ?? ''}`, trace);
+  const { events = [], state = [] } =
+    trace === null
+      ? {}
+      : namedSteps(`${reason} ${subject.diagnosis ?? ''}`, trace, null, subject.rules?.promises[record?.name ?? '']);
   const commands = trace === null ? [] : commandsNamedIn(reason, trace);
   const event: ClusterEvent = {
     kind: 'violation',
@@ -145,14 +153,16 @@ function callsBehind(finding: Finding, wrong: Call, { byIndex, calls }: Summary)
   const writers = [...Map.groupBy(ofKey, ({ invocation }) => value(invocation.value))].flatMap(([text, same]) =>
     words.has(text) && same.length === 1 ? same : [],
   );
+  const inProof = (finding.arrows ?? []).flatMap(({ from, to }) => [from, to]);
   const others = finding.others.flatMap((index) => byIndex.get(index) ?? []).reverse();
   const updates = others.filter(isUpdate);
   const named = updates.filter((call) => writers.includes(call));
   // A proof about a list needs the append of each element, but the sentence names the one at issue.
-  const atIssue = updates.length > othersMax && named.length > 0 ? named : updates;
+  const atIssue = updates.length >= othersMax && named.length > 0 ? named : updates;
   const ranked = new Set([
     ...(updates.length > 0 ? atIssue : writers.slice(-2)),
     ...others.filter((call) => !isUpdate(call)),
+    ...inProof.flatMap((index) => byIndex.get(index) ?? []),
   ]);
   return [...ranked].filter((call) => call !== wrong).slice(0, othersMax);
 }
@@ -183,16 +193,20 @@ export function evidenceOf(finding: Finding | null, summary: Summary, subject: S
   const commands = commandEvents(
     trace,
     wrong.invocation.key ?? '',
-    [...(finding.misses ?? []), ...subjectsIn(reason)],
+    subjectsIn(reason),
     calls.map(clientOf),
+    finding.misses,
   );
   const origin = calls.length === 1 && !isUpdate(wrong) ? originOf(wrong, trace) : [];
   const ofUpdates = [...origin, ...followed.flatMap((one) => one?.events ?? [])];
   const rare = rareSteps(trace, reader, Math.min(...calls.map(({ invocation }) => invocation.time)));
+  const handling = followed.flatMap((one) => (one === null ? [] : [one.request, one.reply ?? one.request]));
+  const handlers = [...new Set([...(reader === null ? [] : [reader]), ...handling.map(({ node }) => node).reverse()])];
+  const explained = explainedSteps({ reason, context: wrong.invocation.key ?? '', nodes: handlers, handling }, trace);
   const steps =
     ofUpdates.length + commands.length > 0 || calls.some((call) => call !== wrong && isUpdate(call))
-      ? [...commands, ...onceEach([...ofUpdates, ...rare])]
-      : namedSteps(reason, trace, reader).events;
+      ? [...commands, ...onceEach([...ofUpdates, ...explained, ...(explained.length > 0 ? [] : rare)])]
+      : onceEach([...explained, ...namedSteps(reason, trace, reader).events]);
   const nodes = new Set([...nodesOf([...anchors, ...steps]), ...followed.flatMap((one) => one?.nodes ?? [])]);
   return { anchors, steps, nodes: finding.kind === 'no-progress' ? null : nodes, untilNs };
 }

@@ -15,22 +15,32 @@ import {
   type Focus,
   type ProtocolTrace,
 } from './step-text.ts';
-import { bodyOf, contains, earlierSteps, hasKey, stateAfter, typeOf, type NodeStep } from './steps.ts';
+import { contains, earlierSteps, hasKey, isOfOtherKey, stateAfter, typeOf, type NodeStep } from './steps.ts';
+import { explainedSteps } from './explanations.ts';
+import { isLeading } from '../../src/core/roles.ts';
+import { rareSteps } from './updates.ts';
 
 const stepsMax = 14;
 const stepsMin = 5;
 const chainMax = 5;
+const recentNs = 2e9;
+
+/** After other words, a number is more likely a count. */
+const placeWords = ['index', 'entry', 'slot', 'position', 'number', 'command', 'operation'];
 
 /** The places that the sentence names, or else the first at which nodes have decided differently. */
-function placesIn(text: string, { steps, termName, placeName }: ProtocolTrace): ReadonlySet<string> {
+function placesIn(text: string, { steps, placeName }: ProtocolTrace): ReadonlySet<string> {
   const changes = steps.flatMap((step) => step.changes);
   const byPlace = Map.groupBy(changes, ({ place }) => place);
-  const numbers = thingsIn(text)
-    .filter(({ name }) => name === placeName || ![termName, 'process', 'and'].includes(name))
+  // A session numbers its own commands.
+  const numbers = thingsIn(text.replaceAll(/\d+ of session/g, ''))
+    .filter(({ name }) => name === placeName || placeWords.includes(name))
     .sort((a, b) => Number(b.name === placeName) - Number(a.name === placeName))
     .map(({ number }) => String(number));
   const named = [
-    ...numbers.filter((number) => byPlace.has(number)).slice(0, 1),
+    ...[...numbers, ...(text.match(/(?<=\b(?:at|up to|committed|delivered|applied) )\d+\b(?!\.\d| m?s\b)/g) ?? [])]
+      .filter((number) => byPlace.has(number))
+      .slice(0, 1),
     // A place may be a key with a round, as in `k0, 5`.
     ...[...byPlace.keys()].filter((place) => /^\D/.test(place) && naming(wordsIn(place)[0] ?? place)(text)),
   ];
@@ -45,8 +55,7 @@ function placesIn(text: string, { steps, termName, placeName }: ProtocolTrace): 
 }
 
 /** A key of a client's request that the sentence names. */
-export function keyIn(text: string, { steps }: ProtocolTrace): string | undefined {
-  const keys = new Set(steps.map(({ input }) => fieldsOf(bodyOf(input))['key']));
+export function keyIn(text: string, { keys }: ProtocolTrace): string | undefined {
   return wordsIn(text).find((word) => keys.has(word));
 }
 
@@ -63,7 +72,7 @@ function focusOf(text: string, trace: ProtocolTrace): Focus {
     (body) => contains(body, (part, field) => things.some(({ name, number }) => field === name && part === number)),
   ];
   const isRelevant = tests.find((test) => trace.steps.some(({ sent }) => sent.some(({ body }) => test(body))));
-  return { places, isRelevant: isRelevant ?? (() => false) };
+  return { places, key, isRelevant: isRelevant ?? (() => false) };
 }
 
 /** The steps that first sent each relevant message to several nodes, the latest first. Each begins a phase of the protocol. */
@@ -96,7 +105,7 @@ function lastActivity(steps: readonly NodeStep[], node: string): readonly NodeSt
 }
 
 /** The step, and those whose messages led to it. A response that waited for a sync follows from its receiver's last message. */
-function chainTo(last: NodeStep | undefined, steps: readonly NodeStep[]): readonly NodeStep[] {
+function chainTo(last: NodeStep | undefined, steps: readonly NodeStep[], { key }: Focus): readonly NodeStep[] {
   const chain: NodeStep[] = [];
   for (let step = last; step !== undefined && chain.length < chainMax;) {
     const receivers = new Set(step.sent.map(({ to }) => to));
@@ -105,6 +114,7 @@ function chainTo(last: NodeStep | undefined, steps: readonly NodeStep[]): readon
       step.input?.kind === 'sync'
         ? earlierSteps(steps, step)
             .slice(0, 40)
+            .filter(({ input }) => !isOfOtherKey(input?.detail ?? null, key))
             .find(({ received, sent, input, changes, records }) =>
               receivers.size === 1
                 ? receivers.has(received?.from ?? '') && sent.length === 0
@@ -134,12 +144,20 @@ const hasProbe = ({ records }: NodeStep, name: string): boolean =>
   records.some((record) => record.kind === 'probe' && record.name === name);
 const hasReply = ({ records }: NodeStep): boolean => records.some(({ kind }) => kind === 'reply');
 
-/** The same node's previous message of each type that this step sends, which it may contradict or repeat. */
-function previousAlike({ node, index, sent }: NodeStep, steps: readonly NodeStep[]): NodeStep | undefined {
+/** The same node's previous message of each type that this step sends, which it may contradict or repeat. One of an earlier term can't. */
+function previousAlike(
+  { node, index, sent }: NodeStep,
+  { steps, termName }: ProtocolTrace,
+  { key }: Focus,
+): NodeStep | undefined {
   const kindOf = (body: Json): string => JSON.stringify([typeOf(body), fieldsOf(body)['key']]);
-  const kinds = new Set(sent.map(({ body }) => kindOf(body)));
+  const kinds = new Set(sent.filter(({ body }) => !isOfOtherKey(body, key)).map(({ body }) => kindOf(body)));
+  const termOf = (body: Json = null): number => Number(fieldsOf(body)[termName] ?? 0);
   return steps.findLast(
-    (step) => step.index < index && step.node === node && step.sent.some(({ body }) => kinds.has(kindOf(body))),
+    (step) =>
+      step.index < index &&
+      step.node === node &&
+      step.sent.some(({ body }) => kinds.has(kindOf(body)) && !(termOf(body) < termOf(sent[0]?.body))),
   );
 }
 
@@ -150,8 +168,13 @@ export interface NamedSteps {
   readonly state: readonly string[];
 }
 
-/** The trace ends with the violation that `text` describes. `responder` gave the wrong response, if there is one. */
-export function namedSteps(text: string, trace: ProtocolTrace, responder: string | null = null): NamedSteps {
+/** The trace ends with the violation that `text` describes. `responder` gave the wrong response, if there is one. `invariant` describes the broken one. */
+export function namedSteps(
+  text: string,
+  trace: ProtocolTrace,
+  responder: string | null = null,
+  invariant = '',
+): NamedSteps {
   const { steps, nodes } = trace;
   const focus = focusOf(text, trace);
   const broken = steps.find(({ records }) => records.some(wentWrong));
@@ -163,15 +186,22 @@ export function namedSteps(text: string, trace: ProtocolTrace, responder: string
   ].slice(0, 3);
   const lastAt = (node: string, test: (step: NodeStep) => boolean) =>
     steps.findLast((step) => step.node === node && test(step));
-  const chain = chainTo(broken, steps);
+  const chain = chainTo(broken, steps, focus);
   const milestones = milestonesOf(steps, focus.places).slice(0, 6);
   const relevant = steps.filter(
     ({ input, sent }) => focus.isRelevant(input?.detail ?? null) || sent.some(({ body }) => focus.isRelevant(body)),
   );
   const roleChanges = named.map((node) => lastAt(node, (step) => step.ns > 0 && hasProbe(step, 'role')));
-  const firstReply = relevant.find((step) => hasReply(step) && step.input?.kind !== 'request');
+  const firstReply = (focus.key === undefined ? [] : relevant).find(
+    (step) => hasReply(step) && step.input?.kind !== 'request',
+  );
   const broadcasts = focus.places.size > 0 ? [] : broadcastsIn(relevant, focus).slice(0, 6);
   const [subject = responder ?? '', ...others] = named;
+  const senderRole = lastAt(
+    chain.find(({ node }) => node !== subject)?.node ?? '',
+    (step) => step.ns > 0 && hasProbe(step, 'role'),
+  );
+  const sinceNs = (relevant.at(-1)?.ns ?? 0) - recentNs;
   const ranked = [
     ...chain.slice(0, 3),
     ...milestones,
@@ -188,21 +218,32 @@ export function namedSteps(text: string, trace: ProtocolTrace, responder: string
       relevant.findLast((step) => step.node === other && hasReply(step)),
     ]),
     ...broadcasts,
-    ...chain.slice(0, 2).map((step) => previousAlike(step, steps)),
-    // How the sender of the last message came to its role.
-    lastAt(chain.find(({ node }) => node !== subject)?.node ?? '', (step) => step.ns > 0 && hasProbe(step, 'role')),
+    ...chain.slice(0, 2).map((step) => previousAlike(step, trace, focus)),
+    // How the sender of the last message came to lead.
+    senderRole?.records.some(({ name, detail }) => name === 'role' && isLeading(detail)) === true
+      ? senderRole
+      : undefined,
     ...chain.slice(3),
-    ...milestones.flatMap((step) => chainTo(step, steps).slice(1, 2)),
+    ...milestones.flatMap((step) => chainTo(step, steps, focus).slice(1, 2)),
     ...relevant.filter((step) => step.isDuplicate && step.sent.length > 0).slice(0, 2),
-    ...named.flatMap((node) => lastActivity(relevant, node).slice(0, 6)),
+    ...named.flatMap((node) => lastActivity(relevant, node).slice(0, 6)).filter(({ ns }) => ns >= sinceNs),
   ].filter((step) => step !== undefined);
   if (broken === undefined && ranked.length < stepsMin)
     ranked.push(...lastActivity(steps, subject).slice(0, 2 * stepsMin));
   const decisions = new Set([broken, firstReply, ...roleChanges, ...milestones, ...broadcasts.slice(0, 3)]);
-  const events = [...new Set(ranked)].slice(0, stepsMax).map((step) => ({
+  const explained = explainedSteps(
+    { reason: text, context: invariant, nodes: [subject, ...others], handling: [], firstReply },
+    trace,
+  );
+  const traced = [...new Set(ranked)].slice(0, stepsMax - Math.floor(explained.length / 2)).map((step) => ({
     ...stepEvent(step, trace, focus),
     details: decisions.has(step) ? describeEarlierVotes(step, trace, focus) : [],
   }));
+  const rare = named
+    .flatMap((node) => rareSteps(trace, node, (steps.at(-1)?.ns ?? 0) - recentNs / 4).slice(0, 1))
+    .filter(({ order }) => focus.key === undefined && !explained.some((one) => one.order === order));
+  const inFull = (event: ClusterEvent): ClusterEvent => traced.find(({ order }) => order === event.order) ?? event;
+  const events = [...new Set([...traced.slice(0, 3), ...explained.map(inFull), ...traced, ...rare.map(inFull)])];
   const last = steps.at(-1);
   return {
     events,

@@ -10,6 +10,7 @@ import { logLines, type LogLine } from './logs.ts';
 import { conditionChanges } from './conditions.ts';
 import { evidenceOf, type Evidence, type SequenceSubject } from './evidence.ts';
 import { wordsIn } from '../space-time/named.ts';
+import { sessionNaming } from '../protocols/removals.ts';
 
 export interface SequenceRow extends Pick<ClusterEvent, 'kind' | 'ns' | 'text'> {
   readonly details: readonly string[];
@@ -92,15 +93,20 @@ function selectTraced(events: readonly ClusterEvent[], { anchors, steps, nodes, 
     ...outages.filter(isRecent).reverse(),
   ]);
   const chosen = [...ranked].slice(0, tracedEventsMax);
-  // A node must not seem to act while it is down.
-  const restarts = chosen.flatMap(({ kind, ns, nodes: hit = [] }) =>
-    kind === 'down'
-      ? (outages.find(
-          (one) => one.kind === 'up' && one.ns >= ns && one.logs?.nodes.some((node) => hit.includes(node)),
-        ) ?? [])
-      : [],
+  // A node must not seem to act while it is down, or to restart without having stopped.
+  const ofNode = (wanted: string, node: string) =>
+    events.filter(({ kind, logs, nodes: hit = logs?.nodes }) => kind === wanted && hit?.includes(node));
+  const exits = chosen.flatMap((event) =>
+    event.kind === 'up'
+      ? (event.logs?.nodes ?? []).flatMap((node) => ofNode('down', node).findLast(({ ns }) => ns <= event.ns) ?? [])
+      : event.kind === 'down'
+        ? event
+        : [],
   );
-  return new Set([...anchors, ...chosen, ...restarts]);
+  const restarts = exits.flatMap((exit) =>
+    (exit.nodes ?? []).flatMap((node) => ofNode('up', node).find(({ ns }) => ns >= exit.ns) ?? []),
+  );
+  return new Set([...anchors, ...chosen, ...exits, ...restarts]);
 }
 
 /** About how many lines of a page an event takes. */
@@ -196,6 +202,7 @@ export function sequenceOf(
     quoted.push(...lines);
     return lines;
   };
+  const withClients = sessionNaming(recorded, summary.calls);
   const rows: SequenceRow[] = [];
   let skipped = 0;
   for (const event of inOrder) {
@@ -204,10 +211,10 @@ export function sequenceOf(
       rows.push({
         kind,
         ns,
-        text,
+        text: withClients(text),
         skipped,
         conditions: conditionsOf(event),
-        details: [...details, ...(isTraced ? [] : describeTraffic(event, recorded, nodes))],
+        details: [...details.map(withClients), ...(isTraced ? [] : describeTraffic(event, recorded, nodes))],
         logs: logsOf(event),
       });
       skipped = 0;

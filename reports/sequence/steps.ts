@@ -3,6 +3,7 @@
 import { fieldsOf, isFields, isList, listOf, type Json } from '../../src/core/json.ts';
 import type { Holding, TraceRecord } from '../../src/store/run.ts';
 import { beginnings, messagesOf, type Message } from '../space-time/messages.ts';
+import { isExplanation } from '../../src/store/trace.ts';
 
 /** A change of what a node holds at one place, such as a slot of its log. */
 export interface StateChange {
@@ -23,7 +24,11 @@ export interface NodeStep {
   readonly sender: NodeStep | null;
   /** The network had delivered that message before. */
   readonly isDuplicate: boolean;
+  /** A message that its sender had sent later arrived before it. */
+  readonly isOvertaken: boolean;
   readonly sent: Message[];
+  /** Those of `sent` that precede all of `records`. */
+  readonly sentFirst: Message[];
   readonly changes: StateChange[];
   /** Replies to clients, probes, and whatever else the node recorded. */
   readonly records: TraceRecord[];
@@ -38,6 +43,8 @@ export function stepsOf(records: readonly TraceRecord[]): readonly NodeStep[] {
   const senders = new Map<Message | null, NodeStep>();
   const latest = new Map<string, NodeStep>();
   const held = new Map<string, readonly Holding[]>();
+  /** By link: when the newest message that has arrived was sent. */
+  const newest = new Map<string, number>();
   const steps: NodeStep[] = [];
   for (const [seq, record] of records.entries()) {
     const { node, kind, name, time: ns } = record;
@@ -49,6 +56,8 @@ export function stepsOf(records: readonly TraceRecord[]): readonly NodeStep[] {
       const received = kind === 'deliver' ? message : null;
       const isDuplicate = received !== null && received.arrivals[0]?.seq !== seq;
       const sender = senders.get(received) ?? null;
+      const isOvertaken = received !== null && received.sent.ns < (newest.get(`${name} ${node}`) ?? -Infinity);
+      if (received !== null && !isOvertaken) newest.set(`${name} ${node}`, received.sent.ns);
       step = {
         index: steps.length,
         node,
@@ -57,7 +66,9 @@ export function stepsOf(records: readonly TraceRecord[]): readonly NodeStep[] {
         received,
         sender,
         isDuplicate,
+        isOvertaken,
         sent: [],
+        sentFirst: [],
         changes: [],
         records: [],
       };
@@ -66,6 +77,7 @@ export function stepsOf(records: readonly TraceRecord[]): readonly NodeStep[] {
     }
     if (kind === 'send' && message !== null) {
       step.sent.push(message);
+      if (step.records.length === 0) step.sentFirst.push(message);
       senders.set(message, step);
     } else if (kind === 'held') {
       const after = listOf(record.detail).filter(isHolding);
@@ -85,6 +97,18 @@ export function contains(json: Json, test: (part: Json, field: string) => boolea
 
 export const hasKey = (json: Json, key: string): boolean =>
   contains(json, (part, field) => part === key || field === key);
+
+/** Whether a message or request names keys, and this is none of them. */
+export const isOfOtherKey = (json: Json, key = ''): boolean =>
+  key !== '' && !hasKey(json, key) && contains(json, (part, field) => field === 'key' && typeof part === 'string');
+
+export const explanationsIn = (
+  records: readonly TraceRecord[],
+): readonly { readonly about: string; readonly text: string }[] =>
+  records.filter(isExplanation).flatMap(({ detail }) => {
+    const { about, text } = fieldsOf(detail);
+    return typeof about === 'string' && typeof text === 'string' ? [{ about, text }] : [];
+  });
 
 /** The outermost `type` in a message; empty if it has none. */
 export function typeOf(body: Json): string {
@@ -110,15 +134,15 @@ export function earlierSteps(steps: readonly NodeStep[], { index, node }: NodeSt
     .reverse();
 }
 
-/** What each node held at a place after the given step. */
+/** Each node's last change of a place, up to the given step. */
 export function stateAfter(
   steps: readonly NodeStep[],
   { index }: NodeStep,
   place: string,
-): ReadonlyMap<string, readonly Holding[]> {
+): ReadonlyMap<string, StateChange> {
   return new Map(
     steps
       .slice(0, index + 1)
-      .flatMap(({ node, changes }) => changes.filter((one) => one.place === place).map(({ after }) => [node, after])),
+      .flatMap(({ node, changes }) => changes.filter((one) => one.place === place).map((change) => [node, change])),
   );
 }

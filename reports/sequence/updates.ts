@@ -18,7 +18,7 @@ import {
   type Focus,
   type ProtocolTrace,
 } from './step-text.ts';
-import { bodyOf, contains, hasKey, stateAfter, type NodeStep } from './steps.ts';
+import { bodyOf, contains, hasKey, isOfOtherKey, stateAfter, typeOf, type NodeStep } from './steps.ts';
 
 /** An operation at the node that handled its last attempt. */
 interface Handling {
@@ -89,7 +89,8 @@ function matcherOf({ invocation }: Call, request: NodeStep): UpdateMatcher {
 }
 
 /** The steps between request and reply that the request has led to, with the messages that they sent for it. */
-function consequencesOf({ request, reply }: Handling, steps: readonly NodeStep[], focus: Focus) {
+function consequencesOf({ request, reply }: Handling, { steps, nodes }: ProtocolTrace, focus: Focus) {
+  const hasOnePeer = nodes.length <= 2;
   const sent = new Set<Message>();
   const received: NodeStep[] = [];
   /** By node: the senders to which it may respond after a sync. */
@@ -100,31 +101,41 @@ function consequencesOf({ request, reply }: Handling, steps: readonly NodeStep[]
     if (step.received !== null && node === request.node && (isCaused || step === reply)) received.push(step);
     if (isCaused && step.sent.length === 0)
       waiting.set(node, (waiting.get(node) ?? new Set<string>()).add(input?.name ?? ''));
-    for (const message of step.sent) {
+    for (const message of step.sent.filter(({ body }) => !isOfOtherKey(body, focus.key))) {
       const isResponse = input?.kind === 'sync' && waiting.get(node)?.delete(message.to) === true;
       // A node may send an update later, after a sync or when it retries.
       const isOwn =
         node === request.node &&
         input?.kind !== 'deliver' &&
         input?.kind !== 'request' &&
-        focus.isRelevant(message.body);
+        focus.isRelevant(message.body) &&
+        // A message to a single node after a sync is more likely a response to that node.
+        (input?.kind !== 'sync' ||
+          step.sent.some(({ to, body }) => to !== message.to && typeOf(body) === typeOf(message.body)) ||
+          hasOnePeer);
       if (isCaused || isResponse || isOwn) sent.add(message);
     }
   }
-  return { sent: [...sent].filter(({ from }) => from === request.node), received };
+  // Beside a protocol's messages, those without a type are acknowledgements of its transport.
+  const hasTypes = [...sent].some(({ body }) => typeOf(body) !== '');
+  const isShown = (body: Json = null): boolean => !hasTypes || typeOf(body) !== '';
+  return {
+    sent: [...sent].filter(({ from, body }) => from === request.node && isShown(body)),
+    received: received.filter((step) => isShown(step.received?.body)),
+  };
 }
 
 /** If the request `isLogged`, the nodes' logs say more than the messages that replicate it. */
 function describeHandling(
   handling: Handling,
-  { steps }: ProtocolTrace,
+  trace: ProtocolTrace,
   focus: Focus,
   isLogged: boolean,
 ): readonly string[] {
   const { request, reply, attempts } = handling;
   const { node } = request;
-  const { sent, received } = consequencesOf(handling, steps, focus);
-  const hasDisk = steps.some(({ input }) => input?.kind === 'sync');
+  const { sent, received } = consequencesOf(handling, trace, focus);
+  const hasDisk = trace.steps.some(({ input }) => input?.kind === 'sync');
   const timer = reply?.input?.kind === 'timer' ? `, on its timer “${reply.input.name}”` : '';
   const response =
     reply === undefined
@@ -139,13 +150,14 @@ function describeHandling(
     ...(sent.length === 0 || isLogged ? [] : [`${node} sent ${fewClauses(describeSent(sent, focus), 2)}.`]),
     ...(received.length === 0 || isLogged
       ? []
-      : [`${node} received ${fewClauses(describeReceived(received, focus))}.`]),
+      : [`${node} received ${fewClauses(describeReceived(received, focus), trace.nodes.length - 1)}.`]),
   ];
 }
 
 export interface FollowedCall {
   /** The node that accepted it, and when. */
   readonly at: NonNullable<ClusterEvent['at']>;
+  readonly request: NodeStep;
   readonly reply: NodeStep | undefined;
   readonly details: readonly string[];
   /** Where it arrived, was replaced or was dropped, apart from its handling. */
@@ -171,7 +183,11 @@ export function followCall(call: Call, trace: ProtocolTrace, reader: string | nu
   const places = new Set(holdings.map(({ place }) => place));
   const decided = new Set(holdings.filter(({ isDecided }) => isDecided).map(({ place }) => place));
   const isSent = later.some(({ sent }) => sent.some(({ body }) => isIn(body)));
-  const focus: Focus = { places, isRelevant: isSent ? isIn : (part) => key !== '' && hasKey(part, key) };
+  const focus: Focus = {
+    places,
+    key: call.invocation.key,
+    isRelevant: isSent ? isIn : (part) => key !== '' && hasKey(part, key),
+  };
   const arrivals = later.filter(
     ({ node, received }) => node !== request.node && received !== null && isIn(received.body),
   );
@@ -199,6 +215,7 @@ export function followCall(call: Call, trace: ProtocolTrace, reader: string | nu
   const isUnseen = isSent && reader !== null && reader !== request.node && atReader.length === 0 && places.size === 0;
   return {
     at: { node: request.node, ns: request.ns },
+    request,
     reply: handling.reply,
     details: [
       ...describeHandling(handling, trace, focus, places.size > 0 && !places.has(key)),
@@ -214,7 +231,7 @@ export function followCall(call: Call, trace: ProtocolTrace, reader: string | nu
     nodes: [
       request.node,
       ...reached,
-      ...consequencesOf(handling, steps, focus).received.flatMap(({ received }) => received?.from ?? []),
+      ...consequencesOf(handling, trace, focus).received.flatMap(({ received }) => received?.from ?? []),
     ],
   };
 }

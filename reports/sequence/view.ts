@@ -1,8 +1,9 @@
 /** Renders the events before a cluster's violation as a list. */
 
-import { count, moment } from '../format/values.ts';
+import { count, moment, value } from '../format/values.ts';
 import { html, type Html } from '../html/html.ts';
 import type { SequenceRow } from './sequence.ts';
+import type { Fields } from '../../src/core/json.ts';
 
 function item({ kind, ns, text, details, conditions, logs, skipped }: SequenceRow): Html {
   return html`${skipped > 0 && html`<li class="is-gap"><small>⋮</small>${count(skipped, 'event')} left out</li>`}
@@ -18,12 +19,14 @@ function item({ kind, ns, text, details, conditions, logs, skipped }: SequenceRo
 }
 
 /** `hasOthers`: the page also shows what other checkers found, which may concern other keys. */
-export function sequenceView(rows: readonly SequenceRow[], hasOthers: boolean): Html {
+export function sequenceView(rows: readonly SequenceRow[], hasOthers: boolean, settings: Fields = {}): Html {
+  const chosen = Object.entries(settings).map(([name, setting]) => `${name} ${value(setting)}`);
   return html`<p class="note">
       Only what the run recorded about
       ${hasOthers ? 'the violation in the headline, not about the others' : 'the violation'}. A node’s faults are stated
       where they change, and need not be the cause.
       ${rows.some(({ logs }) => logs.length > 0) && 'Their log lines are picked by keywords.'}
+      ${chosen.length > 0 && `The system’s settings: ${chosen.join(', ')}.`}
     </p>
     <ol class="sequence">
       ${rows.map(item)}

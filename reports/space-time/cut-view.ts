@@ -22,6 +22,19 @@ const timesApart = 15;
 const colours = { before: 'grey', across: 'amber', after: 'blue', backwards: 'red' } as const;
 const colourOf = ({ side, wrong }: CutMessage): string => (wrong === null ? colours[side] : 'red');
 
+const describeWrong = ({ from, to, wrong }: CutMessage): string => `in flight from ${from} to ${to}: ${wrong}`;
+
+/** How a message and the marker on its channel were ordered at both ends. */
+function describeOrder({ from, to, number: position, received }: CutMessage, { markers }: Cut): string {
+  const marker = markers.find((one) => one.from === from && one.to === to);
+  if (marker === undefined) return '';
+  if (marker.received === null) return '. The marker on that channel had not arrived.';
+  const isSentFirst = position < marker.number;
+  const isReceivedFirst =
+    received !== null && (received.seq === marker.received.seq ? isSentFirst : received.seq < marker.received.seq);
+  return `. It was sent ${isSentFirst ? 'before' : 'after'} the marker on that channel, ${isSentFirst === isReceivedFirst ? 'and' : 'but'} received ${isReceivedFirst ? 'before' : 'after'} it.`;
+}
+
 export function cutView(cut: Cut): Html {
   const { messages, nodes, moving } = cut;
   const known = nodes.flatMap(({ held }) => held ?? []);
@@ -32,12 +45,12 @@ export function cutView(cut: Cut): Html {
     has('grey') && (['way grey', 'before the cut'] as const),
     has('amber') && (['way amber', 'in flight across the cut'] as const),
     has('blue') && (['way blue', 'after the cut'] as const),
-    has('red') && (['way red', 'recorded wrongly by the snapshot'] as const),
+    has('red') && (['way red', 'missing from the snapshot, or extra in it: see the list below'] as const),
   ].filter((item) => item !== false);
   return html`<p class="note">
       Time runs downward, not to scale. The thick line joins the moments at which the nodes recorded their state, which
-      is the number next to it. Dotted arrows are the markers that triggered this. Messages in flight across the line
-      also belong to the snapshot.
+      is the number next to it. Dotted arrows are the markers that triggered this, and those on channels with a red
+      message. Messages in flight across the line also belong to the snapshot.
     </p>
     ${legend(key)}
     <figure class="chart cut">${bothWidths((width) => drawn(cut, width))}</figure>
@@ -45,8 +58,8 @@ export function cutView(cut: Cut): Html {
       wrong.length > 0 &&
       html`<ul class="wrong">
         ${wrong.map(
-          ({ from, to, amount, wrong: why }) =>
-            html`<li><b>${number(amount)}</b> in flight from ${from} to ${to}: ${why}</li>`,
+          (message) =>
+            html`<li><b>${number(message.amount)}</b> ${describeWrong(message)}${describeOrder(message, cut)}</li>`,
         )}
       </ul>`
     }
@@ -135,7 +148,7 @@ function drawn(cut: Cut, width: Width): Html {
       )}
     </defs>
     <path class="past" d="${across}V${headHeight}H${timeColumn}z" />
-    <text class="when" x="${timeColumn - 6}" y="18" text-anchor="end">ms</text>
+    <text class="when" x="${timeColumn - 6}" y="18" text-anchor="end">s</text>
     ${nodes.map(({ node: name }) =>
       column({ name, x: px(x(name)), top: headHeight, bottom: px(height), nameY: 18, room: pitch / 8 }),
     )}

@@ -26,7 +26,7 @@ export interface Cut {
   readonly nodes: readonly { readonly node: string; readonly at: Moment; readonly held: number | null }[];
   /** In send order: all messages that crossed the cut, and a few around it. */
   readonly messages: readonly CutMessage[];
-  /** The markers from which each node but the initiator learned of the snapshot. */
+  /** The markers from which each node but the initiator learned of the snapshot, and those on channels with a wrong message. */
   readonly markers: readonly ChannelMessage[];
   readonly moving: number;
 }
@@ -76,6 +76,12 @@ export function cutOf(records: readonly TraceRecord[], nodes: readonly string[],
   if (best === undefined) return null;
   const { snapshot, answer, recorded } = best;
   const messages = judged(best.messages, answer);
+  const markers = messages
+    .filter(({ wrong: why }) => why !== null)
+    .flatMap(
+      ({ from, to }) =>
+        channelMessages.find((one) => one.from === from && one.to === to && names(one.body, snapshot)) ?? [],
+    );
   return {
     snapshot,
     nodes: nodes.flatMap((node) => {
@@ -84,7 +90,7 @@ export function cutOf(records: readonly TraceRecord[], nodes: readonly string[],
       return at === undefined ? [] : [{ node, at, held: typeof held === 'number' ? held : null }];
     }),
     messages: near(messages, [...recorded.values()]),
-    markers: [...recorded.values()].flatMap(({ by }) => by ?? []),
+    markers: [...new Set([...[...recorded.values()].flatMap(({ by }) => by ?? []), ...markers])],
     moving: Object.values(answer).reduce<number>((sum, part) => sum + total(fieldsOf(part)['moving']), 0),
   };
 }

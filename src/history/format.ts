@@ -8,6 +8,9 @@ export function count(n: number, one: string, many = `${one}s`): string {
 /** ` (and 3 more)`, to follow the first of `all` items; empty if there is only one. */
 export const andMore = (all: number, what = ''): string => (all === 1 ? '' : ` (and ${all - 1} more${what})`);
 
+/** To follow the first of `all` violations. Without the noun, a count after a number reads like an amount. */
+export const andMoreViolations = (all: number): string => andMore(all, all === 2 ? ' violation' : ' violations');
+
 /** `6,012`. */
 export function number(n: number): string {
   // Loading a locale takes longer than checking a small history.

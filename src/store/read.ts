@@ -13,6 +13,7 @@ import type { ResultsRecord, runFiles, TestRecord, TraceRecord } from './run.ts'
 import { stacksFrom, type StacksRecord } from './stacks.ts';
 import {
   isDecision,
+  isExplanation,
   isHeld,
   isNarrated,
   isOfThings,
@@ -93,7 +94,8 @@ function recordKeeper(keep: (record: TraceRecord) => boolean, untilNs: number | 
     for (let left = messages; left > 0;) if (isNetworkRecord(kept[--from] as TraceRecord)) left--;
     const older = kept.slice(0, from);
     const held = new Map(older.filter(isHeld).map((record) => [JSON.stringify([record.node, record.name]), record]));
-    const last = new Set(held.values());
+    // The first decisions are kept too, since a final read may show what went wrong at the start.
+    const last = new Set([...held.values(), ...older.filter(isExplanation).slice(0, messagesMax)]);
     kept = [...older.filter((record) => last.has(record) || lasting.some((is) => is(record))), ...kept.slice(from)];
   };
   return {

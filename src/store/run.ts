@@ -82,7 +82,11 @@ export interface TestRecord extends OfPlan, Pick<DrawnCourse, 'rate' | 'schedule
   /** What the system calls a term, such as `view`. */
   readonly term?: string;
   /** Labels for the node states that a simulated run's trace records. */
-  readonly holdings?: { readonly place: string; readonly legend: string };
+  readonly holdings?: {
+    readonly place: string;
+    readonly legend: string;
+    readonly labels?: { readonly decided: string; readonly undecided: string };
+  };
   /** How the probe `activities` is drawn. */
   readonly activities?: ActivitiesIdiom;
   /** How the probe `block` is drawn. */

@@ -97,6 +97,8 @@ export const isNodeRecord = isOneOf('probe', 'start', 'exit', 'crash', 'violatio
 export const isNetworkRecord = isOneOf('send', 'deliver', 'drop', 'request', 'reply', 'refuse', 'gauge');
 /** A report of a command's dependencies. */
 export const isDecision = ({ kind, name }: TraceRecord): boolean => kind === 'gauge' && name === 'comes-after';
+/** A node's account of a decision, from `env.explain`. */
+export const isExplanation = ({ kind, name }: TraceRecord): boolean => kind === 'gauge' && name === 'explanation';
 /** What a node's disk lost when the node went down. The name says what, as in `loses all 57 unsynced bytes of log`. */
 export const isDiskLoss = ({ kind, name, detail, origin }: TraceRecord): boolean =>
   kind === 'file' && origin === undefined && (fieldsOf(detail)['verb'] ?? earlierVerb(name)) === 'loses';

@@ -73,8 +73,14 @@ export class Barriers implements Machine {
 
   things(key?: string): ReadonlyMap<string, readonly Thing[]> {
     return thingsUnder(this.#barriers, key, ({ waiting }) =>
-      waiting.map(({ session }) => ({ name: 'a place', session, endsWithSession: true as const })),
+      waiting.map(({ session }) => ({ name: 'the waiting request', session, endsWithSession: true as const })),
     );
+  }
+
+  describe(key: string): string {
+    const { size = 0, left = 0, waiting = [] } = this.#barriers.get(key) ?? {};
+    const queue = waiting.map(({ session }) => `session ${session}`);
+    return `size ${size}; times opened: ${left}; waiting: ${queue.join(', ') || 'nobody'}`;
   }
 
   save(): Json {

@@ -134,6 +134,10 @@ export class Config implements Machine {
     return new Map([['', [...this.changes.keys()].map((revision) => ({ name: `revision ${revision}` }))]]);
   }
 
+  describe(): string {
+    return `revision ${this.revision}, with the changes from ${this.oldest} on`;
+  }
+
   save(): Json {
     return {
       revision: this.revision,

@@ -83,6 +83,8 @@ export interface Machine {
    * show which command granted or released what. Default: reports omit this.
    */
   things?(key?: string): ReadonlyMap<string, readonly Thing[]>;
+  /** The state under this key in a few words, which reports show after each command that changes it. */
+  describe?(key: string): string;
   /** A snapshot of the complete state; equal states give equal JSON. Later commands don't mutate the snapshot. */
   save(): Json;
   restore(saved: Json): void;

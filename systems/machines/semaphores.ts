@@ -184,8 +184,16 @@ export class Semaphores implements Machine {
   things(key?: string): ReadonlyMap<string, readonly Thing[]> {
     return thingsUnder(this.#semaphores, key, ({ holders, waiting }) => [
       ...holders.map(({ token, session }) => ({ name: `token ${token}`, session })),
-      ...waiting.map(({ session }) => ({ name: 'a place', session, endsWithSession: true as const })),
+      ...waiting.map(({ session }) => ({ name: 'the waiting request', session, endsWithSession: true as const })),
     ]);
+  }
+
+  describe(key: string): string {
+    const { size = 0, holders = [], waiting = [] } = this.#semaphores.get(key) ?? {};
+    const held = holders.map(({ token, permits, lease }) => `${permits} by token ${token} (lease ${lease})`);
+    const queue = waiting.map(({ session, permits }) => `session ${session} for ${permits}`);
+    const free = holders.reduce((left, { permits }) => left - permits, size);
+    return `${free} of ${size} permits free${size > 1 ? ' (only the first request’s “of” counts)' : ''}; held: ${held.join(', ') || 'none'}; waiting: ${queue.join(', ') || 'nobody'}`;
   }
 
   save(): Json {

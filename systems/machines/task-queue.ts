@@ -130,6 +130,14 @@ export class TaskQueues implements Machine {
     );
   }
 
+  describe(key: string): string {
+    const tasks = [...(this.queues.get(key)?.tasks.values() ?? [])];
+    const taken = tasks
+      .filter(({ lease }) => lease !== 0)
+      .map(({ value, id, lease }) => `task ${JSON.stringify(value)} (id ${id}, lease ${lease})`);
+    return `${tasks.length - taken.length} queued; taken: ${taken.join(', ') || 'none'}`;
+  }
+
   save(): Json {
     return Array.from(this.queues, ([key, { tasks, id, lease }]): Json => {
       return [key, { tasks: [...tasks.values()] as unknown as Json, id, lease }];

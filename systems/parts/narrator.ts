@@ -16,6 +16,8 @@ export type Narrated = {
   readonly session?: number;
   /** Why this is a bug, as a clause; absent if a correct node would do the same. */
   readonly flaw?: string;
+  /** More such clauses. The report quotes the one that concerns the violation. */
+  readonly otherFlaws?: readonly string[];
   /** The node whose message caused it. */
   readonly from?: NodeId;
   /** The names of what it creates or depends on, such as updates. */

@@ -153,8 +153,21 @@ export abstract class Order<Message, Settings extends OrderSettings = OrderSetti
     const [deliveries = null, sessions = null] = saved as readonly Json[];
     this.#deliveries.restore(deliveries);
     this.#sessions.restore(sessions, this.env.monotonicNow());
+    this.env.explain?.(
+      'snapshot',
+      `restores the state after ${this.delivered} commands from a snapshot${this.#describeState()}`,
+    );
     this.#clients.answerKnown((id) => this.#sessions.known(id));
     this.#answerLocal();
+  }
+
+  #describeState(): string {
+    const { machine } = this.#sessions;
+    const keys = machine.describe === undefined ? [] : [...(machine.things?.().keys() ?? [])];
+    return keys
+      .slice(0, 2)
+      .map((key) => ` (${key === '' ? '' : `${key}: `}${machine.describe?.(key)})`)
+      .join('');
   }
 
   /** Whether the request changes no state. */
@@ -241,6 +254,10 @@ export abstract class Order<Message, Settings extends OrderSettings = OrderSetti
     }
     const known = this.#sessions.known(command);
     if (known !== undefined && known !== null) {
+      this.env.explain?.(
+        request.key ?? 'retry',
+        `takes the ${request.f} of session ${command.session} for a retry, and repeats its stored response`,
+      );
       this.env.reply(id, known);
       return;
     }
@@ -261,7 +278,16 @@ export abstract class Order<Message, Settings extends OrderSettings = OrderSetti
   /** Expires all sessions and leases that have timed out. The session `active` has just sent a request. */
   protected endOverdue(active: number | null): void {
     const now = this.env.monotonicNow();
-    for (const end of [...this.#sessions.expired(now, active), ...this.#sessions.lapsed(now)]) this.end(end);
+    for (const end of [...this.#sessions.expired(now, active), ...this.#sessions.lapsed(now)]) {
+      this.env.explain?.(end.key ?? 'sessions', this.#describeEnding(end));
+      this.end(end);
+    }
+  }
+
+  #describeEnding({ key, value }: Request): string {
+    const lease = this.#sessions.machine.leases?.().find((one) => one.key === key && one.number === value);
+    if (lease === undefined) return 'also proposes, by itself, to close an idle session';
+    return `finds that the ${lease.forMs} ms of lease ${lease.number} of ${lease.key} have run out, and proposes its expiry`;
   }
 
   /** Whether the machine has sessions or leases that can time out. */

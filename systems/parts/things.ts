@@ -8,6 +8,8 @@ export interface ThingsChanged {
   readonly by: Command;
   readonly came: readonly SeenThing[];
   readonly went: readonly SeenThing[];
+  /** The key's state after the command; undefined if the machine does not describe it. */
+  readonly state?: string | undefined;
 }
 
 /** `isOver`: its session had already ended, and it should have been removed then. */
@@ -29,6 +31,7 @@ export function lookBefore(
   const look = (): ReadonlyMap<string, readonly Thing[]> =>
     machine.things?.(command.f === 'close-session' ? undefined : command.key) ?? new Map<string, readonly Thing[]>();
   const before = look();
+  const states = new Map([...before.keys()].map((key) => [key, machine.describe?.(key)]));
   // Only sessions that had already ended: a resource that disappears together with its session is correct.
   const over = new Set([...before.values()].flat().filter(({ session }) => session !== undefined && !isOpen(session)));
   return () => {
@@ -41,7 +44,9 @@ export function lookBefore(
     return [...new Set([...before.keys(), ...now.keys()])].flatMap((key): readonly ThingsChanged[] => {
       const [old = [], young = []] = [before.get(key), now.get(key)];
       const [came, went] = [without(young, old), without(old, young)];
-      return came.length + went.length === 0 ? [] : [{ key, by: command, came: came.map(seen), went: went.map(seen) }];
+      const state = machine.describe?.(key);
+      const isSame = came.length + went.length === 0 && state === states.get(key);
+      return isSame ? [] : [{ key, by: command, came: came.map(seen), went: went.map(seen), state }];
     });
   };
 }

@@ -17,7 +17,7 @@ test('a crash is a violation, whatever the clients saw', () => {
 
 test('the first crash is reported, and the others are counted', () => {
   const reason = crashes([crash, { ...crash, node: 'n1' }]).check([]).reason;
-  expect(reason).toBe('n3 crashed: invariant violated: commit went back (and 1 more)');
+  expect(reason).toBe('n3 crashed: invariant violated: commit went back (and 1 more violation)');
 });
 
 test('crashes after the checker was created count too', () => {

@@ -64,7 +64,9 @@ it('the cut names the messages that the snapshot missed or wrongly counted', () 
   expect(wrongIn(run(0))).toEqual([['ba', 5, 'across', 'not counted']]);
   expect(wrongIn(run(7))).toEqual([['ba', 2, 'after', 'counted, though sent later']]);
   const cut = cutOf(run(0), ['a', 'b'], null);
-  expect(cut && cutView(cut).markup).toMatch(/<b>5<\/b> in flight from b to a: not counted/);
+  expect(cut && cutView(cut).markup).toMatch(
+    /<b>5<\/b> in flight from b to a: not counted\. It was sent before the marker/,
+  );
 });
 
 it('the cut is that of the wrong snapshot, and is absent if a node has not recorded its state', () => {

@@ -76,6 +76,13 @@ describe('an acknowledged append that a later read lacks', () => {
     );
   });
 
+  it('is named with the read that had it, if it was never acknowledged', () => {
+    const unknown: Call = ['txn', [['append', 'x', 1]], { type: 'info' }];
+    expect(reasonOf(unknown, read(1), read())).toContain(
+      'process 2 read x = [], without 1, which an earlier read by process 1 already had',
+    );
+  });
+
   it('differs from one that has only moved', () => {
     expect(reasonOf(append(1), append(2), read(1, 2), read(2, 1))).toContain(
       'process 2 read [1, 2], and process 3 read [2, 1]',
@@ -116,6 +123,42 @@ it('a write is followed to the nodes that had it at its acknowledgement', async 
   expect(openText(page)).toContain('n2 received it at 2.500 s, and responded at once');
 });
 
+it('a transaction of which reads have only one append is called partly visible', () => {
+  const history = historyOf(
+    [
+      'txn',
+      [
+        ['append', 'x', 1],
+        ['append', 'y', 1],
+      ],
+      { type: 'info' },
+    ],
+    [
+      'txn',
+      [
+        ['append', 'x', 2],
+        ['append', 'y', 2],
+      ],
+    ],
+    [
+      'txn',
+      [
+        ['r', 'x', null],
+        ['r', 'y', null],
+      ],
+      {
+        value: [
+          ['r', 'x', [1, 2]],
+          ['r', 'y', [2]],
+        ],
+      },
+    ],
+  );
+  expect(judge(isolation('serializable'), history).reason).toContain(
+    'only part of a transaction of process 0 is visible: a read of x has its 1, but a read of y lacks its 1',
+  );
+});
+
 it('a long result keeps the fields that the sentence names', () => {
   const value = Object.fromEntries(Array.from({ length: 40 }, (_, i) => [`n${i}`, 100 + i]));
   const [call] = pairs(historyOf(['read', null, { value }]));
@@ -139,7 +182,14 @@ describe('the open part of a report', { tags: ['long'] }, () => {
     ['causal-store', 'lww-wall-clock', /Causal consistency was violated.* So .*n\d’s clock was .*(?:ahead|behind)/],
     ['two-phase-commit', 'aborts-alone', /participant \w has waited .* participant \w aborts it/],
     ['multi-paxos', 'own-value', /The invariant “.*” was violated.*receives “promise .* at slot \d+/],
-    ['locks', 'wall-clock', /Mutual exclusion was violated.*applies “expire lock\d+ \d+”, which removes token/],
+    [
+      'locks',
+      'wall-clock',
+      /Mutual exclusion was violated.*applies “expire lock\d+ lease \d+”, which removes token.*of 1 permits free/,
+    ],
+    ['ben-or', 'tosses-anyway', /counts the proposals of round \d+ for k\d+ \([^)]*: [01][^)]*\); tosses/],
+    ['quorum-store', 'ack-before-sync', /only in memory, not yet synced/],
+    ['raft', 'no-own-vote', /now durable: hard-state = \{term \d+, votedFor null\}/],
   ])('of %s with %s shows the cause', async (system, mutant, cause) => {
     expect(openText(await failingPage({ system, mutant, storeDirectory }))).toMatch(cause);
   });

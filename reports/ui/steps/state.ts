@@ -24,7 +24,7 @@ export const isDecision = ({ kind, name }: TraceRecord): boolean => kind === 'ga
 /** The state field that a record sets; null if it sets none. */
 export function fieldOf(record: TraceRecord): string | null {
   const { kind, name, detail } = record;
-  if (kind === 'gauge') return isDecision(record) ? null : name;
+  if (kind === 'gauge') return isDecision(record) || name === 'explanation' ? null : name;
   const isState = kind === 'probe' && stateProbes.has(ownName(name));
   return isState && detail !== undefined && typeof detail !== 'object' ? name : null;
 }

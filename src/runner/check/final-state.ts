@@ -3,7 +3,7 @@
 import type { Check } from '../../../checkers/checks.ts';
 import type { Finding } from '../../../checkers/finding.ts';
 import { notChecked, type Verdict, type Checker } from '../../../checkers/verdict.ts';
-import { andMore } from '../../history/format.ts';
+import { andMoreViolations } from '../../history/format.ts';
 import type { Run } from '../execute/run.ts';
 
 export interface WithFindings extends Verdict {
@@ -42,7 +42,7 @@ export function withoutFinalFindings({ name, ...checker }: Checker, verdict: Wit
     ...evidence,
     ...(kept[0] === undefined
       ? { valid: true, summary: 'It found nothing wrong, but did not check the final state.' }
-      : { reason: `${kept[0].reason}${andMore(kept.length)}` }),
+      : { reason: `${kept[0].reason}${andMoreViolations(kept.length)}` }),
     findings: kept,
     ...(violations && { violations: Object.fromEntries(violations) }),
     checks: [...checks, { kind: 'checker', name: `${name} (final state)`, ...skipped }],

@@ -73,7 +73,10 @@ export function recordOf(
 
 /** The system's terms and legends for displaying its trace. */
 function idiomOf({ idiom: { legend, term, holdings, activities, blocks, dependencies } = {} }: SystemFace) {
-  const held = holdings === undefined ? undefined : { place: holdings.place, legend: holdings.legend };
+  const held =
+    holdings === undefined
+      ? undefined
+      : { place: holdings.place, legend: holdings.legend, ...omitUndefined({ labels: holdings.labels }) };
   return omitUndefined({ legend, term, holdings: held, activities, blocks, dependencies });
 }
 

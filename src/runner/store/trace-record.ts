@@ -84,9 +84,9 @@ function thingsWatch() {
       }
       if (observer === undefined || watched.get(node) === observer) return;
       watched.set(node, observer);
-      observer.onThings = ({ key, by, came, went }) => {
+      observer.onThings = ({ key, by, came, went, state: after }) => {
         const { f, value = null, session, sequence } = by;
-        const detail = { f, value, session, sequence, came, went } as unknown as Json;
+        const detail = { f, value, session, sequence, came, went, state: after } as unknown as Json;
         news.push({ time: now, node, kind: 'things', name: key, detail });
       };
     },

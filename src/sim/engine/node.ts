@@ -89,7 +89,7 @@ export function simulatedNode(world: NodeWorld, id: NodeId, position: number, fo
   };
 
   /** Handles a sync that is due. Returns false while the disk is stalled. */
-  const synced = ({ protocol }: SimulatedProcess, { incarnation, ticket }: Synced): boolean => {
+  const synced = ({ protocol, traced }: SimulatedProcess, { incarnation, ticket }: Synced): boolean => {
     if (incarnation !== machine.incarnation) return false;
     const outcome = storage.finishSync(ticket);
     if (outcome === 'stalled') return false;
@@ -100,7 +100,7 @@ export function simulatedNode(world: NodeWorld, id: NodeId, position: number, fo
       powerFails();
       return true;
     }
-    if (full) world.emit(id, 'sync', String(ticket));
+    if (full) world.emit(id, 'sync', String(ticket), traced?.takeWrites(ticket));
     protocol.onSynced(ticket);
     return true;
   };

@@ -8,6 +8,7 @@ import type { Machine } from './machine.ts';
 import type { NodeWorld } from './node-world.ts';
 import { signatures } from './signatures.ts';
 import { lateness, timers as timersOf } from './timers.ts';
+import { tracedDisk, type TracedDisk } from './traced-disk.ts';
 
 /** The message kind of all responses to clients. */
 const toClient = 'reply';
@@ -25,6 +26,8 @@ export interface SimulatedProcess {
   untilUnsyncedSend(withinUs: number, kind: string | null): Promise<void>;
   /** The last value of each probe. */
   readonly probes: Readonly<Record<string, Json>>;
+  /** Null unless the trace is full. */
+  readonly traced: TracedDisk | null;
 }
 
 /** Creates the protocol without starting it. */
@@ -56,6 +59,7 @@ export function simulatedProcess(world: NodeWorld, machine: Machine): SimulatedP
     killTrigger.resolve();
   };
 
+  const traced = full ? tracedDisk(storage.disk) : null;
   const env: Env<Json> = {
     self: id,
     peers: world.ids.filter((peer) => peer !== id),
@@ -70,7 +74,7 @@ export function simulatedProcess(world: NodeWorld, machine: Machine): SimulatedP
     monotonicNow: clock.monotonicMs,
     wallNow: clock.wallMs,
     random: () => rng.draw(randomFamily, draws++),
-    disk: storage.disk,
+    disk: traced?.disk ?? storage.disk,
     ...signatures(id),
     reply(request, response) {
       calls.reply(request, response);
@@ -82,6 +86,7 @@ export function simulatedProcess(world: NodeWorld, machine: Machine): SimulatedP
       else if (full) world.emit(id, 'gauge', name, detail);
     },
     buggify,
+    ...(full && { explain: (about: string, text: string) => world.emit(id, 'gauge', 'explanation', { about, text }) }),
   };
   const protocol = world.create(env, world.settings);
 
@@ -119,6 +124,7 @@ export function simulatedProcess(world: NodeWorld, machine: Machine): SimulatedP
         timeline.control(withinUs, resolve);
       }),
     probes,
+    traced,
   };
 }
 

@@ -69,6 +69,7 @@ export function reexecutedNode(
     verify: (...args) => (verifications.length > 0 ? verifications.shift() === '1' : keys.verify(...args)),
     reply: requests.reply,
     probe: (name, detail = null) => emit(self, isGauge(name) ? 'gauge' : 'probe', name, detail),
+    explain: (about, text) => emit(self, 'gauge', 'explanation', { about, text }),
   });
 
   /** Does what precedes the handler. Returns the body of a message. */

@@ -52,7 +52,9 @@ function wrongIn(holdings: readonly Holding[], findings: readonly Finding[]): re
   const lost = holdings.flatMap((holding) => {
     const from = holding.refused?.completion?.time ?? Infinity;
     const until = holding.sure.at(-1)?.until ?? 0;
-    return from < until ? [wrong(from, until, [indexOf(holding)])] : [];
+    // A holder stops being sure when it releases, so a refused release leaves no interval.
+    const isFound = findings.some(({ operation }) => operation === holding.refused?.invocation.index);
+    return from < until || isFound ? [wrong(from, Math.max(from, until), [indexOf(holding)])] : [];
   });
   return [...together, ...lost];
 }

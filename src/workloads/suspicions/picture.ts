@@ -15,7 +15,8 @@ export function suspicionsPicture(history: History): Picture | null {
   if (reads.every(({ suspected }) => suspected.length === 0)) return null;
   return {
     title: 'Who suspected whom',
-    legend: 'Each row is a node. Its bars show when it suspected another node to be down.',
+    legend:
+      'Each row is a node. Its bars show whom it suspected when clients asked it. A suspicion between two reads, or after the last one, has no bar.',
     states: { suspected: 'amber' },
     lanes: lanes.map(([name, own]) => {
       const marks: Mark[] = [];

@@ -31,6 +31,7 @@ import type {
 } from '../../protocol.ts';
 import { Durable } from '../../parts/durable.ts';
 import { SettingError, settingsFrom } from '../../parts/settings.ts';
+import { byNode } from '../../parts/explain.ts';
 
 export type Bit = 0 | 1;
 
@@ -68,6 +69,8 @@ export const benOrDefaults: BenOrSettings = { coin: 'own', deal: 1, repeatMs: 50
 
 /** The maximum number of keys in one retransmission. */
 const maxRetransmittedKeys = 100;
+/** How many earlier common coins a report shows with a toss. */
+const coinsShown = 12;
 
 /** A node's state for one key. */
 interface Agreement {
@@ -137,6 +140,12 @@ export class BenOr implements Protocol<BenOrMessage> {
     const votes = received[index];
     if (agreement.decided !== null || votes?.has(this.env.self) !== true || votes.size < this.majority) return;
     const values = [...votes.values()];
+    if (this.#stepAt(index) !== 'ready') {
+      this.env.explain?.(
+        agreement.key,
+        `counts the ${this.#stepAt(index)}s of round ${this.#roundAt(index)} for ${agreement.key} (${byNode(votes, (vote) => String(vote ?? '?'))})`,
+      );
+    }
     switch (this.#stepAt(index)) {
       case 'report':
         this.#vote(agreement, bits.find((bit) => countOf(values, bit) >= this.majority) ?? null);
@@ -169,7 +178,20 @@ export class BenOr implements Protocol<BenOrMessage> {
 
   #toss({ key, said }: Agreement): Bit {
     this.env.probe('tossed', key);
-    return this.isCoinCommon ? this.commonCoin(key, this.#roundAt(said.length - 1)) : this.#tossOwn();
+    const round = this.#roundAt(said.length - 1);
+    const side = this.isCoinCommon ? this.commonCoin(key, round) : this.#tossOwn();
+    this.env.explain?.(
+      key,
+      `tosses ${this.isCoinCommon ? 'the common' : 'its own'} coin in round ${round}, and gets ${side}${this.#describeEarlierCoins(key, round)}`,
+    );
+    return side;
+  }
+
+  #describeEarlierCoins(key: string, round: number): string {
+    if (!this.isCoinCommon || round === 1) return '';
+    const first = Math.max(1, round - coinsShown);
+    const sides = Array.from({ length: round - first }, (_, i) => this.commonCoin(key, first + i));
+    return ` (the earlier coins, from round ${first}: ${sides.join(' ')})`;
   }
 
   #tossOwn(): Bit {
@@ -187,6 +209,7 @@ export class BenOr implements Protocol<BenOrMessage> {
   }
 
   #decide(agreement: Agreement, value: Bit): void {
+    this.env.explain?.(agreement.key, `decides ${value}`);
     this.env.probe('rounds', this.#roundAt(agreement.said.length - 1));
     this.#learn(agreement, value);
     this.#toPeers({ type: 'decided', key: agreement.key, value });

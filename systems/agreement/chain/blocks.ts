@@ -36,7 +36,7 @@ export const genesis: Block = {
 
 /** Formats a block: `17 by n3 (a4f2)`. */
 export const toText = ({ height, miner, name }: Block): string =>
-  height === 0 ? name : `${height} by ${miner} (${name.slice(0, 4)})`;
+  height === 0 ? name : `${height} by ${miner} (${name.slice(-4)})`;
 
 export class Tree {
   readonly #blocks = new Map([[genesis.name, genesis]]);

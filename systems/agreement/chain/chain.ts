@@ -132,6 +132,10 @@ export class Chain implements Protocol<ChainMessage> {
   /** Step 1: new transactions are broadcast to all nodes. */
   #onTransfer(id: RequestId, transfer: Transfer): void {
     const error = this.#refusal(transfer);
+    this.env.explain?.(
+      transfer.key,
+      `${error === null ? 'accepts' : `refuses (${error})`} transfer ${transfer.id}, which is ${this.ledger.has(transfer) ? 'in its chain' : this.#pool.has(transfer.id) ? 'in its mempool' : 'new to it'}`,
+    );
     if (error !== null) {
       this.env.reply(id, { type: 'fail', error });
       return;
@@ -162,6 +166,10 @@ export class Chain implements Protocol<ChainMessage> {
   /** Reads the transfers that have at least this many confirmations (blocks on top of their own). */
   #onRead(id: RequestId, key: string, confirmations: number): void {
     const height = this.#tip.height - this.confirmationsFor(confirmations);
+    this.env.explain?.(
+      key,
+      `reads ${key} at height ${height} for ${confirmations} confirmations; its tip is block ${toText(this.#tip)}`,
+    );
     const { blockMs } = this.settings;
     const waiting = this.ledger.together(this.#waiting(key)).map((transfer) => transfer.id);
     const value = { ...this.ledger.read(key, height), waiting, blockMs, power: this.#power };
@@ -226,7 +234,18 @@ export class Chain implements Protocol<ChainMessage> {
 
   /** The longest chain, the one with the most work, is the correct one. On a tie a node keeps the one it saw first. */
   #consider(block: Block): void {
-    if (this.isLonger(block, this.#tip)) this.#move(block);
+    const isLonger = this.isLonger(block, this.#tip);
+    if (block.previous !== this.#tip.name) {
+      this.env.explain?.(
+        'chain',
+        `compares block ${this.#describeWork(block)} to its tip ${this.#describeWork(this.#tip)}, and ${isLonger ? 'switches' : 'stays'}`,
+      );
+    }
+    if (isLonger) this.#move(block);
+  }
+
+  #describeWork(block: Block): string {
+    return `${toText(block)} with work ${this.tree.workOf(block).toFixed(2)}`;
   }
 
   protected isLonger(one: Block, other: Block): boolean {
@@ -242,7 +261,8 @@ export class Chain implements Protocol<ChainMessage> {
     const { left, taken } = this.tree.way(from, to);
     for (const block of left) this.#leave(block);
     for (const block of taken) {
-      if (!this.ledger.add(block)) {
+      const onRefusal = (reason: string) => this.env.explain?.('chain', `refuses block ${toText(block)}: ${reason}`);
+      if (!this.ledger.add(block, onRefusal)) {
         this.env.probe('refused');
         this.#move(from);
         return;
@@ -256,7 +276,12 @@ export class Chain implements Protocol<ChainMessage> {
   }
 
   #leave(block: Block): void {
+    const before = this.env.explain && this.ledger.describePayers(block);
     this.ledger.undo(block);
+    this.env.explain?.(
+      'chain',
+      `undoes block ${toText(block)} with ${block.transfers.length} transfers (balances of payers before: ${before}; after: ${this.ledger.describePayers(block)})`,
+    );
     this.#tip = this.tree.get(block.previous);
     this.giveBack(block.transfers);
     this.#show(block, 'left for a longer chain');

@@ -10,7 +10,7 @@ const describeTransfer = ({ id, key, from, to, amount }: Transfer): string =>
 const blocks: ActivitiesIdiom = {
   title: 'The tree of blocks',
   legend:
-    'A bar is a block, until the next one on it; a row below is a branch, with the number of its blocks. A branch ends where the last of its nodes left it for a longer chain.',
+    'A bar is a block, until the next one on it; a row below is a branch, with the number of its blocks. A branch ends where the last of its nodes left it for a longer chain. A block is green if it is in the chain of any node, so two green branches mean that nodes disagree.',
   states: { 'in the chain': 'green', 'left for a longer chain': 'amber' },
 };
 

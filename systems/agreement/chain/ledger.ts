@@ -6,6 +6,7 @@
 import type { Block, Transfer } from './blocks.ts';
 
 export const opening = 10;
+const describedMax = 4;
 
 interface Placed {
   readonly transfer: Transfer;
@@ -59,9 +60,10 @@ export class Ledger {
   }
 
   /** Applies a block. Returns false and changes nothing if one of its transfers is invalid after the earlier ones. */
-  add({ height, transfers }: Block): boolean {
+  add({ height, transfers }: Block, onRefusal?: (reason: string) => void): boolean {
     for (const [i, transfer] of transfers.entries()) {
       if (!this.allows(transfer)) {
+        onRefusal?.(this.#describeRefusal(transfer));
         for (const done of transfers.slice(0, i).reverse()) this.#takeOut(done);
         return false;
       }
@@ -72,6 +74,23 @@ export class Ledger {
       this.#placed.set(transfer.key, placed);
     }
     return true;
+  }
+
+  /** The balances of the accounts that pay in this block, for reports. */
+  describePayers({ transfers }: Block): string {
+    const accounts = [...new Set(transfers.map(({ key, from }) => accountOf(key, from)))];
+    return (
+      accounts
+        .slice(0, describedMax)
+        .map((account) => `${account}: ${this.#balance(account)}`)
+        .join(', ') || 'none'
+    );
+  }
+
+  #describeRefusal(transfer: Transfer): string {
+    const { id, key, from, amount } = transfer;
+    const account = accountOf(key, from);
+    return `transfer ${id} ${this.has(transfer) ? 'is in the chain already' : `takes ${amount} from ${account}, which has ${this.#balance(account)}`}`;
   }
 
   /** Reverts the last block. */

@@ -61,7 +61,7 @@ interface Proposed {
 const proposalsAgree: Invariant<PaxosState> = {
   name: 'proposals-agree',
   promise:
-    'each ballot has one value, and once a value is chosen all higher ballots have that value (Lamport, Paxos Made Simple, section 2.2, P2b)',
+    'each ballot but the fast ballot 0 has one value, and once a value is chosen all higher ballots have that value (Lamport, Paxos Made Simple, section 2.2, P2b)',
   otherwise: 'a value that was returned to a client as chosen is replaced by another',
   watch(nodes) {
     const { length } = nodes.nodes;

@@ -28,6 +28,7 @@ import type {
 } from '../../protocol.ts';
 import { Durable } from '../../parts/durable.ts';
 import { settingsFrom } from '../../parts/settings.ts';
+import { byNode } from '../../parts/explain.ts';
 
 /**
  * Ballots are numbered `round × nodes + node`, so that no two proposers share one. Ballot 0 is the fast ballot, open to
@@ -91,6 +92,9 @@ interface Proposal {
 const nothing: Acceptor = { promised: -1, accepted: -1, value: null };
 /** The retry timeout doubles at most this many times. */
 const maxDoublings = 4;
+
+const describePromise = ({ accepted, value }: Promised): string =>
+  accepted < 0 ? 'no vote' : `voted ${JSON.stringify(value)} in ballot ${accepted}`;
 
 export class Paxos implements Protocol<PaxosMessage> {
   protected readonly env: Env<PaxosMessage>;
@@ -228,6 +232,10 @@ export class Paxos implements Protocol<PaxosMessage> {
     proposal.promises.set(from, promise);
     if (proposal.promises.size < this.promisesNeeded) return;
     const value = this.choosable([...proposal.promises.values()]);
+    this.env.explain?.(
+      key,
+      `has the ${this.promisesNeeded} promises that it needs for ballot ${proposal.ballot} of ${key} (${byNode(proposal.promises, describePromise)}), and ${value === null ? 'proposes its own value' : `adopts ${JSON.stringify(value)}`}`,
+    );
     if (value !== null) this.env.probe('adopted', key);
     this.#requestAccepts(key, proposal, value ?? proposal.own);
   }
@@ -255,6 +263,10 @@ export class Paxos implements Protocol<PaxosMessage> {
 
   #requestAccepts(key: string, proposal: Proposal, value: Json): void {
     proposal.value = value;
+    this.env.explain?.(
+      key,
+      `proposes ${JSON.stringify(value)} for ${key} in ${proposal.ballot === 0 ? 'the fast ' : ''}ballot ${proposal.ballot}, where it needs ${this.votesNeeded(proposal.ballot)} of ${this.nodes.length} votes`,
+    );
     this.#toAll({ type: 'accept', key, ballot: proposal.ballot, value });
   }
 
@@ -284,6 +296,10 @@ export class Paxos implements Protocol<PaxosMessage> {
     proposal.votes.set(from, value);
     const votes = [...proposal.votes.values()];
     if (countOf(votes, value) >= this.votesNeeded(ballot)) {
+      this.env.explain?.(
+        key,
+        `takes ${JSON.stringify(value)} as chosen for ${key} in ballot ${proposal.ballot}, by the votes ${byNode(proposal.votes)}`,
+      );
       if (ballot === 0) this.env.probe('chosen-fast', key);
       this.#toAll({ type: 'chosen', key, value });
     } else if (ballot === 0 && votes.length === this.nodes.length) {

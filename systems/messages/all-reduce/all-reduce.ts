@@ -78,6 +78,10 @@ export class AllReduce implements Protocol<ReduceMessage> {
 
   start(recovered: DiskImage): void {
     this.#checkpoint = this.#durableCheckpoint = this.recover(recovered) ?? this.#checkpoint;
+    this.env.explain?.(
+      'step',
+      `resumes after step ${this.#checkpoint.step} with the parameters [${this.#checkpoint.parameters.join(' ')}]`,
+    );
     this.env.setTimer('step', this.settings.stepMs);
   }
 
@@ -177,6 +181,10 @@ export class AllReduce implements Protocol<ReduceMessage> {
     const { parts } = this;
     if (parts === null) return;
     const part = this.partOf(this.round);
+    this.env.explain?.(
+      `step ${this.#checkpoint.step + 1}`,
+      `${this.isAdding ? 'adds' : 'copies'} [${values.join(' ')}] to part ${part} in round ${this.round} of step ${this.#checkpoint.step + 1}`,
+    );
     parts[part] = this.isAdding ? (parts[part] ?? []).map((own, i) => own + (values[i] ?? 0)) : values;
     this.round++;
     if (this.round === this.#rounds) {

@@ -37,6 +37,7 @@ import type {
 } from '../../protocol.ts';
 import { firstNumber } from '../../parts/fresh-numbers.ts';
 import { within } from '../../parts/vector-time.ts';
+import { formatVector } from '../../parts/explain.ts';
 
 export interface BroadcastSettings {
   /** `none`, `fifo`, `causal` or `total`. */
@@ -137,6 +138,10 @@ export class Broadcast implements Protocol<BroadcastMessage> {
   onRequest(id: RequestId, { f, key: topic = '', value = null }: Request): void {
     if (f === 'send') this.#send(id, { name: `${this.env.self}.${this.#nextName++}`, topic, id: value });
     else if (f === 'read') {
+      this.env.explain?.(
+        topic,
+        `has delivered ${formatVector(this.#counts)} by now, and holds back ${this.waiting.size} messages`,
+      );
       const { order } = this.#settings;
       const delivered = this.#delivered.filter((message) => message.topic === topic).map((message) => message.id);
       this.whenKept(() => {
@@ -184,11 +189,16 @@ export class Broadcast implements Protocol<BroadcastMessage> {
 
   // Delivery
 
+  #describe({ id, topic, number, from, after }: Message): string {
+    return `${JSON.stringify(id)} on ${topic} (number ${number} of ${from}, sent after ${formatVector(after)}) when it has delivered ${formatVector(this.#counts)}`;
+  }
+
   #countOf(node: NodeId): number {
     return this.#counts[node] ?? 0;
   }
 
   #deliver(message: Message): void {
+    this.env.explain?.(message.topic, `delivers ${this.#describe(message)}`);
     this.#disk.append(log, message);
     this.#count(message);
     const open = this.#open.get(message.name);
@@ -257,6 +267,9 @@ export class Broadcast implements Protocol<BroadcastMessage> {
       const fresh = message.messages.filter((one) => !this.isDelivered(one) && !this.waiting.has(one.name));
       for (const one of fresh) this.waiting.set(one.name, one);
       this.deliverWaiting();
+      for (const one of fresh) {
+        if (this.waiting.has(one.name)) this.env.explain?.(one.topic, `holds back ${this.#describe(one)}`);
+      }
       // There may be more. A duplicated response must not lead to a request of its own, or the requests multiply.
       if (fresh.length > 0 && message.messages.length === this.#settings.messagesMost) this.#ask(from);
     }

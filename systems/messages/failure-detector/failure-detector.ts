@@ -84,7 +84,13 @@ export class FailureDetector implements Protocol<Heartbeat> {
     this.#number++;
     for (const peer of this.env.peers) this.beat(peer);
     for (const [node, peer] of this.peers) {
-      if (peer.isSuspected || this.env.monotonicNow() - peer.lastHeartbeatAt <= this.timeoutFor(peer)) continue;
+      if (peer.isSuspected) continue;
+      const [silentMs, timeoutMs] = [this.env.monotonicNow() - peer.lastHeartbeatAt, this.timeoutFor(peer)];
+      if (silentMs <= timeoutMs) continue;
+      this.env.explain?.(
+        node,
+        `suspects ${node} after ${Math.round(silentMs)} ms of silence, with a timeout of ${Math.round(timeoutMs)} ms`,
+      );
       peer.isSuspected = true;
       this.env.probe('suspected', node);
     }
@@ -112,6 +118,10 @@ export class FailureDetector implements Protocol<Heartbeat> {
   protected trust(node: NodeId, peer: Peer): void {
     peer.isSuspected = false;
     peer.timeoutMs = this.longer(peer.timeoutMs);
+    this.env.explain?.(
+      node,
+      `trusts ${node} again${this.settings.detector === 'phi' ? '' : `, now with a timeout of ${peer.timeoutMs} ms`}`,
+    );
     this.env.probe('trusted-again', node);
   }
 

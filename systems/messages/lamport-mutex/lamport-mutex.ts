@@ -17,6 +17,7 @@
 
 import { LogicalClock, nodeOf, type Timestamp } from '../../parts/clocks.ts';
 import type { Env, NodeId, Protocol, Request, RequestId } from '../../protocol.ts';
+import { byNode } from '../../parts/explain.ts';
 
 /** `at` is the logical time of sending. A request is identified by its timestamp. */
 export type MutexMessage =
@@ -90,6 +91,7 @@ export class LamportMutex implements Protocol<MutexMessage> {
       const isFirst = rivals.every(([other]) => this.isBefore(request, other));
       if (client.isHolder || !isFirst || !this.env.peers.every((peer) => this.hasLaterMessage(peer, request))) continue;
       client.isHolder = true;
+      this.env.explain?.(client.lock, `grants ${this.#describe(request, client)}`);
       this.env.setTimer(String(request), client.leaseMs);
       this.env.reply(client.id, { type: 'ok', value: request });
     }
@@ -121,8 +123,18 @@ export class LamportMutex implements Protocol<MutexMessage> {
   onTimer(name: string): void {
     const request = Number(name);
     const client = this.#clients.get(request);
+    if (client !== undefined)
+      this.env.explain?.(
+        client.lock,
+        `${client.isHolder ? 'ends the lease of' : 'times out on'} ${this.#describe(request, client)}`,
+      );
     this.#release(request);
     if (client?.isHolder === false) this.env.reply(client.id, { type: 'fail', error: 'held' });
+  }
+
+  #describe(request: Timestamp, { lock }: Client): string {
+    const queue = [...this.#queue].flatMap(([at, other]) => (other === lock ? [at] : [])).sort((a, b) => a - b);
+    return `the request with timestamp ${request} for ${lock} (its queue: ${queue.join(', ')}; the last timestamps from its peers: ${byNode(this.#lastReceived)})`;
   }
 
   #toAll(message: MutexMessage): void {

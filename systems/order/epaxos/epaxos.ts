@@ -43,6 +43,7 @@ import {
 import { InstanceLog } from './log.ts';
 import type { Answer, Decision, EPaxosMessage, Heartbeat, Prepare, Proposal, Question } from './messages.ts';
 import { RoundTrip } from './round-trip.ts';
+import { byNode, formatVector } from '../../parts/explain.ts';
 
 export interface EPaxosSettings extends OrderSettings {
   /** How often a replica sends heartbeats, retransmits unanswered requests, and asks one peer for missing commits. */
@@ -208,6 +209,7 @@ export class EPaxos extends Order<EPaxosMessage, EPaxosSettings> {
     const isSame = ballot[0] === 0 && others.every((other) => this.#instances.areEqual(other, deps));
     const silent = this.nodes.filter((node) => !answers.has(node) && this.#isAlive(node));
     if (isSame && this.isFastQuorum(answers.size)) {
+      this.env.explain?.(id, `takes the fast path for ${id} with ${answers.size} of ${this.nodes.length} responses`);
       this.cover('fast-path');
       const decision = { id, command: question.command, deps };
       this.#record({ ...this.#instances.get(id), ...decision, status: 'committed' });
@@ -312,6 +314,10 @@ export class EPaxos extends Order<EPaxosMessage, EPaxosSettings> {
   #endPrepare({ question: { id, ballot }, answers }: Phase): void {
     if (!this.isQuorum(answers)) return;
     const { command, deps } = this.recovered(id, answers);
+    this.env.explain?.(
+      id,
+      `recovers ${id} from ${byNode(answers, (one) => `${one.status} in ballot ${one.voted[0]} after ${formatVector(one.deps)}`)}`,
+    );
     if (deps === null && command !== null) this.#preAccept(id, ballot, command);
     else this.#ask({ type: 'accept', id, ballot, command, deps: deps ?? {} });
   }

@@ -138,6 +138,10 @@ export class HotStuff extends TrustlessOrder<HotStuffMessage, HotStuffSettings> 
     }
     this.#enter(height, entry);
     if (height > this.#vheight && this.isSafe(justify) && this.#isSound(bNew)) {
+      this.env.explain?.(
+        'vote',
+        `votes at height ${height} for a block on height ${justify.height} (its last vote: height ${this.#vheight}; its lock: height ${this.#bLock.height})`,
+      );
       this.#vheight = height;
       const block = this.env.digest(bNew);
       this.tree.add(block, bNew);
@@ -180,6 +184,11 @@ export class HotStuff extends TrustlessOrder<HotStuffMessage, HotStuffSettings> 
     }
     const qc = this.tree.at(qc1)?.justify;
     const decided = qc === undefined ? null : this.toCommit(qc2, qc1, qc);
+    if (decided !== null && decided.height > this.#bExec.height)
+      this.env.explain?.(
+        'commit',
+        `commits height ${decided.height}, given certificates at the heights ${qc?.height}, ${qc1.height} and ${qc2.height} (the last signed by ${qc2.sigs.map(({ i }) => i).join(', ')})`,
+      );
     if (decided !== null) this.#onCommit(decided);
     if (this.#checkpoints.prove(b2, qc2)) this.#prune();
   }

@@ -19,6 +19,8 @@ import { Flow } from '../../parts/flow.ts';
 import { Order, orderDefaults, type OrderSettings } from '../../parts/order.ts';
 import type { ReplicaState } from '../../parts/same-order.ts';
 import { Accepted, compare, type Ballot, type Proposal, type Value } from './accepted.ts';
+import { byNode } from '../../parts/explain.ts';
+import { describeCommand } from '../../parts/held.ts';
 
 /** The state after all slots up to `slot`. */
 export type Snapshot = { readonly slot: number; readonly state: Json };
@@ -226,6 +228,10 @@ export class MultiPaxos extends Order<PaxosMessage, PaxosSettings> {
 
   /** A new leader proposes again what may have been chosen, and fills gaps with no-ops (section 3). */
   #lead(): void {
+    this.env.explain?.(
+      `ballot ${this.#ballot[0]}`,
+      `leads ballot ${this.#ballot[0]} with the promises of ${[...this.#promises.keys()].sort().join(', ')}`,
+    );
     this.#become('leader');
     this.#candidacy.elected();
     this.#learned.clear();
@@ -246,6 +252,11 @@ export class MultiPaxos extends Order<PaxosMessage, PaxosSettings> {
   /** Proposes a value for a slot, first to the leader's own acceptor. */
   #fill(slot: number, wanted: Value): void {
     const reported = this.#reported.get(slot) ?? nothing;
+    if (wanted === null || reported.length > 0)
+      this.env.explain?.(
+        `slot ${slot}`,
+        `finds in the promises for slot ${slot}: ${[...new Set(reported.map(({ ballot, value }) => `“${describeCommand(value).replace(/ \([\d.]+\)$/, '')}” of ballot ${ballot[0]}`))].join(', ') || 'nothing'}`,
+      );
     if (wanted === null) this.cover(reported.length === 0 ? 'gap-filled' : 'proposed-again');
     this.#send(this.env.self, {
       type: 'accept',
@@ -313,7 +324,14 @@ export class MultiPaxos extends Order<PaxosMessage, PaxosSettings> {
       if (acceptances === undefined) this.#acceptances.set(slot, (acceptances = new Map<NodeId, Ballot>()));
       acceptances.set(from, ballot);
     }
-    while (this.isQuorum({ has: (node) => this.#hasAccepted(node, this.delivered + 1) })) this.#learn();
+    while (this.isQuorum({ has: (node) => this.#hasAccepted(node, this.delivered + 1) })) {
+      const slot = this.delivered + 1;
+      this.env.explain?.(
+        `slot ${slot}`,
+        `takes slot ${slot} as chosen in ballot ${this.#ballot[0]} (accepted by ${byNode(this.#acceptances.get(slot) ?? [], ([round]) => `ballot ${round}`)})`,
+      );
+      this.#learn();
+    }
     if (!isNews || from === this.env.self) return;
     this.#flow.answered(from);
     this.#askToAccept(from);

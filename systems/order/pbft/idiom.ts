@@ -30,6 +30,7 @@ export const idiom: Idiom = {
   term: 'view',
   holdings: {
     place: 'number',
+    labels: { decided: 'vote to commit', undecided: 'vote to prepare' },
     legend: 'A cell is what a replica has voted for, by the view: framed to prepare it, filled to commit it.',
     look(state) {
       const { stable, slots } = state as PbftState;

@@ -242,12 +242,21 @@ export class Pbft extends TrustlessOrder<PbftMessage, PbftSettings> {
     if (slot.prepared?.v !== v) {
       const votes = this.#agreed(slot.prepare, d);
       if (votes === null) return;
+      this.env.explain?.(
+        `number ${n}`,
+        `takes number ${n} as prepared in view ${v}, by the votes of ${describeVotes(votes)}`,
+      );
       slot.prepared = { v, n, m, votes };
       this.#certificates++;
       this.#log.keep(this.kept(slot));
       this.#vote('commit', n, d);
     }
     const votes = this.#agreed(slot.commit, d);
+    if (votes !== null && slot.committed === null)
+      this.env.explain?.(
+        `number ${n}`,
+        `takes number ${n} as committed in view ${v}, by the votes of ${describeVotes(votes)}`,
+      );
     if (votes !== null) slot.committed ??= { v, n, m, votes };
     this.#execute();
   }
@@ -524,3 +533,6 @@ export class Pbft extends TrustlessOrder<PbftMessage, PbftSettings> {
     };
   }
 }
+
+const describeVotes = (votes: readonly Vote[]): string =>
+  votes.map(({ i, d }) => `${i} for …${d.slice(-4)}`).join(', ');

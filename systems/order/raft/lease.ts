@@ -42,6 +42,8 @@ export class Lease {
   recover({ values }: DiskImage): void {
     this.#storedMs = Number(values.get('lease') ?? 0);
     if (this.#storedMs > 0) this.#boundUntil = this.#env.monotonicNow() + this.#storedMs;
+    if (this.#storedMs > 0)
+      this.#env.explain?.('lease', `will not vote for ${this.#storedMs} ms, since it may have granted a lease`);
   }
 
   /**
@@ -75,6 +77,10 @@ export class Lease {
   want(term: number): void {
     if (this.#isWanted) return;
     this.#isWanted = true;
+    this.#env.explain?.(
+      'lease',
+      `asks for leases of ${this.settings.leaseMs} ms in term ${term}, and will rely on each for ${Math.round(this.lengthMs())} ms`,
+    );
     this.renew(term);
   }
 
@@ -100,6 +106,7 @@ export class Lease {
    */
   handOver(): void {
     this.#isOver = true;
+    this.#env.explain?.('lease', 'gives up its lease for a transfer of leadership');
   }
 
   /** Whether the lease is valid, so that no other server can have been elected yet. */

@@ -28,6 +28,10 @@ export class Snapshots {
   keep(snapshot: Snapshot): void {
     this.#store(snapshot);
     this.#log.compact(snapshot.lastIndex - (this.#env.buggify('retain-nothing') ? 0 : this.#retain));
+    this.#env.explain?.(
+      'snapshot',
+      `stores a snapshot up to entry ${snapshot.lastIndex} with last term ${snapshot.lastTerm}; its log now has the entries after ${this.#log.first}, up to ${this.#log.lastIndex}`,
+    );
   }
 
   /** Compacts the log after a restart, since a crash may have come between the snapshot and the compaction. */
@@ -39,6 +43,7 @@ export class Snapshots {
   replaceLog(snapshot: Snapshot): void {
     this.#store(snapshot);
     this.#log.reset(snapshot.lastIndex, snapshot.lastTerm);
+    this.#env.explain?.('snapshot', `replaces its log with a snapshot up to entry ${snapshot.lastIndex}`);
   }
 
   #store(snapshot: Snapshot): void {

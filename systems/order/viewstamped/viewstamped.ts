@@ -23,6 +23,7 @@ import { Flow } from '../../parts/flow.ts';
 import { Order, orderDefaults, type OrderSettings } from '../../parts/order.ts';
 import type { ReplicaState } from '../../parts/same-order.ts';
 import { lastOp, OperationLog, type Operation, type SavedLog } from './log.ts';
+import { byNode } from '../../parts/explain.ts';
 
 /** How often each replica is known to have started. A missing entry means once. */
 export type CrashVector = Readonly<Record<NodeId, number>>;
@@ -320,6 +321,10 @@ export class Viewstamped extends Order<VrMessage, VrSettings> {
     if (!this.isQuorum(this.#doViewChanges)) return;
     const all = [...this.#doViewChanges.values()];
     this.#adopt({ view, log: this.newLog(all), commit: Math.max(...all.map(({ commit }) => commit)) });
+    this.env.explain?.(
+      `view ${view}`,
+      `starts view ${view} with a log up to ${this.log.op}, chosen from ${byNode(this.#doViewChanges, ({ log, lastNormal }) => `up to ${lastOp(log)} of view ${lastNormal}`)}`,
+    );
     for (const peer of this.env.peers) {
       this.#send(peer, { type: 'start-view', sentAt: this.#candidacy.hearing.stamp(), ...this.#state() });
     }
@@ -394,6 +399,10 @@ export class Viewstamped extends Order<VrMessage, VrSettings> {
     this.#responses.set(from, response);
     const state = this.isQuorum(this.#responses) ? this.recovered([...this.#responses.values()]) : null;
     if (state === null) return;
+    this.env.explain?.(
+      `view ${state.view}`,
+      `recovers in view ${state.view} with a log up to ${lastOp(state.log)}, after responses from ${[...this.#responses.keys()].sort().join(', ')}`,
+    );
     this.cover('recovered');
     this.#adopt(state);
   }

@@ -5,6 +5,7 @@ import type { Command } from '../../machines/machine.ts';
 import type { Of, Transaction } from './messages.ts';
 import { retransmitAfterMs } from './process.ts';
 import { Synchronization } from './synchronization.ts';
+import { byNode } from '../../parts/explain.ts';
 
 export abstract class Broadcast extends Synchronization {
   /** Proposals of the current epoch that arrived out of order, by counter. */
@@ -90,6 +91,10 @@ export abstract class Broadcast extends Synchronization {
     if (leading === null || !this.isLeader) return;
     const upTo = this.reachedByQuorum((node) => leading.followers.get(node)?.acked ?? 0, this.delivered);
     if (upTo === this.delivered) return;
+    this.env.explain?.(
+      `transaction ${upTo}`,
+      `commits up to transaction ${upTo} (acknowledged by ${byNode(leading.followers, ({ acked }) => String(acked))})`,
+    );
     this.deliverUpTo(upTo);
     for (const peer of this.env.peers) {
       if (leading.followers.has(peer)) this.send(peer, { type: 'commit', epoch: leading.epoch, upTo, sentAt: null });

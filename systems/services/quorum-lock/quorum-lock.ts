@@ -45,6 +45,7 @@ import type {
   Written,
 } from './messages.ts';
 import { firstNumber } from '../../parts/fresh-numbers.ts';
+import { byNode } from '../../parts/explain.ts';
 
 export interface QuorumLockSettings {
   /** The timeout for votes, and for a read or write of the guarded value. */
@@ -224,6 +225,11 @@ export class QuorumLock implements Protocol<QuorumLockMessage> {
     return isMajority(nodes, saying(true)) ? null : false;
   }
 
+  #describePoll(isWon: boolean | null, answers: Answers): string {
+    const outcome = isWon === null ? 'times out' : `takes the vote as ${isWon ? 'won' : 'lost'}`;
+    return `${outcome} with responses from ${answers.size} of ${this.nodes.length} nodes (${byNode(answers, ({ isYes }) => (isYes ? 'yes' : 'no'))})`;
+  }
+
   /** Retries until `tryUntil`. */
   #acquire(request: RequestId, key: string, lockRequest: LockRequest, tryUntil: number): void {
     const requestedAt = this.env.monotonicNow();
@@ -247,9 +253,14 @@ export class QuorumLock implements Protocol<QuorumLockMessage> {
       this.#ask(question, (answers, isLate) => {
         const isWon = this.majority(this.nodes, answers, ({ isYes }) => isYes);
         if (isWon === null && !isLate) return false;
+        this.env.explain?.(key, `asked to lock ${key} with token ${token}, and ${this.#describePoll(isWon, answers)}`);
         const until = this.heldFrom(requestedAt) + lockRequest.leaseMs;
         if (isWon === true && this.env.monotonicNow() < until) {
           this.#held.set(key, { token, leaseMs: lockRequest.leaseMs, until });
+          this.env.explain?.(
+            key,
+            `counts on its lease of ${lockRequest.leaseMs} ms until ${Math.round(until - requestedAt)} ms after it asked for the votes`,
+          );
           this.env.reply(request, { type: 'ok', value: token });
         } else {
           // Also release at voters that have not responded: their votes may be in flight.
@@ -284,6 +295,7 @@ export class QuorumLock implements Protocol<QuorumLockMessage> {
     this.#ask({ type, id: this.#nextId++, key, token }, (answers, isLate) => {
       const isHeld = this.majority(this.nodes, answers, ({ isYes }) => isYes);
       if (isHeld === null && !isLate) return false;
+      this.env.explain?.(key, `asked to ${type} token ${token} of ${key}, and ${this.#describePoll(isHeld, answers)}`);
       const held = this.#held.get(key);
       if (held?.token === token) {
         if (type === 'renew' && isHeld === true)
@@ -431,6 +443,10 @@ export class QuorumLock implements Protocol<QuorumLockMessage> {
     if (last !== null && !this.mayWrite(guarded.token, last.guarded.token)) return { type: 'fail', error: 'old token' };
     // It may have been executed before this node restarted.
     if (last !== null && this.isOvertaken(access, last)) return { type: 'info', error: 'the holder has written since' };
+    this.env.explain?.(
+      key,
+      `stores ${JSON.stringify(guarded)} of request ${id} in ${key}${last === null ? '' : `, over ${JSON.stringify(last.guarded)} of request ${last.id}`}`,
+    );
     this.#written = { id, guarded };
     this.#values.set(key, this.#written);
     this.#disk.put(`${valuePrefix}${key}`, this.#written);

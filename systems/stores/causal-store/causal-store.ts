@@ -46,6 +46,7 @@ import { Coverage } from '../../parts/coverage.ts';
 import { settingsFrom } from '../../parts/settings.ts';
 import { defaultSettings, type CausalSettings } from './settings.ts';
 import { entry, within, withEntry, type VectorTime } from '../../parts/vector-time.ts';
+import { formatVector } from '../../parts/explain.ts';
 
 /** A request of a session that has seen more than this node. */
 interface Waiting {
@@ -159,6 +160,10 @@ export class CausalStore implements Protocol<CausalMessage> {
   }
 
   #serve(id: RequestId, operation: Operation): void {
+    this.env.explain?.(
+      operation.key,
+      `serves a ${operation.f} of ${operation.key} for a session that has seen ${formatVector(operation.clock)}, when it has itself applied ${formatVector(this.vt)}`,
+    );
     if (operation.f === 'read') {
       const value = this.#versions.get(operation.key)?.value ?? null;
       this.env.reply(id, { type: 'ok', value: { value, clock: this.vt } });
@@ -304,7 +309,12 @@ export class CausalStore implements Protocol<CausalMessage> {
     this.#delivered++;
     this.vt = withEntry(this.vt, sender, numberOf(write));
     const present = this.#versions.get(key);
-    if (present === undefined || this.wins(write, present)) this.#versions.set(key, { time, sender, value });
+    const isWinner = present === undefined || this.wins(write, present);
+    this.env.explain?.(
+      key,
+      `${isWinner ? 'applies' : 'discards'} ${key} = ${JSON.stringify(value)} (time ${time}, vector ${formatVector(write.vt)})${present === undefined ? '' : `, where it had ${JSON.stringify(present.value)} (time ${present.time})`}; its own vector is now ${formatVector(this.vt)}`,
+    );
+    if (isWinner) this.#versions.set(key, { time, sender, value });
     else this.#coverage.pass('came-too-late-to-win');
     this.env.probe('applied', this.#delivered);
   }

@@ -34,7 +34,7 @@ import { EPaxos, type EPaxosSettings } from '../../order/epaxos/epaxos.ts';
 import type { EPaxosMessage } from '../../order/epaxos/messages.ts';
 import { Sessions } from '../../parts/sessions.ts';
 import { SettingError, settingsFrom } from '../../parts/settings.ts';
-import { problemIn, Versions, type Commit, type List, type Step, type Version } from './versions.ts';
+import { describeVersion, problemIn, Versions, type Commit, type List, type Step, type Version } from './versions.ts';
 
 /** The rules of an isolation level. */
 export interface Rules {
@@ -103,6 +103,7 @@ export class DeferredUpdate implements Protocol<EPaxosMessage> {
     }
     this.#rules = rules;
     this.versions = versions;
+    versions.explain = env.explain;
     this.#env = env;
     this.#stepMs = settings.stepMs;
     const reply = (id: RequestId, response: Response): void => {
@@ -183,6 +184,16 @@ export class DeferredUpdate implements Protocol<EPaxosMessage> {
 
   #end(id: RequestId, transaction: Transaction): void {
     const { request, steps, versions, written } = transaction;
+    for (const [key, version] of this.#env.explain === undefined ? [] : versions) {
+      this.#env.explain?.(
+        key,
+        `has run a transaction of session ${request.session} at snapshot ${transaction.snapshot}`,
+      );
+      this.#env.explain?.(
+        key,
+        `used ${describeVersion(version)} of ${key} (visible from snapshot ${version.since}; its latest is version ${this.versions.latest(key).number})`,
+      );
+    }
     if (written.size === 0) {
       this.#respond(id, { type: 'ok', value: steps });
       return;

@@ -3,7 +3,7 @@
  * deterministic, so replicas that receive the same transactions in the same order commit the same ones.
  */
 
-import type { Json, NodeId, Request, Response } from '../../protocol.ts';
+import type { Env, Json, NodeId, Request, Response } from '../../protocol.ts';
 import { unknownOperation, type Command, type Machine } from '../../machines/machine.ts';
 
 export type List = readonly Json[];
@@ -29,6 +29,16 @@ export type Commit = {
 };
 
 const unwritten: Version = { number: 0, since: 0, list: [] };
+
+const elementsMax = 4;
+
+/** Only the end of a long list is new. */
+export const describeVersion = ({ number, list }: Version): string =>
+  `version ${number} [${list.length > elementsMax ? '… ' : ''}${list
+    .slice(-elementsMax)
+    .map((element) => JSON.stringify(element))
+    .join(' ')}]`;
+
 export class Versions implements Machine {
   /** By list, oldest first. */
   #versions = new Map<string, Version[]>();
@@ -36,6 +46,7 @@ export class Versions implements Machine {
   #snapshot = 0;
   #restoredAt = 0;
   readonly #commitsKept: number;
+  explain: Env<never>['explain'];
 
   /** Versions that were replaced more than `commitsKept` commits ago are dropped. */
   constructor(_self: NodeId, commitsKept: number) {
@@ -70,6 +81,20 @@ export class Versions implements Machine {
     if (f === 'begin') return { type: 'ok' };
     const { replica, steps, current } = value as Commit;
     const isCurrent = Object.entries(current).every(([key, number]) => this.latest(key).number === number);
+    if (this.explain !== undefined) {
+      const checks = Object.entries(current).map(
+        ([key, number]) => `${key} used at version ${number}, now ${this.latest(key).number}`,
+      );
+      const text = steps.map(([kind, key, element]) =>
+        kind === 'r' ? `r ${key}` : `append ${key} ${JSON.stringify(element)}`,
+      );
+      const outcome = isCurrent ? `commits it as snapshot ${this.#snapshot + 1}` : 'aborts it';
+      for (const key of new Set(steps.map((step) => step[1])))
+        this.explain(
+          key,
+          `certifies “${text.join(', ')}” of ${replica} (checked: ${checks.join('; ') || 'nothing'}), and ${outcome}`,
+        );
+    }
     if (!isCurrent) return { type: 'fail', error: 'conflict' };
     this.#snapshot++;
     const written = new Map<string, List>();
@@ -94,6 +119,7 @@ export class Versions implements Machine {
     versions.push({ number: this.latest(key).number + 1, since, list });
     while (versions[1] !== undefined && versions[1].since < this.#snapshot - this.#commitsKept) versions.shift();
     this.#versions.set(key, versions);
+    this.explain?.(key, `installs ${describeVersion(this.latest(key))} of ${key}, visible from snapshot ${since}`);
   }
 
   save(): Json {

@@ -33,6 +33,7 @@ import { Durable } from '../../parts/durable.ts';
 import { settingsFrom } from '../../parts/settings.ts';
 import { within, type VectorTime } from '../../parts/vector-time.ts';
 import { latestOf, merged, neverWritten, written, type Context, type Versions } from './versions.ts';
+import { formatVector } from '../../parts/explain.ts';
 
 /** The sender's full state of a key. */
 export type State = { readonly type: 'state'; readonly key: string; readonly versions: Versions };
@@ -104,6 +105,10 @@ export class MultiMaster implements Protocol<MasterMessage> {
       return;
     }
     const request = value as { readonly value?: Json; readonly context?: Context | null } | undefined;
+    this.env.explain?.(
+      key,
+      `writes ${JSON.stringify(request?.value)} for a client that has seen ${formatVector(request?.context?.seen ?? {})}`,
+    );
     const versions = this.write(this.#of(key), request?.context ?? neverWritten, request?.value ?? null);
     const kept = this.#keep(key, versions);
     if (kept.siblings.length > 1) this.env.probe('siblings');
@@ -136,6 +141,7 @@ export class MultiMaster implements Protocol<MasterMessage> {
 
   #keep(key: string, versions: Versions): Versions {
     const kept = this.settings.conflicts === 'latest' ? latestOf(versions) : versions;
+    this.env.explain?.(key, `changes ${key} from ${describeVersions(this.#of(key))} to ${describeVersions(kept)}`);
     this.#versions.set(key, kept);
     this.#durable.put(key, kept);
     return kept;
@@ -179,4 +185,11 @@ export function creating(
   own: Partial<MasterSettings> = {},
 ): CreateProtocol<MasterMessage> {
   return (env, settings = {}) => new Kind(env, { ...settingsFrom(defaultSettings, settings), ...own });
+}
+
+function describeVersions({ siblings, seen }: Versions): string {
+  const values = siblings.map(
+    ({ value, node, number, time }) => `${JSON.stringify(value)} (${node}: ${number}, time ${time})`,
+  );
+  return `[${values.join(', ')}] with the vector ${formatVector(seen)}`;
 }

@@ -42,6 +42,7 @@ export const idiom: Idiom = {
   },
   holdings: {
     place: 'key',
+    labels: { decided: 'on disk', undecided: 'only in memory, not yet synced' },
     legend:
       'A cell is the version of the key that the node has, by its time; filled: it is on its disk, and survives a power failure.',
     look(state, _most, disk) {

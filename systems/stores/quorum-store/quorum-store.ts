@@ -42,6 +42,7 @@ import { parseRequest, type ParsedRequest, type Level } from './requests.ts';
 import { Ring } from './ring.ts';
 import { defaultSettings, type QuorumSettings } from './settings.ts';
 import { firstNumber } from '../../parts/fresh-numbers.ts';
+import { byNode } from '../../parts/explain.ts';
 
 /** A request at its coordinator. After the response, the operation continues until all replicas have the version. */
 interface Operation {
@@ -275,6 +276,11 @@ export class QuorumStore implements Protocol<QuorumMessage> {
     if (client === null) return;
     operation.client = null;
     const kept = level === 'adaptive' ? 'quorum' : level;
+    const { parsed, replicas, have, stored } = operation;
+    this.env.explain?.(
+      parsed.key,
+      `completes a ${parsed.f} of ${parsed.key} at level ${level} with ${JSON.stringify(value)} (time ${time}): of ${replicas.length} replicas, ${have.size} had reported a version (${byNode(have, (one) => `time ${one.time}`)}), and ${stored.size} had confirmed this one`,
+    );
     this.env.reply(client, { type: 'ok', value: { value, level: kept, version: [time, by] } });
   }
 

@@ -4,17 +4,31 @@ import type { Transaction } from '../../machines/coordinator.ts';
 import { isWrite, type MicroOperation } from '../../machines/key-value.ts';
 import type { Finish, Participant, Prepare, Vote } from '../../machines/participant.ts';
 import type { Narrated } from '../../parts/narrator.ts';
-import type { Request, Response } from '../../protocol.ts';
+import type { Json, Request, Response } from '../../protocol.ts';
 
 const of = (transaction: number, text: string): Narrated => ({ about: `transaction ${transaction}`, text });
 
 /** Only the end of a long list is shown, since that is the new part. */
 const itemsMax = 4;
 
-function formatStep([f, key, value]: MicroOperation, isDone: boolean): string {
-  if (f === 'r' && !isDone) return `r ${key}`;
+/** A key such as `#2` holds the epoch of a shard: the number of the transaction that moved it there. */
+function formatShardStep([f, shard, value]: MicroOperation, isDone: boolean): string {
+  if (f === 'is') return `(if it owns shard ${shard}${value === null ? '' : ` since move ${JSON.stringify(value)}`})`;
+  if (f !== 'r') return `${typeof value === 'number' ? 'take over' : 'give up'} shard ${shard}`;
+  if (!isDone || !Array.isArray(value)) return `copy shard ${shard}`;
+  const contents = (value as readonly (readonly [string, Json])[]).map(([key, held]) => `${key} ${formatValue(held)}`);
+  return `copy shard ${shard} → {${contents.join(', ')}}`;
+}
+
+function formatValue(value: Json): string {
   const isLong = Array.isArray(value) && value.length > itemsMax;
-  const text = isLong ? `[…,${JSON.stringify(value.slice(-itemsMax)).slice(1)}` : JSON.stringify(value);
+  return isLong ? `[…,${JSON.stringify(value.slice(-itemsMax)).slice(1)}` : JSON.stringify(value);
+}
+
+function formatStep([f, key, value]: MicroOperation, isDone: boolean): string {
+  if (key.startsWith('#')) return formatShardStep([f, key, value], isDone);
+  if (f === 'r' && !isDone) return `r ${key}`;
+  const text = formatValue(value);
   return f === 'r' ? `r ${key} → ${text}` : `${f} ${key} ${text}`;
 }
 
@@ -71,16 +85,17 @@ export const sendsDecision = ({ transaction, commits }: Finish, parts: readonly 
     ? null
     : of(transaction, `this node sends “${commits ? 'commit' : 'abort'}” to ${parts.join(', ')}`);
 
-/** Another prepared transaction that needs one of the same keys, where either of them writes it. */
-function rivalOf(transaction: number, prepared: Participant['prepared']): Pick<Narrated, 'flaw'> {
+/** The other prepared transactions that need one of the same keys, where either of them writes it. */
+function rivalOf(transaction: number, prepared: Participant['prepared']): Pick<Narrated, 'flaw' | 'otherFlaws'> {
   for (const own of prepared.get(transaction)?.steps ?? []) {
-    for (const [other, { steps }] of prepared) {
+    const rivals = [...prepared].flatMap(([other, { steps }]) => {
       const rival = steps.find((step) => step[1] === own[1] && (isWrite(step) || isWrite(own)));
-      if (other === transaction || rival === undefined) continue;
-      return {
-        flaw: `transaction ${other} is prepared there with ${formatStep(rival, false)}, and should hold the lock of ${own[1]}`,
-      };
-    }
+      return other === transaction || rival === undefined
+        ? []
+        : `transaction ${other} is prepared there with ${formatStep(rival, false)}, and should hold the lock of ${own[1]}`;
+    });
+    const [flaw, ...otherFlaws] = rivals;
+    if (flaw !== undefined) return { flaw, otherFlaws };
   }
   return {};
 }

@@ -44,11 +44,11 @@ describe('the report of an invalid run', () => {
   });
 
   it('shows the non-linearizable operation, the possible values, and the partial orders', () => {
-    expect(words).toMatch(/Key r\d : read → \d+ by process \d+ at 37\.\d+ s/);
+    expect(words).toMatch(/Key r\d : read → \d+ by process \d+ \(completed at 37\.\d+ s\)/);
     expect(words).toMatch(/The only possible state just before it: \d+/);
     expect(words).toContain('2 possible orders of the operations before it');
     expect(words).toContain('Minimal failing history No order of these 3 operations explains their results');
-    expect(words).toContain('All of them are needed to show it');
+    expect(words).toContain('explains their results, whatever else happened');
     expect(page).toMatch(/<tr class="failed" id="operation-\d+">/);
     expect(page).toMatch(/<g class="bar failed"/);
   });

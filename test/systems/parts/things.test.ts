@@ -39,6 +39,6 @@ describe('the resources that a command grants and releases', () => {
       ],
       [1],
     );
-    expect(second?.[0]?.went).toEqual([{ name: 'a place', session: 1, isOver: true }]);
+    expect(second?.[0]?.went).toEqual([{ name: 'the waiting request', session: 1, isOver: true }]);
   });
 });

@@ -190,7 +190,7 @@ export const leaderCompleteness = invariant(
  */
 export const stateMachineSafety = invariant(
   'state-machine-safety',
-  'all servers apply the same entry at the same index, and reach the same state (Raft, figure 3 and section 5.4.3)',
+  'all servers apply the same entry at the same index, and reach the same state, and a snapshot agrees with the entries that it replaces (Raft, figure 3 and section 5.4.3)',
   'two servers permanently return different results for the same read',
   (servers) => {
     /** By index. */
