@@ -63,6 +63,8 @@ export const system = defineSystem({
       listen_addresses: '*',
       unix_socket_directories: '',
       wal_keep_size: '1GB',
+      // Deadlocks are frequent here. If the clock jumps back during this wait, their detection is late by the whole jump.
+      deadlock_timeout: '20ms',
       synchronous_commit: sync,
       ...(sync === 'on' || sync === 'off' ? {} : { synchronous_standby_names: '*' }),
       ...(node.index === 0 ? {} : { primary_conninfo: `host=${primaryOf(node).host} user=postgres` }),
