@@ -38,6 +38,7 @@ async function historyOf(server: (typeof servers)[number], workload: string): Pr
   // The weakest level keeps the check of the run short, and the run going.
   const { runs } = await runTest({
     ...server,
+    settings: { ...server.settings, sql: 'plain' },
     ...load,
     workload,
     atLeast: 'read-uncommitted',

@@ -19,6 +19,7 @@ test.each([
   [{ availability: 'total' }, '--set availability=1'],
   [{ availability: '.95' }, '--set availability=0.95'],
   [{ consistencyModels: 'read-committed, serializable' }, '--set models=serializable'],
+  [{ consistencyModels: 'PL-2L' }, '--set models=monotonic-view'],
   [{ nodeCount: undefined }, '--nodes 5 --time-limit'],
   [{ nodeCount: undefined, nodes: 'n1' }, '--nodes 1 --time-limit'],
   [{ nodeCount: undefined, nodes: 'n0,n1' }, '--nodes 2 --set first=0'],
@@ -37,7 +38,7 @@ test.each([
   [{ rate: '0' }, '--rate is a number above 0'],
   [{ nodeCount: undefined, nodes: 'a,b' }, '--nodes takes consecutive names'],
   [{ workload: 'kafka', keyCount: '3' }, /--key-count is for .*, not for kafka/],
-  [{ consistencyModels: 'monotonic-view' }, 'consistent-view implies it'],
+  [{ consistencyModels: 'monotonic-veiw' }, 'did you mean "monotonic-view"?'],
   [{ consistencyModels: 'snapshot-isolation,repeatable-read' }, 'implies the others'],
 ])('%j is refused by name', (more, why) => {
   expect(() => line(more)).toThrow(why);
