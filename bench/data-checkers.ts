@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 import { messageOf, unknownName } from '../src/core/errors.ts';
 import { cases } from './lib/data-cases.ts';
 import { linesOf, type Rounds } from './lib/data-histories.ts';
-import { figure, line, markdown, megabytes, writeSection } from './lib/performance-page.ts';
+import { figure, line, markdown, megabytes, seconds, writeSection } from './lib/performance-page.ts';
 import { costOf, launcher } from './lib/process-cost.ts';
 
 const { values: options, positionals } = parseArgs({
@@ -23,6 +23,8 @@ const { values: options, positionals } = parseArgs({
 const operations = Number(options.operations ?? 1_000_000);
 const unknown = positionals.find((name) => !(name in cases));
 if (unknown !== undefined) throw unknownName('checker', unknown, Object.keys(cases));
+
+const defaultTimeBudgetMs = 60_000;
 
 const parseEachLine = `const bytes = process.getBuiltinModule('node:fs').readFileSync(process.argv[1]);
 for (let at = 0, end; (end = bytes.indexOf(10, at)) >= 0; at = end + 1) JSON.parse(bytes.toString('utf8', at, end));`;
@@ -41,7 +43,9 @@ function writeHistory(file: string, rounds: Rounds): void {
 function measure(checker: string, file: string): readonly string[] {
   const parsing = costOf(['--eval', parseEachLine, file]);
   try {
-    const { ms, mb } = costOf([launcher, 'check', file, '--checker', checker]);
+    // That budget counts wall-clock time, which other work on the machine would use up. So it is applied to CPU time here.
+    const { ms, mb } = costOf([launcher, 'check', file, '--checker', checker, '--time-budget', '3600']);
+    if (ms > defaultTimeBudgetMs) throw new Error(`${checker} took ${seconds(ms)}, more than the default time budget`);
     return [(ms / parsing.ms).toFixed(1), megabytes(mb)];
   } catch (thrown) {
     console.error(messageOf(thrown));
