@@ -1,6 +1,8 @@
 /** The workload `kafka-txn` on a small broker with switches for its bugs. */
 
 import { describe, expect, it } from 'vitest';
+import { examine } from '../../src/runner/doctor/examine.ts';
+import type { Step } from '../../src/runner/doctor/steps.ts';
 import type { Bug } from '../servers/broker/broker.ts';
 import { runDefinition } from './run-cell.ts';
 
@@ -27,6 +29,19 @@ describe('a short test', { tags: ['long'] }, () => {
     const { outcome } = await runDefinition(system, { ...options, settings: { bug } });
     expect(outcome.verdicts['kafka']).toHaveProperty(['violations', violations[bug]]);
   });
+});
+
+it('doctor accepts a client that has no method "txn"', { tags: ['long'] }, async () => {
+  const steps: Step[] = [];
+  await examine(
+    { system, cluster: 'sim', seed: 1 },
+    { signal: new AbortController().signal, onStep: (step) => steps.push(step) },
+  );
+  expect(steps.filter(({ fix }) => fix !== undefined)).toEqual([]);
+  expect(steps.filter(({ name }) => ['methods', 'restart'].includes(name)).map(({ status }) => status)).toEqual([
+    'passed',
+    'passed',
+  ]);
 });
 
 describe.each([1, 2, 3])('a default test with seed %i', { tags: ['long', 'exhaustive'] }, (seed) => {
