@@ -8,6 +8,7 @@ import * as lattice from '../../checkers/spectrum/lattice.ts';
 import * as spectrum from '../../checkers/spectrum/spectrum.ts';
 import type { ConvergenceVerdict } from '../../checkers/eventual/convergence.ts';
 import type { StrongEventualVerdict } from '../../checkers/eventual/strong-eventual.ts';
+import type { ViolationExplanation } from '../../checkers/explanation/explained.ts';
 import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
 import type * as levels from '../../checkers/transactions/levels.ts';
 import type { DescribedChecker } from '../../checkers/verdict.ts';
@@ -19,9 +20,14 @@ type LaterModel = (typeof laterModels)[number];
 export type SpectrumModel = Exclude<lattice.SpectrumModel, LaterModel>;
 export type IsolationLevel = Exclude<levels.IsolationLevel, LaterModel>;
 
+interface ReleasedExplanation extends ViolationExplanation {
+  readonly model: Exclude<ViolationExplanation['model'], LaterModel>;
+}
+
 export interface SpectrumResult extends spectrum.SpectrumResult {
   readonly model: SpectrumModel;
   readonly follows?: SpectrumModel;
+  readonly explanations?: readonly ReleasedExplanation[];
   readonly evidence?: LinearizableVerdict | ConvergenceVerdict | StrongEventualVerdict;
 }
 
