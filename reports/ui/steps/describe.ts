@@ -99,11 +99,8 @@ function describeRecord(record: TraceRecord, message: Pick<Message, 'brief' | 'b
     case 'narrated':
       return null;
     case 'gauge':
-      if (name === 'explanation') return explanationText(fieldsOf(detail)['text']);
       return isDecision(record) ? describeDecision(fieldsOf(detail)) : null;
     default:
       return fieldOf(record) === null ? `${name.replaceAll('-', ' ')}${more}` : null;
   }
 }
-
-const explanationText = (text: unknown): string | null => (typeof text === 'string' ? text : null);
