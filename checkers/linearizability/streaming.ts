@@ -64,9 +64,26 @@ const defaultEvidenceMs = 1000;
 const advanceMs = 20;
 /** After a slow check, a part is not checked again until it has grown by this factor. */
 const growth = 1.25;
+/** About how long a search works between two polls of `stop`. */
+const pollMs = 1;
+
+/** A virtual clock stands still during a check, which would then have no limit. So the search's polls count as time. */
+function workClock(clock: () => number) {
+  let workMs = 0;
+  const now = (): number => clock() + workMs;
+  const stopAfter = (ms: number): (() => boolean) => {
+    const [began, until] = [clock(), now() + ms];
+    return () => {
+      if (clock() === began) workMs += pollMs;
+      return now() >= until;
+    };
+  };
+  return { now, stopAfter };
+}
 
 export function streaming<State>(model: Model<State>, options: StreamingOptions = {}): StreamingCheck {
-  const { share = defaultShare, now = () => performance.now(), evidenceMs = defaultEvidenceMs } = options;
+  const { share = defaultShare, evidenceMs = defaultEvidenceMs } = options;
+  const { now, stopAfter } = workClock(options.now ?? (() => performance.now()));
   const { evidenceNow = now } = options;
   const whole: CompleteModel<unknown> = complete(model);
   const builder = columnsBuilder();
@@ -82,8 +99,7 @@ export function streaming<State>(model: Model<State>, options: StreamingOptions 
 
   /** Whether the lane so far is linearizable. Null if deciding would take too long. */
   const judge = (lane: Lane, columns: HistoryColumns): boolean | null => {
-    const until = now() + Math.max(0, allowanceMs()) + advanceMs;
-    const stop = (): boolean => now() >= until;
+    const stop = stopAfter(Math.max(0, allowanceMs()) + advanceMs);
     const part = partOf(whole, columns, lane.key, lane.rows.slice(lane.settled));
     const answer = decidePart(lane.base, part, stop);
     if (answer?.kind === 'valid') settle(lane, part, stop);
@@ -98,7 +114,7 @@ export function streaming<State>(model: Model<State>, options: StreamingOptions 
     const method = answer?.kind === 'invalid' ? answer.method : 'streaming';
     const { brief, detailed } = explainedFailure(whole, method, failingPrefix(whole, part, known, stop), {
       deadline,
-      now,
+      now: evidenceNow,
     });
     return detailed ?? brief;
   };

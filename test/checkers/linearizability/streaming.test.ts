@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { streaming } from '../../../checkers/linearizability/streaming.ts';
 import { appendList } from '../../../checkers/models/append-list.ts';
 import { register } from '../../../checkers/models/register.ts';
-import type { Model } from '../../../checkers/models/model.ts';
+import { impossible, type Model } from '../../../checkers/models/model.ts';
 import type { History } from '../../../src/history/operation.ts';
 import { random } from '../../../src/core/random.ts';
 import { isLinearizable } from '../brute-force.ts';
@@ -179,6 +179,27 @@ describe('a streaming check', () => {
     const { spentMs, checked } = check.progress();
     expect(spentMs).toBeLessThan(0.05 * now + 40);
     expect(checked).toBeGreaterThan(200);
+  });
+
+  test('gives up on a hard part, also while a virtual clock stands still', () => {
+    let steps = 0;
+    // Each order of the appends leaves another state, and none explains the read.
+    const orders: Model<string> = {
+      name: 'orders',
+      init: '',
+      step(state, { f, process }) {
+        if (++steps > 1e6) throw new Error('the search has no limit');
+        return f === 'read' ? impossible : `${state} ${process}`;
+      },
+    };
+    const appends = (type: 'invoke' | 'ok') => Array.from({ length: 14 }, (_, i): Line => [i, type, 'append', i]);
+    let now = 0;
+    const check = streaming(orders, { now: () => now });
+    for (const operation of history(...appends('invoke'), ...appends('ok'), [0, 'invoke', 'read'], [0, 'ok', 'read']))
+      check.record(operation);
+    now = 100;
+    expect(check.check()).toBeNull();
+    expect(check.progress().spentMs).toBeGreaterThan(0);
   });
 
   test('leaves operations that the model does not know to the final check', () => {
