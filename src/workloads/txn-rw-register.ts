@@ -15,7 +15,10 @@ import { requestClient } from './request-client.ts';
 import type { Workload, WorkloadMix } from './workload.ts';
 import { keysOf, transactionReads } from './reads.ts';
 import { transactionContention } from './contention.ts';
+import type { Finding } from '../../checkers/finding.ts';
+import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
 import type { Checker } from '../../checkers/verdict.ts';
+import { count } from '../history/format.ts';
 
 const ownKeys = 3;
 const ownTransactions = 60;
@@ -56,19 +59,25 @@ export function byGroups(history: History): History {
   });
 }
 
+function withoutGroup({ smallest = null, ...finding }: Finding): Finding {
+  const operations = smallest?.operations.map(({ key: _group, ...operation }) => operation) ?? [];
+  return { ...finding, key: null, smallest: smallest && { ...smallest, operations } };
+}
+
 /**
  * Overlapping writes leave retired keys in several possible states, which multiply in a search of the whole history.
- * Linearizability is local, so a history whose groups are each valid is valid.
+ * Linearizability is local, so each group is checked by itself.
  */
-function strictlySerializable(budgetMs: number): Checker {
+function strictlySerializable(budgetMs: number): Checker<LinearizableVerdict> {
   const whole = linearizable(model, { budgetMs });
   return {
     ...whole,
     ofLess: updates,
+    summary: ({ operations }) => `${count(operations, 'transaction')} have a valid linearization.`,
     check(history) {
-      const verdict = whole.check(history);
-      const ofGroups = verdict.valid === 'unknown' ? whole.check(byGroups(history)) : null;
-      return ofGroups?.valid === true ? ofGroups : verdict;
+      const verdict = whole.check(byGroups(history));
+      // The run's own operations have no key.
+      return { ...verdict, findings: verdict.findings.map(withoutGroup) };
     },
   };
 }

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { atTime, initialContext } from '../../src/workloads/generator/context.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { byGroups, txnRwRegister } from '../../src/workloads/txn-rw-register.ts';
+import { history as historyOf, type Line } from '../checkers/build.ts';
 
 it('transactions touch two registers, sometimes overlap, and write unique values', () => {
   let generator = txnRwRegister.generator({ seed: 1, concurrency: 1, nodes: ['n1'] });
@@ -22,6 +23,19 @@ it('transactions touch two registers, sometimes overlap, and write unique values
   // Three pairs in each group of 60 transactions.
   expect(pairs.size).toBe(30);
   expect(Math.min(...pairs.values())).toBeGreaterThan(5);
+});
+
+it('a lost write is found after many groups whose final states are open', () => {
+  const lines = Array.from({ length: 40 }, (_, group) =>
+    (['invoke', 'ok'] as const).flatMap((type) =>
+      [0, 1].map((process): Line => [process, type, 'txn', [['w', `k${group}`, process]]]),
+    ),
+  ).flat();
+  const read = (['invoke', 'ok'] as const).map((type): Line => [0, type, 'txn', [['r', 'k0', null]]]);
+  const verdict = txnRwRegister
+    .checkers(10_000)[0]
+    ?.check(historyOf(...lines, ...read).map(({ key: _key, ...operation }) => operation));
+  expect(verdict).toMatchObject({ valid: false, findings: [{ key: null, operation: lines.length }] });
 });
 
 it('a later transaction joins the groups of earlier ones, and a completion has the group of its invocation', () => {
