@@ -29,6 +29,8 @@ const assumedStartMs = 200;
 const strikeMsMax = 1_000;
 /** The least time that a node gets to become ready. */
 const readyWithinS = 20;
+/** A node that exits on purpose is restarted within this time. */
+const restartsWithinMs = 3_000;
 
 const sizes: Readonly<Record<string, (nodes: number) => number>> = {
   one: () => 1,
@@ -84,8 +86,11 @@ async function changeVersion(rollout: Rollout, node: NodeId, to: Version, pause:
   });
   const startedMs = clock.now();
   const hasExpired = startTimeout(clock, timeoutMs);
+  let lastUpMs = startedMs;
   while (!hasExpired() && (await pause(pollMs))) {
     if (target.state(node).status !== 'running') return step(false, 'unknown', 'is held down by another fault');
+    if (target.isUp?.(node) !== false) lastUpMs = clock.now();
+    else if (clock.now() > lastUpMs + restartsWithinMs) return step(false, 'unknown', `exited with the ${to} version`);
     const after = await versions.serving(node);
     if (after === null) continue;
     if (struck === null) target.strikes?.durationsMs.set('upgrade', clock.now() - startedMs);

@@ -217,7 +217,7 @@ rect.fault { fill: var(--muted); opacity: .12; }
 .sign text { font-weight: 700; } .sign.red text { fill: var(--invalid); } .sign.amber text { fill: var(--info); } .sign.blue text { fill: var(--leader); } .sign.green text { fill: var(--valid); }
 .role.down rect, .swatch.down { fill: var(--down); } .role.down text { fill: #fff; } .role.other rect, .swatch.other { fill: var(--other); }
 .paused rect, .swatch.paused { fill: var(--info); } .paused text { font-size: 11px; fill: var(--text); stroke: var(--page); stroke-width: 4px; paint-order: stroke; } .crash path { stroke: var(--invalid); stroke-width: 2; } .crash text { fill: var(--invalid); font-weight: 700; }
-.old-version rect { fill: var(--card); stroke: var(--muted); stroke-width: .5; } .new-version rect { fill: var(--fail); } g.old-version text { font-size: 10px; fill: var(--text); } g.new-version text { font-size: 10px; fill: var(--card); }
+.old-version rect { fill: var(--card); stroke: var(--muted); stroke-width: .5; } .new-version rect { fill: var(--muted); } g.old-version text { font-size: 10px; fill: var(--text); } g.new-version text { font-size: 10px; fill: var(--card); }
 .standing.voter rect, .swatch.voter { fill: var(--muted); } .standing.learner rect, .swatch.learner { fill: var(--card); stroke: var(--muted); stroke-width: 1; stroke-dasharray: 3 2; } .standing.outside rect { fill: none; }
 .graph svg { max-width: 1040px; } .graph .lane, .graph .across { stroke: var(--rule); fill: none; } .graph .across { stroke-dasharray: 1 4; } .graph .when { fill: var(--muted); font-size: 11px; }
 .graph .came { fill: none; stroke: var(--muted); stroke-width: 1.3; } .graph .came.red { stroke: var(--invalid); } .graph .came.blue { stroke: var(--leader); } .graph .version text { fill: var(--text); }

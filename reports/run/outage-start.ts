@@ -27,10 +27,17 @@ function describeFault(fault: FaultInterval): string {
   return `the ${what} at ${moment(fromNs, 1e8)}`;
 }
 
+/** The `outageStart` of the first verdict that has one. Verdicts are untrusted input. */
+export function outageStartIn(verdicts: readonly Verdict[]): Verdict['outageStart'] {
+  const { fromMs, toMs } = fieldsOf(verdicts.find(({ outageStart }) => outageStart !== undefined)?.outageStart);
+  return typeof fromMs === 'number' && typeof toMs === 'number' ? { fromMs, toMs } : undefined;
+}
+
 /** `The outage began with the power cut of n1, n2, n3 at 12.3 s.` Null if no verdict is about an outage. */
 export function describeOutageStart(verdicts: readonly Verdict[], faults: readonly FaultInterval[]): string | null {
-  const { fromMs, toMs } = fieldsOf(verdicts.find(({ outageStart }) => outageStart !== undefined)?.outageStart);
-  if (typeof fromMs !== 'number' || typeof toMs !== 'number') return null;
+  const start = outageStartIn(verdicts);
+  if (start === undefined) return null;
+  const { fromMs, toMs } = start;
   const begun = faults.filter(({ fromNs }) => fromNs <= toMs * 1e6 + inFlightNs);
   const active = begun.filter(({ toNs }) => toNs >= fromMs * 1e6);
   const sudden = active.filter(({ kind, cut }) => cut !== undefined || !conditions.includes(baseName(kind)));

@@ -11,6 +11,7 @@ import { conditionChanges } from './conditions.ts';
 import { evidenceOf, type Evidence, type SequenceSubject } from './evidence.ts';
 import { wordsIn } from '../space-time/named.ts';
 import { sessionNaming } from '../protocols/removals.ts';
+import { outageStartIn } from '../run/outage-start.ts';
 
 export interface SequenceRow extends Pick<ClusterEvent, 'kind' | 'ns' | 'text'> {
   readonly details: readonly string[];
@@ -158,6 +159,14 @@ function withRelevantFiles(records: readonly TraceRecord[], reason: string): rea
   return records.some(isNamed) ? records.filter((record) => !isRecovery(record) || isNamed(record)) : records;
 }
 
+/** An outage is explained by the events at its start. Later faults only met a cluster that was down already. */
+function withOutageStart(evidence: Evidence, { checkers }: Summary): Evidence {
+  const start = outageStartIn(checkers.slice(0, 1).map(({ verdict }) => verdict));
+  if (start === undefined || start.fromMs === 0) return evidence;
+  const text = 'A client sends the last update that succeeds before the outage.';
+  return { ...evidence, anchors: [{ kind: 'operation', ns: start.fromMs * 1e6, text }, ...evidence.anchors] };
+}
+
 /** Null unless a run on several nodes failed, and more is known than its operations. `finding` is the one that the page leads with. */
 export function sequenceOf(
   subject: SequenceSubject,
@@ -166,7 +175,7 @@ export function sequenceOf(
 ): readonly SequenceRow[] | null {
   const { nodes, trace, recording, term } = subject;
   if (summary.answer !== 'invalid' || nodes.length < 2) return null;
-  const evidence = evidenceOf(finding, summary, subject);
+  const evidence = withOutageStart(evidenceOf(finding, summary, subject), summary);
   const { anchors, untilNs } = evidence;
   const recorded = recording?.records ?? [];
   const recordedNs = recorded.at(-1)?.time ?? -Infinity;

@@ -17,6 +17,7 @@ import { stackLines } from '../stacks/text.ts';
 import { leadLines } from './lead.ts';
 import { coverageLine } from '../run/coverage.ts';
 import { describeSkipped, describeSkippedCount } from '../format/checks.ts';
+import { shortCrash } from '../run/short-reason.ts';
 
 /** Each function colours a text, or returns it unchanged if colours are off. */
 export type Colours = Readonly<Record<'bold' | 'dim' | 'green' | 'red' | 'yellow', (text: string) => string>>;
@@ -90,7 +91,10 @@ export function renderTerminal(
   const { system, mutant, workload, cluster, world } = run.test;
   const subject = `${system}${mutant === null ? '' : ` (mutant ${mutant})`}, ${workload}, ${cluster}`;
   const verdict = bold(paint[answer](`${symbols[answer]} ${verdictLabels[answer]}`));
-  const text = visibleLine(shorten(reason, saysMax));
+  // A program's fatal error is usually at the end of its output, which would be cut off.
+  const text = visibleLine(
+    shorten(reason.length > saysMax ? shortCrash(reason, summary.crashes ?? []) : reason, saysMax),
+  );
   // These sentences may begin with a key, a client's name or a program's error, and input must not begin a line.
   const label = answer === 'valid' || answer === 'placed' ? '' : 'reason: ';
   const caveat = answer === 'valid' && skipped.length > 0 ? `  ${yellow(`(${describeSkippedCount(skipped)})`)}` : '';

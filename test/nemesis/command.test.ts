@@ -7,12 +7,18 @@ import { whyImpossible } from '../../nemesis/schedule.ts';
 import { realClock } from '../../src/cluster/clock.ts';
 import { CommandFailed, realProcesses, type Capabilities } from '../../src/cluster/faults.ts';
 import { simulatorCapabilities } from '../../src/sim/engine/fault-control.ts';
+import { CommandWatch } from '../../src/runner/check/commands.ts';
+import { Violation } from '../../systems/fault-commands.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
 async function injected(definition: Pick<CommandFaultDefinition, 'start' | 'stop'>) {
   const commands: string[] = [];
+  const watch = new CommandWatch(() => 0);
+  const violations: string[] = [];
+  watch.onViolation = (...parts) => void violations.push(parts.join(': '));
   const target = {
+    watchCommand: (name, node, result) => watch.watch(name, node, result),
     nodes,
     clock: realClock,
     capabilities: { ...simulatorCapabilities, ...realProcesses },
@@ -25,7 +31,7 @@ async function injected(definition: Pick<CommandFaultDefinition, 'start' | 'stop
     },
   } satisfies Partial<NemesisTarget> as Partial<NemesisTarget> as NemesisTarget;
   const fault = commandFault({ name: 'mine', description: '', ...definition });
-  return { commands, active: await fault.apply({ shape: 'primaries', otherwise: 'n1', seed: 1 }, target) };
+  return { commands, violations, active: await fault.apply({ shape: 'primaries', otherwise: 'n1', seed: 1 }, target) };
 }
 
 it('runs its commands on the leader, and records their output', async () => {
@@ -47,6 +53,12 @@ it('counts as refused if a command fails, and fails if its function has a bug', 
   });
   const wrong = await injected({ start: () => Promise.reject(new TypeError('a typo')) });
   await expect(wrong.active.observe()).rejects.toThrow('a typo');
+});
+
+it('reports a Violation that its function throws', async () => {
+  const { active, violations } = await injected({ start: () => Promise.reject(new Violation('a key is missing')) });
+  expect(await active.observe()).toMatchObject({ effect: 'observed' });
+  expect(violations).toEqual(['mine: n2: a key is missing']);
 });
 
 it('says why protocols and the simulator have no such fault', () => {

@@ -11,6 +11,7 @@ import { describeException } from '../../core/logged-exceptions.ts';
 import { describeFailure, type ProgramFailure } from '../../core/crash-output.ts';
 import { startTimeout } from '../../cluster/timeouts.ts';
 import type { Crash } from '../../../checkers/crashes.ts';
+import { untilNodesAreBack } from '../../cluster/nodes-back.ts';
 
 const pollMs = 250;
 /** Without `startsWithinS`, a restart may take this long, or this many times as long as the first start. */
@@ -115,11 +116,7 @@ function overdueNodes({ notes: { restarts }, subject, time }: Run): readonly Nod
 export async function areNodesBack(run: Run): Promise<boolean> {
   await checkFailedRestarts(run);
   for (const node of overdueNodes(run)) if (!(await untilBack(run, node))) return false;
-  const { clock, nodes, faults } = run.cluster;
-  // Until then a node counts as crashed, so the next scenario could crash no other.
-  const hasExpired = startTimeout(clock, run.timeouts.failoverMs);
-  while (nodes.some((node) => faults.isBack?.(node) === false) && !hasExpired() && !run.ending.signal.aborted)
-    await clock.sleep(pollMs);
+  await untilNodesAreBack(run.cluster, run.timeouts.failoverMs, run.ending.signal);
   return !run.ending.signal.aborted;
 }
 

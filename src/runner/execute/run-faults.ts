@@ -28,6 +28,8 @@ import { CommandWatch } from '../check/commands.ts';
 import { crashLimit } from '../../../nemesis/selection/crash-limit.ts';
 import { isViolation } from '../../../systems/fault-commands.ts';
 import { roleGroups } from '../../../systems/groups.ts';
+import { untilNodesAreBack } from '../../cluster/nodes-back.ts';
+import { timeoutsOf } from '../plan/timeouts.ts';
 
 interface RunTime {
   readonly startMs: () => number;
@@ -59,7 +61,9 @@ export function runFaults(
     if (operation.f !== 'heal') return nemesis.invoke(operation);
     if (!isMeasured) healMs.push(time.nowMs());
     const completion = await nemesis.invoke(operation);
-    if (healings++ === 0) for (const fault of lasting) await begin(fault, target);
+    if (healings++ > 0 || lasting.length === 0) return completion;
+    if (cluster.faults.isBack !== undefined) await untilNodesAreBack(cluster, timeoutsOf(system).failoverMs);
+    for (const fault of lasting) await begin(fault, target);
     return completion;
   };
   return {

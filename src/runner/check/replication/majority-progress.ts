@@ -46,6 +46,8 @@ interface ProgressOptions {
   /** That phase judges an outage with all nodes up. */
   readonly hasLivenessPhase?: boolean;
   readonly hasBadDisk?: boolean;
+  /** A group has had a full outage. Its `restartGroup` is called only once none of its nodes is out. */
+  readonly awaitsOperator?: () => boolean;
 }
 
 type Stall = Verdict & { readonly lateAttempts?: number };
@@ -83,6 +85,7 @@ export function majorityProgress(system: Definition, view: ClusterView, options:
       tier.nodes.filter((node) => majority.includes(node)).length >= majorityOf(tier.nodes.length);
     if (!tiers.every(hasQuorum) || excuses.isAnyActive() || excuses.lastingKind() !== undefined) return null;
     if (majority.length === nodes.length && !judgesWholeCluster) return null;
+    if (majority.length < nodes.length && options.awaitsOperator?.() === true) return null;
     const seen = new OutageWatch({ fromMs: nowMs, limitMs });
     const counted = new OutageWatch({ fromMs: nowMs + backoffMs(nowMs), limitMs });
     return { majority, sinceMs: nowMs, hasServed: false, seen, counted, conditional: new Set() };

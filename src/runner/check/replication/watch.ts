@@ -69,6 +69,8 @@ export function replicationWatch(
           conditionalUpdates,
           hasBadDisk: plan.badDisk !== undefined,
           hasLivenessPhase: !rules.checks.includes('whole-cluster-progress'),
+          awaitsOperator: () =>
+            groups.some((group) => group.nodes.every((node) => cluster.faults.isBack?.(node) === false)),
           areAllMembers: () => cluster.faults.areAllMembers?.() === true,
           losesPackets: (a, b) => target.isPartitioned?.([a, b]) === true || target.isPartitioned?.([b, a]) === true,
         })
