@@ -27,7 +27,7 @@ export interface NodeStep {
   /** A message that its sender had sent later arrived before it. */
   readonly isOvertaken: boolean;
   readonly sent: Message[];
-  /** Those of `sent` that precede all of `records`. */
+  /** Those of `sent` that precede the step's probes. */
   readonly sentFirst: Message[];
   readonly changes: StateChange[];
   /** Replies to clients, probes, and whatever else the node recorded. */
@@ -77,7 +77,7 @@ export function stepsOf(records: readonly TraceRecord[]): readonly NodeStep[] {
     }
     if (kind === 'send' && message !== null) {
       step.sent.push(message);
-      if (step.records.length === 0) step.sentFirst.push(message);
+      if (step.records.every((one) => one.kind === 'reply')) step.sentFirst.push(message);
       senders.set(message, step);
     } else if (kind === 'held') {
       const after = listOf(record.detail).filter(isHolding);
