@@ -228,7 +228,10 @@ function examineKeys<Counted extends string, Own extends Options>(
   const writes: Writes[] = [];
   const unchecked: (string | null)[] = [];
   const healthyFromNs = healthyFrom(history);
-  const byKey = Map.groupBy(calls, ({ invocation }) => (isWhole ? undefined : invocation.key));
+  const byKey: ReadonlyMap<string | undefined, readonly Pair[]> =
+    isWhole && calls.length > 0
+      ? new Map([[undefined, calls]])
+      : Map.groupBy(calls, ({ invocation }) => invocation.key);
   for (const [key, operations] of byKey) {
     const examined = examine(operations, options, healthyFromNs, history);
     const where = key === undefined ? '' : `${key}: `;

@@ -81,12 +81,19 @@ export function wholeHistoryOf(columns: HistoryColumns): {
 
 /** The positions of the operations of `historyOf(columns)`, in their order. */
 export function positionsOf({ invoked, completed }: HistoryColumns): Int32Array {
-  const positions = new Int32Array(invoked.length + completed.length);
-  positions.set(invoked);
-  positions.set(completed, invoked.length);
-  positions.sort();
-  const never = positions.indexOf(NEVER);
-  return never < 0 ? positions : positions.subarray(0, never);
+  // Positions are distinct and dense, so marking them is faster than sorting them.
+  let last = -1;
+  for (let row = 0; row < invoked.length; row++)
+    last = Math.max(last, (completed[row] === NEVER ? invoked[row] : completed[row]) as number);
+  const isUsed = new Uint8Array(last + 1);
+  for (let row = 0; row < invoked.length; row++) {
+    isUsed[invoked[row] as number] = 1;
+    if (completed[row] !== NEVER) isUsed[completed[row] as number] = 1;
+  }
+  const positions = new Int32Array(2 * invoked.length);
+  let count = 0;
+  for (let position = 0; position <= last; position++) if (isUsed[position] === 1) positions[count++] = position;
+  return positions.subarray(0, count);
 }
 
 /** The line in the file of an operation of `historyOf(columns)`, by its index. */

@@ -1,6 +1,5 @@
 /** Measures how far the consumers of a partitioned log lag behind, in time and in messages. */
 
-import { firstWhere } from '../../../src/core/arrays.ts';
 import { drainKeys } from '../../../src/history/drain-keys.ts';
 import type { Process } from '../../../src/history/operation.ts';
 import { findingOf, processOf, type Finding, type Measured } from '../data-checker.ts';
@@ -73,6 +72,8 @@ interface Position {
   readonly since: number;
   /** The highest offset that the consumer has received. */
   offset: number;
+  /** So many of the partition's highest offsets are known to be at most `offset`. */
+  passed: number;
 }
 
 interface Consumer {
@@ -111,9 +112,8 @@ function lags(
     if ((consumer.isSubscribed ? consumer.active : consumer.positions).size === 0) continue;
     let longestMs = 0;
     for (const position of consumer.active) {
-      const { partition, offset, since } = position;
-      const accesses = highest[partition] ?? [];
-      const next = accesses[firstWhere(0, accesses.length, (i) => table.offsetOf(accesses[i] as number) > offset)];
+      const { partition, since } = position;
+      const next = nextAfter(position, highest[partition] ?? [], table);
       if (next === undefined) {
         consumer.active.delete(position);
         continue;
@@ -131,6 +131,18 @@ function lags(
   return { findings, lag: peaks(values, (i) => times[i] as number) };
 }
 
+/** The first of a partition's highest offsets that the consumer has not reached. It is mostly near the previous one. */
+function nextAfter(position: Position, accesses: readonly number[], table: MessageTable): number | undefined {
+  for (let step = 1; step > 0;) {
+    const access = accesses[position.passed + step - 1];
+    if (access !== undefined && table.offsetOf(access) <= position.offset) {
+      position.passed += step;
+      step *= 2;
+    } else step >>= 1;
+  }
+  return accesses[position.passed];
+}
+
 function reassigned(table: MessageTable, row: number, before: Consumer | undefined): Consumer {
   const { invocation, completion } = table.pairAt(row);
   const isSubscribed = invocation.f === 'subscribe';
@@ -138,7 +150,7 @@ function reassigned(table: MessageTable, row: number, before: Consumer | undefin
   const since = (completion ?? invocation).time;
   const partitions = isSubscribed ? [] : table.partitionsNamed(invocation.value);
   const positions = new Map(
-    partitions.map((partition) => [partition, kept?.get(partition) ?? { partition, since, offset: -1 }]),
+    partitions.map((partition) => [partition, kept?.get(partition) ?? { partition, since, offset: -1, passed: 0 }]),
   );
   return { isSubscribed, positions, active: new Set(positions.values()) };
 }
@@ -149,7 +161,8 @@ function receive(table: MessageTable, row: number, { isSubscribed, positions, ac
     if (table.kindOf(access) !== POLL) continue;
     const partition = table.partitionOf(access);
     let position = positions.get(partition);
-    if (position === undefined) positions.set(partition, (position = { partition, since: -Infinity, offset: -1 }));
+    if (position === undefined)
+      positions.set(partition, (position = { partition, since: -Infinity, offset: -1, passed: 0 }));
     if (table.offsetOf(access) > position.offset) position.offset = table.offsetOf(access);
     active.add(position);
   }

@@ -19,6 +19,7 @@ import { canonical } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
 import { checkDigits, exactDecimal, exactInteger, depthMax } from './json-text.ts';
 import { SyntaxProblem } from './problem.ts';
+import { compactList, wordAt } from './short-lists.ts';
 
 /** Thrown where the bytes end within a form and more may come. */
 export const needMore = new Error('the bytes end within a form');
@@ -145,17 +146,19 @@ function sequence(cursor: Cursor, close: number, bracket: string, depth: number)
     items.push(form(cursor, `a form or "${bracket}"`, depth + 1));
   }
   cursor.at++;
-  return items;
+  return compactList(items);
 }
 
 /** The map at the cursor. Keywords without a namespace get `namespace`. */
 function map(cursor: Cursor, depth: number, namespace: string): Json {
   const entries: [string, Json][] = [];
+  let largestKey = 0;
   cursor.at++;
   for (;;) {
     const next = toNext(cursor, '"}"');
     if (next === CLOSE_MAP) break;
     const key = form(cursor, 'a key or "}"', depth + 1);
+    if (typeof key === 'number') largestKey = Math.max(largestKey, key);
     const name = typeof key === 'string' ? key : canonical(key);
     if (toNext(cursor, 'a value for the last key') === CLOSE_MAP) {
       throw new SyntaxProblem(cursor.at, `a value for the key ${name}`);
@@ -164,7 +167,22 @@ function map(cursor: Cursor, depth: number, namespace: string): Json {
     entries.push([qualified, form(cursor, 'a value', depth + 1)]);
   }
   cursor.at++;
-  return Object.fromEntries(entries);
+  return largestKey > denseKeyMax ? sparseObject(entries) : Object.fromEntries(entries);
+}
+
+const denseKeyMax = 32;
+
+/**
+ * V8 gives an object with the key 900 an array of over 900 slots, unless `JSON.parse` creates the object. The polls of a
+ * Kafka history have such keys.
+ */
+function sparseObject(entries: readonly (readonly [string, Json])[]): Json {
+  const object = JSON.parse(`{${entries.map(([name]) => `${JSON.stringify(name)}:null`).join()}}`) as Record<
+    string,
+    Json
+  >;
+  for (const [name, value] of entries) object[name] = value;
+  return object;
 }
 
 /** Reads the name after the `#` at the cursor, and advances past it. */
@@ -266,7 +284,7 @@ const hexadecimalToken = /^([+-]?)0[xX]([0-9a-fA-F]+)N?$/;
 const decimalToken = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?(M?)$/;
 const ratioToken = /^[+-]?\d+\/[1-9]\d*$/;
 const symbolToken = /^(?:\/|[\p{L}.*+!\-_?$%&=<>|][\p{L}\p{N}.*+!\-_?$%&=<>|:#'/^~@`]*)$/u;
-const keywordToken = /^:[\p{L}\p{N}.*+!\-_?$%&=<>|:#'/^~@`]+$/u;
+const keywordName = /^[\p{L}\p{N}.*+!\-_?$%&=<>|:#'/^~@`]+$/u;
 
 /** A number, a keyword or a symbol. */
 function atom(cursor: Cursor): Json {
@@ -278,20 +296,20 @@ function atom(cursor: Cursor): Json {
     cursor.at = end;
     return null;
   }
-  const token = bytes.toString('utf8', at, end);
   cursor.at = end;
+  if (bytes[at] === KEYWORD) {
+    const name = wordAt(bytes, at + 1, end);
+    if (!keywordName.test(name)) throw new SyntaxProblem(at, 'a keyword');
+    // Clojure clients return `:nil` for a missing value.
+    return name === 'nil' ? null : name;
+  }
+  const token = bytes.toString('utf8', at, end);
   switch (token) {
     case 'true':
       return true;
     case 'false':
       return false;
     default:
-  }
-  if (token.startsWith(':')) {
-    // Clojure clients return `:nil` for a missing value.
-    if (token === ':nil') return null;
-    if (keywordToken.test(token)) return token.slice(1);
-    throw new SyntaxProblem(at, 'a keyword');
   }
   if (!/^[+-]?\d/.test(token) && symbolToken.test(token)) return token;
   return numberOf(token, at);

@@ -13,6 +13,7 @@ import { abbreviated, TAKEN } from './operation-names.ts';
 import { SyntaxProblem } from './problem.ts';
 import { isRemark } from './remarks.ts';
 import type { ScanOptions, Scanner } from './scanner.ts';
+import { shortList } from './short-lists.ts';
 import { takeLine } from './operation-line.ts';
 import { kinds, NEWLINE, CommonLine, type Extent } from './common-line.ts';
 
@@ -65,6 +66,8 @@ export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions):
           const { value } = common;
           const packed = packer?.scan(bytes, value.from, value.to);
           if (packed !== undefined) return packed;
+          const list = builder.internsValues ? undefined : shortList(bytes, value.from, value.to);
+          if (list !== undefined) return builder.value(abbreviated(list));
           value.hash = hashBytes(bytes, value.from, value.to);
           return numberOf(values, bytes, value, newValue);
         } catch (thrown) {

@@ -68,13 +68,15 @@ export class OperationNames {
 export function abbreviated(value: Json): Json {
   if (typeof value !== 'object' || value === null || !isTransaction(value)) return value;
   const micros = value as readonly (readonly Json[])[];
-  const isOther = ([f, , ...held]: readonly Json[]): boolean => f === 'read' || f === 'write' || held.length === 0;
-  if (!micros.some(isOther)) return value;
+  if (!micros.some(needsRewriting)) return value;
   return micros.map((micro) => {
     const [f = null, key = null, held = null] = micro;
-    return isOther(micro) ? [f === 'read' ? 'r' : f === 'write' ? 'w' : f, key, held] : micro;
+    return needsRewriting(micro) ? [f === 'read' ? 'r' : f === 'write' ? 'w' : f, key, held] : micro;
   });
 }
+
+const needsRewriting = (micro: readonly Json[]): boolean =>
+  micro[0] === 'read' || micro[0] === 'write' || micro.length < 3;
 
 /** Whether `value` reads, writes or appends key by key, and does nothing else. */
 const isReadsAndWrites = (value: Json): boolean =>
