@@ -81,3 +81,14 @@ it('open clients have different transactional ids, and a closed client stops and
   ]);
   expect(calls.map(({ f }) => f)).not.toContain('send');
 });
+
+it('the drain first ends the transaction that another client has left open', async () => {
+  const { calls, open } = mockCluster({ send: 'timeout' });
+  await open().run(send);
+  const consumer = open();
+  calls.length = 0;
+  const assign = { type: 'invoke', process: 1, time: 0, f: 'assign', key: 'drain', value: [] } as const;
+  await consumer.invoke(assign);
+  await consumer.invoke(assign);
+  expect(calls).toMatchObject([{ f: 'init', value: { id: 'clew-0' } }, { f: 'assign' }, { f: 'assign' }]);
+});

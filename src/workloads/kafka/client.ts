@@ -8,6 +8,7 @@ import type { NodeId, Request } from '../../../systems/protocol.ts';
 import type { Clock } from '../../cluster/clock.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { listOf, type Json } from '../../core/json.ts';
+import { isOfDrain } from '../../history/drain-keys.ts';
 import type { ProtocolClient } from '../protocol-client.ts';
 import { requestClient, serviceClient } from '../request-client.ts';
 import { refusesWith, type ExpectedResult, type ExpectedResults } from '../results.ts';
@@ -34,28 +35,61 @@ const results: ExpectedResults = {
   commit: refusesWith('not committed'),
 };
 
-/** The numbers of the transactional ids that open clients have. Each client has its own view of the cluster, but all share its clock. */
-const idsInUse = new WeakMap<Clock, Set<number>>();
+/** The transactional ids of a run. */
+interface Ids {
+  /** Those of the open clients. */
+  readonly inUse: Set<string>;
+  /** Those whose last transaction did not commit, and so may still be open. */
+  readonly unfinished: Set<string>;
+}
+
+/** Each client has its own view of the cluster, but all share its clock. */
+const idsByClock = new WeakMap<Clock, Ids>();
+
+/** Like a restarted application, a new process takes a free id, and so ends the transaction that its last owner left open. */
+function takeId({ inUse }: Ids): string {
+  for (let number = 0; ; number++) {
+    const id = `clew-${number}`;
+    if (inUse.has(id)) continue;
+    inUse.add(id);
+    return id;
+  }
+}
+
+/**
+ * An open transaction hides all later messages from the drain, which would report them as lost. The broker's timeout is not
+ * enough: Kafka measures it by the wall clock, so a transaction that began while that clock was an hour ahead lasts an hour.
+ */
+async function endOpenTransactions({ unfinished }: Ids, connect: () => ProtocolClient): Promise<void> {
+  const end = async (id: string): Promise<void> => {
+    const connection = connect();
+    const { type } = await connection.command({ f: 'init', value: { id, timeoutMs: transactionTimeoutMs } });
+    connection.close();
+    if (type === 'ok') unfinished.delete(id);
+  };
+  await Promise.all([...unfinished].map(end));
+}
 
 /** Operations outside transactions have their own connection, whose positions survive the replacement of a producer. */
 export function transactionalClient(cluster: Cluster, node: NodeId, process: number, logs: readonly string[]): Client {
-  // Like a restarted application, a new process takes a free id, and so ends the transaction that its last owner left open.
-  const ids = idsInUse.get(cluster.clock) ?? new Set<number>();
-  let id = 0;
-  while (ids.has(id)) id++;
-  idsInUse.set(cluster.clock, ids.add(id));
+  const ids: Ids = idsByClock.get(cluster.clock) ?? { inUse: new Set(), unfinished: new Set() };
+  idsByClock.set(cluster.clock, ids);
+  const id = takeId(ids);
+  const connect = (): ProtocolClient => serviceClient(cluster, node, process, results);
   const plain = unnamed(requestClient(cluster, node, process));
-  const transactions = new TransactionRunner(
-    () => serviceClient(cluster, node, process, results),
-    `clew-${id}`,
-    logs,
-    cluster.clock,
-  );
+  const transactions = new TransactionRunner(connect, id, logs, cluster.clock);
   return {
-    invoke: (operation) =>
-      operation.f === 'txn' ? transactions.run(listOf(operation.value)) : plain.invoke(operation),
+    async invoke(operation) {
+      // While messages are missing, the drain begins again at one node after the other, which retries this.
+      if (operation.f === 'assign' && isOfDrain(operation)) await endOpenTransactions(ids, connect);
+      if (operation.f !== 'txn') return plain.invoke(operation);
+      ids.unfinished.add(id);
+      const completion = await transactions.run(listOf(operation.value));
+      if (completion.type === 'ok') ids.unfinished.delete(id);
+      return completion;
+    },
     close() {
-      ids.delete(id);
+      ids.inUse.delete(id);
       plain.close();
       transactions.close();
     },
