@@ -3,6 +3,7 @@
  * of `JSON.parse` costs more than the parsing itself.
  */
 
+import { isDigit } from '../list-scan.ts';
 import type { Json } from '../operation.ts';
 import { hashBytes } from '../text-table.ts';
 
@@ -80,5 +81,3 @@ export function shortList(bytes: Buffer, from: number, to: number): Json | undef
   }
   return undefined;
 }
-
-const isDigit = (byte: number): boolean => byte >= ZERO && byte <= ZERO + 9;
