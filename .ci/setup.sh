@@ -97,7 +97,7 @@ set_up() { # <jobs that need none of Debian's packages, whose installation leave
   start_dockerd
 }
 
-# A job that is not listed here gets everything, so that a new folder of test/slow needs no entry.
+# A job that is not listed here gets all servers and tools, so that a new folder of test/slow needs no entry.
 install_for_release() { # <job…>
   local job needs=() servers=${CLEW_SERVERS:-/opt/clew-servers}
   for job in "$@"; do

@@ -17,16 +17,23 @@ const batch = 10_000;
 const folder = mkdtempSync(join(tmpdir(), 'clew-keys-'));
 try {
   const history = join(folder, 'history.jsonl');
-  const write = (key: number): string =>
-    ['invoke', 'ok'].map((type) => `{"process":0,"type":"${type}","f":"write","key":"k${key}","value":1}\n`).join('');
+  const call = (f: string, key: number): string =>
+    ['invoke', 'ok'].map((type) => `{"process":0,"type":"${type}","f":"${f}","key":"k${key}","value":1}\n`).join('');
   for (let from = 0; from < keys; from += batch) {
-    appendFileSync(history, Array.from({ length: Math.min(batch, keys - from) }, (_, i) => write(from + i)).join(''));
+    appendFileSync(
+      history,
+      Array.from({ length: Math.min(batch, keys - from) }, (_, i) => call('write', from + i)).join(''),
+    );
   }
+  // A history without a read gets no verdict.
+  appendFileSync(history, call('read', 0));
   const clew = resolve(import.meta.dirname, '../src/cli/clew.mjs');
   const check = [process.execPath, clew, 'check', history, '--time-budget', '600', ...options];
-  const { status, stderr, error } = spawnSync('/usr/bin/time', ['-f', '%M %U %S', ...check], { encoding: 'utf8' });
+  const { status, stdout, stderr, error } = spawnSync('/usr/bin/time', ['-f', '%M %U %S', ...check], {
+    encoding: 'utf8',
+  });
   if (error !== undefined) throw error;
-  if (status !== 0) throw new Error(`clew check ended with ${status}, expected a valid history:\n${stderr}`);
+  if (status !== 0) throw new Error(`clew check ended with ${status}, expected a valid history:\n${stdout}${stderr}`);
   const [kibibytes = NaN, user = NaN, system = NaN] = (stderr.trim().split('\n').at(-1) ?? '').split(' ').map(Number);
   const megabytes = Math.round((kibibytes * 1024) / 1e6);
   console.log(

@@ -109,7 +109,8 @@ async function raft({ rate, virtualS }: Load, { knobs, checks, listens }: Way): 
   });
   if (checks) {
     const { valid, reason } = linearizable(model, { budgetMs: 60_000 }).check(log.history);
-    if (valid !== true) throw new Error(`the history is ${String(valid)}: ${reason ?? ''}`);
+    // An idle cluster has no operations, and so no verdict.
+    if (valid !== true && rate > 0) throw new Error(`the history is ${String(valid)}: ${reason ?? ''}`);
   }
   return {
     events: cluster.events(),

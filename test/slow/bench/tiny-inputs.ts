@@ -76,7 +76,7 @@ export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   },
   recording: { args: 'netns 1 3', prints: /--rate 0.*\n +operations per second: [1-9]/ },
   registers: { args: '--transactions 100', prints: /write skew \| 100 \| \d/ },
-  simulator: { args: '--nodes 3 --seconds 1', prints: /^\| 1000 operations\/s, watched \| 1 s \| [1-9]/m },
+  simulator: { args: '--nodes 3 --seconds 3', prints: /^\| 1000 operations\/s, watched \| 3 s \| [1-9]/m },
   small: { args: 'examples/histories/register.jsonl --rounds 1', prints: /verdicts only \| \d/ },
   starts: { args: './examples/services/seats.clew.ts 1', prints: /a start took \d/ },
   transactions: { args: '--rounds 1 --only "serializable, 100k"', prints: /100k \| 100,000 \| \d/ },

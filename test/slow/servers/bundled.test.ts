@@ -15,6 +15,7 @@ const storeDirectory = temporaryFolder('bundled');
 const ownOptions: Readonly<Record<string, Partial<TestOptions>>> = {
   maelstrom: {
     workload: 'broadcast',
+    nodes: 3,
     faults: ['partition:one'],
     settings: { bin: join(packageRoot, 'examples/maelstrom/broadcast.ts') },
   },
