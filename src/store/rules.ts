@@ -34,7 +34,7 @@ export interface RunRules {
   /** `restart` stops the run if the system does not survive kills, or is in a crash loop. */
   readonly onCrash: 'stop' | 'restart' | 'leave-down';
   /**
-   * For a cluster of servers, whose runs are expensive: a broken claim on terms or commits ends the run, and replicas get
+   * For a cluster of servers, whose runs are expensive: a broken `invariant` or claim on terms or commits ends the run, and replicas get
    * only a short wait after an invalid history. `accepted` has the classes of `accept`, whose checks do neither.
    */
   readonly endsEarly?: { readonly accepted: readonly string[] };

@@ -172,6 +172,7 @@ function collectRecords(run: Parts) {
     progress?.onNodeEvent(event, atMs);
     hooks.onEvent?.(event, atMs);
     if (isServers && replication.brokenTermClaims().some((claim) => isFatalCheck(run, claim))) ending.end();
+    if (kind === 'violation' && isPolled(event) && isFatalCheck(run, 'invariants')) ending.end();
     if (kind === 'crash' && name === outOfMemory) ending.end();
     else if (kind === 'crash' ? !survivesCrash(node) : kind === 'violation' && onViolation === 'stop') ending.end();
   };

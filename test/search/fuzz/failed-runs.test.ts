@@ -21,8 +21,8 @@ import { mayMatchCheck } from '../../../src/store/acceptance.ts';
 import { completePlan, proposedPart } from '../../../src/store/proposed-plan.ts';
 import { runOf } from '../../runner/several/plans.ts';
 
-async function campaignWith(bug: string) {
-  const { asked } = await resolveFuzz({ system: './test/verdicts/ids.clew.mjs', settings: { bug }, faults: ['kill'] });
+async function campaignWith(bug: string, system = './test/verdicts/ids.clew.mjs') {
+  const { asked } = await resolveFuzz({ system, settings: { bug }, faults: ['kill'] });
   return { asked, draw: await drawFor(asked) };
 }
 
@@ -63,6 +63,22 @@ it.each([
   const workload = { ...subject.workload, checkers };
   const { verdicts } = await simulate(plan, { ...subject, workload }, { replicas: { timeoutMs: 10_000 } });
   expect(verdicts['replicas-agree']?.reason).toContain(when);
+});
+
+it.each([
+  ['crashes: *', true],
+  ['invariants: *', false],
+])('with "%s" accepted, a run ends when the invariant breaks: %s', async (failure, ends) => {
+  const { asked, draw } = await campaignWith('none', './test/search/fuzz/broken-invariant.clew.mjs');
+  const strategies = await learningStrategies(asked, draw, undefined, [], [{ failure, reason: 'known' }]);
+  const plan = {
+    ...(applyStrategies(strategies, 1) ?? draw(1)),
+    ...twoCalls,
+    course: { ...twoCalls.course, healMs: [5000] },
+  };
+  const { verdicts, lastedMs } = await runOf(plan);
+  expect(verdicts['invariants']?.valid).toBe(false);
+  expect(lastedMs < 5000).toBe(ends);
 });
 
 it('the actions before a failure begin at its scenario, and not at an extra step', async () => {

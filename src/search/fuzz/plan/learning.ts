@@ -32,7 +32,7 @@ export async function learningStrategies(
 }
 
 /** `RunRules.endsEarly` does not apply to these, so accepting one needs no change of the plan. */
-const otherChecks = ['crashes', 'invariants', ...livenessChecks];
+const otherChecks = ['crashes', ...livenessChecks];
 
 /** A run that ended at an accepted failure would hide the others. Its plan has to say so, or it could not be repeated. */
 function pastAccepted(
