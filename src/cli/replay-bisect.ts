@@ -5,7 +5,7 @@ import { messageOf, UsageError } from '../core/errors.ts';
 import { clewCommand, quote } from '../core/shell.ts';
 import { planAt, type OpenOptions } from '../runner/replay/replay.ts';
 import { subjectOf } from '../runner/resolve/extensions.ts';
-import { checkFix, type CheckFixOptions } from '../search/fuzz/fixes/check-fix.ts';
+import { anyOtherFailure, checkFix, type CheckFixOptions } from '../search/fuzz/fixes/check-fix.ts';
 import { describeFix } from '../search/fuzz/fixes/describe-fix.ts';
 import { ratesOf } from '../search/fuzz/fixes/failure-rate.ts';
 import { checkOriginal } from '../search/fuzz/fixes/regressions.ts';
@@ -15,9 +15,6 @@ import { joinLines, say, stdout } from './terminal.ts';
 
 /** Clew's codes for wrong arguments and for Ctrl-C are above 127, which ends the bisection. */
 const codes = { good: 0, bad: 1, skip: 125 } as const;
-
-/** Old commits have other bugs. A variation with one of those is no evidence either way. */
-const otherFailures = [{ failure: '*', reason: '--bisect' }];
 
 /** `build` is a shell command. Throws a UsageError if the file could show no commit to be good. */
 export async function bisectStep(
@@ -37,7 +34,7 @@ export async function bisectStep(
     if (build !== null) await execa(build, { shell: true, stdio: 'inherit', cancelSignal: signal });
     const plan = await planAt(file, { ...named, currentFiles: true });
     await checkOriginal(plan, file, named);
-    const check = await checkFix(plan, await subjectOf(plan), failure, { ...options, accept: otherFailures, signal });
+    const check = await checkFix(plan, await subjectOf(plan), failure, { ...options, ...anyOtherFailure, signal });
     return [
       check.valid === 'unknown' ? 'skip' : check.valid ? 'good' : 'bad',
       describeFix(check, file, named).join('; '),

@@ -81,6 +81,10 @@ export function causeOfFailure({ problem, output }: ProgramFailure): string {
   return `${isError ? generalized(how) : how}: ${why}`;
 }
 
+/** The class of a crash without the function or line that raised it, which a refactoring changes. Other classes stay as they are. */
+export const withoutPlace = (failure: string): string =>
+  failure.startsWith('crashes: ') ? failure.replace(/ at [^\s()]+(?= › |$)/, '') : failure;
+
 const dateNames = /\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g;
 /** Process ids, times, and the letters between them, such as the role in the log of Redis. */
 const linePrefix = /^(?:\[[# :./TZ+-]*\]|[\s#:./,+-]|\b[A-Z]\b)+/;

@@ -3,7 +3,7 @@
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { fieldsOf, listOf, type Fields } from '../../core/json.ts';
-import { generalized } from '../../core/cause.ts';
+import { generalized, withoutPlace } from '../../core/cause.ts';
 import {
   withCause,
   withoutCause,
@@ -41,6 +41,10 @@ export function isOfClass(failure: Omit<RunFailure, 'reason'>, name: string): bo
   if (earlier !== undefined && isOfClass({ check, ...earlier }, name)) return true;
   return [withoutCause(classOf(failure)), classOf({ check, kind })].includes(withoutCause(name));
 }
+
+/** Like `isOfClass`, for another commit: a crash may be raised in another function there. */
+export const isOfClassAnywhere = (failure: Omit<RunFailure, 'reason'>, name: string): boolean =>
+  isOfClass(failure, name) || withoutPlace(classOf(failure)) === withoutPlace(name);
 
 /** The failure as files store it, and as `accept` matches it. */
 export function namedFailure(failure: RunFailure): FailureNames & Pick<RunFailure, 'reason'> {

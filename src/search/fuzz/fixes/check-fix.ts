@@ -7,7 +7,15 @@ import type { Valid } from '../../../../checkers/verdict.ts';
 import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
 import { abilitiesOfSystem } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
-import { checkOf, classOf, nameNow, isOfClass, type RunFailure, namedFailure } from '../../../runner/check/failures.ts';
+import {
+  checkOf,
+  classOf,
+  nameNow,
+  isOfClass,
+  isOfClassAnywhere,
+  type RunFailure,
+  namedFailure,
+} from '../../../runner/check/failures.ts';
 import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
 import { originalPlan } from '../../../store/original-plan.ts';
 import type { RunPlan } from '../../../store/plan.ts';
@@ -20,7 +28,7 @@ import { ratesOf, withRates } from './failure-rate.ts';
 import { variationJudge } from './judge.ts';
 import { addedNodeRoles, onAllNodes } from './original-size.ts';
 import { varySites, type MovedSite, type SiteRuns } from './site-variations.ts';
-import { Situation } from './situation.ts';
+import { Situation, type VariationRun } from './situation.ts';
 import { holdsIn, perturbations, randomVariations, varyHolds, type MovedHold } from './variations.ts';
 import { causeIn, isSameFailure } from '../../../core/subclass.ts';
 import { needsProbing, withCauses } from '../../../runner/causes/probe.ts';
@@ -36,6 +44,16 @@ export interface CheckFixOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+interface VariationOptions extends CheckFixOptions {
+  /** A crash with the same message in another function counts as the stored failure. */
+  readonly mayHaveMoved?: boolean;
+  /** Gets the classes of each run, also the accepted ones. */
+  readonly onRun?: (variation: RunPlan, failures: readonly string[]) => void;
+}
+
+/** For a check at an earlier commit, which has other bugs. A variation with one of those is no evidence either way. */
+export const anyOtherFailure = { accept: [{ failure: '*', reason: 'an earlier commit' }], mayHaveMoved: true } as const;
+
 export interface FixCheck {
   /**
    * False: a variation has a failure that is not accepted. Unknown: too few passed for the measured rate. Without a
@@ -48,6 +66,7 @@ export interface FixCheck {
   /** The stored class of failure. */
   readonly failure: string;
   readonly tried: number;
+  /** A variation with any failure is not among them, even if that failure is accepted. */
   readonly passed: number;
   readonly isOutOfTime: boolean;
   /** Why variations had no verdict. */
@@ -81,7 +100,7 @@ export async function checkFix(
   stored: RunPlan,
   subject: Subject,
   failure: string,
-  options: CheckFixOptions = {},
+  options: VariationOptions = {},
   onProgress?: (tried: number) => void,
 ): Promise<FixCheck> {
   const rates = ratesOf(stored);
@@ -96,24 +115,25 @@ export async function checkFix(
   const usedS = (): number => (threadCpuMs() - startMs) / 1000;
   const state = { tried: 0, passed: 0, isOutOfTime: false, failing: null as RunPlan | null };
   const undecided = new Set<string>();
+  let decided = 0;
   const judge = variationJudge(subject, failure, signal);
-  const isSame = ({ check }: { readonly check: string }): boolean => check === checkOf(failure);
 
   const execute = async (variation: RunPlan, trace: 'state' | 'full' = 'state') => {
     if (state.failing !== null) return null;
     state.isOutOfTime ||= signal?.aborted === true || (state.tried > 0 && usedS() >= budgetS);
     if (state.isOutOfTime) return null;
     const { outcome, doubt } = await judge.run(variation, trace);
-    const failures = await countedFailures(outcome, subject, nameNow(failure), options);
-    const found = failures.find(isSame) ?? failures[0];
+    const { all, counted: failures } = await failuresIn(outcome, subject, nameNow(failure), options);
+    options.onRun?.(variation, all.map(classOf));
+    const found = failures.find(({ check }) => check === checkOf(failure)) ?? failures[0];
     if (found !== undefined) state.failing = { ...variation, found: namedFailure(found) };
-    else if (doubt === undefined) state.passed++;
+    else if (doubt === undefined) decided++;
     else undecided.add(doubt);
     state.tried++;
     onProgress?.(state.tried);
-    const faults = outcome.injected();
-    const isClean = doubt === undefined && outcome.failures.length === 0;
-    return { history: outcome.history, injected: () => faults, isClean };
+    const run = variationRunOf(outcome, doubt);
+    if (run.isClean) state.passed++;
+    return run;
   };
   const traced = new Map<string, ReturnType<typeof execute>>();
   const executeOnce = (variation: RunPlan): ReturnType<typeof execute> => {
@@ -156,7 +176,7 @@ export async function checkFix(
       if ((await execute(variation)) === null) break;
     }
     // These leave out the runs on more nodes, where a call may go to one that is down on purpose.
-    const hasMostlyPassed = !state.isOutOfTime && state.passed >= state.tried / 2;
+    const hasMostlyPassed = !state.isOutOfTime && decided >= state.tried / 2;
     const refused = [...situation.refused];
     const originalSize = scenario && (await checkUnshrunk(moved.plan, scenario, subject, situation));
     if (scenario !== null && isMeasured && !isSufficient(evidence))
@@ -170,6 +190,7 @@ export async function checkFix(
   const isEnough = isMeasured ? isSufficient(evidence) && hasOriginalSize : hasMostlyPassed;
   return {
     ...state,
+    passed: state.passed + situation.refusedRuns,
     valid: failing !== null ? false : isEnough && signal?.aborted !== true ? true : 'unknown',
     failure: nameNow(failure),
     isMeasured,
@@ -182,19 +203,31 @@ export async function checkFix(
   };
 }
 
-/** The failures that may be the stored one, or that are not accepted. They are probed if that depends on their cause. */
-async function countedFailures(
+function variationRunOf({ history, injected, failures, unknown }: Outcome, doubt: string | undefined): VariationRun {
+  const faults = injected();
+  const isValid = failures.length === 0 && unknown === null;
+  return {
+    history,
+    injected: () => faults,
+    isClean: isValid && doubt === undefined,
+    isUnchecked: isValid && doubt !== undefined,
+  };
+}
+
+/** A failure counts if it may be the stored one, or is not accepted. Failures are probed if that depends on their cause. */
+async function failuresIn(
   outcome: Outcome,
   subject: Subject,
   stored: string,
-  { accept = [], signal }: CheckFixOptions,
+  { accept = [], mayHaveMoved = false, signal }: VariationOptions,
 ) {
   const hasCause = causeIn(stored) !== undefined;
   const failures =
     hasCause || needsProbing(outcome, accept) ? await withCauses(outcome, subject, { signal }) : outcome.failures;
   const mayBeStored = (one: RunFailure): boolean =>
-    hasCause ? isSameFailure(classOf(one), stored) : isOfClass(one, stored);
-  return failures.filter((one) => mayBeStored(one) || acceptanceOf(accept, namedFailure(one)) === undefined);
+    hasCause ? isSameFailure(classOf(one), stored) : (mayHaveMoved ? isOfClassAnywhere : isOfClass)(one, stored);
+  const counted = failures.filter((one) => mayBeStored(one) || acceptanceOf(accept, namedFailure(one)) === undefined);
+  return { all: failures, counted };
 }
 
 const isSufficient = (evidence: Evidence | null): boolean => evidence !== null && evidence.passed >= evidence.needed;

@@ -28,6 +28,8 @@ export interface VariationRun {
   readonly injected: () => readonly FaultRecord[];
   /** It has a verdict, and no failure: even an accepted one may have hidden the bug. */
   readonly isClean: boolean;
+  /** It has no failure, but the check that had failed had nothing to judge. */
+  readonly isUnchecked: boolean;
 }
 
 /** Null if there is no more time, or a variation has failed. */
@@ -60,12 +62,15 @@ export class Situation {
   readonly misses = new Set<string>();
   /** The operations whose calls the program now refuses during a fault, or after a conflicting call. */
   readonly refused = new Set<string>();
+  /** The variations that count although the refusals left their check nothing to judge. */
+  refusedRuns = 0;
   readonly #stored: RunPlan;
   readonly #expected: readonly ExpectedCall[];
   readonly #isAssumed: boolean;
   readonly #recoveryMs: number;
   readonly #execute: Execute;
   #faultless: ListedRun['calls'] | undefined;
+  #passesWithoutFaults = false;
 
   constructor(stored: RunPlan, measured: readonly ExpectedCall[] | undefined, { system }: Subject, execute: Execute) {
     this.#stored = stored;
@@ -87,6 +92,7 @@ export class Situation {
       .sort(([, a], [, b]) => a.atMs - b.atMs);
     let run = { ...first, ...listedRun(variation, first.history) };
     if (compared.length > comparedCallsMax) return this.#hasOperations(run) && this.#hasSites(run) && run.isClean;
+    let hasRefusal = false;
     for (const [index, { f }] of compared) {
       const expected = this.#expected[index] ?? { succeeded: false };
       const adjusted = await this.#adjusted(run, index, expected);
@@ -99,8 +105,13 @@ export class Situation {
       if (!['failed', 'late'].includes(deviation) || !(await this.#mayRefuse(run, index, expected)))
         return this.#miss(`call ${index + 1} (${f}) ${deviationTexts[deviation]}`);
       if (!this.#isAssumed) this.refused.add(f);
+      hasRefusal ||= !this.#isAssumed;
     }
-    return this.#hasSites(run) && run.isClean;
+    if (!this.#hasSites(run)) return false;
+    // Without its split brain, a cluster may rightly refuse every call of the schedule.
+    const isRefused = run.isUnchecked && hasRefusal && this.#passesWithoutFaults;
+    if (isRefused) this.refusedRuns++;
+    return run.isClean || isRefused;
   }
 
   #miss(reason: string): false {
@@ -176,7 +187,9 @@ export class Situation {
   async #withoutFaults(): Promise<ListedRun['calls']> {
     if (this.#faultless !== undefined || !isListed(this.#stored)) return this.#faultless ?? [];
     const plan = shifted(withCourse({ ...this.#stored, progress: null }, { faults: [] }), 0, longPauseMs);
-    this.#faultless = listedRun(plan, (await this.#execute(plan))?.history ?? []).calls;
+    const run = await this.#execute(plan);
+    this.#passesWithoutFaults = run?.isClean === true;
+    this.#faultless = listedRun(plan, run?.history ?? []).calls;
     return this.#faultless;
   }
 

@@ -90,4 +90,7 @@ it('a fix may refuse a stale read during a partition, but a slower write is no f
   const plan = await kept('local-reads', [read(100), write, read(1100, 2)], partition, threeNodes);
   expect((await check(plan, 'local-reads+slow')).valid).toBe(false);
   expect(await check(plan, 'none')).toMatchObject({ valid: true, refused: ['read'] });
+  // The refusal leaves this history without any read to check.
+  const onlyRead = await kept('local-reads', [write, read(1100, 2)], partition, threeNodes);
+  expect(await check(onlyRead, 'none')).toMatchObject({ valid: true, refused: ['read'] });
 });
