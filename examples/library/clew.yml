@@ -9,7 +9,7 @@ jobs:
   campaign:
     runs-on: ubuntu-latest
     # More than the limits of the steps together. A step that times out fails, so its runs are still uploaded.
-    timeout-minutes: 120
+    timeout-minutes: 130
     steps:
       - uses: actions/checkout@v7
         with:
@@ -29,11 +29,16 @@ jobs:
       - run: npx clew pack store --refuse-secrets
         if: failure()
         timeout-minutes: 10
+      # Only this file is uploaded. Secrets are masked in it, or their files are left out.
+      - name: Archive
+        if: failure() || cancelled()
+        timeout-minutes: 10
+        run: npx clew archive store --output "$RUNNER_TEMP/store.tar.gz" --artifact failures
       - uses: actions/upload-artifact@v7
         if: failure() || cancelled()
         with:
           name: failures
-          path: store
+          path: ${{ runner.temp }}/store.tar.gz
       # A later failure replaces the comment. Pull requests from forks may not write one: they have the summary of the job.
       - name: Comment
         if: failure() && hashFiles('clew.md') != '' && github.event.pull_request.head.repo.full_name == github.repository

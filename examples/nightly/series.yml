@@ -1,11 +1,13 @@
-# Each night runs a series on a real cluster with new seeds, and says which failures are new, known or not seen.
-name: clew nightly my-system
+# Each night runs a series on a real cluster with new seeds, and says which failures are new, known, back or not seen.
+name: clew nightly series my-system
 on:
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
 permissions:
   contents: read
+  # To recover the nights from an earlier run's archive.
+  actions: read
 # Two nights at once would take the same seeds.
 concurrency: clew-series-my-system
 jobs:
@@ -31,7 +33,22 @@ jobs:
           path: ${{ runner.temp }}/nights.json
           key: clew-series/my-system/${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: clew-series/my-system/
-      # With --allow-known, only a new failure fails the job.
+      # GitHub drops caches, and only logs a failed restore. The archive of each night has the nights file too.
+      - name: Recover the nights
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          cd "$RUNNER_TEMP"
+          if [ -f nights.json ]; then exit 0; fi
+          runs=$(gh run list --repo "$GITHUB_REPOSITORY" --workflow "$GITHUB_WORKFLOW" --branch "$GITHUB_REF_NAME" \
+            --json databaseId,event --jq '.[] | select(.event != "pull_request") | .databaseId')
+          for run in $runs; do
+            gh run download "$run" --repo "$GITHUB_REPOSITORY" --name store --dir "run-$run" || continue
+            tar -xzOf "run-$run/store.tar.gz" store/nights.json > recovered.json || continue
+            mv recovered.json nights.json
+            break
+          done
+      # With --allow-known, only a failure that is new or back fails the job.
       - name: Test
         timeout-minutes: 120
         run: npx clew test ./system.ts --nights "$RUNNER_TEMP/nights.json" --runs 20
@@ -40,9 +57,15 @@ jobs:
         with:
           path: ${{ runner.temp }}/nights.json
           key: clew-series/my-system/${{ github.run_id }}-${{ github.run_attempt }}
+      # Only this file is uploaded. Secrets are masked in it, or their files are left out.
+      - name: Archive
+        if: always()
+        timeout-minutes: 10
+        run: npx clew archive store --output "$RUNNER_TEMP/store.tar.gz" --system ./system.ts --nights "$RUNNER_TEMP/nights.json" --artifact store
       - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: store
-          path: store
+          path: ${{ runner.temp }}/store.tar.gz
           overwrite: true
+          retention-days: 14

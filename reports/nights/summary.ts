@@ -94,6 +94,7 @@ export function summariseNight(all: Nights, steps: ReadonlyMap<number, NextSteps
       },
     ];
   });
+  const byName = night.results.filter(({ isMatchedByName }) => isMatchedByName === true).length;
   const isComplete = gaps.length === 0 && undecided === 0;
   return {
     headline: headlineOf(failures, isComplete),
@@ -101,6 +102,7 @@ export function summariseNight(all: Nights, steps: ReadonlyMap<number, NextSteps
     isComplete,
     warnings: [
       ...gaps,
+      ...(byName === 0 ? [] : [`${count(byName, 'failure')} matched only by name, which may hide a new bug`]),
       ...(undecided === 0 ? [] : [`${count(undecided, 'run')} had no verdict`]),
       ...(unattributed === 0
         ? []
@@ -123,7 +125,7 @@ function* detailsOf(
   if (accepted !== undefined)
     yield [
       'accepted',
-      status === 'fixed' ? `${accepted}; remove it from "accept", which would hide its return` : accepted,
+      status === 'fixed' ? `${accepted}; remove it from "accept", which may hide other bugs` : accepted,
     ];
   const lastSeen = lastSeenIn(nights.slice(0, -1), id)?.number ?? firstNight;
   if (status !== 'new')
@@ -133,7 +135,8 @@ function* detailsOf(
         ? `seen in night ${firstNight}`
         : `first seen in night ${firstNight}, and last in night ${lastSeen}`,
     ];
-  if (isNews(status)) yield ['commits', describeChange(tracked, nights.at(-2), nights.at(-1) as Night)];
+  const good = nights.findLast(({ commit }) => commit !== null && commit.hash === tracked.range?.good);
+  if (isNews(status)) yield ['commits', describeChange(tracked, good ?? nights.at(-2), nights.at(-1) as Night)];
 }
 
 function describeChange({ range }: TrackedFailure, before: Night | undefined, night: Night): string {

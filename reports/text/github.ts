@@ -39,14 +39,16 @@ export function plainMarkdown(text: string): string {
 const row = (...cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
 /** A section of Markdown to append to the summary file, as lines without a last newline. */
-export function renderGithub(data: RunData): string {
+export function renderGithub(data: RunData, isOfNight = false): string {
   const run = shareableRun(data);
   const summary = summarise(subjectOfRun(run));
   const { answer, headline, lead, reason, answered, advice, remarks, checkers, counts, calls, faults, endNs } = summary;
   const { test } = run;
   const mutant = test.mutant === null ? '' : `, mutant ${plainMarkdown(test.mutant)}`;
   const lines = [
-    `## ${symbols[answer]} ${plainMarkdown(test.system)}, ${plainMarkdown(test.workload)}${mutant}: ${answer}`,
+    isOfNight
+      ? '### One run of this night'
+      : `## ${symbols[answer]} ${plainMarkdown(test.system)}, ${plainMarkdown(test.workload)}${mutant}: ${answer}`,
     '',
     [
       `**${headline}.**`,
@@ -102,7 +104,7 @@ const classesMax = 20;
 const seedsMax = 5;
 
 /** A section to append to the summary file, without a last newline. */
-export function renderGithubCampaign(record: CampaignRecord, { seconds }: CampaignTiming): string {
+export function renderGithubCampaign(record: CampaignRecord, { seconds }: CampaignTiming, isOfNight = false): string {
   const { asked, runs, failed, unknown, failures, virtualMs, coverage } = record;
   const answer = answerOf(record);
   const outcome =
@@ -130,7 +132,10 @@ export function renderGithubCampaign(record: CampaignRecord, { seconds }: Campai
     );
   };
   return [
-    `## ${symbols[answer]} Campaign of ${plainMarkdown(subject)}: ${answer}`,
+    // A night has given its own verdict, which may allow these failures.
+    isOfNight
+      ? '### The search of this night'
+      : `## ${symbols[answer]} Campaign of ${plainMarkdown(subject)}: ${answer}`,
     '',
     sentence(`${outcome}, in ${duration(seconds * 1e9)}: ${duration(virtualMs * 1e6)} of virtual time`),
     ...[

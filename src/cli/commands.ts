@@ -58,6 +58,10 @@ const groups: Readonly<Record<string, Readonly<Record<string, Entry>>>> = {
       about: 'write one file with a simulated run and all that it read, to replay it on another machine',
       load: async () => (await import('./pack.ts')).packCommand(),
     },
+    archive: {
+      about: 'write a store into one file for CI to upload, with its secrets masked or left out',
+      load: async () => (await import('./archive.ts')).archiveCommand(),
+    },
     reproduce: {
       about: 'write a script that shows the failure of a library on real processes, without Clew',
       load: async () => (await import('./reproduce.ts')).reproduceCommand(),

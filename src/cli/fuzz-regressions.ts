@@ -57,7 +57,7 @@ export async function storeFailingRuns(regressions: readonly Regression[], store
     if (failing === null) continue;
     const { directory } = await keepRun(failing, await subjectOf(failing), { store }, silentObserver, { about });
     const line = `✗ the regression file ${file} fails with "${failing.found?.failure ?? failure}": ${describeReport(directory)}`;
-    await addToStepSummary(() => `**${plainMarkdown(line)}**\n`);
+    await addToStepSummary(() => `**${plainMarkdown(line)}**\n`, { system: failing.system, directories: [directory] });
     lines.push(line);
   }
   return lines;

@@ -54,6 +54,7 @@ export interface FuzzFlags extends Omit<FuzzOptions, 'system' | 'settings' | 'sh
   readonly allowKnown?: boolean;
   readonly checkBudget?: number;
   readonly bisectBuild?: string;
+  readonly matchByName?: boolean;
   readonly json?: boolean;
   readonly store?: string;
   readonly campaigns?: number;
@@ -143,10 +144,11 @@ export function fuzzCommand(): Command {
     .option('--allow-known', 'with --nights: only a failure that is new or back gives exit code 1')
     .option(
       '--check-budget <time>',
-      'with --nights: CPU time to check fixes and to measure new failures (default: 10m)',
+      'with --nights: CPU time to check fixes, to try failures at an earlier commit, and to measure new ones (default: 10m)',
       parseSeconds,
     )
-    .option('--bisect-build <command>', 'with --nights: the build command for the "git bisect" line of a new failure')
+    .option('--bisect-build <command>', 'with --nights: how to build an earlier commit, to try failures and to bisect')
+    .option('--match-by-name', 'with --nights: build no earlier commit, and call a failure known if its class is')
     .option('--campaigns <count>', 'with --mutant all: number of campaigns per mutant (default: 10)', parseCount)
     .option('--kill-budget <time>', 'with --mutant all: CPU time of one campaign (default: 60s)')
     .option(
@@ -315,14 +317,7 @@ async function search(
     // End the farm even if the campaign can't start. The campaign records errors at its end, so the result is kept.
     return runCampaign({ ...options, farm }, shown.onProgress, signal).finally(() => farm.end().catch(() => undefined));
   }, shown.say).finally(shown.end);
-  const { renderCampaign } = await import('../../reports/campaign/page.ts');
-  const report = files.campaignFile(options.directory, 'report');
-  const { writeAtomically } = await import('../store/write.ts');
-  const { writePage } = await import('../runner/store/write-page.ts');
-  await options.lost.attempt(() => writePage(report, (charts) => renderCampaign(result.record, result.timing, charts)));
-  const { renderCampaignJunit } = await import('../../reports/text/junit.ts');
-  const junit = files.campaignFile(options.directory, 'junit');
-  await options.lost.attempt(() => writeAtomically(junit, renderCampaignJunit(result.record, result.timing)));
+  await writeReports(result, options);
   const { lost } = options;
   const directory = shortPath(options.directory);
   const isInterrupted = interrupted.signal.aborted;
@@ -335,6 +330,7 @@ async function search(
     regressions,
     checkBudgetS,
     bisectBuild,
+    matchesByName: flags.matchByName === true,
     isCut,
   });
   const checked =
@@ -350,7 +346,12 @@ async function search(
         })
       : campaignText(
           result,
-          { directory, report: describeReport(options.directory), isInterrupted },
+          {
+            directory,
+            report: describeReport(options.directory),
+            isInterrupted,
+            isOpenEnded: night?.isOpenEnded === true,
+          },
           coloursOf(process.stdout),
         );
   const { record, timing } = result;
@@ -362,7 +363,15 @@ async function search(
   const isShardOfNight = night !== null && options.asked.shard !== undefined;
   if (!isShardOfNight)
     await lost.attempt(() =>
-      addToStepSummary(async () => (await import('../../reports/text/github.ts')).renderGithubCampaign(record, timing)),
+      addToStepSummary(
+        async () =>
+          (await import('../../reports/text/github.ts')).renderGithubCampaign(
+            record,
+            timing,
+            (recorded ?? null) !== null,
+          ),
+        { system: options.asked.system, directories: [options.directory] },
+      ),
     );
   if (lost.first() !== null) printLoss(lost.first(), options.directory, (line) => stderr.write(`${line}\n`));
   const isWrong = timing.farm !== undefined && files.farmProblems(timing.farm).length > 0;
@@ -383,6 +392,18 @@ async function search(
   const { doctorCommandFor } = await import('../runner/doctor/command.ts');
   const { loadAnySystem } = await import('../runner/resolve/extensions.ts');
   pointToDoctor(doctorCommandFor(options.asked, (await loadAnySystem(options.asked.system)).system));
+}
+
+async function writeReports(result: Campaign, options: CampaignOptions & { readonly lost: Losses }): Promise<void> {
+  const files = await import('../store/campaign.ts');
+  const { renderCampaign } = await import('../../reports/campaign/page.ts');
+  const report = files.campaignFile(options.directory, 'report');
+  const { writeAtomically } = await import('../store/write.ts');
+  const { writePage } = await import('../runner/store/write-page.ts');
+  await options.lost.attempt(() => writePage(report, (charts) => renderCampaign(result.record, result.timing, charts)));
+  const { renderCampaignJunit } = await import('../../reports/text/junit.ts');
+  const junit = files.campaignFile(options.directory, 'junit');
+  await options.lost.attempt(() => writeAtomically(junit, renderCampaignJunit(result.record, result.timing)));
 }
 
 /** The verdicts of which the worst gives the exit code. */

@@ -37,9 +37,13 @@ export const layouts: Readonly<Record<string, Layout>> = {
       'Checks and shrinking': 'consistency without check-determinism no-regressions no-shrink shrink-budget',
       'Planted bugs': 'mutant no-hints campaigns kill-budget control write',
       'Other machines': 'shard merge queue',
-      'Nightly runs': 'nights allow-known check-budget bisect-build',
+      'Nightly runs': 'nights allow-known check-budget bisect-build match-by-name',
     },
     examples: ['./examples/services/seats.clew.ts --fail-fast', 'raft --seeds 1..10000 --budget 10m'],
+  },
+  archive: {
+    groups: { 'Usual options': 'output system nights artifact' },
+    examples: ['store', 'store --nights nights.json --output night.tar.gz'],
   },
   maelstrom: {
     groups: {

@@ -33,12 +33,12 @@ const nightRules: readonly Rule[] = [
     applies: ({ nights }) => nights !== undefined,
   },
   {
-    flags: ['--allow-known', '--check-budget', '--bisect-build'],
+    flags: ['--allow-known', '--check-budget', '--bisect-build', '--match-by-name'],
     reason: 'without --nights',
     applies: ({ nights }) => nights === undefined,
   },
   {
-    flags: ['--allow-known', '--check-budget', '--bisect-build'],
+    flags: ['--allow-known', '--check-budget', '--bisect-build', '--match-by-name'],
     reason: 'on a shard: give it to the merge',
     applies: ({ shard }) => shard !== undefined,
   },

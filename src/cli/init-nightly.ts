@@ -4,6 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
+import { number } from '../../reports/format/values.ts';
 import { definitionsOf } from '../../systems/roles.ts';
 import { UsageError } from '../core/errors.ts';
 import { fieldsOf } from '../core/json.ts';
@@ -24,6 +25,22 @@ export interface NightlyOptions {
   /** Gives the specifier of Clew for a project without a package.json, and may put a tarball into that folder. */
   readonly dependency: (folder: string) => Promise<string>;
 }
+
+/** An estimate for the checkout, the install and the upload of one job. */
+const setUpMinutes = 3;
+const perMonth = (minutesEachNight: number): string => number(30 * minutesEachNight);
+
+const searchMinutes = 2 * 10 + 3 * setUpMinutes;
+/** The default budgets for probing, for shrinking two classes, and for the checks of a night. */
+const failureMinutes = 5 + 2 * 5 + 10;
+const campaignCost = [
+  'Each night it searches for 10 minutes on each of two machines. To search for longer, raise --budget in the workflow.',
+  `That takes about ${perMonth(searchMinutes)} runner minutes a month, or ${perMonth(searchMinutes + failureMinutes)} if every night has two failures to shrink and check.`,
+];
+const seriesCost = [
+  'Each night it runs 20 tests on a real cluster.',
+  `That takes about ${perMonth(20 * 2 + setUpMinutes)} runner minutes a month, if a test takes two minutes.`,
+];
 
 /** The workflow's commands run in `directory`. Throws a UsageError if the definition does not load, or has a workflow already. */
 export async function nightlyWorkflow(directory: string, { definition, build, isReal, dependency }: NightlyOptions) {
@@ -76,9 +93,8 @@ export async function nightlyWorkflow(directory: string, { definition, build, is
 
   const why = servers === null || isSeries ? null : whyNotSimulated(servers, module);
   const notes = [
-    isSeries
-      ? 'Each night it runs 20 tests on a real cluster.'
-      : 'Each night it searches for an hour on each of two machines.',
+    ...(isSeries ? seriesCost : campaignCost),
+    'A private repository on the free plan of GitHub has 2,000 minutes a month. Each job also takes the time of your build.',
     ...(why === null
       ? []
       : [`This machine can't simulate ${system.name}: ${why}. If the runner can't either, use --real.`]),

@@ -135,8 +135,6 @@ export function adaptJob(workflow: Document, job: YAMLMap, { project, root, inst
     if (run !== undefined && manager !== npm)
       step.set('run', run.replace(/^npm (?:run )?/, `${manager.name} run `).replace(/^npx/, manager.exec));
     // Actions take their paths from the root, whatever the working directory is.
-    if (uses.startsWith('actions/upload-artifact'))
-      step.setIn(['with', 'path'], pathFrom(root, join(project, 'store')));
     if (uses.startsWith('actions/setup-node')) {
       // To cache for another manager, the action would have to run it before it is installed.
       if (manager === npm) step.setIn(['with', 'cache-dependency-path'], pathFrom(root, join(installed, lockfile)));

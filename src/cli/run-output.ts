@@ -13,6 +13,7 @@ import type { RunResult } from '../runner/run-test.ts';
 import { describeUnmatched } from '../store/acceptance.ts';
 import type { RunData } from '../store/read.ts';
 import { runFiles } from '../store/run.ts';
+import type { SummarySource } from '../runner/pack/project-secrets.ts';
 import { coloursOf } from './colours.ts';
 import { describeError, printError } from './error-line.ts';
 import { interruptible } from './interrupt.ts';
@@ -25,12 +26,16 @@ interface Output<T> {
   readonly json: boolean;
   /** More fields for that document. */
   readonly jsonFields?: (result: T) => object;
+  /** The system as the user has named it, whose secrets the job summary masks. */
+  readonly system?: string;
+  /** The job summary has the verdict of a night already. */
+  readonly isOfNight?: boolean;
 }
 
 /** Runs `body` and prints its result. If `body` throws, nothing could start, and the error is rethrown. */
 export async function runAndReport<T extends RunResult>(
   body: (observer: RunObserver, signal: AbortSignal) => Promise<T>,
-  { json, jsonFields = () => ({}) }: Output<T>,
+  { json, jsonFields = () => ({}), system, isOfNight = false }: Output<T>,
 ): Promise<T> {
   const shown = runProgress({ ...onStderr(), colours: coloursOf(process.stderr) });
   const say = (line: string): void => shown.onEvent({ kind: 'message', level: 'info', text: line });
@@ -54,7 +59,10 @@ export async function runAndReport<T extends RunResult>(
     stdout.write(`${JSON.stringify({ ...(await resultJson(result, data, interrupted)), ...jsonFields(result) })}\n`);
   else await printText(result, isWorthShowing(worst, interrupted) ? data : null, interrupted, worst?.failures);
   if (data !== null)
-    await addToStepSummary(async () => (await import('../../reports/text/github.ts')).renderGithub(data));
+    await addToStepSummary(async () => (await import('../../reports/text/github.ts')).renderGithub(data, isOfNight), {
+      system,
+      directories: [data.directory],
+    });
   printWhyEnded(result, interrupted);
   process.exitCode = result.exitCode;
   return result;
@@ -241,8 +249,15 @@ export function shortPath(path: string): string {
   return short !== '' && short.length < path.length && !short.startsWith('..') ? short : path;
 }
 
-/** Appends what `render` gives to the file that `$GITHUB_STEP_SUMMARY` names; elsewhere nothing is rendered. */
-export async function addToStepSummary(render: () => Promise<string> | string): Promise<void> {
+/** Appends what `render` gives, with its secrets masked, to the file that `$GITHUB_STEP_SUMMARY` names; elsewhere nothing is rendered. */
+export async function addToStepSummary(
+  render: () => Promise<string> | string,
+  source: SummarySource = {},
+): Promise<void> {
   const file = process.env['GITHUB_STEP_SUMMARY'];
-  if (file !== undefined && file !== '') await appendFile(file, `${await render()}\n`);
+  if (file === undefined || file === '') return;
+  const { summaryMasker } = await import('../runner/pack/project-secrets.ts');
+  const text = await render();
+  const masked = (await summaryMasker(text, source)).mask(text);
+  await appendFile(file, `${masked}\n${masked === text ? '' : '\nClew has masked a secret in this summary.\n\n'}`);
 }

@@ -101,7 +101,10 @@ async function testAndKeep(system: string, flags: TestFlags): Promise<void> {
   const { prepareTest } = await import('../runner/run-test.ts');
   const [options, json] = [toTestOptions(system, flags), flags.json === true];
   await keepCluster((leave) =>
-    runAndReport(async (observer, signal) => (await prepareTest(options, leave)).run(observer, signal), { json }),
+    runAndReport(async (observer, signal) => (await prepareTest(options, leave)).run(observer, signal), {
+      json,
+      system: options.system,
+    }),
   );
 }
 
@@ -135,7 +138,8 @@ export function testCommand(): Command {
     const options = toTestOptions(system, flags);
     const { nights: path, allowKnown: allowsKnown = false, json = false } = flags;
     const run = await runnerFor(flags.queue);
-    if (path === undefined) await runAndReport((observer, signal) => run(options, observer, signal), { json });
+    if (path === undefined)
+      await runAndReport((observer, signal) => run(options, observer, signal), { json, system: options.system });
     else await (await import('./nights/series.ts')).runSeriesNight(options, { path, allowsKnown, json }, run);
   });
 }

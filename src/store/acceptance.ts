@@ -36,7 +36,7 @@ export function acceptedIn(results: object | null): AcceptedFailures {
 }
 
 /** Whether the class is `pattern`, in which `*` stands for any text. */
-function fitsPattern(pattern: string, failure: string): boolean {
+export function fitsPattern(pattern: string, failure: string): boolean {
   const [head = '', ...parts] = pattern.split('*');
   const tail = parts.pop();
   if (tail === undefined) return failure === pattern;

@@ -44,13 +44,22 @@ const night = object({
   ...revision,
   number: whole(1),
   startedAt: text,
+  workflowRun: optional(object({ id: text, attempt: whole(1) })),
   firstSeed: whole(0),
   lastSeed: whole(0),
   runs: whole(0),
   undecided: whole(0),
   unattributed: whole(0),
   gaps: texts,
-  results: objects('result', object({ id: whole(1), status: oneOf(failureStatuses), runs: whole(0) })),
+  results: objects(
+    'result',
+    object({
+      id: whole(1),
+      status: oneOf(failureStatuses),
+      runs: whole(0),
+      isMatchedByName: optional(oneOf([true, false])),
+    }),
+  ),
 });
 
 const failure = object({

@@ -26,6 +26,14 @@ export interface NightResult {
   readonly status: FailureStatus;
   /** The runs of the search that had the failure. */
   readonly runs: number;
+  /** The programs have changed, and the failure could not be tried at an earlier commit. */
+  readonly isMatchedByName?: boolean;
+}
+
+/** A run of a workflow on GitHub Actions. A re-run has the same id and a later attempt. */
+export interface WorkflowRun {
+  readonly id: string;
+  readonly attempt: number;
 }
 
 export interface Night extends Revision {
@@ -33,6 +41,7 @@ export interface Night extends Revision {
   readonly number: number;
   /** ISO 8601. */
   readonly startedAt: string;
+  readonly workflowRun?: WorkflowRun | undefined;
   readonly firstSeed: number;
   readonly lastSeed: number;
   readonly runs: number;
@@ -45,7 +54,7 @@ export interface Night extends Revision {
   readonly results: readonly NightResult[];
 }
 
-/** The commits between the night in which a failure appeared and the night before it. */
+/** The commits between the night in which a failure appeared and the latest night before it whose commit is an ancestor. */
 export interface CommitRange {
   readonly good: string;
   readonly bad: string;
@@ -112,6 +121,10 @@ export const lastSeenIn = (nights: readonly Night[], id: number): Night | undefi
 /** The hash alone is not enough, since it misses files that programs load by themselves. */
 export const isSameCode = (a: Revision, b: Revision): boolean =>
   a.commit !== null && a.commit.hash === b.commit?.hash && !a.isDirty && !b.isDirty && a.programs === b.programs;
+
+/** Without git, only the hash can show a change. */
+export const mayDiffer = (a: Revision, b: Revision): boolean =>
+  a.commit === null && b.commit === null ? a.programs !== b.programs : !isSameCode(a, b);
 
 export const describeSubject = ({ command, system, mutant }: NightsSubject): string =>
   `${command} ${system}${mutant === null ? '' : ` --mutant ${mutant}`}`;

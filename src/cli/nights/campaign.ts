@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { answerOf } from '../../../reports/campaign/summary.ts';
 import { shortHash, type NextSteps } from '../../../reports/nights/summary.ts';
 import { UsageError } from '../../core/errors.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 import { clewCommand, quote } from '../../core/shell.ts';
 import { isStoredAs, type FailureNames } from '../../core/subclass.ts';
 import { extensionOptions } from '../../runner/resolve/modules.ts';
@@ -13,7 +14,9 @@ import { ratesOf } from '../../search/fuzz/fixes/failure-rate.ts';
 import { saveRegression, type Regression } from '../../search/fuzz/fixes/regressions.ts';
 import { attributedRuns, occurrenceOf, triedSitesOf } from '../../search/fuzz/nights/campaign-results.ts';
 import { checkFailures, occurrenceIn } from '../../search/fuzz/nights/check-failures.ts';
-import { commitsBetween, currentRevision } from './revision.ts';
+import { GitBaselines } from './baselines.ts';
+import { bisectLine, commitsSince, countLaterNights, readHistory, type GitHistory } from './git.ts';
+import { currentRevision } from './revision.ts';
 import { planOfSchedule } from '../../search/fuzz/nights/schedules.ts';
 import {
   addOccurrence,
@@ -22,7 +25,6 @@ import {
   statesBefore,
   withNight,
   type FailureState,
-  type Occurrence,
 } from '../../search/fuzz/nights/tracking.ts';
 import { fuzzDefaults, seedRange, type FuzzOptions } from '../../search/fuzz/resolve/campaign-options.ts';
 import { keepSmallest } from '../../search/fuzz/store/keep-smallest.ts';
@@ -34,10 +36,17 @@ import { extensionsOf } from '../../store/plan.ts';
 import { interruptible } from '../interrupt.ts';
 import { describeReport, shortPath } from '../run-output.ts';
 import { say } from '../terminal.ts';
-import { openNightsOf, saveNight, type RecordedNight } from './night.ts';
+import {
+  currentWorkflowRun,
+  firstFreeSeed,
+  laterNightsExist,
+  openNightsOf,
+  saveNight,
+  type RecordedNight,
+} from './night.ts';
 
 /** More than any budget gets through. */
-const openEndedSeeds = '1..1000000';
+const openEndedSeeds = 1_000_000;
 const defaultCheckBudgetS = 600;
 
 export type StartedNight = Awaited<ReturnType<typeof startNight>>;
@@ -62,9 +71,9 @@ export async function optionsOfNight(given: FuzzOptions, path: string, hasSeeds:
   if (hasSeeds) return options;
   const { nights } = await openNightsOf(path, 'fuzz', options);
   const [first, last] = seedRange(
-    options.seeds ?? (options.budget === undefined ? fuzzDefaults.seeds : openEndedSeeds),
+    options.seeds ?? (options.budget === undefined ? fuzzDefaults.seeds : `1..${openEndedSeeds}`),
   );
-  const shift = Math.max(0, nights.nextSeed - first);
+  const shift = Math.max(0, firstFreeSeed(nights) - first);
   return { ...options, seeds: `${first + shift}..${last + shift}` };
 }
 
@@ -88,8 +97,9 @@ export async function startNight(path: string, asked: CampaignAsked, { directori
   let isInterrupted = false;
   return {
     triedSites: nights.triedSites,
+    isOpenEnded: asked.lastSeed - asked.firstSeed + 1 === openEndedSeeds,
     begin: (directory: string) => writeRevision(directory, { ...revision, isFinished: false }),
-    /** Null if the night is not recorded, for a reason that it prints. */
+    /** Null if the night has no verdict of its own, for a reason that it prints. */
     finish: (result: Campaign, options: Omit<FinishOptions, 'signal'>) =>
       interruptible((signal) => {
         signal.addEventListener('abort', () => (isInterrupted = true));
@@ -105,6 +115,7 @@ interface FinishOptions {
   readonly regressions: readonly Regression[];
   readonly checkBudgetS: number | undefined;
   readonly bisectBuild: string | undefined;
+  readonly matchesByName: boolean;
   /** The search was interrupted, or has lost files. */
   readonly isCut: boolean;
   readonly signal: AbortSignal;
@@ -131,53 +142,68 @@ async function finishNight(
   }
   // Another night may have ended meanwhile.
   const opened = await openNightsOf(path, 'fuzz', asked);
-  const before = nightsBefore(opened.nights, asked.firstSeed, revision);
-  if (before === null) return skip('these runs belong to an earlier night');
+  const laterNights = await countLaterNights(opened.nights.nights, revision);
+  const { before, isLatest } = nightsBefore(opened.nights, asked.firstSeed, revision, laterNights);
 
-  const states = statesAfterSearch(before, record, options);
+  const states = statesAfterSearch(before, revision, record, options);
   const accept = acceptedFor(campaign.accept ?? [], before.system);
-  await checkFailures(states, {
+  const history = await readHistory();
+  const { bisectBuild: build, matchesByName } = options;
+  const baselines = new GitBaselines({ asked, revision, history, build, matchesByName, signal });
+  await checkFailures(states, 1000 * checkBudgetS, {
     asked,
     before,
     revision,
     accept,
-    budgetMs: 1000 * checkBudgetS,
+    baselines,
     signal,
     onProgress: say,
   });
+  const { failedBuild } = baselines;
+  const buildGaps =
+    failedBuild === null ? [] : [failedBuild, 'to go on without that commit, run one night with --match-by-name'];
   const nights = withNight(before, {
     night: {
       ...revision,
       startedAt: timing.startedAt,
+      workflowRun: currentWorkflowRun(),
       firstSeed: asked.firstSeed,
       lastSeed: asked.lastSeed,
       runs: record.runs,
       undecided: record.unknown,
       unattributed: record.failures.reduce((sum, one) => sum + one.count - attributedRuns(one), 0),
-      gaps: [...started.gaps, ...gapsIn(record, regressions)],
+      gaps: [...started.gaps, ...gapsIn(record, regressions), ...buildGaps],
     },
     states,
-    range: await commitsBetween(before.nights.at(-1), revision),
+    range: await commitsSince(before.nights, revision, history),
     accept,
     triedSites: await triedSitesOf(record, directory),
   });
   const steps = new Map<number, NextSteps>();
   for (const tracked of nights.failures) {
-    const occurrence = states.find((state) => state.tracked.id === tracked.id)?.occurrences[0];
-    if (occurrence !== undefined && !isInterrupted())
-      steps.set(tracked.id, await writeEvidence(tracked, occurrence, options));
+    const state = states.find((one) => one.tracked.id === tracked.id);
+    if (state !== undefined && !isInterrupted())
+      steps.set(tracked.id, await writeEvidence(tracked, state, history, options));
   }
   if (isInterrupted()) return skip('this night did not finish');
   await markFinished();
-  return saveNight(opened, nights, steps, options.store);
+  return saveNight(opened, nights, {
+    steps,
+    store: options.store,
+    // As the next baseline, tonight's commit would make a new bug known for good.
+    whyUnrecorded: failedBuild === null ? (isLatest ? null : laterNightsExist) : 'a build has failed',
+    system: asked.system,
+    directories: [directory],
+  });
 }
 
 function statesAfterSearch(
   before: Nights,
+  revision: Revision,
   record: CampaignRecord,
   { campaign, regressions, signal }: FinishOptions,
 ): FailureState[] {
-  const states = statesBefore(before);
+  const states = statesBefore(before, revision);
   const isTracked = (found: FailureNames): boolean => before.failures.some(({ failure }) => isStoredAs(found, failure));
   // A class that has only followed another one is probably its consequence.
   const classes = record.failures.filter(
@@ -199,14 +225,16 @@ function* gapsIn(record: CampaignRecord, regressions: readonly Regression[]): Ge
   if (undecided > 0) yield `${undecided} of ${regressions.length} regression files had no verdict`;
 }
 
-/** Writes the failure's measured schedule into the campaign, and a run if the search has missed the failure. */
+/** Writes the failure's measured schedule into the campaign, and a run if the search has stored none of that bug. */
 async function writeEvidence(
   { id, schedule, range }: TrackedFailure,
-  occurrence: Occurrence,
+  { occurrences: [occurrence], isAbsentAtBaseline = false }: FailureState,
+  history: GitHistory,
   { campaign, bisectBuild }: FinishOptions,
 ): Promise<NextSteps> {
+  if (occurrence === undefined) return {};
   let { directory } = occurrence;
-  if (occurrence.runs === 0 && occurrence.plan !== undefined) {
+  if ((occurrence.runs === 0 || isAbsentAtBaseline) && occurrence.plan !== undefined) {
     directory = join(campaign.directory, 'failures', `schedule-${id}`);
     await keepSmallest(await occurrence.plan(0), directory);
   }
@@ -217,12 +245,6 @@ async function writeEvidence(
   await saveRegression(plan, file);
   const again = `${clewCommand()} replay ${quote(shortPath(file))}${extensionOptions(extensionsOf(plan))}`;
   if (range === undefined || ratesOf(plan).length === 0) return { ...report, again };
-  const [good = '', bad = ''] = [range.good, range.bad].map((hash) => hash.slice(0, 12));
-  const run = `${again} --bisect${bisectBuild === undefined ? '' : ` ${quote(bisectBuild)}`}`;
-  // The night before may have missed the bug, and git would then blame the first commit. So its commit is tested first.
-  return {
-    ...report,
-    again,
-    bisect: `git bisect start ${bad} ${good} && git checkout -q ${good} && git bisect run ${run}`,
-  };
+  const step = `${again} --bisect${bisectBuild === undefined ? '' : ` ${quote(bisectBuild)}`}`;
+  return { ...report, again, ...omitUndefined({ bisect: bisectLine(range, step, history) }) };
 }

@@ -10,8 +10,17 @@ import { nightsPage } from '../../../reports/ui/nights.ts';
 import type { CampaignAnswer } from '../../../reports/campaign/summary.ts';
 import { loadAnySystem } from '../../runner/resolve/extensions.ts';
 import { copyInStore, forPages, openNights, writeNights, type OpenedNights } from '../../store/nights-file.ts';
-import { isNews, isPresent, resultIn, type Night, type Nights, type NightsSubject } from '../../store/nights.ts';
+import {
+  isNews,
+  isPresent,
+  resultIn,
+  type Night,
+  type Nights,
+  type NightsSubject,
+  type WorkflowRun,
+} from '../../store/nights.ts';
 import { writePage } from '../../runner/store/write-page.ts';
+import { summaryMasker, type SummarySource } from '../../runner/pack/project-secrets.ts';
 import { coloursOf } from '../colours.ts';
 import { addToStepSummary, shortPath } from '../run-output.ts';
 import { joinLines, stdout } from '../terminal.ts';
@@ -33,18 +42,51 @@ export async function openNightsOf(
   return openNights(path, { system: (await loadAnySystem(system)).system.name, mutant, command });
 }
 
+export function currentWorkflowRun(): WorkflowRun | undefined {
+  const { GITHUB_RUN_ID: id = '', GITHUB_RUN_ATTEMPT: attempt = '' } = process.env;
+  return id === '' || !/^[1-9]\d{0,5}$/.test(attempt) ? undefined : { id, attempt: Number(attempt) };
+}
+
+/** A re-run of a workflow takes the seeds of its night again. As another night, it would call that night's new failures known. */
+export function firstFreeSeed({ nights, nextSeed }: Nights): number {
+  const { id, attempt = 0 } = currentWorkflowRun() ?? {};
+  const repeated = nights.findLast(
+    ({ workflowRun: run }) => run !== undefined && run.id === id && run.attempt < attempt,
+  );
+  return repeated?.firstSeed ?? nextSeed;
+}
+
+export const laterNightsExist = 'later nights have been recorded since this commit or these runs';
+
+/** With one of these masked, the next night would refuse the file. */
+const identifyingFields = ['system', 'hash', 'programs', 'good', 'bad'];
+
+interface SaveOptions extends SummarySource {
+  readonly steps: StepsById;
+  readonly store: string;
+  /** Why the nights file has to stay as it is; null if the night is recorded. */
+  readonly whyUnrecorded: string | null;
+}
+
 /** Writes the nights file, the store's copy and overview, and the top of the job summary. */
 export async function saveNight(
   opened: OpenedNights,
-  nights: Nights,
-  steps: StepsById,
-  store: string,
+  unmasked: Nights,
+  { steps, store, whyUnrecorded, ...source }: SaveOptions,
 ): Promise<RecordedNight> {
+  // The file goes into a cache, which no later step scans.
+  const text = JSON.stringify(unmasked);
+  const masker = await summaryMasker(text, source);
+  const nights = JSON.parse(text, (key, value: unknown) =>
+    typeof value === 'string' && !identifyingFields.includes(key) ? masker.mask(value) : value,
+  ) as Nights;
   const found = summariseNight(nights, steps);
-  const summary = {
-    ...found,
-    warnings: opened.problem === null ? found.warnings : [opened.problem, ...found.warnings],
-  };
+  const notes = [
+    opened.problem ?? [],
+    whyUnrecorded === null ? [] : `${whyUnrecorded}, so ${opened.path} is unchanged`,
+    masker.occursIn(text) ? 'a secret was masked in the record of this night' : [],
+  ];
+  const summary = { ...found, warnings: [...notes.flat(), ...found.warnings] };
   const copy = copyInStore(store, nights);
   const page = copy.replace(/json$/, 'html');
   await writeNights({ path: copy, isDamaged: false }, forPages(nights));
@@ -55,9 +97,9 @@ export async function saveNight(
   );
   await addToStepSummary(() => renderGithubNight(summary));
   // Last, so that a failure does not become known before it was reported as new.
-  await writeNights(opened, nights);
+  if (whyUnrecorded === null) await writeNights(opened, nights);
   return {
-    json: nightJson(nights, steps),
+    json: { ...nightJson(nights, steps), isRecorded: whyUnrecorded === null },
     print: () => printNight(summary, page),
     answer: (allowsKnown) => answerOfNight(summary, allowsKnown),
   };

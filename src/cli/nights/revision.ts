@@ -2,8 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { createReadStream, globSync, statSync } from 'node:fs';
-import { delimiter, dirname, resolve } from 'node:path';
-import { execa } from 'execa';
+import { delimiter, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { Settings } from '../../../systems/protocol.ts';
 import { neededBy, type ServerSystem } from '../../../systems/server.ts';
 import { goRunOf } from '../../cluster/go/command.ts';
@@ -11,45 +10,13 @@ import { findTool } from '../../cluster/tools.ts';
 import { clewCode } from '../../core/code.ts';
 import { attempt } from '../../core/errors.ts';
 import { canonical } from '../../core/json.ts';
-import { loadAnySystem } from '../../runner/resolve/extensions.ts';
+import { exactCluster, simulatorOf } from '../../runner/build/create-cluster.ts';
+import { executePlan } from '../../runner/execute/execute-plan.ts';
+import { loadAnySystem, subjectOf } from '../../runner/resolve/extensions.ts';
 import { isModulePath } from '../../runner/resolve/module-path.ts';
-import type { Commit, CommitRange, Revision } from '../../store/nights.ts';
-
-const commitsMax = 20;
-const subjectMax = 100;
-
-/** Runs in the working directory, as the printed `git bisect` does. Null if git fails or is not installed. */
-async function git(...args: readonly string[]): Promise<string | null> {
-  const { failed, stdout } = await execa('git', ['--no-optional-locks', ...args], {
-    reject: false,
-    stdin: 'ignore',
-    cleanup: false,
-  });
-  return failed ? null : stdout;
-}
-
-async function commitsOf(range: string, max: number): Promise<readonly Commit[]> {
-  const log = await git('log', '--no-show-signature', '-z', `--max-count=${max}`, '--format=%H %s', range, '--');
-  return (log ?? '').split('\0').flatMap((entry) => {
-    const [, hash, subject = ''] = /^([0-9a-f]+) (.*)$/s.exec(entry) ?? [];
-    return hash === undefined ? [] : [{ hash, subject: subject.slice(0, subjectMax).toWellFormed() }];
-  });
-}
-
-/** Undefined unless the two have different commits. */
-export async function commitsBetween(before: Revision | undefined, now: Revision): Promise<CommitRange | undefined> {
-  const [good, bad] = [before?.commit?.hash, now.commit?.hash];
-  if (good === undefined || bad === undefined || good === bad) return undefined;
-  // A shallow clone lacks the path between them, and so does a history that was rewritten.
-  if ((await git('merge-base', '--is-ancestor', good, bad)) === null) return { good, bad, count: null, commits: [] };
-  const range = `${good}..${bad}`;
-  return {
-    good,
-    bad,
-    count: Number(await git('rev-list', '--count', range, '--')),
-    commits: await commitsOf(range, commitsMax),
-  };
-}
+import type { Revision } from '../../store/nights.ts';
+import type { RunPlan } from '../../store/plan.ts';
+import { commitsOf, git } from './git.ts';
 
 export async function currentRevision(system: string, settings: Settings): Promise<Revision> {
   const [commit = null] = await commitsOf('HEAD', 1);
@@ -57,17 +24,23 @@ export async function currentRevision(system: string, settings: Settings): Promi
   return { commit, isDirty: changes !== null && changes !== '', programs: await hashOfPrograms(system, settings) };
 }
 
-/** It depends on contents only, so that it is the same in each checkout. */
-async function hashOfPrograms(reference: string, settings: Settings): Promise<string> {
+/** The definition, the files that its commands name, and what these import. */
+export async function filesOfPrograms(reference: string, settings: Settings): Promise<readonly string[]> {
   const { system, module } = await loadAnySystem(reference);
-  const programs = system.systemKind === 'servers' ? await programFiles(system, module, settings) : [];
+  const programs = system.systemKind === 'servers' ? await namedFiles(system, module, settings) : [];
   const named = [...(isModulePath(reference) ? [module] : []), ...programs].filter(isFile);
   const scripts = named.filter((path) => /\.[cm]?[jt]s$/.test(path));
   const { projectFiles } = await import('../../search/farm/project.ts');
   // A script that can't be parsed is for its run to report.
   const imported = scripts.length === 0 ? [] : await projectFiles(scripts).catch(() => []);
+  return [...new Set([...named, ...imported])];
+}
+
+/** It depends on contents only, so that it is the same in each checkout. */
+async function hashOfPrograms(reference: string, settings: Settings): Promise<string> {
   const digests: string[] = [];
-  for (const path of new Set([...named, ...imported])) digests.push(await digestOf(path).catch(() => 'unreadable'));
+  for (const path of await filesOfPrograms(reference, settings))
+    digests.push(await digestOf(path).catch(() => 'unreadable'));
   const parts = [isModulePath(reference) ? '' : await clewCode(), canonical(settings), ...digests.sort()];
   return createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16);
 }
@@ -81,7 +54,7 @@ async function digestOf(path: string): Promise<string> {
 }
 
 /** The executables, the sources of `go run`, and the files that arguments may name, such as scripts and jars. */
-async function programFiles(system: ServerSystem, module: string, settings: Settings): Promise<readonly string[]> {
+export async function namedFiles(system: ServerSystem, module: string, settings: Settings): Promise<readonly string[]> {
   const { programsAt, scriptsOf } = await import('../../sim/programs/scripts.ts');
   const programs = attempt(() => programsAt(system, ['n1', ...neededBy(system)], settings, false), []);
   const files = programs.flatMap((program) => {
@@ -95,5 +68,23 @@ async function programFiles(system: ServerSystem, module: string, settings: Sett
         : globSync('**/{*.go,go.mod}', { cwd: go, exclude: ['**/node_modules'] }).map((name) => resolve(go, name))),
     ];
   });
-  return [...files, ...attempt(() => scriptsOf(system, module, settings), [])];
+  return [...files, ...attempt(() => scriptsOf(system, module, settings), [])].filter(isFile);
+}
+
+/** Runs the plan, and returns the files of this machine that its programs have read. */
+export async function filesReadBy(plan: RunPlan, signal: AbortSignal): Promise<readonly string[]> {
+  const subject = await subjectOf(plan);
+  const { system, module } = subject;
+  if (system.systemKind === 'protocol') return [];
+  const { realFilesFor } = await import('../../sim/programs/cluster.ts');
+  const realFiles = realFilesFor(plan, { system, module, settings: plan.settings }, true);
+  const options = { runId: 'night', directory: null, simulator: simulatorOf(plan, 'state'), realFiles };
+  await executePlan(plan, subject, await exactCluster(plan, subject, options), { signal });
+  return [...realFiles.used.read].filter(isFile);
+}
+
+/** Whether the file is below `root`, and belongs to no installed package. */
+export function isProjectFile(root: string, path: string): boolean {
+  const from = relative(root, path);
+  return !isAbsolute(from) && !from.split(sep).some((name) => name === '..' || name === 'node_modules');
 }

@@ -5,14 +5,29 @@ import { exitCodes } from '../../core/errors.ts';
 import type { RunObserver } from '../../runner/execute/run-events.ts';
 import { defaults, type TestOptions } from '../../runner/resolve/test-options.ts';
 import type { RunResult } from '../../runner/run-test.ts';
-import { commitsBetween, currentRevision } from './revision.ts';
-import { addOccurrence, nextNumber, statesBefore, withNight } from '../../search/fuzz/nights/tracking.ts';
+import { commitsSince, countLaterNights, readHistory } from './git.ts';
+import { currentRevision } from './revision.ts';
+import {
+  addOccurrence,
+  nextNumber,
+  nightsBefore,
+  statesBefore,
+  statusOf,
+  withNight,
+} from '../../search/fuzz/nights/tracking.ts';
 import { acceptedFor } from '../../store/acceptance.ts';
 import { writeRevision } from '../../store/nights-file.ts';
-import type { Revision } from '../../store/nights.ts';
+import { lastSeenIn, mayDiffer, type Revision } from '../../store/nights.ts';
 import { describeReport, runAndReport } from '../run-output.ts';
 import { say } from '../terminal.ts';
-import { openNightsOf, saveNight, type RecordedNight } from './night.ts';
+import {
+  currentWorkflowRun,
+  firstFreeSeed,
+  laterNightsExist,
+  openNightsOf,
+  saveNight,
+  type RecordedNight,
+} from './night.ts';
 
 export type SeriesRunner = (options: TestOptions, observer: RunObserver, signal: AbortSignal) => Promise<RunResult>;
 
@@ -29,7 +44,7 @@ export async function runSeriesNight(
 ): Promise<void> {
   const { nights, problem } = await openNightsOf(path, 'test', asked);
   if (problem !== null) say(`note: ${problem}`);
-  const options = { ...asked, seed: Math.max(asked.seed ?? 0, nights.nextSeed), failFast: false };
+  const options = { ...asked, seed: Math.max(asked.seed ?? 0, firstFreeSeed(nights)), failFast: false };
   const start = {
     revision: await currentRevision(asked.system, asked.settings ?? {}),
     startedAt: new Date().toISOString(),
@@ -47,7 +62,7 @@ export async function runSeriesNight(
         exitCode: exitCode === exitCodes.crash ? exitCode : exitCodes[recorded.answer(allowsKnown)],
       };
     },
-    { json, jsonFields: (result) => ({ night: result.night?.json }) },
+    { json, system: asked.system, isOfNight: true, jsonFields: (result) => ({ night: result.night?.json }) },
   );
   if (night === undefined) say(`this night did not finish, so ${path} is unchanged`);
   else if (!json) night.print();
@@ -61,16 +76,21 @@ async function recordSeries(
 ): Promise<RecordedNight> {
   // Another night may have ended meanwhile.
   const opened = await openNightsOf(path, 'test', options);
-  const before = opened.nights;
-  const states = statesBefore(before);
+  const laterNights = await countLaterNights(opened.nights.nights, revision);
+  const { before, isLatest } = nightsBefore(opened.nights, options.seed, revision, laterNights);
+  const states = statesBefore(before, revision);
   for (const { directory, failures = [], isVerdictOnly } of runs) {
     if (isVerdictOnly !== true) await writeRevision(directory, { ...revision, isFinished: true });
     for (const found of failures) addOccurrence(states, { ...found, runs: 1, directory }, nextNumber(before));
   }
+  // A real run can't be repeated exactly, so its pass at an earlier commit would show nothing.
+  for (const state of states.filter((one) => statusOf(one) === 'known'))
+    state.isMatchedByName = mayDiffer(lastSeenIn(before.nights, state.tracked.id) ?? revision, revision);
   const nights = withNight(before, {
     night: {
       ...revision,
       startedAt,
+      workflowRun: currentWorkflowRun(),
       firstSeed: options.seed,
       lastSeed: options.seed + asked - 1,
       runs: runs.length,
@@ -79,11 +99,17 @@ async function recordSeries(
       gaps: runs.length < asked ? [`the series ended after ${runs.length} of ${asked} runs`] : [],
     },
     states,
-    range: await commitsBetween(before.nights.at(-1), revision),
+    range: await commitsSince(before.nights, revision, await readHistory()),
     accept: acceptedFor(options.accept ?? [], before.system),
   });
   const steps = states.flatMap(({ tracked, occurrences: [first] }) =>
     first?.directory === undefined ? [] : [[tracked.id, { report: describeReport(first.directory) }] as const],
   );
-  return saveNight(opened, nights, new Map(steps), resolve(options.storeDirectory ?? defaults.storeDirectory));
+  return saveNight(opened, nights, {
+    steps: new Map(steps),
+    store: resolve(options.storeDirectory ?? defaults.storeDirectory),
+    whyUnrecorded: isLatest ? null : laterNightsExist,
+    system: options.system,
+    directories: states.flatMap(({ occurrences }) => occurrences[0]?.directory ?? []),
+  });
 }

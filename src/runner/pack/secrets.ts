@@ -80,12 +80,25 @@ const config = {
 // It would keep a record of every call.
 secretLintProfiler.setEnabled(false);
 
-async function tokenIn(content: string): Promise<string | undefined> {
+/** The tokens that Secretlint knows, each with the name of its rule. */
+export async function vendorTokensIn(content: string) {
   // Given a real name, a rule would open that file of this machine.
   const source = { content, filePath: 'member', contentType: 'text' } as const;
   const { messages } = await lintSource({ source, options: { config, noPhysicFilePath: true } });
   // Any account with twelve digits looks like one of AWS.
-  const found = messages.find(({ messageId }) => messageId !== 'AWSAccountID');
+  return messages
+    .filter(({ messageId }) => messageId !== 'AWSAccountID')
+    .map(({ ruleId, range, data = {} }) => {
+      // The range of some rules begins at the name of the variable, and ends within its value.
+      const quoted = Object.values(data).filter(
+        (value): value is string => typeof value === 'string' && /^\S{12,}$/.test(value) && content.includes(value),
+      );
+      return { ruleId, values: quoted.length > 0 ? quoted : [content.slice(...range)] };
+    });
+}
+
+async function tokenIn(content: string): Promise<string | undefined> {
+  const [found] = await vendorTokensIn(content);
   return found && `an access token (${found.ruleId})`;
 }
 
@@ -101,7 +114,7 @@ const windowBytes = 2 ** 18;
 const overlapBytes = 2 ** 12;
 
 /** Overlapping parts of a stream, at least one. Each is valid only until the next. */
-async function* windowsOf(chunks: Chunks): Chunks {
+export async function* windowsOf(chunks: Chunks): Chunks {
   const window = Buffer.allocUnsafe(windowBytes);
   let length = 0;
   for await (const chunk of chunks) {

@@ -41,7 +41,8 @@ export async function projectFiles(
   folders: readonly string[] = [],
 ): Promise<readonly string[]> {
   const { metafile } = await build({
-    entryPoints: [...entryPoints],
+    // Two entry points may share a base name, from which their output would be named.
+    entryPoints: entryPoints.map((path, index) => ({ in: path, out: String(index) })),
     absWorkingDir: sep,
     bundle: true,
     external: ['clew', 'clew/*'],

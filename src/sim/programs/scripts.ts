@@ -86,6 +86,22 @@ export function programsAt(
     .map((program) => (isSimulated ? (program.simulated ?? program) : program));
 }
 
+/** The commands, variables and files that a definition gives its machines by default, as text to search for secrets. */
+export function configurationOf(system: ServerSystem): string {
+  // A function may throw for a node that its cluster never has.
+  const textsAt = (name: string): readonly string[] => [
+    ...attempt(() => programsAt(system, [name], {}, false), []).flatMap(({ command, env = {} }) => [
+      command.join(' '),
+      JSON.stringify(env),
+    ]),
+    ...attempt(
+      () => partsAt(system, [name], {}, false).flatMap(({ server, runs }) => Object.values(runs.files?.(server) ?? {})),
+      [],
+    ),
+  ];
+  return [...allNodes, ...neededBy(system)].flatMap(textsAt).join('\n');
+}
+
 /** How each machine with a native program starts under these settings, as text that can be compared. `isAlso` adds other programs. */
 export function nativeStartsOf(
   system: ServerSystem,

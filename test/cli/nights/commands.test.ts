@@ -107,7 +107,7 @@ it('the workflow fits the folder and the package manager of a project, or its la
   write('pnpm-lock.yaml', '');
   expect((await run('init --ci registers.clew.mjs')).code).toBe(0);
   expect(readFileSync(join(repository.folder, '.github/workflows/clew-nightly-registers.yml'), 'utf8')).toMatch(
-    /working-directory: db.*pnpm install.*pnpm exec clew fuzz \.\/registers\.clew\.mjs.*path: db\/store/s,
+    /working-directory: db.*pnpm install.*pnpm exec clew fuzz \.\/registers\.clew\.mjs.*pnpm exec clew archive store/s,
   );
   expect((await run('init --ci registers.clew.mjs')).stderr).toContain('exists already');
 

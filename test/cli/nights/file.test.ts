@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { expect, expectTypeOf, it } from 'vitest';
 import { renderGithubNight } from '../../../reports/nights/github.ts';
 import { summariseNight } from '../../../reports/nights/summary.ts';
-import { planOfSchedule, scheduleOf } from '../../../src/search/fuzz/nights/schedules.ts';
+import { loadAnySystem } from '../../../src/runner/resolve/extensions.ts';
+import { planOfSchedule, plansOfSchedule, scheduleOf } from '../../../src/search/fuzz/nights/schedules.ts';
+import { nightsBefore } from '../../../src/search/fuzz/nights/tracking.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
 import { resolveFuzz } from '../../../src/search/fuzz/resolve/campaign-options.ts';
 import { openNights, writeNights } from '../../../src/store/nights-file.ts';
@@ -58,6 +60,26 @@ it('a schedule can choose neither a module nor a setting that the definition lac
   const naming = { system: other, workload: other, cluster: 'ssh', course: { ...plan.course, faultModules: [other] } };
   expect(await planOfSchedule({ ...schedule, ...naming }, asked)).toEqual(plan);
   await expect(planOfSchedule({ ...schedule, settings: { bin: other } }, asked)).rejects.toThrow('no variation bin');
+});
+
+it('each declared value takes the place of one that was renamed', async () => {
+  const { asked } = await resolveFuzz({ system: 'raft', workload: 'register' });
+  const schedule = scheduleOf((await drawFor(asked))(1), asked);
+  const [name = '', values] = Object.entries((await loadAnySystem('raft')).system.variations)[0] ?? [];
+  const plans = await plansOfSchedule({ ...schedule, settings: { [name]: 'renamed' } }, asked);
+  expect(plans.map(({ settings }) => settings[name])).toEqual(values);
+});
+
+it('a failure that returns after an unchecked absence is back', () => {
+  const { nights } = withFailures(withFailures(withFailures(first, []), ['lost']), ['lost']);
+  expect(nights.map(({ results }) => results[0]?.status)).toEqual(['new', 'not seen', 'back', 'known']);
+});
+
+it('a repeated night follows the nights before it, and only the last one is replaced', () => {
+  const all = withFailures(withFailures(first, ['stale']), ['crash']);
+  const repeated = all.nights.map((night) => nightsBefore(all, night.firstSeed, night, 0));
+  expect(repeated.map(({ before }) => before.nights.length)).toEqual([0, 1, 2]);
+  expect(repeated.map(({ isLatest }) => isLatest)).toEqual([false, false, true]);
 });
 
 it('tried sites add up, until a night finds no other', () => {

@@ -1,7 +1,7 @@
 /** A small store in a git repository, into which tests commit bugs. */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { execaSync } from 'execa';
 import type { Nights } from '../../../src/store/nights.ts';
 
@@ -56,28 +56,50 @@ const program = ({ skipsSync = false, cachesReads = false }: Bugs): string => `e
 }
 `;
 
-export function createProject(folder: string) {
-  mkdirSync(folder, { recursive: true });
-  const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
+/** A folder that becomes a repository at its first commit. */
+export function createRepository(folder: string) {
+  const write = (name: string, text: string): void => {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
+  };
   const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
   const git = (...args: readonly string[]): string => execaSync('git', [...identity, ...args], { cwd: folder }).stdout;
-  const plant = (bugs: Bugs): void => write('registers.mjs', program(bugs));
   write('package.json', JSON.stringify({ type: 'module', devDependencies: { clew: '*' } }));
-  write('.gitignore', 'store\nclew.config.mjs\n*.json*\n!package.json\n');
-  write('registers.clew.mjs', definition);
-  plant({});
   return {
     folder,
     write,
     git,
-    plant,
+    /** Replaces a text, which the file must have. */
+    edit(name: string, from: string, to: string): void {
+      const text = readFileSync(join(folder, name), 'utf8');
+      if (!text.includes(from)) throw new Error(`${name} lacks ${from}`);
+      write(name, text.replaceAll(from, to));
+    },
     /** Returns the hash. */
-    commit(subject: string, bugs?: Bugs): string {
-      if (bugs !== undefined) plant(bugs);
+    commit(subject: string): string {
       git('init', '-q');
       git('add', '-A');
       git('commit', '-q', '--allow-empty', '-m', subject);
       return git('rev-parse', 'HEAD');
+    },
+  };
+}
+
+export type Repository = ReturnType<typeof createRepository>;
+
+export function createProject(folder: string) {
+  const repository = createRepository(folder);
+  const { write } = repository;
+  const plant = (bugs: Bugs): void => write('registers.mjs', program(bugs));
+  write('.gitignore', 'store\nclew.config.mjs\n*.json*\n!package.json\n');
+  write('registers.clew.mjs', definition);
+  plant({});
+  return {
+    ...repository,
+    plant,
+    commit(subject: string, bugs?: Bugs): string {
+      if (bugs !== undefined) plant(bugs);
+      return repository.commit(subject);
     },
   };
 }

@@ -15,16 +15,15 @@ const commitOf = (number: number) => ({
 /** Each night has a commit of its own. A failure gets a schedule of 50 kB, except early in the year, which would only be slow. */
 export function withFailures(before: Nights, failures: readonly string[], triedSites: readonly number[] = []): Nights {
   const number = nextNumber(before);
-  const states = statesBefore(before);
+  const commit = commitOf(number);
+  const revision = { commit, isDirty: false, programs: commit.hash.slice(0, 16) };
+  const states = statesBefore(before, revision);
   for (const failure of failures) {
     const state = addOccurrence(states, { failure, reason: 'why '.repeat(99), runs: 1234 }, number);
     if (number > 290) state.tracked = { ...state.tracked, schedule: { course: 'x'.repeat(50_000) } };
   }
-  const commit = commitOf(number);
   const night = {
-    commit,
-    isDirty: false,
-    programs: commit.hash.slice(0, 16),
+    ...revision,
     startedAt: new Date(Date.UTC(2026, 0, number)).toISOString(),
     firstSeed: before.nextSeed,
     lastSeed: before.nextSeed + 999_999,

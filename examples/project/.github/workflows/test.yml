@@ -8,7 +8,7 @@ jobs:
   test:
     runs-on: ubuntu-latest
     # More than the limits of the steps together. A step that times out fails, so its runs are still uploaded.
-    timeout-minutes: 60
+    timeout-minutes: 70
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -26,8 +26,13 @@ jobs:
       - run: npx clew pack store --refuse-secrets
         if: failure()
         timeout-minutes: 10
+      # Only this file is uploaded. Secrets are masked in it, or their files are left out.
+      - name: Archive
+        if: failure() || cancelled()
+        timeout-minutes: 10
+        run: npx clew archive store --output "$RUNNER_TEMP/store.tar.gz" --system ./system.ts --artifact runs
       - uses: actions/upload-artifact@v7
         if: failure() || cancelled()
         with:
           name: runs
-          path: store
+          path: ${{ runner.temp }}/store.tar.gz

@@ -1,6 +1,7 @@
 /** What a night takes from its campaign: the failures with their plans, and the tried sites. */
 
 import { join } from 'node:path';
+import { withoutCause } from '../../../core/subclass.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
 import { proposedFile, reasonToShow, type CampaignRecord, type FailureClass } from '../../../store/campaign.ts';
 import { runFile } from '../../../store/layout.ts';
@@ -15,7 +16,7 @@ import type { CampaignOptions } from '../campaign-api.ts';
 import { simulate } from '../execute/simulate.ts';
 import { drawFor } from '../plan/strategy.ts';
 import { shrinkListed } from '../shrink/shrink-listed.ts';
-import type { Occurrence } from './tracking.ts';
+import type { Occurrence, Sample } from './tracking.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 
 /** Of the runs that are left beside the classes with causes, only a shrunk one may have got its cause. */
@@ -26,42 +27,63 @@ export const attributedRuns = ({
 }: Pick<FailureClass, 'count' | 'isRemainder' | 'smallest'>): number =>
   isRemainder === true ? Number(smallest?.narrowClass !== undefined) : count;
 
+/** How many runs of a class a night replays at an earlier commit. */
+const samplesMax = 8;
+
 export function occurrenceOf(
   found: FailureClass,
   record: CampaignRecord,
   { directory, shrinkMs }: CampaignOptions,
   signal: AbortSignal,
 ): Occurrence {
-  const { failure, earlierName, reason, seeds, smallest, firstRun, problem } = found;
+  const { failure, earlierName, seeds, smallest, firstRun } = found;
   const stored = smallest?.directory ?? firstRun;
-  const plan = async (budgetMs: number): Promise<RunPlan> => {
-    if (smallest !== null) return readPlan(runFile(join(directory, smallest.directory), 'schedule'));
-    const drawn = {
-      ...(await storedPlanOf(seeds[0] ?? record.asked.firstSeed, record, directory)),
-      found: { failure, reason },
+  const sampleOf = async (seed: number, of: FailureClass): Promise<Sample> => {
+    const plan = {
+      ...(await storedPlanOf(seed, record, directory)),
+      found: { failure: of.failure, reason: of.reason },
     };
-    if (shrinkMs === null || problem !== undefined) return drawn;
-    // A campaign does not shrink accepted failures, but a night has to notice their fix.
-    const subject = await subjectOf(drawn);
-    const options = { budgetMs: Math.min(budgetMs, shrinkMs), signal, onProgress: () => undefined };
-    try {
-      return withOriginal(
-        (await shrinkListed(await simulate(drawn, subject, { signal }), subject, failure, options)).plan,
-        drawn,
-      );
-    } catch (thrown) {
-      if (thrown instanceof DoesNotFail) return drawn;
-      throw thrown;
-    }
+    if (shrinkMs === null || of.problem !== undefined) return fixedSample(plan);
+    let shrunk: Promise<RunPlan> | undefined;
+    return { plan, shrink: (budgetMs) => (shrunk ??= shrink(plan, of.failure, Math.min(budgetMs, shrinkMs), signal)) };
   };
+  let first: Promise<Sample> | undefined;
+  // A campaign does not shrink accepted failures, but a night has to notice their fix.
+  const example = (): Promise<Sample> =>
+    (first ??=
+      smallest === null
+        ? sampleOf(seeds[0] ?? record.asked.firstSeed, found)
+        : readPlan(runFile(join(directory, smallest.directory), 'schedule')).then(fixedSample));
+  // A new bug may also be among the runs whose cause was not probed.
+  const unprobed = record.failures.filter((one) => attributedRuns(one) === 0 && one.failure === withoutCause(failure));
+  const others = [found, ...unprobed]
+    .flatMap((of) => of.seeds.map((seed, place) => ({ of, seed, place })))
+    .filter(({ seed }) => seed !== (smallest?.seed ?? seeds[0]))
+    .sort((a, b) => a.place - b.place)
+    .slice(0, samplesMax - 1);
   return {
     ...omitUndefined({ earlierName }),
     failure: smallest?.narrowClass ?? failure,
     reason: reasonToShow(found),
     runs: attributedRuns(found),
     directory: stored && join(directory, stored),
-    plan,
+    plan: async (budgetMs) => (await example()).shrink(budgetMs),
+    samples: () => Promise.all([example(), ...others.map(({ seed, of }) => sampleOf(seed, of))]),
   };
+}
+
+const fixedSample = (plan: RunPlan): Sample => ({ plan, shrink: () => Promise.resolve(plan) });
+
+async function shrink(drawn: RunPlan, failure: string, budgetMs: number, signal: AbortSignal): Promise<RunPlan> {
+  const subject = await subjectOf(drawn);
+  const options = { budgetMs, signal, onProgress: () => undefined };
+  try {
+    const { plan } = await shrinkListed(await simulate(drawn, subject, { signal }), subject, failure, options);
+    return withOriginal(plan, drawn);
+  } catch (thrown) {
+    if (thrown instanceof DoesNotFail) return drawn;
+    throw thrown;
+  }
 }
 
 async function storedPlanOf(

@@ -1,19 +1,28 @@
-/** Gathers a night's evidence: it checks the fix of each earlier failure, and measures the rate of each new one, as `keep` does. */
+/**
+ * Gathers a night's evidence. It checks the fix of each earlier failure, tries the known ones at an earlier commit, and
+ * measures the rate of each new one, as `keep` does.
+ */
 
+import { isDeepStrictEqual } from 'node:util';
+import { withoutPlace } from '../../../core/cause.ts';
 import { messageOf } from '../../../core/errors.ts';
-import { isSameFailure, isStoredAs } from '../../../core/subclass.ts';
+import { isSameFailure, withoutCause } from '../../../core/subclass.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
 import type { Acceptance } from '../../../store/acceptance.ts';
-import type { CampaignAsked } from '../../../store/campaign.ts';
-import { isSameCode, lastSeenIn, type Nights, type Revision } from '../../../store/nights.ts';
+import { isSameCode, lastSeenIn, type Revision } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 import { checkFix, type FixCheck } from '../fixes/check-fix.ts';
-import { describeRate, ratesOf, withRates } from '../fixes/failure-rate.ts';
+import { describeRate, ratesOf } from '../fixes/failure-rate.ts';
 import { defaultMeasureMs, measureFailure } from '../fixes/measure.ts';
 import { threadCpuMs } from '../shrink/shrink-listed.ts';
-import { planOfSchedule, scheduleOf } from './schedules.ts';
+import { variations } from './baseline.ts';
+import { compareWithBaseline, whereFailsAs, type CompareOptions } from './compare.ts';
+import { planOfSchedule, plansOfSchedule, scheduleOf, withoutOriginal } from './schedules.ts';
 import {
+  acceptedReason,
+  addEvidence,
   addOccurrence,
+  isTrackedAs,
   nextNumber,
   nightsLimits,
   scheduleBytes,
@@ -21,62 +30,71 @@ import {
   type Occurrence,
 } from './tracking.ts';
 
-export interface CheckOptions {
-  readonly asked: CampaignAsked;
-  readonly before: Nights;
+interface CheckOptions extends CompareOptions {
   readonly revision: Revision;
   readonly accept: readonly Acceptance[];
-  /** CPU time for all failures together. */
-  readonly budgetMs: number;
-  readonly signal: AbortSignal;
-  readonly onProgress: (text: string) => void;
 }
 
-/** The least number for each check. A measured rate may need more. */
-const variations = 20;
 /** How many further failures the check of one fix may find. */
 const otherFailuresMax = 3;
 
-/** Updates `states`, and adds the failures that only the checks have found. An error affects only its own failure. */
-export async function checkFailures(states: FailureState[], options: CheckOptions): Promise<void> {
-  const endMs = threadCpuMs() + options.budgetMs;
-  const unmeasured = (): readonly FailureState[] =>
-    states.filter(({ tracked, occurrences }) => occurrences.length > 0 && tracked.schedule?.['measured'] === undefined);
-  const runEach = async (all: readonly FailureState[], reserved: () => number, action: typeof check): Promise<void> => {
+/**
+ * Updates `states`, and adds the failures that only the checks have found. `budgetMs` is the CPU time for all failures
+ * together. An error affects only its own failure.
+ */
+export async function checkFailures(
+  states: FailureState[],
+  budgetMs: number,
+  options: Omit<CheckOptions, 'leftMs'>,
+): Promise<void> {
+  const usedMs = (): number => threadCpuMs() + options.baselines.cpuMs();
+  const endMs = usedMs() + budgetMs;
+  const runEach = async (all: readonly FailureState[], action: typeof check, reserved = () => 0): Promise<void> => {
     for (const [index, state] of all.entries()) {
       if (options.signal.aborted) return;
-      const budgetMs = (endMs - threadCpuMs()) / (all.length - index + reserved());
-      if (budgetMs <= 0) addEvidence(state, 'there was no time for its schedule: raise --check-budget');
+      const untilMs = usedMs() + (endMs - usedMs()) / (all.length - index + reserved());
+      // Without time, a comparison still has to say whether one was needed.
+      if (untilMs <= usedMs() && action !== compare)
+        addEvidence(state, 'there was no time for its schedule: raise --check-budget');
       else
-        await action(state, { ...options, budgetMs }, states).catch((thrown: unknown) => {
+        await action(state, { ...options, leftMs: () => untilMs - usedMs() }, states).catch((thrown: unknown) => {
           addEvidence(state, `its schedule can't be run: ${messageOf(thrown)}`);
           // Tonight's run takes its place.
           if (state.occurrences.length > 0) state.tracked = { ...state.tracked, schedule: undefined };
         });
     }
   };
-  const earlier = states.filter(({ was }) => was !== 'unknown');
+  const present = (): readonly FailureState[] => states.filter(({ occurrences }) => occurrences.length > 0);
+  const unmeasured = (): readonly FailureState[] =>
+    present().filter(({ tracked }) => tracked.schedule?.['measured'] === undefined);
+  /** Those that would leave the night green because of their names. */
+  const matched = (): readonly FailureState[] =>
+    present().filter(
+      (state) => state.was === 'open' || (state.was !== 'fixed' && acceptedReason(state, options.accept) !== undefined),
+    );
+  const earlier = states.filter(({ was, occurrences }) => was !== 'unknown' || occurrences.length === 0);
   const fixed = earlier.filter(({ was, occurrences }) => was === 'fixed' && occurrences.length === 0);
   await runEach(
     earlier.filter((state) => !fixed.includes(state)),
-    () => unmeasured().length,
     check,
+    () => unmeasured().length + matched().length,
   );
+  await runEach(matched(), compare, () => unmeasured().length);
   const first = unmeasured();
-  await runEach(first, () => 0, measure);
+  await runEach(first, measure);
   // Fixed failures accumulate, so they get only the time that is left.
-  await runEach(fixed.toReversed(), () => 0, check);
+  await runEach(fixed.toReversed(), check);
   await runEach(
     unmeasured().filter((state) => !first.includes(state)),
-    () => 0,
     measure,
   );
 }
 
-function addEvidence(state: FailureState, text: string): void {
-  const { evidence } = state.tracked;
-  state.tracked = { ...state.tracked, evidence: evidence === undefined ? text : `${evidence}; ${text}` };
-}
+const compare: typeof check = (state, options, states) =>
+  compareWithBaseline(state, options, states).catch((thrown: unknown) => {
+    state.isMatchedByName = true;
+    addEvidence(state, `matched only by name: ${messageOf(thrown)}`);
+  });
 
 /** `plan` has its failure as `found`. */
 export const occurrenceIn = (plan: RunPlan): Occurrence => ({
@@ -97,66 +115,113 @@ async function check(state: FailureState, options: CheckOptions, states: Failure
     return;
   }
   options.onProgress(`checking whether "${failure}" is fixed`);
-  const plan = await planOfSchedule(schedule, asked);
-  // A scenario would also find the other bugs of its class.
   const isAmbiguous = states.some(
     ({ tracked, occurrences }) => occurrences.length > 0 && isSameFailure(tracked.failure, failure),
   );
-  const result = await checkAmongOthers(isAmbiguous ? withoutOriginal(plan) : plan, failure, states, options);
-  const { failing, valid, evidence, passed } = result;
-  if (failing !== null && isStoredAs(failing.found, failure)) {
-    if (hasOccurred) return;
-    state.occurrences.push({ ...occurrenceIn(failing), failure });
-    addEvidence(
-      state,
-      `the search missed it, but its schedule ${state.was === 'fixed' ? 'fails again' : 'still fails'}`,
+  const results: FixCheck[] = [];
+  for (const plan of await plansOfSchedule(schedule, asked)) {
+    const { result, successors } = await checkAmongOthers(
+      isAmbiguous ? withoutOriginal(plan) : plan,
+      failure,
+      states,
+      options,
     );
-  } else if (valid === true && evidence !== null && !isUnchanged) {
+    const current = scheduleOf(plan, asked);
+    const hasOtherSettings = !isDeepStrictEqual(current['settings'], schedule['settings']);
+    if (result.failing !== null && isTrackedAs(result.failing.found, failure)) {
+      // The commits of its range don't know the new settings.
+      state.tracked = { ...state.tracked, schedule: current, ...(hasOtherSettings && { range: undefined }) };
+      state.recurrence = { ...occurrenceIn(result.failing), failure };
+      if (hasOccurred) return;
+      state.occurrences.push(state.recurrence);
+      addEvidence(
+        state,
+        `the search missed it, but its schedule ${state.was === 'fixed' ? 'fails again' : 'still fails'}`,
+      );
+      return;
+    }
+    if (!hasOccurred && !isUnchanged)
+      for (const successor of successors) if (await rename(state, successor, hasOtherSettings, options)) return;
+    // The variations that pass may be just those that passed with the bug, too.
+    results.push(successors.length > 0 ? { ...result, valid: 'unknown' } : result);
+  }
+  const result = results.find(({ valid }) => valid !== true) ?? results[0];
+  if (result === undefined) return;
+  if (result.valid === true && result.evidence !== null && !isUnchanged) {
     state.hasPassedCheck = true;
-    addEvidence(state, `${passed} variations passed; with the bug, ${describeRate(evidence.rate)}`);
-    for (const other of new Set(
-      state.occurrences.splice(0).map((one) => addOccurrence(states, one, nextNumber(before))),
-    ))
-      if (other.was === 'unknown')
-        addEvidence(
-          other,
-          'the earlier schedule of this class passes, so this is another bug, or the fix is incomplete',
-        );
+    addEvidence(state, `${result.passed} variations passed; with the bug, ${describeRate(result.evidence.rate)}`);
+    const others = new Set(state.occurrences.splice(0).map((one) => addOccurrence(states, one, nextNumber(before))));
+    for (const other of [...others].filter(({ was }) => was === 'unknown'))
+      addEvidence(other, 'the earlier schedule of this class passes, so this is another bug, or the fix is incomplete');
   } else if (!hasOccurred) addEvidence(state, whyNotFixed(result));
 }
 
-function withoutOriginal(plan: RunPlan): RunPlan {
-  const { scenario: _, ...alone } = plan;
-  return withRates(
-    alone,
-    ratesOf(plan).filter(({ of }) => of === 'schedule'),
-    plan.measured?.calls,
-  );
+/** The schedule of `state` now has the failure `successor`. If they are one bug, `state` takes its name and its runs. */
+async function rename(
+  state: FailureState,
+  successor: FailureState,
+  hasOtherSettings: boolean,
+  options: CheckOptions,
+): Promise<boolean> {
+  const formerName = state.tracked.failure;
+  const { failure, schedule } = successor.tracked;
+  const hasMoved = withoutPlace(failure) === withoutPlace(formerName);
+  if (hasMoved) addEvidence(state, 'its schedule has the same crash in another place');
+  else if (hasOtherSettings && withoutCause(failure) === withoutCause(formerName))
+    addEvidence(state, 'its schedule fails with a renamed setting');
+  else {
+    // Without this evidence the successor stays new, which hides nothing.
+    const where = state.was === 'fixed' ? null : await whereFailsAs(state, successor, options).catch(() => null);
+    if (where === null) return false;
+    addEvidence(state, `tonight's schedule fails under the former name at ${where}`);
+  }
+  addEvidence(state, `its class was "${formerName}"`);
+  // In the commits of its range, a bisection would recognise only a moved crash.
+  state.tracked = { ...state.tracked, failure, schedule, ...(!hasMoved && { range: undefined }) };
+  state.occurrences = successor.occurrences.splice(0);
+  state.formerName = formerName;
+  return true;
 }
 
-/** A variation with another failure is no evidence, and does not end the check. That failure is added to `states`. */
+/**
+ * A variation with another failure is no evidence, and does not end the check. That failure is added to `states`. The
+ * `successors` are the new failures that the schedule has about as often as it had its own.
+ */
 async function checkAmongOthers(
   plan: RunPlan,
   failure: string,
   states: FailureState[],
-  { accept, before, budgetMs, signal }: CheckOptions,
-): Promise<FixCheck> {
+  { accept, before, leftMs, signal }: CheckOptions,
+) {
   const subject = await subjectOf(plan);
-  const endMs = threadCpuMs() + budgetMs;
+  const runs: (readonly string[])[] = [];
+  const onRun = ({ course, nodes }: RunPlan, failures: readonly string[]): void => {
+    if (course.kind === plan.course.kind && nodes.length === plan.nodes.length) runs.push(failures);
+  };
+  const rate = ratesOf(plan).find(({ of }) => of === 'schedule');
+  const isSuccessor = ({ was, tracked, occurrences }: FailureState): boolean => {
+    const shows = runs.map((failures) => failures.some((one) => isSameFailure(one, tracked.failure)));
+    const expected = rate === undefined ? Infinity : (runs.length * rate.failures) / rate.runs;
+    // The first run is the stored schedule itself.
+    return (
+      was === 'unknown' && occurrences.length > 0 && (shows[0] === true || shows.filter(Boolean).length > expected / 2)
+    );
+  };
   for (let found = 1; ; found++) {
-    const others = states.flatMap(({ occurrences }) => occurrences);
-    const budgetS = (endMs - threadCpuMs()) / 1000;
     const result = await checkFix(plan, subject, failure, {
       variations,
-      budgetS,
-      accept: [...accept, ...others],
+      budgetS: leftMs() / 1000,
+      accept: [...accept, ...states.flatMap(({ occurrences }) => occurrences)],
+      onRun,
       signal,
     });
     const { failing } = result;
-    if (failing === null || isStoredAs(failing.found, failure)) return result;
-    const other = addOccurrence(states, occurrenceIn(failing), nextNumber(before));
-    if (other.occurrences.length === 1) addEvidence(other, `it showed in a variation of "${failure}"`);
-    if (found === otherFailuresMax) return result;
+    const isOther = failing !== null && !isTrackedAs(failing.found, failure);
+    if (isOther) {
+      const other = addOccurrence(states, occurrenceIn(failing), nextNumber(before));
+      if (other.occurrences.length === 1) addEvidence(other, `it showed in a variation of "${failure}"`);
+    }
+    if (!isOther || found === otherFailuresMax) return { result, successors: states.filter(isSuccessor) };
   }
 }
 
@@ -169,13 +234,12 @@ function whyNotFixed({ valid, isMeasured, isOutOfTime, failing, misses, undecide
   return `${counts}, which does not show a fix: ${why}`;
 }
 
-async function measure(state: FailureState, { asked, budgetMs, signal, onProgress }: CheckOptions): Promise<void> {
+async function measure(state: FailureState, { asked, leftMs, signal, onProgress }: CheckOptions): Promise<void> {
   const [occurrence] = state.occurrences;
   if (occurrence?.plan === undefined) return;
   const { failure, reason } = occurrence;
   onProgress(`measuring how often variations of "${failure}" fail`);
-  const endMs = threadCpuMs() + budgetMs;
-  const schedule = scheduleOf({ ...(await occurrence.plan(budgetMs / 2)), found: { failure, reason } }, asked);
+  const schedule = scheduleOf({ ...(await occurrence.plan(leftMs() / 2)), found: { failure, reason } }, asked);
   if (scheduleBytes(schedule) > nightsLimits.scheduleBytes) {
     addEvidence(state, 'its schedule is too long to store: raise --shrink-budget');
     return;
@@ -183,8 +247,8 @@ async function measure(state: FailureState, { asked, budgetMs, signal, onProgres
   // The rate has to be that of the plan which later nights restore.
   const plan = await planOfSchedule(schedule, asked);
   const subject = await subjectOf(plan);
-  const leftMs = Math.min(endMs - threadCpuMs(), defaultMeasureMs(plan, subject));
-  const measured = await measureFailure(plan, subject, failure, { budgetMs: leftMs, signal });
+  const budgetMs = Math.min(leftMs(), defaultMeasureMs(plan, subject));
+  const measured = await measureFailure(plan, subject, failure, { budgetMs, signal });
   state.tracked = { ...state.tracked, failure, schedule: scheduleOf(measured.plan, asked) };
   if (ratesOf(measured.plan).length === 0)
     addEvidence(state, `none of ${measured.runs} variations failed, so it can't be bisected or shown to be fixed yet`);

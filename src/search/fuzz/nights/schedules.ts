@@ -15,6 +15,7 @@ import type { CampaignAsked } from '../../../store/campaign.ts';
 import { originalFields, type RunPlan } from '../../../store/plan.ts';
 import { withFaultModules } from '../../../store/proposed-plan.ts';
 import { planFrom } from '../../../store/read-plan.ts';
+import { ratesOf, withRates } from '../fixes/failure-rate.ts';
 import { checkOriginal } from '../fixes/regressions.ts';
 
 const storedFields: readonly string[] = [
@@ -49,12 +50,17 @@ export function scheduleOf(plan: RunPlan, asked: CampaignAsked): Fields {
 
 const source = 'its schedule';
 
-/** Throws a UsageError if the schedule is invalid, or no longer fits the system. */
-export async function planOfSchedule(schedule: Fields, asked: CampaignAsked): Promise<RunPlan> {
+function readSchedule(schedule: Fields, asked: CampaignAsked): RunPlan {
   const { system, mutant } = asked;
   const { workload: name } = schedule;
   const workload = typeof name === 'string' && !isModulePath(name) ? name : asked.workload;
-  const stored = planFrom({ ...storedPart(schedule), system, mutant, workload }, source);
+  return planFrom({ ...storedPart(schedule), system, mutant, workload }, source);
+}
+
+/** Throws a UsageError if the schedule is invalid, or no longer fits the system. */
+export async function planOfSchedule(schedule: Fields, asked: CampaignAsked): Promise<RunPlan> {
+  const { system } = asked;
+  const stored = readSchedule(schedule, asked);
   const definition = (await loadAnySystem(system)).system;
   const drawn: Settings = { ...stored.scenario?.settings, ...stored.settings };
   for (const [setting, value] of Object.entries(drawn)) {
@@ -69,6 +75,51 @@ export async function planOfSchedule(schedule: Fields, asked: CampaignAsked): Pr
   await checkPlan(plan, source);
   await checkOriginal(plan, source, { system });
   return plan;
+}
+
+/** A fix has to pass with each of them. */
+const replacementsMax = 24;
+
+/**
+ * The plans that a schedule of another commit may stand for, at least one. A setting or value that the definition lacks may
+ * have been renamed, so each declared one takes its place in turn. Throws as `planOfSchedule` does.
+ */
+export async function plansOfSchedule(schedule: Fields, asked: CampaignAsked): Promise<readonly RunPlan[]> {
+  const stored = readSchedule(schedule, asked);
+  const { system } = await loadAnySystem(asked.system);
+  const isValid = ([name, value]: readonly [string, Json]): boolean =>
+    Object.hasOwn(asked.settings, name) || isDeclared(system, name, value);
+  const validPart = (settings: Settings): Settings => Object.fromEntries(Object.entries(settings).filter(isValid));
+  const { scenario } = stored;
+  const used = { ...scenario?.settings, ...stored.settings, ...asked.settings };
+  const unused = Object.keys(system.variations).filter((name) => !Object.hasOwn(used, name));
+  let candidates: readonly Settings[] = [validPart(stored.settings)];
+  for (const [name, value] of Object.entries(stored.settings).filter((entry) => !isValid(entry))) {
+    const names = Object.hasOwn(system.variations, name) ? [name] : unused;
+    const choices = names.flatMap((one) => (system.variations[one] ?? []).map((other) => ({ [one]: other })));
+    if (choices.length > 0) candidates = candidates.flatMap((rest) => choices.map((one) => ({ ...rest, ...one })));
+    if (candidates.length > replacementsMax)
+      throw new UsageError(
+        `the definition has no variation ${name}=${JSON.stringify(value)}, and too many others to try`,
+      );
+  }
+  // Shrinking has shown that the failure needs none of the settings that only the original run has.
+  const edited = scenario ? { ...stored, scenario: { ...scenario, settings: validPart(scenario.settings) } } : stored;
+  const measured = withRates(edited, ratesOf(stored), stored.measured?.calls);
+  const plans: RunPlan[] = [];
+  for (const settings of candidates)
+    plans.push(await planOfSchedule(scheduleOf({ ...measured, settings }, asked), asked));
+  return plans;
+}
+
+/** Without the run that it was shrunk from, which would also find the other bugs of its class. */
+export function withoutOriginal(plan: RunPlan): RunPlan {
+  const { scenario: _, ...alone } = plan;
+  return withRates(
+    alone,
+    ratesOf(plan).filter(({ of }) => of === 'schedule'),
+    plan.measured?.calls,
+  );
 }
 
 /** Whether a campaign on this system can draw that value. */

@@ -2,10 +2,12 @@
 
 import { shorten } from '../../../../reports/format/values.ts';
 import { type FailureNames, isStoredAs } from '../../../core/subclass.ts';
-import { acceptanceOf, type Acceptance } from '../../../store/acceptance.ts';
+import { acceptanceOf, fitsPattern, type Acceptance } from '../../../store/acceptance.ts';
 import {
   isNews,
   isPresent,
+  lastSeenIn,
+  mayDiffer,
   resultIn,
   type CommitRange,
   type FailureStatus,
@@ -16,6 +18,13 @@ import {
 } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 
+/** A failing run of tonight's search. */
+export interface Sample {
+  readonly plan: RunPlan;
+  /** Takes at most this much CPU time, and only at its first call. */
+  readonly shrink: (budgetMs: number) => Promise<RunPlan>;
+}
+
 /** A class of failures that has shown tonight. */
 export interface Occurrence extends FailureNames {
   readonly reason: string;
@@ -25,15 +34,29 @@ export interface Occurrence extends FailureNames {
   readonly directory?: string | undefined;
   /** Gives a simulated plan with it, which it may shrink for this much CPU time. */
   readonly plan?: (budgetMs: number) => Promise<RunPlan>;
+  /** Some of its runs, beginning with that of `plan`. */
+  readonly samples?: () => Promise<readonly Sample[]>;
 }
 
 /** A failure while its night is evaluated. */
 export interface FailureState {
   tracked: TrackedFailure;
-  /** Before tonight. */
-  readonly was: 'unknown' | 'open' | 'fixed';
+  /** Before tonight. `absent`: it was not seen in other code, so it may have been fixed without evidence. */
+  readonly was: 'unknown' | 'open' | 'absent' | 'fixed';
   occurrences: Occurrence[];
   hasPassedCheck: boolean;
+  /** The variation of its stored schedule that still fails. */
+  recurrence?: Occurrence;
+  /** Its class until tonight, if it was renamed. */
+  formerName?: string;
+  /** Its schedule passes at an earlier commit. */
+  isAbsentAtBaseline?: boolean;
+  isMatchedByName?: boolean;
+}
+
+export function addEvidence(state: FailureState, text: string): void {
+  const { evidence } = state.tracked;
+  state.tracked = { ...state.tracked, evidence: evidence === undefined ? text : `${evidence}; ${text}` };
 }
 
 /** With these limits, a file has less than 10 MB. */
@@ -46,65 +69,93 @@ export const nightsLimits = {
   text: 400,
 } as const;
 
-export function statesBefore({ nights, failures }: Nights): FailureState[] {
-  return failures.map(({ evidence: _, ...tracked }) => {
-    const { status = 'fixed' } = resultIn(nights.at(-1), tracked.id) ?? {};
-    return { tracked, was: status === 'fixed' ? 'fixed' : 'open', occurrences: [], hasPassedCheck: false };
-  });
+export function statesBefore({ nights, failures }: Nights, tonight: Revision): FailureState[] {
+  const stateOf = (id: number): FailureState['was'] => {
+    const lastSeen = lastSeenIn(nights, id);
+    // Only an earlier attempt at tonight has found it.
+    if (lastSeen === undefined) return 'unknown';
+    if ((resultIn(nights.at(-1), id)?.status ?? 'fixed') === 'fixed') return 'fixed';
+    // A fix and its undoing take two changes. With fewer, the nights between have only missed the failure.
+    const mayHaveFix = (night: Night): boolean =>
+      night.number > lastSeen.number && mayDiffer(lastSeen, night) && mayDiffer(night, tonight);
+    return nights.some(mayHaveFix) ? 'absent' : 'open';
+  };
+  return failures.map(({ evidence: _, ...tracked }) => ({
+    tracked,
+    was: stateOf(tracked.id),
+    occurrences: [],
+    hasPassedCheck: false,
+  }));
 }
+
+/** A stored class may have a masked secret, which stands for any text. */
+export const isTrackedAs = (found: FailureNames | undefined, name: string): boolean =>
+  isStoredAs(found, name) || (name.includes('********') && fitsPattern(name, found?.failure ?? ''));
 
 export const nextNumber = ({ nights }: Nights): number => (nights.at(-1)?.number ?? 0) + 1;
 
 /** Adds the occurrence to the failure that it fits best, or else as a new failure of night `number`. Returns that failure. */
 export function addOccurrence(states: FailureState[], occurrence: Occurrence, number: number): FailureState {
-  const { failure, reason } = occurrence;
+  const { failure } = occurrence;
   const candidates = states.filter(
     // The campaign has told tonight's classes apart already.
     ({ tracked, was, hasPassedCheck }) =>
       !hasPassedCheck &&
       (was === 'unknown' && occurrence.runs > 0
         ? tracked.failure === failure
-        : isStoredAs(occurrence, tracked.failure)),
+        : isTrackedAs(occurrence, tracked.failure)),
   );
   const rank = ({ tracked, was }: FailureState): number =>
     2 * Number(tracked.failure !== failure) + Number(was === 'fixed');
-  let [state] = candidates.sort((a, b) => rank(a) - rank(b) || b.tracked.id - a.tracked.id);
-  if (state === undefined) {
-    const id = states.reduce((max, { tracked }) => Math.max(max, tracked.id), 0) + 1;
-    state = {
-      tracked: { id, failure, reason, firstNight: number },
-      was: 'unknown',
-      occurrences: [],
-      hasPassedCheck: false,
-    };
-    states.push(state);
-  }
+  const [state = addFailure(states, occurrence, number)] = candidates.sort(
+    (a, b) => rank(a) - rank(b) || b.tracked.id - a.tracked.id,
+  );
   // Other crashes that had the same name are then told apart.
   if (state.tracked.failure === occurrence.earlierName) state.tracked = { ...state.tracked, failure };
   state.occurrences.push(occurrence);
   return state;
 }
 
-/** Undefined for a failure that stays fixed. */
+/** Adds a new failure of night `number`, still without occurrences. */
+export function addFailure(states: FailureState[], { failure, reason }: Occurrence, number: number): FailureState {
+  const id = states.reduce((max, { tracked }) => Math.max(max, tracked.id), 0) + 1;
+  const tracked = { id, failure, reason, firstNight: number };
+  const state: FailureState = { tracked, was: 'unknown', occurrences: [], hasPassedCheck: false };
+  states.push(state);
+  return state;
+}
+
+/** Undefined for a failure that stays fixed, and for a new one that has turned out to be another. */
 export function statusOf({ was, occurrences, hasPassedCheck }: FailureState): FailureStatus | undefined {
-  if (occurrences.length > 0) return ({ unknown: 'new', open: 'known', fixed: 'back' } as const)[was];
-  if (was === 'fixed') return undefined;
+  if (occurrences.length > 0) return ({ unknown: 'new', open: 'known', absent: 'back', fixed: 'back' } as const)[was];
+  if (was === 'fixed' || was === 'unknown') return undefined;
   return hasPassedCheck ? 'fixed' : 'not seen';
 }
 
 /**
- * The nights that this one follows. If it is the last of them, as when a merge is repeated or a campaign resumed, it replaces
- * that one. Null if it is an earlier one, on which others have built.
+ * The nights that this one follows. It repeats a night that has its seeds and commit, and replaces that if it is the last.
+ * `laterNights` have tested descendants of its commit. A night that is not the latest must not be recorded, since its old
+ * code would bring fixed failures back.
  */
-export function nightsBefore(all: Nights, firstSeed: number, { commit }: Revision): Nights | null {
-  const same = all.nights.findLast((night) => night.firstSeed === firstSeed && night.commit?.hash === commit?.hash);
-  if (same === undefined) return all;
-  if (same !== all.nights.at(-1)) return null;
-  return {
-    ...all,
-    nights: all.nights.slice(0, -1),
-    failures: all.failures.filter(({ firstNight }) => firstNight < same.number),
-  };
+export function nightsBefore(all: Nights, firstSeed: number, { commit }: Revision, laterNights: number) {
+  const { length } = all.nights;
+  const same = all.nights.findLastIndex(
+    (night) => night.firstSeed === firstSeed && night.commit?.hash === commit?.hash,
+  );
+  const nights = all.nights.slice(0, same < 0 ? length - laterNights : same);
+  // The schedules of a repeated night stay, in case this search misses their failures.
+  const lastNumber = (all.nights[same] ?? nights.at(-1))?.number ?? 0;
+  const failures = all.failures.filter(({ firstNight }) => firstNight <= lastNumber);
+  return { before: { ...all, nights, failures }, isLatest: same < 0 ? laterNights === 0 : same === length - 1 };
+}
+
+/** The reason of the entry that accepts all occurrences of the failure. */
+export function acceptedReason(
+  { tracked, occurrences }: FailureState,
+  accept: readonly Acceptance[],
+): string | undefined {
+  const reasons = (occurrences.length > 0 ? occurrences : [tracked]).map((one) => acceptanceOf(accept, one)?.reason);
+  return reasons.includes(undefined) ? undefined : reasons[0];
 }
 
 export interface Tonight {
@@ -120,17 +171,28 @@ export function withNight(before: Nights, { night, states, range, accept, triedS
   const results = states.flatMap((state) => {
     const status = statusOf(state);
     const runs = state.occurrences.reduce((sum, one) => sum + one.runs, 0);
-    return status === undefined ? [] : [{ id: state.tracked.id, status, runs: Math.min(runs, night.runs) }];
+    const byName = state.isMatchedByName === true && { isMatchedByName: true };
+    return status === undefined ? [] : [{ id: state.tracked.id, status, runs: Math.min(runs, night.runs), ...byName }];
   });
   const short = (text: string | undefined): string | undefined => text && shorten(text, nightsLimits.text);
   const failures = states.map((state): TrackedFailure => {
-    const { tracked, occurrences } = state;
-    const reasons = (occurrences.length > 0 ? occurrences : [tracked]).map((one) => acceptanceOf(accept, one)?.reason);
+    const { tracked, occurrences, was } = state;
+    const isBack = statusOf(state) === 'back';
+    const accepted = acceptedReason(state, accept);
+    // An entry was written for a bug that the project had then.
+    const isRegression = state.isAbsentAtBaseline === true || (isBack && was === 'fixed');
+    const evidence = [
+      isBack && was === 'absent' ? 'it was not seen in other code, so it may have been fixed meanwhile' : [],
+      tracked.evidence ?? [],
+      isRegression && accepted !== undefined
+        ? '"accept" has its class, but an earlier commit did not have this bug'
+        : [],
+    ].flat();
     return {
       ...tracked,
       reason: shorten(occurrences[0]?.reason ?? tracked.reason, nightsLimits.text),
-      evidence: short(tracked.evidence),
-      accepted: reasons.includes(undefined) ? undefined : short(reasons[0]),
+      evidence: evidence.length === 0 ? undefined : short(evidence.join('; ')),
+      accepted: isRegression ? undefined : short(accepted),
       range: isNews(statusOf(state)) ? range : tracked.range,
     };
   });
