@@ -114,7 +114,12 @@ export class ScenarioDriver {
   async run(): Promise<boolean> {
     const stage = this.#stage;
     const { view, load } = stage;
-    const { plan, schedule } = this.#options;
+    const { plan, schedule, nowMs } = this.#options;
+    const { firstFaultMs = 0 } = plan;
+    if (nowMs() < firstFaultMs) {
+      this.#setDeadline(firstFaultMs);
+      await stage.wait.until(() => nowMs() >= firstFaultMs, Infinity);
+    }
     this.#setDeadline(this.#fromMs + this.#lengthMs / 4);
     // Some faults have to meet the first requests.
     if (schedule[0]?.atMs === 0) await this.#scheduled(this.#unused.shift());

@@ -36,6 +36,8 @@ export interface ScenarioPlan {
   readonly last?: readonly string[];
   /** The scenarios are played in each phase of an upgrade. Only for a steady load. */
   readonly hasVersionPhases?: boolean;
+  /** No fault comes before this time. Only for a steady load. */
+  readonly firstFaultMs?: number;
   readonly hasOptionalSteps: boolean;
   readonly extraSteps: readonly string[];
   /** That a situation in a scenario leads to an extra step. */

@@ -17,6 +17,7 @@ export const scenarioPlanCheck = (moment: Check): Check =>
     random: texts,
     last: optional(texts),
     hasVersionPhases: optional(flag),
+    firstFaultMs: optional(moment),
     hasOptionalSteps: flag,
     extraSteps: texts,
     extraStepOdds: number(1),

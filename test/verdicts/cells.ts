@@ -68,8 +68,6 @@ const limits: Partial<Record<Field, string>> = {
   damage: 'claim damage',
   // It is for campaigns.
   everyNodeRecovers: 'claim everyNodeRecovers',
-  // The first fault comes too soon. without-faults.test.ts finds its bugs.
-  failsOn: 'checker unexpected-errors',
 };
 
 export const fieldCells: readonly Cell[] = (Object.keys(declarations) as Field[]).flatMap((field) => {

@@ -24,6 +24,13 @@ it.each([
   expect((await run(`failsOn: ['${check}']`)).outcome.failures).toMatchObject([{ check }]);
 });
 
+it('a default test leaves time for the listed checks before its first fault', async () => {
+  const system = writeDefinition(folder, { ...variant, field: 'failsOn' });
+  const { outcome } = await runDefinition(system, { rate: 15, faults: ['kill'], settings: { bug: 'slows-down' } });
+  expect(outcome.failures.map(({ check }) => check)).toContain('slowdown');
+  expect(outcome.injected()).not.toEqual([]);
+});
+
 it('a listed check that had too few calls is not a pass', async () => {
   const system = writeDefinition(folder, { ...variant, field: 'failsOn' });
   const { notChecked } = await runDefinition(system, { ...options, timeLimitS: 2 });

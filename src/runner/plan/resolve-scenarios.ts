@@ -14,6 +14,7 @@ export interface ScenarioTarget {
   /** Scenarios that follow those of the mix. */
   readonly last?: readonly string[];
   readonly hasVersionPhases?: boolean;
+  readonly firstFaultMs?: number;
   /** It has several groups of nodes. */
   readonly hasRoles: boolean;
   /** Its status shows when a failover is over, so it needs no long outage. */
@@ -33,6 +34,7 @@ export function resolveScenarios(
     canDirectLoad,
     last = [],
     hasVersionPhases = false,
+    firstFaultMs = 0,
     hasRoles,
     showsFailovers = false,
     mayOverrun,
@@ -62,6 +64,7 @@ export function resolveScenarios(
     random: mix.random,
     ...(last.length > 0 && { last }),
     ...(hasVersionPhases && { hasVersionPhases }),
+    ...(firstFaultMs > 0 && { firstFaultMs }),
     hasOptionalSteps: has('optionalSteps'),
     extraSteps: isDisturbed && has('extraSteps') ? extraSteps.filter(isEnabled) : [],
     extraStepOdds,

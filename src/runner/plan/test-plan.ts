@@ -132,6 +132,10 @@ function resolveRun(test: ResolvedOptions, cluster: Omit<FaultTarget, 'machines'
   return { options: { ...test, system, faults: disks.faults }, can, mayReact, settings, capabilities, disks, omitted };
 }
 
+/** The checks of `failsOn` judge only the calls before the first fault. */
+const timeWithoutFaultsMs = (system: ResolvedOptions['system']): number =>
+  system.systemKind === 'servers' && (system.failsOn ?? []).length > 0 ? 15_000 : 0;
+
 /** One run: its plan, its loaded system and workload, and metadata for its record. */
 export interface PlannedRun {
   readonly plan: RunPlan;
@@ -173,6 +177,7 @@ export function planTest(
       canDirectLoad: false,
       last: disks.areLast ? mixOf(policy, 'badDisk').first : [],
       hasVersionPhases,
+      firstFaultMs: options.hasTimeLimit ? 0 : timeWithoutFaultsMs(system),
       hasRoles: scenarioGroups(system, common).length > 1,
       showsFailovers: !can.outlastTimeouts,
       // No default suits both a failover of a second and one of a minute.
