@@ -172,7 +172,8 @@ function dispatch(event: WorldEvent, { at, traffic, receipts, hash, isStopped }:
       const { link, message } = event;
       const receiver = at(link.to);
       if (!traffic.arrives(link, message, receiver)) return false;
-      receipts.arrived(link);
+      // A copy may arrive seconds late, and would make a paused sender or a clogged link look active.
+      if (event.isCopy !== true) receipts.arrived(link);
       return receiver.perform(event);
     }
     case 'ping':

@@ -20,7 +20,7 @@ export interface ClientCall {
 
 /** An input for a node to handle. */
 export type NodeInput =
-  | { readonly kind: 'deliver'; readonly link: Link; readonly message: Json }
+  | { readonly kind: 'deliver'; readonly link: Link; readonly message: Json; readonly isCopy?: true }
   /** `atUs` is when the event was due. If a timer was reset, only its last event counts. */
   | {
       readonly kind: 'timer';

@@ -42,7 +42,7 @@ export function messageTraffic({ time, net, ids, adversary: wanted, onTrace }: T
     const delay = Math.max(latency, leastUs);
     time.push({ kind: 'deliver', link, message }, delay);
     const copy = net.duplicate(link);
-    if (copy >= 0) time.push({ kind: 'deliver', link, message }, Math.max(copy, leastUs));
+    if (copy >= 0) time.push({ kind: 'deliver', link, message, isCopy: true }, Math.max(copy, leastUs));
     return delay;
   };
   const adversary = adversaryAtWork(time, ids, wanted, (link, message) => void send(link, message, 0));
