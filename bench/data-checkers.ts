@@ -60,6 +60,8 @@ const folder = options.keep ?? mkdtempSync(join(tmpdir(), 'clew-data-checkers-')
 mkdirSync(folder, { recursive: true });
 console.log(markdown({ columns, rows }));
 try {
+  // Otherwise the first case would pay for filling Node's cache of compiled modules.
+  costOf([launcher, 'list', 'checkers']);
   for (const [checker, rounds] of Object.entries(cases)) {
     if (positionals.length > 0 && !positionals.includes(checker)) continue;
     const file = join(folder, `${checker}-${operations}.jsonl`);

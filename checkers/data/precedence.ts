@@ -46,16 +46,15 @@ export function precedence(operations: readonly Pair[]): Precedence {
     moment,
     before,
     realTime() {
-      const ends = operations
-        .map(({ completion }, operation) => ({ operation, at: completion?.index ?? Infinity }))
-        .sort((a, b) => a.at - b.at);
+      const endOf = operations.map(({ completion }) => completion?.index ?? Infinity);
+      const ends = endOf.map((_, operation) => operation).sort((a, b) => (endOf[a] as number) - (endOf[b] as number));
       let latest = -1;
       let next = 0;
       for (const [operation, { invocation }] of operations.entries()) {
         const earlier = latest;
-        for (let end = ends[next]; end !== undefined && end.at < invocation.index; end = ends[++next]) {
+        for (let end = ends[next]; end !== undefined && (endOf[end] as number) < invocation.index; end = ends[++next]) {
           if (latest === earlier) latest = moment();
-          before(end.operation, latest);
+          before(end, latest);
         }
         if (earlier >= 0 && earlier !== latest) before(earlier, latest);
         if (latest >= 0) before(latest, operation);

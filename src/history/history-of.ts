@@ -39,19 +39,21 @@ export function wholeHistoryOf(columns: HistoryColumns): {
   readonly clientOf: (index: number) => number;
 } {
   const { invoked, completed, invokedAt, completedAt, run } = columns;
-  const positions = positionsOf(columns);
-  const rowAt = new Int32Array((positions.at(-1) ?? -1) + 1);
+  let end = 0;
+  for (let row = 0; row < columns.count; row++)
+    end = Math.max(end, 1 + ((completed[row] === NEVER ? invoked[row] : completed[row]) as number));
+  const rowAt = new Int32Array(end).fill(-1);
   for (let row = 0; row < columns.count; row++) {
     rowAt[invoked[row] as number] = row;
     if (completed[row] !== NEVER) rowAt[completed[row] as number] = row;
   }
   const hasTimes = [invokedAt, completedAt].some((times) => times.some((time) => !Number.isNaN(time)));
   const history: Operation[] = [];
-  let [next, latest] = [0, 0];
+  let [position, clients, latest] = [0, 0, 0];
   const take = (until: number): void => {
-    for (; next < positions.length && (positions[next] as number) < until; next++) {
-      const position = positions[next] as number;
+    for (; position < end && position < until; position++) {
       const row = rowAt[position] as number;
+      if (row < 0) continue;
       const time = timeOf(columns, row, position);
       if (!Number.isNaN(time)) latest = time;
       const node = run?.node[position] ?? -1;
@@ -61,7 +63,7 @@ export function wholeHistoryOf(columns: HistoryColumns): {
           row,
           position,
           history.length,
-          hasTimes ? latest : next,
+          hasTimes ? latest : clients++,
           node < 0 ? undefined : run?.nodes[node],
         ),
       );

@@ -14,11 +14,13 @@ export interface Pair {
  */
 export function pairs(history: History): readonly Pair[] {
   const result: { invocation: Operation; completion: Operation | null }[] = [];
-  const open = new Map<Process, { invocation: Operation; completion: Operation | null }>();
+  /** By process. Deleting each completed entry would make the map rehash all the time. */
+  const latest = new Map<Process, (typeof result)[number]>();
   for (const operation of history) {
     const { process, type, index } = operation;
     if (process === 'nemesis') continue;
-    const pending = open.get(process);
+    const last = latest.get(process);
+    const pending = last?.completion === null ? last : undefined;
     if (type === 'invoke') {
       if (pending !== undefined) {
         throw new RangeError(
@@ -26,12 +28,11 @@ export function pairs(history: History): readonly Pair[] {
         );
       }
       const pair = { invocation: operation, completion: null };
-      open.set(process, pair);
+      latest.set(process, pair);
       result.push(pair);
     } else {
       if (pending === undefined) throw new RangeError(`operation ${index} completes nothing`);
       pending.completion = operation;
-      open.delete(process);
     }
   }
   return result;

@@ -117,9 +117,13 @@ export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions):
   };
 }
 
+const exponent = /\d[eE]/;
+/** V8 can skip ahead in the text only if the digits are spelt out, and not with `\d{16}`. */
+const manyDigits = new RegExp('\\d'.repeat(16));
+
 /** Uses `JSON.parse` if no digits can be lost, since it is several times as fast. */
 function parseValue(text: string): Json {
-  if (!/\d{16}|\d[eE]/.test(text)) {
+  if (!exponent.test(text) && !manyDigits.test(text)) {
     try {
       return JSON.parse(text) as Json;
     } catch {

@@ -112,7 +112,7 @@ function orderFindings(known: readonly OfToken[]): readonly Finding[] {
   /** The operations completed so far that each set a new maximum in token order. */
   const latest: OfToken[] = [];
   let next = 0;
-  for (const one of known.toSorted((a, b) => indexOf(a.pair) - indexOf(b.pair))) {
+  for (const one of known) {
     for (let over = ended[next]; over !== undefined && endOf(over) < indexOf(one.pair); over = ended[++next]) {
       const last = latest.at(-1);
       if (last === undefined || isLater(over, last)) latest.push(over);
@@ -141,14 +141,16 @@ function contradiction(kind: string, first: OfToken, second: OfToken, why: strin
 
 /** The successful operations that have a token, in invocation order. */
 function withTokens(operations: readonly Pair[], most: number): readonly OfToken[] {
-  return operations.flatMap((pair): readonly OfToken[] => {
+  const known: OfToken[] = [];
+  for (const pair of operations) {
     const { invocation, completion } = pair;
     const place = places[invocation.f];
-    if (completion?.type !== 'ok' || place === undefined || (most > 1 && place > 0)) return [];
+    if (completion?.type !== 'ok' || place === undefined || (most > 1 && place > 0)) continue;
     const { value } = completion;
     const token = invocation.f === 'observe' ? (value as { readonly token?: Json } | null)?.token : value;
-    return typeof token === 'number' ? [{ pair, token, place }] : [];
-  });
+    if (typeof token === 'number') known.push({ pair, token, place });
+  }
+  return known;
 }
 
 /** Renewals and releases that succeeded though a later token had been given before they began. */
@@ -194,7 +196,8 @@ export const holdersKind: DataKind<'acquired' | 'renewed', { readonly most: numb
     const most = sizeOf(operations, defaultMost);
     const holdings = holdingsOf(operations);
     const known = withTokens(operations, most);
-    const strays = straysIn(known);
+    const excesses = excessOf(holdings, most);
+    const strays = excesses.length === 0 ? [] : straysIn(known);
     const renewed = operations.filter(
       ({ invocation, completion }) => invocation.f === 'renew' && completion?.type === 'ok',
     );
@@ -202,9 +205,9 @@ export const holdersKind: DataKind<'acquired' | 'renewed', { readonly most: numb
     return {
       ...atEnd,
       findings: [
-        ...excessOf(holdings, most).map((excess) => excessFinding(excess, most, strays)),
+        ...excesses.map((excess) => excessFinding(excess, most, strays)),
         ...orderFindings(known),
-        ...holdings.flatMap((holding) => refusedFinding(holding, operations)),
+        ...holdings.filter(({ refused }) => refused !== null).flatMap((holding) => refusedFinding(holding, operations)),
         ...atEnd.findings,
       ],
       counts: { acquired: holdings.length, renewed: renewed.length },

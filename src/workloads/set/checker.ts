@@ -32,6 +32,7 @@ import type { Writes } from '../../../checkers/data/loss.ts';
 interface Element {
   readonly value: Json;
   readonly add: Pair;
+  readonly invokedAt: number;
   /** The index of the first completion that shows it to be in the set; infinite if there is none. */
   known: number;
   /** The read that was last seen to return it. Marking elements is much faster than building a set for each read. */
@@ -46,6 +47,8 @@ interface SetHistory {
   /** Elements whose add failed, and elements that may have been removed, about which nothing can be concluded. */
   readonly failed: ReadonlyMap<Id, Pair>;
   readonly removed: ReadonlySet<Id>;
+  /** Reads that `markSeen` has found to have only added elements, so that they need no second pass. */
+  readonly explained: Set<Pair>;
 }
 
 function setHistory(operations: readonly Pair[]): SetHistory {
@@ -64,12 +67,13 @@ function setHistory(operations: readonly Pair[]): SetHistory {
       const id = idOf(value);
       const element = elements.get(id);
       if (hasFailed(pair)) failed.set(id, pair);
-      else if (element === undefined) elements.set(id, { value, add: pair, known: acknowledgedAt(pair), seenBy: null });
+      else if (element === undefined)
+        elements.set(id, { value, add: pair, invokedAt: indexOf(pair), known: acknowledgedAt(pair), seenBy: null });
       else element.known = Math.min(element.known, acknowledgedAt(pair));
     }
   }
   for (const id of removed) elements.delete(id);
-  return { adds, reads, elements, failed, removed };
+  return { adds, reads, elements, failed, removed, explained: new Set() };
 }
 
 const elementsIn = ({ completion }: Pair): readonly Json[] => {
@@ -77,19 +81,24 @@ const elementsIn = ({ completion }: Pair): readonly Json[] => {
   return isList(value) ? value : [value];
 };
 
-function markSeen(elements: SetHistory['elements'], read: Pair): void {
+function markSeen({ elements, explained }: SetHistory, read: Pair): void {
+  const end = acknowledgedAt(read);
+  let isExplained = true;
   for (const value of elementsIn(read)) {
     const element = elements.get(idOf(value));
     if (element !== undefined) element.seenBy = read;
+    isExplained &&= element !== undefined && element.invokedAt < end;
   }
+  if (isExplained) explained.add(read);
 }
 
 /** Elements that are known to be in the set, and that one of the final reads lacks. */
-function lostElements({ adds, reads, elements }: SetHistory): readonly Finding[] {
+function lostElements(history: SetHistory): readonly Finding[] {
+  const { adds, reads, elements } = history;
   const findings: Finding[] = [];
   const lost = new Set<Pair>();
   for (const read of finalReads(reads, adds)) {
-    markSeen(elements, read);
+    markSeen(history, read);
     for (const { value, add, known, seenBy } of elements.values()) {
       if (seenBy === read || known > indexOf(read) || lost.has(add)) continue;
       lost.add(add);
@@ -112,9 +121,13 @@ function writesOf({ adds, reads }: SetHistory, lost: readonly Finding[]): Writes
 }
 
 /** Finds elements in `reads` that had not been added by then; each is reported once. */
-function unexpectedElements({ elements, failed, removed }: SetHistory, reads: readonly Pair[]): readonly Finding[] {
+function unexpectedElements(
+  { elements, failed, removed, explained }: SetHistory,
+  reads: readonly Pair[],
+): readonly Finding[] {
   const findings = new Map<Id, Finding>();
   for (const read of reads) {
+    if (explained.has(read)) continue;
     for (const value of elementsIn(read)) {
       const id = idOf(value);
       const add = elements.get(id)?.add;
@@ -203,15 +216,16 @@ export const setFullKind: DataKind<'stable' | 'stale' | 'reads', { linearizable:
  * Elements that the last read has, and of these the ones that are missing from a read that began when they were known. Goes through
  * the reads backward: an element is looked for only as long as every later read has it, so each read costs as much as it returned.
  */
-function staleElements({ elements, reads }: SetHistory): { stable: number; stale: readonly Finding[] } {
+function staleElements(history: SetHistory): { stable: number; stale: readonly Finding[] } {
+  const { elements, reads } = history;
   const stale: Finding[] = [];
   const last = reads.at(-1);
   if (last === undefined) return { stable: 0, stale };
-  markSeen(elements, last);
+  markSeen(history, last);
   let left = [...elements.values()].filter(({ seenBy }) => seenBy === last);
   const stable = left.length;
   for (const read of reads.slice(0, -1).reverse()) {
-    markSeen(elements, read);
+    markSeen(history, read);
     for (const { value, add, known, seenBy } of left) {
       if (seenBy === read || known > indexOf(read)) continue;
       const reason = `${processOf(add)} added ${formatValue(value)}, and ${readerOf(read)} did not find it afterwards`;
