@@ -26,7 +26,7 @@ export function consumerLag(table: MessageTable, limitMs: number): ConsumerLag {
   rows.sort((a, b) => (ends[a] as number) - (ends[b] as number));
   return {
     waiting: peaks(waitingCounts(table, rows), (i) => ends[rows[i] as number] as number),
-    ...lags(table, highestOffsets(table, rows), limitMs),
+    ...lags(table, highestOffsets(table, rows), ends, limitMs),
   };
 }
 
@@ -90,6 +90,7 @@ interface Consumer {
 function lags(
   table: MessageTable,
   highest: readonly (readonly number[])[],
+  ends: Float64Array,
   limitMs: number,
 ): Omit<ConsumerLag, 'waiting'> {
   const consumers = new Map<Process, Consumer>();
@@ -97,7 +98,8 @@ function lags(
   const times: number[] = [];
   const values: number[] = [];
   for (let row = 0; row < table.rowCount; row++) {
-    if (!table.isOk(row)) continue;
+    const isOnlySending = !table.hasPolled(row) && table.startOf(row) < table.endOf(row);
+    if (!table.isOk(row) || isOnlySending) continue;
     const pair = table.pairAt(row);
     const { process, f, time } = pair.invocation;
     if (f === 'assign' || f === 'subscribe') consumers.set(process, reassigned(table, row, consumers.get(process)));
@@ -118,10 +120,10 @@ function lags(
         consumer.active.delete(position);
         continue;
       }
-      const witness = table.pairOf(next);
-      const ms = (time - Math.max(since, witness.completion?.time ?? Infinity)) / 1e6;
+      const ms = (time - Math.max(since, ends[table.rowOf(next)] as number)) / 1e6;
       longestMs = Math.max(longestMs, ms);
       if (ms <= limitMs) continue;
+      const witness = table.pairOf(next);
       const reason = `partition ${table.keys[partition]}: ${processOf(pair)} did not get a message that ${processOf(witness)} had known of for ${Math.round(ms)} ms`;
       findings.push(findingOf('lag', reason, pair, witness));
     }
