@@ -22,34 +22,35 @@ import { launchChromium } from '../test/browser/chromium.ts';
 
 /** The reports were developed with these mutants, so they are never drawn. */
 const developedWith: Readonly<Record<string, readonly string[]>> = {
-  'all-reduce': ['added-twice', 'leaves-stragglers'],
-  barrier: ['counts-requests', 'never-closed'],
-  'ben-or': ['coins-by-turns', 'too-few-proposals', 'tosses-anyway', 'words-forgotten'],
+  'all-reduce': ['added-twice', 'leaves-stragglers', 'never-asks-again'],
+  barrier: ['counts-requests', 'counts-the-dead', 'never-closed'],
+  'ben-or': ['coins-by-turns', 'rounds-mixed', 'too-few-proposals', 'tosses-anyway', 'words-forgotten'],
   broadcast: ['fifo-only', 'never-looked-at', 'overtaken', 'told-early'],
   'causal-store': ['lww-wall-clock', 'no-convergence', 'no-session'],
-  chain: ['final-too-early', 'forks-never-join', 'orphans-dropped', 'stale-balances'],
-  config: ['lagging-replica', 'local-reads', 'own-revision'],
-  crdt: ['merged-by-position', 'without-tombstones'],
-  'deferred-update': ['fractured-read', 'long-fork', 'lost-update', 'stale-snapshot'],
-  epaxos: ['commit-not-safe', 'no-recovery'],
-  'failure-detector': ['long-silences-count', 'never-learns', 'never-taken-back'],
+  chain: ['clocks-steer', 'final-too-early', 'forks-never-join', 'orphans-dropped', 'refused-again', 'stale-balances'],
+  config: ['lagging-replica', 'local-reads', 'own-revision', 'restored-in-silence'],
+  crdt: ['merged-by-position', 'time-forgotten', 'without-tombstones'],
+  'deferred-update': ['dirty-read', 'fractured-read', 'long-fork', 'lost-update', 'stale-snapshot'],
+  epaxos: ['commit-not-safe', 'no-recovery', 'small-fast-quorum'],
+  'failure-detector': ['heard-when-sent', 'long-silences-count', 'never-learns', 'never-taken-back'],
   'global-snapshot': ['marks-first', 'never-stops', 'overtaken-marker'],
   hotstuff: ['locks-early'],
-  'lamport-mutex': ['asks-nobody', 'clock-stands-still'],
+  'lamport-mutex': ['asks-nobody', 'clock-stands-still', 'ties-without-node'],
   locks: ['anyone-releases', 'impatient-waiters', 'wall-clock'],
-  'multi-master': ['ack-before-sync', 'overwritten-stays'],
-  'multi-paxos': ['own-value'],
+  'multi-master': ['ack-before-sync', 'one-actor', 'overwritten-stays'],
+  'multi-paxos': ['own-value', 'shared-ballots'],
   paxos: [
     'ballot-not-durable',
+    'ballots-again',
     'collision-forgotten',
     'own-value',
     'promise-forgotten',
     'shared-ballots',
     'small-fast-quorum',
   ],
-  pbft: ['digest-unchecked', 'helps-before-sync', 'request-believed'],
+  pbft: ['digest-unchecked', 'helps-before-sync', 'request-believed', 'votes-while-changing'],
   'primary-backup': ['answers-alone'],
-  'quorum-lock': ['majority-of-answers', 'random-token', 'vote-forgotten'],
+  'quorum-lock': ['lease-from-answer', 'majority-of-answers', 'random-token', 'vote-forgotten'],
   'quorum-store': ['ack-before-sync', 'deletions-forgotten', 'timeout-is-failure', 'wall-clock'],
   raft: [
     'append-before-snapshot',
@@ -63,12 +64,20 @@ const developedWith: Readonly<Record<string, readonly string[]>> = {
     'stale-read',
     'strictly-up-to-date',
     'truncate-always',
+    'vote-before-persist',
   ],
-  saga: ['first-step-first', 'given-back-twice', 'told-too-soon', 'unknown-not-compensated'],
+  saga: [
+    'calls-without-name',
+    'first-step-first',
+    'given-back-twice',
+    'nobody-takes-over',
+    'told-too-soon',
+    'unknown-not-compensated',
+  ],
   semaphore: ['newcomers-first', 'places-kept', 'woken-uncounted'],
   shards: ['copies-some', 'serves-on'],
   'task-queue': ['any-lease-ends', 'lost-with-worker'],
-  'two-phase-commit': ['aborts-alone', 'commits-alone', 'funds-not-held', 'unknown-is-commit'],
+  'two-phase-commit': ['aborts-alone', 'commits-alone', 'funds-not-held', 'promises-not-saved', 'unknown-is-commit'],
   viewstamped: ['back-too-early'],
   zab: ['acknowledged-in-memory', 'snapshot-in-memory'],
 };
@@ -121,8 +130,9 @@ const key = { pages: [] as object[], neverFailed: [] as string[] };
 try {
   const page = await browser.newPage({ viewport: screen });
   while (key.pages.length < Number(options.count)) {
-    const drawn = pools[key.pages.length % pools.length]?.pop();
-    if (drawn === undefined) throw new Error('a chapter has no more mutants; lower --count');
+    const left = pools.filter(({ length }) => length > 0);
+    const drawn = left[key.pages.length % left.length]?.pop();
+    if (drawn === undefined) throw new Error('no mutant is left; lower --count');
     const run = await failingRun(drawn.system, drawn.mutant, store);
     if (run === null) {
       key.neverFailed.push(`${drawn.system} ${drawn.mutant}`);

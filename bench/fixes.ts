@@ -83,7 +83,7 @@ async function clew(project: string, ...words: readonly string[]) {
 
 async function keep(project: string, run: string): Promise<string> {
   const { stdout } = await clew(project, 'keep', run);
-  return /\d+ of \d+ variations of its \w+/.exec(stdout)?.[0] ?? 'no variation failed';
+  return /\d+ of \d+ variations of its (?:schedule|original run)/.exec(stdout)?.[0] ?? 'no variation failed';
 }
 
 async function replay(project: string, file: string, store: string) {
