@@ -77,7 +77,11 @@ function whatWentWrong(order: Ordered, { finding, violation }: RunOutcome, callO
     return { about: withBefore(order, named), why, wrong: new Map(answered.map((i) => [i, 'wrong result'])) };
   }
   const before = all.filter((i) => (decisions[i]?.at ?? Infinity) <= atNs).slice(-subjectsMax);
-  return { about: before, why: 'The graph shows the last commands before the violation.', wrong: nothingWrong };
+  const why =
+    atNs < Infinity
+      ? 'The graph shows the last commands before the violation.'
+      : 'The graph shows the last commands of the run. No operation of the violation is among its commands.';
+  return { about: before, why, wrong: nothingWrong };
 }
 
 /** The commands that violate the protocol's safety rules, in chronological order, each with its excerpt. */

@@ -127,7 +127,7 @@ function operationsOf(finding: Finding, context: FailureContext, isDrawn: boolea
   const minimalPart = minimalShown(finding, context);
   const main = minimalPart ?? inContext;
   if (main === null) return null;
-  const blame = finding.kind === notLinearizable ? 'cannot be linearized' : describeWrong(main.failed, finding.kind);
+  const blame = finding.kind === notLinearizable ? 'cannot be linearized' : describeWrong(main.failed, finding);
   const isWriteCycle = cycleOf(finding)?.every(({ edge }) => edge === 'ww') === true;
   const note =
     finding.unmet !== undefined ? null : isWriteCycle ? 'completes the cycle, and need not be at fault itself' : blame;

@@ -80,6 +80,7 @@ export function describeViolated(checker: NamedVerdict): string {
   if (typeof invariant === 'string') return `The invariant “${invariant}” was violated`;
   const guarantee = guaranteeOf(checker);
   if (guarantee === undefined) return generalHeadlines.get(checker.name) ?? `The check “${checker.name}” failed`;
+  if (findingsIn(checker.verdict)[0]?.isTimeout === true) return 'Liveness was violated';
   return `${guarantee.charAt(0).toUpperCase()}${guarantee.slice(1)} was violated`;
 }
 

@@ -1,5 +1,6 @@
 /** Statistics of client operations: counts by f and type, latencies, throughput. */
 
+import type { Finding } from '../../checkers/finding.ts';
 import { equal } from '../../src/core/json.ts';
 import { groupCalls, isTestCommand } from '../../src/core/tests-workload.ts';
 import { MISMATCH, type History } from '../../src/history/operation.ts';
@@ -58,11 +59,15 @@ export function answeringNode({ invocation, completion }: Call): string | null {
   return hasAnswer ? (completion.node ?? invocation.node ?? null) : null;
 }
 
-/** Completes the sentence `The red operation …` for a finding of this kind. */
-export function describeWrong({ invocation, completion }: Call, kind: string): string {
+/** Completes the sentence `The red operation …` for this finding. */
+export function describeWrong(
+  { invocation, completion }: Call,
+  { kind, isTimeout }: Pick<Finding, 'kind' | 'isTimeout'>,
+): string {
   if (isTestCommand(invocation)) return 'should have passed';
   if (completion === null || completion.type === 'info') return 'should have received a response';
   if (completion.type === 'fail') return 'should not have been rejected';
+  if (isTimeout === true) return 'shows that the system made no progress';
   return isLostUpdate({ invocation, completion }, kind) ? 'was acknowledged and then lost' : 'returned a wrong result';
 }
 

@@ -54,10 +54,15 @@ function describeConditions(faults: readonly FaultInterval[], node: string, ns: 
 /** For events in order of time: the conditions of each one's node, or nothing if they were the same at its last event. */
 export function conditionChanges(faults: readonly FaultInterval[]): (event: ClusterEvent) => string {
   const stated = new Map<string, string>();
+  // A node that takes a step is not paused, although a fault may pause it again and again.
+  const besidesPauses = faults.filter(({ kind }) => baseName(kind) !== 'pause');
   const statedNs = new Map<string, number>();
-  return ({ at, ns }) => {
+  return ({ at, ns, kind }) => {
     if (at === undefined) return '';
-    const [before = '', now] = [stated.get(at.node), describeConditions(faults, at.node, at.ns)];
+    const [before = '', now] = [
+      stated.get(at.node),
+      describeConditions(kind === 'step' ? besidesPauses : faults, at.node, at.ns),
+    ];
     // An operation's row is at its response, so earlier rows may have described a later moment than its request.
     if (at.ns < (statedNs.get(at.node) ?? -Infinity)) return '';
     statedNs.set(at.node, at.ns);

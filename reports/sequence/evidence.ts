@@ -133,7 +133,7 @@ function operationEvent(call: Call, finding: Finding, isWrong: boolean, responde
     completion?.type === 'ok'
       ? 'succeeds'
       : `${completion?.type === 'fail' ? 'fails' : 'has an unknown outcome'}${error}`;
-  const text = `“${label}” of ${clientOf(call)}${node === null ? '' : ` at ${node}`} ${isWrong ? `${describeWrong(call, finding.kind)}${error}` : outcome}.`;
+  const text = `“${label}” of ${clientOf(call)}${node === null ? '' : ` at ${node}`} ${isWrong ? `${describeWrong(call, finding)}${error}` : outcome}.`;
   const event = { kind: isWrong ? 'violation' : 'operation', ns: endOf(call), text } as const;
   if (node === null) return event;
   return {

@@ -152,6 +152,7 @@ export const removedBy = ({ before, after }: StateChange): readonly Holding[] =>
 
 function describeChange(change: StateChange, trace: ProtocolTrace): string {
   const [place, removed] = [`${trace.placeName} ${change.place}`, removedBy(change)];
+  if (change.after.length + removed.length === 0) return '';
   if (change.after.length === 0) return `no longer has ${describeHeld(removed, trace)} at ${place}`;
   const now = describeHeld(change.after, trace);
   return removed.length === 0

@@ -159,6 +159,9 @@ export abstract class Nest implements Protocol<Nested> {
       probe: (name, detail) => {
         env.probe(isSpeaker && stateProbes.has(name) ? name : named(name), detail);
       },
+      ...(env.explain && {
+        explain: (about: string, text: string) => env.explain?.(about, `in group ${part} ${text}`),
+      }),
       buggify: (point) => env.buggify(named(point)),
       reply: (id, response) => {
         this.#reply(id, response);

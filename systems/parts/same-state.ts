@@ -7,13 +7,6 @@ import type { ReplicaState } from './same-order.ts';
 /** The sampling interval. Only some states are compared, because a state is large and grows with the commands. */
 const everyAfter = (commands: number): number => 4 << (31 - Math.clz32(Math.max(1, commands / 100)));
 
-/** A 32-bit hash: one pair of different texts in four billion collides. */
-function hashOf(text: string): number {
-  let hash = 0;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193) + 1;
-  return hash | 0;
-}
-
 const isTable = (state: Json): state is readonly (readonly Json[])[] =>
   Array.isArray(state) && state.every((row) => Array.isArray(row));
 
@@ -28,6 +21,19 @@ function textOf(saved: Json): string {
   return [...rowsOf(machine), '', ...rowsOf(sessions)].join('\n');
 }
 
+const context = { before: 40, after: 60 };
+
+/** The part of each text around their first difference. */
+function excerptsOf(one: string, other: string): readonly string[] {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at++;
+  const [from, to] = [Math.max(0, at - context.before), at + context.after];
+  return [one, other].map(
+    (text) =>
+      `${from > 0 ? '…' : ''}${text.slice(from, to).replaceAll(/\n+/g, ' ').trim()}${to < text.length ? '…' : ''}`,
+  );
+}
+
 export const sameState: Invariant<Pick<ReplicaState, 'deliveries' | 'saved'>> = {
   name: 'same-state',
   promise:
@@ -36,20 +42,22 @@ export const sameState: Invariant<Pick<ReplicaState, 'deliveries' | 'saved'>> = 
   changes: applied,
   watch(replicas) {
     /** By the number of delivered commands and their fingerprint, whose 32 bits alone may recur in a run. */
-    const known = new Map<string, { readonly hash: number; readonly by: string }>();
+    const known = new Map<string, { readonly text: string; readonly by: string }>();
     return {
       onEvent(id) {
         const replica = replicas.node(id);
         if (replica === null) return null;
         const { count, place } = replica.deliveries;
         if (place % everyAfter(count) !== 0) return null;
-        const hash = hashOf(textOf(replica.saved()));
+        const text = textOf(replica.saved());
         const key = `${count} ${place}`;
         const first = known.get(key);
-        if (first === undefined) known.set(key, { hash, by: id });
-        if (first === undefined || first.hash === hash) return null;
-        if (first.by === id) return `${id} has reached a different state than before after the same ${count} commands`;
-        return `${id} and ${first.by} have applied the same ${count} commands, and are in different states`;
+        if (first === undefined) known.set(key, { text, by: id });
+        if (first === undefined || first.text === text) return null;
+        const [own, other] = excerptsOf(text, first.text);
+        if (first.by === id)
+          return `${id} has reached a different state than before after the same ${count} commands: it has ${own} where it had ${other}`;
+        return `${id} and ${first.by} have applied the same ${count} commands, and are in different states: ${id} has ${own} where ${first.by} has ${other}`;
       },
     };
   },

@@ -15,6 +15,7 @@ import type { TraceRecord } from '../../src/store/run.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { failingPage } from './failing-page.ts';
 import { sampleRun } from './sample-run.ts';
+import { describeViolated } from '../../reports/run/guarantee.ts';
 
 type Call = readonly [f: string, value: Json, completion?: Partial<Operation>];
 
@@ -165,6 +166,15 @@ it('a long result keeps the fields that the sentence names', () => {
   expect(operationAbout(call as Pair, 'n17 has too much', 24, false)).toBe('read → …, n17 117');
 });
 
+it('a stall is a violation of liveness, and not of the data', () => {
+  const finding = { kind: 'stuck', reason: 'it waits', operation: 0, others: [] };
+  const headline = (isTimeout: boolean) => {
+    const verdict = { valid: false, findings: [{ ...finding, isTimeout }] };
+    return describeViolated({ name: 'transfers', verdict });
+  };
+  expect([true, false].map(headline)).toEqual(['Liveness was violated', 'The integrity of the ledger was violated']);
+});
+
 it('errors that differ in a duration are of one kind, unlike those with another status', () => {
   const errors = ['no response in 12 ms', 'no response in 1.5 s', 'status 500', 'status 503'];
   const history = historyOf(...errors.map((error): Call => ['read', null, { type: 'info', error }]));
@@ -187,10 +197,13 @@ describe('the open part of a report', { tags: ['long'] }, () => {
       'wall-clock',
       /Mutual exclusion was violated.*applies “expire lock\d+ lease \d+”, which removes token.*of 1 permits free/,
     ],
+    ['semaphore', 'newcomers-first', /of \d permits free.*waiting: process \d+ for/],
     ['ben-or', 'tosses-anyway', /counts the proposals of round \d+ for k\d+ \([^)]*: [01][^)]*\); tosses/],
     ['quorum-store', 'ack-before-sync', /only in memory, not yet synced/],
     ['raft', 'no-own-vote', /now durable: hard-state = \{term \d+, votedFor null\}/],
   ])('of %s with %s shows the cause', async (system, mutant, cause) => {
-    expect(openText(await failingPage({ system, mutant, storeDirectory }))).toMatch(cause);
+    expect(
+      openText(await failingPage({ system, mutant, storeDirectory, ...(system === 'semaphore' && { timeLimitS: 8 }) })),
+    ).toMatch(cause);
   });
 });

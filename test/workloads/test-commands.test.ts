@@ -62,7 +62,9 @@ it('reports name a test by its command, and not by the node that its client is b
   };
   expect(formatOperation(invocation, null)).toBe('run smoke');
   expect(answeringNode({ invocation, completion: { ...invocation, type: 'ok' } })).toBeNull();
-  expect(describeWrong({ invocation, completion: { ...invocation, type: 'fail' } }, '')).toBe('should have passed');
+  expect(describeWrong({ invocation, completion: { ...invocation, type: 'fail' } }, { kind: '' })).toBe(
+    'should have passed',
+  );
 });
 
 it('a run has one template, one first and one final command, and a singleton only without other drivers', () => {

@@ -50,7 +50,7 @@ export function tracedDisk(disk: Disk): TracedDisk {
         syncs.set(ticket, [
           ...Array.from(values, ([name, value]) => `${name} = ${describeValue(value)}`),
           ...cuts,
-          ...Array.from(appended, ([log, count]) => `${count} ${count === 1 ? 'record' : 'records'} of ${log}`),
+          ...Array.from(appended, ([log, count]) => `${count} more ${count === 1 ? 'record' : 'records'} of ${log}`),
         ]);
         for (const writes of [values, appended, cuts]) writes.clear();
         return ticket;

@@ -166,7 +166,7 @@ function strangers(read: Read, byStep: StepIndex): readonly Finding[] {
     const isKnown = (id: string) =>
       byStep.get(id)?.some((step) => step.service === service && indexOf(step.call) < end) === true;
     const call = Object.keys(taken).find((id) => !isKnown(id));
-    const reason = `the call ${call ?? ''} took stock from ${service}, but it is not a step of any saga`;
+    const reason = `the call ${call ?? ''} took stock from ${service}, but no step of any saga has that id`;
     return call === undefined ? [] : [{ kind: 'unexpected', reason, operation: indexOf(read.call), others: [] }];
   });
 }

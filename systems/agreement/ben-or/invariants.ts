@@ -19,7 +19,7 @@ const oneProposal: Invariant<BenOrState> = {
             type === 'decided' ? `the decision on ${key}` : `the proposal of round ${message.round} on ${key}`;
           const before = known.get(what) ?? value;
           known.set(what, value);
-          if (before !== value) return `${node} takes ${value} for ${what}, and another node ${before}`;
+          if (before !== value) return `${node} takes ${value} for ${what}, but another node has taken ${before}`;
         }
         return null;
       },

@@ -60,7 +60,7 @@ judges('all-or-compensated', {
     'a call is of no saga': {
       lines: read(1, stocks(2, 0)),
       kind: 'unexpected',
-      says: 'x: the call s1/0 took stock from flights, but it is not a step of any saga',
+      says: 'x: the call s1/0 took stock from flights, but no step of any saga has that id',
       proof: [0],
     },
   },

@@ -121,14 +121,16 @@ describe('same-state', () => {
   it('catches servers in different states after the same commands', () => {
     const { is } = watched('same-state');
     expect(is('a', { saved: () => ({ machine: [['x', 1]], sessions: [] }) })).toBeNull();
-    expect(is('b', { saved: () => ({ machine: [['x', 2]], sessions: [] }) })).toContain('are in different states');
+    expect(is('b', { saved: () => ({ machine: [['x', 2]], sessions: [] }) })).toContain(
+      'are in different states: b has ["x",2] where a has',
+    );
   });
 
   it('catches a server in a different state after a restart', () => {
     const { is } = watched('same-state');
     expect(is('a', { saved: () => ({ machine: [['x', 1]], sessions: [] }) })).toBeNull();
     const again = is('a', { saved: () => ({ machine: [['x', 2]], sessions: [] }) });
-    expect(again).toMatch(/^a has reached a different state than before after the same \d+ commands$/);
+    expect(again).toMatch(/^a has reached a different state than before after the same \d+ commands: it has /);
   });
 });
 
