@@ -150,3 +150,9 @@ describe('doctor', () => {
       expect(steps.find(({ name }) => name === 'wiped-disks')?.status).toBe('passed');
     });
 });
+
+it('everyCallReturns gets new calls after the faults, although each client still waits for an earlier one', async () => {
+  const system = writeDefinition(folder, { workload: 'unique-ids', shape: 'independent', field: 'everyCallReturns' });
+  const { outcome } = await runDefinition(system, { seed: 42, settings: { bug: 'drops-request' } });
+  expect(outcome.failures.map(({ check }) => check)).toContain('returns');
+});

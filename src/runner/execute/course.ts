@@ -25,7 +25,7 @@ import { completionOf } from '../../workloads/completion.ts';
 import { withMethods } from '../../workloads/methods.ts';
 import type { WorkloadOptions } from '../../workloads/workload.ts';
 import { progressEndMs } from '../check/liveness.ts';
-import { recoveryPeriod } from './recovery.ts';
+import { callsAfterHealing, recoveryPeriod } from './recovery.ts';
 import type { Run } from './run.ts';
 import { playUnderSteadyLoad } from './scenarios/play.ts';
 import { unmeasured } from '../../history/nemesis-record.ts';
@@ -157,7 +157,9 @@ const sleepUntil = (isOver: () => boolean): Generator => lift(() => (isOver() ? 
 function forTime(run: Run, timeLimitS: number, operations: Generator) {
   const healAtMs = timeLimitS * 1000 - recoveryMs(timeLimitS);
   const hasRecovered = recoveryPeriod(run);
-  const isOver = untilAllServed(run, () => run.time.nowMs() >= timeLimitS * 1000 && hasRecovered());
+  const checksReturns = run.subject.system.everyCallReturns === true && run.rules.checks.includes('hung-calls');
+  const hasNewCalls = checksReturns ? callsAfterHealing(run, recoveryMs(timeLimitS)) : () => true;
+  const isOver = untilAllServed(run, () => run.time.nowMs() >= timeLimitS * 1000 && hasRecovered() && hasNewCalls());
   return { healAtMs, calls: unless(isOver, operations), afterCalls: [] };
 }
 

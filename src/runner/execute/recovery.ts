@@ -80,3 +80,24 @@ export function recoveryPeriod(run: Run): () => boolean {
     );
   };
 }
+
+/**
+ * Returns whether all clients have made new calls for `forMs` since the healing. `everyCallReturns` needs such calls:
+ * one that a fault has met may be excused, and it blocks its client for longer than the time to recover.
+ */
+export function callsAfterHealing({ notes: { log }, time }: Run, forMs: number): () => boolean {
+  const blocked = new Set<Operation['process']>();
+  let isHealed = false;
+  let seen = 0;
+  let sinceMs = 0;
+  return () => {
+    for (const { process, f, type, time: ns } of log.history.slice(seen)) {
+      if (!isHealed || blocked.size > 0) sinceMs = ns / 1e6;
+      if (process === 'nemesis') isHealed ||= f === 'heal' && type !== 'invoke';
+      else if (type !== 'invoke') blocked.delete(process);
+      else if (!isHealed) blocked.add(process);
+    }
+    seen = log.history.length;
+    return isHealed && blocked.size === 0 && time.nowMs() >= sinceMs + forMs;
+  };
+}
