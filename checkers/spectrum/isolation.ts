@@ -30,7 +30,10 @@ export interface IsolationVerdict extends Verdict {
 }
 
 /** Invalid unless the transactions of the history have at least this level. */
-export function isolation(level: IsolationLevel): Checker<IsolationVerdict> {
+export function isolation(
+  level: IsolationLevel,
+  budget: { readonly timeBudgetMs?: number } = {},
+): Checker<IsolationVerdict> {
   const checker: Checker<IsolationVerdict> = {
     name: 'isolation',
     description: `transactions that are not ${titleOf(level, 'transactions')}, with a minimal example`,
@@ -41,7 +44,7 @@ export function isolation(level: IsolationLevel): Checker<IsolationVerdict> {
     },
     check(history) {
       const columns = columnsWithLists(history);
-      const verdict = checkSpectrum(columns, { also: level });
+      const verdict = checkSpectrum(columns, { ...budget, also: level });
       const { valid, reason, models, strongest, anomalies = [], unseen } = promising(verdict, level);
       const found = models.find(({ model }) => model === modelFor(level, verdict.of));
       const cause = models.find(({ model }) => model === found?.follows) ?? found;

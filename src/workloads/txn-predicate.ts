@@ -72,7 +72,7 @@ function lostRows(promise: LesserPromise): Checker {
   return { ...rest, check: (history) => check(history.map(withWrites)), ofLess: lostRows };
 }
 
-const checker = { ...isolation('strict-serializable'), ofLess: lostRows };
+const level = 'strict-serializable';
 
 export const txnPredicate: Workload = {
   name: 'txn-predicate',
@@ -86,6 +86,6 @@ export const txnPredicate: Workload = {
   reads: transactionReads,
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),
   open: requestClient,
-  promise: passes(checker, { mayLackReads: true }),
-  checkers: () => [checker],
+  promise: passes(isolation(level), { mayLackReads: true }),
+  checkers: (timeBudgetMs) => [{ ...isolation(level, { timeBudgetMs }), ofLess: lostRows }],
 };

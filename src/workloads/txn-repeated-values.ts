@@ -36,7 +36,7 @@ function transaction(seed: number, ordinal: number): readonly MicroOperation[] {
   ]);
 }
 
-const checker = { ...isolation('strict-serializable'), ofLess: updates };
+const level = 'strict-serializable';
 
 export const txnRepeatedValues: Workload = {
   name: 'txn-repeated-values',
@@ -49,6 +49,6 @@ export const txnRepeatedValues: Workload = {
   reads: transactionReads,
   finalGenerator: (options, keys) => finalTransactions(options, keys, finalReads),
   open: requestClient,
-  promise: passes(checker, { mayLackReads: true }),
-  checkers: () => [checker],
+  promise: passes(isolation(level), { mayLackReads: true }),
+  checkers: (timeBudgetMs) => [{ ...isolation(level, { timeBudgetMs }), ofLess: updates }],
 };
