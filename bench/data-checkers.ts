@@ -50,7 +50,7 @@ function measure(checker: string, file: string): readonly string[] {
   } catch (thrown) {
     console.error(messageOf(thrown));
     process.exitCode = 1;
-    return ['not valid', ''];
+    return ['no verdict', ''];
   }
 }
 
