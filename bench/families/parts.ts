@@ -12,13 +12,18 @@ export interface Row extends Case, Result {
 
 export const correctSystems = byFamily(systems);
 
-/** Develop with other seeds. */
-const firstSeed = 812_001;
+/** Develop with other seeds, and choose new ones after reading the misses of these. */
+const firstSeeds = { sim: 913_001, docker: 812_001, campaign: 812_001 } as const;
 
 type Subject = Pick<Case, 'system' | 'mutant'>;
 
 /** Seed by seed, so that an interrupted measurement covers all systems alike. */
-const cases = (on: Case['on'], seeds: number, subjects: readonly Subject[]): readonly Case[] =>
+const cases = (
+  on: Case['on'],
+  seeds: number,
+  subjects: readonly Subject[],
+  firstSeed: number = firstSeeds[on],
+): readonly Case[] =>
   Array.from({ length: seeds }, (_, i) => subjects.map((subject) => ({ on, ...subject, seed: firstSeed + i }))).flat();
 
 const mutantsThat = (isWanted: (mutant: Mutant, system: string) => boolean): readonly Subject[] =>
@@ -28,6 +33,11 @@ const mutantsThat = (isWanted: (mutant: Mutant, system: string) => boolean): rea
 
 const correct = correctSystems.map(({ name }) => ({ system: name }));
 const ofClocks = mutantsThat(({ faults }) => faults.includes('clock'));
+
+/** On a busy machine, the scenarios of these systems leave little time for clock skew. */
+const slowOnDocker = ['shards', 'barrier', 'saga', 'raft', 'two-phase-commit', 'semaphore'].map((system) => ({
+  system,
+}));
 
 export const parts = {
   correct: cases('sim', 10, correct),
@@ -43,6 +53,7 @@ export const parts = {
     ofClocks.filter(({ system }) => ['locks', 'quorum-store', 'causal-store'].includes(system)),
   ),
   docker: cases('docker', 1, correct),
+  'docker-skew': cases('docker', 1, slowOnDocker, firstSeeds.sim),
   campaigns: cases('campaign', 1, correct),
 } as const;
 

@@ -60,7 +60,7 @@ const totals: readonly (readonly [label: string, part: Part, holds: (row: Row) =
     (row) => isValid(row) && row.warnings === undefined,
   ],
   ['clocks are skewed for a third of the test, also in partitions and crashes; simulated', 'correct', isSkewed],
-  ['the same on Docker', 'docker', isSkewed],
+  ['the same on Docker, and the run is valid; six slow systems', 'docker-skew', (row) => isSkewed(row) && isValid(row)],
   ['a mutant is found, simulated', 'mutants', isFound],
   ['a mutant of Raft is found, simulated', 'mutants', isFound, 'raft'],
   ...[...new Set(parts.clocks.map(({ system }) => system))].map(
@@ -71,11 +71,13 @@ const totals: readonly (readonly [label: string, part: Part, holds: (row: Row) =
 
 export function totalsTable(rows: readonly Row[], baseline: readonly Row[]): string {
   return table(
-    ['runs in which', 'planned', 'measured', '0.7.0'],
+    ['runs in which', 'planned', 'measured', 'at commit', '0.7.0'],
     totals.map(([label, part, holds, system]) => {
       const isOwn = (one: Pick<Row, 'system'>): boolean => system === undefined || one.system === system;
-      const shares = [rows, baseline].map((some) => share(rowsOf(part, some).filter(isOwn), holds));
-      return [label, String(parts[part].filter(isOwn).length), ...shares];
+      const own = rowsOf(part, rows).filter(isOwn);
+      const commits = [...new Set(own.map(({ commit }) => commit))].join(', ');
+      const before = rowsOf(part, baseline).filter(isOwn);
+      return [label, String(parts[part].filter(isOwn).length), share(own, holds), commits, share(before, holds)];
     }),
   );
 }
