@@ -6,7 +6,7 @@ import type { Checker, Verdict } from '../../../checkers/verdict.ts';
 import { listOf } from '../../core/json.ts';
 import { count, number } from '../../history/format.ts';
 import type { History, Process } from '../../history/operation.ts';
-import { intendedFailures } from './client.ts';
+import { intendedFailures } from './transactions.ts';
 
 function countsOf(history: History) {
   const counts = { committed: 0, aborted: 0, fenced: 0, failed: 0, unknown: 0, consumed: 0, moves: 0 };

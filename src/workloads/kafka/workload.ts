@@ -14,7 +14,7 @@ import { passes } from '../promises.ts';
 import { requestClient } from '../request-client.ts';
 import { unnamed } from '../single.ts';
 import type { Workload } from '../workload.ts';
-import { intendedFailures, transactionalClient } from './client.ts';
+import { intendedFailures, transactionalClient } from './transactions.ts';
 import { transactionCoverage } from './coverage.ts';
 import { drain } from './drain.ts';
 
