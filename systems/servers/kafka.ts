@@ -96,6 +96,8 @@ export const system = defineSystem({
   promise: 'with acks=all, no acknowledged message is lost while one in-sync replica keeps its data',
   paper: 'Apache Kafka documentation, Design: Replication',
   workloads: ['kafka', 'kafka-txn'],
+  // Kafka measures timeouts, such as those of transactions, by the wall clock. A jump delays them by as long.
+  maxClockSkewMs: 2000,
   // Kafka does not sync its logs, and relies on replicas that keep their power.
   survives: ['partition', 'packet', 'kill', 'pause', 'clock', 'reassign'],
   sizes: [3],

@@ -119,6 +119,8 @@ export const system = defineSystem({
   // No `majority-progress`: in synchronous mode, only one of the standbys may take over.
   claims: ['replicas-agree'],
   settingNames: ['replication', 'ttl', 'etcds', 'isolation', 'sql'],
+  // Its main loop sleeps by the wall clock, so a jump backwards stops it for as long.
+  maxClockSkewMs: 2000,
   sizes: [3],
   paths: ['/usr/lib/postgresql/*/bin'],
   install: "apt-get install etcd-server postgresql pipx && pipx install 'patroni[etcd3,psycopg2-binary]'",
