@@ -117,6 +117,13 @@ function logs(call: Call): Methods {
   };
 }
 
+/** Clew puts no time limit on a watch, and a node that has lost power never closes its connections. */
+function withTimeout(response: Promise<unknown>): Promise<unknown> {
+  const { promise, reject } = Promise.withResolvers();
+  const timer = setTimeout(() => reject(new Error('the poll timed out')), 10_000);
+  return Promise.race([response, promise]).finally(() => clearTimeout(timer));
+}
+
 function feed(call: Call): FeedClient<number> {
   const at = (changes: FeedUpdate['changes'], offset: number) =>
     changes.map((change): FeedChange<number> => [offset, ...change]);
@@ -125,7 +132,9 @@ function feed(call: Call): FeedClient<number> {
     read: async (key) => (await call('read', key)) as number | null,
     async *watch({ after, prefix, signal }) {
       for (let last = after ?? -1; ; await sleep(500, null, { signal })) {
-        const { log = [] } = (await call('poll', [['log', last + 1]])) as { log?: [number, FeedUpdate['changes']][] };
+        const { log = [] } = (await withTimeout(call('poll', [['log', last + 1]]))) as {
+          log?: [number, FeedUpdate['changes']][];
+        };
         last += log.length;
         const changes = log.flatMap(([offset, update]) => at(update, offset));
         yield { changes: changes.filter(([, key]) => key.startsWith(prefix)) };
