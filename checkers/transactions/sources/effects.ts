@@ -70,9 +70,13 @@ function foundBy({ kind, isApplied, found }: Change): Observation | null {
   return isApplied === (kind === 'delete') ? present : absent;
 }
 
+interface RowValues {
+  readonly key: string;
+  readonly values: readonly Json[];
+}
+
 /** Returns the keys that have a version which satisfies a condition. */
 function matchingKeys({ transactions, initial }: RowHistory): (condition: Condition) => readonly string[] {
-  let held: ReadonlyMap<string, ReadonlySet<Json>> | undefined;
   const valuesByKey = (): ReadonlyMap<string, ReadonlySet<Json>> => {
     const all = new Map(Array.from(initial, ([key, value]) => [key, new Set(value === null ? [] : [value])]));
     for (const { statements, outcome } of transactions) {
@@ -82,25 +86,31 @@ function matchingKeys({ transactions, initial }: RowHistory): (condition: Condit
     }
     return all;
   };
-  const sorted = new Map<boolean, readonly string[]>();
-  const inRange = (condition: Condition): readonly string[] => {
+  // A condition on values has no range of keys, so each one visits all of these rows.
+  const sorted = new Map<boolean, readonly RowValues[]>();
+  const inRange = (condition: Condition): readonly RowValues[] => {
     const numeric = isNumeric(condition);
-    const rank = (key: string) => (numeric ? (numberOfKey(key) ?? 0) : key);
-    const keys = sorted.get(numeric) ?? [...initial.keys()].sort((a, b) => (rank(a) < rank(b) ? -1 : 1));
-    sorted.set(numeric, keys);
+    const rank = ({ key }: RowValues) => (numeric ? (numberOfKey(key) ?? 0) : key);
+    const rows =
+      sorted.get(numeric) ??
+      Array.from(valuesByKey(), ([key, values]) => ({ key, values: [...values] })).sort((a, b) =>
+        rank(a) < rank(b) ? -1 : 1,
+      );
+    sorted.set(numeric, rows);
     const { from } = condition;
-    const first = from === null ? 0 : firstWhere(0, keys.length, (i) => rank(keys[i] as string) >= from);
-    return keys.slice(
+    const first = from === null ? 0 : firstWhere(0, rows.length, (i) => rank(rows[i] as RowValues) >= from);
+    return rows.slice(
       first,
-      firstWhere(first, keys.length, (i) => !isInRange(condition, keys[i] as string)),
+      firstWhere(first, rows.length, (i) => !isInRange(condition, (rows[i] as RowValues).key)),
     );
   };
   const known = new Map<string, readonly string[]>();
   return (condition) => {
-    const values = (held ??= valuesByKey());
     const keys =
       known.get(condition.text) ??
-      inRange(condition).filter((key) => [...(values.get(key) ?? [])].some(condition.matches));
+      inRange(condition)
+        .filter(({ values }) => values.some(condition.matches))
+        .map(({ key }) => key);
     known.set(condition.text, keys);
     return keys;
   };

@@ -38,8 +38,14 @@ export class Transaction {
   }
 
   rows(matches: (key: string, value: number) => boolean): object {
-    const all = [...new Map([...this.#data, ...this.writes])];
-    return Object.fromEntries(all.filter(([key, value]) => value !== null && matches(key, Number(value))));
+    const found = new Map<string, unknown>();
+    const visit = (value: unknown, key: string): void => {
+      if (value !== null && matches(key, Number(value))) found.set(key, value);
+    };
+    this.#data.forEach(visit);
+    for (const key of this.writes.keys()) found.delete(key);
+    this.writes.forEach(visit);
+    return Object.fromEntries(found);
   }
 }
 
