@@ -42,7 +42,6 @@ export const layouts: Readonly<Record<string, Layout>> = {
     examples: ['./examples/services/seats.clew.ts --fail-fast', 'raft --seeds 1..10000 --budget 10m'],
   },
   archive: {
-    groups: { 'Usual options': 'output system nights artifact' },
     examples: ['store', 'store --nights nights.json --output night.tar.gz'],
   },
   maelstrom: {
