@@ -149,6 +149,10 @@ async function watchDisk(
   }
 }
 
+/** Faults reach their nodes one by one, so a sync that was pending just before may still complete. */
+const syncedDespiteFault = ({ before }: Troubled, syncsSince: number): boolean =>
+  syncsSince > ((before?.waitingMs ?? 0) > 0 ? 1 : 0);
+
 async function slow(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFault> {
   const nodes = planNodes(plan, 'nodes', target.nodes);
   const syncMs = planNumber(plan, 'syncMs');
@@ -176,7 +180,7 @@ async function stall(plan: FaultPlan, target: NemesisTarget): Promise<ActiveFaul
       troubled,
       ({ waitingMs }, syncsSince) => {
         // A real disk goes on while the fault is on its way to it.
-        if (syncsSince > 0 && target.capabilities.real !== true)
+        if (syncedDespiteFault(troubled, syncsSince) && target.capabilities.real !== true)
           return { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
         return waitingMs < stalledMs ? null : { effect: 'observed', detail: 'had syncs wait without end' };
       },
@@ -247,9 +251,9 @@ async function fail(plan: FaultPlan, kind: FailingShape, target: NemesisTarget):
         if (kind === 'full' && isFull !== undefined)
           return isFull ? noRoom : { effect: 'absent', detail: 'still had room' };
         if (failed === undefined) {
-          return syncsSince === 0
-            ? null
-            : { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` };
+          return syncedDespiteFault(troubled, syncsSince)
+            ? { effect: 'absent', detail: `completed ${syncsSince} syncs despite the fault` }
+            : null;
         }
         // A program may keep running after the failure.
         const since = failed - (before?.failed ?? 0);

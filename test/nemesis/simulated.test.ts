@@ -284,3 +284,31 @@ it('a real cluster does not wait long for idle disks once another has stalled', 
     expect(cluster.clock.now() - startMs).toBeLessThan(1000);
   });
 });
+
+it.each([
+  { shape: 'stall', pendingMs: 0.1, syncs: 1, effect: 'observed' },
+  { shape: 'stall', pendingMs: 0.1, syncs: 2, effect: 'absent' },
+  { shape: 'stall', pendingMs: 0, syncs: 1, effect: 'absent' },
+  { shape: 'io-error', pendingMs: 0.1, syncs: 1, effect: 'unknown' },
+  { shape: 'io-error', pendingMs: 0, syncs: 1, effect: 'absent' },
+])('only a pending sync may complete after a disk fault: %j', async ({ shape, pendingMs, syncs, effect }) => {
+  const cluster = simulatedCluster({
+    deployment: { system: oneCopy, module: '', mutant: null, settings: {} },
+    runId: 'test',
+    nodes: nodesOf(1),
+    seed: 1,
+    directory: null,
+  });
+  await cluster.drive(async () => {
+    await cluster.start();
+    const target = nemesisTarget(cluster.faults);
+    let disk = { syncs: 0, waitingMs: pendingMs, lastSyncMs: null, droppedBytes: 0 };
+    const observe = async (node: string) => {
+      const seen = await target.observe(node);
+      return seen && { ...seen, disk };
+    };
+    const fault = await kindOf('disk').apply({ shape, nodes: ['n1'] }, { ...target, observe });
+    disk = { ...disk, syncs, waitingMs: 500 };
+    expect(await fault.observe()).toMatchObject({ effect });
+  });
+});
