@@ -16,7 +16,7 @@ export interface ProtocolTrace {
   /** What the system calls a term, and a place of its state. */
   readonly termName: string;
   readonly placeName: string;
-  /** What it calls a holding that is decided, and one that is not. */
+  /** The system's terms for decided and undecided entries. */
   readonly labels: { readonly decided: string; readonly undecided: string };
   /** The keys of clients' requests. */
   readonly keys: ReadonlySet<Json | undefined>;

@@ -21,7 +21,7 @@ it.each([
   expect(unused({ ...raft, ...fields })).toEqual([line]);
 });
 
-it("a server is told that a protocol's invariants don't apply to it", () => {
+it('invariants in the definition of a server are reported as unused', () => {
   const fields = { invariants: raft.invariants ?? [] };
   expect(unused({ ...etcd, ...fields })).toContain('invariants: only a protocol has this field');
   expect(servers.flatMap((server) => unused(server)).join()).not.toContain('only a protocol');

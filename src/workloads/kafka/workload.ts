@@ -65,7 +65,7 @@ function drawWithTransactions(seed: number, firstValue: number): What {
   if (rng.next() >= probabilities.transaction) return drawn(seed, firstValue, sharesBesideTransactions);
   const steps = Array.from({ length: 1 + rng.int(sendsMax) }, (_, i): Json => ['send', rng.pick(logs), firstValue + i]);
   const ending = rng.next();
-  // A broker hears of a transaction only at its first send, so the fence comes later.
+  // The first send registers a transaction with the broker, so the fence is never the first step.
   if (ending < probabilities.fence) steps.splice(1 + rng.int(steps.length), 0, ['fence']);
   // With a second poll, a rebalance between the two would make the client commit offsets of logs that it has lost.
   if (rng.next() < probabilities.consume) steps.splice(rng.int(steps.length + 1), 0, ['consume']);
