@@ -7,11 +7,12 @@ import { skipsFile, type Skip } from '../.ci/expected-skips.ts';
 
 /** Null unless the test is left to another command. */
 function whyFiltered(test: TestCase, { config }: Vitest): string | null {
-  if (config.tagsFilter?.includes(test.tags.includes('exhaustive') ? '!exhaustive' : 'exhaustive') === true)
+  const filters = (config.tagsFilter ?? []).flatMap((filter) => filter.split(/\s*&&\s*|\s+and\s+/));
+  if (filters.includes(test.tags.includes('exhaustive') ? '!exhaustive' : 'exhaustive'))
     return 'left to the other suite of .ci/run by the tag exhaustive';
   const isLong = test.tags.includes('long');
-  if (config.tagsFilter?.includes('long') === true && !isLong) return 'not tagged long: npm test runs them';
-  if (config.tagsFilter?.includes('!long') === true && isLong)
+  if (filters.includes('long') && !isLong) return 'not tagged long: npm test runs them';
+  if (filters.includes('!long') && isLong)
     return `tagged long: npm run test:${test.project.name === 'compat' ? 'compat' : 'long'} runs them`;
   return null;
 }
