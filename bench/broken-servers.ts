@@ -21,7 +21,9 @@ const { values, positionals } = parseArgs({
 });
 const hooks = values['check-budget'] === undefined ? {} : { checkBudgetMs: 1000 * Number(values['check-budget']) };
 const pattern = new RegExp(positionals[0] ?? '');
-const cells = [...workloadCells(values.rotate), ...fieldCells].filter((cell) => pattern.test(nameOf(cell)));
+const cells = [...workloadCells(values.rotate === true ? 0 : undefined), ...fieldCells].filter((cell) =>
+  pattern.test(nameOf(cell)),
+);
 const folder = mkdtempSync(join(tmpdir(), 'clew-cells-'));
 let right = 0;
 for (const cell of cells) {

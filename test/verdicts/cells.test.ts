@@ -30,6 +30,11 @@ it('the table has a bug for each field that asks for a check or a fault', () => 
   expect(new Set(covered)).toEqual(new Set(asking));
 });
 
+it('three rotations have each cell once', () => {
+  const rotated = [0, 1, 2].flatMap((rotation) => workloadCells(rotation));
+  expect(rotated.map(nameOf).toSorted()).toEqual(workloadCells().map(nameOf).toSorted());
+});
+
 describe('a sample', { tags: ['long'] }, () => {
   testCells([...workloadCells(), ...fieldCells].filter((cell) => sample.includes(nameOf(cell))));
 });

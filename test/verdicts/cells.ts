@@ -50,12 +50,12 @@ export const forbiddenBugs: Readonly<Record<string, readonly DataBug[]>> = {
 
 const dataShapes: readonly Shape[] = ['standbys', 'equal', 'gateways'];
 
-/** With `isRotated`, each workload meets each bug in only one shape, and the shapes take turns. */
-export const workloadCells = (isRotated = false): readonly Cell[] =>
+/** A `rotation` selects one shape for each workload and bug. The rotations 0, 1 and 2 together have every cell. */
+export const workloadCells = (rotation?: number): readonly Cell[] =>
   Object.entries(forbiddenBugs).flatMap(([workload, bugs], row) =>
     [...bugs, 'none' as const].flatMap((bug, column) =>
       dataShapes
-        .filter((_, i) => !isRotated || i === (row + column) % dataShapes.length)
+        .filter((_, i) => rotation === undefined || i === (row + column + rotation) % dataShapes.length)
         .map((shape) => ({ workload, shape, bug })),
     ),
   );
