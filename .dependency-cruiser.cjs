@@ -460,7 +460,7 @@ module.exports = {
         '^test/compat/released/',
         '^test/sim/nodejs/(?:programs|typescript)/',
         '^test/packages/(?:services\\.mjs$|cases/supplied/)',
-        '^bench/known-bugs/(?:node|go|replicated|unseen|current|common)/',
+        '^bench/known-bugs/(?:node|go|replicated|raft-libraries|current|common)/',
       ],
     },
     tsPreCompilationDeps: true,

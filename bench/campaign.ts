@@ -3,7 +3,7 @@
  * with one worker, with two, and with two that get their seeds through Redis as other machines do, in turns. `at a tenth` and `at the end` are what the process held after a tenth of the
  * runs and after the last: a worker that keeps something of each run shows there.
  *
- * `npm run bench -- campaign [--seeds 1000] [--rounds 3] [--write]`
+ * `npm run bench -- campaign [--seeds 1000] [--rounds 3]`
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -17,14 +17,13 @@ import { parseArgs } from 'node:util';
 import type { CampaignTiming } from '../src/store/campaign.ts';
 import type { SeedResult } from '../src/store/seed-results.ts';
 import { buildCli } from './lib/build.ts';
-import { figure, markdown, median, megabytes, ratio, seconds, writeSection } from './lib/performance-page.ts';
+import { figure, markdown, median, megabytes, ratio, seconds } from './lib/format.ts';
 
 const main = buildCli();
 const { values: asked } = parseArgs({
   options: {
     seeds: { type: 'string', default: '1000' },
     rounds: { type: 'string', default: '3' },
-    write: { type: 'boolean', default: false },
   },
 });
 const runs = Number(asked.seeds);
@@ -47,7 +46,9 @@ async function withQueue<T>(body: (url: string) => Promise<T>): Promise<T> {
   const { port } = socket.address() as AddressInfo;
   socket.close();
   const url = `redis://127.0.0.1:${port}`;
-  const redis = spawn('redis-server', ['--port', String(port), '--save', ''], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const redis = spawn('redis-server', ['--bind', '127.0.0.1', '--port', String(port), '--save', ''], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
   const processes: ChildProcess[] = [redis];
   try {
     await until(redis.stdout, 'Ready to accept');
@@ -146,11 +147,10 @@ const table = {
     'runs an hour',
     'events/s',
     'times real time',
-    'at a tenth',
+    'memory at a tenth',
     'at the end',
-    'beside one worker',
+    'speed-up',
   ],
   rows,
 };
 console.log(markdown(table));
-if (asked.write) writeSection('campaign', `npm run bench -- campaign --seeds ${runs}`, table);

@@ -1,7 +1,7 @@
 /**
  * How fast causal consistency is decided: `clew check` as a whole process, beside any peer, on the same files, in turns.
  *
- * `npm run bench -- causal [--peer 'name=command {history}'] [--rounds 3] [--limit 60] [--only text] [--write]`
+ * `npm run bench -- causal [--peer 'name=command {history}'] [--rounds 3] [--limit 60] [--only text]`
  *
  * As bench/linearizability.ts. Rows begin with the model: `CCv` decides CC and CCv, `CM` decides CC and CM.
  * A peer may be an older Clew: `--peer 'older=node ../older/src/cli/clew.mjs check {history} --consistency sequential'`.
@@ -38,7 +38,7 @@ const validAndNot = (model: Model, name: string, shape: Partial<KvShape>): reado
   row(model, name, { ...shape, stale: true }),
 ];
 
-await benchmark('causal', 'npm run bench -- causal', [
+await benchmark([
   ...validAndNot('CCv', '100k, 16 sessions, 100 keys', { operations: 100_000, keys: 100 }),
   ...validAndNot('CCv', '1M, 16 sessions, 1k keys', {}),
   ...validAndNot('CCv', '1M, 64 sessions, 1k keys', { sessions: 64 }),

@@ -1,9 +1,9 @@
 /**
  * What `clew check --checker` takes for a long valid history within its default budgets, beside a process that only
  * calls `JSON.parse` on each line of the same file. Both figures are the CPU time of the whole process. An operation has
- * two lines: its invocation and its completion.
+ * two lines: its invocation and its completion. The exit code is 2 if some check did not end with `valid`.
  *
- * `npm run bench -- data-checkers [CHECKER...] [--operations 1000000] [--keep FOLDER] [--write]`
+ * `npm run bench -- data-checkers [CHECKER...] [--operations 1000000] [--keep FOLDER]`
  */
 
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -13,12 +13,12 @@ import { parseArgs } from 'node:util';
 import { messageOf, unknownName } from '../src/core/errors.ts';
 import { cases } from './lib/data-cases.ts';
 import { linesOf, type Rounds } from './lib/data-histories.ts';
-import { figure, line, markdown, megabytes, seconds, writeSection } from './lib/performance-page.ts';
+import { figure, line, markdown, megabytes, seconds } from './lib/format.ts';
 import { costOf, launcher } from './lib/process-cost.ts';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
-  options: { operations: { type: 'string' }, keep: { type: 'string' }, write: { type: 'boolean' } },
+  options: { operations: { type: 'string' }, keep: { type: 'string' } },
 });
 const operations = Number(options.operations ?? 1_000_000);
 const unknown = positionals.find((name) => !(name in cases));
@@ -49,16 +49,15 @@ function measure(checker: string, file: string): readonly string[] {
     return [(ms / parsing.ms).toFixed(1), megabytes(mb)];
   } catch (thrown) {
     console.error(messageOf(thrown));
-    process.exitCode = 1;
-    return ['no verdict', ''];
+    process.exitCode = 2;
+    return ['**not shown valid**', ''];
   }
 }
 
 const columns = ['checker', 'operations', 'file', 'CPU time / `JSON.parse`', 'peak memory'];
-const rows: (readonly string[])[] = [];
 const folder = options.keep ?? mkdtempSync(join(tmpdir(), 'clew-data-checkers-'));
 mkdirSync(folder, { recursive: true });
-console.log(markdown({ columns, rows }));
+console.log(markdown({ columns, rows: [] }));
 try {
   // Otherwise the first case would pay for filling Node's cache of compiled modules.
   costOf([launcher, 'list', 'checkers']);
@@ -68,10 +67,8 @@ try {
     if (!existsSync(file)) writeHistory(file, rounds);
     const row = [checker, figure(operations), megabytes(statSync(file).size / 1e6), ...measure(checker, file)];
     if (options.keep === undefined) rmSync(file);
-    rows.push(row);
     console.log(line(row));
   }
 } finally {
   if (options.keep === undefined) rmSync(folder, { recursive: true });
 }
-if (options.write === true) writeSection('data-checkers', 'npm run bench -- data-checkers', { columns, rows });

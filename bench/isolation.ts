@@ -17,7 +17,7 @@ import type { History, Json, Operation } from '../src/history/operation.ts';
 import { runTest } from '../src/runner/run-test.ts';
 import { readRun } from '../src/store/read.ts';
 import { groupOf } from '../src/workloads/txn-predicate.ts';
-import { figure, line, markdown } from './lib/performance-page.ts';
+import { figure, line, markdown } from './lib/format.ts';
 
 const { values: asked } = parseArgs({ options: { seconds: { type: 'string' }, only: { type: 'string' } } });
 

@@ -2,18 +2,18 @@
  * What `clew check --consistency snapshot-isolation` takes for transactions on registers, beside the same transactions on
  * lists: CPU time of the whole process, and its peak memory.
  *
- * `npm run bench -- registers [--transactions 1000000] [--write]`
+ * `npm run bench -- registers [--transactions 1000000]`
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { figure, line, markdown, megabytes, seconds, writeSection } from './lib/performance-page.ts';
+import { figure, line, markdown, megabytes, seconds } from './lib/format.ts';
 import { costOf, launcher } from './lib/process-cost.ts';
 import { history } from './lib/transaction-histories.ts';
 
-const { values: asked } = parseArgs({ options: { transactions: { type: 'string' }, write: { type: 'boolean' } } });
+const { values: asked } = parseArgs({ options: { transactions: { type: 'string' } } });
 const transactions = Number(asked.transactions ?? 1_000_000);
 
 /** Throws unless the history is valid. */
@@ -21,9 +21,8 @@ const measure = (file: string) =>
   costOf([launcher, 'check', file, '--consistency', 'snapshot-isolation', '--time-budget', '3600']);
 
 const columns = ['database', 'transactions', 'lists', 'registers', 'ratio'];
-const rows: (readonly string[])[] = [];
 const folder = mkdtempSync(join(tmpdir(), 'clew-registers-'));
-console.log(markdown({ columns, rows }));
+console.log(markdown({ columns, rows: [] }));
 try {
   for (const isSnapshot of [false, true]) {
     const measured = (onRegisters: boolean): ReturnType<typeof measure> => {
@@ -37,10 +36,8 @@ try {
       ...[lists, registers].map(({ ms, mb }) => `${seconds(ms)}, ${megabytes(mb)}`),
       `×${(registers.ms / lists.ms).toFixed(2)}`,
     ];
-    rows.push(row);
     console.log(line(row));
   }
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
-if (asked.write === true) writeSection('registers', 'npm run bench -- registers', { columns, rows });

@@ -10,7 +10,7 @@
  * has at least some 300,000 events, and the first round of each load does not count: what is measured is code that is
  * compiled, as it is in a campaign after its first seconds.
  *
- * `npm run bench -- simulator [--nodes 5] [--seconds VIRTUAL] [--write]`
+ * `npm run bench -- simulator [--nodes 5] [--seconds VIRTUAL]`
  */
 
 import { parseArgs } from 'node:util';
@@ -25,16 +25,14 @@ import { interpret } from '../src/runner/execute/interpreter.ts';
 import { recorder } from '../src/runner/execute/recorder.ts';
 import { register } from '../src/workloads/register.ts';
 import { system } from '../systems/order/raft/system.ts';
-import { figure, line, markdown, median, megabytes, writeSection } from './lib/performance-page.ts';
+import { figure, line, markdown, median, megabytes } from './lib/format.ts';
 
 const { values: asked } = parseArgs({
   options: {
     nodes: { type: 'string', default: '5' },
     seconds: { type: 'string' },
-    write: { type: 'boolean', default: false },
   },
 });
-if (asked.write && asked.seconds !== undefined) throw new RangeError('--write needs whole runs: leave out --seconds');
 const nodes = Array.from({ length: Number(asked.nodes) }, (_, i) => `n${i + 1}`);
 /** Operations per second, 0 for none, and for how many seconds of virtual time. */
 const loads = [
@@ -150,8 +148,7 @@ async function nodeEvents(count: number): Promise<number> {
 
 console.log(`${nodes.length} Raft nodes, 10 clients, no faults, Node ${process.version}\n`);
 const columns = ['load', 'virtual time', 'events', 'operations', 'events/s', 'times real time', 'heap'];
-const rows: (readonly string[])[] = [];
-console.log(markdown({ columns, rows }));
+console.log(markdown({ columns, rows: [] }));
 for (const load of loads) {
   const { rate, virtualS } = load;
   const measured = new Map<Way, Measured[]>(ways.map((way) => [way, []]));
@@ -175,7 +172,6 @@ for (const load of loads) {
       figure(virtualS / cpu),
       megabytes(heapMb),
     ];
-    rows.push(row);
     console.log(line(row));
   }
 }
@@ -186,4 +182,3 @@ for (const [what, measure] of [
   await measure(100_000);
   console.log(`\nempty events of the ${what}: ${figure(await measure(500_000))}/s`);
 }
-if (asked.write) writeSection('simulator', 'npm run bench -- simulator', { columns, rows });

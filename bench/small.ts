@@ -2,7 +2,7 @@
  * What it takes to check many small histories in one go, in CPU time of the whole process with all its threads: with explanations,
  * without, and any peer, in turns.
  *
- * `npm run bench -- small 'logs/*.log' --model cas-register [--peer 'name=command {histories}'] [--rounds 20] [--write]`
+ * `npm run bench -- small 'logs/*.log' --model cas-register [--peer 'name=command {histories}'] [--rounds 20]`
  */
 
 import { spawnSync } from 'node:child_process';
@@ -10,7 +10,7 @@ import { globSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { quote } from '../src/core/shell.ts';
-import { markdown, median, ratio, seconds, writeSection, type Table } from './lib/performance-page.ts';
+import { markdown, median, ratio, seconds, type Table } from './lib/format.ts';
 
 const { values: asked, positionals } = parseArgs({
   allowPositionals: true,
@@ -18,7 +18,6 @@ const { values: asked, positionals } = parseArgs({
     model: { type: 'string', default: 'cas-register' },
     peer: { type: 'string', multiple: true, default: [] },
     rounds: { type: 'string', default: '20' },
-    write: { type: 'boolean', default: false },
   },
 });
 const files = positionals.flatMap((pattern) => globSync(pattern)).sort();
@@ -58,13 +57,12 @@ function cpuMs(command: string): number {
 
 const ours = median(took.get('clew, with explanations') ?? []);
 const table: Table = {
-  columns: [`${files.length} histories`, 'CPU time', 'least', 'as part of clew’s'],
+  columns: [`${files.length} histories`, 'CPU time', 'fastest round', 'ratio to the first row'],
   rows: [...took].map(([name, all]) => [
     name,
     seconds(median(all)),
     seconds(Math.min(...all)),
-    ratio(median(all), ours).replace(/^×(\d\.\d)$/, () => `×${(median(all) / ours).toFixed(2)}`),
+    ratio(median(all), ours),
   ]),
 };
 console.log(markdown(table));
-if (asked.write) writeSection('small', 'npm run bench -- small', table);

@@ -106,7 +106,7 @@ jobs:
           name: products
           path: products/
           retention-days: 14
-  # The test suites of CPython and Go, on Linux and in the simulator: test/linux-suites/RESULTS.md.
+  # The test suites of CPython and Go, on Linux and in the simulator: test/linux-suites/README.md.
   linux-conformance:
     if: inputs.job == 'linux-conformance'
     runs-on: ubuntu-24.04

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { familyOf, guaranteeOf } from '../../systems/families.ts';
 import { jsonLines } from '../known-bugs/campaign.ts';
 import { withTable } from '../known-bugs/tables.ts';
-import { markdown } from '../lib/performance-page.ts';
+import { markdown } from '../lib/format.ts';
 import { campaignSeeds } from './measure.ts';
 import { outOfReach } from './out-of-reach.ts';
 import { correctSystems, parts, rowsOf, type Part, type Row } from './parts.ts';

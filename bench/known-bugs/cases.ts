@@ -7,13 +7,13 @@ import { withoutSubclass } from '../../src/core/subclass.ts';
 
 /**
  * The folders of cases: libraries of Node.js and of Go, and replicated systems, which run as Linux programs. A case in
- * `unseen` is a release of a replicated system with several bugs, whose failures are traced in their logs.
+ * `raft-libraries` is a release of a replicated system with several bugs, whose failures are traced in their logs.
  * `current` has recent releases, in which campaigns look for new bugs, and `etcd` the bugs of etcd's own track record that `replicated` lacks.
  */
-export const groups = ['node', 'go', 'replicated', 'etcd', 'unseen', 'current'] as const;
+export const groups = ['node', 'go', 'replicated', 'etcd', 'raft-libraries', 'current'] as const;
 
 /** Whether the failures of a group's cases are traced one by one, since no signature judges them. */
-export const isTraced = ({ group }: Pick<Case, 'group'>): boolean => group === 'unseen' || group === 'current';
+export const isTraced = ({ group }: Pick<Case, 'group'>): boolean => group === 'raft-libraries' || group === 'current';
 
 const registries = ['npm', 'go', 'maven', 'conda-forge', 'crates.io'] as const;
 export type Registry = (typeof registries)[number];
@@ -60,8 +60,6 @@ interface CaseFile {
   readonly miss?: string;
   /** Why a failure with its signature may be another bug. The case then does not count as found. */
   readonly doubt?: string;
-  /** For a current release: the causes of its stored failures, as Markdown for the track record. */
-  readonly causes?: string;
   /** No campaign runs on it while the search is being developed, so that it can show how well that generalizes. */
   readonly isSetAside?: true;
   /** Why it can't be installed, or why the bug can't happen in the simulator. */
@@ -112,7 +110,6 @@ const isCaseFile = ajv.compile<CaseFile>(
       minimalFaults: text,
       miss: text,
       doubt: text,
-      causes: text,
       registry: { enum: registries },
       previous: versions,
       isSetAside: { const: true },

@@ -31,12 +31,10 @@ export interface CampaignSummary extends Pick<
   readonly others: readonly { readonly failure: string; readonly runs: number }[];
 }
 
-/** A result without the details of its runs, as the repository stores it. */
+/** A result without the details of its runs. */
 export interface StoredResult extends Omit<Result, 'bad' | 'fixed' | 'shrunk'> {
   readonly bad?: CampaignSummary;
   readonly fixed?: CampaignSummary;
-  /** Only for a current release. */
-  readonly failedRuns?: number;
   readonly shrunk?: (Omit<Shrunk, 'faults'> & { readonly faults: number }) | null;
 }
 

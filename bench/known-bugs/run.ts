@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { appendFile, cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, InvalidArgumentError } from 'commander';
 import { seedList } from '../lib/sides.ts';
 import { execa } from 'execa';
 import { messageOf } from '../../src/core/errors.ts';
@@ -23,10 +23,9 @@ import { defaultCache, install } from './install.ts';
 import { searchByFaults, type Campaigns } from './minimal-faults.ts';
 import type { Side } from './registries.ts';
 import { resultLine, stored, verdictOf, type Result } from './results.ts';
-import { storeResults } from './stored-results.ts';
 import { profileTable, resultTable, sectionOf } from './tables.ts';
 import { judgeSection } from './totals.ts';
-import { failedRunsOf, failureList, keepRuns } from './traced.ts';
+import { failureList, keepRuns } from './traced.ts';
 
 interface Flags {
   readonly budget?: number;
@@ -46,7 +45,6 @@ interface Flags {
   readonly setAside?: true;
   readonly profiles?: true;
   readonly tableOnly?: true;
-  readonly write?: true;
 }
 
 function seconds(text: string): number {
@@ -58,7 +56,7 @@ const path = (text: string): string => resolve(text);
 const command = new Command('npm run bench -- known-bugs')
   .argument(
     '[cases...]',
-    'names of cases, node, go, replicated, etcd, unseen or current (default: all but the last two)',
+    'names of cases, node, go, replicated, etcd, raft-libraries or current (default: all but the last two)',
   )
   .option('--budget <s>', 'CPU time for the bad version (default: 120, or 300 for a replicated system)', seconds)
   .option('--fixed-budget <s>', 'CPU time for the fixed version (default: 30, or 20 for a replicated system)', seconds)
@@ -68,12 +66,10 @@ const command = new Command('npm run bench -- known-bugs')
   .option('--first-seed <n>', 'where the campaign on the bad version starts', Number, 1)
   .option('--no-fixed', 'skip the fixed version')
   .option('--shrink', 'also shrink each bug that was found, outside the budget')
-  .addOption(
-    new Option('--policy <json>', 'changes to the search policy, such as {"off":["steering"]}').conflicts('write'),
-  )
+  .option('--policy <json>', 'changes to the search policy, such as {"off":["steering"]}')
   .option(
     '--keep <seeds>',
-    'for an unseen or current case: store these runs, such as 3,8 (default: the first of each class of failure)',
+    'for a case of raft-libraries or current: store these runs, such as 3,8 (default: the first of each class of failure)',
     seedList,
   )
   .option('--again', 'also measure cases that have a result')
@@ -83,11 +79,8 @@ const command = new Command('npm run bench -- known-bugs')
   .option('--directed', 'play the scenario of each case that has one, in both versions, and measure nothing')
   .option('--install-only', 'install both versions, and measure nothing')
   .option('--table-only', 'print the results so far, and measure nothing')
-  .option('--write', 'store the results in results.jsonl, and generate the tables of RESULTS.md and the track record')
   .parse();
 const flags = command.opts<Flags>();
-if (flags.write && !flags.fixed)
-  command.error('--write publishes only bugs that the fixed version lacks: leave out --no-fixed.');
 if (process.platform !== 'linux') command.error('This benchmark reads CPU times from /proc: run it on Linux.');
 
 const cases = readCases(import.meta.dirname);
@@ -271,12 +264,6 @@ if (!isCheck) {
     console.error(`FAILED: ${section}: ${total.text}`);
     process.exitCode = 1;
   }
-  for (const { name, group } of traced) {
-    const result = readResults().get(name);
-    if (group !== 'current' || result?.bad === undefined) continue;
-    measured.set(name, { ...stored(result), failedRuns: failedRunsOf(result, join(directory, name, 'bad')).length });
-  }
-  if (flags.write) await storeResults(cases, measured);
   if (flags.profiles) console.log(profileTable(scored, readResults()));
   for (const one of selected) {
     const result = readResults().get(one.name);

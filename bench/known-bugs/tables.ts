@@ -6,15 +6,9 @@ import { cost, otherFailures, shrinking, verdictOf, type Result, type StoredResu
 
 export type Results = ReadonlyMap<string, StoredResult>;
 
-const escaped = (text: string): string => text.replaceAll(/\s+/g, ' ').replaceAll(/[|<]/g, '\\$&');
+export const escaped = (text: string): string => text.replaceAll(/\s+/g, ' ').replaceAll(/[|<]/g, '\\$&');
 const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 const distinct = (values: readonly (string | number)[]): string => [...new Set(values)].join(', ');
-
-const anchorOf = (heading: string): string =>
-  heading
-    .toLowerCase()
-    .replaceAll(/[^\w ]/g, '')
-    .replaceAll(' ', '-');
 
 /** The cases that have a result. `why` explains a verdict other than `found`. */
 const measuredOf = (cases: readonly Case[], results: Results) =>
@@ -41,6 +35,7 @@ export function resultTable(cases: readonly Case[], results: Results): string {
   );
   const omissions = [
     ...(unmeasured.length === 0 ? [] : [`Not measured: ${unmeasured.map(({ name }) => name).join(', ')}.`]),
+    ...unmeasured.flatMap(({ name, doubt }) => (doubt === undefined ? [] : [`${name} can't be confirmed. ${doubt}`])),
     ...(unavailable.length === 0 ? [] : ["Can't be installed or provoked:", unavailable.join('\n')]),
   ];
   if (measured.length === 0) return omissions.join('\n\n');
@@ -70,47 +65,16 @@ export function resultTable(cases: readonly Case[], results: Results): string {
   if (hasShrunk) header.push('shrunk to');
   return [
     `${share(measured.length - misses.length, cases)} ` +
-      `Budget of CPU time: ${budgets('bad')} s for the bad version, ${budgets('fixed')} s for the fixed one. ` +
-      `Measured on ${distinct(measured.map(({ result }) => result.date))}, ` +
-      `with Clew ${distinct(measured.map(({ result }) => result.release))}, on ${distinct(measured.map(({ result }) => result.processor))}.`,
+      `Budget of CPU time: ${budgets('bad')} s for the bad version, ${budgets('fixed')} s for the fixed one.`,
     [row(header), row(header.map((_, column) => (column < 5 ? '---' : '---:'))), ...rows].join('\n'),
     ...omissions,
-    ...(causes.length === 0 ? [] : ['Why bugs were not found:', causes.join('\n')]),
+    ...(causes.length === 0
+      ? []
+      : ['What is known about these cases, without tracing the runs above:', causes.join('\n')]),
     ...(others.length === 0
       ? []
       : ['Other failures that these campaigns reported, with their runs:', others.join('\n')]),
   ].join('\n\n');
-}
-
-/** A row for each section that has results. */
-export function summaryTable(cases: readonly Case[], results: Results): string {
-  const rows = [...Map.groupBy(cases, sectionOf)].flatMap(([section, members]) => {
-    const measured = measuredOf(members, results);
-    if (measured.length === 0) return [];
-    const found = measured.filter(({ verdict }) => verdict === 'found').length;
-    return row([
-      `[${section}](../../bench/known-bugs/RESULTS.md#${anchorOf(section)})`,
-      `${found} of ${members.length}`,
-      distinct(measured.map(({ result }) => result.release)),
-    ]);
-  });
-  const header = ['cases', 'found', 'release'];
-  return [row(header), row(['---', '---:', '---']), ...rows].join('\n');
-}
-
-/** The campaigns on current releases. */
-export function currentTable(cases: readonly Case[], results: Results): string {
-  const rows = measuredOf(cases, results).map(({ one, result: { bad, failedRuns = 0 } }) =>
-    row([
-      `[${one.project}](current/${one.name})`,
-      Object.values(one.bad)[0]?.replace(/^v/, '') ?? '',
-      `${Math.round((bad?.cpuSeconds ?? 0) / 60)} min`,
-      ...[bad?.runs ?? 0, failedRuns, bad?.undecided?.runs ?? 0].map(String),
-      one.causes ?? (failedRuns > 0 ? '**not traced**' : ''),
-    ]),
-  );
-  const header = ['system', 'version', 'CPU time', 'runs', 'failed', 'no verdict', 'causes, with their runs'];
-  return [row(header), row(['---', '---', '---:', '---:', '---:', '---:', '---']), ...rows].join('\n');
 }
 
 /** The run profile that showed each bug first. */
@@ -126,7 +90,7 @@ export function profileTable(cases: readonly Case[], results: ReadonlyMap<string
 export function sectionOf({ group, isSetAside, faults }: Case): string {
   if (faults !== undefined) return 'With faults on request';
   if (group === 'etcd') return "The rest of etcd's list";
-  if (group === 'unseen') return 'Unseen';
+  if (group === 'raft-libraries') return 'Raft libraries';
   if (group !== 'replicated') return 'Libraries';
   return isSetAside ? 'Replicated systems, set aside' : 'Replicated systems';
 }

@@ -6,7 +6,7 @@ import { verdictOf } from './results.ts';
 import { sectionOf, type Results } from './tables.ts';
 
 /**
- * By section: the totals that RESULTS.md has at these commits. They go by signatures, so they include the cases in doubt.
+ * By section: the totals that were measured at these commits. They go by signatures, so they include the cases in doubt.
  * Add a row for each new measurement with the default budgets, whatever it finds.
  */
 export const earlierTotals: Readonly<Record<string, readonly (Total & { readonly commit: string })[]>> = {

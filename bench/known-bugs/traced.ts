@@ -1,4 +1,4 @@
-/** The results of the cases in `unseen/` and `current/`. No signature judges their failures, so these are listed and stored for tracing. */
+/** The results of the cases in `raft-libraries/` and `current/`. No signature judges their failures, so these are listed and stored for tracing. */
 
 import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ export async function keepRuns(
 }
 
 /** The runs of the campaign in `store` that failed within its budget. */
-export const failedRunsOf = ({ bad }: Result, store: string): readonly SeedResult[] =>
+const failedRunsOf = ({ bad }: Result, store: string): readonly SeedResult[] =>
   jsonLines<SeedResult>(join(campaignIn(store), 'results.jsonl'))
     .slice(0, bad?.runs ?? 0)
     .filter(({ failures }) => failures.length > 0);

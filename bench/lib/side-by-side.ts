@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildCli } from './build.ts';
 import { contender, sideBySide, type Contender, type Limits, type Measured } from './peers.ts';
-import { line, markdown, megabytes, ratio, seconds, writeSection } from './performance-page.ts';
+import { line, markdown, megabytes, ratio, seconds } from './format.ts';
 
 export interface BenchRow {
   readonly name: string;
@@ -27,12 +27,13 @@ const oursFor = (options: string): Contender => ({
 });
 
 /**
- * Measures every row and prints the table; sets the exit code if a verdict is wrong. Takes its own words from the command
+ * Measures every row and prints the table; throws for a wrong verdict of any tool, and sets the exit code 2 if Clew has none.
+ * Takes its own words from the command
  * line: `--peer 'name=command {history}'`, `--prepare 'command {history}'` (done once a history and not measured: what a
  * peer must have in a form of its own), `--rounds`, `--limit` (s a process), `--memory` (GB a process), `--only` (a part
- * of a row's name), `--write` (into bench/RESULTS.md; with `--only` no other rows are touched).
+ * of a row's name).
  */
-export async function benchmark(section: string, npmCommand: string, rows: readonly BenchRow[]): Promise<void> {
+export async function benchmark(rows: readonly BenchRow[]): Promise<void> {
   const { values: asked } = parseArgs({
     options: {
       peer: { type: 'string', multiple: true, default: [] },
@@ -41,7 +42,6 @@ export async function benchmark(section: string, npmCommand: string, rows: reado
       limit: { type: 'string', default: '60' },
       memory: { type: 'string', default: '8' },
       only: { type: 'string', default: '' },
-      write: { type: 'boolean', default: false },
     },
   });
   const limits: Limits = { timeMs: Number(asked.limit) * 1000, memoryMb: Number(asked.memory) * 1024 };
@@ -53,7 +53,6 @@ export async function benchmark(section: string, npmCommand: string, rows: reado
     ...names.flatMap((name) => [`${name}: process`, 'check', 'memory']),
     ...peers.flatMap(({ name }) => [`${name} ÷ clew: process`, 'memory']),
   ];
-  const done: (readonly string[])[] = [];
   console.log(markdown({ columns, rows: [] }));
   try {
     for (const row of rows.filter(({ name }) => name.includes(asked.only))) {
@@ -64,23 +63,26 @@ export async function benchmark(section: string, npmCommand: string, rows: reado
       const measured = await sideBySide(all, file, Number(asked.rounds), limits);
       const mine = measured.get('clew');
       if (mine === undefined) continue;
-      if (mine.verdict !== String(row.valid)) {
-        process.exitCode = 1;
-        console.error(`${row.name}: expected ${row.valid}, found ${mine.verdict ?? mine.outcome}`);
-      }
+      for (const [name, { verdict }] of measured)
+        if (verdict === String(!row.valid))
+          throw new Error(`${row.name}: expected ${row.valid}, but ${name} says ${verdict}`);
+      const isDecided = mine.outcome === 'finished' && mine.verdict === String(row.valid);
+      if (!isDecided) process.exitCode = 2;
       const found = [...measured.values()].flatMap((one) => cells(one, limits));
-      const cellsOfRow = [row.name, ...found, ...peers.flatMap(({ name }) => compared(measured.get(name), mine))];
-      done.push(cellsOfRow);
+      const cellsOfRow = [
+        row.name,
+        ...found,
+        ...peers.flatMap(({ name }) => (isDecided ? compared(measured.get(name), mine) : ['', ''])),
+      ];
       console.log(line(cellsOfRow));
     }
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
-  const command = asked.only === '' ? npmCommand : `${npmCommand} --only ${asked.only}`;
-  if (asked.write) writeSection(section, command, { columns, rows: done }, asked.only);
 }
 
-function cells({ outcome, wallMs, checkMs, peakMb }: Measured, limits: Limits): readonly string[] {
+function cells({ outcome, wallMs, checkMs, peakMb, verdict }: Measured, limits: Limits): readonly string[] {
+  if (verdict === 'unknown') return ['no verdict', '', megabytes(peakMb)];
   if (outcome === 'out of time') return [`over ${seconds(limits.timeMs)}`, '', megabytes(peakMb)];
   if (outcome !== 'finished') return [outcome, '', megabytes(peakMb)];
   return [seconds(wallMs), checkMs === null ? '' : seconds(checkMs), megabytes(peakMb)];

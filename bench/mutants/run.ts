@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { messageOf } from '../../src/core/errors.ts';
 import { loadSystem } from '../../src/runner/resolve/extensions.ts';
-import { systemsOf } from '../default-test/measure.ts';
+import { correctSystems } from '../families/parts.ts';
 import { defaultCache } from '../known-bugs/install.ts';
 import { comparisonHeader, comparisonRows, table } from '../lib/comparison-table.ts';
 import { describeSide, parseSides, positiveInteger, seedList, type Side } from '../lib/sides.ts';
@@ -17,6 +17,7 @@ interface Flags {
   readonly firstSeeds: readonly number[];
   readonly cache: string;
   readonly details?: true;
+  readonly json?: true;
 }
 
 const command = new Command('npm run bench -- mutants')
@@ -27,6 +28,7 @@ const command = new Command('npm run bench -- mutants')
   .option('--first-seeds <seeds>', 'where the ranges of seeds start', seedList, [1, 1001, 2001])
   .option('--cache <dir>', 'where results are kept', (text) => resolve(text), defaultCache)
   .option('--details', 'also list the mutants that some search has missed')
+  .option('--json', 'print only the mutants that were found, for each side and range')
   .parse();
 const flags = command.opts<Flags>();
 
@@ -54,10 +56,15 @@ async function measure(side: Side, targets: readonly Target[]): Promise<readonly
 async function main(): Promise<void> {
   const root = resolve(import.meta.dirname, '../..');
   const sides = await parseSides(command.args.length > 0 ? command.args : [root], flags.firstSeeds);
-  const targets = (await Promise.all(systemsOf({ names: flags.systems ?? [] }).map(targetsOf))).flat();
+  const systems = flags.systems ?? correctSystems.map(({ name }) => name);
+  const targets = (await Promise.all(systems.map(targetsOf))).flat();
   const results: { readonly label: string; readonly ranges: readonly ReadonlySet<Target>[] }[] = [];
   for (const side of sides) results.push({ label: side.label, ranges: await measure(side, targets) });
 
+  if (flags.json) {
+    console.log(JSON.stringify(results.map(({ ranges }) => ranges.map((found) => [...found]))));
+    return;
+  }
   for (const side of sides) console.log(describeSide(side));
   const scores = results.map(({ label, ranges }) => ({ label, values: ranges.map(({ size }) => size) }));
   console.log(`\n${table([comparisonHeader, ...comparisonRows(`mutants found, of ${targets.length}`, scores)])}`);

@@ -4,13 +4,13 @@
  * With `--products`, it measures the default test on the list of products.ts instead.
  */
 
-import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { jsonLines } from '../known-bugs/campaign.ts';
 import { cases, type Case } from './cases.ts';
 import { products } from './products.ts';
-import { productTable, tableOf, withTable } from './table.ts';
+import { productTable, tableOf } from './table.ts';
 import { judgeAnomalies, judgeProducts, runTrial, tally, type Trial } from './trials.ts';
 
 interface Flags {
@@ -18,7 +18,6 @@ interface Flags {
   readonly safeRuns: number;
   readonly products?: number;
   readonly results: string;
-  readonly write?: string;
 }
 
 function whole(text: string): number {
@@ -35,10 +34,9 @@ const command = new Command('npm run bench -- published')
   .addOption(
     new Option('--products <count>', 'run this many default tests of each product, unsafe and safe')
       .argParser(whole)
-      .conflicts(['attempts', 'safeRuns', 'write']),
+      .conflicts(['attempts', 'safeRuns']),
   )
   .option('--results <dir>', 'where runs are kept; those that are there already count', 'store/published')
-  .option('--write <file>', 'put the table of all cases into a Markdown file, such as bench/published/RESULTS.md')
   .parse();
 const flags = command.opts<Flags>();
 if (flags.products === 0) command.error('--products needs at least 1 test.');
@@ -75,8 +73,6 @@ async function reproduceAnomalies(): Promise<boolean> {
   }
   const trials = jsonLines<Trial>(file);
   console.log(tableOf(selected, trials));
-  if (flags.write !== undefined)
-    await writeFile(flags.write, withTable(await readFile(flags.write, 'utf8'), tableOf(cases, trials)));
   const hasFailed = (one: Case): boolean =>
     doesNotRun(one) || lacksSafeRuns(one) || counts(one).safe.some(({ valid }) => valid === false);
   const total = cases.every((one) => selected.includes(one)) ? judgeAnomalies(cases, trials) : null;

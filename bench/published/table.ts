@@ -4,9 +4,6 @@ import { quote } from '../../src/core/shell.ts';
 import type { Case } from './cases.ts';
 import { commandOf, hasRightVerdicts, tally, type Trial } from './trials.ts';
 
-const opening = '<!-- published results -->';
-const closing = '<!-- end of published results -->';
-
 const code = (words: readonly string[]): string =>
   words.length === 0 ? 'nothing' : `\`${words.map(quote).join(' ')}\``;
 
@@ -50,11 +47,4 @@ export function tableOf(cases: readonly Case[], trials: readonly Trial[]): strin
     '',
     markdown('published result', cases, trials),
   ].join('\n');
-}
-
-/** Replaces the table in a Markdown page. Throws if the page has no place for it. */
-export function withTable(page: string, table: string): string {
-  const [start, end] = [page.indexOf(opening), page.indexOf(closing)];
-  if (start < 0 || end < start) throw new Error(`the page needs the lines ${opening} and ${closing}`);
-  return `${page.slice(0, start)}${opening}\n\n${table}\n\n${page.slice(end)}`;
 }

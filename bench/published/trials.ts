@@ -37,7 +37,7 @@ export function hasRightVerdicts(one: Case, trials: readonly Trial[]): boolean {
   return shown.length > 0 && 3 * shown.length >= 2 * unsafe.length && valid.length > 0 && valid.length === safe.length;
 }
 
-/** The totals that RESULTS.md has had. Add each new measurement, whatever it finds. */
+/** The totals from which the expected range is computed. Add each new measurement, whatever it finds. */
 const earlierTotals = [{ date: '2026-12-28', found: 13, of: 14 }];
 
 export function judgeAnomalies(cases: readonly Case[], trials: readonly Trial[]): TotalVerdict {

@@ -39,7 +39,7 @@ describe('the cases of canaries', () => {
   });
 
   it('have each bug of BUGS.md, with its mark', () => {
-    const page = readFileSync(`${packageRoot}bench/known-bugs/unseen/BUGS.md`, 'utf8');
+    const page = readFileSync(`${packageRoot}bench/known-bugs/raft-libraries/BUGS.md`, 'utf8');
     const listed = [...page.matchAll(/^\| \[(?:RATIS-)?(\w+)\].*\|(.*)\|$/gm)].map(([, id, mark]) => [
       id,
       mark?.trim(),

@@ -1,4 +1,4 @@
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -22,8 +22,7 @@ import {
 import { searchByFaults } from '../../bench/known-bugs/minimal-faults.ts';
 import { parseStat } from '../../bench/known-bugs/process-tree.ts';
 import { stored, verdictOf, type Result } from '../../bench/known-bugs/results.ts';
-import { pagesWith, readStoredResults } from '../../bench/known-bugs/stored-results.ts';
-import { currentTable, resultTable, sectionOf, summaryTable, withTable } from '../../bench/known-bugs/tables.ts';
+import { resultTable, sectionOf, withTable } from '../../bench/known-bugs/tables.ts';
 import { earlierTotals, judgeSection } from '../../bench/known-bugs/totals.ts';
 import { failureList } from '../../bench/known-bugs/traced.ts';
 import { resolveFuzz } from '../../src/search/fuzz/resolve/campaign-options.ts';
@@ -118,30 +117,20 @@ describe('the cases of known bugs', () => {
   });
 });
 
-it('a current release shows its failed runs, and says so if they have no cause', () => {
+it('a current release runs only when named', () => {
   const release = { project: 'store', source: 'https://example.com', bad: { store: 'v1.2.3' }, fixed: null };
-  const files = {
-    'current/a/case.json': JSON.stringify(release),
-    'current/b/case.json': JSON.stringify({ ...release, causes: 'a bug (2)' }),
-  };
-  const cases = readCases(folderWith(files));
-  const bad = { budgetSeconds: 900, cpuSeconds: 900, runs: 40, undecided: null, bug: null, others: [] };
-  const result = { date: '2026-12-01', release: '1.0.0', commit: 'abc', processor: 'any', bad, failedRuns: 2 };
-  const table = currentTable(cases, new Map(cases.map(({ name }) => [name, { ...result, name }])));
-  expect(table.split('\n').slice(2)).toEqual([
-    '| [store](current/a) | 1.2.3 | 15 min | 40 | 2 | 0 | **not traced** |',
-    '| [store](current/b) | 1.2.3 | 15 min | 40 | 2 | 0 | a bug (2) |',
-  ]);
+  const cases = readCases(folderWith({ 'current/a/case.json': JSON.stringify(release) }));
+  expect(selectCases(cases, ['current'])).toHaveLength(1);
   expect(selectCases(cases, [])).toEqual([]);
 });
 
-describe('an unseen case', () => {
+describe('a case of raft-libraries', () => {
   const unsigned = JSON.stringify({ ...caseFile, signatures: undefined });
 
   it('is the only kind without signatures, and runs only when named', () => {
     expect(() => readCases(folderWith({ 'node/a/case.json': unsigned }))).toThrow('must have signatures');
-    const cases = readCases(folderWith({ 'unseen/a/case.json': unsigned }));
-    expect([[], ['a'], ['unseen']].map((names) => selectCases(cases, names).length)).toEqual([0, 1, 1]);
+    const cases = readCases(folderWith({ 'raft-libraries/a/case.json': unsigned }));
+    expect([[], ['a'], ['raft-libraries']].map((names) => selectCases(cases, names).length)).toEqual([0, 1, 1]);
   });
 
   it('lists the failures within its budget, with their stored runs', () => {
@@ -297,11 +286,9 @@ describe('the table of known bugs', () => {
     expect(judgeSection('Libraries', [...cases, caseCalled('unmeasured')], resultsWith(0, {}))).toBeNull();
   });
 
-  it('has earlier totals for each section, in whose range the published one is', () => {
+  it('has earlier totals for each section', () => {
     const cases = selectCases(readCases(resolve(import.meta.dirname, '../../bench/known-bugs')), []);
     expect(new Set(Object.keys(earlierTotals))).toEqual(new Set(cases.map(sectionOf)));
-    for (const section of Object.keys(earlierTotals))
-      expect(judgeSection(section, cases, readStoredResults()), section).toMatchObject({ isTooLow: false });
   });
 
   it('counts unmeasured cases as not found, and gives the causes of misses and the other failures', () => {
@@ -331,16 +318,10 @@ describe('the table of known bugs', () => {
     expect(table).toContain('Not measured: c.');
   });
 
-  it('does not count a bug that is in doubt, here or in the summary', () => {
+  it('does not count a bug that is in doubt', () => {
     const cases = [caseCalled('a'), caseCalled('b', { doubt: 'It has a twin.' })];
     const results = new Map(['a', 'b'].map((name) => [name, stored(result(name, { bad: failed, fixed: passed }))]));
     expect(resultTable(cases, results)).toMatch(/^Found: 1 of 2 bugs.*\*\*not confirmed\*\*.*- b: It has a twin/s);
-    expect(summaryTable(cases, results)).toContain('#libraries) | 1 of 2 | 1.0.0 |');
-  });
-
-  it('is in the published pages as the stored results give it', () => {
-    const cases = readCases(resolve(import.meta.dirname, '../../bench/known-bugs'));
-    for (const [path, text] of pagesWith(cases, readStoredResults())) expect(readFileSync(path, 'utf8')).toBe(text);
   });
 
   it('gives no share if nothing was measured', () => {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { cases, type Case } from '../../bench/published/cases.ts';
 import { products } from '../../bench/published/products.ts';
-import { productTable, tableOf, withTable } from '../../bench/published/table.ts';
+import { productTable, tableOf } from '../../bench/published/table.ts';
 import { commandOf, judgeProducts, type Trial } from '../../bench/published/trials.ts';
 import { packageRoot } from '../../src/core/package.ts';
 
@@ -60,8 +60,7 @@ it('the commands of products leave the faults and the load to Clew', () => {
   expect(new Set(words.filter((word) => word.startsWith('--')))).toEqual(new Set(['--set']));
 });
 
-it('RESULTS.md has the command of each case, and a place for a new table', () => {
-  const page = readFileSync(`${packageRoot}bench/published/RESULTS.md`, 'utf8');
+it('README.md has the command of each case', () => {
+  const page = readFileSync(`${packageRoot}bench/published/README.md`, 'utf8');
   expect(cases.map((each) => commandOf(each, [])).filter((command) => !page.includes(`\`${command}\``))).toEqual([]);
-  expect(withTable(withTable(page, 'old table'), 'new table')).toBe(withTable(page, 'new table'));
 });

@@ -28,11 +28,7 @@ function linesOf(page: string): readonly string[] {
   return [...inBlocks, ...inSentences];
 }
 
-const lines = new Set(
-  globSync(['README.md', 'CHANGELOG.md', 'docs/*/*.md', 'bench/planted-bugs.md'], { cwd: packageRoot }).flatMap(
-    linesOf,
-  ),
-);
+const lines = new Set(globSync(['README.md', 'CHANGELOG.md', 'docs/*/*.md'], { cwd: packageRoot }).flatMap(linesOf));
 
 /** Of these lines, only the options are parsed. */
 const notStarted: readonly (readonly [RegExp, reason: string])[] = [
@@ -93,7 +89,7 @@ function writeEdn(name: string, fields: string): void {
 }
 
 beforeAll(async () => {
-  for (const folder of ['bench', 'store']) mkdirSync(join(project, folder));
+  mkdirSync(join(project, 'store'));
   copyFileSync(inCheckout('examples/histories/register.jsonl'), join(project, 'history.jsonl'));
   writeEdn('history.edn', ':f :txn, :value [[:append 1 1]]');
   writeEdn('keys.edn', ':f :append, :value [1 1]');

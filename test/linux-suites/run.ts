@@ -2,11 +2,10 @@
  * Runs test suites of CPython and Go on Linux and in the simulator. Each test that passes on Linux then passes in the
  * simulator, is refused by name, or differs silently. All of it runs in a network namespace that has only the loopback.
  *
- * npm run conformance:linux -- [python:test_os go:sync ...] [--keep FOLDER [--retry]] [--write test/linux-suites/RESULTS.md]
+ * npm run conformance:linux -- [python:test_os go:sync ...] [--keep FOLDER [--retry]]
  *
  * --keep   keeps builds, results and output (with Clew's CPU seconds) in a folder, and reuses Linux's results from there
  * --retry  runs only the tests that have not passed according to that folder
- * --write  replaces the generated tables in this page
  *
  * Exits with 1 if fewer than 90 % pass, or if `causes.ts` does not explain a silent difference. Needs `python3` with its
  * tests (Debian 12: libpython3.11-testsuite; PYTHON names another one), `go`, `unshare` and `ip`.
@@ -28,7 +27,6 @@ const { values, positionals } = parseArgs({
   options: {
     keep: { type: 'string' },
     retry: { type: 'boolean' },
-    write: { type: 'string' },
     isolated: { type: 'boolean' },
   },
 });
@@ -65,13 +63,7 @@ async function runAll(folder: string): Promise<boolean> {
       say(`  ${kind}: ${test}: ${cause ?? `no listed cause: ${last}`}`);
     }
   }
-  if (values.write !== undefined) {
-    const page = readFileSync(values.write, 'utf8');
-    writeFileSync(
-      values.write,
-      page.replace(/(?<=<!-- generated -->\n)[^]*(?=<!-- end -->)/, () => `\n${tablesOf(all)}\n`),
-    );
-  }
+  say(`\n${tablesOf(all)}`);
   const { pass, total } = countsOf(all);
   say(`${pass} of ${total} pass; ${unexplained} differences have no listed cause`);
   return unexplained === 0 && pass >= passShareMin * total;

@@ -1,4 +1,4 @@
-/** SOFAJRaft 1.2.5. known-bugs/unseen/BUGS.md describes its bugs. */
+/** SOFAJRaft 1.2.5. known-bugs/raft-libraries/BUGS.md describes its bugs. */
 
 import type { CanaryCase, Insertion } from '../canary.ts';
 import { crash, laggingReplica, noProgress } from './signatures.ts';

@@ -1,5 +1,5 @@
 /**
- * openraft 0.9.0. known-bugs/unseen/BUGS.md describes its bugs. The conditions use no closures or iterators, which the
+ * openraft 0.9.0. known-bugs/raft-libraries/BUGS.md describes its bugs. The conditions use no closures or iterators, which the
  * compiler may turn into functions that the search would see.
  */
 

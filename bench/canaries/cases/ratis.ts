@@ -1,4 +1,4 @@
-/** Apache Ratis 3.0.0. known-bugs/unseen/BUGS.md describes its bugs. */
+/** Apache Ratis 3.0.0. known-bugs/raft-libraries/BUGS.md describes its bugs. */
 
 import type { CanaryCase } from '../canary.ts';
 import { crash, laggingReplica, noProgress, wrongData } from './signatures.ts';

@@ -59,7 +59,7 @@ export const system = defineSystem({
   workloads: ['append'],
   claims: ['replicas-agree'],
   settingNames: ['w'],
-  // MongoDB's timeouts use the wall clock: see ../RESULTS.md.
+  // MongoDB's timeouts use the wall clock: see ../README.md.
   excludedFaults: ['clock'],
   // A secondary may wait 30 s for a sync source that is gone.
   recoversWithinS: 45,

@@ -8,7 +8,7 @@ import {
   measured,
   formatSeconds,
 } from '../../../reports/campaign/kill-figures.ts';
-import { ofCampaigns, ofExploration, parseMeasurements, withSummary } from '../../../reports/campaign/measurements.ts';
+import { ofCampaigns, ofExploration, parseMeasurements } from '../../../reports/campaign/measurements.ts';
 import { trackRecord, withTrackRecord } from '../../../reports/campaign/track-record.ts';
 import { recordWriter } from '../../../src/cli/write-record.ts';
 import type { HuntRecord, MatrixRecord, MutantRecord } from '../../../src/store/matrix.ts';
@@ -211,11 +211,5 @@ describe('a document with a summary', () => {
   it('is not created from a document without a summary, which gets full sections', async () => {
     expect(await write(join(folder, 'long.md'), record([killed]))).toContain('### What is planted');
     expect(existsSync(join(folder, 'long.jsonl'))).toBe(false);
-  });
-
-  it('is bench/planted-bugs.md, which matches its data', () => {
-    const read = (name: string): string => readFileSync(new URL(`../../../bench/${name}`, import.meta.url), 'utf8');
-    const data = parseMeasurements(read('planted-bugs.jsonl'));
-    expect(withSummary(read('planted-bugs.md'), data)).toBe(read('planted-bugs.md'));
   });
 });

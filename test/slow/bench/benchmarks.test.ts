@@ -32,8 +32,7 @@ it.for([...benchmarks.keys()])('the benchmark %s prints a result', { timeout: 1_
   const out = join(folder, name);
   mkdirSync(out);
   const shell = execa({ cwd, shell: true, env: { OUT: out }, cancelSignal: signal });
-  if (typeof prepare === 'string') await shell(prepare);
-  else prepare?.(out);
+  if (prepare !== undefined) await shell(prepare);
   const { stdout } = await shell(`exec npm run --silent bench -- ${name} ${args}`);
   expect(stdout.replaceAll(/ +/g, ' ')).toMatch(prints);
 });

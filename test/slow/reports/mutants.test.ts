@@ -1,5 +1,5 @@
 /**
- * Each planted bug that the track record calls always killed has a report whose first screen tells what is wrong: that of a test where a
+ * Each planted bug that campaigns find has a report whose first screen tells what is wrong: that of a test where a
  * test finds it soon, and else that of the run in which a campaign found it.
  */
 
@@ -7,11 +7,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { isAlwaysKilled, ofKind, parseMeasurements } from '../../../reports/campaign/measurements.ts';
 import { keepRun } from '../../../src/runner/store/keep-run.ts';
 import { silentObserver } from '../../../src/runner/execute/run-events.ts';
 import { runTest } from '../../../src/runner/run-test.ts';
 import { simulate } from '../../../src/search/fuzz/execute/simulate.ts';
+import { byFamily } from '../../../systems/families.ts';
+import { systems } from '../../../systems/index.ts';
 import { planOf, subjectOf, systemNamed } from '../../search/fuzz/plans.ts';
 import { expectToTell } from '../../reports/first-screen.ts';
 import { testSeeds } from './seeds.ts';
@@ -27,15 +28,13 @@ interface Killed {
   readonly mutant: string;
 }
 
-/** The mutants that one seed shows by itself. */
-function alwaysKilled(): readonly Killed[] {
-  const record = readFileSync(new URL('../../../bench/planted-bugs.jsonl', import.meta.url), 'utf8');
-  return ofKind(parseMeasurements(record), 'mutant')
-    .filter(isAlwaysKilled)
-    .flatMap(({ system, name, seed, firstSeed }) =>
-      seed === null || firstSeed !== undefined ? [] : [{ system, mutant: name }],
-    );
-}
+/** Campaigns of hundreds of runs miss these. */
+const tooRare = [
+  'deferred-update drops-what-is-read',
+  'hotstuff view-unsigned',
+  'hotstuff fixed-timeout',
+  'chain asks-from-its-own',
+];
 
 /** The run of a seed changes between releases. So this many are tried from the known one, and then a campaign. */
 const seedsMax = 5;
@@ -46,7 +45,7 @@ async function testOf({ system, mutant }: Killed, seed: number): Promise<string 
   return valid === false ? (runs.at(-1)?.directory ?? null) : null;
 }
 
-/** With the mutant's hints. The seeds of the record are those of the release that was measured. */
+/** With the mutant's hints. */
 async function campaignOf({ system, mutant }: Killed): Promise<string | null> {
   for (let next = 1; next <= 1000; next++) {
     const plan = planOf(system, mutant, next);
@@ -58,10 +57,12 @@ async function campaignOf({ system, mutant }: Killed): Promise<string | null> {
   return null;
 }
 
-const all = alwaysKilled();
+const all = byFamily(systems)
+  .flatMap(({ name: system, mutants }) => mutants.map(({ name }): Killed => ({ system, mutant: name })))
+  .filter(({ system, mutant }) => !tooRare.includes(`${system} ${mutant}`));
 
 describe('the report of a planted bug', () => {
-  it('is of those that the record has', () => {
+  it('is sampled from the mutants of all protocols', () => {
     expect(all.length).toBeGreaterThan(120);
   });
 
