@@ -33,7 +33,7 @@ jobs:
       - name: Archive
         if: failure() || cancelled()
         timeout-minutes: 10
-        run: npx clew archive store --output "$RUNNER_TEMP/store.tar.gz" --artifact failures
+        run: npx clew archive store --output "$RUNNER_TEMP/store.tar.gz" --system ./test/library.clew.mjs --artifact failures
       - uses: actions/upload-artifact@v7
         if: failure() || cancelled()
         with:

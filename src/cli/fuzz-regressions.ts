@@ -46,6 +46,7 @@ export async function printFailingRun(plan: RunPlan, store: string, json: boolea
   const run = { plan, subject: await subjectOf(plan), about };
   await runAndReport((observer, signal) => runAll(() => run, { total: 1, store, failFast: true }, observer, signal), {
     json,
+    system: plan.system,
   });
   say('the campaign was not started because of --fail-fast; --no-regressions skips these files');
 }

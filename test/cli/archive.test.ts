@@ -12,6 +12,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { plainMarkdown } from '../../reports/text/github.ts';
 import { writeArchive } from '../../src/runner/pack/archive.ts';
+import { projectMasker } from '../../src/runner/pack/project-secrets.ts';
 import { SecretMasker } from '../../src/runner/pack/secret-masker.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
@@ -54,6 +55,27 @@ it('a private key is masked in the lines of a log', async () => {
   const lines = String(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' })).split('\n');
   const log = lines.map((name) => JSON.stringify({ name })).join('\n');
   expect((await maskerOf(log)).mask(log)).toBe(log.replace(lines[1] ?? '', '*'.repeat(64)));
+});
+
+const running = (program: string): string => `run: ({ settings }) => (${program})`;
+
+it.each([
+  ['argument', running("{ command: ['server', '--config=server.yml'] }")],
+  ['variable', running("{ command: ['server'], env: { CONFIG: 'server.yml' } }")],
+  [
+    'variation',
+    `variations: { auth: ['off', '${value}'] }, ${running("{ command: ['server', '--token', settings.auth ?? 'off'] }")}`,
+  ],
+  ['compose', "compose: { file: 'server.yml', nodes: ['web'] }"],
+])("a secret in a server's configuration is masked without its label: %s", async (name, fields) => {
+  const module = join(root, `${name}.mjs`);
+  writeFileSync(join(root, 'server.yml'), `services: { web: { image: web, environment: { TOKEN: ${value} } } }`);
+  const common = "name: 'leaky', port: 7000, workloads: ['register'], client: () => ({})";
+  writeFileSync(
+    module,
+    `import { defineSystem } from 'clew/system';\nexport const system = defineSystem({ ${common}, ${fields} });`,
+  );
+  expect((await projectMasker(module)).mask(value)).toBe('*'.repeat(value.length));
 });
 
 it('fencing tokens, words and paths are no secrets', async () => {

@@ -98,6 +98,18 @@ it.each(workflows.filter((path) => path.startsWith('examples')))('%s uploads its
   }
 });
 
+it.each(workflows.filter((path) => path.startsWith('examples')))('%s uploads only a scanned archive', (path) => {
+  const { jobs } = parse(read(path)) as { readonly jobs: Readonly<Record<string, Job>> };
+  for (const { steps } of Object.values(jobs)) {
+    const uploads = steps.filter(({ uses = '' }) => uses.includes('upload-artifact'));
+    expect(uploads).toMatchObject([{ with: { path: '${{ runner.temp }}/store.tar.gz' } }]);
+    // Without the definition, the scan misses a token that a server logs without its label.
+    expect(steps.map(({ run }) => run).join()).toContain(
+      'archive store --output "$RUNNER_TEMP/store.tar.gz" --system ',
+    );
+  }
+});
+
 const jobsOf = (workflow: string) =>
   (parse(read(`.github/workflows/${workflow}.yml`)) as { readonly jobs: Readonly<Record<string, Job>> }).jobs;
 const nightly = Object.values(jobsOf('nightly'));

@@ -1,7 +1,8 @@
 /** Collects the secrets that a project's runs may show: from its environment, its definition and its stored files. */
 
-import { accessSync, constants, createReadStream, globSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { accessSync, constants, createReadStream, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { ServerSystem } from '../../../systems/server.ts';
 import { attempt } from '../../core/errors.ts';
 import { loadAnySystem } from '../resolve/extensions.ts';
 import { SecretMasker } from './secret-masker.ts';
@@ -11,14 +12,41 @@ export async function projectMasker(reference?: string): Promise<SecretMasker> {
   const masker = new SecretMasker();
   const loaded = reference === undefined ? null : await loadAnySystem(reference);
   await masker.collect(JSON.stringify(process.env));
-  for (const cwd of loaded === null ? ['.'] : ['.', dirname(loaded.module)])
-    for (const name of globSync('{.env,.env.*,.envrc}', { cwd }))
-      await masker.collect(attempt(() => readFileSync(join(cwd, name), 'latin1'), ''));
-  if (loaded?.system.systemKind === 'servers') {
-    const { configurationOf } = await import('../../sim/programs/scripts.ts');
-    await masker.collect(configurationOf(loaded.system));
-  }
+  const texts = [
+    ...(loaded === null ? ['.'] : ['.', dirname(loaded.module)]).flatMap(envFilesIn).map(textOf),
+    ...(loaded?.system.systemKind === 'servers' ? await configurationTexts(loaded.system, dirname(loaded.module)) : []),
+  ];
+  await masker.collect([...new Set(texts)].join('\n'));
   return masker;
+}
+
+const envFilesIn = (cwd: string): readonly string[] =>
+  globSync('{.env,.env.*,.envrc,*.env}', { cwd }).map((name) => join(cwd, name));
+
+/** A larger file holds data. */
+const configBytesMax = 2 ** 20;
+/** In source code, a word such as `token` is followed by names, which must not be masked. */
+const configName = /\.(?:conf|config|cfg|cnf|ini|env|json|properties|toml|ya?ml)$/;
+
+const textOf = (path: string): string =>
+  attempt(() => (statSync(path).size > configBytesMax ? '' : readFileSync(path, 'latin1')), '');
+
+/** A server may log a secret without the label that it has in these texts. `folder` has the definition. */
+async function configurationTexts(system: ServerSystem, folder: string): Promise<readonly string[]> {
+  const { configurationOf } = await import('../../sim/programs/scripts.ts');
+  const { programs, files } = configurationOf(system);
+  const named = programs.flatMap(({ command, env = {}, cwd = '' }) =>
+    [...command, ...Object.values(env)]
+      .filter((word) => configName.test(word))
+      .map((word) => resolve(folder, cwd, word.replace(/^-[^=]*=/, ''))),
+  );
+  const compose = system.compose === undefined ? [] : [resolve(folder, system.compose.file)];
+  const paths = [...named, ...compose, ...compose.flatMap((file) => envFilesIn(dirname(file)))];
+  return [
+    ...programs.flatMap(({ command, env = {} }) => [command.join(' '), JSON.stringify(env)]),
+    ...files,
+    ...Array.from(new Set(paths), textOf),
+  ];
 }
 
 /** The regular files below a folder, sorted. It does not follow links, which may lead anywhere. */

@@ -86,20 +86,24 @@ export function programsAt(
     .map((program) => (isSimulated ? (program.simulated ?? program) : program));
 }
 
-/** The commands, variables and files that a definition gives its machines by default, as text to search for secrets. */
-export function configurationOf(system: ServerSystem): string {
+/** The programs and the contents of `files` that a definition gives its machines: by default, and with each variation. */
+export function configurationOf(system: ServerSystem) {
+  const variations = Object.entries(system.variations ?? {}).flatMap(([name, values]) =>
+    values.map((value) => ({ [name]: value })),
+  );
   // A function may throw for a node that its cluster never has.
-  const textsAt = (name: string): readonly string[] => [
-    ...attempt(() => programsAt(system, [name], {}, false), []).flatMap(({ command, env = {} }) => [
-      command.join(' '),
-      JSON.stringify(env),
-    ]),
-    ...attempt(
-      () => partsAt(system, [name], {}, false).flatMap(({ server, runs }) => Object.values(runs.files?.(server) ?? {})),
-      [],
+  const collect = <Item>(itemsAt: (name: string, settings: Settings) => readonly Item[]): readonly Item[] =>
+    [{}, ...variations].flatMap((settings) =>
+      [...allNodes, ...neededBy(system)].flatMap((name) => attempt(() => itemsAt(name, settings), [])),
+    );
+  return {
+    programs: collect((name, settings) => programsAt(system, [name], settings, false)).flatMap((program) =>
+      program.simulated === undefined ? [program] : [program, program.simulated],
     ),
-  ];
-  return [...allNodes, ...neededBy(system)].flatMap(textsAt).join('\n');
+    files: collect((name, settings) =>
+      partsAt(system, [name], settings, false).flatMap(({ server, runs }) => Object.values(runs.files?.(server) ?? {})),
+    ),
+  };
 }
 
 /** How each machine with a native program starts under these settings, as text that can be compared. `isAlso` adds other programs. */
