@@ -34,8 +34,9 @@ export interface RunRules {
   /** `restart` stops the run if the system does not survive kills, or is in a crash loop. */
   readonly onCrash: 'stop' | 'restart' | 'leave-down';
   /**
-   * For a cluster of servers, whose runs are expensive: a broken `invariant` or claim on terms or commits ends the run, and replicas get
-   * only a short wait after an invalid history. `accepted` has the classes of `accept`, whose checks do neither.
+   * For a cluster of servers, whose runs are expensive. A broken `invariant` or claim on terms or commits ends the run at once, and an
+   * assertion, a forbidden log line or an invalid history soon afterwards. Replicas get only a short wait after an invalid history.
+   * `accepted` has the classes of `accept`, whose checks do none of this.
    */
   readonly endsEarly?: { readonly accepted: readonly string[] };
   /** The history is checked while it grows, and not only at the end. */

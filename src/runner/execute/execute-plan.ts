@@ -23,12 +23,15 @@ import { stoppedNodes } from '../check/bad-disk.ts';
 import { faultsByRole } from '../check/role-faults.ts';
 import { checkRun, type CheckedRun, type Confirmation } from '../check/check-run.ts';
 import { checkFailedRestarts, describeSilentNode } from '../check/failed-restarts.ts';
+import { hasFatalHistory, isFatalCheck } from '../check/early-end.ts';
 import { listedPlan } from './listed-plan.ts';
 
 export type Outcome = ReturnType<typeof outcomeOf>;
 
 /** How often the history is checked during the run. */
 const checkEveryMs = 500;
+/** A campaign's run goes on for this long, so that it has the stack trace or the crash that follows a violation. */
+const afterViolationMs = 1000;
 
 /**
  * `cluster` must be the plan's, and not yet started; it is always removed. Rejects if the run itself breaks, and with a
@@ -134,7 +137,8 @@ function operate(run: Run): Promise<void> {
 }
 
 /** Checks the history as it grows. */
-function monitor({ rules, cluster, notes, time, ending }: Run): { readonly stop: () => void } {
+function monitor(run: Run): { readonly stop: () => void } {
+  const { rules, cluster, notes, time, ending } = run;
   const { watched, live } = notes;
   const { after, aside = after } = cluster.clock;
   let isOver = false;
@@ -143,7 +147,23 @@ function monitor({ rules, cluster, notes, time, ending }: Run): { readonly stop:
     action();
     aside(ms, () => every(ms, action));
   };
-  if (live !== null) {
+  /** Ends the run soon after `isSuspect` first holds, unless the clients have finished by then. */
+  const endAfter = (isSuspect: () => boolean, isConfirmed = () => true): void => {
+    if (isOver) return;
+    if (!isSuspect()) aside(checkEveryMs, () => endAfter(isSuspect, isConfirmed));
+    else
+      aside(afterViolationMs, () => {
+        if (!isOver && isConfirmed()) ending.end();
+      });
+  };
+  if (isFatalCheck(run, 'invariants')) endAfter(() => watched.broken.length > 0);
+  if (live !== null && !rules.checksIncrementally) {
+    // The full checkers give the verdict. If they disagreed, a run that was cut short would pass.
+    endAfter(
+      () => live.look(time.nowMs() / 1000),
+      () => hasFatalHistory(run, notes.log.history),
+    );
+  } else if (live !== null) {
     every(checkEveryMs, () => {
       if (live.look(time.nowMs() / 1000) && rules.onViolation === 'stop') ending.end();
     });

@@ -269,14 +269,19 @@ function serverWatches({ subject: { system }, cluster, time, ending, rules, faul
  * Runs the incremental checkers, and reports the first violation. A simulated run takes only a second, so it is checked
  * incrementally only if a violation would end it.
  */
-function liveCheck({ rules, cluster, emit, demands }: Parts) {
+function liveCheck(run: Parts) {
+  const { plan, rules, cluster, emit, demands } = run;
   const isSimulated = cluster.kind === 'sim';
-  if (!rules.checksIncrementally || (isSimulated && rules.onViolation !== 'stop')) return null;
-  const { checkers, atLeast, budgetMs } = demands;
+  const checksAll = rules.checksIncrementally && (!isSimulated || rules.onViolation === 'stop');
+  // Trials and directed loads check the history themselves, and a list ends where its run did.
+  const hasSteadyLoad = plan.course.kind === 'drawn' && plan.course.trials === undefined;
+  const { atLeast, budgetMs } = demands;
+  const checkers = demands.checkers.filter(({ name }) => checksAll || (hasSteadyLoad && isFatalCheck(run, name)));
   // What a simulated run does must not depend on how fast this machine is.
   const now = isSimulated ? () => cluster.clock.now() : () => performance.now();
   const watching = (all: readonly Checker[]) => all.flatMap((checker) => checker.watch?.(now) ?? []);
   const own = watching(checkers);
+  if (!checksAll && own.length === 0) return null;
   // If no checker of the workload is incremental, the system's consistency model may be.
   const watchers = own.length > 0 ? own : watching([consistency(atLeast, { timeBudgetMs: budgetMs })]);
   let isViolated = false;

@@ -81,6 +81,24 @@ it.each([
   expect(lastedMs < 5000).toBe(ends);
 });
 
+it.each([
+  [['invariants: *'], true],
+  [['linearizable'], true],
+  [['invariants: *', 'linearizable'], false],
+])('with %j accepted, a steady load ends at a stale read or a forbidden line: %s', async (accepted, ends) => {
+  const { draw } = await campaignWith('none', './test/search/fuzz/unreplicated.clew.mjs');
+  const drawn = draw(1);
+  const course = { kind: 'drawn', rate: 20, mix: { activeKeys: 1 }, schedule: [], lasting: [] } as const;
+  const progress = { fromMs: 6000, settleMs: 1000, quorum: drawn.nodes };
+  const plan = withRules({ ...drawn, course, progress }, { endsEarly: { accepted } });
+  const subject = await subjectOf(plan);
+  const outcome = await simulate(plan, subject, { replicas: 'skip' });
+  expect(outcome.lastedMs).toBeGreaterThan(1000);
+  expect(outcome.lastedMs < progress.fromMs).toBe(ends);
+  for (const { failures } of [outcome, await simulate(outcome.listed(), subject, { replicas: 'skip' })])
+    expect(failures.map(({ check }) => check).sort()).toEqual(['invariants', 'linearizable']);
+});
+
 it('the actions before a failure begin at its scenario, and not at an extra step', async () => {
   const plan = { ...(await campaignWith('same-id')).draw(1), ...twoCalls };
   const played = ['storm', 'rollingRestart', 'delayMessages'].map((name, i) => ({ name, atMs: i / 10 }));

@@ -26,9 +26,9 @@ export async function learningStrategies(
   accept: readonly Acceptance[] = [],
 ): Promise<readonly LearningStrategy[]> {
   const options = await swarmOptionsOf(asked);
-  return asked.feedback === undefined
-    ? [...strategiesFor(options, draw, isAccepted, earlierSites), ...pastAccepted(options, draw, accept)]
-    : [feedback(options, draw)];
+  const strategies =
+    asked.feedback === undefined ? strategiesFor(options, draw, isAccepted, earlierSites) : [feedback(options, draw)];
+  return [...strategies, ...pastAccepted(options, draw, accept)];
 }
 
 /** `RunRules.endsEarly` does not apply to these, so accepting one needs no change of the plan. */
