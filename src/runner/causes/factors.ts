@@ -25,7 +25,16 @@ export interface Factor {
 
 /** About how long a simulated node takes to serve again. */
 const restartMs = 200;
-const timingKinds = new Set(['partition', 'packet', 'answer', 'pause', 'stall', 'hold', 'quiet', 'adversary']);
+export const timingKinds: ReadonlySet<string> = new Set([
+  'partition',
+  'packet',
+  'answer',
+  'pause',
+  'stall',
+  'hold',
+  'quiet',
+  'adversary',
+]);
 const isCrash = ({ kind }: AnyTrouble): boolean => ['kill', 'power', 'reboot'].includes(kind);
 
 /** Null for crashes, and for faults of timing. */

@@ -64,17 +64,11 @@ it('each of ten nights has the right status, exit code and commit', { timeout: 3
   commit('fix both bugs');
   plant('NO_SYNC');
   commit('skip the sync again');
-  // Only long runs show the missing write-back. Most of those now fail in another way, which is no evidence of its fix.
-  const backAndFixed = expect.toBeOneOf([
-    ['back', 'fixed'],
-    ['back', 'fixed', 'not seen'],
-  ]) as readonly string[];
-  const short = { config: { ...runs(2).config, checkBudget: 40 } };
-  await expectNight(short, backAndFixed, 1, 'skip the sync again');
+  await expectNight(runs(2), ['back', 'fixed'], 1, 'skip the sync again');
 
   plant();
   commit('sync once more');
   plant('GAP_ASSERT');
   commit('assert again');
-  await expectNight(short, backAndFixed, 1, 'assert again');
+  await expectNight(runs(2), ['back', 'fixed'], 1, 'assert again');
 });

@@ -2,7 +2,7 @@
 
 import type { TestSuite } from '../../../../systems/test-suite.ts';
 import type { FailureRate, RunPlan } from '../../../store/plan.ts';
-import { runsNeeded } from './failure-rate.ts';
+import { lowerBound, runsNeeded } from './failure-rate.ts';
 import { perturbations } from './variations.ts';
 
 export interface Evidence {
@@ -30,6 +30,9 @@ const attemptsPerPass = 4;
 /** The first runs are too slow to estimate the time of the others. */
 const runsForEstimate = 10;
 
+const countsTooRarely = (passed: number, tried: number): boolean =>
+  passed * attemptsPerPass < tried && lowerBound({ failures: tried - passed, runs: tried }) > 1 - 1 / attemptsPerPass;
+
 /** Each of the plans needs its own passes, since the bug may show in only one of them. */
 export async function gatherEvidence(
   rate: FailureRate,
@@ -50,6 +53,9 @@ export async function gatherEvidence(
       // There is no point in using up a budget that is far too small.
       const isHopeless = ++tried >= Math.max(variations, runsForEstimate) && passed > 0 && neededS > 1.5 * budgetS;
       if (result === null || isHopeless) return { rate, needed, passed, ...(passed > 0 && { neededS }) };
+      // The bug has had enough runs to show, and the remaining ones would hardly bring the missing passes.
+      const hasTriedEnough = tried >= Math.max(variations, needed, runsForEstimate);
+      if (hasTriedEnough && countsTooRarely(passed, tried)) return { rate, needed, passed };
     }
     if (passed < goal) break;
   }

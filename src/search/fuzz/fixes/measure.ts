@@ -2,14 +2,16 @@
 
 import { conditions } from '../../../../nemesis/scenarios/conditions.ts';
 import { isScenarioName, scenarios } from '../../../../nemesis/scenarios/library.ts';
-import { isSiteHold } from '../../../../nemesis/target/troubles.ts';
+import { isSiteHold, type FaultRecord } from '../../../../nemesis/target/troubles.ts';
+import { timingKinds } from '../../../runner/causes/factors.ts';
 import { isServerCluster } from '../../../runner/resolve/abilities.ts';
 import type { Subject } from '../../../runner/resolve/extensions.ts';
 import { isOfClass, nameNow } from '../../../runner/check/failures.ts';
 import { originalPlan, withOriginal } from '../../../store/original-plan.ts';
-import { type FailureRate, type RunPlan } from '../../../store/plan.ts';
+import { plannedFaults, type FailureRate, type RunPlan } from '../../../store/plan.ts';
 import { isListed } from '../../shrink/edits.ts';
 import { seedFailures } from '../check/seed-failures.ts';
+import { avoiding } from '../plan/avoid.ts';
 import { threadCpuMs, withOpenEnd } from '../shrink/shrink-listed.ts';
 import { expectedCalls, listedRun, type ListedRun } from './expected-calls.ts';
 import { runsNeeded, withRates } from './failure-rate.ts';
@@ -17,7 +19,7 @@ import { variationJudge } from './judge.ts';
 import { missesSite } from './situation.ts';
 import { holdsIn, perturbations } from './variations.ts';
 import { scenariosOf } from '../../../runner/plan/read-scenarios.ts';
-import { isSameFailure } from '../../../core/subclass.ts';
+import { causeIn, isSameFailure } from '../../../core/subclass.ts';
 import { withRules } from '../../../runner/plan/rules.ts';
 
 export interface MeasureOptions {
@@ -58,6 +60,8 @@ const triedMax = 2000;
 const headStart = 20;
 /** If the plan itself passes, the bug is probably fixed. Then the first failure has to come within this share of the budget. */
 const doubtfulShare = 0.25;
+/** If the scenario has not failed without its other faults within this share of the budget, it is also tried with them. */
+const isolatedShare = 0.5;
 
 export const defaultMeasureMs = (plan: RunPlan, { system }: Subject): number =>
   isServerCluster(system, (plan.scenario ?? plan).nodes.length) ? 300_000 : 60_000;
@@ -121,25 +125,35 @@ export async function measureFailure(
       const hasOwn = (own?.failures ?? 0) >= enoughFailures;
       return hasOwn ? !hasSites || ofScenario >= enoughForFallback : ofScenario >= enoughFailures;
     };
-    if (own !== null) while (isOpen(own) && own.tried < headStart && hasTime()) await sample(own);
+    const sampleWhile = async (among: readonly Candidate[], goesOn: () => boolean): Promise<void> => {
+      while (goesOn() && hasTime()) {
+        const [next] = among.filter(isOpen).sort((a, b) => msPerFailure(a) - msPerFailure(b));
+        if (next === undefined) return;
+        await sample(next);
+      }
+    };
+    if (own !== null) await sampleWhile([own], () => own.tried < headStart);
 
     const scenario = originalPlan(stored);
     if (scenario !== null && !isDone() && hasTime()) {
-      if (scenariosOf(scenario) !== null) {
-        const original = seedFailures(scenario, subject.system, (await run(scenario)).outcome);
-        const narrow = narrowed(
-          scenario,
-          original.find((one) => isSameFailure(one.failure, nameNow(failure)))?.after ?? [],
-        );
-        if (narrow !== null) add('scenario', narrow);
-      }
-      add('scenario', scenario);
+      const original =
+        scenariosOf(scenario) === null ? [] : seedFailures(scenario, subject.system, (await run(scenario)).outcome);
+      const { after = [] } = original.find((one) => isSameFailure(one.failure, nameNow(failure))) ?? {};
+      const plans = [narrowed(scenario, after) ?? [], scenario].flat();
+      const isolated = plans
+        .flatMap((plan) => withoutOtherFaults(plan, faults, failure) ?? [])
+        .map((plan) => add('scenario', plan));
+      const hasFailed = (): boolean => isolated.some(({ failures }) => failures > 0);
+      await sampleWhile(
+        isolated,
+        () =>
+          !hasFailed() &&
+          isolated.some(({ tried }) => tried < headStart) &&
+          threadCpuMs() - startMs < budgetMs * isolatedShare * (fails ? 1 : doubtfulShare),
+      );
+      if (!hasFailed()) for (const plan of plans) add('scenario', plan);
     }
-    while (!isDone() && hasTime()) {
-      const [next] = candidates.filter(isOpen).sort((a, b) => msPerFailure(a) - msPerFailure(b));
-      if (next === undefined) break;
-      await sample(next);
-    }
+    await sampleWhile(candidates, () => !isDone());
 
     // The schedule goes first if it is good enough, since a scenario may also find other bugs of the same class.
     const rank = (one: Candidate): number => (one === own && one.failures >= enoughFailures ? 0 : checkMsOf(one));
@@ -155,6 +169,19 @@ export async function measureFailure(
   } finally {
     await judge.stop();
   }
+}
+
+/**
+ * The drawn plan without the kinds of fault that neither the failure's cause nor its shrunk schedule has. A later bug that
+ * needs those would fail the variations, and keep them from showing a fix. Null if no kind can be left out.
+ */
+function withoutOtherFaults(plan: RunPlan, shrunk: readonly FaultRecord[], failure: string): RunPlan | null {
+  const needs = causeIn(failure)?.needs;
+  if (needs === undefined) return null;
+  const kept = new Set([...timingKinds, ...needs, ...shrunk.map(({ kind }) => kind)]);
+  const others = plannedFaults(plan).filter((kind) => !kept.has(kind));
+  const isolated = others.length === 0 ? null : avoiding(plan, [...new Set([...(plan.avoid ?? []), ...others])]);
+  return isolated && withRules(isolated);
 }
 
 /** The plan begins with the scenario among `names`, and then plays only those. Null if they have none. */
