@@ -57,6 +57,7 @@ const night = object({
       id: whole(1),
       status: oneOf(failureStatuses),
       runs: whole(0),
+      isRenamed: optional(oneOf([true, false])),
       isMatchedByName: optional(oneOf([true, false])),
     }),
   ),

@@ -28,6 +28,8 @@ export interface NightResult {
   readonly runs: number;
   /** The programs have changed, and the failure could not be tried at an earlier commit. */
   readonly isMatchedByName?: boolean;
+  /** The failure had another class until this night. */
+  readonly isRenamed?: boolean;
 }
 
 /** A run of a workflow on GitHub Actions. A re-run has the same id and a later attempt. */
@@ -54,7 +56,10 @@ export interface Night extends Revision {
   readonly results: readonly NightResult[];
 }
 
-/** The commits between the night in which a failure appeared and the latest night before it whose commit is an ancestor. */
+/**
+ * The commits up to the night in which a failure appeared. They begin at the night whose commit has passed its schedule, or
+ * else at the latest night whose commit is an ancestor.
+ */
 export interface CommitRange {
   readonly good: string;
   readonly bad: string;

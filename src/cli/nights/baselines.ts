@@ -69,7 +69,7 @@ export class GitBaselines implements Baselines {
     return others.some((path) => changed.has(path) || !tracked.has(path));
   }
 
-  latestOf(nights: readonly Night[]): Night {
+  choose(nights: readonly Night[], earliest = Infinity): Night {
     const { revision, history, matchesByName } = this.#options;
     if (matchesByName) throw new Error('the night has --match-by-name');
     if (revision.commit === null) throw new Error('without git, there is no earlier commit to try');
@@ -84,7 +84,7 @@ export class GitBaselines implements Baselines {
       throw new Error(
         `the programs or settings differ from those of night ${night.number}, but the commit is the same`,
       );
-    return night;
+    return ancestors.find(({ number, isDirty }) => number >= earliest && !isDirty) ?? night;
   }
 
   async run(night: Night, request: BaselineRequest): Promise<readonly BaselineResult[]> {

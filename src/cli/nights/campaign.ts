@@ -159,6 +159,8 @@ async function finishNight(
     signal,
     onProgress: say,
   });
+  for (const state of states)
+    if (state.absentIn !== undefined) state.range = await commitsSince([state.absentIn], revision, history);
   const { failedBuild } = baselines;
   const buildGaps =
     failedBuild === null ? [] : [failedBuild, 'to go on without that commit, run one night with --match-by-name'];
@@ -228,13 +230,13 @@ function* gapsIn(record: CampaignRecord, regressions: readonly Regression[]): Ge
 /** Writes the failure's measured schedule into the campaign, and a run if the search has stored none of that bug. */
 async function writeEvidence(
   { id, schedule, range }: TrackedFailure,
-  { occurrences: [occurrence], isAbsentAtBaseline = false }: FailureState,
+  { occurrences: [occurrence], absentIn }: FailureState,
   history: GitHistory,
   { campaign, bisectBuild }: FinishOptions,
 ): Promise<NextSteps> {
   if (occurrence === undefined) return {};
   let { directory } = occurrence;
-  if ((occurrence.runs === 0 || isAbsentAtBaseline) && occurrence.plan !== undefined) {
+  if ((occurrence.runs === 0 || absentIn !== undefined) && occurrence.plan !== undefined) {
     directory = join(campaign.directory, 'failures', `schedule-${id}`);
     await keepSmallest(await occurrence.plan(0), directory);
   }

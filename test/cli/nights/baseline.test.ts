@@ -46,12 +46,31 @@ it(
     expect(existsSync(join(folder, 'node_modules/library'))).toBe(true);
 
     const known = await night('true');
-    expect(known.stdout).toMatch(/known: .*sampled runs also fail at the commit of night 2/s);
+    expect(known.stdout).toMatch(/known: .*sampled runs also fail at the commit of night 1/s);
     expect(known.code).toBe(0);
 
     edit('registers.mjs', 'pending', 'waiting');
     expect((await night('false', '--match-by-name')).code).toBe(0);
     expect(readNights(file).nights[3]?.results).toMatchObject([{ status: 'known', isMatchedByName: true }]);
+  },
+);
+
+it(
+  'a bug behind a frequent one of its class is new, also if one night has missed it',
+  { timeout: 600_000 },
+  async () => {
+    const { write, edit, commit, night } = await projectWithKnownBug('hidden');
+    // Accepted runs are not probed for their causes, so both bugs have one name.
+    write('clew.config.mjs', "export default { accept: [{ failure: 'linearizable', reason: 'the cache' }] };");
+    commit('skip the sync', { cachesReads: true, skipsSync: true });
+    endIdleHosts();
+    expect((await night('true')).code).toBe(0);
+
+    edit('registers.mjs', 'waiting', 'pending');
+    commit('rename a variable');
+    const { code, stdout } = await night('true', '--faults', 'kill');
+    expect(stdout).toMatch(/new: .*variations pass at the commit of night 1.*2 since night 1.*skip the sync.*known: /s);
+    expect(code).toBe(1);
   },
 );
 

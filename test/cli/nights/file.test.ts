@@ -4,6 +4,7 @@ import { expect, expectTypeOf, it } from 'vitest';
 import { renderGithubNight } from '../../../reports/nights/github.ts';
 import { summariseNight } from '../../../reports/nights/summary.ts';
 import { loadAnySystem } from '../../../src/runner/resolve/extensions.ts';
+import { earliestBaseline } from '../../../src/search/fuzz/nights/compare.ts';
 import { planOfSchedule, plansOfSchedule, scheduleOf } from '../../../src/search/fuzz/nights/schedules.ts';
 import { nightsBefore } from '../../../src/search/fuzz/nights/tracking.ts';
 import { drawFor } from '../../../src/search/fuzz/plan/strategy.ts';
@@ -99,4 +100,18 @@ it('the schema has the fields of the types', () => {
   expectTypeOf<keyof Fields>().toEqualTypeOf<keyof Nights>();
   expectTypeOf<keyof Fields['nights']['items']['properties']>().toEqualTypeOf<keyof Night>();
   expectTypeOf<keyof Fields['failures']['items']['properties']>().toEqualTypeOf<keyof TrackedFailure>();
+});
+
+it.each([
+  [{}, 4],
+  [{ status: 'back' }, 8],
+  [{ isRenamed: true }, 8],
+  [{ isMatchedByName: true }, 8],
+] as const)('with %j in night 8 of 10, the earliest baseline is night %i', (change, expected) => {
+  let all = first;
+  while (all.nights.length < 10) all = withFailures(all, ['lost']);
+  const nights = all.nights.map((night) =>
+    night.number === 8 ? { ...night, results: night.results.map((one) => ({ ...one, ...change })) } : night,
+  );
+  expect(earliestBaseline({ nights })).toBe(expected);
 });

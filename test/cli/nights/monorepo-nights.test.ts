@@ -82,7 +82,7 @@ it('ten nights survive renames, a lost cache, a re-run and a rewritten history',
   write(serverFile, server);
   write('packages/db/system.mjs', definition);
   const init = ['./system.mjs', '--build', 'cat ../journal/*.js server.js > built.mjs'];
-  const { night, expectNight, cache } = await nightlyWorkflowOf(repository, init, 'packages/db');
+  const { expectNight, cache } = await nightlyWorkflowOf(repository, init, 'packages/db');
   const usual = { config: { jobs: 1, seeds: '1..6', faults: 'kill,power', allowKnown: true } };
   await expectNight(usual, [], 0);
 
@@ -121,9 +121,8 @@ it('ten nights survive renames, a lost cache, a re-run and a rewritten history',
   edit(serverFile, "if (verb === 'write')", "if (verb === 'write' && values.has(key))");
   commit('keep the cache at the first write');
   commit('accept stale reads');
-  // The known bug fails every run, so the sample may miss the second one: a limit that the manual states.
-  const { failures } = await night({ ...usual, accept: ['linearizable'] });
-  expect.soft(failures.map(({ status }) => status)).toContain('known');
+  // The known bug fails every run, also at the earlier commit.
+  await expectNight({ ...usual, accept: ['linearizable'] }, ['new', 'known'], 1, 'keep the cache at the first write');
 
   git('reset', '--soft', fifth);
   write(serverFile, server);

@@ -30,8 +30,11 @@ export type BaselineResult =
 export interface Baselines {
   /** Whether tonight's programs differ from those of that night. `plan` shows which files they read. */
   hasChangedSince(night: Night, plan: RunPlan): Promise<boolean>;
-  /** The latest of these nights whose commit may be built. Throws an Error that says why there is none. */
-  latestOf(nights: readonly Night[]): Night;
+  /**
+   * Among these nights whose commits may be built: the first from number `earliest` on, or else the latest. Throws an Error
+   * that says why there is none.
+   */
+  choose(nights: readonly Night[], earliest?: number): Night;
   /** Builds that night's commit if necessary, and gives a result for each schedule. Rejects if it can't. */
   run(night: Night, request: BaselineRequest): Promise<readonly BaselineResult[]>;
   /** The CPU time of the runs at all baselines so far. */

@@ -3,7 +3,13 @@
 import { join } from 'node:path';
 import { withoutCause } from '../../../core/subclass.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
-import { proposedFile, reasonToShow, type CampaignRecord, type FailureClass } from '../../../store/campaign.ts';
+import {
+  proposedFile,
+  reasonToShow,
+  type CampaignRecord,
+  type FailureClass,
+  type Smallest,
+} from '../../../store/campaign.ts';
 import { runFile } from '../../../store/layout.ts';
 import { siteIdsIn } from '../../../store/observations.ts';
 import { withOriginal } from '../../../store/original-plan.ts';
@@ -16,6 +22,7 @@ import type { CampaignOptions } from '../campaign-api.ts';
 import { simulate } from '../execute/simulate.ts';
 import { drawFor } from '../plan/strategy.ts';
 import { shrinkListed } from '../shrink/shrink-listed.ts';
+import { excerptsOf } from './excerpts.ts';
 import type { Occurrence, Sample } from './tracking.ts';
 import { omitUndefined } from '../../../core/omit-undefined.ts';
 
@@ -43,17 +50,27 @@ export function occurrenceOf(
       ...(await storedPlanOf(seed, record, directory)),
       found: { failure: of.failure, reason: of.reason },
     };
-    if (shrinkMs === null || of.problem !== undefined) return fixedSample(plan);
-    let shrunk: Promise<RunPlan> | undefined;
-    return { plan, shrink: (budgetMs) => (shrunk ??= shrink(plan, of.failure, Math.min(budgetMs, shrinkMs), signal)) };
+    const shrinkable = (part: RunPlan): Sample => {
+      if (shrinkMs === null || of.problem !== undefined) return fixedSample(part);
+      let shrunk: Promise<RunPlan> | undefined;
+      return {
+        plan: part,
+        shrink: (budgetMs) => (shrunk ??= shrink(part, plan, of.failure, Math.min(budgetMs, shrinkMs), signal)),
+      };
+    };
+    return {
+      ...shrinkable(plan),
+      excerpts: async (budgetMs) => (await excerptsOf(plan, of.failure, budgetMs, signal)).map(shrinkable),
+    };
   };
+  const shrunkSampleOf = async ({ seed, directory: run }: Smallest): Promise<Sample> => ({
+    ...(await sampleOf(seed, found)),
+    ...fixedSample(await readPlan(runFile(join(directory, run), 'schedule'))),
+  });
   let first: Promise<Sample> | undefined;
   // A campaign does not shrink accepted failures, but a night has to notice their fix.
   const example = (): Promise<Sample> =>
-    (first ??=
-      smallest === null
-        ? sampleOf(seeds[0] ?? record.asked.firstSeed, found)
-        : readPlan(runFile(join(directory, smallest.directory), 'schedule')).then(fixedSample));
+    (first ??= smallest === null ? sampleOf(seeds[0] ?? record.asked.firstSeed, found) : shrunkSampleOf(smallest));
   // A new bug may also be among the runs whose cause was not probed.
   const unprobed = record.failures.filter((one) => attributedRuns(one) === 0 && one.failure === withoutCause(failure));
   const others = [found, ...unprobed]
@@ -74,14 +91,21 @@ export function occurrenceOf(
 
 const fixedSample = (plan: RunPlan): Sample => ({ plan, shrink: () => Promise.resolve(plan) });
 
-async function shrink(drawn: RunPlan, failure: string, budgetMs: number, signal: AbortSignal): Promise<RunPlan> {
+/** `part` is the run `drawn`, or an excerpt of it. */
+async function shrink(
+  part: RunPlan,
+  drawn: RunPlan,
+  failure: string,
+  budgetMs: number,
+  signal: AbortSignal,
+): Promise<RunPlan> {
   const subject = await subjectOf(drawn);
   const options = { budgetMs, signal, onProgress: () => undefined };
   try {
-    const { plan } = await shrinkListed(await simulate(drawn, subject, { signal }), subject, failure, options);
+    const { plan } = await shrinkListed(await simulate(part, subject, { signal }), subject, failure, options);
     return withOriginal(plan, drawn);
   } catch (thrown) {
-    if (thrown instanceof DoesNotFail) return drawn;
+    if (thrown instanceof DoesNotFail) return part;
     throw thrown;
   }
 }

@@ -6,9 +6,9 @@
 import { shortHash } from '../../../../reports/nights/summary.ts';
 import { subjectOf } from '../../../runner/resolve/extensions.ts';
 import type { CampaignAsked } from '../../../store/campaign.ts';
-import { isPresent, resultIn, type Night, type Nights } from '../../../store/nights.ts';
+import { isNews, isPresent, resultIn, type Night, type Nights } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
-import { isListed } from '../../shrink/edits.ts';
+import { isListed, recordsOf } from '../../shrink/edits.ts';
 import { describeRate, ratesOf } from '../fixes/failure-rate.ts';
 import { measureFailure } from '../fixes/measure.ts';
 import type { BaselineResult, Baselines } from './baseline.ts';
@@ -34,14 +34,29 @@ export interface CompareOptions {
   readonly onProgress: (text: string) => void;
 }
 
-/** How many runs of one class are shrunk and varied after their replay has passed at the baseline. */
-const suspectsMax = 2;
+/** How many violations of one class are shrunk and varied after their replay has passed at the baseline. */
+const suspectsMax = 3;
+/** An older commit differs too much from tonight's for a replay to say anything. */
+const baselineAgeMax = 7;
 
 const describeBaseline = ({ number, commit }: Night): string =>
   `the commit of night ${number} (${shortHash(commit?.hash ?? '')})`;
 
 const nightsWith = ({ tracked }: FailureState, { nights }: Nights): readonly Night[] =>
   nights.filter((night) => isPresent(resultIn(night, tracked.id)?.status));
+
+/**
+ * The number of the earliest night that may be the baseline. With last night's, a new bug that one night has missed would
+ * be known for good. Commits before any news lack a bug that was reported already, those before a rename have another
+ * class, and those before a match by name may not build.
+ */
+export function earliestBaseline({ nights }: Pick<Nights, 'nights'>): number {
+  const recent = nights.slice(-baselineAgeMax);
+  const limit = recent.findLast(({ results }) =>
+    results.some((one) => isNews(one.status) || one.isRenamed === true || one.isMatchedByName === true),
+  );
+  return (limit ?? recent[0])?.number ?? 0;
+}
 
 /**
  * For a failure whose name matches an earlier one or an entry of `accept`. An occurrence that passes at the baseline becomes
@@ -60,7 +75,7 @@ export async function compareWithBaseline(
     const samples = (await occurrence.samples?.()) ?? [];
     if (last === undefined || samples[0] === undefined) continue;
     if (!(await baselines.hasChangedSince(last, samples[0].plan))) return;
-    const night = baselines.latestOf(nights);
+    const night = baselines.choose(nights, earliestBaseline(before));
     const where = describeBaseline(night);
     onProgress(`trying "${occurrence.failure}" at ${where}`);
     const result = await trySamples(samples, state.formerName ?? occurrence.failure, night, options);
@@ -69,6 +84,7 @@ export async function compareWithBaseline(
       addEvidence(state, `${result.failed} of ${samples.length} sampled runs also fail at ${where}`);
     else {
       const added = splitOff(state, occurrence, result.plan, states, options);
+      added.absentIn = night;
       const rates = ratesOf(result.plan).map(describeRate).join();
       addEvidence(added, `${result.passed} variations pass at ${where}; tonight, ${rates}`);
     }
@@ -85,11 +101,16 @@ async function trySamples(samples: readonly Sample[], failure: string, night: Ni
       hasVariations,
       budgetMs: hasVariations ? leftMs() : leftMs() / 3,
     });
-  // A long run may have both the old bug and a new one, so the example is always tried in its shrunk form.
-  const [example, ...others] = samples as readonly [Sample, ...Sample[]];
-  const replays = await run([await example.shrink(leftMs() / 4), ...others.map(({ plan }) => plan)], false);
-  const suspects = samples.filter((_, index) => replays[index]?.kind !== 'fails');
-  let failed = samples.length - suspects.length;
+  const parts = await partsOf(samples, leftMs);
+  const replays = await run(
+    parts.map(({ plan }) => plan),
+    false,
+  );
+  // The shorter a plan is, the less likely has it passed by chance.
+  const suspects = parts
+    .filter((_, index) => replays[index]?.kind !== 'fails')
+    .sort((a, b) => lengthOf(a.plan) - lengthOf(b.plan));
+  const unexplained = new Set(suspects);
   let doubt: Extract<BaselineResult, { kind: 'unknown' }> | null = null;
   for (const suspect of suspects.slice(0, suspectsMax)) {
     const shrunk = await planOfSchedule(scheduleOf(await suspect.shrink(leftMs() / 4), asked), asked);
@@ -104,12 +125,31 @@ async function trySamples(samples: readonly Sample[], failure: string, night: Ni
     const plan = isDecided ? alone : measured.plan;
     const [result] = isDecided ? [own] : ratesOf(plan).length > 0 ? await run([plan], true) : [];
     if (result?.kind === 'passes') return { ...result, plan };
-    if (own?.kind === 'fails') failed++;
+    if (own?.kind === 'fails') unexplained.delete(suspect);
     else
       doubt =
         own?.kind === 'unknown' ? own : { kind: 'unknown', why: 'its schedule passes, but it rarely fails tonight' };
   }
+  const failed = samples.length - new Set(Array.from(unexplained, ({ sample }) => sample)).size;
   return doubt ?? ({ kind: 'fails', failed } as const);
+}
+
+const lengthOf = (plan: RunPlan): number => (isListed(plan) ? recordsOf(plan) : Number.MAX_SAFE_INTEGER);
+
+/**
+ * A long run may have both the old bug and a new one. So the first sample is tried in its shrunk form, and each sample in
+ * excerpts. Only a run without excerpts is tried whole.
+ */
+async function partsOf(samples: readonly Sample[], leftMs: () => number) {
+  const [example] = samples as readonly [Sample];
+  const parts = [{ ...example, plan: await example.shrink(leftMs() / 4), sample: example }];
+  const reservedMs = 0.75 * leftMs();
+  for (const [index, sample] of samples.entries()) {
+    const excerpts = (await sample.excerpts?.((leftMs() - reservedMs) / (samples.length - index))) ?? [];
+    const own = excerpts.length > 0 || sample === example ? excerpts : [sample];
+    parts.push(...own.map((part) => ({ ...part, sample })));
+  }
+  return parts;
 }
 
 /** Returns the new failure. The earlier one stays known only by its other occurrences, or by its own schedule. */
@@ -125,7 +165,6 @@ function splitOff(
   const added = state.was === 'unknown' ? state : addFailure(states, occurrence, nextNumber(before));
   state.occurrences = state.occurrences.filter((one) => one !== occurrence);
   added.occurrences.unshift({ ...occurrence, ...plan.found, directory: undefined, plan: () => Promise.resolve(plan) });
-  added.isAbsentAtBaseline = true;
   const schedule = scheduleOf(plan, asked);
   if (scheduleBytes(schedule) <= nightsLimits.scheduleBytes) added.tracked = { ...added.tracked, schedule };
   if (state.occurrences.length === 0 && state.recurrence !== undefined) {
@@ -147,7 +186,7 @@ export async function whereFailsAs(
   // A run that was not shrunk may have any number of bugs.
   if (plan === undefined || !isListed(plan) || last === undefined) return null;
   if (!(await baselines.hasChangedSince(last, plan))) return null;
-  const night = baselines.latestOf(nights);
+  const night = baselines.choose(nights);
   const [result] = await baselines.run(night, {
     schedules: [scheduleOf(withoutOriginal(plan), asked)],
     failure: state.tracked.failure,

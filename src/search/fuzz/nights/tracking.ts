@@ -18,11 +18,13 @@ import {
 } from '../../../store/nights.ts';
 import type { RunPlan } from '../../../store/plan.ts';
 
-/** A failing run of tonight's search. */
+/** A failing run of tonight's search, or a part of one. */
 export interface Sample {
   readonly plan: RunPlan;
   /** Takes at most this much CPU time, and only at its first call. */
   readonly shrink: (budgetMs: number) => Promise<RunPlan>;
+  /** Parts of the run with one violation each, as far as this much CPU time finds them. */
+  readonly excerpts?: (budgetMs: number) => Promise<readonly Sample[]>;
 }
 
 /** A class of failures that has shown tonight. */
@@ -49,8 +51,10 @@ export interface FailureState {
   recurrence?: Occurrence;
   /** Its class until tonight, if it was renamed. */
   formerName?: string;
-  /** Its schedule passes at an earlier commit. */
-  isAbsentAtBaseline?: boolean;
+  /** The night at whose commit its schedule passes. */
+  absentIn?: Night;
+  /** The commits since that night. */
+  range?: CommitRange | undefined;
   isMatchedByName?: boolean;
 }
 
@@ -172,7 +176,10 @@ export function withNight(before: Nights, { night, states, range, accept, triedS
     const status = statusOf(state);
     const runs = state.occurrences.reduce((sum, one) => sum + one.runs, 0);
     const byName = state.isMatchedByName === true && { isMatchedByName: true };
-    return status === undefined ? [] : [{ id: state.tracked.id, status, runs: Math.min(runs, night.runs), ...byName }];
+    const renamed = state.formerName !== undefined && { isRenamed: true };
+    return status === undefined
+      ? []
+      : [{ id: state.tracked.id, status, runs: Math.min(runs, night.runs), ...byName, ...renamed }];
   });
   const short = (text: string | undefined): string | undefined => text && shorten(text, nightsLimits.text);
   const failures = states.map((state): TrackedFailure => {
@@ -180,7 +187,7 @@ export function withNight(before: Nights, { night, states, range, accept, triedS
     const isBack = statusOf(state) === 'back';
     const accepted = acceptedReason(state, accept);
     // An entry was written for a bug that the project had then.
-    const isRegression = state.isAbsentAtBaseline === true || (isBack && was === 'fixed');
+    const isRegression = state.absentIn !== undefined || (isBack && was === 'fixed');
     const evidence = [
       isBack && was === 'absent' ? 'it was not seen in other code, so it may have been fixed meanwhile' : [],
       tracked.evidence ?? [],
@@ -193,7 +200,7 @@ export function withNight(before: Nights, { night, states, range, accept, triedS
       reason: shorten(occurrences[0]?.reason ?? tracked.reason, nightsLimits.text),
       evidence: evidence.length === 0 ? undefined : short(evidence.join('; ')),
       accepted: isRegression ? undefined : short(accepted),
-      range: isNews(statusOf(state)) ? range : tracked.range,
+      range: isNews(statusOf(state)) ? (state.range ?? range) : tracked.range,
     };
   });
   const allSites = [...new Set([...before.triedSites, ...triedSites])];
