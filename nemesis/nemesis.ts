@@ -18,6 +18,13 @@ import { downNodes, missed } from './effects/alive.ts';
 import type { Sampler, Sampling } from './effects/sampler.ts';
 import type { ActiveFault, Evidence, FaultKind, FaultPlan, NemesisTarget, ScheduledFault } from './fault.ts';
 
+/** Clew loads a user's fault without checking its types, so its evidence may be anything. */
+function validated(evidence: Evidence | undefined): Evidence {
+  if (evidence && ['observed', 'absent', 'unknown'].includes(evidence.effect)) return evidence;
+  const expected = "{ effect: 'observed' | 'absent' | 'unknown', detail }";
+  return { effect: 'unknown', detail: `observe() must return ${expected}, and undo() the same or nothing` };
+}
+
 export interface NemesisCompletion {
   readonly type: 'info';
   readonly value: Json;
@@ -147,7 +154,7 @@ export function makeNemesis(
     const sampled = current.sampling && isShownBySamples(kind, plan) ? await current.sampling.evidence() : null;
     try {
       const last = await applied.undo();
-      evidence = miss ?? last ?? evidence;
+      evidence = validated(miss ?? last ?? evidence);
       active.delete(id);
     } catch (thrown) {
       // The fault stays active, and healing tries again.

@@ -145,6 +145,27 @@ describe('errors are recorded, not thrown', () => {
     ),
   );
 
+  for (const returned of ['observed', undefined]) {
+    const applied = {
+      done: null,
+      observe: () => Promise.resolve(returned as never),
+      undo: () => Promise.resolve(undefined),
+    };
+    test(
+      `if observe() returns ${String(returned)}: the evidence says what it has to return`,
+      on(
+        async (_, { invoke }) => {
+          await invoke({ f: 'start-kill', value: { id: 1 } });
+          const detail = expect.stringContaining('observe() must return { effect') as string;
+          expect(await invoke({ f: 'stop-kill', value: { id: 1 } })).toMatchObject({
+            value: { evidence: { effect: 'unknown', detail } },
+          });
+        },
+        [{ ...(faultKinds[2] as FaultKind), apply: () => Promise.resolve(applied) }],
+      ),
+    );
+  }
+
   test(
     'for an unknown operation',
     on(async (_, { invoke }) => {
