@@ -72,6 +72,7 @@ async function reproduce(path: string, flags: Flags, signal: AbortSignal): Promi
       const play = playOf(library, module, { nodes, course: forced, shows }, longerMs);
       const adapter = `./${relative(dirname(out), play.adapter).replaceAll(sep, '/')}`;
       await writeFile(attempt, scriptOf({ ...play, adapter }));
+      if (longerMs === 0) say('running the script on real processes; this may take minutes');
       const verdict = await verdictOf(
         attempt,
         Math.ceil((play.steps.at(-1)?.atMs ?? 0) + 1000 * play.withinS + spareMs),

@@ -111,6 +111,8 @@ it('steps that a script cannot reproduce are listed', () => {
   expect(() => play(oneHolder, [{ kind: 'clock', node: 'n1', timerRate: 2, atMs: 0, untilMs: 1 }])).toThrow(
     'the fault "clock"',
   );
+  const hold = { kind: 'hold', step: 1, atMs: 0, untilMs: 1 } as never;
+  expect(() => play(eachJobRuns, [hold])).toThrow('--trials none');
   expect(() => play(eachJobRuns, [], { needs: { db: postgres() } })).toThrow('can start Redis, and not "db"');
   const answer = { kind: 'answer', node: 'redis', share: 1, atMs: 0, untilMs: 1 } as never;
   const { course, refusal } = withoutUnsupportedFaults({
