@@ -16,7 +16,7 @@ function fieldsOf(source: string, type: string): readonly string[] {
 function documentedIn(page: string, heading: string): readonly string[] {
   const sections = read(`docs/reference/${page}`).split(/^## /m);
   const cells = sections.find((section) => section.startsWith(`${heading}\n`))?.match(/^\|[^|]+/gm) ?? [];
-  return cells.flatMap((cell) => cell.match(/(?<=`)\w+/g) ?? []);
+  return cells.flatMap((cell) => cell.match(/(?<=`|`\w+\.)\w+/g) ?? []);
 }
 
 it.each([
@@ -28,6 +28,13 @@ it.each([
   const documented = documentedIn(page, heading);
   expect(fields.length).toBeGreaterThan(10);
   expect(fields.filter((field) => !documented.includes(field))).toEqual([]);
+});
+
+it.each(['Protocol<Message>', 'Env<Message>', 'Disk'])('each member of %s is documented', (type) => {
+  const members = fieldsOf('systems/protocol.ts', type);
+  const documented = documentedIn('extensions.md', 'A node');
+  expect(members.length).toBeGreaterThan(4);
+  expect(members.filter((member) => !documented.includes(member))).toEqual([]);
 });
 
 // The type checker judges these.
