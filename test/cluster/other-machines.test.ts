@@ -3,9 +3,12 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { sshCluster } from '../../src/cluster/cluster.ts';
+import { faultKinds } from '../../nemesis/index.ts';
+import { whyImpossible } from '../../nemesis/schedule.ts';
+import { sshCluster, type ServerOptions } from '../../src/cluster/cluster.ts';
 import { statOf } from '../../src/cluster/process-tree.ts';
 import { executeOn, spawnOn } from '../../src/cluster/ssh/commands.ts';
+import { existingPlatform } from '../../src/cluster/ssh/existing.ts';
 import { sshHosts } from '../../src/cluster/ssh/hosts.ts';
 import { onOwnClock } from '../../src/cluster/ssh/machine.ts';
 import { startSession } from '../../src/cluster/ssh/session.ts';
@@ -64,6 +67,15 @@ it.each<readonly [object, string]>([
 ])('a mistake in "faultCommands" is named: %j', (faultCommands, message) => {
   const definition = { name: 'db', workloads: ['register'], client: () => ({}), faultCommands };
   expect(() => checkDefinition('db.ts', definition)).toThrow(message);
+});
+
+it('an existing cluster gives one reason for all the faults that it lacks', () => {
+  const options = { nodes: ['n1'], deployment: { module: 'db.ts' } } as unknown as ServerOptions;
+  const { capabilities } = existingPlatform(options, { hosts: ['a.invalid'] });
+  const faults = faultKinds.filter(({ name }) => ['kill', 'packet', 'pause', 'clock'].includes(name));
+  expect([...new Set(faults.map((fault) => whyImpossible(fault, options.nodes, capabilities)))]).toEqual([
+    'Clew does not control servers that it has not started: add "faultCommands" to the definition',
+  ]);
 });
 
 it(
