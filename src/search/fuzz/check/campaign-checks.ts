@@ -1,18 +1,33 @@
 /** The faults and workloads that a campaign has to account for, and its warnings about checks that did not run. */
 
 import { checkId, neverChecked, type SkippedCheck } from '../../../../checkers/checks.ts';
+import type { FaultKind } from '../../../../nemesis/fault.ts';
+import { whyImpossible } from '../../../../nemesis/schedule.ts';
+import { faultsOfClasses } from '../../../../systems/bad-disk.ts';
+import { baseName } from '../../../history/nemesis-record.ts';
 import { omittedFaults } from '../../../runner/resolve/fault-selection.ts';
 import { simulatedCapabilities } from '../../../sim/programs/capabilities.ts';
 import type { CampaignAsked, Unreached } from '../../../store/campaign.ts';
 import type { SeedResult } from '../../../store/seed-results.ts';
 import type { CampaignProgress } from '../campaign-api.ts';
-import { drawSetup } from '../plan/draw-setup.ts';
+import { drawSetup, withMostNodes, type Setup } from '../plan/draw-setup.ts';
 import { swarmOptionsOf } from '../plan/strategy.ts';
 import { expectedWorkloads } from './workload-checks.ts';
-import { expectedDiskFaults, untriedDiskFaults } from '../plan/draw-bad-disk.ts';
+import { badDiskClasses, expectedDiskFaults, untriedDiskFaults } from '../plan/draw-bad-disk.ts';
 import { unusedDeclarations } from '../../../runner/resolve/declarations.ts';
 
 const namesFaults = ({ faults, hasAllFaults }: CampaignAsked): boolean => faults !== null && hasAllFaults !== true;
+
+/** Null if further seeds may draw the fault. */
+function whyNeverDrawn(fault: FaultKind, setup: Setup): string | null {
+  if (baseName(fault.name) === 'damage') {
+    return faultsOfClasses(badDiskClasses(setup)).includes('damage')
+      ? null
+      : 'a campaign has only the damage that "badDisk" declares and that its nodes allow; see docs/guides/disks.md';
+  }
+  const { system, machines, shapesOf } = withMostNodes(setup);
+  return shapesOf(fault).length > 0 ? null : whyImpossible(fault, machines, simulatedCapabilities(system));
+}
 
 /** Each with the reason that holds if no run mentions it. */
 export async function expectedChecks(asked: CampaignAsked): Promise<readonly SkippedCheck[]> {
@@ -22,11 +37,13 @@ export async function expectedChecks(asked: CampaignAsked): Promise<readonly Ski
   const requested = isRequired ? allowedKinds : kinds.filter(({ name }) => system.survives.includes(name));
   const target = { kind: 'sim', machines, capabilities: simulatedCapabilities(system) } as const;
   return [
-    ...requested.map(({ name }): SkippedCheck => ({
+    ...requested.map((fault): SkippedCheck => ({
       kind: 'fault',
-      name,
+      name: fault.name,
       isRequired,
-      reason: 'not drawn by these seeds; run more of them, or name fewer kinds in --faults',
+      reason:
+        (isRequired ? whyNeverDrawn(fault, setup) : null) ??
+        'not drawn by these seeds; run more of them, or name fewer kinds in --faults',
     })),
     ...(isRequired ? [] : [...neverChecked(omittedFaults(system, target)), ...expectedDiskFaults(setup)]),
     ...neverChecked(unusedDeclarations({ system, command: 'fuzz', cluster: 'sim', hasDefaultFaults: !isRequired })),

@@ -147,6 +147,10 @@ export function withFewestNodes(setup: Setup, least = 1): Setup {
   return sizes.length === 0 ? setup : drawSetup({ ...options, nodes: options.nodes ?? Math.min(...sizes) }, seed);
 }
 
+/** The same with the system's largest size, unless the campaign fixes the number of nodes. */
+export const withMostNodes = ({ options, system, seed }: Setup): Setup =>
+  drawSetup({ ...options, nodes: options.nodes ?? Math.max(...(system.sizes ?? swarm.sizes)) }, seed);
+
 /** Whether a run has a feature that runs have with these odds. */
 export const isEnabled = ({ policy, draw }: Setup, odds: number, ...feature: readonly string[]): boolean =>
   hasLayer(policy, 'swarm') ? draw('enabled', ...feature).next() < odds : odds > 0;
