@@ -39,13 +39,24 @@ const isTimeout = ({ completion }: Call): boolean => timeout.test(completion.err
 const callsMin = 50;
 const errorTextMax = 200;
 
-/** The calls after the first success of their operation at their node. Until then, the node may still be starting. */
-function afterFirstSuccess(calls: readonly Call[]): readonly Call[] {
+/** With fewer calls, a node that never succeeded may only have started late. */
+const failingNodeCallsMin = 10;
+
+/** The nodes that got enough of `calls`, and had no successful call in the whole history. */
+export function nodesWithoutSuccess(history: History, calls: readonly Call[]): ReadonlySet<Operation['node']> {
+  const byNode = Map.groupBy(calls, ({ invocation }) => invocation.node);
+  for (const { invocation, completion } of pairs(history))
+    if (completion?.type === 'ok') byNode.delete(invocation.node);
+  return new Set([...byNode].flatMap(([node, { length }]) => (length < failingNodeCallsMin ? [] : [node])));
+}
+
+/** Until an operation has succeeded at a node, that node may still be starting. This excuses none of `failingNodes`. */
+function callsAfterStart(calls: readonly Call[], failingNodes: ReadonlySet<Operation['node']>): readonly Call[] {
   const firstSuccess = new Map<string, number>();
   return calls.filter(({ invocation: { f, node, index }, completion }) => {
     const first = firstSuccess.get(`${f} ${node}`) ?? Infinity;
     if (completion.type === 'ok') firstSuccess.set(`${f} ${node}`, Math.min(first, completion.index));
-    return first < index;
+    return first < index || failingNodes.has(node);
   });
 }
 
@@ -54,9 +65,10 @@ export function unexpectedErrors(
   all: readonly Call[],
   isUnexpected: (completion: Operation) => boolean,
   machine: RealMachine,
+  failingNodes: ReadonlySet<Operation['node']> = new Set(),
 ): TroubleVerdict {
   let excusedUntilNs = -Infinity;
-  const calls = afterFirstSuccess(all).filter((call) => {
+  const calls = callsAfterStart(all, failingNodes).filter((call) => {
     const { invocation, completion } = call;
     // A call may rightly wait for a lock. `everyCallReturns` finds those that hang.
     if (machine === null) return !isTimeout(call);

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { Call } from '../../checkers/server-errors.ts';
-import { callsBeforeFaults, slowdown, unexpectedErrors, type RealMachine } from '../../checkers/without-faults.ts';
+import {
+  callsBeforeFaults,
+  nodesWithoutSuccess,
+  slowdown,
+  unexpectedErrors,
+  type RealMachine,
+} from '../../checkers/without-faults.ts';
 import { random } from '../../src/core/random.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
 
@@ -44,6 +50,20 @@ describe('unexpected errors', () => {
     ],
   ])('the verdict on %s is %s', (_name, valid, respond, machine) => {
     expect(unexpectedErrors(callsOf(respond), isUnexpected, machine).valid).toBe(valid);
+  });
+
+  it.each([
+    ['never succeeds', false, 'no such table', Infinity],
+    ['always refuses', true, 'refused', Infinity],
+    ['first succeeds during the faults', true, 'starting', 25],
+  ])('the verdict with one node that %s is %s', (_name, valid, error, startS) => {
+    const calls = callsOf((s) => (Number.isInteger(s) && s < startS ? { error } : {})).map((call, i) => ({
+      ...call,
+      invocation: { ...call.invocation, node: i % 10 === 0 ? 'n2' : 'n1' },
+    }));
+    const history = calls.flatMap(({ invocation, completion }) => [invocation, completion]);
+    const early = callsBeforeFaults(history, 20e9);
+    expect(unexpectedErrors(early, isUnexpected, idle, nodesWithoutSuccess(history, early)).valid).toBe(valid);
   });
 });
 

@@ -1,7 +1,13 @@
 /** Trouble that servers have without faults is a warning, or a failure if the definition lists it in `failsOn`. */
 
 import { notChecked, type Verdict } from '../../../checkers/verdict.ts';
-import { callsBeforeFaults, slowdown, unexpectedErrors, type RealMachine } from '../../../checkers/without-faults.ts';
+import {
+  callsBeforeFaults,
+  nodesWithoutSuccess,
+  slowdown,
+  unexpectedErrors,
+  type RealMachine,
+} from '../../../checkers/without-faults.ts';
 import { sentence } from '../../../reports/format/values.ts';
 import { failsOnNames, type FailsOnName } from '../../../systems/server.ts';
 import { starvationIn } from '../../cluster/starvation/samples.ts';
@@ -48,9 +54,11 @@ export function verdictsWithoutFaults(run: Run): Readonly<Record<string, Verdict
     cluster.clients?.thrownErrors?.has(error) === true &&
     promises?.operations[f]?.mayFail !== true;
   const machine = machineOf(run);
+  const failingNodes = nodesWithoutSuccess(notes.log.history, calls);
   const verdicts: Record<string, Verdict> = {};
   for (const name of failsOnNames) {
-    const verdict = name === 'slowdown' ? slowdown(calls, machine) : unexpectedErrors(calls, isUnexpected, machine);
+    const verdict =
+      name === 'slowdown' ? slowdown(calls, machine) : unexpectedErrors(calls, isUnexpected, machine, failingNodes);
     // The errors of a service with `operations` have a stricter checker already.
     const mayWarn = name === 'slowdown' || promises === undefined;
     if (failsOn.includes(name)) verdicts[name] = withStatements(verdict, notes.log.statements);
