@@ -148,7 +148,7 @@ export function renderGithubCampaign(record: CampaignRecord, { seconds }: Campai
       ? []
       : [
           '',
-          row('Failure', 'Runs', 'Seeds', 'Minimal', 'Why'),
+          row('Failure', 'Runs', 'Seeds', 'Smallest run', 'Why'),
           row('---', '---', '---', '---', '---'),
           ...byHeadline(failures.slice(0, classesMax)).flatMap((classes) =>
             classes.length === 1

@@ -156,7 +156,10 @@ export function warnOfIneffectiveOptions(command: Command): void {
   }
   command.hook('preAction', () => {
     const typed = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
-    for (const { long = '' } of typed) {
+    for (const option of typed) {
+      // --variations and --no-variations share one value, so its source does not say which of them was typed.
+      if (option.negate && command.getOptionValue(option.attributeName()) !== false) continue;
+      const { long = '' } = option;
       const rule = rules[command.name()]?.find(({ flags, applies }) => flags.includes(long) && applies(command.opts()));
       if (rule !== undefined) warnings.push(`${long} has no effect ${rule.reason}`);
     }

@@ -105,6 +105,7 @@ describe('an option without effect', () => {
       'fuzz --resume c --workload ./mine.ts --seeds 1..9',
       '--seeds has no effect with --resume or --merge: a campaign keeps its options',
     ],
+    ['replay run --no-variations --bisect', '--no-variations has no effect with --bisect'],
     ['replay run --fail-fast', '--fail-fast has no effect on a single run'],
     ['ui --export pages --port 80', '--port has no effect with --export'],
   ])('is named in: %s', async (line, warning) => {
@@ -115,6 +116,7 @@ describe('an option without effect', () => {
     'test raft --fault-interval 2',
     'test-all raft --faults none --faults kill --fault-interval 2',
     'check h --model kv --jobs 2 --show 3',
+    'replay run --variations 5 --bisect',
     'ui --export pages',
   ])('is not in: %s', async (line) => {
     expect((await parse(line)).printed).toBe('');

@@ -27,6 +27,7 @@ const inOwnDirectory = (file: string): string =>
 
 /** What programs print for a common mistake, and the advice to give instead. */
 const mistakes: readonly (readonly [printed: RegExp, advice: (found: string) => string])[] = [
+  [/Cannot find module '[^']*\/clew-nodes-[^/']+\/[^/']+\/([^']+)'(?! imported from)/, inOwnDirectory],
   [
     /Cannot find module '(\/[^']+)'(?! imported from)/,
     (path) => `has no script ${path}: build it first, or fix the command that "run" returns`,

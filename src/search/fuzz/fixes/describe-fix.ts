@@ -33,7 +33,7 @@ export function describeMeasurement(
       : [`the run no longer fails; ${none}`, `to measure the rate, on the code with the bug: ${again}`];
   }
   return [
-    `${describeRate(rate)}, so a fix has to pass ${runsNeeded(rate)}: about ${duration(checkMs / 1000)} of CPU time`,
+    `${describeRate(rate)}, so a fix has to pass at least ${runsNeeded(rate)}: ${duration(checkMs / 1000)} of CPU time or more`,
     ...(rate.failures < fewFailures ? [`a longer measurement makes that check shorter: ${again} --budget 30m`] : []),
   ];
 }
