@@ -1,7 +1,7 @@
 /**
  * What a campaign does in an hour, and what a second worker adds: whole runs of Raft with swarm faults and every check,
  * with one worker, with two, and with two that get their seeds through Redis as other machines do, in turns. `at a tenth` and `at the end` are what the process held after a tenth of the
- * runs and after the last: a worker that keeps something of each run shows there.
+ * runs and just before the last has ended: a worker that keeps something of each run shows there.
  *
  * `npm run bench -- campaign [--seeds 1000] [--rounds 3]`
  */
@@ -91,8 +91,10 @@ async function campaign(workers: readonly string[]): Promise<Measured> {
     let [earlyMb, lateMb] = [NaN, NaN];
     const watching = setInterval(() => {
       try {
-        lateMb = residentMb(child.pid ?? 0);
-        if (Number.isNaN(earlyMb) && results().length >= runs / 10) earlyMb = lateMb;
+        const done = results().length;
+        // After the last run the workers end, and their memory would be missing.
+        if (done < runs) lateMb = residentMb(child.pid ?? 0);
+        if (Number.isNaN(earlyMb) && done >= runs / 10) earlyMb = lateMb;
       } catch {
         // It has ended.
       }
