@@ -32,6 +32,11 @@ withGo('a simulated program in Go', () => {
     ]);
   });
 
+  it('lists an installed folder with the 64-bit inode number that stat reports', async () => {
+    const command = [...goRun('wasi'), 'inode', inRepository('test/go')];
+    expect((await simulated(command, { portable: true })).lines).toEqual(['wide true same true']);
+  });
+
   it('is stopped at its memory limit', async () => {
     await expect(simulated([...goRun('wasi'), 'leak'], { memoryLimitMb: 64 })).rejects.toThrow(
       'n1 ran out of memory: it used more than 64 MiB',

@@ -66,7 +66,7 @@ function setTimes({ process }: Kernel, entry: Entry, accessedNs: bigint, changed
 function direntOf(name: string, entry: Entry, next: number): Buffer {
   const bytes = Buffer.alloc(24 + Buffer.byteLength(name));
   bytes.writeUInt32LE(next, 0);
-  bytes.writeUInt32LE(entry.id, 8);
+  bytes.writeBigUInt64LE(BigInt(entry.id), 8);
   bytes.writeUInt32LE(bytes.write(name, 24), 16);
   bytes[20] = fileTypeOf(entry);
   return bytes;

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { omitUndefined } from '../../../src/core/omit-undefined.ts';
 import type { SimulatorKnobs } from '../../../src/sim/engine/knobs.ts';
+import { realFilesFor } from '../../../src/sim/programs/cluster.ts';
 import { servicePlatform } from '../../../src/sim/programs/platform.ts';
 import { defineSystem } from '../../../systems/define.ts';
 
@@ -30,6 +31,8 @@ export interface RunOptions {
   /** Where the definition of the system is: the program sees the files of that package. */
   readonly module?: string;
   readonly memoryLimitMb?: number;
+  /** Shows the installed files as the runs of `test` and `fuzz` do. */
+  readonly portable?: boolean;
   readonly simulator?: SimulatorKnobs;
 }
 
@@ -41,7 +44,16 @@ const commandOf = (asked: Asked, node = 'node'): readonly string[] =>
 /** Until it ends, or for so many virtual seconds. */
 export async function simulated(
   path: Asked,
-  { seed = 1, seconds = 10, env = {}, next, module = nothing, simulator = {}, memoryLimitMb }: RunOptions = {},
+  {
+    seed = 1,
+    seconds = 10,
+    env = {},
+    next,
+    module = nothing,
+    simulator = {},
+    memoryLimitMb,
+    portable,
+  }: RunOptions = {},
 ): Promise<Ran> {
   const system = defineSystem({
     name: 'program',
@@ -50,7 +62,15 @@ export async function simulated(
     ...omitUndefined({ memoryLimitMb }),
   });
   const deployment = { system, module, mutant: null, settings: {} };
-  const platform = servicePlatform({ deployment, runId: 'test', nodes: ['n1'], seed, directory: null, simulator });
+  const platform = servicePlatform({
+    deployment,
+    runId: 'test',
+    nodes: ['n1'],
+    seed,
+    directory: null,
+    simulator,
+    realFiles: portable === true ? realFilesFor({ portable }, deployment) : undefined,
+  });
   const lines: string[] = [];
   let how: string | null = null;
   let machines: Awaited<ReturnType<typeof platform.open>> | null = null;

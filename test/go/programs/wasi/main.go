@@ -97,6 +97,11 @@ func main() {
 	switch append(os.Args, "")[1] {
 	case "overlap":
 		overlap()
+	case "inode":
+		buffer := make([]byte, 1000)
+		must(syscall.ReadDir(must(syscall.Open(os.Args[2], syscall.O_RDONLY, 0)), buffer, 0))
+		listed := binary.LittleEndian.Uint64(buffer[8:])
+		fmt.Println("wide", listed>>32 > 0, "same", listed == must(os.Stat(os.Args[2])).Sys().(*syscall.Stat_t).Ino)
 	case "leak":
 		for kept := [][]byte{}; ; fmt.Println(len(kept)) {
 			kept = append(kept, make([]byte, 16<<20))
