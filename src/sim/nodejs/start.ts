@@ -71,6 +71,7 @@ function startProcess(
 ): Process {
   const process = new Process(world, host, command, parent);
   process.isNodejs = true;
+  process.hasPlainTls = true;
   process.builtin = (name) => builtinOf(process, name);
   process.own('options of node', () => node?.options ?? []);
   process.self = makeSelf(process);

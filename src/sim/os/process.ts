@@ -133,6 +133,8 @@ export class Process implements Owner {
   umask = 0o22;
   isAlive = true;
   isNodejs = false;
+  /** Its TLS has no handshake and no encryption towards the servers in `needs`. */
+  hasPlainTls = false;
   /** The name of the task that it is performing, or performed last. */
   taskName = '';
   /**

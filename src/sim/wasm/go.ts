@@ -141,6 +141,7 @@ export function goroutinesIn({ memory, argv }: Kernel): readonly ProcessStacks[]
 export function goCalls(kernel: Kernel): Calls {
   const { process, memory } = kernel;
   encrypting.add(process.host);
+  process.hasPlainTls = true;
   return {
     ...signalCalls(kernel),
     ...fileCalls(kernel),

@@ -83,9 +83,9 @@ export class TcpHandle extends StreamHandle {
   get connection(): Connection | null {
     return this.#connection;
   }
-  /** For Clew's own servers, which can offer TLS only to the simulated Node.js. */
-  get isPeerNodejs(): boolean {
-    return (this.connection?.other as Process | null | undefined)?.isNodejs === true;
+  /** For Clew's own servers, which can't do a real handshake. */
+  get peerHasPlainTls(): boolean {
+    return (this.connection?.other as Process | null | undefined)?.hasPlainTls === true;
   }
   /** While this number changes, Node considers the socket active and does not time it out. */
   get writeQueueSize(): number {
