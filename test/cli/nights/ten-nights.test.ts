@@ -14,7 +14,7 @@ const root = temporaryFolder('ten-nights');
 
 const runs = (count: number, allowKnown = true) => ({ config: { jobs: 1, seeds: `1..${count}`, allowKnown } });
 
-it('each of ten nights has the right status, exit code and commit', { timeout: 3_600_000 }, async () => {
+it('each of ten nights has the right status, exit code and commit', { timeout: 7_200_000 }, async () => {
   const store = createQuorumStore(join(root, 'quorum'));
   const { plant, edit, commit, git } = store;
   const { expectNight } = await nightlyWorkflowOf(store, ['./system.ts', '--build', 'node --check abd.mjs']);

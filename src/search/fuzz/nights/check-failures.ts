@@ -120,14 +120,18 @@ async function check(state: FailureState, options: CheckOptions, states: Failure
   );
   const results: FixCheck[] = [];
   for (const plan of await plansOfSchedule(schedule, asked)) {
+    const current = scheduleOf(plan, asked);
+    const hasOtherSettings = !isDeepStrictEqual(current['settings'], schedule['settings']);
+    // A class that names the former setting can't recur, so more variations would show nothing.
+    const isRenamed = ({ tracked }: FailureState): boolean =>
+      hasOtherSettings && !hasOccurred && withoutCause(tracked.failure) === withoutCause(failure);
     const { result, successors } = await checkAmongOthers(
       isAmbiguous ? withoutOriginal(plan) : plan,
       failure,
       states,
       options,
+      isRenamed,
     );
-    const current = scheduleOf(plan, asked);
-    const hasOtherSettings = !isDeepStrictEqual(current['settings'], schedule['settings']);
     if (result.failing !== null && isTrackedAs(result.failing.found, failure)) {
       // The commits of its range don't know the new settings.
       state.tracked = { ...state.tracked, schedule: current, ...(hasOtherSettings && { range: undefined }) };
@@ -185,13 +189,15 @@ async function rename(
 
 /**
  * A variation with another failure is no evidence, and does not end the check. That failure is added to `states`. The
- * `successors` are the new failures that the schedule has about as often as it had its own.
+ * `successors` are the new failures that the schedule has about as often as it had its own. Only one that
+ * `isRenamed` ends the check.
  */
 async function checkAmongOthers(
   plan: RunPlan,
   failure: string,
   states: FailureState[],
   { accept, before, leftMs, signal }: CheckOptions,
+  isRenamed: (successor: FailureState) => boolean,
 ) {
   const subject = await subjectOf(plan);
   const runs: (readonly string[])[] = [];
@@ -208,10 +214,12 @@ async function checkAmongOthers(
     );
   };
   for (let found = 1; ; found++) {
+    // The first round also stops at a class of tonight's search that may be the new name.
+    const others = states.filter((one) => found > 1 || one.was !== 'unknown' || !isRenamed(one));
     const result = await checkFix(plan, subject, failure, {
       variations,
       budgetS: leftMs() / 1000,
-      accept: [...accept, ...states.flatMap(({ occurrences }) => occurrences)],
+      accept: [...accept, ...others.flatMap(({ occurrences }) => occurrences)],
       onRun,
       signal,
     });
@@ -221,7 +229,8 @@ async function checkAmongOthers(
       const other = addOccurrence(states, occurrenceIn(failing), nextNumber(before));
       if (other.occurrences.length === 1) addEvidence(other, `it showed in a variation of "${failure}"`);
     }
-    if (!isOther || found === otherFailuresMax) return { result, successors: states.filter(isSuccessor) };
+    const successors = states.filter(isSuccessor);
+    if (!isOther || found === otherFailuresMax || successors.some(isRenamed)) return { result, successors };
   }
 }
 
