@@ -1,6 +1,6 @@
 /** How a campaign groups its failures, gets past the frequent ones, and says what it has not reached. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { causeOfLogLine } from '../../../src/core/cause.ts';
@@ -218,7 +218,8 @@ it(
     const lost = 'invariants: no log line matches /panic/ › panic: the counter # is lost';
     const [first, ...later] = failures;
     expect(first?.failure).toBe(lost);
-    expect(later.map(({ follows }) => follows)).toEqual([lost, lost]);
+    // A run ends after the second panic, and before a client gets a duplicate id.
+    expect(later).toMatchObject([{ failure: lost.replace('the counter # is lost', 'starting over'), follows: lost }]);
     const results = readFileSync(join(directory, 'results.jsonl'), 'utf8')
       .trim()
       .split('\n')
@@ -226,5 +227,11 @@ it(
     expect(results.some((one) => one.avoided?.includes('kill') === true && one.failures.length === 0)).toBe(true);
     const replay = await clew(['replay', join(directory, first?.firstRun ?? ''), '--system', system, ...common]);
     expect(replay.stdout).toContain(results.find(({ seed }) => seed === first?.seeds[0])?.hash);
+
+    const accept = [{ failure: 'invariants: *', reason: 'known' }];
+    writeFileSync(join(directory, 'clew.config.mjs'), `export default ${JSON.stringify({ accept })};`);
+    const words = ['fuzz', system, '--seeds', '1..4', '--jobs', '1', '--no-shrink', ...common];
+    const past = JSON.parse((await clew(words, {}, undefined, directory)).stdout) as CampaignRecord;
+    expect(past.failures.map(({ failure }) => failure)).toContainEqual(expect.stringMatching(/^unique-ids/));
   },
 );
