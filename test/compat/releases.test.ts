@@ -35,6 +35,8 @@ describe('programs', () => {
     'replicated',
     'checked',
     'nights',
+    'sql',
+    'archived',
   ];
   it.concurrent.each(scripts)('%s.ts runs', (name) => expectSuccess(run(project, process.execPath, [`${name}.ts`])));
 
