@@ -31,13 +31,12 @@ it.runIf(canCompile)(
   'SQLite survives a failed sync with a rollback journal, and not in WAL mode',
   { timeout: 600_000 },
   async () => {
-    expect((await firstFailure(build('sqlite3'), 'safe', 40, ['disk']))?.reason).toContain('fdatasync db-wal');
-    const program = compile(
-      source('sqlite3.c'),
-      mkdtempSync(join(folder, 'journal-')),
-      '-lsqlite3',
-      '-DJOURNAL="delete"',
-    );
+    const sqliteWith = (flag: string): string =>
+      compile(source('sqlite3.c'), mkdtempSync(join(folder, 'sqlite-')), '-lsqlite3', flag);
+    // This is SQLite's default. A checkpoint between the failed sync and the reboot would save the commits.
+    const failure = await firstFailure(sqliteWith('-DCHECKPOINT_PAGES=1000'), 'safe', 40, ['disk']);
+    expect(failure?.reason).toContain('fdatasync db-wal');
+    const program = sqliteWith('-DJOURNAL="delete"');
     expect(await firstFailure(program, 'safe', sampleSeeds(40, 5), ['disk'])).toBeNull();
   },
 );

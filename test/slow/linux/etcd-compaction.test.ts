@@ -2,6 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
+import { judge } from '../../../checkers/verdict.ts';
 import { fieldsOf } from '../../../src/core/json.ts';
 import { subjectOf } from '../../../src/runner/resolve/extensions.ts';
 import { classOf } from '../../../src/runner/check/failures.ts';
@@ -19,12 +20,19 @@ it.runIf(hasOldEtcd)('nodes crash at syncs of a compaction, and the run goes on 
     const drawn = withScenarioChanges(await planOfProfile('failoversAtSites', options, seed), { first: opening });
     const trials = { ...trialsOf(drawn), count: opening.length };
     const plan = { ...drawn, course: { ...drawn.course, trials } } as RunPlan;
-    return { plan, ...(await simulate(plan, await subjectOf(plan))) };
+    const subject = await subjectOf(plan);
+    const outcome = await simulate(plan, subject);
+    // Replicas that diverge, or too many restarts, may still end the run before its third scenario.
+    const lastStartMs = outcome.played.findLast(({ name }) => name === 'crashInMaintenance')?.atMs ?? 0;
+    const earlier = outcome.history.filter(({ time }) => time < lastStartMs * 1e6);
+    const hasContinued = subject.workload.checkers(10_000).some((checker) => judge(checker, earlier).valid === false);
+    return { plan, hasContinued, ...outcome };
   };
-  const { plan, played, history, injected } = await searchSeeds({ count: 5 }, run, ({ failures }) =>
-    failures.map(classOf).includes('feed: missed (delete)'),
+  const { plan, history, injected } = await searchSeeds(
+    { count: 5 },
+    run,
+    ({ failures, hasContinued }) => hasContinued && failures.map(classOf).includes('feed: missed (delete)'),
   );
-  expect(played.filter(({ name }) => name === 'crashInMaintenance')).toHaveLength(opening.length);
   const sites = injected().flatMap((fault) => ('site' in fault && 'reachedMs' in fault ? [fault.site] : []));
   expect(sites).toContainEqual(expect.stringMatching(/^fdatasync db /));
   const checks = history.filter(({ type, value }) => type === 'invoke' && fieldsOf(value)['from'] === 'oldest');
