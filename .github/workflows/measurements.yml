@@ -10,6 +10,7 @@ on:
         options:
           - known-bugs
           - replicated-bugs
+          - findings
           - published
           - products
           - linux-conformance
@@ -65,6 +66,19 @@ jobs:
           name: replicated-bugs
           path: known-bugs/
           retention-days: 30
+  # Each campaign that a page of docs/findings names for a library. The runner's image has Rust, Python, Maven and PostgreSQL.
+  findings:
+    if: inputs.job == 'findings'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - uses: actions/setup-go@v6
+        with:
+          go-version: ${{ env.GO_VERSION }}
+          cache: false
+      - run: CLEW_SAMPLE=all npx vitest run --project slow findings/campaigns
   # The anomalies that others have published about real servers, and their safe settings: bench/published.
   published:
     if: inputs.job == 'published'

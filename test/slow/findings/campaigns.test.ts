@@ -1,4 +1,4 @@
-/** The campaign that a page of docs/findings names finds its fault, by the cause that the page names. */
+/** The campaign that a page of docs/findings names finds its bug, by the cause that the page names. */
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -118,7 +118,11 @@ const fuzz = (words: readonly string[]) =>
 
 const lastSeed = 200;
 
-it.for(sample(faults, 2))('a campaign of $page finds $says $set', { timeout: 1_800_000 }, async (fault) => {
+// Some of the other searches take 15 s for each seed. They measure the search, so only measurements.yml starts them.
+const quick = faults.filter(({ page }) => ['invalidation', 'lowdb', 'opossum'].includes(page));
+const selected = process.env['CLEW_SAMPLE'] === 'all' ? faults : sample(quick, 2);
+
+it.for(selected)('a campaign of $page finds $says $set', { timeout: 1_800_000 }, async (fault) => {
   const { page, system = page, set, isLong, needsCargo, prepare, says, cause, not } = fault;
   if (needsCargo) await execa('cargo', ['build', '--locked'], { cwd: join(folder, system) });
   if (prepare !== undefined)
