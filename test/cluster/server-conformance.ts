@@ -63,5 +63,13 @@ export function serverConformance(
       await ask('n2', { f: 'read', key: 'kept' });
       expect((await looking.observation('n2')).incarnation).not.toBe(incarnation);
     });
+    looking.check('kills a node whose program has not been spawned yet', async () => {
+      const { faults } = cluster;
+      await faults.kill('n2');
+      await Promise.all([faults.start('n2'), faults.kill('n2')]);
+      expect(faults.isUp?.('n2')).toBe(false);
+      await faults.start('n2');
+      await ask('n2', { f: 'read', key: 'kept' });
+    });
   });
 }

@@ -28,6 +28,8 @@ interface NodeState<Own extends Machines> extends NodeStatus {
   isRestarting: boolean;
   /** The node was killed on purpose. */
   isKilled: boolean;
+  /** Set while the node's programs are being spawned. */
+  spawning: Promise<void> | null;
   printed: Printed;
   recent: RecentOutput | null;
   errors: readonly LoggedError[];
@@ -43,6 +45,7 @@ const untouched = {
   starts: 0,
   isRestarting: false,
   isKilled: false,
+  spawning: null,
   skew: null,
   onEnd: () => undefined,
   ...noOutput,
@@ -200,10 +203,13 @@ function launcher<Own extends Machines>(
     Object.assign(state, noOutput);
     const ended = new Promise<string>((resolve) => (state.onEnd = resolve));
     try {
-      await software.run(machine, state.starts > 1);
+      state.spawning = software.run(machine, state.starts > 1);
+      await state.spawning;
     } catch (thrown) {
       state.status = 'down';
       throw thrown;
+    } finally {
+      state.spawning = null;
     }
     const problem = await software.answers(machine, ended);
     if (problem !== null) throw new RunError(`${node} ${problem}; ${quoted(state.printed)}`);
@@ -212,6 +218,8 @@ function launcher<Own extends Machines>(
 }
 
 async function kill<Own extends Machines>(state: NodeState<Own>): Promise<void> {
+  // A membership change can overtake a restart. Its kill would find no process, and the old one would then start on a wiped disk.
+  if (state.spawning !== null && !state.machine.runs()) await state.spawning.catch(() => undefined);
   if (state.status === 'down') return;
   state.isKilled = true;
   await state.machine.kill();
