@@ -99,6 +99,7 @@ export function valuesOf({ part, initial, gets, appends, puts }: KeyOperations):
   const strings = new Set(appends.map((i) => inputOf(part, i) as string));
   if (strings.has('')) return 'an empty string was appended';
   const appendLengths = lengthsOf(strings);
+  const longestAppend = appendLengths.at(-1) ?? 0;
   const putLengths = lengthsOf([...put.keys()].filter((value) => value !== null && value !== ''));
   const empty = put.get('') ?? put.get(null) ?? NO_VALUE;
   const appendedOrPut = new Set<number>();
@@ -138,6 +139,11 @@ export function valuesOf({ part, initial, gets, appends, puts }: KeyOperations):
     if (known !== undefined && text.startsWith(known.text)) {
       ({ value } = known);
       at = known.text.length;
+      // Split the end again: a longer string may match there, now that the text goes on.
+      while (value !== start && at > known.text.length - longestAppend) {
+        at -= (last[value] as string).length;
+        value = before[value] as number;
+      }
     }
     while (at < text.length) {
       cuts += appendLengths.length;

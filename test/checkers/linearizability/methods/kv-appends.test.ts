@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { linearizable } from '../../../../checkers/linearizability/linearizable.ts';
 import { kvAppends } from '../../../../checkers/linearizability/methods/kv-appends.ts';
 import { kv } from '../../../../checkers/models/kv.ts';
 import { complete, type CompleteModel } from '../../../../checkers/models/model.ts';
@@ -109,4 +110,16 @@ test.each<[why: string, lines: readonly Line[], expected: 'valid' | 'inapplicabl
   if (part === null) throw new Error('nothing to decide');
   const answer = kvAppends.decide(model, part);
   expect(answer.kind === 'invalid' ? answer.core : answer.kind).toEqual(expected);
+});
+
+test.each([
+  [['a'], 'ab'],
+  [['a', 'b'], 'abc'],
+])('a value with the appends %j does not decide how one with %j is split', (short, long) => {
+  const lines = [short, [long]].flatMap((strings) => [
+    ...put(0, 'x'),
+    ...strings.flatMap((string) => appended(0, string)),
+    ...got(0, `x${strings.join('')}`),
+  ]);
+  expect(linearizable(kv, { budgetMs: 10_000 }).check(history(...lines)).valid).toBe(true);
 });
