@@ -93,6 +93,8 @@ export default defineConfig({
       {
         name: 'exhaustive',
         description: 'costly further cases, which the gate leaves to .ci/run release',
+        // They run at a low priority beside real clusters.
+        timeout: 1_200_000,
       },
       { name: 'pinned', description: 'pins a run, which another PRNG changes', skip: hasOtherPrng },
       ...platformTags,

@@ -14,7 +14,7 @@ const smallBug = 'write-file-atomic-order';
 export const tinyInputs: Readonly<Record<string, TinyInput>> = {
   'blind-reports': { args: '--pages $OUT --key $OUT/key.json --count 1', prints: /^page 01: \d+ px/m },
   'broken-servers': { args: '^register/equal/not-atomic', prints: /^1 of 1 cells are right/m },
-  'busy-machine': { args: 'raft --loops 1 --time-limit 5 --store $OUT', prints: /^1 (?:valid|unknown)$/m },
+  'busy-machine': { args: 'raft --loops 1 --time-limit 8 --store $OUT', prints: /^1 (?:valid|unknown)$/m },
   campaign: { args: '--seeds 2 --rounds 1', prints: /2 workers over Redis \| \d/ },
   canaries: {
     args: '--cases hashicorp-raft --seconds 10 --first-seeds 1 --jobs 1 --cache $OUT',
