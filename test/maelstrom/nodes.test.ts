@@ -5,6 +5,7 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { runTest } from '../../src/public/index.ts';
+import { untilFound } from '../servers/decided.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 const store = temporaryFolder('maelstrom-nodes');
@@ -22,8 +23,9 @@ const run = async (workload: string, program: string, args: readonly string[], m
     faults,
     settings: { bin, args, ...more },
     faultIntervalS: 1,
+    ...(args.includes('careless') && untilFound),
   });
-  return runs[0];
+  return runs.at(-1);
 };
 
 async function failsOnlyIfCareless(workload: string, program: string, reason: RegExp): Promise<void> {
