@@ -9,7 +9,7 @@ import { libuvProbes } from '../../os/net/tcp-keepalive.ts';
 import { TcpPort } from '../../os/net/tcp-port.ts';
 import type { Endpoint } from '../../os/net/udp.ts';
 import type { ErrorName } from '../../os/posix.ts';
-import { caller, type Process } from '../../os/process.ts';
+import { aside, caller, type Process } from '../../os/process.ts';
 import { errnoOf } from '../../os/system-error.ts';
 import type { Connection } from '../../os/world.ts';
 import { Hold } from '../handle-ref.ts';
@@ -72,7 +72,8 @@ export class TcpHandle extends StreamHandle {
   readonly #end = (): void => {
     this.#releasePort();
     const { parser } = (Reflect.get(this, ownerSymbol) ?? {}) as { readonly parser?: Parser | null };
-    if (parser !== undefined && parser !== null) setImmediate(closeParser, parser);
+    // A process may end in its own turn, where a real timer would count as the program's.
+    if (parser !== undefined && parser !== null) aside(() => setImmediate(closeParser, parser));
   };
 
   constructor() {
