@@ -1,7 +1,9 @@
 /** Each bundled server once, on real processes. They need root, and the servers that .ci/install-release installs. */
 
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { builtForm } from '../../../src/cluster/go/build.ts';
 import { packageRoot } from '../../../src/core/package.ts';
 import { nemesisRecord } from '../../../src/history/nemesis-record.ts';
 import type { TestOptions } from '../../../src/runner/resolve/test-options.ts';
@@ -11,6 +13,7 @@ import { decided } from '../../servers/decided.ts';
 import { temporaryFolder } from '../../temporary-folder.ts';
 
 const storeDirectory = temporaryFolder('bundled');
+const bin = temporaryFolder('bundled-bin');
 
 const ownOptions: Readonly<Record<string, Partial<TestOptions>>> = {
   maelstrom: {
@@ -21,9 +24,19 @@ const ownOptions: Readonly<Record<string, Partial<TestOptions>>> = {
   },
 };
 
+/** The watches of Debian's etcd 3.4 have published bugs, which even this short test finds. */
+async function useRecentEtcd(): Promise<void> {
+  const program = { command: ['go', 'run', 'go.etcd.io/etcd/server/v3@v3.6.17'] };
+  const { command } = await builtForm(program, import.meta.filename, 'native');
+  symlinkSync(command[0] ?? '', join(bin, 'etcd'));
+  vi.stubEnv('PATH', `${bin}:${process.env['PATH'] ?? ''}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
 const names = Object.values(servers).map(({ name }) => name);
 
 it.for(names)('%s is valid in a short test with a fault', { timeout: 1_200_000 }, async (system) => {
+  if (system === 'etcd-feed') await useRecentEtcd();
   const { runs } = await decided({
     system,
     cluster: 'netns',
