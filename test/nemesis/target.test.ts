@@ -325,14 +325,19 @@ describe('faults of simulated machines', () => {
     'slowdowns add up, and each fault removes only its own',
     onSimulated(async ({ clock }, target) => {
       const lateMs = async () => {
-        await clock.sleep(300);
-        return (await target.observe('n1'))?.lateMs;
+        // One input may also have waited for others, so this takes the least of many.
+        const samples: number[] = [];
+        for (let i = 0; i < 30; i++) {
+          await clock.sleep(307);
+          samples.push((await target.observe('n1'))?.lateMs ?? NaN);
+        }
+        return Math.min(...samples);
       };
       const first = await target.holdSlow('n1', 5);
       const second = await target.holdSlow('n1', 5);
       expect(await lateMs()).toBeGreaterThanOrEqual(10);
       await first();
-      expect(await lateMs()).toBeLessThan(10);
+      expect(await lateMs()).toBe(5);
       await first();
       await second();
       expect(await lateMs()).toBe(0);
