@@ -11,6 +11,8 @@ import { expect, it } from 'vitest';
 import { stoodIn } from '../../../reports/run/remarks.ts';
 import { makeAddon } from '../../../src/sim/nodejs/addons/sqlite3.ts';
 import { placed } from '../../../src/cluster/nodejs/scripts.ts';
+import { scenario } from '../../../src/public/scenario.ts';
+import { system as sqliteClient } from './addons/sqlite-client.clew.ts';
 import { real, simulated } from './programs.ts';
 
 const at = (name: string): string => fileURLToPath(new URL(`./addons/${name}.cjs`, import.meta.url));
@@ -34,6 +36,13 @@ it('node:sqlite prints the same when node-sqlite3-wasm replaces it', async () =>
   const there = await real(at('node-sqlite'));
   const here = await simulated(at('node-sqlite'));
   expect(here.lines).toEqual(['node-sqlite3-wasm stands in for node:sqlite', ...there.lines]);
+});
+
+it('a client finds the replacement for node:sqlite from the folder of its definition', async () => {
+  const { history } = await scenario({ system: sqliteClient, nodes: 1 }, (t) =>
+    t.client('a').at(1).ask('generate').isAcknowledged(),
+  );
+  expect(history.filter(({ type }) => type === 'ok')).toMatchObject([{ value: 42 }]);
 });
 
 it('databases survive a killed process, and its open transaction does not', async () => {

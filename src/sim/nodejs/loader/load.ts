@@ -96,6 +96,7 @@ export class Loader {
     this.scripts = new Scripts({
       process,
       builtin,
+      generatedEntry: () => this.#trusted,
       hooks: this.hooks,
       addons: this.#addons,
       locate: (name, from) => this.#locate(name, from, 'require'),

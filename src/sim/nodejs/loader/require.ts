@@ -49,6 +49,8 @@ export interface Sources {
   readonly hooks: Hooks;
   readonly addons: UnloadableAddons;
   builtin(name: string): unknown;
+  /** The entry file, if Clew generated it. The clients' process has one beside the definition, and no script in `argv`. */
+  generatedEntry(): string | null;
   locate(name: string, from: string): string;
   textOf(path: string): string;
   codeOf(path: string, text: string): CodeFile;
@@ -217,7 +219,7 @@ export class Scripts {
   #finding(by: string | null, what: string, near: readonly string[]): Require {
     const { process, addons } = this.#sources;
     const isThere = (require: Require): boolean => attempt(() => by === null || require.resolve(by) !== '', false);
-    const places = [process.command.argv[1] ?? this.#filenameOf(), ...near];
+    const places = [process.command.argv[1] ?? this.#sources.generatedEntry() ?? this.#filenameOf(), ...near];
     const require = places.map((from) => this.requireOf(from)).find(isThere);
     if (require === undefined) {
       throw addons.refusal(what, `for which "${by}" stands in where it is installed: npm install --save-dev ${by}`);
