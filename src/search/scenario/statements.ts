@@ -22,8 +22,9 @@ export class ScenarioError extends Error {
 
   constructor(statement: string, why: string, atMs: number, transcript: string, transactions = '') {
     const course = transactions === '' ? transcript : `${transcript}\n${transactions}`;
-    const what = statement === noViolation ? 'a guarantee was violated' : `assertion failed: ${statement}`;
-    super(`${what}: ${why}\n\nThat was at ${atMs.toFixed(1)} ms. What happened until then:\n\n${course}`);
+    super(
+      `${statement === noViolation ? 'a guarantee was violated' : statement}: ${why}\n\nThat was at ${atMs.toFixed(1)} ms. What happened until then:\n\n${course}`,
+    );
     this.statement = statement;
     this.atMs = atMs;
     this.transcript = transcript;

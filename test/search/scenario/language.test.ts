@@ -57,9 +57,7 @@ describe('a scenario fails', () => {
       t.node(1).isLeader();
     });
     expect(failure?.statement).toBe('n1 leads');
-    expect(failure?.message).toMatch(
-      /^assertion failed: n1 leads: n1 is follower in term 1\n\nThat was at \d+\.\d ms\./,
-    );
+    expect(failure?.message).toMatch(/^n1 leads: n1 is follower in term 1\n\nThat was at \d+\.\d ms\./);
     expect(failure?.message).toMatch(/n2 {6}● ! {4}1 {2}is leader/);
     expect(failure?.atMs).toBeGreaterThan(400);
   });
@@ -124,7 +122,7 @@ describe('a scenario fails', () => {
     };
     const promises = [silence];
     const failure = await failureOf({ ...three, promises }, async (t) => t.runFor('1s'));
-    expect(failure?.message).toMatch(/^assertion failed: the history passes silence: somebody asked/);
+    expect(failure?.message).toMatch(/^the history passes silence: somebody asked/);
   });
 });
 
