@@ -37,11 +37,12 @@ export function serviceUnderFaults(history: History): Service | null {
   const nodes = new Set(
     history.flatMap(({ process, node }) => (process === 'nemesis' || node === undefined ? [] : [node])),
   );
+  const majorityStops = stoppingMajority(faults, nodes);
   const idle = outagesIn(history, tested).flatMap(({ fromNs, refusedNs, toNs }) => {
     // Some failures are normal responses, such as "sold out", and precede the fault that stops the system.
     const causes = faults.filter((fault) => fault.fromNs <= Math.max(refusedNs, fromNs + briefNs));
     const overNs = Math.max(fromNs, ...causes.map((fault) => fault.toNs));
-    const since = faults.filter((fault) => stopsAll(fault, nodes)).reduce(stillStopped, overNs);
+    const since = majorityStops.reduce(stillStopped, overNs);
     return toNs - since > briefNs ? [{ fromNs: since, toNs }] : [];
   });
   return { tested, idle };
@@ -77,9 +78,19 @@ const lengthOf = ({ fromNs, toNs }: Stretch): number => toNs - fromNs;
 
 const stopping: readonly string[] = ['kill', 'pause', 'power'];
 
-/** Whether this fault stops every node, so that no request can succeed. */
-const stopsAll = (fault: RecordedFault, nodes: ReadonlySet<string>): boolean =>
-  stopping.includes(fault.kind) && nodes.size > 0 && [...nodes].every((node) => nodesHit(fault).includes(node));
+/**
+ * The faults that stop a majority of `nodes`, alone or with the faults that they overlap at their start. A system that has
+ * lost its majority may need all of those nodes back, as Galera does.
+ */
+function stoppingMajority(faults: readonly RecordedFault[], nodes: ReadonlySet<string>): readonly RecordedFault[] {
+  const stopped = (fault: RecordedFault): readonly string[] =>
+    [...nodes].filter((node) => nodesHit(fault).includes(node));
+  const stops = faults.filter((fault) => stopping.includes(fault.kind) && stopped(fault).length > 0);
+  return stops.filter((fault) => {
+    const active = stops.filter(({ fromNs, toNs }) => fromNs <= fault.fromNs && fault.fromNs < toNs);
+    return new Set([fault, ...active].flatMap(stopped)).size > nodes.size / 2;
+  });
+}
 
 /** If the system is stopped again before it had time to recover, the outage is still due to faults. */
 const stillStopped = (overNs: number, { fromNs, toNs }: Stretch): number =>

@@ -93,6 +93,24 @@ test('an outage is due to faults if all nodes are stopped again before they coul
   expect(idleAfter(1, 7, 10.5, ['n1'])).toEqual([{ fromNs: 4e9, toNs: 12e9 }]);
 });
 
+test.each([
+  ['overlaps the first, and so stops a majority', 3.9, 'n2', []],
+  ['follows the first', 4.5, 'n2', [{ fromNs: 4e9, toNs: 21e9 }]],
+  ['hits the same node', 3.9, 'n1', [{ fromNs: 4e9, toNs: 21e9 }]],
+])('the untested time of three nodes, if a second crash %s', (_how, seconds, second, idle) => {
+  const crash = (id: number, from: number, to: number, node: string): Line[] => [
+    ['nemesis', 'invoke', 'start-kill', { id }, at(from)],
+    ['nemesis', 'info', 'start-kill', { id, done: { nodes: [node] } }, at(from)],
+    ...ended('kill', id, to),
+  ];
+  const calls = [...asked(0, 1, 'ok'), ...asked(1, 21, 'fail')];
+  const lines = history(...calls, ...crash(0, 1, 4, 'n1'), ...crash(1, seconds, 20, second), ...healed(21))
+    .map((line) => ({ ...line, node: `n${(Math.floor(line.index / 2) % 3) + 1}` }))
+    .toSorted((a, b) => a.time - b.time)
+    .map((line, index) => ({ ...line, index }));
+  expect(serviceUnderFaults(lines)?.idle).toEqual(idle);
+});
+
 test('a failed operation just before a fault does not mean that the system was already down', () => {
   const soldOut = history(
     ...begun('clock', 0, 1),
