@@ -8,6 +8,7 @@
  * | any other | a server option, such as `innodb-flush-log-at-trx-commit=0` |
  *
  * If all nodes stop one after the other, an operator has to bootstrap the cluster again, which `restartGroup` does.
+ * Without `log-bin=binlog`, tests of transactions can find a bug of MariaDB itself: docs/findings/galera.md.
  */
 
 import { defineSystem } from '../define.ts';

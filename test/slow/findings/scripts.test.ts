@@ -1,4 +1,4 @@
-/** Each script of docs/findings still shows its faults. They need `redis-server`, PostgreSQL, strace, Go, Rust, Python, Maven, `valkey-server`, mkfs.btrfs, mkfs.xfs and root. */
+/** Each script of docs/findings still shows its faults. They need `redis-server`, PostgreSQL, Galera, strace, Go, Rust, Python, Maven, `valkey-server`, mkfs.btrfs, mkfs.xfs and root. */
 
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

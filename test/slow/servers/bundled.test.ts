@@ -16,6 +16,8 @@ const storeDirectory = temporaryFolder('bundled');
 const bin = temporaryFolder('bundled-bin');
 
 const ownOptions: Readonly<Record<string, Partial<TestOptions>>> = {
+  // Without a binary log, some runs find a real bug: docs/findings/galera.md.
+  galera: { settings: { 'log-bin': 'binlog' } },
   maelstrom: {
     workload: 'broadcast',
     nodes: 3,
