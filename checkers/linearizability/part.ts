@@ -33,6 +33,11 @@ export interface Part {
   readonly invoked: Int32Array;
   /** Position of the completion; `NEVER` for an operation of unknown outcome. */
   readonly returned: Int32Array;
+  /**
+   * The order of each client's calls where equal times hide it from the positions: the place of an earlier operation
+   * that has returned and has to come first although the two overlap, or -1. Absent: the positions say everything.
+   */
+  readonly predecessor?: Int32Array;
   readonly columns: HistoryColumns;
 }
 
