@@ -11,6 +11,7 @@ import { addTo } from '../../src/core/arrays.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { canonical, equal, isList, formatValue } from '../../src/core/json.ts';
 import {
+  bundled,
   byKey,
   impossible,
   keyValueText,
@@ -33,7 +34,7 @@ export interface List {
 
 const empty: List = { length: 0, last: null, before: null, hash: 0 };
 
-export const appendList: Model<List> = {
+export const appendList: Model<List> = bundled({
   name: 'append-list',
   init: empty,
   objection: ({ f }) => (f === 'read' || f === 'append' ? null : `a list knows read and append, not "${f}"`),
@@ -64,7 +65,7 @@ export const appendList: Model<List> = {
     return `appended ${formatValue(input)}${key === null ? '' : ` to ${key}`}`;
   },
   explain: (failed, others) => explainAppendList([], failed, others),
-};
+});
 
 function listFrom(json: Json): Model<List> | string {
   if (!isList(json)) return 'a list of elements';

@@ -12,6 +12,7 @@
 
 import { formatValue } from '../../src/core/json.ts';
 import {
+  bundled,
   byKey,
   impossible,
   keyValueText,
@@ -26,7 +27,7 @@ import type { Json } from '../../src/history/operation.ts';
 export const counter: Model<number> = counterFrom(0);
 
 function counterFrom(init: number): Model<number> {
-  return {
+  return bundled({
     name: 'counter',
     init,
     objection({ f, input }) {
@@ -64,7 +65,7 @@ function counterFrom(init: number): Model<number> {
       return `${change} and got ${formatValue(output)} ${seen.when === 'before' ? 'as the old value' : 'as the new value'}`;
     },
     explain: (failed, others) => explainCounter(init, failed, others),
-  };
+  });
 }
 
 // What an operation on a counter does and shows.

@@ -18,7 +18,7 @@
 import { formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { describeLockOperation, foundHeld, neededForOwner, withoutCaller } from './locks.ts';
-import { byKey, impossible, type Model, type ModelOperation } from './model.ts';
+import { bundled, byKey, impossible, type Model, type ModelOperation } from './model.ts';
 import { lockCalls } from './vocabulary.ts';
 
 export interface Fenced {
@@ -28,7 +28,7 @@ export interface Fenced {
   readonly token: number;
 }
 
-export const fencedLock: Model<Fenced> = {
+export const fencedLock: Model<Fenced> = bundled({
   name: 'fenced-lock',
   init: { owner: null, token: -Infinity },
   objection: (operation) => tokenObjection(operation),
@@ -61,10 +61,10 @@ export const fencedLock: Model<Fenced> = {
     const clause = `process ${known.process} had got token ${tokenOf(known)} before that ${failed.f} began`;
     return { clause, witnesses: [known] };
   },
-};
+});
 
 /** The state is just the largest token so far. */
-export const leasedLock: Model<number> = {
+export const leasedLock: Model<number> = bundled({
   name: 'leased-lock',
   init: -Infinity,
   objection: (operation) => tokenObjection(operation),
@@ -84,7 +84,7 @@ export const leasedLock: Model<number> = {
   describe: lastToken,
   describeOperation: describeTokenOperation,
   ...(fencedLock.explain === undefined ? {} : { explain: fencedLock.explain }),
-};
+});
 
 /**
  * The token that the acquire got, if it is above `last`. An unknown token is taken as the smallest possible, which

@@ -13,6 +13,7 @@
 import { canonical, equal, isFields, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import {
+  bundled,
   byKey,
   impossible,
   keyValueText,
@@ -31,7 +32,7 @@ const lockCalls: readonly string[] = ['acquire', 'renew', 'release', 'observe'];
 const isGuarded = (value: Json): boolean =>
   isFields(value) && typeof value['token'] === 'number' && value['value'] !== undefined;
 
-export const guardedRegister: Model<Guarded> = {
+export const guardedRegister: Model<Guarded> = bundled({
   name: 'guarded-register',
   init: null,
   objection({ f, input, output, outcome }) {
@@ -61,7 +62,7 @@ export const guardedRegister: Model<Guarded> = {
     return `${what} with token ${token}`;
   },
   explain: explainGuarded,
-};
+});
 
 /** Explains an operation by an earlier write with a greater token. Null if there is none. */
 function explainGuarded(failed: TimedOperation, others: readonly TimedOperation[]): Explanation | null {

@@ -12,7 +12,7 @@
 
 import { formatValue } from '../../src/core/json.ts';
 import { sizeOf, type Bag } from './bag.ts';
-import { impossible, type Model, type ModelOperation } from './model.ts';
+import { bundled, impossible, type Model, type ModelOperation } from './model.ts';
 import type { States } from './nondeterministic.ts';
 import type { Sequence } from './sequence.ts';
 import { inspectionCalls, readDoubt } from './vocabulary.ts';
@@ -63,7 +63,7 @@ function inspected<State>(model: Model<State>, container: Container<State>): Mod
   // A size reveals every operation of unknown outcome, so none may be left out.
   const { family: _family, neededAmong: _neededAmong, ...rest } = model;
   const { ofKey } = model;
-  return {
+  return bundled({
     ...rest,
     ...(ofKey === undefined ? {} : { ofKey: (key) => inspected(ofKey(key), container) }),
     objection: (operation) => (isOwn(operation) ? (model.objection?.(operation) ?? null) : resultObjection(operation)),
@@ -84,7 +84,7 @@ function inspected<State>(model: Model<State>, container: Container<State>): Mod
     describeOperation: (operation) =>
       isOwn(operation) ? (model.describeOperation?.(operation) ?? operation.f) : describeInspection(operation),
     explain: (failed, others) => (isOwn(failed) ? (model.explain?.(failed, others.filter(isOwn)) ?? null) : null),
-  };
+  });
 }
 
 function resultObjection({ f, output, outcome }: ModelOperation): string | null {

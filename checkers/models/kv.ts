@@ -28,6 +28,7 @@ import {
   type Shown,
 } from './register.ts';
 import {
+  bundled,
   byKey,
   impossible,
   keyValueText,
@@ -38,7 +39,7 @@ import {
 } from './model.ts';
 import { changeDoubt, kvCalls, readDoubt } from './vocabulary.ts';
 
-export const kv: Model<Json> = {
+export const kv: Model<Json> = bundled({
   name: 'kv',
   init: null,
   objection({ f, input }) {
@@ -99,7 +100,7 @@ export const kv: Model<Json> = {
     }
   },
   explain: (failed, others) => explainKeyValue(null, failed, others),
-};
+});
 
 function kvFrom(init: Json): Model<Json> {
   const from: Model<Json> = { ...kv, init, explain: (failed, others) => explainKeyValue(init, failed, others) };

@@ -1,6 +1,14 @@
 /** The models of mutexes and semaphores, and the helpers that all lock models share. */
 
-import { type ModelOperation, byKey, impossible, type Model, type Explanation, type TimedOperation } from './model.ts';
+import {
+  bundled,
+  type ModelOperation,
+  byKey,
+  impossible,
+  type Model,
+  type Explanation,
+  type TimedOperation,
+} from './model.ts';
 import { lockCalls } from './vocabulary.ts';
 import { isFields, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
@@ -58,7 +66,7 @@ type Mutex = 'free' | 'held';
  *
  * A failed acquire carries no information, because clients also give up for other reasons.
  */
-export const mutex: Model<Mutex> = {
+export const mutex: Model<Mutex> = bundled({
   name: 'mutex',
   init: 'free',
   objection: ({ f }) => lockCalls.objection('a mutex', f),
@@ -74,7 +82,7 @@ export const mutex: Model<Mutex> = {
   describe: (state) => state,
   describeOperation: describeLockOperation,
   explain: explainMutex,
-};
+});
 
 // Explanations of an impossible acquire or release, which the user can verify in the history.
 
@@ -128,7 +136,7 @@ type Holding = { readonly process: number; readonly count: number } | null;
  * A failed acquire carries no information. The process of an acquire of unknown outcome never calls again.
  */
 function boundedReentrantMutex(countMax: number): Model<Holding> {
-  return {
+  return bundled({
     name: 'reentrant-mutex',
     init: null,
     objection: ({ f }) => lockCalls.objection('a reentrant mutex', f),
@@ -157,7 +165,7 @@ function boundedReentrantMutex(countMax: number): Model<Holding> {
       return `held by process ${state.process}${times}`;
     },
     describeOperation: describeLockOperation,
-  };
+  });
 }
 
 export const reentrantMutex: Model<Holding> = boundedReentrantMutex(Infinity);
@@ -175,7 +183,7 @@ export const reentrantMutex: Model<Holding> = boundedReentrantMutex(Infinity);
  * available permits.
  */
 export function semaphore(permits: number): Model<number> {
-  return {
+  return bundled({
     name: 'semaphore',
     init: permits,
     objection: ({ f, input }) =>
@@ -201,7 +209,7 @@ export function semaphore(permits: number): Model<number> {
       if (lockCalls.known(operation.f) === 'release') return `released ${what}`;
       return foundHeld(operation) ? `found fewer than ${what} available` : `acquired ${what}`;
     },
-  };
+  });
 }
 
 const isCount = (value: Json): value is number => typeof value === 'number' && Number.isSafeInteger(value) && value > 0;

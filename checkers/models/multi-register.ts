@@ -12,7 +12,7 @@
 
 import { canonical, equal, isList, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { byKey, impossible, type Model, type ModelOperation } from './model.ts';
+import { bundled, byKey, impossible, type Model, type ModelOperation } from './model.ts';
 import { transactionCalls } from './vocabulary.ts';
 import { isPerKey, type Init } from './init.ts';
 
@@ -33,7 +33,7 @@ interface MicroOperation {
  * Registers with these initial values. Transactions may use other keys only if `isOpen`; those initially hold `rest`.
  */
 function registersFrom(init: Registers, isOpen: boolean, rest: Json = null): Model<Registers> {
-  return {
+  return bundled({
     name: 'multi-register',
     init,
     objection(operation) {
@@ -74,7 +74,7 @@ function registersFrom(init: Registers, isOpen: boolean, rest: Json = null): Mod
         : present.map(([key, value]) => `${key} = ${formatValue(value)}`).join(', ');
     },
     describeOperation: describeTransaction,
-  };
+  });
 }
 
 /** Registers with just these keys and initial values. */

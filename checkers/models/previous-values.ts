@@ -3,7 +3,7 @@
 import { canonical, equal } from '../../src/core/json.ts';
 import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { operationReader, type Model, type ModelOperation } from './model.ts';
+import { bundled, operationReader, type Model, type ModelOperation } from './model.ts';
 import { changeDoubt, kvCalls } from './vocabulary.ts';
 
 const isPut = ({ f }: ModelOperation): boolean => kvCalls.of(f) === 'put';
@@ -39,10 +39,10 @@ export function withPreviousValues<State>(model: Model<State>): Model<State> {
       ? { ...operation, f: 'get-and-put' }
       : operation;
   const { among: _among, neededAmong: _neededAmong, ...rest } = model;
-  return {
+  return bundled({
     ...rest,
     doubt: (operation) => model.doubt?.(meant(operation)) ?? null,
     step: (state, operation) => model.step(state, meant(operation)),
     describeOperation: (operation) => model.describeOperation?.(meant(operation)) ?? operation.f,
-  };
+  });
 }

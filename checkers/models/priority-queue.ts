@@ -35,7 +35,7 @@ import {
   explainContainer,
   overtaken,
 } from './container.ts';
-import { byKey, type Model, type ModelOperation } from './model.ts';
+import { bundled, byKey, type Model, type ModelOperation } from './model.ts';
 import { nondeterministic, type NondeterministicModel, type States } from './nondeterministic.ts';
 import { priorityQueueCalls } from './vocabulary.ts';
 
@@ -103,4 +103,4 @@ function withoutOneOf(bag: Bag, rank: number): readonly Bag[] {
   return result;
 }
 
-export const priorityQueue: Model<States<Bag>> = nondeterministic(queueFrom(null));
+export const priorityQueue: Model<States<Bag>> = bundled(nondeterministic(queueFrom(null)));

@@ -14,7 +14,7 @@ import {
   type Precedence,
   overtaken,
 } from './container.ts';
-import { byKey, impossible, type Model } from './model.ts';
+import { bundled, byKey, impossible, type Model } from './model.ts';
 import {
   appended,
   elementsOf,
@@ -44,7 +44,7 @@ export interface OrderedContainer {
 /** The model of `line` that holds `init` at first. Insertions append. */
 function lineModel(line: OrderedContainer, init: Sequence): Model<Sequence> {
   const { name, vocabulary, initial, next, without } = line;
-  return {
+  return bundled({
     name,
     init,
     objection: (operation) => containerObjection(vocabulary, operation),
@@ -66,7 +66,7 @@ function lineModel(line: OrderedContainer, init: Sequence): Model<Sequence> {
     describe: (state) => formatValue(elementsOf(state)),
     describeOperation: (operation) => describeContainerOperation(vocabulary, operation),
     explain: (failed, others) => explainContainer(vocabulary, elementsOf(init), failed, others, line.overtaken),
-  };
+  });
 }
 
 const fifoLine: OrderedContainer = {

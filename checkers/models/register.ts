@@ -13,6 +13,7 @@
 import type { Json } from '../../src/history/operation.ts';
 import { canonical, equal, formatValue, isList } from '../../src/core/json.ts';
 import {
+  bundled,
   byKey,
   impossible,
   keyValueText,
@@ -23,7 +24,7 @@ import {
 } from './model.ts';
 import { changeDoubt, readDoubt, registerCalls } from './vocabulary.ts';
 
-export const register: Model<Json> = {
+export const register: Model<Json> = bundled({
   name: 'register',
   init: null,
   objection: ({ f, input }) =>
@@ -69,7 +70,7 @@ export const register: Model<Json> = {
     }
   },
   explain: explainFrom(null),
-};
+});
 
 function explainFrom(init: Json): NonNullable<Model<Json>['explain']> {
   const isRead = ({ f }: TimedOperation): boolean => registerCalls.known(f) === 'read';

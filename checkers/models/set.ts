@@ -15,6 +15,7 @@ import type { Json } from '../../src/history/operation.ts';
 import { canonical, isList, formatValue, equal } from '../../src/core/json.ts';
 import { added, bagHash, countOf, elementOf, equalBags, removed, sizeOf, bagElements, type Bag } from './bag.ts';
 import {
+  bundled,
   byKey,
   impossible,
   keyValueText,
@@ -25,7 +26,7 @@ import {
 } from './model.ts';
 import { readDoubt, setCalls } from './vocabulary.ts';
 
-export const set: Model<Bag> = {
+export const set: Model<Bag> = bundled({
   name: 'set',
   init: null,
   objection: ({ f }) => setCalls.objection('a set', f),
@@ -64,7 +65,7 @@ export const set: Model<Bag> = {
     }
   },
   explain: (failed, others) => explainSet(null, failed, others),
-};
+});
 
 function setFrom(json: Json): Model<Bag> | string {
   if (!isList(json)) return 'a list of elements';

@@ -16,7 +16,7 @@
 import { canonical, equal, fieldsOf, formatValue, isFields, isList, listOf } from '../../src/core/json.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { byKey, impossible, type Model, type ModelOperation, operationReader, textHash } from './model.ts';
+import { bundled, byKey, impossible, type Model, type ModelOperation, operationReader, textHash } from './model.ts';
 import { nondeterministic, type States } from './nondeterministic.ts';
 import { emptyIsAbsent } from './emptied.ts';
 import { changeDoubt, kvCalls, storeCalls } from './vocabulary.ts';
@@ -66,7 +66,7 @@ const mayTakeEitherBranch = ({ f, input, outcome }: ModelOperation): boolean =>
 function withEitherBranch(one: Model<Json>, traits: Traits): Model<States<Store>> {
   const [usual, otherwise] = [storeOf(one, traits), storeOf(one, { ...traits, takesElse: true })];
   const { from: _from, ...rest } = usual;
-  return {
+  return bundled({
     ...nondeterministic<Store>({
       ...rest,
       step: (store, operation) =>
@@ -78,7 +78,7 @@ function withEitherBranch(one: Model<Json>, traits: Traits): Model<States<Store>
       const init = this.init.map((store) => ({ ...store, done: 0 }));
       return { ...withEitherBranch(one, { ...traits, evidence: evidenceOf(operations) }), init };
     },
-  };
+  });
 }
 
 interface Traits {
@@ -107,7 +107,7 @@ function storeOf(one: Model<Json>, traits: Traits): Model<Store> {
     evidence,
     takesElse,
   };
-  return {
+  return bundled({
     name: one.name,
     init: { entries: new Map(), revision: 0, done: 0, hash: 0 },
     objection(operation) {
@@ -164,7 +164,7 @@ function storeOf(one: Model<Json>, traits: Traits): Model<Store> {
         ? (one.describeOperation?.(operation) ?? operation.f)
         : describeMore(operation);
     },
-  };
+  });
 }
 
 const returnsExistence = (f: string): boolean => ['contains', 'delete-if-there'].includes(storeCalls.known(f));

@@ -22,7 +22,7 @@ import {
   type ContainerVocabulary,
   explainContainer,
 } from './container.ts';
-import { byKey, type Model, type ModelOperation } from './model.ts';
+import { bundled, byKey, type Model, type ModelOperation } from './model.ts';
 import { nondeterministic, type NondeterministicModel, type States } from './nondeterministic.ts';
 import { queueCalls } from './vocabulary.ts';
 
@@ -76,4 +76,4 @@ function neededInBag(operations: readonly ModelOperation[], init: Bag): (pending
   return (pending) => (isFoundEmpty || isInsert(vocabulary, pending)) && isNeeded(pending);
 }
 
-export const unorderedQueue: Model<States<Bag>> = nondeterministic(bagFrom(null));
+export const unorderedQueue: Model<States<Bag>> = bundled(nondeterministic(bagFrom(null)));
