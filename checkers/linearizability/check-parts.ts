@@ -8,6 +8,7 @@ import { modelOfKey, type CompleteModel } from '../models/model.ts';
 import type { Answer, MethodChoice } from './decision.ts';
 import { explainedFailure } from './evidence/failure.ts';
 import { failingPrefix, type FailingPrefix } from './evidence/prefix.ts';
+import { LinearizationCollector, type PartLinearization } from './linearizations.ts';
 import type { Part, Parts } from './part.ts';
 import { replayWitness } from './replay-witness.ts';
 import { decideInTurns, type GivenUp, type TurnsBudget, type Progress } from './turns.ts';
@@ -26,6 +27,8 @@ export interface PartsOptions {
   readonly stopAtFirstFailure: boolean;
   /** Confirm the order found for each valid part by replaying it. */
   readonly replayWitnesses: boolean;
+  /** Put the orders that were found, with the model's states, into the verdict's `linearizations`. Default: false. */
+  readonly linearization?: boolean;
   readonly onProgress?: (progress: Progress) => void;
   /** Called for a part that is invalid as soon as that is known, before its evidence. */
   readonly onInvalid?: (part: Part) => void;
@@ -57,6 +60,7 @@ export interface PartsReport {
   readonly refuted: readonly string[];
   /** The indices of the parts that were still undecided at `handOver`, and are left to other threads. */
   readonly left: readonly number[];
+  readonly linearizations?: readonly PartLinearization[];
 }
 
 /** Only the first failures are `detailed`. */
@@ -94,8 +98,10 @@ export function checkParts(
   };
   const refuted: string[] = [];
   let confirmed = 0;
+  const orders = options.linearization === true ? new LinearizationCollector(model) : null;
   const onAnswer = (part: Part, answer: Answer | GivenUp): void => {
     if (answer.kind === 'invalid') options.onInvalid?.(part);
+    if (answer.kind === 'valid') orders?.addValid(part, () => answer.witness());
     if (!options.replayWitnesses || answer.kind !== 'valid') return;
     const problem = replayWitness(modelOfKey(model, part.key), part, answer.witness());
     if (problem === null) confirmed++;
@@ -125,11 +131,12 @@ export function checkParts(
     methods,
     valid,
     skipped,
-    failures: failuresOf(model, parts, failed, options, evidenceEnd),
+    failures: failuresOf(model, parts, failed, options, evidenceEnd, orders),
     undecided,
     confirmed,
     refuted,
     left,
+    ...(orders !== null && { linearizations: orders.found }),
   };
 }
 
@@ -153,6 +160,7 @@ function failuresOf(
   failed: readonly Failed[],
   { now, evidence, methods, cancelled = () => false }: PartsOptions,
   end: number,
+  orders: LinearizationCollector | null,
 ): readonly ReportedFailure[] {
   const share = (left: number, fraction: number): number => now() + ((end - now()) / left) * fraction;
   const explain = ({ prefix, method }: Located, deadline: number): ReportedFailure =>
@@ -181,6 +189,10 @@ function failuresOf(
     const isDetailed = evidence && i < detailedMax && !cancelled();
     return explain(one, isDetailed ? share(Math.min(found.length, detailedMax) - i, 1) : -Infinity);
   });
+  const isOver = (): boolean => !evidence || now() >= end || cancelled();
+  for (const { prefix } of found.slice(0, detailedMax)) {
+    if (orders !== null && !isOver()) orders.addInvalid(prefix, isOver, methods);
+  }
   return later.length === 0 ? first : first.concat(later).sort((a, b) => a.brief.completion - b.brief.completion);
 }
 

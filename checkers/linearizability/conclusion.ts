@@ -5,6 +5,7 @@ import type { Verdict } from '../verdict.ts';
 import { detailedMax, type PartsReport } from './check-parts.ts';
 import { generalSearch } from './decision.ts';
 import { findingOf } from './finding.ts';
+import { chooseLinearizations } from './linearizations.ts';
 import type { Split } from './part.ts';
 import type { Failure, LinearizableVerdict, Undecided } from './verdict.ts';
 
@@ -37,6 +38,8 @@ export function conclusion(model: string, operations: number, reports: readonly 
   const refuted = reports.flatMap((report) => report.refuted).sort(byText);
   const confirmed = sum(reports.map((report) => report.confirmed));
   const skipped = sum(reports.map((report) => report.skipped));
+  const hasOrders = reports.some((report) => report.linearizations !== undefined);
+  const orders = reports.flatMap((report) => report.linearizations ?? []);
   return {
     ...answer(failures, undecided, skipped, refuted),
     model,
@@ -53,6 +56,7 @@ export function conclusion(model: string, operations: number, reports: readonly 
     findings: failures.map(findingOf),
     undecided,
     ...(confirmed === 0 && refuted.length === 0 ? {} : { witnesses: { confirmed, refuted } }),
+    ...(hasOrders && { linearizations: chooseLinearizations(orders, detailedMax) }),
   };
 }
 

@@ -2,6 +2,7 @@
  * The verdict of the linearizability checker, with the evidence that a report needs. All indices are history indices.
  */
 
+import type { FailureWindow, Linearization } from '../explanation/linearization.ts';
 import type { SubHistory } from '../explanation/sub-history.ts';
 import type { Finding } from '../finding.ts';
 import type { Verdict } from '../verdict.ts';
@@ -33,6 +34,11 @@ export interface LinearizableVerdict extends Verdict {
    * bug in Clew.
    */
   readonly witnesses?: { readonly confirmed: number; readonly refuted: readonly string[] };
+  /**
+   * With the option `linearization`: a valid order for each of at most 20 decided parts, the invalid ones first. Each has
+   * at most 1,000 steps, and all together 4,000. An invalid part has one only with `evidence`.
+   */
+  readonly linearizations?: readonly Linearization[];
 }
 
 export interface Undecided {
@@ -78,6 +84,8 @@ export interface Failure {
   readonly paths: readonly { readonly order: readonly number[]; readonly state: string }[];
   /** A few operations of the prefix that are not linearizable by themselves. Null where none were found in time. */
   readonly shrunk: SubHistory | null;
+  /** A state and the operations after it. Set, if time allows, for a user's model and where `shrunk` is not short. */
+  readonly window?: FailureWindow;
   /** Invocations worth showing around the failure, in history order; at most 40. */
   readonly around: readonly number[];
 }

@@ -42,7 +42,11 @@ export function checkersTable(lines: readonly CheckerLine[], lineOf: (index: num
         ${lines.map((line) => {
           const { name, says, verdict } = line;
           const { symbol, word, colour } = markOf(line);
-          const evidence = evidenceView(verdict, lineOf, isLinearizable(verdict) ? ['failures', 'findings'] : []);
+          const evidence = evidenceView(
+            verdict,
+            lineOf,
+            isLinearizable(verdict) ? ['failures', 'findings', 'linearizations'] : [],
+          );
           return html`<tr>
             <td class="nowrap">${name}</td>
             <td><span class="answer ${colour}">${symbol} ${word}</span></td>

@@ -20,6 +20,8 @@ export interface FailingPrefix {
   readonly failed: number;
   /** Whether every shorter prefix is known to be linearizable. */
   readonly smallest: boolean;
+  /** The length of the longest prefix that is known to be linearizable. */
+  readonly validPositions: number;
 }
 
 /** What the decision revealed about a part that is not linearizable. */
@@ -84,6 +86,7 @@ export function failingPrefix(
     part: prefix,
     failed: prefix.returned.indexOf(positions - 1),
     smallest: range.unexplained - range.explained === 1,
+    validPositions: completions[range.explained] as number,
   };
 }
 

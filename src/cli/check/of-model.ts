@@ -7,6 +7,7 @@ import { withSummary } from '../../../checkers/verdict.ts';
 import { count, number } from '../../../reports/format/values.ts';
 import { chosenModel, type ModelChoice } from './workers/assignment.ts';
 import { checkInParallel, type ParallelOptions } from './workers/parallel.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { ColumnsRead, ReadColumnsOptions } from '../../history/read-columns.ts';
 import { modelHints, type ExplicitOptions } from './hints.ts';
 import type { Answer, AnswerLines, Question } from './question.ts';
@@ -45,7 +46,8 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
       hints: await modelHints(read.columns, model, verdict, said),
       decidedBy: verdict.method,
       lines: () => ({ ...linesOf(verdict), proof: proof() }),
-      json: () => verdict,
+      // The orders are for the page: `--report` does not change what `--json` prints.
+      json: () => omitUndefined({ ...verdict, linearizations: undefined }),
       lineOf: read.lineOf,
       checker: 'linearizable',
       hasPositions: true,

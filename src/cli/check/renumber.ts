@@ -1,14 +1,23 @@
 /** Renumbers the operations in a verdict's findings, for another form of the same history such as that of a report. */
 
+import { renumberedLinearization, type Linearization } from '../../../checkers/explanation/linearization.ts';
 import { renumbered, type Finding } from '../../../checkers/finding.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
 import { positionsOf } from '../../history/history-of.ts';
 
-export const withIndices = <Found extends Verdict & { readonly findings: readonly Finding[] }>(
+export const withIndices = <
+  Found extends Verdict & { readonly findings: readonly Finding[]; readonly linearizations?: readonly Linearization[] },
+>(
   verdict: Found,
   at: (index: number) => number,
-): Found => ({ ...verdict, findings: verdict.findings.map((finding) => renumbered(finding, at)) });
+): Found => ({
+  ...verdict,
+  findings: verdict.findings.map((finding) => renumbered(finding, at)),
+  ...(verdict.linearizations && {
+    linearizations: verdict.linearizations.map((order) => renumberedLinearization(order, at)),
+  }),
+});
 
 /** Maps a position to its index in the history that `historyOf` builds, which omits nemesis operations. */
 export function indexOf(columns: HistoryColumns): (position: number) => number {

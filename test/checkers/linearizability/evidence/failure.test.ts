@@ -148,7 +148,13 @@ test('shrinking stops after two seconds, even if more time is left', () => {
   const [part] = partsOf(counters, columnsOf(history(...subsetSum('x', 0, 30))));
   if (part === undefined) throw new Error('no part');
   const failed = part.f.findIndex((f) => part.columns.names[f] === 'read');
-  const prefix = { part, failed, positions: (part.returned[failed] as number) + 1, smallest: true };
+  const prefix = {
+    part,
+    failed,
+    positions: (part.returned[failed] as number) + 1,
+    smallest: true,
+    validPositions: part.returned[failed] as number,
+  };
   let time = 0;
   const { detailed } = explainedFailure(counters, 'search', prefix, { deadline: 60_000, now: () => (time += 10) });
   expect(detailed).not.toBeNull();

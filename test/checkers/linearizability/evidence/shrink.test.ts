@@ -221,7 +221,13 @@ test('a result is not minimal if an attempt timed out', () => {
   const failed = part.f.findIndex((f) => part.columns.names[f] === 'read');
   let time = 0;
   const now = (): number => (time += 30);
-  const prefix = { part, failed, positions: (part.returned[failed] as number) + 1, smallest: true };
+  const prefix = {
+    part,
+    failed,
+    positions: (part.returned[failed] as number) + 1,
+    smallest: true,
+    validPositions: part.returned[failed] as number,
+  };
   const small = shrink(model, prefix, dependence(model, part), { deadline: 1e9, now });
   expect(small?.places).toHaveLength(part.count);
   expect(small?.minimal).toBe(false);

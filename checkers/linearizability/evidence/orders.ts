@@ -1,0 +1,107 @@
+/** Replays valid orders of a part, and describes their steps with the model's states. */
+
+import { NEVER } from '../../../src/history/columns.ts';
+import type { DescribedOperation, Linearization, LinearizationStep } from '../../explanation/linearization.ts';
+import { impossible, NOBODY, type CompleteModel } from '../../models/model.ts';
+import { decidePart, type MethodChoice } from '../decision.ts';
+import { operationAt, type Part } from '../part.ts';
+import { settledPrefix, type FailingPrefix } from './prefix.ts';
+
+/** A linearization of `part`, as places in it. */
+export interface Order {
+  readonly part: Part;
+  readonly places: Int32Array;
+}
+
+const pendingMax = 20;
+/** A model's own descriptions may have any length. */
+const textMax = 500;
+const clipped = (text: string): string => (text.length <= textMax ? text : `${text.slice(0, textMax)} ...`);
+
+export const describeState = (model: CompleteModel<unknown>, state: unknown): string => clipped(model.describe(state));
+
+export const isSameState = ({ identity }: CompleteModel<unknown>, a: unknown, b: unknown): boolean =>
+  a === b || (identity.kind === 'key' ? identity.key(a) === identity.key(b) : identity.equal(a, b));
+
+export function describeAt(model: CompleteModel<unknown>, part: Part, place: number): DescribedOperation {
+  const operation = operationAt(part, place);
+  return {
+    operation: operation.process === NOBODY ? null : (part.columns.invoked[part.row[place] as number] as number),
+    text: clipped(model.describeOperation(operation)),
+    ...(operation.outcome === 'info' && { isOpen: true }),
+  };
+}
+
+/** The state after the operations at `places`, or `impossible`. */
+export function stateAfter(model: CompleteModel<unknown>, part: Part, places: Int32Array, start: unknown): unknown {
+  let state = start;
+  for (const place of places) {
+    if (state === impossible) break;
+    state = model.step(state, operationAt(part, place));
+  }
+  return state;
+}
+
+/** A valid order of the longest prefix that is known to have one; null if `stop` ended the search. */
+export function orderBefore(
+  model: CompleteModel<unknown>,
+  prefix: FailingPrefix,
+  stop: () => boolean,
+  methods?: MethodChoice,
+): Order | null {
+  const part = settledPrefix(model, prefix.part, prefix.validPositions);
+  const answer = decidePart(model, part, stop, methods);
+  if (answer?.kind !== 'valid') return null;
+  const places = answer.witness();
+  // The failed operation is still open here. It stays in the order only if other results need its effect.
+  const without = places.filter((place) => part.row[place] !== prefix.part.row[prefix.failed]);
+  const isUnneeded =
+    prefix.smallest && without.length < places.length && stateAfter(model, part, without, model.init) !== impossible;
+  return { part, places: isUnneeded ? without : places };
+}
+
+/**
+ * Describes at most `stepsMax` steps of `order`, after the first `skipped`. `prefix` is given for an invalid part. Null
+ * if the model rejects a step that it allowed in the search.
+ */
+export function describeOrder(
+  model: CompleteModel<unknown>,
+  order: Order,
+  skipped: number,
+  stepsMax: number,
+  prefix?: FailingPrefix,
+): Linearization | null {
+  const { part, places } = order;
+  let state = stateAfter(model, part, places.subarray(0, skipped), model.init);
+  if (state === impossible) return null;
+  const start = describeState(model, state);
+  const steps: LinearizationStep[] = [];
+  for (const place of places.subarray(skipped, skipped + stepsMax)) {
+    const next = model.step(state, operationAt(part, place));
+    if (next === impossible) return null;
+    const changes = !isSameState(model, state, next);
+    steps.push({ ...describeAt(model, part, place), state: describeState(model, next), changes });
+    state = next;
+  }
+  const isLocated = prefix?.smallest === true;
+  const pending = isLocated ? pendingPlaces(order, prefix) : [];
+  return {
+    key: part.key,
+    valid: prefix === undefined,
+    total: places.length,
+    skipped,
+    start,
+    steps,
+    ...(isLocated && { failed: describeAt(model, prefix.part, prefix.failed) }),
+    pending: pending.slice(-pendingMax).map((place) => describeAt(model, part, place)),
+    pendingTotal: pending.length,
+  };
+}
+
+function pendingPlaces({ part, places }: Order, prefix: FailingPrefix): readonly number[] {
+  const placed = new Set(places.filter((place) => part.returned[place] === NEVER));
+  const failedRow = prefix.part.row[prefix.failed];
+  return [...part.row.keys()].filter(
+    (place) => part.returned[place] === NEVER && !placed.has(place) && part.row[place] !== failedRow,
+  );
+}
