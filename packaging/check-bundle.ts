@@ -15,7 +15,8 @@ const bundle = 'src/cli/check-bundle.js';
 
 /** Modules that are loaded on demand, and only for command lines that the launcher keeps from the bundle. */
 const leftOut = [
-  // --read and --config load the user's code, which may import Clew.
+  // --read, --config and a model's file load the user's code, which may import Clew.
+  'src/cli/check/model-file.js',
   'src/runner/resolve/load-module.js',
   'src/runner/resolve/exports.js',
   // --consistency, --checker and --report need so much code that the bundle would load more slowly.

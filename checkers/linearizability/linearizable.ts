@@ -2,15 +2,13 @@
 
 import { columnsOf } from '../../src/history/columns-builder.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
-import type { History, Json } from '../../src/history/operation.ts';
-import { withEmptied } from '../models/emptied.ts';
-import { withLeases } from '../models/leases.ts';
-import { complete, type CompleteModel, type Model } from '../models/model.ts';
-import { fitted } from '../models/fitted.ts';
+import type { History } from '../../src/history/operation.ts';
+import type { Model } from '../models/model.ts';
 import type { DescribedChecker } from '../verdict.ts';
 import { checkDefaults, checkParts, type PartsOptions } from './check-parts.ts';
 import { conclusion, linearizableSummary, objected } from './conclusion.ts';
 import { splitIntoParts } from './part.ts';
+import { prepareCheck } from './prepare.ts';
 import { streaming } from './streaming.ts';
 import type { LinearizableVerdict } from './verdict.ts';
 import { modelDescriptions } from '../models/names.ts';
@@ -33,8 +31,7 @@ export function checkLinearizable<State>(
   const all: PartsOptions = { ...checkDefaults, ...options };
   const deadline = all.now() + all.timeBudgetMs;
   const given = 'count' in history ? history : columnsOf(history);
-  const columns = model.family === 'kv' ? withEmptied(model.init as Json, withLeases(given)) : given;
-  const completed = complete(fitted(model, columns)) as CompleteModel<unknown>;
+  const { model: completed, columns } = prepareCheck(model, given);
   const divided = splitIntoParts(completed, columns);
   if (divided.kind === 'objection') return objected(model.name, divided);
   const report = checkParts(completed, divided.parts, all, deadline);

@@ -4,7 +4,6 @@
  */
 
 import { equal, isList, formatValue } from '../../src/core/json.ts';
-import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
 import type { ModelOperation } from './model.ts';
 
@@ -87,10 +86,6 @@ export const storeCalls = calls({
   'get-and-delete': ['remove-and-get', 'getdel'],
   'delete-if-there': [],
 });
-
-/** Whether `kv` covers all operations of a key-value history. Otherwise it needs `leases.ts` and `store.ts`. */
-export const isPlain = ({ names, lasting }: HistoryColumns): boolean =>
-  lasting === undefined && names.every((name) => kvCalls.of(name) !== undefined);
 
 export const setCalls = calls({ add: ['insert', 'broadcast'], remove: ['delete'], contains: ['has'], read: ['get'] });
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { ModelChoice } from '../../src/cli/check/workers/assignment.ts';
+import type { ModelChoice } from '../../src/cli/check/model-choice.ts';
 import { ofModel } from '../../src/cli/check/of-model.ts';
 import { ask } from '../../src/cli/check/question.ts';
 import { readColumns } from '../../src/history/read-columns.ts';

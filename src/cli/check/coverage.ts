@@ -5,6 +5,7 @@ import { number } from '../../history/format.ts';
 import { requireObservation } from '../../../checkers/observed.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { ColumnsRead } from '../../history/read-columns.ts';
+import type { ModelChoice } from './model-choice.ts';
 
 /** Warn if operations succeeded on less than this share of the keys. */
 const shareMin = 0.1;
@@ -29,7 +30,9 @@ export function hardlyAnything({ count: rows, outcome, key, keys }: HistoryColum
 export function requireCoverage<Evidence extends Verdict>(
   verdict: Evidence,
   { columns, unexplained = [] }: ColumnsRead,
+  model?: ModelChoice,
 ): Evidence {
-  if (verdict.valid !== true || unexplained.length === 0) return requireObservation(verdict, columns);
+  const isOwnModel = model !== undefined && 'module' in model;
+  if (verdict.valid !== true || unexplained.length === 0) return requireObservation(verdict, columns, isOwnModel);
   return { ...verdict, valid: 'unknown', reason: unexplained.join('; ') };
 }

@@ -5,7 +5,7 @@
 
 import type { Failure, LinearizableVerdict } from '../../../checkers/linearizability/verdict.ts';
 import type { Valid } from '../../../checkers/verdict.ts';
-import type { ModelChoice } from './workers/assignment.ts';
+import type { ModelChoice } from './model-choice.ts';
 import { checkInParallel } from './workers/parallel.ts';
 import { jsonText } from '../../core/json.ts';
 import { ABSENT, NEVER, outcomes, type HistoryColumns } from '../../history/columns.ts';
@@ -28,6 +28,8 @@ export async function modelHints(
   { failures, ...verdict }: Pick<LinearizableVerdict, 'valid' | 'failures' | 'isChecked'>,
   said: ExplicitOptions,
 ): Promise<readonly string[]> {
+  // The hints rest on the operations of the bundled models.
+  if ('module' in model) return [];
   // A history without reads may still be invalid by its failed swaps.
   const valid = verdict.isChecked === false || verdict.valid;
   if (valid === 'unknown' || columns.count > rowsMax) return [];

@@ -9,7 +9,7 @@ import { withSummary } from '../../../checkers/verdict.ts';
 import { describeReason } from '../../../reports/run/spectrum.ts';
 import type { Colours } from '../../../reports/text/terminal.ts';
 import { number, shorten } from '../../../reports/format/values.ts';
-import { chosenModel } from './workers/assignment.ts';
+import { prepareChoice } from './model-choice.ts';
 import { placeInterruptibly, type PlaceAssignment, type PlaceOptions } from './workers/place-history.ts';
 import { UsageError } from '../../core/errors.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
@@ -43,6 +43,7 @@ export function ofConsistency(
   const asksNodes = only === undefined || only.some((one) => ofNodes.includes(one));
   return {
     read: { ...how, lists: model === undefined, transactions: model === undefined, run: asksNodes },
+    ...omitUndefined({ model }),
     async decide(read, { signal, spentMs = 0 }) {
       const { columns, bytes, lineOf, source } = read;
       if (assumptions !== undefined && !columns.names.some(isTransaction))
@@ -51,8 +52,8 @@ export function ofConsistency(
       const timeBudgetMs = total === undefined ? undefined : Math.max(1, Math.round(total - spentMs));
       const asked = { ...options, ...omitUndefined({ init, timeBudgetMs }) };
       const placed = await place({ bytes, columns, options: asked }, signal);
-      const verdict = withSummary(requireCoverage(placed, read), spectrumSummary);
-      const dataType = model && (await chosenModel(model, columns));
+      const verdict = withSummary(requireCoverage(placed, read, model), spectrumSummary);
+      const dataType = model && (await prepareChoice(model, columns)).model;
       const { promised, reason, strongest, of: kind, assumed = [] } = verdict;
       return {
         verdict,

@@ -5,7 +5,7 @@ import { linearizableSummary } from '../../../checkers/linearizability/conclusio
 import type { LinearizableVerdict } from '../../../checkers/linearizability/verdict.ts';
 import { withSummary } from '../../../checkers/verdict.ts';
 import { count, number } from '../../../reports/format/values.ts';
-import { chosenModel, type ModelChoice } from './workers/assignment.ts';
+import { prepareChoice, type ModelChoice } from './model-choice.ts';
 import { checkInParallel, type ParallelOptions } from './workers/parallel.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import type { ColumnsRead, ReadColumnsOptions } from '../../history/read-columns.ts';
@@ -23,6 +23,7 @@ export interface ModelOptions {
 
 export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOptions): Question => ({
   read: how,
+  model: asked,
   async decide(read, { onProgress, signal, spentMs = 0 }) {
     // Without `--init`, use the initial value that the file declares.
     const model = asked.init === undefined && read.init !== undefined ? { ...asked, init: read.init } : asked;
@@ -34,7 +35,7 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
     });
     // Count operations as a reader of the file would, including failed ones.
     const verdict = withSummary(
-      { ...requireCoverage(found, read), operations: read.columns.count },
+      { ...requireCoverage(found, read, model), operations: read.columns.count },
       linearizableSummary,
     );
     const proof = verdict.valid === false && check.evidence !== false ? await proofOf(verdict, read, model) : () => [];
@@ -64,9 +65,9 @@ async function proofOf(
   { columns, lineOf }: ColumnsRead,
   choice: ModelChoice,
 ): Promise<() => readonly string[]> {
-  const [{ evidenceLines }, model] = await Promise.all([
+  const [{ evidenceLines }, { model }] = await Promise.all([
     (explaining ??= import('../../../checkers/explanation/lines.ts')),
-    chosenModel(choice, columns),
+    prepareChoice(choice, columns),
   ]);
   return () => evidenceLines(verdict, columns, model, lineOf);
 }

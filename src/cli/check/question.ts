@@ -8,6 +8,7 @@ import type { Progress } from '../../../checkers/linearizability/turns.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { Colours } from '../../../reports/text/terminal.ts';
 import { hardlyAnything } from './coverage.ts';
+import { asModelError, type ModelChoice } from './model-choice.ts';
 import { readWithin, type Budgets } from './read-within.ts';
 import type { ColumnsRead, ReadColumnsOptions } from '../../history/read-columns.ts';
 import { unpacked } from '../../history/packed-transactions.ts';
@@ -30,6 +31,7 @@ export interface Asker {
 export interface Question {
   /** How the history must be read for this check. */
   readonly read: ReadColumnsOptions;
+  readonly model?: ModelChoice;
   /** Throws a UsageError if the check does not apply to this history. */
   readonly decide: (read: ColumnsRead, asker: Asker) => Answer | Promise<Answer>;
 }
@@ -106,11 +108,13 @@ export async function ask(path: string, question: Question, asker: Asker = {}): 
   return { read: { ...read, doubts, notes: [...alike, ...hints, ...read.notes] }, answer, readMs, checkMs };
 }
 
-/** Turns an initial value that does not fit the model into a UsageError. */
+/** Turns an initial value that does not fit the model, and an error in a user's model, into a UsageError. */
 async function decide(question: Question, read: ColumnsRead, asker: Asker): Promise<Answer> {
   try {
     return await question.decide(read, asker);
   } catch (thrown) {
-    throw thrown instanceof InitialStateError ? new UsageError(thrown.message, { cause: thrown }) : thrown;
+    throw thrown instanceof InitialStateError
+      ? new UsageError(thrown.message, { cause: thrown })
+      : asModelError(thrown, question.model);
   }
 }

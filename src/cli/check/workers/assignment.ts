@@ -3,57 +3,8 @@
 import type { PartsOptions, PartsReport } from '../../../../checkers/linearizability/check-parts.ts';
 import type { PartTable } from '../../../../checkers/linearizability/part.ts';
 import type { Progress } from '../../../../checkers/linearizability/turns.ts';
-import { complete, withInit, type CompleteModel, type Model } from '../../../../checkers/models/model.ts';
-import type { ModelName } from '../../../../checkers/models/names.ts';
-import type { fitted } from '../../../../checkers/models/fitted.ts';
-import { isPlain } from '../../../../checkers/models/vocabulary.ts';
 import type { HistoryColumns } from '../../../history/columns.ts';
-import type { Json } from '../../../history/operation.ts';
-
-/** A built-in model: threads can't pass functions to each other. */
-export interface ModelChoice {
-  readonly name: ModelName;
-  /** As `withInit` takes it, or an object with such a value for each key; absent: the model's own. */
-  readonly init?: Json;
-}
-
-/** A dynamic import is slow even when it is cached, and there may be thousands of histories. */
-export async function initialModel({ name, init }: ModelChoice, columns: HistoryColumns): Promise<Model<unknown>> {
-  // Node takes its time for an import, also for the second one of a file, and there may be thousands of histories.
-  const model = loaded.get(name) ?? (await modelNamed(name));
-  loaded.set(name, model);
-  if (init === undefined) return model;
-  // Here the keys of an object name registers inside the operations, so the model interprets it itself.
-  if (name === 'multi-register') return withInit(model, init);
-  const { initFor, startingFrom } = await import('../../../../checkers/models/init.ts');
-  return startingFrom(model, initFor(init, columns));
-}
-
-/** Like `initialModel`, with defaults filled in, and specialised for the operations of the history. */
-export async function chosenModel(choice: ModelChoice, columns: HistoryColumns): Promise<CompleteModel<unknown>> {
-  const chosen = await initialModel(choice, columns);
-  if (chosen.family === 'register') return complete(chosen);
-  fitting ??= await import('../../../../checkers/models/fitted.ts');
-  return complete(fitting.fitted(chosen, columns));
-}
-
-let fitting: { readonly fitted: typeof fitted } | undefined;
-
-const loaded = new Map<ModelName, Model<unknown>>();
-
-/** Most histories are of a register, so avoid loading all other models for them. */
-async function modelNamed(name: ModelName): Promise<Model<unknown>> {
-  if (name === 'register' || name === 'cas-register')
-    return (await import('../../../../checkers/models/register.ts')).register;
-  return (await import('../../../../checkers/models/index.ts')).models[name];
-}
-
-/** Prepares a history for the model. For `kv`, this adds the changes that no client made, such as lease expiry. */
-export async function columnsFor({ name, init }: ModelChoice, given: HistoryColumns): Promise<HistoryColumns> {
-  if (name !== 'kv') return given;
-  const columns = isPlain(given) ? given : (await import('../../../../checkers/models/leases.ts')).withLeases(given);
-  return init === '' ? (await import('../../../../checkers/models/emptied.ts')).withEmptied(init, columns) : columns;
-}
+import type { ModelChoice } from '../model-choice.ts';
 
 /** Options that can be passed to another thread. */
 export type PlainOptions = Omit<PartsOptions, 'now' | 'onProgress' | 'onInvalid' | 'cancelled'>;
@@ -61,7 +12,7 @@ export type PlainOptions = Omit<PartsOptions, 'now' | 'onProgress' | 'onInvalid'
 /** What one worker has to do. */
 export interface CheckAssignment {
   readonly model: ModelChoice;
-  /** Its arrays are in shared memory. */
+  /** As they were read, before `prepareCheck`. The arrays are in shared memory. */
   readonly columns: HistoryColumns;
   /** Its rows are in shared memory. */
   readonly parts: PartTable;

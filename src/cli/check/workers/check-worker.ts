@@ -4,7 +4,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { checkParts } from '../../../../checkers/linearizability/check-parts.ts';
 import { partsIn } from '../../../../checkers/linearizability/part.ts';
 import type { Progress } from '../../../../checkers/linearizability/turns.ts';
-import { chosenModel, states, type CheckAssignment, type CheckMessage } from './assignment.ts';
+import { prepareChoice } from '../model-choice.ts';
+import { states, type CheckAssignment, type CheckMessage } from './assignment.ts';
 
 /** Interval between progress messages. */
 const progressMs = 100;
@@ -13,12 +14,13 @@ const assignment = workerData as CheckAssignment;
 const post = (message: CheckMessage): void => parentPort?.postMessage(message);
 post({ kind: 'report', report: await check(assignment) });
 
-async function check({ model, columns, parts, options, deadline, state }: CheckAssignment) {
+async function check({ model: choice, columns: given, parts, options, deadline, state }: CheckAssignment) {
+  const { model, columns } = await prepareChoice(choice, given);
   const now = (): number => performance.now();
   let isMine = false;
   let reportedAt = now();
   return checkParts(
-    await chosenModel(model, columns),
+    model,
     partsIn(columns, parts),
     {
       ...options,

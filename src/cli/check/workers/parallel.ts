@@ -9,18 +9,12 @@ import { conclusion, objected } from '../../../../checkers/linearizability/concl
 import { splitIntoParts, type PartTable } from '../../../../checkers/linearizability/part.ts';
 import type { Progress } from '../../../../checkers/linearizability/turns.ts';
 import type { LinearizableVerdict } from '../../../../checkers/linearizability/verdict.ts';
-import { messageOf, RunError } from '../../../core/errors.ts';
+import { messageOf, RunError, UsageError } from '../../../core/errors.ts';
+import { isObject } from '../../../core/json.ts';
 import { modulePath } from '../../../core/package.ts';
 import type { HistoryColumns } from '../../../history/columns.ts';
-import {
-  chosenModel,
-  columnsFor,
-  type CheckAssignment,
-  type CheckMessage,
-  type ModelChoice,
-  type PlainOptions,
-  sharedColumns,
-} from './assignment.ts';
+import { asModelError, prepareChoice, type ModelChoice } from '../model-choice.ts';
+import { type CheckAssignment, type CheckMessage, type PlainOptions, sharedColumns } from './assignment.ts';
 
 export interface ParallelOptions extends Partial<PlainOptions> {
   /** Maximum number of threads. Default: one per core. */
@@ -38,6 +32,8 @@ export interface ParallelOptions extends Partial<PlainOptions> {
 }
 
 const defaultHeadStartMs = 150;
+/** If a user's model keeps this thread for so much longer, workers begin the check again. */
+const overrunMs = 1000;
 
 /**
  * Checks that `columns` are linearizable, as `checkLinearizable` does. Rejects with a TypeError if the initial value does
@@ -53,8 +49,7 @@ export async function checkInParallel(
   const { now, ...defaults } = checkDefaults;
   const plain: PlainOptions = { ...defaults, ...chosen };
   const deadline = now() + plain.timeBudgetMs - spentMs;
-  const columns = await columnsFor(choice, given);
-  const model = await chosenModel(choice, columns);
+  const { model, columns } = await prepareChoice(choice, given);
   const divided = splitIntoParts(model, columns);
   if (divided.kind === 'objection') return objected(model.name, divided);
   const { parts, table, operations } = divided;
@@ -63,13 +58,15 @@ export async function checkInParallel(
   const progressOption = onProgress === undefined ? {} : { onProgress };
   const handsOver = signal !== undefined || Math.min(jobs, parts.length) > 1;
   const handOver = handsOver ? now() + headStartMs : Infinity;
-  const first = checkParts(model, parts, { ...plain, ...progressOption, now }, deadline, handOver);
-  const isEnough = plain.stopAtFirstFailure && first.failures.length > 0;
-  if (first.left.length === 0 || isEnough) return conclusion(model.name, operations, [first]);
+  const checkHere = () => checkParts(model, parts, { ...plain, ...progressOption, now }, deadline, handOver);
+  const first = 'module' in choice && handsOver ? withTimeout(checkHere, headStartMs + overrunMs) : checkHere();
+  const reportsHere = first === null ? [] : [first];
+  const rest = first?.left ?? [...table.keys.keys()];
+  const isEnough = plain.stopAtFirstFailure && first !== null && first.failures.length > 0;
+  if (rest.length === 0 || isEnough) return conclusion(model.name, operations, reportsHere);
 
-  const rest = first.left;
   const workers = Math.min(jobs, rest.length, affordableWorkers(columns, plain.memoryBudgetBytes));
-  const inSharedMemory = sharedColumns(columns);
+  const inSharedMemory = sharedColumns(given);
   const state = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const assignments = balanced(table, rest, workers).map((mine): CheckAssignment => ({
     model: choice,
@@ -81,7 +78,18 @@ export async function checkInParallel(
   }));
   const done = { decided: parts.length - rest.length, operations: table.rows.length - operationsOf(table, rest) };
   const reports = await runAll(assignments, summedProgress(parts.length, done, workers, onProgress), signal);
-  return conclusion(model.name, operations, [first, ...reports]);
+  return conclusion(model.name, operations, [...reportsHere, ...reports]);
+}
+
+/** Null if `work` was stopped. A user's `step` may never return, and this thread would then ignore Ctrl-C. */
+function withTimeout<Result>(work: () => Result, timeout: number): Result | null {
+  try {
+    const { runInNewContext } = process.getBuiltinModule('node:vm');
+    return runInNewContext('work()', { work }, { timeout, displayErrors: false }) as Result;
+  } catch (thrown) {
+    if (isObject(thrown) && thrown['code'] === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
+    throw thrown;
+  }
 }
 
 /** Threads can't share strings and objects: each worker has a copy of every key and value, and its garbage. */
@@ -159,7 +167,7 @@ async function runAll(
       assignments.map((assignment, i) => {
         const worker = new threads.Worker(workerFile, { workerData: assignment });
         workers.push(worker);
-        return reportOf(worker, (progress) => onProgress(i, progress), signal);
+        return reportOf(worker, assignment.model, (progress) => onProgress(i, progress), signal);
       }),
     );
   } finally {
@@ -171,6 +179,7 @@ const workerFile = modulePath(import.meta.url, './check-worker');
 
 function reportOf(
   worker: Worker,
+  choice: ModelChoice,
   onProgress: (progress: Progress) => void,
   signal: AbortSignal | undefined,
 ): Promise<PartsReport> {
@@ -182,6 +191,8 @@ function reportOf(
     else onProgress(message.progress);
   });
   worker.on('error', (thrown: unknown) => {
+    const error = asModelError(thrown, choice);
+    if (error instanceof UsageError) return reject(error);
     const why = `a worker that checked the history died: ${messageOf(thrown)}`;
     reject(new RunError(`${why}; a smaller --memory-budget or fewer --jobs may help`, { cause: thrown }));
   });

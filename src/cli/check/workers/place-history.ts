@@ -14,7 +14,8 @@ import type { HistoryColumns } from '../../../history/columns.ts';
 import { wholeHistoryOf } from '../../../history/history-of.ts';
 import type { History } from '../../../history/operation.ts';
 import type { ColumnsRead } from '../../../history/read-columns.ts';
-import { initialModel, sharedColumns, type ModelChoice } from './assignment.ts';
+import { initialModel, type ModelChoice } from '../model-choice.ts';
+import { sharedColumns } from './assignment.ts';
 
 export interface PlaceOptions extends Pick<
   SpectrumOptions,
@@ -49,7 +50,9 @@ export async function placeInterruptibly(
   signal?: AbortSignal,
   now: () => number = () => performance.now(),
 ): Promise<SpectrumVerdict> {
-  const quick = assignment.bytes <= smallBytes ? await placeBefore(assignment, now() + headStartMs, now) : null;
+  // A user's `step` may never return.
+  const isTriedHere = assignment.bytes <= smallBytes && !('module' in (assignment.options.model ?? {}));
+  const quick = isTriedHere ? await placeBefore(assignment, now() + headStartMs, now) : null;
   return quick ?? placeInWorker(assignment, signal);
 }
 
