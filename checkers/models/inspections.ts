@@ -7,7 +7,7 @@
  * | `size` (`length`, `len`, `count`) | `ok`: the number of elements |
  * | `is-empty` (`empty`) | `ok`: true or false |
  *
- * The near-linear methods don't know them, so a history that has one is decided by the general search.
+ * The near-linear methods of queues and stacks know them. A set that has one is decided by the general search.
  */
 
 import { formatValue } from '../../src/core/json.ts';
@@ -61,10 +61,11 @@ function inspected<State>(model: Model<State>, container: Container<State>): Mod
   };
   const isOwn = (operation: ModelOperation): boolean => callOf(operation) === undefined;
   // A size reveals every operation of unknown outcome, so none may be left out.
-  const { family: _family, neededAmong: _neededAmong, ...rest } = model;
+  const { family, neededAmong: _neededAmong, ...rest } = model;
   const { ofKey } = model;
   return bundled({
     ...rest,
+    ...(family === undefined || family === 'set' ? {} : { family }),
     ...(ofKey === undefined ? {} : { ofKey: (key) => inspected(ofKey(key), container) }),
     objection: (operation) => (isOwn(operation) ? (model.objection?.(operation) ?? null) : resultObjection(operation)),
     doubt: (operation) => (isOwn(operation) ? (model.doubt?.(operation) ?? null) : readDoubt(operation)),

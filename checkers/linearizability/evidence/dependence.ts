@@ -9,7 +9,7 @@ import { canonical, equal, listOf } from '../../../src/core/json.ts';
 import type { Json } from '../../../src/history/operation.ts';
 import { casOf } from '../../models/register.ts';
 import type { CompleteModel, TimedOperation } from '../../models/model.ts';
-import { kvCalls, registerCalls, setCalls } from '../../models/vocabulary.ts';
+import { inspectionCalls, kvCalls, registerCalls, setCalls } from '../../models/vocabulary.ts';
 import { operationAt, type Part } from '../part.ts';
 
 /**
@@ -85,6 +85,8 @@ function readerOf(
     case 'fifo-queue':
     case 'stack':
     case 'priority-queue':
+      // A size depends on all elements.
+      if (part.columns.names.some((name) => (inspectionCalls.of(name) ?? 'peek') !== 'peek')) break;
       return { kind: 'elements', valuesOf: (operation) => inContainer(family === 'append-list', operation) };
     case undefined:
   }

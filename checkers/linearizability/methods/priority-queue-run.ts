@@ -6,10 +6,14 @@
  * or a removal of unknown outcome. Three heaps hold values, with the smallest priority on top. `wanted` has those whose
  * removal was invoked. `known` has those inside that have a known removal, plus some that are already removed (`gone`).
  * `left` has those inside that have none.
+ *
+ * A peek waits in `wanted` like a removal, under the number `size` plus its index. It enters the order afterwards.
  */
 
-import type { Contents } from './containers/contents.ts';
+import { addTo } from '../../../src/core/arrays.ts';
+import type { Contents, Peek } from './containers/contents.ts';
 import { heap } from '../general/heap.ts';
+import { orderWithPeeks, type RunLog } from './priority-queue-peeks.ts';
 
 /**
  * When removals of unknown outcome are used. `eager`: as soon as a value blocks another operation. `late`: at the last
@@ -25,6 +29,8 @@ export interface Stuck {
   readonly kind: 'stuck';
   readonly value: number;
   readonly empty: number;
+  /** Set if it was a peek at `value` instead. */
+  readonly peek?: Peek;
 }
 
 export type Run = { readonly kind: 'order'; readonly order: Int32Array } | Stuck;
@@ -36,12 +42,23 @@ const EMPTY = 4;
 const EMPTY_DUE = 5;
 const UNKNOWN = 6;
 
-export function runQueue(contents: Contents, ranks: Int32Array, supply: Supply): Run {
-  const { size, end, insertion, removal, empty, unknown } = contents;
+export function runQueue(contents: Contents, valueRanks: Int32Array, supply: Supply): Run {
+  const { size, end, insertion, removal, empty, unknown, peeks, keptUntil } = contents;
+  const ranks = new Int32Array(size + peeks.length);
+  ranks.set(valueRanks);
+  /** By moment: the peeks that begin or end there. */
+  const peeksAt = new Map<number, number[]>();
+  for (const [i, { value, from, by }] of peeks.entries()) {
+    ranks[size + i] = ranks[value] as number;
+    addTo(peeksAt, from, size + i);
+    addTo(peeksAt, by, size + i);
+  }
+  const log: RunLog | null =
+    peeks.length === 0 ? null : { smallest: new Int32Array(end), placed: new Int32Array(end), removedAt: new Map() };
   const { what, who } = schedule(contents);
   const byRank = (a: number, b: number): number => (ranks[a] as number) - (ranks[b] as number);
   const [wanted, known, left] = [heap(byRank), heap(byRank), heap(byRank)];
-  const gone = new Uint8Array(size);
+  const gone = new Uint8Array(ranks.length);
   const isInside = new Uint8Array(size);
   const waiting: number[] = [];
   const found = new Uint8Array(empty.length);
@@ -49,6 +66,7 @@ export function runQueue(contents: Contents, ranks: Int32Array, supply: Supply):
   let placed = 0;
   let available = 0;
   let used = 0;
+  let moment = 0;
 
   const place = (operation: number): void => {
     if (operation !== -1) order[placed++] = operation;
@@ -64,7 +82,9 @@ export function runQueue(contents: Contents, ranks: Int32Array, supply: Supply):
   const clear = (rank: number, mayUse: boolean): boolean => {
     for (let v = left.top(); v >= 0 && (ranks[v] as number) < rank; v = left.top()) {
       if (!mayUse || available === 0 || (supply !== 'unlimited' && used === available)) return false;
+      if ((keptUntil[v] as number) > moment) return false;
       left.take();
+      log?.removedAt.set(v, placed);
       if (supply !== 'unlimited') place(unknown[used++] as number);
     }
     return true;
@@ -77,8 +97,11 @@ export function runQueue(contents: Contents, ranks: Int32Array, supply: Supply):
       if (!clear(ranks[v] as number, mayUse)) return;
       wanted.take();
       gone[v] = 1;
-      if (isInside[v] === 0) place(insertion[v] as number);
-      place(removal[v] as number);
+      if (v < size) {
+        if (isInside[v] === 0) place(insertion[v] as number);
+        log?.removedAt.set(v, placed);
+        place(removal[v] as number);
+      }
       if (v === target) return;
     }
     if (waiting.length === 0 || smallestKnown() >= 0 || !clear(Infinity, mayUse)) return;
@@ -88,8 +111,27 @@ export function runQueue(contents: Contents, ranks: Int32Array, supply: Supply):
     }
     waiting.length = 0;
   };
+  /** Handles the peeks of this moment, and logs the gap before it. Returns a peek that completes too early. */
+  const advancePeeks = (into: RunLog): Peek | null => {
+    const numbers = peeksAt.get(moment) ?? [];
+    for (const number of numbers) {
+      const peek = peeks[number - size] as Peek;
+      if (peek.by !== moment) continue;
+      if (gone[number] === 0 && supply === 'late') advance(true, number);
+      if (gone[number] === 0) return peek;
+    }
+    if (moment > 0) {
+      into.smallest[moment - 1] = Math.min(ranks[smallestKnown()] ?? size, ranks[left.top()] ?? size);
+      into.placed[moment - 1] = placed;
+    }
+    for (const number of numbers) if (gone[number] === 0) wanted.add(number);
+    if (numbers.length > 0) advance(supply !== 'late', -1);
+    return null;
+  };
 
-  for (let moment = 0; moment < end; moment++) {
+  for (; moment < end; moment++) {
+    const peek = log && advancePeeks(log);
+    if (peek !== null) return { kind: 'stuck', value: peek.value, empty: -1, peek };
     const it = who[moment] as number;
     switch (what[moment]) {
       case INSERTED:
@@ -122,7 +164,8 @@ export function runQueue(contents: Contents, ranks: Int32Array, supply: Supply):
       default:
     }
   }
-  return { kind: 'order', order: order.slice(0, placed) };
+  const updates = order.slice(0, placed);
+  return { kind: 'order', order: log === null ? updates : orderWithPeeks(contents, ranks, updates, log) };
 }
 
 function schedule(contents: Contents): { what: Uint8Array; who: Int32Array } {

@@ -1,8 +1,8 @@
 /**
  * Decides priority queues with distinct values, whose priorities may repeat, in O(n log n).
  *
- * A value can be removed in any gap in which no value of smaller priority is certainly inside. So removals can be
- * simulated in time order, each as early as possible (`runQueue`): removing early and inserting late never blocks
+ * A value can be removed or seen in any gap in which no value of smaller priority is certainly inside. So removals can
+ * be simulated in time order, each as early as possible (`runQueue`): removing early and inserting late never blocks
  * another operation. (The condition is that of Bouajjani, Enea and Wang, "Checking linearizability of concurrent
  * priority queues", CONCUR 2017.)
  *
@@ -20,9 +20,10 @@ import { priorityOf } from '../../models/priority-queue.ts';
 import { priorityQueueCalls } from '../../models/vocabulary.ts';
 import type { Method, MethodAnswer } from '../method.ts';
 import type { Part } from '../part.ts';
-import { numbersBelow, contentsCore, readContents, type Contents } from './containers/contents.ts';
+import { numbersBelow, contentsCore, type Contents } from './containers/contents.ts';
 import { leastLater } from './containers/least.ts';
-import { chain, presence } from './containers/presence.ts';
+import { chain, knownPresence } from './containers/presence.ts';
+import { decideContainer } from './containers/sizes.ts';
 import { assignUnknown, hastened, NO_DEADLINE } from './containers/unknown-removals.ts';
 import { runQueue, type Stuck } from './priority-queue-run.ts';
 
@@ -32,21 +33,23 @@ export const priorityQueueInTime: Method = {
     // Models of this family have this type of state, and the initial state is a single bag.
     const [bag = null] = model.init as States<Bag>;
     const initial = bagElements(bag);
-    const reading = readContents(part, (f) => priorityQueueCalls.of(f) === 'insert', initial);
-    if (reading.kind !== 'contents') return reading;
-    return decide(reading.contents, ranksOf(part, reading.contents, initial));
+    return decideContainer(part, {
+      isInsertion: (f) => priorityQueueCalls.of(f) === 'insert',
+      initial,
+      decide: (contents) => decide(contents, ranksOf(part, contents, initial)),
+    });
   },
 };
 
 function decide(contents: Contents, ranks: Int32Array): MethodAnswer {
-  const { removal, unknown } = contents;
+  const { unknown } = contents;
   const eager = runQueue(contents, ranks, 'eager');
   if (eager.kind === 'order') return { kind: 'valid', witness: () => eager.order };
   // Without removals of unknown outcome, every other strategy would get stuck too.
   if (unknown.length === 0) return { kind: 'invalid', core: whyStuck(contents, ranks, eager) };
   const relaxed = runQueue(contents, ranks, 'unlimited');
   if (relaxed.kind !== 'order') return { kind: 'invalid', core: whyStuck(hastened(contents), ranks, relaxed) };
-  const inside = presence(contents, (v) => removal[v] !== -1);
+  const inside = knownPresence(contents);
   if (assignUnknown(contents, deadlines(contents, ranks), inside) === null) return { kind: 'invalid' };
   const late = runQueue(contents, ranks, 'late');
   if (late.kind === 'order') return { kind: 'valid', witness: () => late.order };
@@ -57,7 +60,7 @@ function decide(contents: Contents, ranks: Int32Array): MethodAnswer {
 }
 
 /** The core: values of smaller priority, one of which is certainly inside whenever the removal could have happened. */
-function whyStuck(contents: Contents, ranks: Int32Array, { value, empty }: Stuck): readonly number[] {
+function whyStuck(contents: Contents, ranks: Int32Array, { value, empty, peek }: Stuck): readonly number[] {
   const { removeFrom, removeBy, emptyFrom, emptyBy } = contents;
   if (value === -1) {
     const values = chain(contents, emptyFrom[empty] as number, emptyBy[empty] as number) ?? [];
@@ -65,7 +68,8 @@ function whyStuck(contents: Contents, ranks: Int32Array, { value, empty }: Stuck
   }
   const rank = ranks[value] as number;
   const isBefore = (v: number): boolean => (ranks[v] as number) < rank;
-  const values = chain(contents, removeFrom[value] as number, removeBy[value] as number, isBefore) ?? [];
+  const { from, by } = peek ?? { from: removeFrom[value] as number, by: removeBy[value] as number };
+  const values = chain(contents, from, by, isBefore) ?? [];
   return contentsCore(contents, [value, ...values]);
 }
 

@@ -7,6 +7,7 @@
  * invocation of a pop). Any such value works: put its push before a linearization of the others, and its pop after.
  * Without it, the rest falls into smaller, disjoint components. (This is the scheme of Lee & Mathur, "Efficient
  * decrease-and-conquer linearizability monitoring", OOPSLA 2025, implemented here with two trees over the moments.)
+ * A value that was peeked at can be the bottom only if each of its peeks has a gap in which no other value is inside.
  *
  * `spots` are the moments at which a push completed or a pop was invoked, in order, so values are certainly inside
  * between spots. `inside` counts them from each spot to the next. The values are also in a tree, sorted by the
@@ -14,7 +15,8 @@
  * the latest completion of a pop. The time is O(n log n), unless very many pushes are open at once.
  */
 
-import { byMoment, type Contents } from './containers/contents.ts';
+import { countBelow } from '../../../src/core/arrays.ts';
+import { byMoment, peeksByValue, type Contents, type Peek } from './containers/contents.ts';
 import { leastTree } from './containers/least.ts';
 
 export interface Bottoms {
@@ -33,6 +35,8 @@ export interface Conflict {
   readonly values: Int32Array;
   /** Among the values whose push was invoked early enough, the one that was popped last. */
   readonly lowest: number;
+  /** The peeks at `lowest` during which other values are certainly inside. */
+  readonly covered: readonly Peek[];
 }
 
 export type Taken = { readonly kind: 'order'; readonly order: Bottoms } | ({ readonly kind: 'conflict' } & Conflict);
@@ -93,6 +97,14 @@ export function takeApart(
     for (let node = (width + index) >>> 1; node > 0; node >>>= 1) update(node);
     inside.add(first[index] as number, last[index] as number, -1);
   };
+  const peeksOf = peeksByValue(contents.peeks);
+  const isCovered = ({ value, from, by }: Peek): boolean => {
+    const index = placeOf[insertBy[value] as number] as number;
+    const [start, stop] = [countBelow(moments, from + 1) - 1, countBelow(moments, by)];
+    if (start < 0 || inside.leastIn(start, stop) === 0) return false;
+    // Between these spots, the value itself is counted.
+    return inside.leastIn(Math.max(start, first[index] as number), Math.min(stop, last[index] as number)) > 1;
+  };
   const conflictIn = (from: number, until: number): Conflict => {
     const [start, stop] = [pushesBefore[from] as number, pushesBefore[until] as number];
     let lowest = -1;
@@ -102,7 +114,8 @@ export function takeApart(
       if (index >= 0) lowest = ordered[index] as number;
     }
     const left = ordered.subarray(start, stop).filter((_, i) => (high[width + start + i] as number) >= 0);
-    return { from: moments[from] as number, until: moments[until] as number, values: left, lowest };
+    const covered = peeksOf.get(lowest)?.filter(isCovered) ?? [];
+    return { from: moments[from] as number, until: moments[until] as number, values: left, lowest, covered };
   };
 
   const steps = new Int32Array(2 * count);
@@ -130,7 +143,9 @@ export function takeApart(
       continue;
     }
     const [begin, end] = [moments[from] as number, moments[until] as number];
-    const index = search(1, 0, width, pushesBefore[from] as number, pushesBefore[until] as number, begin, end);
+    let index = (pushesBefore[from] as number) - 1;
+    do index = search(1, 0, width, index + 1, pushesBefore[until] as number, begin, end);
+    while (index >= 0 && peeksOf.get(ordered[index] as number)?.some(isCovered) === true);
     if (index >= 0) {
       const v = ordered[index] as number;
       leaveOut(index);

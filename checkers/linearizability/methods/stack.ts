@@ -17,9 +17,11 @@
 import { elementsOf, type Sequence } from '../../models/sequence.ts';
 import { stackCalls } from '../../models/vocabulary.ts';
 import type { Method, MethodAnswer } from '../method.ts';
-import { numbersBelow, byMoment, contentsCore, readContents, type Contents } from './containers/contents.ts';
+import { numbersBelow, byMoment, contentsCore, peeksByValue, type Contents } from './containers/contents.ts';
 import { leastLater } from './containers/least.ts';
-import { chain, emptyGaps, presence } from './containers/presence.ts';
+import { chain, emptyGaps, knownPresence } from './containers/presence.ts';
+import { decideContainer } from './containers/sizes.ts';
+import { withPeeks } from './containers/observers.ts';
 import { assignUnknown, hastened, withRemovals, NO_DEADLINE } from './containers/unknown-removals.ts';
 import { takeApart, type Conflict, type Bottoms } from './stack-bottoms.ts';
 
@@ -28,8 +30,11 @@ export const stackFromBottom: Method = {
   decide(model, part) {
     // Models of this family have this type of state.
     const initial = elementsOf(model.init as Sequence);
-    const reading = readContents(part, (f) => stackCalls.of(f) === 'push', initial);
-    return reading.kind === 'contents' ? decide(reading.contents) : reading;
+    return decideContainer(part, {
+      isInsertion: (f) => stackCalls.of(f) === 'push',
+      initial,
+      decide: (contents, operations) => withPeeks(decide(contents), operations, contents, 'newest'),
+    });
   },
 };
 
@@ -46,7 +51,7 @@ function decide(contents: Contents): MethodAnswer {
   if (unknown.length === 0 || removal.every((place) => place !== -1)) return decideKnown(contents);
   const relaxed = decideKnown(hastened(contents));
   if (relaxed.kind !== 'valid') return relaxed;
-  const inside = presence(contents, (v) => removal[v] !== -1);
+  const inside = knownPresence(contents);
   const deadlines = lyingDeadlines(contents);
   const guessedDeadlines = deadlines.slice();
   for (let round = 0; round < roundsMax; round++) {
@@ -68,11 +73,11 @@ function decide(contents: Contents): MethodAnswer {
 function tightenDeadlines({ removal }: Contents, known: Contents, guessedDeadlines: Int32Array): boolean {
   const { insertBy, removeFrom, removeBy } = known;
   let more = false;
-  takeApart(known, staying(known), ({ values, lowest }) => {
+  takeApart(known, staying(known), ({ values, lowest, covered }) => {
     if (lowest < 0) return [];
-    const until = removeBy[lowest] as number;
+    const until = covered.reduce((least, { by }) => Math.min(least, by), removeBy[lowest] as number);
     const conflicting = values.filter(
-      (v) => removal[v] === -1 && (insertBy[v] as number) < until && (removeFrom[v] as number) > until,
+      (v) => v !== lowest && removal[v] === -1 && (insertBy[v] as number) < until && (removeFrom[v] as number) > until,
     );
     for (const v of conflicting) {
       if (until - 1 >= (guessedDeadlines[v] as number)) continue;
@@ -117,15 +122,16 @@ function clash(contents: Contents, { from, until, values }: Conflict): readonly 
       if (some.every((v) => (insertFrom[v] as number) > begin || (removeBy[v] as number) < end)) return some;
     }
   }
-  return run;
+  // A value of the chain may fail as the bottom only because other values cover one of its peeks.
+  return contents.peeks.length === 0 ? run : [...left];
 }
 
 // Deadlines for the values without a known pop.
 
 /**
  * By value without a known pop: the last gap in which it may be inside, given the values that it certainly lies on.
- * Those are the values whose push completed before its push was invoked, and whose pop was invoked after its push
- * completed.
+ * Those are the values whose push completed before its push was invoked, and whose pop or peek was invoked after its
+ * push completed.
  */
 export function lyingDeadlines({
   size,
@@ -135,10 +141,12 @@ export function lyingDeadlines({
   removal,
   removeFrom,
   removeBy,
+  peeks,
 }: Contents): Int32Array {
   const deadline = new Int32Array(size).fill(NO_DEADLINE);
   const all = numbersBelow(size);
-  const known = all.filter((v) => removal[v] !== -1);
+  const peeksOf = peeksByValue(peeks);
+  const known = all.filter((v) => removal[v] !== -1 || peeksOf.has(v));
   const below = byMoment(known, insertBy, end);
   /** The returns of the pops, by the moments of their invocations. */
   const returns = leastLater(end, NO_DEADLINE);
@@ -149,7 +157,8 @@ export function lyingDeadlines({
     for (; next < below.length; next++) {
       const other = below[next] as number;
       if ((insertBy[other] as number) >= (insertFrom[v] as number)) break;
-      returns.add(removeFrom[other] as number, removeBy[other] as number);
+      if (removal[other] !== -1) returns.add(removeFrom[other] as number, removeBy[other] as number);
+      peeksOf.get(other)?.forEach(({ from, by }) => returns.add(from, by));
     }
     const until = returns.after(insertBy[v] as number);
     if (until !== NO_DEADLINE) deadline[v] = until - 1;

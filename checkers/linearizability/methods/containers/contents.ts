@@ -1,16 +1,19 @@
 /**
  * For containers with distinct values: the intervals in which each value of a part was inserted and removed.
  *
- * - An insertion of unknown outcome happened if an `ok` removal returned its value, and it happened before that removal
+ * - An insertion of unknown outcome happened if a removal or a peek returned its value, and it happened before that one
  *   completed. Otherwise it is omitted. That is safe: a linearization stays valid when a value that no operation
  *   observed is dropped, along with the removal of unknown outcome that may have taken it.
+ * - A peek that saw a value follows its insertion and precedes its removal, which narrows both intervals. Any operation
+ *   that found the container empty counts as a removal that did.
  * - The caller has to determine what each removal of unknown outcome removed, if anything.
  */
 
-import { countBelow } from '../../../../src/core/arrays.ts';
+import { addTo, countBelow } from '../../../../src/core/arrays.ts';
 import { canonical } from '../../../../src/core/json.ts';
 import { ABSENT, outcomes, NEVER } from '../../../../src/history/columns.ts';
 import type { Json } from '../../../../src/history/operation.ts';
+import { inspectionCalls } from '../../../models/vocabulary.ts';
 import type { MethodAnswer } from '../../method.ts';
 import type { Part } from '../../part.ts';
 
@@ -44,6 +47,22 @@ export interface Contents {
   /** Removals of unknown outcome, in invocation order: their index, and the first gap. */
   readonly unknown: Int32Array;
   readonly unknownFrom: Int32Array;
+  /** The peeks that saw a value, in invocation order. */
+  readonly peeks: readonly Peek[];
+  /** By value: the last invocation of its insertion and its peeks. No removal can take it earlier. */
+  readonly keptUntil: Int32Array;
+  /** By value: the first completion of its peeks and its known removal, or `end + 2`. */
+  readonly seenBy: Int32Array;
+  /** The indices of the operations that found a size other than 0. See `sizes.ts`. */
+  readonly sizeReads: readonly number[];
+}
+
+/** The operation at index `place` saw `value` in a gap of [from, by). */
+export interface Peek {
+  readonly place: number;
+  readonly value: number;
+  readonly from: number;
+  readonly by: number;
 }
 
 export type Reading =
@@ -75,25 +94,38 @@ export function readContents(part: Part, isInsertion: (f: string) => boolean, in
   const removalOfInitial = new Int32Array(initial.length).fill(-1);
   const empty: number[] = [];
   const unknown: number[] = [];
+  const peeked: number[] = [];
+  const sizeReads: number[] = [];
+  const inspections = columns.names.map((name) => inspectionCalls.of(name));
   for (let i = 0; i < count; i++) {
     if (inserts[f[i] as number] === true) continue;
+    const inspection = inspections[f[i] as number];
     if (outcome[i] === outcomes.info) {
-      unknown.push(i);
+      if (inspection === undefined) unknown.push(i);
       continue;
     }
     const number = output[i] as number;
+    if (inspection !== undefined && inspection !== 'peek') {
+      const result = columns.values[number];
+      (result === 0 || result === true ? empty : sizeReads).push(i);
+      continue;
+    }
     if (number === ABSENT) {
       empty.push(i);
       continue;
     }
     const place = insertionOf.get(number);
     if (place === -1) return { kind: 'invalid', core: [i] };
+    if (inspection === 'peek') {
+      peeked.push(i);
+      continue;
+    }
     const known = place < 0 ? (removalOfInitial[-2 - place] as number) : (removalOf[place] as number);
     if (known >= 0) return { kind: 'invalid', core: inOrder([place, known, i]) };
     if (place < 0) removalOfInitial[-2 - place] = i;
     else removalOf[place] = i;
   }
-  return assembled(part, { inserts, initialNumbers, removalOf, removalOfInitial, empty, unknown });
+  return assembled(part, { inserts, initialNumbers, removalOf, removalOfInitial, empty, unknown, peeked, sizeReads });
 }
 
 interface Found {
@@ -103,17 +135,22 @@ interface Found {
   readonly removalOfInitial: Int32Array;
   readonly empty: readonly number[];
   readonly unknown: readonly number[];
+  /** The indices of the peeks that saw a value. */
+  readonly peeked: readonly number[];
+  readonly sizeReads: readonly number[];
 }
 
 function assembled(part: Part, found: Found): Reading {
-  const { count, f, input, outcome } = part;
-  const { inserts, initialNumbers, removalOf, removalOfInitial } = found;
+  const { count, f, input, output, outcome } = part;
+  const { inserts, initialNumbers, removalOf, removalOfInitial, peeked, sizeReads } = found;
+  const seen = new Set(peeked.map((place) => output[place]));
   const initially = initialNumbers.length;
   const { invoked, returned, end } = momentsOf(part, 2 * initially);
   let size = initially;
   const took = new Uint8Array(count);
   for (let i = 0; i < count; i++) {
-    if (inserts[f[i] as number] !== true || (outcome[i] === outcomes.info && removalOf[i] === -1)) continue;
+    if (inserts[f[i] as number] !== true) continue;
+    if (outcome[i] === outcomes.info && removalOf[i] === -1 && !seen.has(input[i])) continue;
     took[i] = 1;
     size++;
   }
@@ -147,35 +184,68 @@ function assembled(part: Part, found: Found): Reading {
   }
   const empty = Int32Array.from(found.empty);
   const unknown = Int32Array.from(found.unknown);
-  return {
-    kind: 'contents',
-    contents: {
-      size,
-      end,
-      value,
-      insertion,
-      removal,
-      insertFrom,
-      insertBy,
-      removeFrom,
-      removeBy,
-      empty,
-      emptyFrom: empty.map((place) => invoked[place] as number),
-      emptyBy: empty.map((place) => returned[place] as number),
-      unknown,
-      unknownFrom: unknown.map((place) => invoked[place] as number),
-    },
+  const contents: Contents = {
+    size,
+    end,
+    value,
+    insertion,
+    removal,
+    insertFrom,
+    insertBy,
+    removeFrom,
+    removeBy,
+    empty,
+    emptyFrom: empty.map((place) => invoked[place] as number),
+    emptyBy: empty.map((place) => returned[place] as number),
+    unknown,
+    unknownFrom: unknown.map((place) => invoked[place] as number),
+    peeks: [],
+    keptUntil: insertFrom,
+    seenBy: removeBy,
+    sizeReads,
   };
+  return peeked.length === 0
+    ? { kind: 'contents', contents }
+    : addPeeks(contents, part, peeked, { invoked, returned, end });
+}
+
+/** Narrows the intervals of `contents` in place. */
+function addPeeks(contents: Contents, { output }: Part, places: readonly number[], moments: Moments): Reading {
+  const { insertFrom, insertBy, removeFrom, removeBy } = contents;
+  const valueOf = new Map(Array.from(contents.value, (number, v) => [number, v]));
+  const keptUntil = insertFrom.slice();
+  const seenBy = removeBy.slice();
+  const peeks: Peek[] = [];
+  for (const place of places) {
+    const v = valueOf.get(output[place] as number) as number;
+    const from = Math.max(moments.invoked[place] as number, insertFrom[v] as number);
+    const by = Math.min(moments.returned[place] as number, removeBy[v] as number);
+    if (by < from) return { kind: 'invalid', core: contentsCore(contents, [v], [place]) };
+    peeks.push({ place, value: v, from, by });
+    insertBy[v] = Math.min(insertBy[v] as number, by);
+    seenBy[v] = Math.min(seenBy[v] as number, by);
+    removeFrom[v] = Math.max(removeFrom[v] as number, from);
+    keptUntil[v] = Math.max(keptUntil[v] as number, from);
+  }
+  return { kind: 'contents', contents: { ...contents, peeks, keptUntil, seenBy } };
+}
+
+export function peeksByValue(peeks: readonly Peek[]): ReadonlyMap<number, readonly Peek[]> {
+  const byValue = new Map<number, Peek[]>();
+  for (const peek of peeks) addTo(byValue, peek.value, peek);
+  return byValue;
 }
 
 /** Builds a core from all operations on `values`, plus `others`. */
 export function contentsCore(
-  { insertion, removal }: Contents,
+  { insertion, removal, peeks }: Contents,
   values: Iterable<number>,
   others: Iterable<number> = [],
 ) {
   const places = [...others];
-  for (const v of values) places.push(insertion[v] as number, removal[v] as number);
+  const chosen = new Set(values);
+  for (const v of chosen) places.push(insertion[v] as number, removal[v] as number);
+  for (const { place, value } of peeks) if (chosen.has(value)) places.push(place);
   return inOrder(places);
 }
 

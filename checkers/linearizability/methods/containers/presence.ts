@@ -25,6 +25,13 @@ export function presence(
   return inside;
 }
 
+/** `presence`, whichever values the removals of unknown outcome took. */
+export function knownPresence(contents: Contents): Int32Array {
+  const { removal, removeFrom, keptUntil } = contents;
+  const earliest = removeFrom.map((from, v) => (removal[v] === -1 ? (keptUntil[v] as number) : from));
+  return presence({ ...contents, removeFrom: earliest });
+}
+
 /** By gap: the first gap at or after it in which `inside` is 0. */
 export function nextEmpty(inside: Int32Array): Int32Array {
   const next = new Int32Array(inside.length);

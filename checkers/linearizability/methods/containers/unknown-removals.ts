@@ -24,7 +24,7 @@ export const NO_DEADLINE = 0x3fffffff;
  * removals to meet the deadlines, or if no gap is left in which the container can have been found empty.
  *
  * `deadline[v]` is the last gap in which a value without a removal may be inside, or `NO_DEADLINE`. A removal meets a
- * deadline if it was invoked by then. `inside` is the `presence` of the values that have a removal. `guessedDeadlines`
+ * deadline if it was invoked by then. `inside` is the `knownPresence` of the values. `guessedDeadlines`
  * are met as far as the real deadlines allow.
  */
 export function assignUnknown(
@@ -121,14 +121,14 @@ function gapsOfEmptiness(
  * no remaining value blocks them.
  */
 export function withRemovals(contents: Contents, assigned: Int32Array): Contents {
-  const { end, insertFrom, unknown, unknownFrom } = contents;
+  const { end, keptUntil, unknown, unknownFrom } = contents;
   const removal = contents.removal.slice();
   const removeFrom = contents.removeFrom.slice();
   const removeBy = contents.removeBy.slice();
   assigned.forEach((number, v) => {
     if (number < 0) return;
     removal[v] = unknown[number] as number;
-    removeFrom[v] = Math.max(unknownFrom[number] as number, insertFrom[v] as number);
+    removeFrom[v] = Math.max(unknownFrom[number] as number, keptUntil[v] as number);
     removeBy[v] = end + 2;
   });
   return { ...contents, removal, removeFrom, removeBy };
@@ -139,10 +139,10 @@ export function withRemovals(contents: Contents, assigned: Int32Array): Contents
  * outcome allows. If that is not linearizable, no assignment of those removals is.
  */
 export function hastened(contents: Contents): Contents {
-  const { size, end, insertFrom, removal, unknownFrom } = contents;
+  const { size, end, keptUntil, removal, unknownFrom } = contents;
   const removeFrom = contents.removeFrom.slice();
   for (let v = 0; v < size; v++) {
-    if (removal[v] === -1) removeFrom[v] = Math.max(unknownFrom[0] ?? end + 1, insertFrom[v] as number);
+    if (removal[v] === -1) removeFrom[v] = Math.max(unknownFrom[0] ?? end + 1, keptUntil[v] as number);
   }
   return { ...contents, removeFrom };
 }
