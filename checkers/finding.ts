@@ -4,6 +4,7 @@
  */
 
 import type { SqlStatement } from '../systems/sql-statement.ts';
+import { renumberedWindow, type FailureWindow } from './explanation/linearization.ts';
 import type { SubHistory } from './explanation/sub-history.ts';
 import { firstWithEveryKind } from '../src/core/arrays.ts';
 
@@ -48,6 +49,8 @@ export interface Finding {
    * Valid orders of the earlier operations (the last few operations of each), with the state that each order leaves.
    */
   readonly orders?: readonly { readonly order: readonly number[]; readonly state: string }[];
+  /** A state of the model shortly before the wrong result, and the operations after it. */
+  readonly window?: FailureWindow;
   /** Nearby operations that are worth showing. */
   readonly around?: readonly number[];
   /**
@@ -122,7 +125,7 @@ export const listedFindings = <Found extends Pick<Finding, 'kind' | 'about'>>(
 
 /** The same finding with all history indices mapped through `at`. */
 export const renumbered = (finding: Finding, at: (index: number) => number): Finding => {
-  const { arrows, smallest, orders, around, sql } = finding;
+  const { arrows, smallest, orders, around, sql, window } = finding;
   return {
     ...finding,
     operation: at(finding.operation),
@@ -130,6 +133,7 @@ export const renumbered = (finding: Finding, at: (index: number) => number): Fin
     ...(arrows && { arrows: arrows.map((arrow) => ({ ...arrow, from: at(arrow.from), to: at(arrow.to) })) }),
     ...(smallest && { smallest: { ...smallest, positions: smallest.positions.map(at) } }),
     ...(orders && { orders: orders.map(({ order, state }) => ({ order: order.map(at), state })) }),
+    ...(window && { window: renumberedWindow(window, at) }),
     ...(around && { around: around.map(at) }),
     ...(sql && { sql: sql.map((one) => ({ ...one, operation: at(one.operation) })) }),
   };

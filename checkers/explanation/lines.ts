@@ -7,6 +7,7 @@ import { describeOperation } from '../dependencies/describe.ts';
 import type { Finding, FindingPart, Possible } from '../finding.ts';
 import type { Failure, LinearizableVerdict } from '../linearizability/verdict.ts';
 import { complete, operationReader, type CompleteModel, type Model } from '../models/model.ts';
+import { windowHeading, type DescribedOperation, type FailureWindow } from './linearization.ts';
 import type { SubHistory } from './sub-history.ts';
 
 const operationsMax = 24;
@@ -94,6 +95,7 @@ function operationLines(
 const failuresMax = 3;
 const linesMax = 40;
 const pathsMax = 5;
+const pendingMax = 6;
 /** How many operations at the end of an order are shown. */
 const pathMax = 4;
 
@@ -118,28 +120,60 @@ export function evidenceLines<State>(
 }
 
 function failureLines(failure: Failure, describe: Describe): readonly string[] {
-  const { invocation, prefix, states, statesComplete, paths, around, failedWrite } = failure;
+  const { invocation, prefix, states, statesComplete, paths, around, failedWrite, window } = failure;
   const shrunk = isShort(failure.shrunk) ? failure.shrunk : null;
   const smallest = prefix.smallest ? 'the smallest prefix that fails' : 'a prefix that fails';
   const rest = shrunk === null ? around : shrunk.positions.filter((at) => describe(at) !== null);
   const heading = shrunk === null ? 'Operations around it:' : shrunkHeading(shrunk);
+  const isListed = window === undefined || (shrunk !== null && rest.length <= window.order.steps.length);
+  const orders = window === undefined ? paths : [];
   return [
     'The operation that has no place in any valid order:',
     `  ${describe(invocation)?.what ?? ''} (${describe(invocation)?.during ?? ''} in the history: ${smallest})`,
-    heading,
-    ...firstOf(
-      rest.flatMap((at) => describe(at)?.line ?? []),
-      linesMax,
-    ),
+    ...(window === undefined ? [] : windowLines(window, describe)),
+    ...(isListed
+      ? [
+          heading,
+          ...firstOf(
+            rest.flatMap((at) => describe(at)?.line ?? []),
+            linesMax,
+          ),
+        ]
+      : []),
     ...(failedWrite === undefined ? [] : ['The failed operation with that value:', describe(failedWrite)?.line ?? '']),
     ...(states.length === 0
       ? []
       : [`Possible states just before it: ${states.join(' or ')}${statesComplete ? '' : ', and others'}`]),
-    ...(paths.length === 0 ? [] : ['One linearization for each state (last operations only):']),
+    ...(orders.length === 0 ? [] : ['One linearization for each state (last operations only):']),
     ...firstOf(
-      paths.map(({ order, state }) => `  ${pathText(order, describe)} => ${state}`),
+      orders.map(({ order, state }) => `  ${pathText(order, describe)} => ${state}`),
       pathsMax,
     ),
+  ];
+}
+
+function windowLines(window: FailureWindow, describe: Describe): readonly string[] {
+  const { after, states, order, lastAllowed } = window;
+  const { steps, failed, pending, pendingTotal } = order;
+  const named = ({ operation, text, isOpen }: DescribedOperation): string => {
+    const call = operation === null ? null : describe(operation);
+    return call === null ? text : `process ${call.process} ${text} (${call.during}${isOpen ? ', no result yet' : ''})`;
+  };
+  const omitted = order.total - order.skipped - steps.length;
+  const listed = pending.slice(-pendingMax);
+  return [
+    `${windowHeading(window)}${after === null ? '' : ` after ${named(after)}`}:`,
+    ...states.map((state) => `  ${state}`),
+    `One order of the operations after ${states.length === 1 ? 'it' : 'the first state'}; the other orders fail too:`,
+    ...steps.map((step) => `  ${named(step)}${step.changes ? ` => ${step.state}` : ''}`),
+    ...(omitted > 0 ? [`  ... and ${omitted} more`] : []),
+    ...(failed === undefined ? [] : [`  ${named(failed)} => impossible`]),
+    ...(pendingTotal === 0 ? [] : ['These may have taken effect too, but do not explain it:']),
+    ...listed.map((one) => `  ${named(one)}`),
+    ...(pendingTotal > listed.length ? [`  ... and ${pendingTotal - listed.length} earlier`] : []),
+    ...(lastAllowed === undefined
+      ? []
+      : ['In this order, its result was last possible after:', `  ${named(lastAllowed)} => ${lastAllowed.state}`]),
   ];
 }
 
@@ -160,6 +194,7 @@ function pathText(order: readonly number[], describe: Describe): string {
 
 /** The operation that was invoked at a position of the history; null where none was. */
 type Describe = (invoked: number) => {
+  readonly process: number;
   readonly what: string;
   readonly during: string;
   readonly line: string;
@@ -181,6 +216,11 @@ function describer<State>(model: CompleteModel<State>, columns: HistoryColumns, 
         : completed === NEVER
           ? `from ${invoked} on`
           : `${invoked} to ${completed}`;
-    return { what, during, line: `  ${what} (${during}${outcomeNotes[columns.outcome[row] as number] ?? ''})` };
+    return {
+      process: operation.process,
+      what,
+      during,
+      line: `  ${what} (${during}${outcomeNotes[columns.outcome[row] as number] ?? ''})`,
+    };
   };
 }

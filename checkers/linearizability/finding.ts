@@ -13,6 +13,7 @@ export function findingOf({
   shrunk,
   around,
   failedWrite,
+  window,
 }: Failure): Finding {
   return {
     kind: 'not linearizable',
@@ -35,6 +36,7 @@ export function findingOf({
       },
     }),
     orders: paths,
+    ...(window && { window }),
     around,
   };
 }

@@ -181,6 +181,11 @@ dl.evidence { display: grid; grid-template-columns: minmax(6rem, max-content) 1f
 .key.ok { color: var(--ok); }
 path.failure { stroke: var(--invalid); stroke-width: 1.5; stroke-dasharray: 4 3; fill: none; }
 .moment path { stroke: var(--info); stroke-width: 1.5; fill: none; } .lanes .moment text { fill: var(--info); font-weight: 700; font-size: 12px; }
+.from-start .rightmost { direction: ltr; } .from-start .frame:not(.fits) .rightmost { box-shadow: inset -8px 0 8px -8px var(--muted); }
+.point-order { fill: none; stroke: var(--valid); stroke-width: 1.5; } .state-guides { fill: none; stroke: var(--muted); stroke-width: .7; stroke-dasharray: 2 2; }
+.point circle { fill: var(--card); stroke: var(--valid); stroke-width: 2; } .point.changes circle { fill: var(--valid); } .point rect { fill: var(--valid-soft); stroke: var(--valid); stroke-width: .6; }
+.point .state { font: 11px var(--mono); } .point .ordinal { font-size: 10px; text-anchor: end; stroke: var(--card); stroke-width: 2px; paint-order: stroke; } .point:hover circle, .point:hover rect { stroke: var(--text); stroke-width: 2.5; }
+.point-order ~ .bar:not(.failed) > :not(text) { fill-opacity: .75; } .window .steps { padding-left: 3.2em; } .window .stuck { margin-left: 0; list-style: '✗ '; }
 .bar.gone rect { fill: var(--soft); stroke: var(--fail); stroke-dasharray: 4 3; } .bar.gone text { fill: var(--muted); }
 .files { margin: 10px 0; } .files a { margin-left: 8px; font-weight: 600; color: var(--ok); }
 .chart.loss { margin-top: 8px; }

@@ -1,6 +1,12 @@
 /** Reads verdicts and findings from `results.json` defensively: any checker, of any version, may have written them. */
 
 import { earlierFindings } from '../../checkers/earlier-findings.ts';
+import type {
+  DescribedOperation,
+  FailureWindow,
+  Linearization,
+  LinearizationStep,
+} from '../../checkers/explanation/linearization.ts';
 import type { Finding, FindingArrow, FindingPart } from '../../checkers/finding.ts';
 import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
 import type { Composed, Verdict } from '../../checkers/verdict.ts';
@@ -62,6 +68,7 @@ const usable: { readonly [Name in Exclude<keyof Finding, Needed>]-?: (value: unk
   steps: only((value) => isListOf(value, isText)),
   possible: only(isPossible),
   orders: only((value) => isListOf(value, isOrder)),
+  window: only(isWindow),
   around: only((value) => isListOf(value, isIndex)),
   known: only(isText),
   feedStream: only(isText),
@@ -104,6 +111,34 @@ function isSql(value: unknown): value is NonNullable<Finding['sql']>[number] {
 
 const isOrder = (value: unknown): value is NonNullable<Finding['orders']>[number] =>
   isObject(value) && isListOf(value['order'], isIndex) && isText(value['state']);
+
+const isDescribed = (value: unknown): value is DescribedOperation & Fields =>
+  isObject(value) && (value['operation'] === null || isIndex(value['operation'])) && isText(value['text']);
+
+const isStep = (value: unknown): value is LinearizationStep => isDescribed(value) && isText(value['state']);
+
+const isLinearization = (value: unknown): value is Linearization =>
+  isObject(value) &&
+  (value['key'] === null || isText(value['key'])) &&
+  [value['total'], value['skipped'], value['pendingTotal']].every(isIndex) &&
+  isText(value['start']) &&
+  isListOf(value['steps'], isStep) &&
+  isListOf(value['pending'], isDescribed) &&
+  (value['failed'] === undefined || isDescribed(value['failed']));
+
+function isWindow(value: unknown): value is FailureWindow {
+  return (
+    isObject(value) &&
+    (value['after'] === null || isDescribed(value['after'])) &&
+    isListOf(value['states'], isText) &&
+    isLinearization(value['order']) &&
+    (value['lastAllowed'] === undefined || isStep(value['lastAllowed']))
+  );
+}
+
+/** The orders in a verdict; null if it has none, or they are malformed. */
+export const linearizationsIn = ({ linearizations, parts }: LinearizableVerdict): readonly Linearization[] | null =>
+  isObject(parts) && isListOf(linearizations, isLinearization) ? linearizations : null;
 
 /** Validates a sub-history in a checker's evidence; null if it is malformed. */
 function partOf(found: unknown): FindingPart | null {

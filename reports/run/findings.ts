@@ -5,6 +5,7 @@
 import type { DataVerdict, Measured } from '../../checkers/data/data-checker.ts';
 import { isList } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
+import type { FailureWindow } from '../../checkers/explanation/linearization.ts';
 import { cycleOf, type Finding, type FindingPart, type Possible } from '../../checkers/finding.ts';
 import { besideSequential } from './beside-sequential.ts';
 import { isMeasured } from './charts.ts';
@@ -13,6 +14,7 @@ import { asQuotedBy, callsOf, evidenceOf, findingsIn } from './evidence.ts';
 import { evidenceView, left } from './evidence-view.ts';
 import { linksOf, operationsTable, picture, titleOf, type FailureContext } from './failures.ts';
 import { html, type Html } from '../html/html.ts';
+import { windowView } from './linearization.ts';
 import type { CheckerLine, VerdictStatus } from './summary.ts';
 import type { ConvergenceVerdict } from '../../checkers/eventual/convergence.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
@@ -155,6 +157,29 @@ function operationsOf(finding: Finding, context: FailureContext, isDrawn: boolea
   ${table}`;
 }
 
+/** The shorter of a window and a failing history is shown, and the other is folded. */
+function withWindow(
+  { smallest }: Finding,
+  window: FailureWindow,
+  timeline: Html | null,
+  context: FailureContext,
+): Html {
+  const length = smallest?.operations.filter(({ type }) => type === 'invoke').length ?? Infinity;
+  const [shown, title, folded] =
+    length <= Math.min(drawnMax, window.order.steps.length)
+      ? [timeline, 'The states that lead to it', windowView(window, context)]
+      : [
+          windowView(window, context),
+          length <= drawnMax ? 'A history that fails by itself' : 'The surrounding operations',
+          timeline,
+        ];
+  return html`${shown}
+    <details>
+      <summary>${title}</summary>
+      ${folded}
+    </details>`;
+}
+
 /** Proof steps beyond this number are collapsed. */
 const stepsMax = 12;
 
@@ -229,7 +254,8 @@ function findingCard(finding: Finding, context: FailureContext, { isDrawn = true
   const broken = breaks === undefined ? undefined : `not ${breaks}`;
   const heading = unmet === undefined ? broken : unmetTitle(unmet, key);
   // The table comes first, because the cycle links to its rows.
-  const operations = operationsOf(finding, context, isDrawn);
+  const timeline = operationsOf(finding, context, isDrawn);
+  const operations = finding.window === undefined ? timeline : withWindow(finding, finding.window, timeline, context);
   const cycle = cycleOf(finding);
   const drawnCycle = cycle === null ? null : cycleView(cycle, finding, context);
   const otherSteps = steps.filter((step) => drawnCycle === null || !cycle?.some(({ text }) => text === step));

@@ -1,13 +1,14 @@
 /**
- * Draws the timeline around a failure: one lane per process, and one bar from each invocation to its completion.
+ * Draws the timeline of some operations: one lane per process, and one bar from each invocation to its completion.
  * Positions follow the order of events and leave room for labels. They are not to scale, since only the order matters.
  */
 
 import type { Operation } from '../../src/history/operation.ts';
 import { operationAbout } from '../format/truncate.ts';
 import { html, type Html } from '../html/html.ts';
+import { packLanes, pointLayers, statesWidth, withPoints, type LaneEvent, type LanePoint } from './lane-points.ts';
 import { answeringNode, type Call } from './operations.ts';
-import { moment, ofSeveralKeys, operation, outcome, shorten } from '../format/values.ts';
+import { moment, ofSeveralKeys, operation, outcome, shorten, shortenMiddle } from '../format/values.ts';
 
 export interface Lanes {
   /** The process names, drawn separately so that they stay visible while the timeline scrolls. */
@@ -50,6 +51,10 @@ export interface LaneOptions {
   readonly gone?: readonly Call[];
   /** Arrows between bars. Unless `isInTimeOrder`, bars are arranged in columns by these dependencies. */
   readonly links?: readonly LaneLink[];
+  /** A linearization, in its order. Not drawn together with `links`. */
+  readonly points?: readonly LanePoint[];
+  /** Descriptions of operations that replace the usual ones. */
+  readonly labels?: ReadonlyMap<Call, string>;
   /** False for a history without times: it has no time axis. */
   readonly hasTimes?: boolean;
   /** Describes the node that responded and its role; null without a response. */
@@ -78,6 +83,8 @@ const namesMax = 32;
 const nameCharacterWidth = 6.2;
 const axisHeight = 30;
 const faultHeight = 20;
+/** The distance of a linearization point from the event before it. */
+const pointGap = 14;
 
 /** The x coordinate of each event, and of any time between events. */
 interface Places {
@@ -85,6 +92,8 @@ interface Places {
   readonly at: (ns: number) => number;
   readonly width: number;
   readonly ticks: readonly { readonly x: number; readonly ns: number }[];
+  /** The x coordinates of the linearization points. */
+  readonly steps: ReadonlyMap<Call, number>;
 }
 
 /** Returns the label of a bar. */
@@ -100,8 +109,9 @@ function place(
   labelOf: LabelOf,
   moments: readonly LaneMoment[],
   endOf: (call: Call) => Operation | null,
+  order: readonly LanePoint[] = [],
 ): Places {
-  const events: { readonly operation: Operation; readonly begun: Call | null }[] = shown
+  const events: LaneEvent[] = shown
     .flatMap((call) => {
       const end = endOf(call);
       const begin = { operation: call.invocation, begun: null };
@@ -121,7 +131,14 @@ function place(
       points.push(last);
     }
   };
-  for (const { operation: event, begun } of events) {
+  const steps = new Map<Call, number>();
+  for (const item of withPoints(events, order)) {
+    if ('step' in item) {
+      last = { ...last, x: Math.round(last.x) + pointGap };
+      steps.set(item.call, last.x);
+      continue;
+    }
+    const { operation: event, begun } = item;
     placeUntil(event.time);
     const next = nextAfter(event.time);
     const room = begun === null ? 0 : (placed.get(begun.invocation.index) ?? 0) + widthOf(labelOf(begun));
@@ -133,7 +150,7 @@ function place(
   const openEnd = shown
     .filter((call) => endOf(call) === null)
     .map((call) => (placed.get(call.invocation.index) ?? 0) + widthOf(labelOf(call)));
-  const width = Math.max(last.x + 64, ...openEnd.map((x) => x + 20));
+  const width = Math.max(last.x + 64, statesWidth(order), ...openEnd.map((x) => x + 20));
 
   const at = (ns: number): number => {
     const after = points.findIndex((point) => point.ns >= ns);
@@ -144,7 +161,7 @@ function place(
   };
   const ticks: { x: number; ns: number }[] = [];
   for (const point of points) if (point.x - (ticks.at(-1)?.x ?? -200) >= 120) ticks.push(point);
-  return { of: (index) => placed.get(index) ?? 0, at, width, ticks };
+  return { of: (index) => placed.get(index) ?? 0, at, width, ticks, steps };
 }
 
 /** Whether bars follow the order of events. Columns would put a reader after a writer that it overlapped. */
@@ -157,8 +174,11 @@ export const isInTimeOrder = (links: readonly LaneLink[], hasTimes = true): bool
 function placeByLinks(shown: readonly Call[], links: readonly LaneLink[], labelOf: LabelOf, hasTimes: boolean): Places {
   if (isInTimeOrder(links, hasTimes)) return { ...place(shown, labelOf, [], returned), ticks: [] };
   const { of, width } = inColumns(shown, links, (call) => widthOf(labelOf(call)), hasTimes);
-  return { of: (index) => of.get(index) ?? 0, at: () => 0, width, ticks: [] };
+  return { of: (index) => of.get(index) ?? 0, at: () => 0, width, ticks: [], steps: new Map() };
 }
+
+/** Where a bar begins and ends. */
+type Extent = readonly [from: number, to: number];
 
 interface BarLabels {
   readonly label: string;
@@ -171,13 +191,11 @@ interface BarLabels {
 function bar(
   call: Call,
   { label, fullLabel, by, end }: BarLabels,
-  places: Places,
+  [from, to]: Extent,
   y: number,
   kind: 'failed' | 'gone' | 'normal',
 ): Html {
   const { invocation, completion } = call;
-  const from = places.of(invocation.index);
-  const to = end === null ? places.width : places.of(end.index);
   const look = kind === 'normal' ? (completion?.type ?? 'open') : kind;
   const tooltip = `${fullLabel}, process ${String(invocation.process)}: ${outcome(completion)}${by === null ? '' : `, answered by ${by}`}`;
   const shape =
@@ -282,10 +300,17 @@ function head(x: number, y: number, direction: 0 | 1 | -1): Html {
   return html`<path class="head" d="M${points.join('L')}Z" />`;
 }
 
-/** The process's name, and the node that answered it. */
-function nameOf(process: Operation['process'], node: string | null, y: number, failed: boolean): Html {
+function laneName(calls: readonly Call[]): string {
+  const [first, ...others] = new Set(calls.map(({ invocation }) => invocation.process));
+  return others.length === 0 ? `process ${String(first)}` : `${others.length + 1} processes`;
+}
+
+/** The lane's name, and the node that answered its calls. */
+function nameOf(calls: readonly Call[], y: number, blamed: Call | null): Html {
+  const node = onlyNode(calls);
+  const failed = calls.some(({ invocation }) => invocation.process === blamed?.invocation.process);
   return html`<g class="${failed ? 'name failed' : 'name'}"
-    ><text x="0" y="${y + 11}">process ${String(process)}</text
+    ><text x="0" y="${y + 11}">${laneName(calls)}</text
     >${node !== null && html`<text class="node" x="0" y="${y + 24}">at ${shorten(node, namesMax)}</text>`}</g
   >`;
 }
@@ -294,6 +319,40 @@ function nameOf(process: Operation['process'], node: string | null, y: number, f
 function onlyNode(some: readonly Call[]): string | null {
   const [node = null, ...more] = new Set(some.map(answeringNode).filter((each) => each !== null));
   return more.length === 0 ? node : null;
+}
+
+/** The names of the fault strips, which begin at `axis`, of the lanes from `top`, and of the states from `bottom`. */
+function namesColumn(
+  rows: readonly (readonly Call[])[],
+  strips: ReturnType<typeof stripsOf>,
+  blamed: Call | null,
+  { axis, top, spacing, bottom, height }: Readonly<Record<'axis' | 'top' | 'spacing' | 'bottom' | 'height', number>>,
+): { readonly names: Html; readonly namesWidth: number } {
+  const longest = Math.max(
+    ...strips.map(([label]) => label.length * nameCharacterWidth),
+    ...rows.map((some) =>
+      Math.max(laneName(some).length * 7.4, (onlyNode(some) ?? '').length * nameCharacterWidth + 16),
+    ),
+  );
+  const namesWidth = Math.ceil(Math.min(longest, namesMax * nameCharacterWidth) + 12);
+  const names = html`<svg
+    width="${namesWidth}"
+    height="${height}"
+    viewBox="0 0 ${namesWidth} ${height}"
+    aria-hidden="true"
+  >
+    ${strips.map(([label], i) => html`<text class="fault-name" x="0" y="${axis + i * faultHeight + 12}">${shorten(label, namesMax)}</text>`)}
+    ${rows.map((some, i) => nameOf(some, top + i * spacing, blamed))}
+    ${height > bottom && html`<g class="name"><text x="0" y="${bottom + 13}">state</text></g>`}
+  </svg>`;
+  return { names, namesWidth };
+}
+
+function signOf(call: Call, blamed: Call | null, gone: readonly Call[]): string {
+  if (call === blamed) return '✗ ';
+  if (gone.includes(call)) return '† ';
+  if (returned(call) === null) return '? ';
+  return call.completion?.type === 'fail' ? '⊘ ' : '';
 }
 
 /** Draws `shown`, highlighting `failed` and marking its completion with a line. */
@@ -313,6 +372,8 @@ function draw(
     links = [],
     moments = [],
     gone = [],
+    points = [],
+    labels,
     hasTimes = true,
     answeredBy = answeringNode,
     linked = (_, bar) => bar,
@@ -323,7 +384,7 @@ function draw(
   const blamed = isBlamed ? failed : null;
   const spacing = links.length > 0 ? linkedRowHeight : rowHeight;
   const keyed = ofSeveralKeys(shown);
-  const fullLabelOf: LabelOf = ({ invocation, completion }) => operation(invocation, completion, keyed);
+  const fullLabelOf: LabelOf = (call) => labels?.get(call) ?? operation(call.invocation, call.completion, keyed);
   const processes = [...Map.groupBy(shown, (call) => call.invocation.process)]
     .sort((a, b) => Number(a[0]) - Number(b[0]))
     .map(([process, some]) => ({ process, some, node: onlyNode(some) }));
@@ -333,63 +394,57 @@ function draw(
   /** If several nodes responded to one process, each bar names its node. */
   const labelOf: LabelOf = (call) => {
     const node = nodeOf.get(call.invocation.process) === null ? answeringNode(call) : null;
-    const sign =
-      call === blamed
-        ? '✗ '
-        : gone.includes(call)
-          ? '† '
-          : returned(call) === null
-            ? '? '
-            : call.completion?.type === 'fail'
-              ? '⊘ '
-              : '';
-    return `${sign}${operationAbout(call, isOfKey(call) ? about : '', labelLength, keyed)}${node === null ? '' : ` at ${shorten(node, namesMax)}`}`;
+    const text =
+      labels === undefined
+        ? operationAbout(call, isOfKey(call) ? about : '', labelLength, keyed)
+        : shortenMiddle(fullLabelOf(call), labelLength);
+    return `${signOf(call, blamed, gone)}${text}${node === null ? '' : ` at ${shorten(node, namesMax)}`}`;
   };
   const places =
-    links.length > 0 ? placeByLinks(shown, links, labelOf, hasTimes) : place(shown, labelOf, moments, endOf);
+    links.length > 0 ? placeByLinks(shown, links, labelOf, hasTimes) : place(shown, labelOf, moments, endOf, points);
+  const extentOf = (call: Call): Extent => {
+    const [from, end, point] = [places.of(call.invocation.index), endOf(call), places.steps.get(call)];
+    if (end !== null) return [from, places.of(end.index)];
+    return [from, point === undefined ? places.width : Math.max(point + pointGap, from + widthOf(labelOf(call)))];
+  };
+  const ofProcesses = processes.map(({ some }) => some);
+  const rows = points.length === 0 ? ofProcesses : packLanes(ofProcesses, extentOf);
   const arch = links.some(({ over }) => over === true) ? archHeight : 0;
   const hasAxis = hasTimes && links.length === 0;
   const axis = hasAxis ? axisHeight : 0;
   const strips = stripsOf(faults);
   const momentsY = axis + strips.length * faultHeight;
   const top = momentsY + moments.length * faultHeight + 6 + arch;
-  const height = top + processes.length * spacing + 4;
+  const bottom = top + rows.length * spacing + 4;
   const yOf = new Map(processes.map(({ process }, i) => [process, top + i * spacing]));
+  const rowOf = new Map(rows.flatMap((some, i) => some.map((call) => [call, i] as const)));
+  const placed = points.map((point) => ({
+    ...point,
+    x: places.steps.get(point.call) ?? 0,
+    y: top + (rowOf.get(point.call) ?? 0) * spacing + barHeight,
+  }));
+  const order = points.length === 0 ? null : pointLayers(placed, bottom, Math.ceil(places.width));
+  const height = bottom + (order?.height ?? 0);
   const failedAt = returned(failed) === null ? places.width : places.of(returned(failed)?.index ?? 0);
   // Enough digits to tell neighbouring ticks apart.
   const resolution = Math.min(...places.ticks.slice(1).map(({ ns }, i) => ns - (places.ticks[i]?.ns ?? 0)));
 
-  const longest = Math.max(
-    ...strips.map(([label]) => label.length * nameCharacterWidth),
-    ...processes.map(({ process, node }) =>
-      Math.max(`process ${String(process)}`.length * 7.4, (node ?? '').length * nameCharacterWidth + 16),
-    ),
-  );
-  const namesWidth = Math.ceil(Math.min(longest, namesMax * nameCharacterWidth) + 12);
-  const names = html`<svg
-    width="${namesWidth}"
-    height="${height}"
-    viewBox="0 0 ${namesWidth} ${height}"
-    aria-hidden="true"
-  >
-    ${strips.map(([label], i) => html`<text class="fault-name" x="0" y="${axis + i * faultHeight + 12}">${shorten(label, namesMax)}</text>`)}
-    ${processes.map(({ process, node }, i) => nameOf(process, node, top + i * spacing, process === blamed?.invocation.process))}
-  </svg>`;
-
+  const { names, namesWidth } = namesColumn(rows, strips, blamed, { axis, top, spacing, bottom, height });
   const drawing = html`<svg
     width="${Math.ceil(places.width)}"
     height="${height}"
     viewBox="0 0 ${Math.ceil(places.width)} ${height}"
     role="group"
-    aria-label="Operations around the failure, one lane per process; the table below has the same data"
+    aria-label="Operations${order === null ? ' around the failure' : ' and their linearization points'}, one lane per process; the table below has the same data"
   >
     <g class="axis">
       ${hasAxis && places.ticks.map(({ x, ns }) => html`<path d="M${x.toFixed(1)} 18V${height}" /><text x="${x.toFixed(1)}" y="12">${moment(ns, resolution)}</text>`)}
     </g>
     ${strips.map(([, own], i) => own.map((fault) => faultStrip(fault, places, axis + i * faultHeight)))}
     ${moments.map(({ ns, text }, i) => momentMark(text, places.at(ns), momentsY + i * faultHeight, height, places.width))}
-    ${processes.map((_, i) => laneOf(top + i * spacing, places.width))} ${links.map((each) => link(each, places, yOf))}
-    ${processes.map(({ some }, i) => {
+    ${rows.map((_, i) => laneOf(top + i * spacing, places.width))} ${links.map((each) => link(each, places, yOf))}
+    ${order?.back}
+    ${rows.map((some, i) => {
       const y = top + i * spacing;
       return some.map((call) =>
         linked(
@@ -397,14 +452,15 @@ function draw(
           bar(
             call,
             { label: labelOf(call), fullLabel: fullLabelOf(call), by: answeredBy(call), end: endOf(call) },
-            places,
+            extentOf(call),
             y,
             call === blamed ? 'failed' : gone.includes(call) ? 'gone' : 'normal',
           ),
         ),
       );
     })}
-    ${isBlamed && links.length === 0 && moments.every(({ ns }) => ns < (failed.completion?.time ?? Infinity)) && html`<path class="failure" d="M${failedAt.toFixed(1)} ${hasAxis ? 18 : 0}V${height}" />`}
+    ${isBlamed && links.length === 0 && moments.every(({ ns }) => ns < (failed.completion?.time ?? Infinity)) && html`<path class="failure" d="M${failedAt.toFixed(1)} ${hasAxis ? 18 : 0}V${bottom}" />`}
+    ${order?.front}
   </svg>`;
   return { names, drawing, width: namesWidth + Math.ceil(places.width) };
 }

@@ -17,6 +17,7 @@ import { faultLabel, type ColouredFault } from './fault-intervals.ts';
 import { document, type Section } from '../html/document.ts';
 import { cameBack, heldTable } from '../protocols/node-state.ts';
 import { anomaliesTable, lossPlot } from './lead-view.ts';
+import { linearizationSection } from './linearization.ts';
 import type { Rows } from './links.ts';
 import { colour, html, type Html } from '../html/html.ts';
 import { standingKey } from '../protocols/members.ts';
@@ -554,6 +555,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
   // A stream's violation shows best beside its log.
   const symptoms = [...(quoted?.feedStream === undefined ? [] : own), wrong];
   const lost = lostWrites(view);
+  const ordered = linearizationSection(Object.values(subject.results?.checkers ?? {}), contextOf(view));
   const causes = [
     crashed(view),
     stacks(view),
@@ -585,7 +587,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
     keptFiles(view),
     settings(view),
   ];
-  const all = [...new Set([...symptoms, ...causes, ...own, lost, ...states, ...details])].filter(
+  const all = [...new Set([...symptoms, ordered, ...causes, ...own, lost, ...states, ...details])].filter(
     (section) => section !== null,
   );
   // The nodes' own account of a transaction says more than its messages.
@@ -593,7 +595,7 @@ function render(subject: ReportSubject, charts: PageCharts): string {
   const open = isValidRun(subject, summary)
     ? [overview]
     : summary.answer === 'invalid'
-      ? openSections(wrong, [...explanations, ...own, lost, causes.length === 0 ? sent : null])
+      ? openSections(wrong, [ordered, ...explanations, ...own, lost, causes.length === 0 ? sent : null])
       : all;
   const reason = sessionNaming(subject.recording?.records ?? [], summary.calls)(summary.reason);
   return document({

@@ -8,7 +8,7 @@ import { outcomes } from '../../../src/history/columns.ts';
 import { canonical, equal, listOf } from '../../../src/core/json.ts';
 import type { Json } from '../../../src/history/operation.ts';
 import { casOf } from '../../models/register.ts';
-import type { CompleteModel, TimedOperation } from '../../models/model.ts';
+import { isBundled, type CompleteModel, type TimedOperation } from '../../models/model.ts';
 import { inspectionCalls, kvCalls, registerCalls, setCalls } from '../../models/vocabulary.ts';
 import { operationAt, type Part } from '../part.ts';
 
@@ -67,9 +67,11 @@ export function dependence(model: CompleteModel<unknown>, part: Part): Dependenc
 }
 
 function readerOf(
-  { family }: CompleteModel<unknown>,
+  model: CompleteModel<unknown>,
   part: Part,
 ): { kind: DependenceKind; valuesOf: (operation: TimedOperation) => Values } {
+  // Under a user's `step`, the names of operations may mean anything.
+  const family = isBundled(model) ? model.family : undefined;
   switch (family) {
     case 'register':
       return { kind: 'cell', valuesOf: (operation) => inCell(registerCalls.known(operation.f), operation) };

@@ -108,7 +108,7 @@ function probed(
 ): PossibleStates | null {
   const f = whole.f[failed] as number;
   const isRead = whole.outcome[failed] === outcomes.ok && whole.input[failed] === ABSENT;
-  if (!isRead || (model.family !== 'register' && model.family !== 'kv')) return null;
+  if (!isRead || depends.kind !== 'cell') return null;
   const read = { row: whole.row[failed] as number, f, input: ABSENT, outcome: outcomes.ok };
   const states: PossibleState[] = [];
   let complete = true;

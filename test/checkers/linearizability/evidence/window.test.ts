@@ -1,0 +1,145 @@
+import { describe, expect, it } from 'vitest';
+import { windowHeading, type FailureWindow } from '../../../../checkers/explanation/linearization.ts';
+import { evidenceLines } from '../../../../checkers/explanation/lines.ts';
+import { checkLinearizable } from '../../../../checkers/linearizability/linearizable.ts';
+import { counter } from '../../../../checkers/models/counter.ts';
+import { impossible, type Model } from '../../../../checkers/models/model.ts';
+import type { History, Json } from '../../../../src/history/operation.ts';
+import { pairs, type Pair } from '../../../../src/history/pairs.ts';
+import { apply, ownStack, stackHistory } from '../own-stack.ts';
+
+const untimed = { now: () => 0 };
+
+/** The calls that had begun at the completion `end`. Those that had not returned before it have no result. */
+function callsBefore(history: History, end: number): readonly Pair[] {
+  const time = history[end]?.time ?? Infinity;
+  return pairs(history)
+    .filter(({ invocation }) => invocation.time <= time)
+    .map((call) =>
+      call.completion?.type === 'ok' && call.completion.index < end ? call : { ...call, completion: null },
+    );
+}
+
+const precedes = ({ completion }: Pair, { invocation }: Pair): boolean =>
+  completion !== null &&
+  (completion.time < invocation.time ||
+    (completion.process === invocation.process && completion.index < invocation.index));
+
+/** Tries all orders. Returns the states that `anchor` leaves in the valid ones; it is empty if there is none. */
+function bruteForce(calls: readonly Pair[], anchor: number | null): ReadonlySet<string> {
+  const found = new Set<string>();
+  const tried = new Set<string>();
+  const visit = (rest: readonly Pair[], state: string, left: string): void => {
+    const here = `${rest.map(({ invocation }) => invocation.index).join()} ${state} ${left}`;
+    if (tried.has(here)) return;
+    tried.add(here);
+    if (rest.every(({ completion }) => completion === null)) found.add(JSON.stringify(left));
+    for (const call of rest.filter((one) => !rest.some((other) => precedes(other, one)))) {
+      const [next, result] = apply(state, call.invocation.f, call.invocation.value);
+      if (call.completion !== null && call.completion.value !== result) continue;
+      visit(
+        rest.filter((other) => other !== call),
+        next,
+        call.invocation.index === anchor ? next : left,
+      );
+    }
+  };
+  visit(calls, '', '');
+  return found;
+}
+
+const sequential = (calls: readonly (readonly [f: string, input: Json, output: Json])[]): History =>
+  calls.flatMap(([f, input, output], i) => [
+    { index: 2 * i, time: 2 * i, process: 0, type: 'invoke', f, value: input },
+    { index: 2 * i + 1, time: 2 * i + 1, process: 0, type: 'ok', f, value: output },
+  ]);
+
+describe("the window of a failure under a user's model", () => {
+  it.each([
+    ['concurrent calls', { clients: 5 }],
+    ['timeouts', { clients: 5, timeouts: 0.1 }],
+  ])('has the states that brute force finds, with %s', (_, options) => {
+    const seen = { known: 0, several: 0 };
+    for (let seed = 0; seed < 70; seed++) {
+      const history = stackHistory(seed, { count: 15, staleAfter: 7, readsLate: true, ...options });
+      const [failure] = checkLinearizable(history, ownStack, untimed).failures;
+      if (failure === undefined) continue;
+      const { after, states, statesComplete, order } = failure.window as FailureWindow;
+      const expected = bruteForce(callsBefore(history, failure.completion), after?.operation ?? null);
+      expect(
+        states.filter((state) => !expected.has(state)),
+        `seed ${seed}`,
+      ).toEqual([]);
+      expect([new Set(states).size, statesComplete], `seed ${seed}`).toEqual([
+        Math.min(4, expected.size),
+        expected.size <= 4,
+      ]);
+      expect(order).toMatchObject({ start: states[0], failed: { operation: failure.invocation } });
+      expect(bruteForce(callsBefore(failure.shrunk?.operations ?? [], Infinity), null).size, `seed ${seed}`).toBe(0);
+      if (after !== null) seen[states.length === 1 ? 'known' : 'several']++;
+    }
+    expect(seen.known).toBeGreaterThan(5);
+    expect(seen.several).toBeGreaterThan(0);
+  });
+
+  it('has a few operations of a long history, and replaces the failing history', () => {
+    const history = stackHistory(1, { count: 1000, staleAfter: 700 });
+    const [failure] = checkLinearizable(history, ownStack, untimed).failures;
+    expect(failure).toMatchObject({ shrunk: null, window: { statesComplete: true } });
+    expect(failure?.window?.order.skipped).toBeGreaterThan(680);
+    expect(failure?.window?.order.steps.length).toBeLessThan(20);
+  });
+
+  const sum: Model<number> = {
+    name: 'register',
+    init: 0,
+    step: (state, { f, input, output, outcome }) =>
+      f === 'write' ? state + Number(input) : outcome !== 'ok' || output === state ? state : impossible,
+  };
+  const ones = (f: string, length: number) => Array.from({ length }, () => [f, 1, null] as const);
+
+  it('is printed with the state that a stale read saw', () => {
+    const history = sequential([...ones('write', 100), ['read', null, 50]]);
+    expect(evidenceLines(checkLinearizable(history, sum, untimed), history, sum).slice(2)).toEqual([
+      'Known state after process 0 write(1) -> absent (198 to 199):',
+      '  100',
+      'One order of the operations after it; the other orders fail too:',
+      '  process 0 read() -> 50 (200 to 201) => impossible',
+      'In this order, its result was last possible after:',
+      '  process 0 write(1) -> absent (98 to 99) => 50',
+      'Possible states just before it: 100',
+    ]);
+  });
+
+  it('does not call a state known if the proof ran out of time', () => {
+    const history = sequential([...ones('write', 100), ['read', null, 50]]);
+    let time = 0;
+    const slow = { ...sum, describe: (state: number) => ((time += 800), String(state)) };
+    const window = checkLinearizable(history, slow, { now: () => time }).failures[0]?.window as FailureWindow;
+    expect(windowHeading(window)).toBe('A possible state (there may be others)');
+  });
+
+  it.each([
+    ['its name', sum],
+    ['its family', { ...sum, family: 'register' } as const],
+  ])('does not take a model for a register because of %s', (_, model) => {
+    // For a register, the first write would be overwritten, and left out.
+    const history = sequential([
+      ['write', 1, 1],
+      ['write', 2, 2],
+      ['write', 4, 4],
+      ['read', null, 6],
+    ]);
+    const [failure] = checkLinearizable(history, model, { ...untimed, methods: 'search' }).failures;
+    expect(failure?.shrunk?.positions).toContain(0);
+    expect(failure?.window?.order.steps.map(({ state }) => state)).toEqual(['1', '3', '7']);
+  });
+
+  it('is given for a bundled model only if its failing history is long', () => {
+    const windowOf = (length: number) =>
+      checkLinearizable(sequential([...ones('add', length), ['read', null, length - 1]]), counter, untimed).failures[0]
+        ?.window;
+    expect(windowOf(3)).toBeUndefined();
+    expect(windowOf(25)).toMatchObject({ states: ['25'], statesComplete: true });
+  });
+});
