@@ -26,6 +26,8 @@ export interface Verdict {
    * call that did not succeed, in ms after the test started. The outage began between these times.
    */
   readonly outageStart?: { readonly fromMs: number; readonly toMs: number };
+  /** For an unknown verdict: the index in the history of the invocation or completion that was not understood. */
+  readonly objectedAt?: number;
   /** For an unknown verdict: what to do to get a definite one. */
   readonly advice?: string;
   /** Something suspicious that is no violation, in a sentence or two. It is shown next to the run's verdict. */
@@ -123,4 +125,11 @@ export function compose(checkers: Readonly<Record<string, Verdict>>): Composed {
   const valid = mergeValid(Object.values(checkers).map((verdict) => verdict.valid));
   const reason = Object.values(checkers).find((verdict) => verdict.valid === valid)?.reason;
   return { valid, ...(valid === true || reason === undefined ? {} : { reason }), checkers };
+}
+
+/** Adds to the reason which line of the user's file was not understood. */
+export function withObjectedLine<Found extends Verdict>(verdict: Found, lineOf?: (index: number) => number): Found {
+  const { valid, reason, objectedAt } = verdict;
+  if (valid !== 'unknown' || reason === undefined || objectedAt === undefined || lineOf === undefined) return verdict;
+  return { ...verdict, reason: `${reason} (line ${lineOf(objectedAt)})` };
 }

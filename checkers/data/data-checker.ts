@@ -19,6 +19,8 @@ import type { Picture } from '../picture.ts';
 import { notChecked, type DescribedChecker, type Verdict } from '../verdict.ts';
 import { lossEvidence, type Loss, type Writes } from './loss.ts';
 import type { Check } from '../checks.ts';
+import { withRefusals, type ResultRules } from './results.ts';
+import { ignoreAdvice } from '../models/vocabulary.ts';
 
 export type { Finding };
 export { listOf };
@@ -45,7 +47,7 @@ export interface Measured {
 export type Options = Readonly<Record<string, Json>>;
 
 /** The definition of a checker for one kind of data. */
-export interface DataKind<Counted extends string = string, Own extends Options = Options> {
+export interface DataKind<Counted extends string = string, Own extends Options = Options> extends ResultRules {
   /** What it looks for, in one line. */
   readonly description: string;
   /** The names of the operations that it checks. It ignores others. */
@@ -97,10 +99,14 @@ export interface DataVerdict extends Verdict {
 
 const findingsMax = 50;
 
+/** What a result that `DataKind.doubt` describes does to the verdict. */
+export type UnclearResults = 'ignored' | 'warning' | 'unknown';
+
 export function checkerOf<Counted extends string, Own extends Options>(
   name: string,
   kind: DataKind<Counted, Own>,
   options: Partial<Own> = {},
+  unclearResults: UnclearResults = 'ignored',
 ): DescribedChecker<DataVerdict> {
   const { description, operations, summary, tested, untested } = kind;
   return {
@@ -108,14 +114,17 @@ export function checkerOf<Counted extends string, Own extends Options>(
     description,
     needsFinalState: kind.needsFinalRead === true,
     check(history) {
-      const calls = pairs(history);
+      const calls = withRefusals(pairs(history), kind);
       const stranger = firstObjection(calls, kind);
-      if (stranger !== null) return verdictOn([], { valid: 'unknown', reason: stranger }, { counts: {} });
+      if (stranger !== null) return verdictOn([], stranger, { counts: {} });
+      const unclear = unclearResults === 'ignored' ? null : firstDoubt(calls, kind);
+      if (unclear !== null && unclearResults === 'unknown') return verdictOn([], unclear, { counts: {} });
+      const warning = unclear && { warning: `${unclear.reason} (operation ${unclear.objectedAt})` };
       const { counts, findings, doubt, overTime, writes, unchecked } = examineKeys(history, calls, kind, {
         ...kind.options,
         ...options,
       });
-      const evidence = { counts, ...overTime, ...lossEvidence(writes, history) };
+      const evidence = { counts, ...overTime, ...lossEvidence(writes, history), ...warning };
       if (doubt !== null) {
         // The violations may be accepted ones, and must then not hide what is undecided.
         const open = findings.length === 0 ? {} : { checks: verdictOnCoverage(name, {}, [doubt]).checks ?? [] };
@@ -198,12 +207,31 @@ export function notKnown(
 function firstObjection(
   calls: readonly Pair[],
   { objection, operations, knows }: KnownOperations & { readonly objection?: DataKind['objection'] },
-): string | null {
+): Verdict | null {
   if (objection === undefined) return null;
   for (const pair of calls) {
     const { f } = pair.invocation;
     const found = operations.includes(f) || knows?.(f) === true ? objection(pair) : null;
-    if (found !== null) return `${processOf(pair)}: ${found}`;
+    if (found === null) continue;
+    const isResult = objection({ ...pair, completion: null }) === null;
+    const { index } = (isResult ? pair.completion : null) ?? pair.invocation;
+    return { valid: 'unknown', reason: `${processOf(pair)}: ${found}`, objectedAt: index };
+  }
+  return null;
+}
+
+/** The verdict on the first result that the kind would drop, or null. */
+function firstDoubt(calls: readonly Pair[], { doubt }: ResultRules): Verdict | null {
+  if (doubt === undefined) return null;
+  for (const pair of calls) {
+    const found = isOk(pair) ? doubt(pair) : null;
+    if (found === null) continue;
+    return {
+      valid: 'unknown',
+      reason: `${processOf(pair)}: ${found}`,
+      objectedAt: acknowledgedAt(pair),
+      advice: ignoreAdvice,
+    };
   }
   return null;
 }

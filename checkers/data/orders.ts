@@ -27,6 +27,8 @@ import {
 } from './data-checker.ts';
 import { precedence, type Because } from './precedence.ts';
 import type { Json } from '../../src/history/operation.ts';
+import { acknowledgedUpdates, isCalled } from './results.ts';
+import { ascending, numericOf, type Numeric } from '../../src/core/numeric.ts';
 
 // Causal reverse: a read sees a write, but misses another write that completed before the first was invoked. Strict
 // serializability forbids this.
@@ -39,6 +41,7 @@ function valuesIn({ completion }: Pair): readonly Json[] {
 export const causalReverse: DataKind<'writes' | 'reads'> = {
   description: 'reads that see a write but miss another write that completed before it began',
   operations: ['write', 'read'],
+  ...acknowledgedUpdates(isCalled('write')),
   options: {},
   examine(operations) {
     const writes = operations.filter((pair) => pair.invocation.f === 'write' && !hasFailed(pair));
@@ -95,7 +98,7 @@ function valuesByKey(value: Json): Fields | null {
 
 function hasNumbers(value: Json): boolean {
   const values = valuesByKey(value);
-  return values !== null && Object.values(values).every((held) => held === null || typeof held === 'number');
+  return values !== null && Object.values(values).every((held) => held === null || numericOf(held) !== null);
 }
 
 /** What an operation saw or wrote. */
@@ -109,12 +112,12 @@ export const monotonic: DataKind<'operations', { realtime: boolean }> = {
   examine(operations, { realtime }) {
     const seen: Pair[] = [];
     /** By key: the operations that saw it, as indices in `seen`, and what each of them saw. */
-    const byKey = new Map<string, { readonly indices: number[]; readonly numbers: number[] }>();
+    const byKey = new Map<string, { readonly indices: number[]; readonly numbers: Numeric[] }>();
     for (const operation of operations.filter(isOk)) {
       const [values, index] = [numbersIn(operation), seen.length];
       for (const key of Object.keys(values)) {
-        const number = values[key];
-        if (typeof number !== 'number') continue;
+        const number = numericOf(values[key]);
+        if (number === null) continue;
         let ofKey = byKey.get(key);
         if (ofKey === undefined) byKey.set(key, (ofKey = { indices: [], numbers: [] }));
         ofKey.indices.push(index);
@@ -126,11 +129,13 @@ export const monotonic: DataKind<'operations', { realtime: boolean }> = {
     if (realtime) order.realTime();
     for (const [key, { indices, numbers }] of byKey) {
       const grew: Because = (from, to) =>
-        `${key} grew from ${Number(numbersIn(from)[key] ?? 0)} to ${Number(numbersIn(to)[key] ?? 0)}`;
-      let [passed, next, current] = [-1, -1, NaN];
-      for (const i of numbers.map((_, at) => at).sort((a, b) => (numbers[a] as number) - (numbers[b] as number))) {
+        `${key} grew from ${formatValue(numbersIn(from)[key] ?? 0)} to ${formatValue(numbersIn(to)[key] ?? 0)}`;
+      let [passed, next, current]: [number, number, Numeric] = [-1, -1, NaN];
+      for (const i of numbers
+        .map((_, at) => at)
+        .sort((a, b) => ascending(numbers[a] as Numeric, numbers[b] as Numeric))) {
         if (numbers[i] !== current) {
-          [passed, next, current] = [next, order.moment(), numbers[i] as number];
+          [passed, next, current] = [next, order.moment(), numbers[i] as Numeric];
           if (passed >= 0) order.before(passed, next, grew);
         }
         if (passed >= 0) order.before(passed, indices[i] as number, grew);
@@ -152,6 +157,7 @@ export const monotonic: DataKind<'operations', { realtime: boolean }> = {
 export const g2: DataKind<'inserts'> = {
   description: 'pairs of transactions that each should have seen what the other inserted (write skew with predicates)',
   operations: ['insert'],
+  ...acknowledgedUpdates(isCalled('insert')),
   options: {},
   objection: ({ invocation: { key, value } }) =>
     key !== undefined || isList(value) ? null : `insert takes [key, [a, b]], not ${formatValue(value)}`,

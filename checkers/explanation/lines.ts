@@ -9,6 +9,7 @@ import type { Failure, LinearizableVerdict } from '../linearizability/verdict.ts
 import { complete, operationReader, type CompleteModel, type Model } from '../models/model.ts';
 import { windowHeading, type DescribedOperation, type FailureWindow } from './linearization.ts';
 import type { SubHistory } from './sub-history.ts';
+import { withResultsInterpreted } from '../models/results.ts';
 
 const operationsMax = 24;
 
@@ -111,7 +112,8 @@ export function evidenceLines<State>(
 ): readonly string[] {
   const { failures } = verdict;
   if (failures.length === 0) return [];
-  const describe = describer(complete(model), 'count' in history ? history : columnsOf(history), lineOf);
+  const columns = withResultsInterpreted(model, 'count' in history ? history : columnsOf(history));
+  const describe = describer(complete(model), columns, lineOf);
   const shown = failures
     .slice(0, failuresMax)
     .flatMap((failure, i) => [...(i === 0 ? [] : ['', failure.explanation]), ...failureLines(failure, describe)]);

@@ -12,7 +12,7 @@ import type { Failure, LinearizableVerdict, Undecided } from './verdict.ts';
 /** The verdict for a history with an operation that the model does not know. */
 export function objected(
   model: string,
-  { objection: reason }: Extract<Split, { kind: 'objection' }>,
+  { objection: reason, details }: Extract<Split, { kind: 'objection' }>,
 ): LinearizableVerdict {
   const parts = { valid: 0, invalid: 0, unknown: 0 };
   const nothing = {
@@ -24,7 +24,7 @@ export function objected(
     findings: [],
     undecided: [],
   };
-  return { valid: 'unknown', reason, model, ...nothing };
+  return { valid: 'unknown', reason, ...details, model, ...nothing };
 }
 
 /** `reports` cover disjoint parts of the history. `operations` is the total number of client operations. */

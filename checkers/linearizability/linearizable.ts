@@ -1,7 +1,7 @@
 /** The linearizability checker: splits a history into independent parts (keys) and searches a linearization of each. */
 
 import { columnsOf } from '../../src/history/columns-builder.ts';
-import type { HistoryColumns } from '../../src/history/columns.ts';
+import { ofRun, type HistoryColumns } from '../../src/history/columns.ts';
 import type { History } from '../../src/history/operation.ts';
 import type { Model } from '../models/model.ts';
 import type { DescribedChecker } from '../verdict.ts';
@@ -14,7 +14,10 @@ import type { LinearizableVerdict } from './verdict.ts';
 import { modelDescriptions } from '../models/names.ts';
 import { requireObservation } from '../observed.ts';
 
-export type CheckOptions = Partial<PartsOptions>;
+export type CheckOptions = Partial<PartsOptions> & {
+  /** Like `--ignore update-results`: an update that is `ok` has happened, unless it returned false to refuse. */
+  readonly ignoresUpdateResults?: boolean;
+};
 
 /**
  * Checks that each client operation has a linearization point between its invocation and its completion, such that the
@@ -31,7 +34,10 @@ export function checkLinearizable<State>(
   const all: PartsOptions = { ...checkDefaults, ...options };
   const deadline = all.now() + all.timeBudgetMs;
   const given = 'count' in history ? history : columnsOf(history);
-  const { model: completed, columns } = prepareCheck(model, given);
+  const { model: completed, columns } = prepareCheck(
+    model,
+    options.ignoresUpdateResults === true ? { ...given, ignoresUpdateResults: true } : given,
+  );
   const divided = splitIntoParts(completed, columns);
   if (divided.kind === 'objection') return objected(model.name, divided);
   const report = checkParts(completed, divided.parts, all, deadline);
@@ -54,7 +60,7 @@ export function linearizable<State>(
     holdsIf: 'linearizable',
     summary: linearizableSummary,
     check(history) {
-      const columns = columnsOf(history);
+      const columns = ofRun(columnsOf(history));
       const verdict = checkLinearizable(columns, model, { ...options, timeBudgetMs: budgetMs });
       return requireObservation(verdict, columns, !Object.hasOwn(modelDescriptions, model.name));
     },

@@ -6,14 +6,18 @@
 import { ABSENT, NEVER, outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import { notUnderstood } from '../../src/history/readers/unread.ts';
 import {
+  isBundled,
   byKey,
   NOBODY,
   operationReader,
   outcomeNames,
   type CompleteModel,
+  type Model,
   type ModelOperation,
   type TimedOperation,
 } from '../models/model.ts';
+import { ignoreAdvice } from '../models/vocabulary.ts';
+import type { Verdict } from '../verdict.ts';
 
 /** All arrays have `count` elements, in the order of the invocations. */
 export interface Part {
@@ -79,7 +83,11 @@ export type Split =
       readonly operations: number;
     }
   /** An operation that the model does not know, or other data that Clew does not understand. */
-  | { readonly kind: 'objection'; readonly objection: string };
+  | {
+      readonly kind: 'objection';
+      readonly objection: string;
+      readonly details?: Pick<Verdict, 'objectedAt' | 'advice'>;
+    };
 
 const noTimes =
   'the history has no invocation and completion times, which linearizability needs: use --consistency serializable';
@@ -103,10 +111,7 @@ export function splitIntoParts<State>(model: CompleteModel<State>, columns: Hist
     if (outcome[row] === outcomes.fail) continue;
     const operation = view(row);
     const objection = model.objection(operation) ?? (mayMeanMore(row, operation) ? model.doubt(operation) : null);
-    if (objection !== null) {
-      const where = `operation ${columns.invoked[row] as number} can't be checked`;
-      return { kind: 'objection', objection: `${where}: ${objection}` };
-    }
+    if (objection !== null) return objectionTo(model, columns, row, objection);
     if (columns.process[row] !== NOBODY) operations++;
     if (!model.matters(operation) || (outcome[row] === outcomes.info && model.observes(operation))) continue;
     const key = isByKey ? operation.key : (model.partition?.(operation) ?? null);
@@ -123,20 +128,44 @@ export function splitIntoParts<State>(model: CompleteModel<State>, columns: Hist
   return { kind: 'parts', parts: partsIn(columns, table), table, operations };
 }
 
+/** Points at the completion if the model has no objection to the invocation alone. */
+export function objectionTo(
+  model: Model<unknown>,
+  columns: HistoryColumns,
+  row: number,
+  why: string,
+): Extract<Split, { kind: 'objection' }> {
+  const operation = operationReader(columns)(row);
+  const pending = { ...operation, outcome: 'info', output: null } as const;
+  const accepts = (one: ModelOperation): boolean => (model.objection?.(one) ?? null) === null;
+  const isResult = operation.outcome === 'ok' && (!isBundled(model) || accepts(pending));
+  const canIgnore = accepts(operation) && model.observes?.(operation) !== true;
+  const objectedAt = (isResult ? columns.completed : columns.invoked)[row] as number;
+  return {
+    kind: 'objection',
+    objection: `operation ${columns.invoked[row] as number} can't be checked: ${why}`,
+    details: { objectedAt, ...(canIgnore && { advice: ignoreAdvice }) },
+  };
+}
+
 /**
  * Whether a row's result may carry information that the model does not understand, so that `model.doubt` has to be
  * consulted. Most results don't: they repeat the input, or belong to a read without an argument.
  */
 function doubtful<State>(
   model: CompleteModel<State>,
-  { f, input, output, outcome, isFromElsewhere }: HistoryColumns,
+  { f, input, output, outcome, isFromElsewhere = isBundled(model), ignoresUpdateResults = false }: HistoryColumns,
 ): (row: number, operation: ModelOperation) => boolean {
-  if (isFromElsewhere !== true) return () => false;
+  if (!isFromElsewhere) return () => false;
   /** By name. */
   const isRead: boolean[] = [];
   return (row, operation) => {
     if (outcome[row] !== outcomes.ok || output[row] === input[row]) return false;
-    return input[row] !== ABSENT || !(isRead[f[row] as number] ??= model.observes(operation));
+    if (input[row] !== ABSENT) return !ignoresUpdateResults || model.observes(operation);
+    // Other operations observe only with certain results, such as an acquire that returned false.
+    return (
+      !ignoresUpdateResults && !(isRead[f[row] as number] ??= model.observes(operation) && operation.output !== false)
+    );
   };
 }
 

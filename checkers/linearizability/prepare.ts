@@ -6,16 +6,18 @@ import { withEmptied } from '../models/emptied.ts';
 import { fitted } from '../models/fitted.ts';
 import { withLeases } from '../models/leases.ts';
 import { complete, type CompleteModel, type Model } from '../models/model.ts';
+import { withResultsInterpreted } from '../models/results.ts';
 
 export interface Preparation {
   /** With its defaults, and specialised for the operations of the history. */
   readonly model: CompleteModel<unknown>;
-  /** For `kv`, with the changes that no client made, such as the expiry of leases. */
+  /** With results in the model's form. For `kv`, also with the changes that no client made, such as the expiry of leases. */
   readonly columns: HistoryColumns;
 }
 
 /** Each thread of a parallel check calls it with the same arguments, and must get the same rows. */
 export function prepareCheck<State>(model: Model<State>, given: HistoryColumns): Preparation {
-  const columns = model.family === 'kv' ? withEmptied(model.init as Json, withLeases(given)) : given;
+  const read = withResultsInterpreted(model, given);
+  const columns = model.family === 'kv' ? withEmptied(model.init as Json, withLeases(read)) : read;
   return { model: complete(fitted(model, columns)) as CompleteModel<unknown>, columns };
 }

@@ -15,6 +15,7 @@ import { failingPrefix } from './evidence/prefix.ts';
 import { finals } from './general/search.ts';
 import { operationAt, partOfRows, subPart, type Part } from './part.ts';
 import type { Failure } from './verdict.ts';
+import { completionInterpreter } from '../models/results.ts';
 
 export interface StreamingOptions {
   /** The share of the time that checks may take. */
@@ -86,6 +87,7 @@ export function streaming<State>(model: Model<State>, options: StreamingOptions 
   const { now, stopAfter } = workClock(options.now ?? (() => performance.now()));
   const { evidenceNow = now } = options;
   const whole: CompleteModel<unknown> = complete(model);
+  const interpret = completionInterpreter(model);
   const builder = columnsBuilder();
   const lanes = new Map<string | null, Lane>();
   const laneOf = new Map<number, Lane>();
@@ -120,7 +122,8 @@ export function streaming<State>(model: Model<State>, options: StreamingOptions 
   };
 
   return {
-    record(operation) {
+    record(written) {
+      const operation = interpret(written);
       const { process } = operation;
       if (process === 'nemesis') builder.skip();
       else if (operation.type === 'invoke') {

@@ -23,35 +23,39 @@ import {
 } from './model.ts';
 import { changeDoubt, counterCalls, readDoubt } from './vocabulary.ts';
 import type { Json } from '../../src/history/operation.ts';
+import { integerOf, isIntegral, numericKey, numericOf, plus, type Numeric } from '../../src/core/numeric.ts';
 
-export const counter: Model<number> = counterFrom(0);
+export const counter: Model<Numeric> = counterFrom(0);
 
-function counterFrom(init: number): Model<number> {
+function counterFrom(init: Numeric): Model<Numeric> {
   return bundled({
     name: 'counter',
     init,
     objection({ f, input }) {
       const call = counterCalls.of(f);
       if (call === undefined || call === 'read') return counterCalls.objection('a counter', f);
-      return input === null || Number.isSafeInteger(input) ? null : `${f} takes an integer, not ${formatValue(input)}`;
+      return input === null || isIntegral(input) ? null : `${f} takes an integer, not ${formatValue(input)}`;
     },
     doubt(operation) {
       const call = counterCalls.known(operation.f);
       if (call === 'read') return readDoubt(operation);
-      const unclear = call === 'add' || call === 'subtract' ? changeDoubt(operation) : null;
-      return unclear === null ? null : `${unclear}: use add-and-get for an add that returns the sum`;
+      if (call !== 'add' && call !== 'subtract') return null;
+      return changeDoubt(operation, 'use add-and-get for an add that returns the sum');
     },
     matters: ({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && counterCalls.known(f) !== 'read'),
     observes: (operation) => counterCalls.known(operation.f) === 'read' || addedBy(operation) === 0,
     step(state, operation) {
-      const next = state + addedBy(operation);
+      const next = plus(state, addedBy(operation));
       const seen = seenBy(operation);
       if (seen === null) return next;
-      return (seen.when === 'before' ? state : next) === seen.value ? next : impossible;
+      return (seen.when === 'before' ? state : next) === numericOf(seen.value) ? next : impossible;
     },
     partition: byKey,
-    from: (json) => (typeof json === 'number' && Number.isSafeInteger(json) ? counterFrom(json) : 'an integer'),
-    key: (state) => state,
+    from(json) {
+      const start = integerOf(json);
+      return start === null ? 'an integer' : counterFrom(start);
+    },
+    key: numericKey,
     describe: String,
     describeOperation(operation) {
       const { f, key, input, output, outcome } = operation;
@@ -71,10 +75,10 @@ function counterFrom(init: number): Model<number> {
 // What an operation on a counter does and shows.
 
 /** By how much the operation changes the counter. */
-function addedBy({ f, input }: ModelOperation): number {
+function addedBy({ f, input }: ModelOperation): Numeric {
   const call = counterCalls.known(f);
   if (call === 'read') return 0;
-  const amount = typeof input === 'number' ? input : 1;
+  const amount = numericOf(input) ?? 1;
   return call === 'subtract' ? -amount : amount;
 }
 
@@ -99,24 +103,25 @@ function seenBy({ f, output, outcome }: ModelOperation): { when: 'before' | 'aft
  * Explains a value by its bounds, as Jepsen's counter checker computes them. Changes that completed before the
  * operation was invoked always count. Concurrent changes count only toward the bound that they widen.
  */
-function explainCounter(init: number, failed: TimedOperation, others: readonly TimedOperation[]): Explanation | null {
+function explainCounter(init: Numeric, failed: TimedOperation, others: readonly TimedOperation[]): Explanation | null {
   const seen = seenBy(failed);
   if (seen === null) return null;
-  if (typeof seen.value !== 'number') return { clause: `${formatValue(seen.value)} is not a number`, witnesses: [] };
-  let least = init + (seen.when === 'after' ? addedBy(failed) : 0);
+  const value = numericOf(seen.value);
+  if (value === null) return { clause: `${formatValue(seen.value)} is not a number`, witnesses: [] };
+  let least = plus(init, seen.when === 'after' ? addedBy(failed) : 0);
   let most = least;
   for (const other of others) {
     const amount = addedBy(other);
     const isCertain = other.completed < failed.invoked;
-    if (isCertain || amount < 0) least += amount;
-    if (isCertain || amount > 0) most += amount;
+    if (isCertain || amount < 0) least = plus(least, amount);
+    if (isCertain || amount > 0) most = plus(most, amount);
   }
   const changes = others.filter((other) => addedBy(other) !== 0);
   const nearest = changes.slice(-6);
-  if (seen.value > most) {
+  if (value > most) {
     return { clause: `the additions invoked by then allow at most ${most}`, witnesses: nearest };
   }
-  if (seen.value < least) {
+  if (value < least) {
     return {
       clause: `the additions completed before that ${failed.f} began require at least ${least}`,
       witnesses: nearest,

@@ -16,22 +16,23 @@
  */
 
 import { formatValue } from '../../src/core/json.ts';
-import type { Json } from '../../src/history/operation.ts';
-import { describeLockOperation, foundHeld, neededForOwner, withoutCaller } from './locks.ts';
+import { lockDoubt, describeLockOperation, foundHeld, neededForOwner, withoutCaller } from './locks.ts';
 import { bundled, byKey, impossible, type Model, type ModelOperation } from './model.ts';
 import { lockCalls } from './vocabulary.ts';
+import { numericKey, integerOf, plus, type Numeric } from '../../src/core/numeric.ts';
 
 export interface Fenced {
   /** The process that holds it, or null. */
   readonly owner: number | null;
   /** The largest token so far. */
-  readonly token: number;
+  readonly token: Numeric;
 }
 
 export const fencedLock: Model<Fenced> = bundled({
   name: 'fenced-lock',
   init: { owner: null, token: -Infinity },
   objection: (operation) => tokenObjection(operation),
+  doubt: (operation) => releaseDoubt(operation),
   observes: foundHeld,
   step(state, operation) {
     const { f, process } = operation;
@@ -64,10 +65,11 @@ export const fencedLock: Model<Fenced> = bundled({
 });
 
 /** The state is just the largest token so far. */
-export const leasedLock: Model<number> = bundled({
+export const leasedLock: Model<Numeric> = bundled({
   name: 'leased-lock',
   init: -Infinity,
   objection: (operation) => tokenObjection(operation),
+  doubt: (operation) => releaseDoubt(operation),
   // Releases, acquires that found it held, and acquires with an unknown token carry no information.
   matters: (operation) =>
     operation.outcome === 'ok' && tokenOf(operation) !== null && lockCalls.known(operation.f) === 'acquire',
@@ -80,7 +82,7 @@ export const leasedLock: Model<number> = bundled({
     const token = integerOf(init);
     return token === null ? 'the token before the first, an integer' : { ...leasedLock, init: token };
   },
-  key: (state) => state,
+  key: numericKey,
   describe: lastToken,
   describeOperation: describeTokenOperation,
   ...(fencedLock.explain === undefined ? {} : { explain: fencedLock.explain }),
@@ -90,15 +92,14 @@ export const leasedLock: Model<number> = bundled({
  * The token that the acquire got, if it is above `last`. An unknown token is taken as the smallest possible, which
  * constrains later ones least.
  */
-function tokenAfter(last: number, operation: ModelOperation): number | null {
-  if (operation.outcome === 'info') return last === -Infinity ? last : last + 1;
+function tokenAfter(last: Numeric, operation: ModelOperation): Numeric | null {
+  if (operation.outcome === 'info') return last === -Infinity ? last : plus(last, 1);
   const token = tokenOf(operation);
   return token !== null && token > last ? token : null;
 }
 
-function tokenOf({ output }: ModelOperation): number | null {
-  const token = withoutCaller(output);
-  return typeof token === 'number' ? token : null;
+function tokenOf({ f, output }: ModelOperation): Numeric | null {
+  return lockCalls.known(f) === 'acquire' ? integerOf(withoutCaller(output)) : null;
 }
 
 function tokenObjection({ f, output, outcome }: ModelOperation): string | null {
@@ -107,11 +108,10 @@ function tokenObjection({ f, output, outcome }: ModelOperation): string | null {
   return `an acquire gets an integer as its token, or false, not ${formatValue(output)}`;
 }
 
-function integerOf(value: Json): number | null {
-  return typeof value === 'number' && Number.isSafeInteger(value) ? value : null;
-}
+const releaseDoubt = (operation: ModelOperation): string | null =>
+  lockCalls.known(operation.f) === 'release' ? lockDoubt(operation) : null;
 
-function lastToken(token: number): string {
+function lastToken(token: Numeric): string {
   return token === -Infinity ? 'no token given' : `last token ${token}`;
 }
 

@@ -22,15 +22,18 @@ import {
   type ModelOperation,
   type TimedOperation,
 } from './model.ts';
-import { calls } from './vocabulary.ts';
+import { changeDoubt, calls } from './vocabulary.ts';
+import { numericOf, type Numeric } from '../../src/core/numeric.ts';
 
-type Guarded = { readonly token: number; readonly value: Json } | null;
+type Guarded = { readonly token: Numeric; readonly value: Json } | null;
 
 const valueCalls = calls({ write: [], read: [] });
 const lockCalls: readonly string[] = ['acquire', 'renew', 'release', 'observe'];
 
 const isGuarded = (value: Json): boolean =>
-  isFields(value) && typeof value['token'] === 'number' && value['value'] !== undefined;
+  isFields(value) && numericOf(value['token']) !== null && value['value'] !== undefined;
+
+const tokenIn = (guarded: Guarded): Numeric => numericOf(guarded?.token) ?? -Infinity;
 
 export const guardedRegister: Model<Guarded> = bundled({
   name: 'guarded-register',
@@ -43,12 +46,13 @@ export const guardedRegister: Model<Guarded> = bundled({
     const isRead = f === 'read' && outcome === 'ok' && output !== null;
     return isRead && !isGuarded(output) ? `read returns { token, value } or null, not ${formatValue(output)}` : null;
   },
+  doubt: (operation) => (operation.f === 'write' ? changeDoubt(operation) : null),
   matters: ({ f, outcome }) => !lockCalls.includes(f) && (outcome === 'ok' || (outcome === 'info' && f === 'write')),
   observes: ({ f }) => f === 'read',
   step(state, { f, input, output }) {
     if (f === 'read') return equal(state, output) ? state : impossible;
     const written = input as unknown as NonNullable<Guarded>;
-    return written.token < (state?.token ?? -Infinity) ? impossible : written;
+    return tokenIn(written) < tokenIn(state) ? impossible : written;
   },
   partition: byKey,
   key: (state) => canonical(state),
@@ -66,8 +70,8 @@ export const guardedRegister: Model<Guarded> = bundled({
 
 /** Explains an operation by an earlier write with a greater token. Null if there is none. */
 function explainGuarded(failed: TimedOperation, others: readonly TimedOperation[]): Explanation | null {
-  const tokenOf = ({ f, input, output }: ModelOperation): number =>
-    ((f === 'read' ? output : input) as unknown as Guarded)?.token ?? -Infinity;
+  const tokenOf = ({ f, input, output }: ModelOperation): Numeric =>
+    tokenIn((f === 'read' ? output : input) as unknown as Guarded);
   const witness = others.find(
     (other) =>
       other.f === 'write' &&

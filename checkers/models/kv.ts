@@ -37,7 +37,7 @@ import {
   type TimedOperation,
   type ModelOperation,
 } from './model.ts';
-import { changeDoubt, kvCalls, readDoubt } from './vocabulary.ts';
+import { kvCalls, valueDoubt } from './vocabulary.ts';
 
 export const kv: Model<Json> = bundled({
   name: 'kv',
@@ -48,10 +48,7 @@ export const kv: Model<Json> = bundled({
     if (call === 'append' && typeof input !== 'string') return `an append takes a string, not ${formatValue(input)}`;
     return kvCalls.objection('a key-value store', f);
   },
-  doubt(operation) {
-    const call = kvCalls.known(operation.f);
-    return call === 'cas' ? null : call === 'get' ? readDoubt(operation) : changeDoubt(operation);
-  },
+  doubt: valueDoubt,
   matters({ f, outcome }) {
     const call = kvCalls.known(f);
     return outcome === 'ok' || (outcome === 'info' ? call !== 'get' : call === 'cas');

@@ -9,7 +9,7 @@ import {
   type Explanation,
   type TimedOperation,
 } from './model.ts';
-import { lockCalls } from './vocabulary.ts';
+import { changeDoubt, isAcknowledgement, lockCalls } from './vocabulary.ts';
 import { isFields, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 
@@ -27,6 +27,17 @@ export function withoutCaller(value: Json): Json {
   const facts = Object.entries(value).filter(([name, held]) => held !== null && !callers.includes(name));
   const [only] = facts;
   return facts.length === 0 ? null : facts.length === 1 && only !== undefined ? only[1] : value;
+}
+
+/**
+ * `Model.doubt` for a lock without tokens. The result 1 is a success, as in Redis. A 0 is unclear: Redis refuses with it,
+ * and POSIX succeeds with it.
+ */
+export function lockDoubt(operation: ModelOperation): string | null {
+  const result = withoutCaller(operation.output);
+  if (foundHeld(operation) || result === 1 || isAcknowledgement(withoutCaller(operation.input), result)) return null;
+  const forTokens = lockCalls.known(operation.f) === 'acquire' ? ', or use the model fenced-lock for tokens' : '';
+  return changeDoubt(operation, `record true or false for whether it succeeded${forTokens}`);
 }
 
 /** `acquired`, `released`, `found it held`; of a lock with a key, `x` instead of `it`. */
@@ -70,6 +81,7 @@ export const mutex: Model<Mutex> = bundled({
   name: 'mutex',
   init: 'free',
   objection: ({ f }) => lockCalls.objection('a mutex', f),
+  doubt: lockDoubt,
   observes: foundHeld,
   step(state, operation) {
     if (lockCalls.known(operation.f) === 'release') return state === 'held' ? 'free' : impossible;
@@ -140,6 +152,7 @@ function boundedReentrantMutex(countMax: number): Model<Holding> {
     name: 'reentrant-mutex',
     init: null,
     objection: ({ f }) => lockCalls.objection('a reentrant mutex', f),
+    doubt: lockDoubt,
     observes: foundHeld,
     step(state, operation) {
       const { process, f } = operation;
@@ -191,6 +204,7 @@ export function semaphore(permits: number): Model<number> {
       (withoutCaller(input) === null || isCount(withoutCaller(input))
         ? null
         : `${f} takes a number of permits, an integer above 0, not ${formatValue(input)}`),
+    doubt: lockDoubt,
     observes: foundHeld,
     step(available, operation) {
       const count = countOf(operation);

@@ -13,7 +13,7 @@
 import { canonical, equal, isList, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 import { bundled, byKey, impossible, type Model, type ModelOperation } from './model.ts';
-import { transactionCalls } from './vocabulary.ts';
+import { changeDoubt, transactionCalls } from './vocabulary.ts';
 import { isPerKey, type Init } from './init.ts';
 
 /**
@@ -42,6 +42,7 @@ function registersFrom(init: Registers, isOpen: boolean, rest: Json = null): Mod
       const unknown = microOperations(operation).find(({ key }) => !init.has(key));
       return unknown === undefined ? null : `there is no register ${unknown.key}`;
     },
+    doubt: (operation) => (transactionCalls.known(operation.f) === 'write' ? changeDoubt(operation) : null),
     matters: (operation) =>
       operation.outcome === 'ok' || (operation.outcome === 'info' && microOperations(operation).some(isWrite)),
     observes: (operation) => !microOperations(operation).some(isWrite),

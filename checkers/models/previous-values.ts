@@ -14,7 +14,7 @@ const isPut = ({ f }: ModelOperation): boolean => kvCalls.of(f) === 'put';
  */
 export function putsReturnPrevious(model: Model<Json>, columns: HistoryColumns): boolean {
   const { count, names, f, input, output, outcome } = columns;
-  if (columns.isFromElsewhere !== true) return false;
+  if (columns.ignoresUpdateResults === true) return false;
   const isPutName = names.map((name) => kvCalls.of(name) === 'put');
   const view = operationReader(columns);
   const answered: ModelOperation[] = [];

@@ -22,17 +22,14 @@ import {
   type TimedOperation,
   type Explanation,
 } from './model.ts';
-import { changeDoubt, readDoubt, registerCalls } from './vocabulary.ts';
+import { registerCalls, valueDoubt } from './vocabulary.ts';
 
 export const register: Model<Json> = bundled({
   name: 'register',
   init: null,
   objection: ({ f, input }) =>
     registerCalls.of(f) === 'cas' ? casObjection(input) : registerCalls.objection('a register', f),
-  doubt(operation) {
-    const call = registerCalls.known(operation.f);
-    return call === 'cas' ? null : call === 'read' ? readDoubt(operation) : changeDoubt(operation);
-  },
+  doubt: valueDoubt,
   matters({ f, outcome }) {
     const call = registerCalls.known(f);
     return outcome === 'ok' || (outcome === 'info' ? call !== 'read' : call === 'cas');

@@ -18,7 +18,7 @@
  * of the whole store. The revision of a key is that of its last change.
  */
 
-import { isFields, isList, listOf, type Fields } from '../../src/core/json.ts';
+import { formatValue, isFields, isList, listOf, type Fields } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
 
 export const REQUEST = 'request';
@@ -91,3 +91,31 @@ export function replyOf(output: Json): Reply {
 }
 
 export const changes = ([what]: Step): boolean => what === 'put' || what === 'delete' || what === 'expire';
+
+/** An objection to a response of which `replyOf` or the store would drop a part, or null. */
+export function replyDoubt(input: Json, output: Json): string | null {
+  if (output === null || isReply(requestOf(input), output)) return null;
+  return `a request returns { ok, revision, results } with a result for each step, not ${formatValue(output)}`;
+}
+
+function isReply(request: Request | null, output: Json): boolean {
+  if (request === null || !hasOnlyFields(output, ['ok', 'revision', 'results'])) return false;
+  const [ok, revision, results] = [output['ok'] ?? null, output['revision'] ?? 0, output['results'] ?? []];
+  if ((ok !== null && typeof ok !== 'boolean') || !Number.isSafeInteger(revision) || !isList(results)) return false;
+  const branches = ok === null ? [request.then, request.else] : [ok ? request.then : request.else];
+  return branches.some((steps) => results.every((result, i) => result === null || isResultOf(steps[i], result)));
+}
+
+const resultFields = {
+  get: ['value', 'version', 'revision'],
+  range: ['entries', 'count'],
+  delete: ['deleted'],
+  put: [],
+  expire: [],
+} as const;
+
+const isResultOf = (step: Step | undefined, result: Json): boolean =>
+  step !== undefined && hasOnlyFields(result, resultFields[step[0]]) && typeof (result['count'] ?? 0) === 'number';
+
+const hasOnlyFields = (value: Json, names: readonly string[]): value is Fields =>
+  isFields(value) && Object.keys(value).every((name) => names.includes(name));

@@ -3,12 +3,12 @@
  *
  * | operation | invocation | completion |
  * |---|---|---|
- * | `add` (`insert`) | the element | `ok`, whether it was there or not |
- * | `remove` (`delete`) | the element | `ok`, whether it was there or not |
+ * | `add` (`insert`) | the element | `ok`; with true: it was absent; with false: it was there |
+ * | `remove` (`delete`) | the element | `ok`; with true: it was there; with false: it was absent |
  * | `contains` (`has`) | the element | `ok`: true or false |
  * | `read` (`get`) | null | `ok`: all elements, as a list in any order; null if it is empty |
  *
- * The result of an `add` or `remove` is ignored, since many clients just repeat the element or report success.
+ * An `add` or `remove` that returns nothing, or repeats its element, is possible in any state.
  */
 
 import type { Json } from '../../src/history/operation.ts';
@@ -24,21 +24,29 @@ import {
   type TimedOperation,
   type ModelOperation,
 } from './model.ts';
-import { readDoubt, setCalls } from './vocabulary.ts';
+import { changeDoubt, readDoubt, setCalls } from './vocabulary.ts';
 
 export const set: Model<Bag> = bundled({
   name: 'set',
   init: null,
-  objection: ({ f }) => setCalls.objection('a set', f),
-  doubt: (operation) => (setCalls.known(operation.f) === 'read' ? readDoubt(operation) : null),
+  objection: ({ f, output, outcome }) =>
+    outcome === 'ok' && setCalls.of(f) === 'contains' && typeof output !== 'boolean'
+      ? `${f} returns true or false, not ${formatValue(output)}`
+      : setCalls.objection('a set', f),
+  doubt(operation) {
+    const { f, output } = operation;
+    if (isRead(f)) return readDoubt(operation);
+    if (typeof output === 'boolean') return null;
+    return changeDoubt(operation, 'record true or false for whether it changed the set');
+  },
   matters: ({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && isChange(f)),
-  observes: ({ f }) => !isChange(f),
+  observes: ({ f, input, output }) => !isChange(f) || reportedChange(input, output) === false,
   step(state, { f, input, output, outcome }) {
     switch (setCalls.known(f)) {
       case 'add':
-        return withElement(state, input);
+        return asReported(state, withElement(state, input), reportedChange(input, output));
       case 'remove':
-        return removed(state, elementOf(input));
+        return asReported(state, removed(state, elementOf(input)), reportedChange(input, output));
       case 'contains':
         return outcome === 'info' || output === countOf(state, elementOf(input)) > 0 ? state : impossible;
       case 'read':
@@ -53,11 +61,13 @@ export const set: Model<Bag> = bundled({
   hash: bagHash,
   describe: (state) => formatValue(bagElements(state)),
   describeOperation({ f, key, input, output }) {
+    const changed = reportedChange(input, output);
+    const result = changed === undefined ? '' : `, which returned ${changed}`;
     switch (setCalls.known(f)) {
       case 'add':
-        return `added ${formatValue(input)}${key === null ? '' : ` to ${key}`}`;
+        return `added ${formatValue(input)}${key === null ? '' : ` to ${key}`}${result}`;
       case 'remove':
-        return `removed ${formatValue(input)}${key === null ? '' : ` from ${key}`}`;
+        return `removed ${formatValue(input)}${key === null ? '' : ` from ${key}`}${result}`;
       case 'contains':
         return `${output === true ? 'found' : 'missed'} ${formatValue(input)}${key === null ? '' : ` in ${key}`}`;
       case 'read':
@@ -76,6 +86,23 @@ function setFrom(json: Json): Model<Bag> | string {
 function isChange(f: string): boolean {
   const call = setCalls.known(f);
   return call === 'add' || call === 'remove';
+}
+
+/** Whether an add or a remove says that it has changed the set; undefined if it does not say. */
+export const reportedChange = (input: Json, output: Json): boolean | undefined =>
+  typeof output === 'boolean' && output !== input ? output : undefined;
+
+function asReported(before: Bag, after: Bag, changed: boolean | undefined): Bag | typeof impossible {
+  return changed === undefined || changed === (sizeOf(before) !== sizeOf(after)) ? after : impossible;
+}
+
+/** Whether an operation on one element says that the element was there before it; undefined if it does not say. */
+export function wasPresent({ f, input, output, outcome }: ModelOperation): boolean | undefined {
+  const call = setCalls.known(f);
+  if (outcome !== 'ok' || call === 'read') return undefined;
+  if (call === 'contains') return output === true;
+  const changed = reportedChange(input, output);
+  return changed === undefined ? undefined : changed === (call === 'remove');
 }
 
 function withElement(state: Bag, value: Json): Bag {
@@ -102,11 +129,11 @@ function holds(state: Bag, list: Json): boolean {
  */
 function explainSet(init: Bag, failed: TimedOperation, others: readonly TimedOperation[]): Explanation | null {
   const call = setCalls.known(failed.f);
-  if (failed.outcome !== 'ok' || call === 'add' || call === 'remove') return null;
+  const isFound = wasPresent(failed);
+  if (failed.outcome !== 'ok' || (call !== 'read' && isFound === undefined)) return null;
   const changes = changesOf(others);
-  if (call === 'contains') {
-    if (typeof failed.output !== 'boolean') return { clause: 'that is neither true nor false', witnesses: [] };
-    return failed.output ? whyNotThere(init, failed.input, failed, changes) : whyThere(failed.input, failed, changes);
+  if (isFound !== undefined) {
+    return isFound ? whyNotThere(init, failed.input, failed, changes) : whyThere(failed.input, failed, changes);
   }
   const list = failed.output ?? [];
   if (!isList(list)) return { clause: `${formatValue(list)} is not a list`, witnesses: [] };
@@ -134,7 +161,7 @@ function changesOf(others: readonly TimedOperation[]): ReadonlyMap<string, Chang
   const result = new Map<string, Changes>();
   for (const other of others) {
     const call = setCalls.known(other.f);
-    if (call !== 'add' && call !== 'remove') continue;
+    if (!isChange(other.f) || reportedChange(other.input, other.output) === false) continue;
     const text = canonical(other.input);
     let changes = result.get(text);
     if (changes === undefined) result.set(text, (changes = { adds: [], removes: [] }));
@@ -194,9 +221,11 @@ function observedInSet(operations: readonly ModelOperation[]): (pending: ModelOp
   let reads = 0;
   /** How many reads saw each element. */
   const seen = new Map<string, number>();
-  for (const { f, input, output, outcome } of operations) {
+  for (const operation of operations) {
+    const { f, input, output, outcome } = operation;
     if (outcome !== 'ok') continue;
-    if (setCalls.known(f) === 'contains') (output === true ? found : missed).add(canonical(input));
+    const isFound = wasPresent(operation);
+    if (isFound !== undefined) (isFound ? found : missed).add(canonical(input));
     else if (isRead(f)) {
       reads++;
       const elements = new Set(isList(output) ? output.map(canonical) : []);

@@ -20,7 +20,16 @@ import { bundled, byKey, impossible, type Model, type ModelOperation, operationR
 import { nondeterministic, type States } from './nondeterministic.ts';
 import { emptyIsAbsent } from './emptied.ts';
 import { changeDoubt, kvCalls, storeCalls } from './vocabulary.ts';
-import { changes, replyOf, REQUEST, requestOf, type Condition, type Request, type Step } from './requests.ts';
+import {
+  replyDoubt,
+  changes,
+  replyOf,
+  REQUEST,
+  requestOf,
+  type Condition,
+  type Request,
+  type Step,
+} from './requests.ts';
 import { evidenceOf, type Evidence } from './revisions.ts';
 import { neededInStore } from './store-needs.ts';
 
@@ -121,8 +130,10 @@ function storeOf(one: Model<Json>, traits: Traits): Model<Store> {
       const isEmpty = one.init === null && one.ofKey === undefined;
       return isOfMany && !isEmpty ? 'range reads can be checked only if the store is initially empty' : null;
     },
-    doubt: (operation) =>
-      operation.f === REQUEST || storeCalls.of(operation.f) !== undefined ? null : (one.doubt?.(operation) ?? null),
+    doubt(operation) {
+      if (operation.f === REQUEST) return replyDoubt(operation.input, operation.output);
+      return storeCalls.of(operation.f) === undefined ? (one.doubt?.(operation) ?? null) : null;
+    },
     observes(operation) {
       if (operation.f === REQUEST) return observesAsRequest(operation);
       const call = storeCalls.of(operation.f);

@@ -33,12 +33,33 @@ export function readDoubt({ f, input, output, outcome }: ModelOperation): string
   return `a ${f} takes no argument, but got ${formatValue(input)}${advice}`;
 }
 
-/** An objection to an update whose result is more than an acknowledgement, or null. Many clients repeat the value. */
-export function changeDoubt({ f, input, output, outcome }: ModelOperation): string | null {
-  if (output === null || output === true || outcome !== 'ok' || equal(input, output)) return null;
-  if (typeof output === 'string' && /^(?:ok|done|success)?$/i.test(output.trim())) return null;
-  const advice = kvCalls.of(f) === 'put' ? ': if it is the previous value, the model kv knows that as get-and-put' : '';
-  return `the model can't interpret the result ${formatValue(output)} of ${f}${advice}`;
+/** Whether the result of an update says only that it succeeded. Many clients repeat the argument. */
+export const isAcknowledgement = (input: Json, output: Json): boolean =>
+  output === null ||
+  output === true ||
+  equal(input, output) ||
+  (typeof output === 'string' && /^(?:ok|done|success)?$/i.test(output.trim()));
+
+/** The advice that follows a doubt about the result of an update. */
+export const ignoreAdvice = 'If the results of updates are irrelevant, pass --ignore update-results.';
+
+/** An objection to an update whose result is more than an acknowledgement, or null. */
+export function changeDoubt({ f, input, output, outcome }: ModelOperation, advice?: string): string | null {
+  if (outcome !== 'ok' || isAcknowledgement(input, output)) return null;
+  return `the model can't interpret the result ${formatValue(output)} of ${f}${advice === undefined ? '' : `: ${advice}`}`;
+}
+
+const adviceByCall = {
+  put: 'if it is the previous value, the model kv knows that as get-and-put',
+  cas: 'record true or false for whether it swapped',
+  delete: 'name it delete-if-there if it returns whether the key existed, or get-and-delete for the previous value',
+  append: undefined,
+} as const;
+
+/** `Model.doubt` for registers and key-value stores. */
+export function valueDoubt(operation: ModelOperation): string | null {
+  const call = kvCalls.known(operation.f);
+  return call === 'get' ? readDoubt(operation) : changeDoubt(operation, adviceByCall[call]);
 }
 
 /** Normalises a name: lower case, without separators. */

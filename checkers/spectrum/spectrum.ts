@@ -3,7 +3,7 @@
  * another model's result already implies its own.
  */
 
-import type { HistoryColumns } from '../../src/history/columns.ts';
+import { ofRun, type HistoryColumns } from '../../src/history/columns.ts';
 import { canonical, isList } from '../../src/core/json.ts';
 import { count, number } from '../../src/history/format.ts';
 import type { History, Json } from '../../src/history/operation.ts';
@@ -81,6 +81,8 @@ import { columnsWithLists } from '../../src/history/columns-builder.ts';
 import { listColumnsOf } from '../../src/history/list-builder.ts';
 import { areOnLists } from '../../src/history/list-columns.ts';
 import { requireObservation } from '../observed.ts';
+import { unclearUpdate, withResultsInterpreted } from '../models/results.ts';
+import { objectionTo } from '../linearizability/part.ts';
 
 /** The result for one model. */
 export interface SpectrumResult {
@@ -210,11 +212,11 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
       }
     },
   };
-  let found: Pick<SpectrumVerdict, 'anomalies' | 'unseen' | 'assumed'> = {};
+  let found: Pick<SpectrumVerdict, 'anomalies' | 'unseen' | 'assumed' | 'objectedAt' | 'advice'> = {};
   const open = notUnderstood(columns.unread);
   if (open !== null) for (const model of needed) board.set(model, { valid: 'unknown', reason: open });
   else if (held.length > 0) for (const level of held) board.set(level, { valid: true });
-  else if (of === 'operations') placeOperations(columns, resolved, board);
+  else if (of === 'operations') found = placeOperations(columns, resolved, board);
   else if (isOfLists(columns)) found = placeLists(columns, resolved, board);
   else found = placeTransactions(columns, resolved, board);
   for (const level of bounded) results.set(level.model, fromBounds(level, results));
@@ -300,11 +302,17 @@ const defaults = { timeBudgetMs: 60_000, memoryBudgetBytes: 1_000_000_000 } as c
 /** The share of the time for a first attempt at linearizability. If that holds, it implies the other models. */
 const firstShare = 0.25;
 
-function placeOperations(given: HistoryColumns, options: Resolved, board: Board): void {
+function placeOperations(
+  given: HistoryColumns,
+  options: Resolved,
+  board: Board,
+): Pick<Verdict, 'objectedAt' | 'advice'> {
   const { init, now = () => performance.now(), history } = options;
   const { timeBudgetMs, memoryBudgetBytes } = { ...defaults, ...options };
   const { settlesWithinS, isSingleNode = false, stoppedNodes = [] } = options;
-  const columns = withEmptied(initOfKey(init, null), given);
+  // `init` has to fit a list or a queue only for the checks that use it.
+  const dataType = options.model ?? modelOf(given, hasListAppends(given) || isOfQueues(given) ? null : init);
+  const columns = withEmptied(initOfKey(init, null), withResultsInterpreted(dataType, given));
   const deadline = now() + timeBudgetMs;
   const realTime = (share: number): LinearizableVerdict =>
     checkLinearizable(columns, options.model ?? modelOf(columns, init), {
@@ -329,6 +337,11 @@ function placeOperations(given: HistoryColumns, options: Resolved, board: Board)
     first = realTime(firstShare);
     if (first.valid !== 'unknown') board.set('linearizable', first, { evidence: first });
   }
+  const unclear = unclearUpdate(dataType, columns);
+  const objected = unclear && objectionTo(dataType, columns, unclear.row, unclear.doubt);
+  const blocked =
+    objected === null ? [] : lattice.filter(({ model }) => model !== 'linearizable' && board.isOpen(model));
+  for (const { model } of blocked) board.set(model, { valid: 'unknown', reason: objected?.objection ?? '' });
   if (board.isOpen('read-after-write')) {
     const evidence = checkReadAfterWrite(columns, init);
     board.set('read-after-write', evidence, { evidence });
@@ -339,6 +352,7 @@ function placeOperations(given: HistoryColumns, options: Resolved, board: Board)
     const evidence = realTime(1);
     board.set('linearizable', evidence, { evidence });
   }
+  return blocked.length > 0 ? (objected?.details ?? {}) : omitUndefined({ objectedAt: first?.objectedAt });
 
   /** Checks a model that needs to know which node served each operation. */
   function place(model: SpectrumModel, checker: Checker<ConvergenceVerdict | StrongEventualVerdict>): void {
@@ -753,7 +767,7 @@ export function consistency(
     needsFinalState: atLeast === 'convergence' || atLeast === 'strong-eventual',
     summary: spectrumSummary,
     check(history) {
-      const columns = columnsWithLists(history);
+      const columns = ofRun(columnsWithLists(history));
       return requireObservation(
         promising(checkSpectrum(columns, { ...options, history, also: atLeast }), atLeast),
         columns,

@@ -145,7 +145,7 @@ export function columnsBuilder(failedCas?: FailedCas, internsValues = true): Col
   function rowsSoFar(): HistoryColumns {
     const full = eachColumn(rows, (column) => column.subarray(0, count));
     const all = { count, positions, ...full, names: names.all, keys: keys.all, values: values.all, errors };
-    return lasting.size === 0 ? all : { ...all, lasting };
+    return { ...all, ...(lasting.size > 0 && { lasting }), ...(failedCas === 'nothing' && { failedCas }) };
   }
 }
 

@@ -40,3 +40,6 @@ export const INTERRUPTED = 'interrupted';
 
 /** The error of another tool's operation that returned false, although it compares nothing. */
 export const NO_SUCCESS = 'no success';
+
+/** The error of an update that was recorded as `ok`, but whose result says that it was refused. */
+export const RETURNED_FALSE = 'returned false';

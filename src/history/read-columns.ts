@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
-import type { HistoryColumns } from './columns.ts';
+import { ofRun, type HistoryColumns } from './columns.ts';
 import { historyLimits } from './limits.ts';
 import type { Json } from './operation.ts';
 import {
@@ -213,7 +213,8 @@ function finish(window: Window, begun: Begun, options: Reading): Finished {
   const { order } = taken;
   if (taken.builder.positions() === 0)
     throw problemAt(options.source, 1, 1, { expected: 'an operation', found: 'none' });
-  const columns = { ...understood(begun, options), isFromElsewhere: !isOfRun(options.source) };
+  const read = understood(begun, options);
+  const columns = isOfRun(options.source) ? ofRun(read) : { ...read, isFromElsewhere: true };
   const valueless = columns.unread === undefined ? taken.missing.withoutValues(columns) : undefined;
   if (valueless !== undefined) {
     const expected = 'a field or column "value" with what was written';

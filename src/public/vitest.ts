@@ -14,7 +14,7 @@
 
 import { expect } from 'vitest';
 import { proofLines, notKnown, type DataVerdict } from '../../checkers/data/data-checker.ts';
-import { dataChecker, dataKinds, type DataKindName } from '../workloads/index.ts';
+import { dataKinds, recordingChecker, type DataKindName } from '../workloads/index.ts';
 import { checkLinearizable, type CheckOptions } from '../../checkers/linearizability/linearizable.ts';
 import type { LinearizableVerdict } from '../../checkers/linearizability/verdict.ts';
 import { models, type ModelName } from '../../checkers/models/index.ts';
@@ -24,7 +24,7 @@ import { spectrumModelNamed, spectrumNames } from '../../checkers/spectrum/latti
 import { checkSpectrum, promising, type SpectrumOptions } from '../../checkers/spectrum/spectrum.ts';
 import type { CommittedVersion, KeyAssumption } from '../../checkers/transactions/assumptions.ts';
 import type { ReadAnomaly } from '../../checkers/transactions/levels.ts';
-import { judge, type Checker, type Verdict } from '../../checkers/verdict.ts';
+import { withObjectedLine, judge, type Checker, type Verdict } from '../../checkers/verdict.ts';
 import { messageOf, unknownName, UsageError } from '../core/errors.ts';
 import { omitUndefined } from '../core/omit-undefined.ts';
 import { requirePeers } from '../core/peer-packages.ts';
@@ -125,7 +125,7 @@ export function toBeLinearizable<State>(
     }
     case 'unknown':
       // An unknown verdict fails both the assertion and its negation.
-      return { pass: this.isNot === true, message: () => undecided(verdict) };
+      return { pass: this.isNot === true, message: () => undecided(withObjectedLine(verdict, lineOf)) };
   }
 }
 
@@ -193,15 +193,19 @@ export function toPass(
 ): MatcherResult {
   if (typeof asked === 'string' && !Object.hasOwn(dataKinds, asked))
     throw unknownName('checker', asked, Object.keys(dataKinds));
-  const checker: Checker = typeof asked === 'string' ? dataChecker(asked) : asked;
   const { columns, lineOf, notes } = receivedHistory(received, options);
+  const checker: Checker = typeof asked === 'string' ? recordingChecker(asked, columns) : asked;
   const history = historyOf(columns);
   const open =
     typeof asked === 'string'
       ? notKnown(history, columns.unread, asked, dataKinds[asked])
       : notUnderstood(columns.unread);
   const verdict: Verdict = open === null ? judge(checker, history) : { valid: 'unknown', reason: open };
-  const { valid, reason = checker.name, summary = '' } = verdict;
+  const {
+    valid,
+    reason = checker.name,
+    summary = '',
+  } = withObjectedLine(verdict, lineOf && linesOf({ columns, lineOf }));
   const proofs = (): readonly string[] =>
     valid === false && 'violations' in verdict
       ? ['', ...proofLines(verdict as DataVerdict, history, lineOf && linesOf({ columns, lineOf }))]

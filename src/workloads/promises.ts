@@ -8,6 +8,8 @@ import type { Model } from '../../checkers/models/model.ts';
 import { register } from '../../checkers/models/register.ts';
 import type { Checker } from '../../checkers/verdict.ts';
 import type { History } from '../history/operation.ts';
+import { ofRun } from '../history/columns.ts';
+import { columnsOf } from '../history/columns-builder.ts';
 
 /** Something that must hold of every history. */
 export interface HistoryPromise {
@@ -65,7 +67,7 @@ export const linearizableKeys: HistoryPromise = {
 };
 
 function misfit<State>(history: History, model: Model<State>): string | null {
-  const verdict = checkLinearizable(history, model);
+  const verdict = checkLinearizable(ofRun(columnsOf(history)), model);
   if (verdict.valid === true) return null;
   return [verdict.reason ?? 'it is not', '', ...evidenceLines(verdict, history, model)].join('\n').trimEnd();
 }

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { dataChecker, dataKinds, type DataKindName } from '../../src/workloads/index.ts';
+import { dataKinds, recordingChecker, type DataKindName } from '../../src/workloads/index.ts';
 import { notKnown } from '../../checkers/data/data-checker.ts';
 import { checkLinearizable } from '../../checkers/linearizability/linearizable.ts';
 import { models, type ModelName } from '../../checkers/models/index.ts';
@@ -45,7 +45,7 @@ export async function verdictOn(source: string | readonly Buffer[], words: reado
   if (checker !== undefined) {
     const history = historyOf(columns);
     const isKnown = notKnown(history, columns.unread, checker, dataKinds[checker as DataKindName]) === null;
-    return isKnown ? judge(dataChecker(checker as DataKindName, settings), history).valid : 'unknown';
+    return isKnown ? judge(recordingChecker(checker as DataKindName, columns, settings), history).valid : 'unknown';
   }
   if (consistency !== undefined) {
     const level = spectrumModelNamed(consistency);

@@ -28,7 +28,8 @@ import { cycles, fencedCommits, uncommittedReads } from './isolation.ts';
 import { contradictions, Logs } from './logs.ts';
 import { drainOf, lostWrites } from './lost-writes.ts';
 import { MessageTable } from './message-table.ts';
-import { isTransaction, transactionObjection } from './messages.ts';
+import { sendDoubt, isTransaction, transactionObjection } from './messages.ts';
+import { isCalled, updateDoubt } from '../results.ts';
 
 /** `waiting`: the most messages that were acknowledged and not polled yet. `lagMs`: see `ConsumerLag`. */
 type Counted = 'sent' | 'polled' | 'unseen' | 'waiting' | 'lagMs';
@@ -40,9 +41,13 @@ export interface KafkaOptions extends Options {
   readonly drained: boolean;
 }
 
+const choosesKeys = isCalled('assign', 'subscribe');
+
 export const kafka: DataKind<Counted, KafkaOptions> = {
   description: 'messages of a partitioned log that were lost, duplicated, reordered, or polled too early or too late',
   operations: ['send', 'poll', 'txn', 'assign', 'subscribe'],
+  meaningOfFalse: (pair) => (choosesKeys(pair) ? 'fail' : undefined),
+  doubt: (pair) => (isTransaction(pair) ? sendDoubt(pair) : choosesKeys(pair) ? updateDoubt(pair) : null),
   // A client that crashes continues as a new process.
   knows: (f) => ['crash', 'debug-topic-partitions'].includes(f),
   options: { lagMs: null, drained: false },

@@ -3,6 +3,7 @@
 import { formatValue, isFields, isList, listOf, type Json } from '../../../src/core/json.ts';
 import type { Pair } from '../../../src/history/pairs.ts';
 import { nameOf } from '../data-checker.ts';
+import { uninterpreted } from '../results.ts';
 
 /** The ways to access a message. To consume is to poll as a member of the consumer group. */
 export const SEND = 0;
@@ -62,9 +63,31 @@ export function isWellFormedStep(step: Json): boolean {
   return name === 'fence' || name === 'wait' || (name === 'rebalance' && isList(operand));
 }
 
+/** The tables of offsets hold doubles. */
+function hasLargeOffset(step: Json): boolean {
+  let isLarge = false;
+  visitMessages(step, (_kind, _key, offset, value) => {
+    isLarge ||= Number.isNaN(offset) ? typeof listOf(value)[0] === 'bigint' : offset > Number.MAX_SAFE_INTEGER;
+  });
+  return isLarge;
+}
+
 /** Why `visitMessages` would miss messages of this operation; null if it is well-formed. */
 export function transactionObjection({ invocation, completion }: Pair): string | null {
   const value = completion?.value ?? invocation.value;
-  if (completion?.type !== 'ok' || (isList(value) && value.every(isWellFormedStep))) return null;
+  if (completion?.type !== 'ok') return null;
+  if (isList(value) && value.every(isWellFormedStep))
+    return value.some(hasLargeOffset) ? `${invocation.f} returns offsets below 2^53, not ${formatValue(value)}` : null;
   return `${invocation.f} returns [["send", key, message], ["poll", { key: messages }], …], not ${formatValue(value)}`;
+}
+
+const isSend = (step: Json): step is readonly Json[] => isList(step) && step[0] === 'send';
+
+/** Only the completion is checked, so it must have the sends of its invocation. */
+export function sendDoubt(pair: Pair): string | null {
+  const requested = listOf(pair.invocation.value).filter(isSend);
+  if (requested.length === 0) return null;
+  const done = stepsOf(pair).filter(isSend);
+  const isSame = requested.every((send, i) => nameOf(send[1] ?? null) === nameOf(done[i]?.[1] ?? null));
+  return isSame ? null : `${uninterpreted(pair)}: it lacks a send of the invocation`;
 }

@@ -11,6 +11,7 @@ import { casOf } from '../../models/register.ts';
 import { isBundled, type CompleteModel, type TimedOperation } from '../../models/model.ts';
 import { inspectionCalls, kvCalls, registerCalls, setCalls } from '../../models/vocabulary.ts';
 import { operationAt, type Part } from '../part.ts';
+import { wasPresent } from '../../models/set.ts';
 
 /**
  * - `cell`: one value, which every effect replaces.
@@ -103,14 +104,15 @@ function inCell(call: string, operation: TimedOperation): Values {
   return { shows: outcome === 'fail' ? [] : [from], makes: equal(from, to) ? [] : [to] };
 }
 
-function inSet({ f, input, output, outcome }: TimedOperation): Values {
+function inSet(operation: TimedOperation): Values {
+  const { f, input, output, outcome } = operation;
+  const shows = wasPresent(operation) === true ? [input] : [];
   switch (setCalls.known(f)) {
     case 'add':
-      return { makes: [input] };
+      return shows.length > 0 ? { shows } : { makes: [input] };
     case 'remove':
-      return { touches: [input] };
     case 'contains':
-      return outcome === 'ok' && output === true ? { shows: [input] } : { touches: [input] };
+      return shows.length > 0 ? { shows } : { touches: [input] };
     case 'read':
       return outcome === 'ok' ? { shows: listOf(output) } : {};
   }

@@ -67,10 +67,10 @@ export function decideByElement(model: CompleteModel<unknown>, operations: SetOp
   const arrivals = arrivalsOf(operations);
   const departures = departuresOf(operations, arrivals);
   const size = operations.elements.count();
-  /** Elements that may be added again after a remove. Each needs a search. */
-  const open = new Set<number>();
+  /** The contested elements, and those that may be added again after a remove. Each needs a search. */
+  const open = new Set(operations.contested);
   for (let e = 0; e < size; e++) {
-    if (arrivals.due[e] === NEVER) continue;
+    if (arrivals.due[e] === NEVER || open.has(e)) continue;
     const comesAgain = (arrivals.adds[e] as number) > 1 && departures.removes[e] !== 0;
     if (isFoundTooEarly(arrivals, e) || (!comesAgain && !canLeave(departures, e))) {
       return { kind: 'invalid', core: core(operations, arrivals, departures, e) };
@@ -84,7 +84,7 @@ export function decideByElement(model: CompleteModel<unknown>, operations: SetOp
     kind: 'valid',
     witness() {
       const orders = searched.orders();
-      const rankCount = Math.max(ranks.after + 1, ...orders.map(({ length }) => length));
+      const rankCount = orders.reduce((most, { length }) => Math.max(most, length), ranks.after + 1);
       const instants = new Float64Array(operations.part.count).fill(NaN);
       setInstants(instants, rankCount, operations, arrivals, departures, open);
       for (const order of orders) setInstantsBy(instants, rankCount, operations, order);

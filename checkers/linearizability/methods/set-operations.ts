@@ -7,6 +7,7 @@ import { bagElements, type Bag } from '../../models/bag.ts';
 import { setCalls } from '../../models/vocabulary.ts';
 import type { Part } from '../part.ts';
 import { elementNumbers, type Elements } from './elements.ts';
+import { reportedChange } from '../../models/set.ts';
 
 /** The kinds of operations. `has` and `lacks` are membership tests by their result; a `read` concerns all elements. */
 export const kinds = { add: 0, remove: 1, has: 2, lacks: 3, read: 4, nothing: 5 } as const;
@@ -33,6 +34,8 @@ export interface SetOperations {
   readonly initial: number;
   /** How many there are of each of `kinds`. */
   readonly counts: Int32Array;
+  /** The elements that need a search, because an add or a remove says that it, and no other, has changed the set. */
+  readonly contested: ReadonlySet<number>;
 }
 
 /**
@@ -48,13 +51,21 @@ export function setOperations(part: Part, init: unknown): SetOperations | { read
   for (const value of bagElements(init as Bag)) elements.numberOf(value);
   const initial = elements.count();
   const counts = new Int32Array(Object.keys(kinds).length);
+  const effective: number[] = [];
   for (let i = 0; i < count; i++) {
     if (outcome[i] === outcomes.mismatch) return null;
     const call = calls[f[i] as number];
     const happened = outcome[i] === outcomes.ok;
     let what: number = kinds.nothing;
-    if (call === 'add' || call === 'remove') what = kinds[call];
-    else if (happened) {
+    if (call === 'add' || call === 'remove') {
+      const changed = reportedChange(
+        columns.values[input[i] as number] as Json,
+        columns.values[output[i] as number] as Json,
+      );
+      // An update that changed nothing is a membership test.
+      what = changed !== false ? kinds[call] : call === 'add' ? kinds.has : kinds.lacks;
+      if (changed === true) effective.push(i);
+    } else if (happened) {
       const answer = columns.values[output[i] as number] as Json;
       if (call === 'read') {
         if (output[i] !== ABSENT && !isList(answer)) return { strange: i };
@@ -68,7 +79,31 @@ export function setOperations(part: Part, init: unknown): SetOperations | { read
     counts[what] = (counts[what] as number) + 1;
     if (what < kinds.read) element[i] = elements.numberOf(columns.values[input[i] as number] as Json);
   }
-  return { part, kind, element, returned, elements, initial, counts };
+  const operations = { part, kind, element, returned, elements, initial, counts };
+  return { ...operations, contested: contestedElements(operations, effective) };
+}
+
+/**
+ * `effective` are the updates that say that they changed the set. That is so anyway for the only add of an element, and
+ * for its only remove if the add has returned before.
+ */
+function contestedElements(
+  operations: Omit<SetOperations, 'contested'>,
+  effective: readonly number[],
+): ReadonlySet<number> {
+  const contested = new Set<number>();
+  if (effective.length === 0) return contested;
+  const { part, kind, element } = operations;
+  const { adds, due } = arrivalsOf(operations);
+  const removes = new Int32Array(adds.length);
+  for (let i = 0; i < part.count; i++) if (kind[i] === kinds.remove) (removes[element[i] as number] as number)++;
+  for (const i of effective) {
+    const e = element[i] as number;
+    const isImplied =
+      kind[i] === kinds.add ? adds[e] === 1 : removes[e] === 1 && (due[e] as number) < (part.invoked[i] as number);
+    if (!isImplied) contested.add(e);
+  }
+  return contested;
 }
 
 /** The list that a read returned. An empty set may be recorded as absent. */
@@ -90,7 +125,14 @@ export interface Arrivals {
   readonly dueBy: Int32Array;
 }
 
-export function arrivalsOf({ part, kind, element, returned, elements, initial }: SetOperations): Arrivals {
+export function arrivalsOf({
+  part,
+  kind,
+  element,
+  returned,
+  elements,
+  initial,
+}: Omit<SetOperations, 'contested'>): Arrivals {
   const { count, invoked } = part;
   const size = elements.count();
   const adds = new Int32Array(size);

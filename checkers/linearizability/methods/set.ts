@@ -14,7 +14,11 @@ export const setChain: Method = {
   decide: ({ init }, part) =>
     isRemovedFrom(part)
       ? { kind: 'inapplicable', why: 'elements were removed' }
-      : decided(setOperations(part, init), decideGrowing),
+      : decided(setOperations(part, init), (operations) =>
+          operations.contested.size === 0
+            ? decideGrowing(operations)
+            : { kind: 'inapplicable', why: 'one of several adds of an element says that it was the first' },
+        ),
 };
 
 /**

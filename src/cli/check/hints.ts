@@ -39,6 +39,8 @@ export async function modelHints(
   };
   const first = said.init === undefined && !valid ? readAtFirst(columns) : undefined;
   const hints = first !== undefined && (await answer(() => again(columns, first))) === true ? [initHint(first)] : [];
+  const isOfSet = !valid && model.name === 'set';
+  if (isOfSet && (await again({ ...columns, ignoresUpdateResults: true })) === true) hints.push(setResultsHint);
   const other =
     said.failedCas === undefined && !failures.some(isWithoutFailed) ? withOtherMeaning(columns, valid) : null;
   if (other === null || (await answer(() => again(other))) !== !valid) return hints;
@@ -47,6 +49,9 @@ export async function modelHints(
     : 'It is valid if a failed cas says nothing about the value: to assume that, pass --failed-cas nothing.';
   return [...hints, hint];
 }
+
+const setResultsHint =
+  'It is valid if the results of add and remove do not say whether the set changed: to assume that, pass --ignore update-results.';
 
 /** True if the counterexample has no failed operation, so that the meaning of a failed cas is irrelevant. */
 const isWithoutFailed = ({ shrunk }: Failure): boolean =>

@@ -5,7 +5,7 @@ import { describeStrongest, titleOf, type SpectrumModel } from '../../../checker
 import { spectrumSummary, type SpectrumResult, type SpectrumVerdict } from '../../../checkers/spectrum/spectrum.ts';
 import { isTransaction } from '../../../checkers/models/micro-operations.ts';
 import type { Model } from '../../../checkers/models/model.ts';
-import { withSummary } from '../../../checkers/verdict.ts';
+import { withObjectedLine, withSummary } from '../../../checkers/verdict.ts';
 import { describeReason } from '../../../reports/run/spectrum.ts';
 import type { Colours } from '../../../reports/text/terminal.ts';
 import { number, shorten } from '../../../reports/format/values.ts';
@@ -52,8 +52,10 @@ export function ofConsistency(
       const timeBudgetMs = total === undefined ? undefined : Math.max(1, Math.round(total - spentMs));
       const asked = { ...options, ...omitUndefined({ init, timeBudgetMs }) };
       const placed = await place({ bytes, columns, options: asked }, signal);
-      const verdict = withSummary(requireCoverage(placed, read, model), spectrumSummary);
+      const verdict = withSummary(requireCoverage(withObjectedLine(placed, lineOf), read, model), spectrumSummary);
       const dataType = model && (await prepareChoice(model, columns)).model;
+      const { objectedAt } = verdict;
+      const unclear = objectedAt === undefined ? undefined : `Some models can't check line ${lineOf(objectedAt)}.`;
       const { promised, reason, strongest, of: kind, assumed = [] } = verdict;
       return {
         verdict,
@@ -67,7 +69,7 @@ export function ofConsistency(
         decidedBy: strongest.map((one) => titleOf(one, kind)).join(', '),
         lines: (colours) => ({
           says: [
-            ...(reason === undefined ? [] : [reason]),
+            ...[reason ?? unclear, verdict.advice].filter((sentence) => sentence !== undefined),
             ...spectrumLines(verdict, colours, lineOf, dataType),
             '',
             ...anomalyLines(verdict),

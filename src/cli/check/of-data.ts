@@ -2,9 +2,9 @@
 
 import { proofLines, notKnown, type DataVerdict } from '../../../checkers/data/data-checker.ts';
 import { leadOf, leadSentences } from '../../../reports/run/lead.ts';
-import { dataChecker, dataKinds, type DataKindName } from '../../workloads/index.ts';
+import { dataKinds, recordingChecker, type DataKindName } from '../../workloads/index.ts';
 import { untested } from '../../../checkers/service.ts';
-import { judge } from '../../../checkers/verdict.ts';
+import { withObjectedLine, judge } from '../../../checkers/verdict.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { linesOf, wholeHistoryOf } from '../../history/history-of.ts';
 import type { Json } from '../../history/operation.ts';
@@ -35,7 +35,9 @@ export const ofData = ({ read: how, checker, options, init }: DataOptions): Ques
   read: { ...how, run: true, internsValues: false },
   decide(read) {
     const { history, clientOf } = wholeHistoryOf(read.columns);
-    const whole = judge(dataChecker(checker, options), history);
+    const lineOf = linesOf(read);
+    const found = judge(recordingChecker(checker, read.columns, options), history);
+    const whole = withObjectedLine(found, (index) => lineOf(clientOf(index)));
     const { summary, ...judged } = withIndices(whole, clientOf);
     const open =
       notKnown(history, read.columns.unread, checker, dataKinds[checker]) ?? initObjection(init ?? null, checker);
@@ -46,7 +48,6 @@ export const ofData = ({ read: how, checker, options, init }: DataOptions): Ques
         : idle === null
           ? { ...judged, ...omitUndefined({ summary }) }
           : { ...judged, ...idle, valid: 'unknown' };
-    const lineOf = linesOf(read);
     return {
       verdict,
       asked: checker,

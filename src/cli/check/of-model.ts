@@ -3,7 +3,7 @@
 import type * as lines from '../../../checkers/explanation/lines.ts';
 import { linearizableSummary } from '../../../checkers/linearizability/conclusion.ts';
 import type { LinearizableVerdict } from '../../../checkers/linearizability/verdict.ts';
-import { withSummary } from '../../../checkers/verdict.ts';
+import { withObjectedLine, withSummary } from '../../../checkers/verdict.ts';
 import { count, number } from '../../../reports/format/values.ts';
 import { prepareChoice, type ModelChoice } from './model-choice.ts';
 import { checkInParallel, type ParallelOptions } from './workers/parallel.ts';
@@ -35,7 +35,7 @@ export const ofModel = ({ model: asked, read: how, check, said = {} }: ModelOpti
     });
     // Count operations as a reader of the file would, including failed ones.
     const verdict = withSummary(
-      { ...requireCoverage(found, read, model), operations: read.columns.count },
+      { ...requireCoverage(withObjectedLine(found, read.lineOf), read, model), operations: read.columns.count },
       linearizableSummary,
     );
     const proof = verdict.valid === false && check.evidence !== false ? await proofOf(verdict, read, model) : () => [];
@@ -79,7 +79,7 @@ function linesOf(verdict: LinearizableVerdict): Omit<AnswerLines, 'proof'> {
   const decided = total === 0 || method === '' ? '' : ` ${valid === 'unknown' ? 'not ' : ''}decided by ${method}`;
   return {
     says: [
-      ...(reason === undefined ? [] : [reason]),
+      ...[reason, verdict.advice].filter((sentence) => sentence !== undefined),
       ...(valid === 'unknown' && raise.length > 0 ? [`A higher ${raise.join(' or ')} may decide it.`] : []),
     ],
     how: `${total > 1 ? ` on ${number(total)} keys` : ''}${decided}`,

@@ -246,6 +246,7 @@ function finished(
   const { rows, left } = statements?.joined(whole, builder, lists !== null) ?? whole;
   return order.ordered({
     ...rows,
+    ...(account.ignores('update-results') && { ignoresUpdateResults: true }),
     ...(left.length === 0 ? {} : { unread: left }),
     ...(lists === null ? {} : { lists: lists.columns(rows.count) }),
     ...(run === null ? {} : { run: run.columns(order.positions) }),

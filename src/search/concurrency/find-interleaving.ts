@@ -20,6 +20,8 @@ import { reportOf, type ConcurrencyResult, type Counterexample } from './counter
 import { scenarios, type Scenario } from './scenario.ts';
 import { minimized, orderOf, stillFails, type RunBudget, type Failing, type TryRun } from './shrink.ts';
 import { drawn, guided } from './strategy.ts';
+import { ofRun } from '../../history/columns.ts';
+import { columnsOf } from '../../history/columns-builder.ts';
 
 /**
  * A directed run is unfair: it may keep a spinning process running forever. It is cut off at this multiple of the
@@ -147,7 +149,10 @@ function describeFailure<State>(
 ): Omit<Counterexample, 'text' | 'path'> {
   const { history } = execution;
   const { failure } = judgement;
-  const verdict = failure === 'not-linearizable' ? checkLinearizable(history, model, { timeBudgetMs: checkMs }) : null;
+  const verdict =
+    failure === 'not-linearizable'
+      ? checkLinearizable(ofRun(columnsOf(history)), model, { timeBudgetMs: checkMs })
+      : null;
   return {
     failure,
     reason: verdict?.reason ?? judgement.reason,

@@ -6,6 +6,8 @@ import { UsageError } from '../../core/errors.ts';
 import { stillIn, type Execution } from './execution.ts';
 import type { Settings } from './concurrency-options.ts';
 import { callText, valueText } from './value-text.ts';
+import { ofRun } from '../../history/columns.ts';
+import { columnsOf } from '../../history/columns-builder.ts';
 
 /**
  * - `not-linearizable`: no order of the operations explains what they returned;
@@ -36,7 +38,10 @@ export function judgeOf<Subject, State>(settings: Settings<Subject>, model: Mode
       const reason = `p${process} threw in ${callText(call.name, call.args)}: ${valueText(thrown)}`;
       return { kind: 'fails', failure: 'thrown', reason };
     }
-    const verdict = checkLinearizable(history, model, { timeBudgetMs: limits.checkMs, evidence: false });
+    const verdict = checkLinearizable(ofRun(columnsOf(history)), model, {
+      timeBudgetMs: limits.checkMs,
+      evidence: false,
+    });
     if (verdict.valid === false) {
       return { kind: 'fails', failure: 'not-linearizable', reason: verdict.reason ?? 'not linearizable' };
     }

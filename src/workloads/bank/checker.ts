@@ -24,11 +24,13 @@ import {
   type DataKind,
   type Finding,
 } from '../../../checkers/data/data-checker.ts';
+import { acknowledgedUpdates, isCalled } from '../../../checkers/data/results.ts';
+import { isIntegral, numericOf, plus, rounded, roundingError, type Numeric } from '../../core/numeric.ts';
 
 interface Balances {
   readonly read: Pair;
   readonly byAccount: Fields;
-  readonly total: number;
+  readonly total: Numeric;
 }
 
 const isRead = ({ invocation: { f, value } }: Pair): boolean => f === 'read' || (f === 'txn' && hasOnly(value, 'r'));
@@ -39,18 +41,39 @@ function parseBalances(value: Json, names: readonly Json[] = []): Balances['byAc
   const accessed = accesses(value, 'r');
   if (accessed !== null)
     return Object.fromEntries(Array.from(accessed, ([account, balance]) => [account, balance ?? 0]));
-  const isVector = isList(value) && value.every((balance) => balance === null || typeof balance === 'number');
+  const isVector = isList(value) && value.every((balance) => balance === null || numericOf(balance) !== null);
   return isVector ? Object.fromEntries(value.map((balance, i) => [nameOf(names[i] ?? i), balance])) : null;
 }
 
 function balancesOf(read: Pair, { accounts }: BankOptions): Balances {
   const byAccount = parseBalances(read.completion?.value ?? null, accounts ?? []) ?? {};
-  const total = Object.values(byAccount).reduce<number>(
-    (sum, balance) => sum + (typeof balance === 'number' ? balance : 0),
-    0,
-  );
+  const total = Object.values(byAccount).reduce<Numeric>((sum, balance) => plus(sum, numericOf(balance) ?? 0), 0);
   return { read, byAccount, total };
 }
+
+/**
+ * How far a correct total may be off; 0 for integers. Adding up fractions rounds once for each account. If the balances
+ * show rounding themselves, the system computes in floating point, and each of its `operations` may add an error.
+ */
+function toleranceOf(reads: readonly Balances[], operations: number): number {
+  if (reads.every(({ byAccount }) => Object.values(byAccount).every(isIntegral))) return 0;
+  let [magnitude, accounts, isFloating] = [0, 0, false];
+  for (const { byAccount } of reads) {
+    const balances = Object.values(byAccount).filter((balance) => typeof balance === 'number');
+    if (balances.every(isIntegral)) continue;
+    magnitude = Math.max(
+      magnitude,
+      balances.reduce((sum, balance) => sum + Math.abs(balance), 0),
+    );
+    accounts = Math.max(accounts, balances.length);
+    isFloating ||= balances.some((balance) => rounded(balance) !== balance);
+  }
+  return roundingError(magnitude, accounts + (isFloating ? operations : 0));
+}
+
+/** `--set` passes a 64-bit integer as a string. */
+const expectedTotal = (total: Json): Numeric =>
+  numericOf(typeof total === 'string' && /^-?\d+$/.test(total) ? BigInt(total) : total) ?? NaN;
 
 export interface BankOptions extends Readonly<Record<string, Json>> {
   /** The expected total of all accounts; null: any total, as long as all reads agree. */
@@ -64,6 +87,7 @@ export interface BankOptions extends Readonly<Record<string, Json>> {
 export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
   description: 'reads of all accounts that see money appear or vanish, or accounts that were overdrawn',
   operations: ['transfer', 'read', 'txn'],
+  ...acknowledgedUpdates(isCalled('transfer')),
   options: { total: null, accounts: null, negative: false },
   objection: (pair) =>
     isRead(pair) ? resultObjection(pair, 'balances by account', (value) => parseBalances(value) !== null) : null,
@@ -71,7 +95,8 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
     const reads = operations.filter((pair) => isRead(pair) && isOk(pair)).map((read) => balancesOf(read, options));
     const accounts = options.accounts === null ? null : new Set(options.accounts.map(String));
     const mostCommon = options.total === null ? mostFrequent(reads) : null;
-    const total = options.total ?? mostCommon?.total;
+    const total = mostCommon?.total ?? expectedTotal(options.total);
+    const tolerance = toleranceOf(reads, operations.length);
     /** The number of wrong totals so far. Only the first gets a full explanation. */
     let explained = 0;
     const findings = reads.flatMap(({ read, byAccount, total: sum }): readonly Finding[] => {
@@ -86,23 +111,21 @@ export const bankKind: DataKind<'transfers' | 'reads', BankOptions> = {
         accounts === null ? undefined : Object.keys(byAccount).find((account) => !accounts.has(account));
       if (unknownAccount !== undefined)
         return says('unknown-account', `an account ${unknownAccount}, which does not exist`);
-      const empty = find((balance) => typeof balance !== 'number');
+      const empty = find((balance) => numericOf(balance) === null);
       if (empty !== undefined)
         return says('no-balance', `${formatValue(empty[1])} as the balance of account ${empty[0]}`);
-      if (sum !== total) {
+      if (!(Math.abs(Number(plus(sum, -total))) <= tolerance)) {
         const proof =
-          mostCommon === null
-            ? `the accounts hold ${total ?? 0}`
-            : `${readerOf(mostCommon.read)} read ${mostCommon.total}`;
+          mostCommon === null ? `the accounts hold ${total}` : `${readerOf(mostCommon.read)} read ${rounded(total)}`;
         const isFirst = explained++ === 0;
         const why =
-          mostCommon === null && isFirst
-            ? paidTooMuch({ read, byAccount, total: sum }, reads, operations, total ?? 0)
+          mostCommon === null && isFirst && tolerance === 0
+            ? paidTooMuch({ read, byAccount, total: sum }, reads, operations, total)
             : null;
         const others = mostCommon === null ? (why?.others ?? []) : [mostCommon.read];
-        return says('wrong-total', `${sum} in all accounts together, and ${proof}${why?.text ?? ''}`, others);
+        return says('wrong-total', `${rounded(sum)} in all accounts together, and ${proof}${why?.text ?? ''}`, others);
       }
-      const overdrawn = find((balance) => typeof balance === 'number' && balance < 0);
+      const overdrawn = find((balance) => (numericOf(balance) ?? 0) < -tolerance);
       if (overdrawn === undefined || options.negative) return [];
       return says('overdrawn', `${formatValue(overdrawn[1])} as the balance of account ${overdrawn[0]}`);
     });
@@ -125,7 +148,7 @@ function paidTooMuch(
   wrong: Balances,
   reads: readonly Balances[],
   operations: readonly Pair[],
-  total: number,
+  total: Numeric,
 ): { readonly text: string; readonly others: readonly Pair[] } | null {
   const before = reads.findLast(({ read, total: sum }) => sum === total && acknowledgedAt(read) < indexOf(wrong.read));
   if (before === undefined) return null;
@@ -174,6 +197,6 @@ interface Moved {
 
 /** The first read with the total that most reads have. */
 function mostFrequent(reads: readonly Balances[]): Balances | null {
-  const byTotal = [...Map.groupBy(reads, ({ total }) => total).values()];
+  const byTotal = [...Map.groupBy(reads, ({ total }) => rounded(total)).values()];
   return byTotal.reduce<readonly Balances[]>((best, each) => (each.length > best.length ? each : best), [])[0] ?? null;
 }

@@ -18,6 +18,7 @@ import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import { isTransfer, opening, readIn, readObjection, type Read, type Transfer } from './answers.ts';
+import { acknowledgedUpdates, isCalled } from '../../../checkers/data/results.ts';
 
 type Say = (kind: string, why: string, others?: readonly (Pair | undefined)[]) => void;
 
@@ -89,6 +90,7 @@ export const transfersKind: DataKind<'transfers' | 'reads', { readonly waitsMost
   description:
     'chains that show money from nowhere, money that was spent twice, or wrong balances, and transfers that are forgotten',
   operations: ['transfer', 'read'],
+  ...acknowledgedUpdates(isCalled('transfer')),
   /**
    * All transfers must be in the chain this long after the last transfer and the last fault. Null: no such guarantee.
    */

@@ -26,6 +26,8 @@ import {
   type DataKind,
   type Finding,
 } from '../../../checkers/data/data-checker.ts';
+import { uninterpreted, updateDoubt, type ResultRules } from '../../../checkers/data/results.ts';
+import { numericOf, roundingError } from '../../core/numeric.ts';
 
 /** By how much an `add` or a `subtract` that may have happened changes the counter; 0 for everything else. */
 function amountOf(pair: Pair): number {
@@ -37,15 +39,42 @@ function amountOf(pair: Pair): number {
 }
 
 function objection({ invocation: { f, value } }: Pair): string | null {
+  if (typeof numericOf(value) === 'bigint')
+    return `${f} takes a number below 2^53, not ${formatValue(value)}: use --model counter`;
   const isAmount = value === null || typeof value === 'number';
   return isAmount || counterCalls.of(f) === 'read' ? null : `${f} takes a number, not ${formatValue(value)}`;
 }
+
+const resultRules: ResultRules = {
+  meaningOfFalse: ({ invocation }) => (counterCalls.of(invocation.f) === 'read' ? undefined : 'fail'),
+  doubt(pair) {
+    const call = counterCalls.of(pair.invocation.f);
+    if (call === undefined || call === 'read') return null;
+    return call === 'add' || call === 'subtract' ? updateDoubt(pair) : `${uninterpreted(pair)}: use --model counter`;
+  },
+};
+
+/** How far a correct sum may be from the one computed here: sums of fractions, or beyond 2^53, depend on their order. */
+function toleranceOf(adds: readonly Pair[]): number {
+  let magnitude = 0;
+  let areIntegers = true;
+  for (const add of adds) {
+    const amount = amountOf(add);
+    magnitude += Math.abs(amount);
+    areIntegers &&= Number.isInteger(amount);
+  }
+  return areIntegers && Number.isSafeInteger(magnitude) ? 0 : roundingError(magnitude, adds.length);
+}
+
+const roundingDoubt = (tolerance: number): string | null =>
+  tolerance < 1 ? null : 'the sums are too large for this checker to compute exactly: use --model counter';
 
 const readsOf = (operations: readonly Pair[]): readonly Pair[] =>
   operations.filter((pair) => isOk(pair) && counterCalls.of(pair.invocation.f) === 'read');
 
 /** What a read saw; null is the 0 of a counter that was never touched. */
-const seenBy = ({ completion }: Pair): Json => completion?.value ?? 0;
+const seenBy = ({ completion }: Pair): Json =>
+  typeof completion?.value === 'bigint' ? Number(completion.value) : (completion?.value ?? 0);
 
 /** How many of the latest operations are cited as evidence for a wrong sum. */
 const namedMax = 8;
@@ -63,6 +92,7 @@ const noNumber = (read: Pair): Finding => {
 export const counterKind: DataKind<'adds' | 'reads'> = {
   description: 'values of a counter that no subset of the concurrent additions explains',
   operations: ['add', 'subtract', 'read'],
+  ...resultRules,
   knows: (f) => counterCalls.of(f) !== undefined,
   options: {},
   objection,
@@ -72,7 +102,8 @@ export const counterKind: DataKind<'adds' | 'reads'> = {
     const adds = operations.filter((pair) => amountOf(pair) !== 0);
     const ended = adds.filter(isOk).sort((a, b) => (a.completion?.index ?? 0) - (b.completion?.index ?? 0));
     const [certain, begun] = [runningSum(ended, acknowledgedAt), runningSum(adds, indexOf)];
-    const concurrentWith = concurrentAdds(adds);
+    const tolerance = toleranceOf(adds);
+    const concurrentWith = tolerance === 0 ? concurrentAdds(adds) : () => undefined;
     for (const read of reads) {
       const value = seenBy(read);
       if (typeof value !== 'number') {
@@ -83,7 +114,7 @@ export const counterKind: DataKind<'adds' | 'reads'> = {
       const possible = begun(read.completion?.index ?? 0);
       const least = sure.positive + possible.negative;
       const most = possible.positive + sure.negative;
-      if (value >= least && value <= most) {
+      if (value >= least - tolerance && value <= most + tolerance) {
         const open = value === least || value === most ? undefined : concurrentWith(read, sure.count, possible.count);
         if (open !== undefined) findings.push(...noSubset(read, value, sure.positive + sure.negative, open));
         continue;
@@ -96,7 +127,12 @@ export const counterKind: DataKind<'adds' | 'reads'> = {
       const others = (value > most ? adds : ended).slice(Math.max(0, last - namedMax), last).map(indexOf);
       findings.push({ kind: value > most ? 'too-high' : 'too-low', reason, operation: indexOf(read), others });
     }
-    return { findings, counts: { adds: ended.length, reads: reads.length }, unchecked: unreadUpdates(reads, adds) };
+    return {
+      findings,
+      counts: { adds: ended.length, reads: reads.length },
+      unchecked: unreadUpdates(reads, adds),
+      doubt: roundingDoubt(tolerance),
+    };
   },
   tested: 'reads',
   untested: 'the counter was never read',
@@ -113,8 +149,6 @@ const concurrentMax = 10;
 function concurrentAdds(
   adds: readonly Pair[],
 ): (read: Pair, sure: number, possible: number) => readonly Pair[] | undefined {
-  // Sums of fractions depend on their order.
-  if (!adds.every((add) => Number.isInteger(amountOf(add)))) return () => undefined;
   let open: Pair[] = [];
   let next = 0;
   return (read, sure, possible) => {
@@ -160,7 +194,7 @@ function runningSum(adds: readonly Pair[], at: (add: Pair) => number): (index: n
 const sumsMax = 100_000;
 
 /** Whether a value is a sum of some of `amounts`. Equal amounts are taken in packs of 1, 2, 4, …, so that many cost little. */
-function sumsOf(amounts: readonly number[]): (value: number) => boolean {
+function sumsOf(amounts: readonly number[], tolerance: number): (value: number) => boolean {
   let sums: ReadonlySet<number> | null = new Set([0]);
   for (const [amount, { length }] of Map.groupBy(amounts, (each) => each)) {
     for (let left = length, pack = 1; left > 0 && sums !== null; left -= pack, pack = Math.min(2 * pack, left)) {
@@ -169,10 +203,11 @@ function sumsOf(amounts: readonly number[]): (value: number) => boolean {
       if (sums.size > sumsMax) sums = null;
     }
   }
-  if (sums !== null) return (value) => sums.has(value);
+  if (sums !== null)
+    return (value) => sums.has(value) || (tolerance > 0 && [...sums].some((sum) => Math.abs(sum - value) <= tolerance));
   const least = amounts.reduce((sum, amount) => sum + Math.min(0, amount), 0);
   const most = amounts.reduce((sum, amount) => sum + Math.max(0, amount), 0);
-  return (value) => value >= least && value <= most;
+  return (value) => value >= least - tolerance && value <= most + tolerance;
 }
 
 interface LastSums {
@@ -182,12 +217,13 @@ interface LastSums {
   isKnown(add: Pair): boolean;
   /** One correct final read is enough, since nodes may lag. */
   readonly isAnyEnough: boolean;
+  readonly tolerance: number;
 }
 
-function wrongSums(adds: readonly Pair[], { finals, isKnown, isAnyEnough }: LastSums): readonly Finding[] {
+function wrongSums(adds: readonly Pair[], { finals, isKnown, isAnyEnough, tolerance }: LastSums): readonly Finding[] {
   const known = adds.filter(isKnown).reduce((sum, add) => sum + amountOf(add), 0);
   const doubtful = adds.filter((add) => !isKnown(add));
-  const isSum = sumsOf(doubtful.map(amountOf));
+  const isSum = sumsOf(doubtful.map(amountOf), tolerance);
   const findings = finals.flatMap((read): readonly Finding[] => {
     const value = seenBy(read);
     if (typeof value !== 'number') return [noNumber(read)];
@@ -211,6 +247,7 @@ function wrongSums(adds: readonly Pair[], { finals, isKnown, isAnyEnough }: Last
 export const pnCounterKind: DataKind<'adds' | 'reads'> = {
   description: 'last values of a counter that lack an acknowledged addition, or have one too many',
   operations: ['add', 'subtract', 'read'],
+  ...resultRules,
   knows: (f) => counterCalls.of(f) !== undefined,
   options: {},
   objection,
@@ -219,8 +256,10 @@ export const pnCounterKind: DataKind<'adds' | 'reads'> = {
     const finals = finalReads(readsOf(operations), adds);
     const begun = finals.reduce((first, read) => Math.min(first, indexOf(read)), Infinity);
     const isKnown = (add: Pair): boolean => isOk(add) && (add.completion?.index ?? Infinity) < begun;
-    const findings = wrongSums(adds, { finals, isKnown, isAnyEnough: false });
+    const tolerance = toleranceOf(adds);
+    const findings = wrongSums(adds, { finals, isKnown, isAnyEnough: false, tolerance });
     return {
+      doubt: roundingDoubt(tolerance),
       findings,
       counts: { adds: adds.filter(isOk).length, reads: finals.length },
       unchecked: unreadUpdates(finals, adds),
@@ -241,7 +280,12 @@ export const settledCounter = ({ mayLose }: LesserPromise): DataKind<'adds' | 'r
   examine(operations) {
     const adds = operations.filter((pair) => amountOf(pair) !== 0);
     const finals = [...settledReads(readsOf(operations), adds).values()];
-    const findings = wrongSums(adds, { finals, isKnown: (add) => isOk(add) && !mayLose, isAnyEnough: true });
+    const findings = wrongSums(adds, {
+      finals,
+      isKnown: (add) => isOk(add) && !mayLose,
+      isAnyEnough: true,
+      tolerance: toleranceOf(adds),
+    });
     return {
       findings,
       counts: { adds: adds.filter(isOk).length, reads: finals.length },

@@ -32,6 +32,7 @@ import { fieldsOf, isList, listOf, formatValue, type Json } from '../../core/jso
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import { crdtPicture } from './picture.ts';
+import { acknowledgedUpdates } from '../../../checkers/data/results.ts';
 
 /** How many of the latest updates that a replica had seen are cited as evidence. */
 const provingMost = 8;
@@ -108,6 +109,9 @@ export const crdtKind: DataKind<'answers' | 'undecided'> = {
   description: 'replicated data types whose state does not follow from the updates that the replica has seen',
   operations: ['read', 'increment', 'add', 'remove', 'write', 'put', 'insert', 'delete'],
   options: {},
+  ...acknowledgedUpdates(
+    ({ invocation, completion }) => invocation.f !== 'read' && reportedState(completion?.value ?? null) === null,
+  ),
   objection(pair) {
     const { f, key = null } = pair.invocation;
     if (!Object.hasOwn(definitions, typeOf(pair)))

@@ -31,6 +31,7 @@ import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
 import { deliveriesPicture } from './picture.ts';
+import { acknowledgedUpdates, isCalled } from '../../../checkers/data/results.ts';
 
 interface Read {
   readonly pair: Pair;
@@ -233,6 +234,7 @@ function oneOrder(reads: readonly Read[], add: Add): void {
 export const deliveriesKind: DataKind<'delivered' | 'reads', { readonly settlesWithinS: number }> = {
   description: 'broadcast messages that are lost, duplicated, never sent, or delivered out of the guaranteed order',
   operations: ['send', 'read'],
+  ...acknowledgedUpdates(isCalled('send')),
   /** All messages must be delivered everywhere this long after the last send and the last fault. */
   options: { settlesWithinS: 0 },
   objection: (pair) => (pair.invocation.f === 'read' ? resultObjection(pair, '{ order, delivered }', isReport) : null),

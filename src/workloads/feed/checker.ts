@@ -8,6 +8,7 @@ import { fieldsOf, listOf, textOf } from '../../core/json.ts';
 import { count } from '../../history/format.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { feedPicture } from './picture.ts';
+import { acknowledgedUpdates, isCalled } from '../../../checkers/data/results.ts';
 
 /** One bug shows in hundreds of streams, and would push the others out of a verdict's list. */
 function firstOfEachKind(findings: readonly Finding[], operations: readonly Pair[]): readonly Finding[] {
@@ -35,6 +36,7 @@ function finalCoverage(operations: readonly Pair[]): { readonly unchecked?: stri
 export const feedKind: DataKind<'changes' | 'streams' | 'delivered', Guarantees> = {
   description: 'changes that a stream missed, repeated or reordered; wrong markers; positions that fall or conflict',
   operations: ['change', 'read', 'watch', 'compact'],
+  ...acknowledgedUpdates(isCalled('compact')),
   options: defaultGuarantees,
   isWhole: true,
   objection,

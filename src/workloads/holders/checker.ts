@@ -5,13 +5,14 @@
 
 import { firstWhere } from '../../core/arrays.ts';
 import { fieldsOf, formatValue } from '../../core/json.ts';
-import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count, duration } from '../../history/format.ts';
 import { indexOf, isOk, processOf, type DataKind, type Finding } from '../../../checkers/data/data-checker.ts';
 import { excessOf, holdingsOf, sizeOf, type Excess, type Holding } from './holdings.ts';
 import { checkFreeAtEnd } from './free-at-end.ts';
 import { holdersPicture } from './picture.ts';
+import { numericOf, type Numeric } from '../../core/numeric.ts';
+import { isCalled, uninterpreted, updateDoubt } from '../../../checkers/data/results.ts';
 
 const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
@@ -101,7 +102,7 @@ const releasedMax = 4;
  */
 function orderFindings(known: readonly OfToken[]): readonly Finding[] {
   const findings: Finding[] = [];
-  const given = new Map<number, OfToken>();
+  const given = new Map<Numeric, OfToken>();
   for (const one of known) {
     const before = one.place === 0 ? given.get(one.token) : undefined;
     if (before !== undefined)
@@ -139,6 +140,22 @@ function contradiction(kind: string, first: OfToken, second: OfToken, why: strin
   return { kind, reason, operation: indexOf(second.pair), others: [indexOf(first.pair)] };
 }
 
+const takesToken = isCalled('renew', 'release');
+
+function tokenOf(pair: Pair): Numeric | null {
+  const { invocation, completion } = pair;
+  if (invocation.f === 'observe') return numericOf(fieldsOf(completion?.value)['token']);
+  return (takesToken(pair) ? numericOf(invocation.value) : null) ?? numericOf(completion?.value);
+}
+
+/** An acquire returns a token, or says whether it succeeded. */
+function resultDoubt(pair: Pair): string | null {
+  if (takesToken(pair))
+    return tokenOf(pair) === numericOf(pair.completion?.value) && tokenOf(pair) !== null ? null : updateDoubt(pair);
+  if (pair.invocation.f !== 'acquire' || pair.completion?.value === false || tokenOf(pair) !== null) return null;
+  return updateDoubt(pair) === null ? null : `${uninterpreted(pair)}: a token is a number`;
+}
+
 /** The successful operations that have a token, in invocation order. */
 function withTokens(operations: readonly Pair[], most: number): readonly OfToken[] {
   const known: OfToken[] = [];
@@ -146,9 +163,8 @@ function withTokens(operations: readonly Pair[], most: number): readonly OfToken
     const { invocation, completion } = pair;
     const place = places[invocation.f];
     if (completion?.type !== 'ok' || place === undefined || (most > 1 && place > 0)) continue;
-    const { value } = completion;
-    const token = invocation.f === 'observe' ? (value as { readonly token?: Json } | null)?.token : value;
-    if (typeof token === 'number') known.push({ pair, token, place });
+    const token = tokenOf(pair);
+    if (token !== null) known.push({ pair, token, place });
   }
   return known;
 }
@@ -158,17 +174,17 @@ function straysIn(known: readonly OfToken[]): readonly OfToken[] {
   const given = known
     .filter(({ place }) => place === 0)
     .sort((a, b) => (a.pair.completion?.index ?? 0) - (b.pair.completion?.index ?? 0));
-  let [next, newest] = [0, -Infinity];
+  let [next, newest]: [number, Numeric] = [0, -Infinity];
   return known.filter(({ pair, token }) => {
     for (let one = given[next]; (one?.pair.completion?.index ?? Infinity) < indexOf(pair); one = given[++next])
-      newest = Math.max(newest, one?.token ?? 0);
+      if (one !== undefined && one.token > newest) newest = one.token;
     return ['renew', 'release'].includes(pair.invocation.f) && token < newest;
   });
 }
 
 interface OfToken {
   readonly pair: Pair;
-  readonly token: number;
+  readonly token: Numeric;
   readonly place: number;
 }
 
@@ -183,6 +199,8 @@ const sentence = ({ pair, token }: OfToken): string => {
 export const holdersKind: DataKind<'acquired' | 'renewed', { readonly most: number; readonly isFreeAtEnd: boolean }> = {
   description: 'more holders of a lock, or permits of a semaphore, than allowed; holders who lose it too soon',
   operations: ['acquire', 'renew', 'release'],
+  meaningOfFalse: (pair) => (takesToken(pair) ? 'fail' : undefined),
+  doubt: resultDoubt,
   // Operations on the protected value may be in the same history.
   knows: (f) => ['observe', 'read', 'write', 'lock', 'unlock'].includes(f),
   /** With `isFreeAtEnd`, an acquire must succeed once all leases have expired. */

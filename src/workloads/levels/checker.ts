@@ -11,10 +11,11 @@ import { checkSpectrum } from '../../../checkers/spectrum/spectrum.ts';
 import { notChecked, type Checker, type DescribedChecker, type Verdict } from '../../../checkers/verdict.ts';
 import { omitUndefined } from '../../core/omit-undefined.ts';
 import { canonical, isList, formatValue } from '../../core/json.ts';
-import { columnsWithLists } from '../../history/columns-builder.ts';
+import { columnsOf, columnsWithLists } from '../../history/columns-builder.ts';
 import type { History, Json, Operation } from '../../history/operation.ts';
 import { pairs, type Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
+import { ofRun } from '../../history/columns.ts';
 
 /** The strongest models of consistency that the reads at a level satisfy. */
 export interface PlacedLevel {
@@ -95,7 +96,7 @@ export function levels(budgetMs: number): DescribedChecker<LevelsVerdict> {
       const operations = pairs(history);
       const low = new Set(operations.filter(isLowWrite).map(({ invocation }) => invocation.key));
       const high = plain(history, ({ key }, level) => level !== 'one' && !low.has(key));
-      const order = checkLinearizable(high, register, { timeBudgetMs: budgetMs });
+      const order = checkLinearizable(ofRun(columnsOf(high)), register, { timeBudgetMs: budgetMs });
       const findings = [...order.findings, ...fromNowhere(operations)];
       const reads = readsByLevel(operations);
       return verdictOnLevels(order, findings, { reads }, budgetMs, (placeMs) => placedLevels(history, low, placeMs));
@@ -126,7 +127,7 @@ export function placedLevels(
   return names.flatMap((wanted): readonly PlacedLevel[] => {
     const seen = plain(kept, (_read, level) => level === wanted).map((operation, index) => ({ ...operation, index }));
     if (!seen.some(({ f, type }) => f === 'read' && type === 'ok')) return [];
-    const { models, strongest } = checkSpectrum(columnsWithLists(seen), { explains: false, timeBudgetMs });
+    const { models, strongest } = checkSpectrum(ofRun(columnsWithLists(seen)), { explains: false, timeBudgetMs });
     const titles = models.flatMap(({ model, title }) => (strongest.includes(model) ? title : []));
     return titles.length === 0 ? [] : [{ level: wanted, models: titles }];
   });

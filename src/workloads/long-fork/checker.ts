@@ -19,6 +19,8 @@ import {
 import type { Json } from '../../history/operation.ts';
 import type { Pair } from '../../history/pairs.ts';
 import { count } from '../../history/format.ts';
+import { uninterpreted, updateDoubt } from '../../../checkers/data/results.ts';
+import { listOf } from '../../core/json.ts';
 
 interface GroupRead {
   readonly read: Pair;
@@ -34,6 +36,8 @@ interface GroupRead {
 export const longForkKind: DataKind<'writes' | 'reads'> = {
   description: 'pairs of writes that two readers saw in opposite orders',
   operations: ['txn', 'read', 'write'],
+  meaningOfFalse: ({ invocation }) => (hasOnly(invocation.value, 'w') ? 'fail' : undefined),
+  doubt: (pair) => (hasOnly(pair.invocation.value, 'w') ? updateDoubt(pair) : readDoubt(pair)),
   options: {},
   objection: (pair) =>
     !hasOnly(pair.invocation.value, 'w')
@@ -65,6 +69,14 @@ export const longForkKind: DataKind<'writes' | 'reads'> = {
   untested: 'no transaction only read',
   summary: ({ writes, reads }) => `${count(reads, 'read')} saw ${count(writes, 'write')} in one order.`,
 };
+
+function readDoubt(pair: Pair): string | null {
+  const results = listOf(pair.completion?.value);
+  const keyOf = (read: Json | undefined): string => nameOf(listOf(read)[1] ?? null);
+  const isAnswered = (read: Json, i: number): boolean =>
+    listOf(read)[1] === listOf(results[i])[1] || results.some((result) => keyOf(result) === keyOf(read));
+  return listOf(pair.invocation.value).every(isAnswered) ? null : `${uninterpreted(pair)}: it lacks a requested key`;
+}
 
 function groupOf(keys: readonly string[]): string {
   const isSorted = keys.every((key, i) => i === 0 || (keys[i - 1] as string) < key);

@@ -26,9 +26,15 @@ import {
   type Finding,
   type Id,
 } from '../../../checkers/data/data-checker.ts';
+import { updateDoubt, type ResultRules } from '../../../checkers/data/results.ts';
 
 /** Jepsen's tests of message brokers say `publish` and `fetch`. */
 const callOf = (f: string) => (f === 'drain' || f === 'fetch' ? f : f === 'publish' ? 'enqueue' : queueCalls.of(f));
+
+const resultRules: ResultRules = {
+  meaningOfFalse: ({ invocation }) => (callOf(invocation.f) === 'dequeue' ? 'empty' : 'fail'),
+  doubt: (pair) => (callOf(pair.invocation.f) === 'enqueue' ? updateDoubt(pair) : null),
+};
 
 interface Taken {
   readonly value: Json;
@@ -140,6 +146,7 @@ function unearned({ enqueues, failed, taken }: QueueHistory): readonly Finding[]
 export const queueKind: DataKind<'enqueued' | 'dequeued'> = {
   description: 'elements that come out of a queue more often than they were put in, or that were never enqueued',
   operations: ['enqueue', 'dequeue', 'drain'],
+  ...resultRules,
   knows: (f) => callOf(f) !== undefined,
   options: {},
   examine(operations) {
@@ -162,6 +169,7 @@ type TotalCounts = 'enqueued' | 'dequeued' | 'missing' | 'duplicates' | 'recover
 export const totalQueueKind: DataKind<TotalCounts, { once: boolean }> = {
   description: 'elements that were put into a queue and never come out, or that were never enqueued',
   operations: ['enqueue', 'dequeue', 'drain'],
+  ...resultRules,
   knows: (f) => callOf(f) !== undefined,
   options: { once: false },
   examine(operations, { once }) {

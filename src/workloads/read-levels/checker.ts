@@ -28,6 +28,8 @@ import {
   verdictOnLevels,
   type PlacedLevel,
 } from '../levels/checker.ts';
+import { ofRun } from '../../history/columns.ts';
+import { columnsOf } from '../../history/columns-builder.ts';
 
 export interface ReadLevelsVerdict extends Omit<DataVerdict, 'counts'> {
   /** The number of successful reads, by the level that the system provided. */
@@ -41,11 +43,9 @@ export interface ReadLevelsVerdict extends Omit<DataVerdict, 'counts'> {
 export function leveledReads(timeBudgetMs: number): DescribedChecker<ReadLevelsVerdict> {
   /** Whether the writes and the reads of these levels fit into one order. */
   const judge = (history: History, levels: readonly string[]): LinearizableVerdict =>
-    checkLinearizable(
-      plain(history, (_read, level) => levels.includes(level)),
-      register,
-      { timeBudgetMs },
-    );
+    checkLinearizable(ofRun(columnsOf(plain(history, (_read, level) => levels.includes(level)))), register, {
+      timeBudgetMs,
+    });
   return {
     name: 'read-levels',
     description: 'reads of the latest value that no order of the writes explains, and values that were never written',

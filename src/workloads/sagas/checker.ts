@@ -22,6 +22,8 @@ import {
   type DataKind,
   type Finding,
 } from '../../../checkers/data/data-checker.ts';
+import { acknowledgedUpdates, isCalled } from '../../../checkers/data/results.ts';
+import { roundingError } from '../../core/numeric.ts';
 
 type Step = readonly [service: string, amount: number];
 
@@ -49,6 +51,7 @@ export const sagasKind: DataKind<'sagas' | 'compensated' | 'reads' | 'partial'> 
   description:
     'sagas that end half done, stocks that lose or gain something, and saga outcomes that are reported wrongly',
   operations: ['saga', 'read'],
+  ...acknowledgedUpdates(isCalled('saga')),
   options: {},
   objection,
   examine(operations) {
@@ -70,7 +73,7 @@ export const sagasKind: DataKind<'sagas' | 'compensated' | 'reads' | 'partial'> 
         isPartial ||= share === 'some';
       }
       if (isPartial) partial++;
-      return [...found, ...miscounted(read, reads[0]), ...wrongAmounts];
+      return [...found, ...miscounted(read, reads[0], byStep.size), ...wrongAmounts];
     });
     const counts = {
       sagas: all.length,
@@ -172,13 +175,15 @@ function strangers(read: Read, byStep: StepIndex): readonly Finding[] {
 }
 
 /** Finds stocks whose total has changed since the `first` read, or that are negative. */
-function miscounted(read: Read, first: Read | undefined): readonly Finding[] {
+function miscounted(read: Read, first: Read | undefined, steps: number): readonly Finding[] {
   return [...read.stocks].flatMap(([service, { left, taken }]) => {
     const sum = Object.values(taken).reduce((all, amount) => all + amount, 0);
     const before = first?.stocks.get(service);
     const total = before === undefined ? left + sum : Object.values(before.taken).reduce((a, b) => a + b, before.left);
-    const isSame = left + sum === total;
-    if (isSame && left >= 0) return [];
+    // With fractions, each step and each compensation may round. A whole unit always counts.
+    const tolerance = Math.min(0.5, roundingError(Math.abs(total), 2 * steps));
+    const isSame = Math.abs(left + sum - total) <= tolerance;
+    if (isSame && left >= -tolerance) return [];
     const reason = `${service}: ${left} left and ${sum} taken${isSame ? '' : `, and there were ${total} at first`}`;
     const others = isSame || first === undefined ? [] : [indexOf(first.call)];
     return [{ kind: 'miscounted', reason, operation: indexOf(read.call), others }];

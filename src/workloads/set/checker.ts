@@ -28,6 +28,7 @@ import {
   type Id,
 } from '../../../checkers/data/data-checker.ts';
 import type { Writes } from '../../../checkers/data/loss.ts';
+import { uninterpreted, updateDoubt, type ResultRules } from '../../../checkers/data/results.ts';
 
 interface Element {
   readonly value: Json;
@@ -146,10 +147,21 @@ function unexpectedElements(
 
 const knows = (f: string): boolean => setCalls.of(f) !== undefined;
 
+const resultRules: ResultRules = {
+  // The add was refused, or the element was there already.
+  meaningOfFalse: ({ invocation }) => (setCalls.of(invocation.f) === 'add' ? 'info' : undefined),
+  doubt(pair) {
+    const { f } = pair.invocation;
+    if (setCalls.of(f) === 'contains') return `${uninterpreted(pair)}: use --model set, or pass --ignore ${f}`;
+    return setCalls.of(f) === 'add' ? updateDoubt(pair) : null;
+  },
+};
+
 export const setKind: DataKind<'acknowledged' | 'reads'> = {
   knows,
   description: 'elements of a set that are missing in the end, or that were never added',
   operations: ['add', 'read'],
+  ...resultRules,
   options: {},
   examine(operations) {
     const history = setHistory(operations);
@@ -176,6 +188,7 @@ export const setFullKind: DataKind<'stable' | 'stale' | 'reads', { linearizable:
   knows,
   description: 'elements of a set that disappear, come twice, or that were never added, in any read',
   operations: ['add', 'read'],
+  ...resultRules,
   options: { linearizable: false },
   examine(operations, { linearizable }): Examined<'stable' | 'stale' | 'reads'> {
     const history = setHistory(operations);

@@ -7,6 +7,7 @@ import { checkerOf, type DataKind } from '../../../checkers/data/data-checker.ts
 import type { Finding } from '../../../checkers/finding.ts';
 import { fieldsOf, isFields, type Json } from '../../core/json.ts';
 import { count, number } from '../../history/format.ts';
+import { roundingError } from '../../core/numeric.ts';
 
 /** One node's part of a snapshot: its tokens, the tokens in flight to it, and its vector clock. */
 interface Recorded {
@@ -57,7 +58,8 @@ export const snapshotsKind: DataKind<'snapshots', { readonly each: number }> = {
         );
       }
       const tokens = all.reduce((sum, { held, moving }) => sum + held + moving, 0);
-      if (tokens === each * all.length) return [];
+      // Each node adds up what it holds and what the others have sent, which may be fractions.
+      if (Math.abs(tokens - each * all.length) <= roundingError(each * all.length, all.length ** 2)) return [];
       return finding('wrong-sum', `a snapshot has ${number(tokens)} tokens, expected ${number(each * all.length)}`);
     });
     return { findings, counts: { snapshots: taken.length } };

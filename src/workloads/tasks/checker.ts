@@ -31,6 +31,7 @@ import {
 } from '../../../checkers/data/data-checker.ts';
 import type { DataKind, Finding, Id } from '../../../checkers/data/data-checker.ts';
 import { tasksPicture } from './picture.ts';
+import { acknowledgedUpdates, isCalled } from '../../../checkers/data/results.ts';
 
 /** One delivery of a task to a worker. */
 interface Take {
@@ -155,6 +156,7 @@ export const tasksKind: DataKind<'enqueued' | 'taken' | 'again' | 'done'> = {
   description:
     'tasks that are lost, that were never enqueued, that two workers have at a time, that come back after they were done, or whose attempts are counted wrongly',
   operations: ['enqueue', 'take', 'done', 'count'],
+  ...acknowledgedUpdates(isCalled('enqueue', 'done')),
   options: {},
   objection,
   examine(operations) {

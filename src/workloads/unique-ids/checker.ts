@@ -17,6 +17,7 @@ import { count } from '../../history/format.ts';
 export const uniqueIdsKind: DataKind<'ids'> = {
   description: 'ids that were given out twice',
   operations: ['generate'],
+  meaningOfFalse: () => 'fail',
   options: {},
   objection: (pair) => resultObjection(pair, 'an id', (id) => id !== null),
   examine(operations) {

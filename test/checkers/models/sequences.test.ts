@@ -63,7 +63,12 @@ const cases: readonly Case[] = [
   ['in any order', 'set', [ok('add', 1), ok('add', 2), ok('read', null, [2, 1])], '[1,2]'],
   ['one remove undoes all adds', 'set', [ok('add', 1), ok('add', 1), ok('remove', 1), ok('contains', 1, true)], 3],
   ['what is not there can be removed', 'set', [ok('remove', 1), ok('contains', 1, false)], '[]'],
-  ['an answer that is neither true nor false', 'set', [ok('contains', 1, null)], 0],
+  [
+    'an answer that is neither true nor false',
+    'set',
+    [ok('contains', 1, null)],
+    '0: contains returns true or false, not absent',
+  ],
   ['a read that lacks an element', 'set', [ok('add', 1), ok('read', null, [])], 1],
 
   ['first in, first out', 'fifo-queue', [ok('enqueue', 1), ok('enqueue', 2), ok('dequeue', null, 2)], 2],

@@ -98,7 +98,7 @@ describe('by hand', () => {
   });
 
   test.each([
-    ['contains', 1, 'perhaps'],
+    ['get', null, 'perhaps'],
     ['read', null, { 0: 1, length: 1 }],
   ])('a %s with a result that no set can return is invalid', (f, input, answer) => {
     const verdict = decide([0, 'invoke', 'add', 1], [0, 'ok', 'add'], [0, 'invoke', f, input], [0, 'ok', f, answer]);

@@ -1,0 +1,298 @@
+/**
+ * Alters each result of a valid history, for every bundled model and data checker. The history must then be invalid or
+ * unknown, unless the alteration is listed here with the reason why it passes.
+ */
+
+import { expect, test } from 'vitest';
+import { isAcknowledgement } from '../../checkers/models/vocabulary.ts';
+import { equal, isList, jsonText, type Json } from '../../src/core/json.ts';
+import { sequentialTraining } from '../../src/workloads/training/sequential.ts';
+import { key, large, verdictOf, type Call, type Subject } from './results.ts';
+
+interface Case {
+  readonly calls: readonly Call[];
+  /** By reason. `add 1` replaces the result of an add by 1, and `take .id` changes that part of a result. */
+  readonly unnoticed?: Readonly<Record<string, readonly string[]>>;
+}
+
+const same = 'it is another way to write the same result';
+const silent = 'it says only that the operation succeeded';
+
+// prettier-ignore
+const register: Case = {
+  calls: [['write', 3], ['cas', [3, 4], true], ['cas', [3, 5], false], ['read', null, 4]],
+  unnoticed: { [same]: ['cas null', 'cas 1', 'cas 0'] },
+};
+
+// prettier-ignore
+const container = (insert: string, remove: string): Case => ({
+  calls: [[insert, 3], [insert, 4, false], ['peek', null, 3], ['size', null, 1], ['is-empty', null, false], [remove, null, 3], [remove, null, null]],
+  unnoticed: { [same]: ['is-empty 0', `${remove} false`] },
+});
+
+// prettier-ignore
+const lock: Case = {
+  calls: [['release', null, false], ['acquire', null], ['release', null]],
+  unnoticed: {
+    [same]: ['acquire 1', 'release 1'],
+    'a lock may stay held in the end': ['release false'],
+  },
+};
+
+// prettier-ignore
+const tokens: readonly Call[] = [['acquire', null, large], ['release', large], ['acquire', null, large + 1n], ['release', large + 1n]];
+// prettier-ignore
+const elements: readonly Call[] = [['add', 3], ['read', null, [3]]];
+// prettier-ignore
+const queue: readonly Call[] = [['enqueue', 3], ['enqueue', 4], ['dequeue', null, 3], ['drain', null, [4]]];
+// prettier-ignore
+const sums: readonly Call[] = [['add', 5], ['subtract', 2], ['read', null, 3]];
+const twice = (call: Call): readonly Call[] => [call, call];
+
+/** A new model or checker does not compile until it has a case. */
+// prettier-ignore
+const cases: Readonly<Record<Subject, Case>> = {
+  '--model register': register,
+  '--model cas-register': register,
+  '--model multi-register': {
+    calls: [['write', { x: 3 }], ['txn', [['r', 'x', null], ['w', 'y', 4]], [['r', 'x', 3], ['w', 'y', 4]]], ['read', { y: null }, { y: 4 }]],
+  },
+  '--model kv': {
+    calls: [
+      ['put', 'a'], ['append', 'b'], ['cas', ['ab', 'c']], ['get', null, 'c'], ['delete', null], ['put-if-absent', 'd', true],
+      ['contains', null, true], ['get-and-put', 'e', 'd'], ['get-and-delete', null, 'e'], ['delete-if-there', null, false],
+      ['request', { then: [['put', key, 'f'], ['get', key]] }, { ok: true, revision: 20, results: [null, { value: 'f', version: 1 }] }],
+    ],
+    unnoticed: {
+      [same]: ['cas 1', 'put-if-absent null', 'contains 1', 'delete-if-there 0'],
+      [silent]: ['request null'],
+      'revisions may have gaps': ['request .revision'],
+    },
+  },
+  '--model append-list': {
+    calls: [['append', 3], ['read', null, [3]]],
+  },
+  '--model counter': {
+    calls: [['add-and-get', large, large], ['get-and-add', -large, large], ...sums],
+  },
+  '--model set': {
+    calls: [['add', 3, true], ['insert', 3, false], ['contains', 3, true], ['read', null, [3]], ['remove', 3, true], ['delete', 3, false]],
+    unnoticed: {
+      [same]: ['add 1', 'contains 1', 'remove 1', 'delete 0'],
+      [silent]: ['add null', 'insert null', 'remove null', 'delete null'],
+    },
+  },
+  '--model fifo-queue': container('enqueue', 'dequeue'),
+  '--model unordered-queue': container('enqueue', 'dequeue'),
+  '--model stack': container('push', 'pop'),
+  '--model priority-queue': container('insert', 'delete-min'),
+  '--model mutex': lock,
+  '--model reentrant-mutex': lock,
+  '--model semaphore': lock,
+  '--model fenced-lock': {
+    calls: tokens,
+    unnoticed: {
+      [same]: ['release 1'],
+      'the tokens still grow': ['acquire 0', 'acquire 1', 'acquire 7', 'acquire large', 'acquire +1'],
+      'a lock may stay held in the end': ['release false'],
+    },
+  },
+  '--model leased-lock': {
+    calls: tokens,
+    unnoticed: {
+      [same]: ['release 1'],
+      'the tokens still grow': ['acquire 0', 'acquire 1', 'acquire 7', 'acquire large', 'acquire +1'],
+      'the holder of a lease is unknown': ['acquire false', 'release false'],
+    },
+  },
+  '--model guarded-register': {
+    calls: [['write', { token: large, value: 3 }], ['write', { token: large - 1n, value: 4 }, false], ['read', null, { token: large, value: 3 }]],
+  },
+  '--checker set': {
+    calls: elements,
+    unnoticed: {
+      [same]: ['add 1'],
+      'the checker does not know when an element was there already': ['add false'],
+    },
+  },
+  '--checker set-full': {
+    calls: elements,
+    unnoticed: {
+      [same]: ['add 1'],
+      'the checker does not know when an element was there already': ['add false'],
+    },
+  },
+  '--checker queue': {
+    calls: queue,
+    unnoticed: {
+      [same]: ['enqueue 1'],
+      'only total-queue looks for lost elements': ['dequeue null', 'dequeue false', 'drain null', 'drain false'],
+    },
+  },
+  '--checker total-queue': {
+    calls: queue,
+    unnoticed: { [same]: ['enqueue 1'] },
+  },
+  '--checker counter': {
+    calls: sums,
+    unnoticed: { [same]: ['add 1', 'subtract 1'] },
+  },
+  '--checker pn-counter': {
+    calls: sums,
+    unnoticed: { [same]: ['add 1', 'subtract 1'] },
+  },
+  '--checker echo': {
+    calls: [['echo', 3, 3]],
+  },
+  '--checker kafka': {
+    calls: [['assign', ['p']], ['send', [['send', 'p', 3]], [['send', 'p', [0, 3]]]], ['poll', [['poll']], [['poll', { p: [[0, 3]] }]]]],
+    unnoticed: {
+      [same]: ['assign 1'],
+      [silent]: ['send null'],
+      'a poll needs no recorded assignment': ['assign false'],
+    },
+  },
+  '--checker unique-ids': {
+    calls: [['generate', null, 3]],
+    unnoticed: { 'any new value is an id': ['generate true', 'generate 0', 'generate 1', 'generate 7', 'generate 0.5', 'generate "?"', 'generate ["?"]', 'generate {"?":"?"}', 'generate large', 'generate +1'] },
+  },
+  '--checker bank': {
+    calls: [['read', null, [0.5, 0.1]], ['transfer', { from: 0, to: 1, amount: 0.1 }], ['read', null, [0.4, 0.2]]],
+    unnoticed: {
+      [same]: ['transfer 1'],
+      'the checker compares totals, which no transfer changes': ['transfer false'],
+    },
+  },
+  '--checker transfers': {
+    calls: [['transfer', { id: 1, from: 'a', to: 'b', amount: 1 }], ['read', null, { transfers: [1], balances: { a: 9 } }]],
+    unnoticed: { [same]: ['transfer 1'] },
+  },
+  '--checker long-fork': {
+    calls: [['write', [['w', 'x', 3]]], ['read', [['r', 'x', null]], [['r', 'x', 3]]]],
+    unnoticed: {
+      [same]: ['write 1'],
+      'the checker compares only which keys the reads found': ['write false', 'read .0.2'],
+    },
+  },
+  '--checker causal-reverse': {
+    calls: [['write', 3], ['write', 4], ['read', null, [3, 4]]],
+    unnoticed: {
+      [same]: ['write 1'],
+      'the checker looks only for a missing earlier write': ['write false', 'read null'],
+    },
+  },
+  '--checker monotonic': {
+    calls: [['inc', null, { x: large }], ['read', null, { x: large }]],
+    unnoticed: {
+      [silent]: ['inc null', 'read null'],
+      'the key still grows': ['read .x'],
+    },
+  },
+  '--checker g2': {
+    calls: [['insert', [3, null]]],
+    unnoticed: { [same]: ['insert 1'] },
+  },
+  '--checker holders': {
+    calls: tokens.toSpliced(1, 0, ['renew', large]),
+    unnoticed: {
+      [same]: ['renew 1', 'release 1'],
+      [silent]: ['acquire null', 'acquire true'],
+      'the tokens still grow': ['acquire 0', 'acquire 1', 'acquire 7', 'acquire 0.5'],
+      'a refusal adds no holder': ['acquire false', 'renew false', 'release false'],
+    },
+  },
+  '--checker crdt': {
+    calls: [['add', { id: 1, element: 'a' }, { seen: [1], state: ['a'] }], ['read', null, { seen: [1], state: ['a'] }]],
+    unnoticed: {
+      [silent]: ['add null', 'add true', 'add 1'],
+      'a state is judged by the updates that its replica has seen, whatever their outcome': ['add false'],
+    },
+  },
+  '--checker deliveries': {
+    calls: [['send', 3], ['read', null, { order: 'total', delivered: [3] }]],
+    unnoticed: { [same]: ['send 1'] },
+  },
+  '--checker barrier': {
+    calls: [['enter', 1, 1], ['enter', 1, 2]],
+    unnoticed: { 'generations may also count from 0': ['enter 0'] },
+  },
+  '--checker tasks': {
+    calls: [['enqueue', 3], ['take', null, { id: 1, lease: 1, attempt: 1, value: 3 }], ['done', { id: 1, lease: 1 }], ['count', null, 0]],
+    unnoticed: {
+      [same]: ['enqueue 1', 'done 1'],
+      'only attempts at the same task are compared': ['take .attempt'],
+      'a count serves only to show that the queue is empty': ['count 1', 'count 7', 'count +1'],
+    },
+  },
+  '--checker snapshots': {
+    calls: [['snapshot', null, { n1: { held: 97 }, n2: { held: 100, moving: { n1: 3 } } }]],
+  },
+  '--checker training': {
+    calls: [['read', null, { workers: 1, step: 1, parameters: [...sequentialTraining(1)(1)] }]],
+  },
+  '--checker watch': {
+    calls: [
+      ['put', 5, { revision: 1, isDone: true }], ['get', null, { revision: 1, modified: 1, value: 5 }],
+      ['watch', null, { from: 1, next: 2, changes: [[1, key, 5]] }],
+    ],
+  },
+  '--checker feed': {
+    calls: [
+      ['change', { changes: [[key, 5]] }, [[1, key, 5]]], ['read', null, 5],
+      ['watch', null, [{ stream: 1, messages: [{ changes: [[1, key, 5]] }] }]], ['compact', { before: 1 }],
+    ],
+    unnoticed: {
+      [same]: ['compact 1'],
+      [silent]: ['change null'],
+      'a stream may have any name': ['watch .0.stream'],
+      'no stream depends on that compaction': ['compact false'],
+    },
+  },
+  '--checker all-or-compensated': {
+    calls: [['saga', { saga: 's', steps: [['a', 1]] }], ...twice(['read', null, { a: { left: 1, taken: { 's/0': 1 } } }])],
+    unnoticed: { [same]: ['saga 1'] },
+  },
+};
+
+type Alteration = readonly [label: string, result: Json];
+
+const replacements: readonly Alteration[] = [
+  ...[null, true, false, 0, 1, 7, 0.5, '?', ['?'], { '?': '?' }].map((value): Alteration => [jsonText(value), value]),
+  ['large', 2n * large],
+];
+
+/** `value` with one scalar in it changed a little, for each of them. */
+function smallChanges(value: Json, path = ''): readonly Alteration[] {
+  if (typeof value === 'number') return [[path || '+1', value + 1]];
+  if (typeof value === 'bigint') return [[path || '+1', value + 1n]];
+  if (typeof value !== 'object' || value === null)
+    return path === '' ? [] : [[path, typeof value === 'boolean' ? !value : '?']];
+  return Object.entries(value).flatMap(([name, part]) =>
+    smallChanges(part, `${path}.${name}`).map(([label, changed]): Alteration => [
+      label,
+      isList(value) ? value.with(Number(name), changed) : { ...value, [name]: changed },
+    ]),
+  );
+}
+
+function alterationsOf([, input, output]: Call): readonly Alteration[] {
+  const all = [...replacements, ...smallChanges(output === undefined ? input : output)];
+  // One acknowledgement in place of another is no alteration.
+  return all.filter(([, result]) =>
+    output === undefined ? !isAcknowledgement(input, result) : !equal(output, result),
+  );
+}
+
+test.each(Object.entries(cases) as [Subject, Case][])(
+  '%s notices each altered result that is not listed',
+  (subject, { calls, unnoticed = {} }) => {
+    expect(verdictOf(subject, calls)).toMatchObject({ valid: true });
+    const passed = calls.flatMap((call, i) => {
+      const [f, input] = call;
+      return alterationsOf(call)
+        .filter(([, result]) => verdictOf(subject, calls.with(i, [f, input, result])).valid === true)
+        .map(([label]) => `${f} ${label}`);
+    });
+    expect(new Set(passed)).toEqual(new Set(Object.values(unnoticed).flat()));
+  },
+);
