@@ -5,7 +5,7 @@ export interface DescribedOperation {
   readonly operation: number | null;
   /** As the model describes it. */
   readonly text: string;
-  /** It had not returned where the order ends, so the model allowed any result. */
+  /** It had not returned where the order ends, so it need not have taken effect. */
   readonly isOpen?: true;
 }
 

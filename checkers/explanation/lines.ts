@@ -159,7 +159,7 @@ function windowLines(window: FailureWindow, describe: Describe): readonly string
   const { steps, failed, pending, pendingTotal } = order;
   const named = ({ operation, text, isOpen }: DescribedOperation): string => {
     const call = operation === null ? null : describe(operation);
-    return call === null ? text : `process ${call.process} ${text} (${call.during}${isOpen ? ', no result yet' : ''})`;
+    return call === null ? text : `process ${call.process} ${text} (${call.during}${isOpen ? ', still open' : ''})`;
   };
   const omitted = order.total - order.skipped - steps.length;
   const listed = pending.slice(-pendingMax);

@@ -39,7 +39,7 @@ export class LinearizationCollector {
 
   /** Keeps the last steps before the failure. */
   addInvalid(prefix: FailingPrefix, stop: () => boolean, methods: MethodChoice): void {
-    const model = modelOfKey(this.#model, prefix.part.key);
+    const model = prefix.model ?? modelOfKey(this.#model, prefix.part.key);
     const order = orderBefore(model, prefix, stop, methods);
     if (order === null) return;
     const skipped = Math.max(0, order.places.length - stepsMax);

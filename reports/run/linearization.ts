@@ -138,7 +138,7 @@ function figure(order: Linearization, { byIndex, hasTimes }: Context): Html | nu
       after it; a hollow one leaves the state as it is.
       ${blamed && html`The <span class="key failed">red</span> operation cannot be linearized.`}
       ${points.some(({ call }) => call === blamed) && 'It has a point because other results need its effect.'}
-      ${[...steps, ...pending].some(({ isOpen }) => isOpen) && html`<span class="key info">Dashed</span>: it has no result${!valid && ' yet'}, so it may or may not have taken effect.`}
+      ${[...steps, ...pending].some(({ isOpen }) => isOpen) && html`<span class="key info">Dashed</span>: it has not returned${!valid && ' yet'}, so it may or may not have taken effect.`}
       ${pendingTotal > pending.length && `Not shown: ${count(pendingTotal - pending.length, 'earlier operation')} without a result.`}
       Distances are not to scale. Point at a bar or a point for details.
     </figcaption>
@@ -150,7 +150,7 @@ function table({ steps, skipped, failed, pending }: Linearization, { byIndex, li
     const invocation = byIndex.get(one.operation ?? -1)?.invocation;
     const [process, line] = invocation ? [String(invocation.process), number(lineOf(invocation.index))] : ['–', '–'];
     // prettier-ignore
-    return html`<tr${one === failed && html` class="failed"`}><td class="number">${step}</td><td class="process">${process}</td><td class="number">${line}</td><td><code>${one.text}</code>${one.isOpen && ', no result'}</td><td>${effect}</td></tr>`;
+    return html`<tr${one === failed && html` class="failed"`}><td class="number">${step}</td><td class="process">${process}</td><td class="number">${line}</td><td><code>${one.text}</code>${one.isOpen && ', still open'}</td><td>${effect}</td></tr>`;
   };
   const stepRow = (step: LinearizationStep, i: number): Html =>
     row(number(skipped + i + 1), step, html`<code>${step.state}</code>`);

@@ -5,6 +5,7 @@ import type { DescribedOperation, Linearization, LinearizationStep } from '../..
 import { impossible, NOBODY, type CompleteModel } from '../../models/model.ts';
 import { decidePart, type MethodChoice } from '../decision.ts';
 import { operationAt, type Part } from '../part.ts';
+import { isSameState } from './derived-model.ts';
 import { settledPrefix, type FailingPrefix } from './prefix.ts';
 
 /** A linearization of `part`, as places in it. */
@@ -19,9 +20,6 @@ const textMax = 500;
 const clipped = (text: string): string => (text.length <= textMax ? text : `${text.slice(0, textMax)} ...`);
 
 export const describeState = (model: CompleteModel<unknown>, state: unknown): string => clipped(model.describe(state));
-
-export const isSameState = ({ identity }: CompleteModel<unknown>, a: unknown, b: unknown): boolean =>
-  a === b || (identity.kind === 'key' ? identity.key(a) === identity.key(b) : identity.equal(a, b));
 
 export function describeAt(model: CompleteModel<unknown>, part: Part, place: number): DescribedOperation {
   const operation = operationAt(part, place);

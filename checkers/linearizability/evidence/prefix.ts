@@ -5,11 +5,12 @@
  */
 
 import { NEVER, outcomes } from '../../../src/history/columns.ts';
-import type { CompleteModel } from '../../models/model.ts';
+import { isBundled, type CompleteModel } from '../../models/model.ts';
 import { decidePart, type MethodChoice } from '../decision.ts';
 import { registerSelector } from '../methods/register-zones.ts';
 import { asItWas, leftOut, ofUnknownOutcome } from '../methods/register/selection.ts';
 import { operationAt, prefixOf, subPart, type Part } from '../part.ts';
+import { keepsResults, needsResults, restoreResults, withRecordedResults } from './recorded-results.ts';
 
 export interface FailingPrefix {
   /** Its length in history positions. The last position is a completion. */
@@ -22,6 +23,8 @@ export interface FailingPrefix {
   readonly smallest: boolean;
   /** The length of the longest prefix that is known to be linearizable. */
   readonly validPositions: number;
+  /** The model to explain it with, if that is not the part's own. See `recorded-results.ts`. */
+  readonly model?: CompleteModel<unknown>;
 }
 
 /** What the decision revealed about a part that is not linearizable. */
@@ -40,13 +43,14 @@ const selectedMax = 200;
  * known.
  */
 export function failingPrefix(
-  model: CompleteModel<unknown>,
+  given: CompleteModel<unknown>,
   part: Part,
   known: KnownToFail,
   stop: () => boolean,
   choice: MethodChoice = 'best',
 ): FailingPrefix {
   const completions = part.returned.filter((at) => at !== NEVER).sort();
+  const model = modelForPrefixes(given, part, completions, known.explained, stop);
   /** Prefix lengths in completions: the longest known to be linearizable, and the shortest known not to be. */
   const range = { explained: known.explained, unexplained: completions.length, stopped: false };
   const isOpen = (): boolean => !range.stopped && range.unexplained - range.explained > 1;
@@ -87,7 +91,32 @@ export function failingPrefix(
     failed: prefix.returned.indexOf(positions - 1),
     smallest: range.unexplained - range.explained === 1,
     validPositions: completions[range.explained] as number,
+    ...(model !== given && { model }),
   };
+}
+
+/** How many of the first completions are used to try a model. */
+const triedMax = 100;
+
+function modelForPrefixes(
+  model: CompleteModel<unknown>,
+  part: Part,
+  completions: Int32Array,
+  explained: number,
+  stop: () => boolean,
+): CompleteModel<unknown> {
+  // With timeouts, the verdict itself relies on the model's handling of unknown outcomes.
+  if (isBundled(model) || completions.length < part.count) return model;
+  const recorded = withRecordedResults(model);
+  if (stop()) return recorded;
+  const beginning = settledPrefix(recorded, part, completions[Math.min(explained, triedMax)] as number);
+  const answer = decidePart(recorded, beginning, stop);
+  const stuckAt = completions[explained] as number;
+  const open = [...part.row.keys()]
+    .filter((place) => (part.invoked[place] as number) < stuckAt && (part.returned[place] as number) >= stuckAt)
+    .map((place) => operationAt(part, place))
+    .filter(({ outcome }) => outcome === 'ok');
+  return answer?.kind !== 'valid' || needsResults(model, beginning, answer.witness(), open) ? recorded : model;
 }
 
 /** A fast decider for prefixes, by their number of positions; null unless the part is a register. */
@@ -118,9 +147,12 @@ function completionsOf(part: Part, places: readonly number[], completions: Int32
 /** `prefixOf` without the open operations that would only observe. */
 export function settledPrefix(model: CompleteModel<unknown>, part: Part, positions: number): Part {
   const prefix = prefixOf(part, positions);
+  const hasResults = keepsResults(model);
+  if (hasResults) restoreResults(prefix);
   const kept: number[] = [];
   for (let i = 0; i < prefix.count; i++) {
     const isCutOff = prefix.outcome[i] === outcomes.info && part.outcome[i] !== outcomes.info;
+    if (isCutOff && hasResults && part.outcome[i] === outcomes.mismatch) continue;
     if (!isCutOff || !isIdle(model, prefix, i)) kept.push(i);
   }
   return kept.length === prefix.count ? prefix : subPart(prefix, kept);

@@ -1,10 +1,12 @@
 /** Decides whether subsets of one part's operations are linearizable. Shrinking makes many such queries. */
 
+import { outcomes } from '../../../src/history/columns.ts';
 import type { CompleteModel } from '../../models/model.ts';
 import { decidePart, type MethodChoice } from '../decision.ts';
 import { registerSelector } from '../methods/register-zones.ts';
 import { asItWas, ofUnknownOutcome } from '../methods/register/selection.ts';
 import { forgetOutcome, subPart, type Part } from '../part.ts';
+import { keepsResults, restoreResults } from './recorded-results.ts';
 
 /**
  * Both lists hold indices in the part, in increasing order. `others` count as operations of unknown outcome. Null if
@@ -27,7 +29,10 @@ export function selectionDecider(model: CompleteModel<unknown>, part: Part, meth
       const answer = select(chosen);
       if (answer !== null) return answer;
     }
-    const selected = others.length === 0 ? subPart(part, kept) : withUnknown(part, kept, others);
+    // A comparison that is known to have failed changes nothing.
+    const optional = keepsResults(model) ? others.filter((index) => part.outcome[index] !== outcomes.mismatch) : others;
+    const selected = optional.length === 0 ? subPart(part, kept) : withUnknown(part, kept, optional);
+    if (keepsResults(model)) restoreResults(selected);
     const answer = decidePart(model, selected, stop, methods);
     return answer === null ? null : answer.kind === 'valid';
   };

@@ -11,15 +11,8 @@ import type { FailureWindow } from '../../explanation/linearization.ts';
 import { impossible, NOBODY, type CompleteModel, type ModelOperation } from '../../models/model.ts';
 import { search } from '../general/search.ts';
 import { operationAt, subPart, type Part } from '../part.ts';
-import {
-  describeAt,
-  describeOrder,
-  describeState,
-  isSameState,
-  orderBefore,
-  stateAfter,
-  type Order,
-} from './orders.ts';
+import { isSameState, withOperations } from './derived-model.ts';
+import { describeAt, describeOrder, describeState, orderBefore, stateAfter, type Order } from './orders.ts';
 import type { FailingPrefix } from './prefix.ts';
 import type { EvidenceBudget } from './shrink.ts';
 
@@ -147,18 +140,13 @@ function searchAvoiding(model: CompleteModel<unknown>, part: Part, place: number
   const { columns } = part;
   const anchor = operationAt(part, place);
   const original = (operation: ModelOperation): ModelOperation => (operation.f === anchorName ? anchor : operation);
-  // These shortcuts preserve whether some order exists, but not the states along the way.
-  const { among: _among, keyAmong: _keyAmong, neededAmong: _neededAmong, family: _family, ...exact } = model;
   const avoiding: CompleteModel<unknown> = {
-    ...exact,
+    ...withOperations(model, original),
     step(state, operation) {
       const next = model.step(state, original(operation));
       if (next === impossible || operation.f !== anchorName) return next;
       return states.some((known) => isSameState(model, known, next)) ? impossible : next;
     },
-    matters: (operation) => model.matters(original(operation)),
-    observes: (operation) => model.observes(original(operation)),
-    ...(model.admits && { admits: (state, later) => model.admits?.(state, original(later)) ?? true }),
   };
   return search(avoiding, {
     ...part,

@@ -26,7 +26,11 @@ const precedes = ({ completion }: Pair, { invocation }: Pair): boolean =>
     (completion.process === invocation.process && completion.index < invocation.index));
 
 /** Tries all orders. Returns the states that `anchor` leaves in the valid ones; it is empty if there is none. */
-function bruteForce(calls: readonly Pair[], anchor: number | null): ReadonlySet<string> {
+function bruteForce(
+  calls: readonly Pair[],
+  anchor: number | null,
+  results?: ReadonlyMap<number, unknown>,
+): ReadonlySet<string> {
   const found = new Set<string>();
   const tried = new Set<string>();
   const visit = (rest: readonly Pair[], state: string, left: string): void => {
@@ -37,6 +41,7 @@ function bruteForce(calls: readonly Pair[], anchor: number | null): ReadonlySet<
     for (const call of rest.filter((one) => !rest.some((other) => precedes(other, one)))) {
       const [next, result] = apply(state, call.invocation.f, call.invocation.value);
       if (call.completion !== null && call.completion.value !== result) continue;
+      if (results !== undefined && results.get(call.invocation.index) !== result) continue;
       visit(
         rest.filter((other) => other !== call),
         next,
@@ -80,6 +85,38 @@ describe("the window of a failure under a user's model", () => {
     }
     expect(seen.known).toBeGreaterThan(5);
     expect(seen.several).toBeGreaterThan(0);
+  });
+
+  it.each([
+    ['rejects', (): typeof impossible => impossible],
+    ['ignores', (state: string) => state],
+    [
+      'throws for',
+      (): never => {
+        throw new TypeError('no output');
+      },
+    ],
+  ])('uses the recorded results if the model %s a call without one', (_, otherwise) => {
+    const model: Model<string> = {
+      ...ownStack,
+      step: (state, call) => (call.output === null ? otherwise(state) : ownStack.step(state, call)),
+    };
+    let failures = 0;
+    for (let seed = 0; seed < 25; seed++) {
+      const history = stackHistory(seed, { count: 15, staleAfter: 7, readsLate: true, clients: 5 });
+      const [failure] = checkLinearizable(history, model, { ...untimed, linearization: true }).failures;
+      if (failure === undefined) continue;
+      failures++;
+      const { after, states } = failure.window as FailureWindow;
+      const results = new Map(
+        pairs(history).map(({ invocation, completion }) => [invocation.index, completion?.value]),
+      );
+      const expected = bruteForce(callsBefore(history, failure.completion), after?.operation ?? null, results);
+      expect(new Set(states), `seed ${seed}`).toEqual(expected);
+      if (failure.shrunk !== null)
+        expect(bruteForce(callsBefore(failure.shrunk.operations, Infinity), null).size).toBe(0);
+    }
+    expect(failures).toBeGreaterThan(3);
   });
 
   it('has a few operations of a long history, and replaces the failing history', () => {

@@ -1,0 +1,23 @@
+/** Building blocks for the variants of a model that evidence searches with. */
+
+import type { CompleteModel, ModelOperation } from '../../models/model.ts';
+
+export const isSameState = ({ identity }: CompleteModel<unknown>, a: unknown, b: unknown): boolean =>
+  a === b || (identity.kind === 'key' ? identity.key(a) === identity.key(b) : identity.equal(a, b));
+
+/** The model that gets `original(operation)` in place of each operation. */
+export function withOperations(
+  model: CompleteModel<unknown>,
+  original: (operation: ModelOperation) => ModelOperation,
+): CompleteModel<unknown> {
+  // These shortcuts read the operations of a whole part, and don't preserve the states along an order.
+  const { among: _among, keyAmong: _keyAmong, neededAmong: _neededAmong, family: _family, ...exact } = model;
+  return {
+    ...exact,
+    step: (state, operation) => model.step(state, original(operation)),
+    matters: (operation) => model.matters(original(operation)),
+    observes: (operation) => model.observes(original(operation)),
+    describeOperation: (operation) => model.describeOperation(original(operation)),
+    ...(model.admits && { admits: (state, later) => model.admits?.(state, original(later)) ?? true }),
+  };
+}
