@@ -5,7 +5,7 @@
  * An element that is added once is in the set from an instant `a` to an instant `d`, which is that of the first remove
  * after the add, or never. The only conditions are:
  *
- *   (1) a is within the add, and d is within a remove or never;
+ *   (1) a is within the add, and d is within a remove or never; if a remove returned true, d is within that one;
  *   (2) a test that found the element does not complete before a, and is not invoked after d;
  *   (3) no test that missed it, and no other remove, lies entirely between a and d.
  *
@@ -93,7 +93,10 @@ export function decideByElement(model: CompleteModel<unknown>, operations: SetOp
   };
 }
 
-function departuresOf({ part, kind, element, returned, elements }: SetOperations, arrivals: Arrivals): Departures {
+function departuresOf(
+  { part, kind, element, returned, elements, removers }: SetOperations,
+  arrivals: Arrivals,
+): Departures {
   const { count, invoked } = part;
   const { begun, due } = arrivals;
   const size = elements.count();
@@ -101,6 +104,8 @@ function departuresOf({ part, kind, element, returned, elements }: SetOperations
   const wanted = new Int32Array(size).fill(INVOKED_BEFORE);
   const wantedBy = new Int32Array(size).fill(NO_PLACE);
   const limit = new Int32Array(size).fill(NEVER);
+  // These must leave at some time, even if no operation misses them.
+  for (const e of removers.keys()) limit[e] = NEVER - 1;
   const limitBy = new Int32Array(size).fill(NO_PLACE);
   for (let i = 0; i < count; i++) {
     const e = element[i] as number;
@@ -123,6 +128,7 @@ function departuresOf({ part, kind, element, returned, elements }: SetOperations
   for (let i = 0; i < count; i++) {
     if (kind[i] !== kinds.remove) continue;
     const e = element[i] as number;
+    if ((removers.get(e) ?? i) !== i) continue;
     const end = returned[i] as number;
     const from = Math.max(invoked[i] as number, wanted[e] as number);
     const late = Math.max(from, due[e] as number);

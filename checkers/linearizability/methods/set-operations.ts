@@ -18,7 +18,15 @@ const RETURNED_BEFORE = -1;
 /** Stands for no operation. */
 export const NO_PLACE = -1;
 
-export interface SetOperations {
+/** What follows from updates that say that they changed the set. */
+interface Claims {
+  /** By element that is added once: the remove that took it out. */
+  readonly removers: ReadonlyMap<number, number>;
+  /** The elements for which only a search can tell whether those results are right. */
+  readonly contested: ReadonlySet<number>;
+}
+
+export interface SetOperations extends Claims {
   readonly part: Part;
   /** By operation: one of `kinds`. */
   readonly kind: Uint8Array;
@@ -34,8 +42,6 @@ export interface SetOperations {
   readonly initial: number;
   /** How many there are of each of `kinds`. */
   readonly counts: Int32Array;
-  /** The elements that need a search, because an add or a remove says that it, and no other, has changed the set. */
-  readonly contested: ReadonlySet<number>;
 }
 
 /**
@@ -80,30 +86,22 @@ export function setOperations(part: Part, init: unknown): SetOperations | { read
     if (what < kinds.read) element[i] = elements.numberOf(columns.values[input[i] as number] as Json);
   }
   const operations = { part, kind, element, returned, elements, initial, counts };
-  return { ...operations, contested: contestedElements(operations, effective) };
+  return { ...operations, ...claimsOf(operations, effective) };
 }
 
-/**
- * `effective` are the updates that say that they changed the set. That is so anyway for the only add of an element, and
- * for its only remove if the add has returned before.
- */
-function contestedElements(
-  operations: Omit<SetOperations, 'contested'>,
-  effective: readonly number[],
-): ReadonlySet<number> {
-  const contested = new Set<number>();
-  if (effective.length === 0) return contested;
-  const { part, kind, element } = operations;
+/** `effective` are the updates that say that they changed the set. The only add of an element does that anyway. */
+function claimsOf(operations: Omit<SetOperations, keyof Claims>, effective: readonly number[]): Claims {
+  const [contested, removers] = [new Set<number>(), new Map<number, number>()];
+  if (effective.length === 0) return { contested, removers };
+  const { kind, element } = operations;
   const { adds, due } = arrivalsOf(operations);
-  const removes = new Int32Array(adds.length);
-  for (let i = 0; i < part.count; i++) if (kind[i] === kinds.remove) (removes[element[i] as number] as number)++;
   for (const i of effective) {
     const e = element[i] as number;
-    const isImplied =
-      kind[i] === kinds.add ? adds[e] === 1 : removes[e] === 1 && (due[e] as number) < (part.invoked[i] as number);
-    if (!isImplied) contested.add(e);
+    const isRemove = kind[i] === kinds.remove;
+    if (adds[e] !== 1 || due[e] === NEVER || (isRemove && removers.has(e))) contested.add(e);
+    else if (isRemove) removers.set(e, i);
   }
-  return contested;
+  return { contested, removers };
 }
 
 /** The list that a read returned. An empty set may be recorded as absent. */
@@ -132,7 +130,7 @@ export function arrivalsOf({
   returned,
   elements,
   initial,
-}: Omit<SetOperations, 'contested'>): Arrivals {
+}: Omit<SetOperations, keyof Claims>): Arrivals {
   const { count, invoked } = part;
   const size = elements.count();
   const adds = new Int32Array(size);
