@@ -8,6 +8,7 @@ import type { Finding, FindingPart, Possible } from '../finding.ts';
 import type { Failure, LinearizableVerdict } from '../linearizability/verdict.ts';
 import { complete, operationReader, type CompleteModel, type Model } from '../models/model.ts';
 import { windowHeading, type DescribedOperation, type FailureWindow } from './linearization.ts';
+import { prepareModel } from '../models/own-model.ts';
 import type { SubHistory } from './sub-history.ts';
 import { withResultsInterpreted } from '../models/results.ts';
 
@@ -113,7 +114,7 @@ export function evidenceLines<State>(
   const { failures } = verdict;
   if (failures.length === 0) return [];
   const columns = withResultsInterpreted(model, 'count' in history ? history : columnsOf(history));
-  const describe = describer(complete(model), columns, lineOf);
+  const describe = describer(complete(prepareModel(model)), columns, lineOf);
   const shown = failures
     .slice(0, failuresMax)
     .flatMap((failure, i) => [...(i === 0 ? [] : ['', failure.explanation]), ...failureLines(failure, describe)]);

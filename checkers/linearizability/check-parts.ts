@@ -4,11 +4,12 @@
  */
 
 import { NEVER } from '../../src/history/columns.ts';
-import { modelOfKey, type CompleteModel } from '../models/model.ts';
+import { isModelError, modelOfKey, type CompleteModel } from '../models/model.ts';
 import type { Answer, MethodChoice } from './decision.ts';
 import { explainedFailure } from './evidence/failure.ts';
 import { failingPrefix, type FailingPrefix } from './evidence/prefix.ts';
 import { LinearizationCollector, type PartLinearization } from './linearizations.ts';
+import { modelNotes, type ModelNotes } from './model-notes.ts';
 import type { Part, Parts } from './part.ts';
 import { replayWitness } from './replay-witness.ts';
 import { decideInTurns, type GivenUp, type TurnsBudget, type Progress } from './turns.ts';
@@ -47,7 +48,7 @@ export const checkDefaults = {
 } as const satisfies PartsOptions;
 
 /** The results for some parts, as JSON. */
-export interface PartsReport {
+export interface PartsReport extends ModelNotes {
   readonly parts: number;
   /** How many parts each method decided. */
   readonly methods: Readonly<Record<string, number>>;
@@ -88,6 +89,31 @@ export function checkParts(
   options: PartsOptions,
   deadline: number = options.now() + options.timeBudgetMs,
   handOver = Infinity,
+): PartsReport {
+  try {
+    return { ...decideAndExplain(model, parts, options, deadline, handOver), ...modelNotes(model) };
+  } catch (thrown) {
+    if (!isModelError(thrown)) throw thrown;
+    const nothing = {
+      methods: {},
+      valid: 0,
+      skipped: 0,
+      failures: [],
+      undecided: [],
+      confirmed: 0,
+      refuted: [],
+      left: [],
+    };
+    return { ...nothing, parts: parts.length, refusal: thrown.message };
+  }
+}
+
+function decideAndExplain(
+  model: CompleteModel<unknown>,
+  parts: Parts,
+  options: PartsOptions,
+  deadline: number,
+  handOver: number,
 ): PartsReport {
   const { now, timeBudgetMs, memoryBudgetBytes: bytesMax, cancelled } = options;
   const budget: TurnsBudget = {

@@ -6,6 +6,7 @@ import { detailedMax, type PartsReport } from './check-parts.ts';
 import { generalSearch } from './decision.ts';
 import { findingOf } from './finding.ts';
 import { chooseLinearizations } from './linearizations.ts';
+import type { ModelNotes } from './model-notes.ts';
 import type { Split } from './part.ts';
 import type { Failure, LinearizableVerdict, Undecided } from './verdict.ts';
 
@@ -29,6 +30,9 @@ export function objected(
 
 /** `reports` cover disjoint parts of the history. `operations` is the total number of client operations. */
 export function conclusion(model: string, operations: number, reports: readonly PartsReport[]): LinearizableVerdict {
+  const noted = (name: keyof ModelNotes): string | undefined => reports.find((report) => name in report)?.[name];
+  const refusal = noted('refusal');
+  if (refusal !== undefined) return objected(model, { kind: 'objection', objection: refusal });
   const methods = summed(reports.map((report) => report.methods));
   const failures = reports
     .flatMap((report) => report.failures)
@@ -40,8 +44,11 @@ export function conclusion(model: string, operations: number, reports: readonly 
   const skipped = sum(reports.map((report) => report.skipped));
   const hasOrders = reports.some((report) => report.linearizations !== undefined);
   const orders = reports.flatMap((report) => report.linearizations ?? []);
+  const verdict = answer(failures, undecided, skipped, refuted);
+  const note = failures.length > 0 ? noted('assumption') : undecided.length > 0 ? noted('advice') : undefined;
   return {
-    ...answer(failures, undecided, skipped, refuted),
+    ...verdict,
+    ...(note !== undefined && { reason: `${verdict.reason ?? ''}. ${note}` }),
     model,
     method: Object.keys(methods).join(', ') || generalSearch,
     methods,

@@ -3,7 +3,7 @@
 import { columnsOf } from '../../src/history/columns-builder.ts';
 import { ofRun, type HistoryColumns } from '../../src/history/columns.ts';
 import type { History } from '../../src/history/operation.ts';
-import type { Model } from '../models/model.ts';
+import { isBundled, type OwnModel } from '../models/model.ts';
 import type { DescribedChecker } from '../verdict.ts';
 import { checkDefaults, checkParts, type PartsOptions } from './check-parts.ts';
 import { conclusion, linearizableSummary, objected } from './conclusion.ts';
@@ -11,7 +11,6 @@ import { splitIntoParts } from './part.ts';
 import { prepareCheck } from './prepare.ts';
 import { streaming } from './streaming.ts';
 import type { LinearizableVerdict } from './verdict.ts';
-import { modelDescriptions } from '../models/names.ts';
 import { requireObservation } from '../observed.ts';
 
 export type CheckOptions = Partial<PartsOptions> & {
@@ -28,7 +27,7 @@ export type CheckOptions = Partial<PartsOptions> & {
  */
 export function checkLinearizable<State>(
   history: History | HistoryColumns,
-  model: Model<State>,
+  model: OwnModel<State>,
   options: CheckOptions = {},
 ): LinearizableVerdict {
   const all: PartsOptions = { ...checkDefaults, ...options };
@@ -39,9 +38,9 @@ export function checkLinearizable<State>(
     options.ignoresUpdateResults === true ? { ...given, ignoresUpdateResults: true } : given,
   );
   const divided = splitIntoParts(completed, columns);
-  if (divided.kind === 'objection') return objected(model.name, divided);
+  if (divided.kind === 'objection') return objected(completed.name, divided);
   const report = checkParts(completed, divided.parts, all, deadline);
-  return conclusion(model.name, divided.operations, [report]);
+  return conclusion(completed.name, divided.operations, [report]);
 }
 
 export interface LinearizableOptions extends Omit<CheckOptions, 'timeBudgetMs'> {
@@ -51,7 +50,7 @@ export interface LinearizableOptions extends Omit<CheckOptions, 'timeBudgetMs'> 
 
 /** `checkLinearizable` as one of the checkers of a run. */
 export function linearizable<State>(
-  model: Model<State>,
+  model: OwnModel<State>,
   { budgetMs, ...options }: LinearizableOptions,
 ): DescribedChecker<LinearizableVerdict> {
   return {
@@ -62,7 +61,7 @@ export function linearizable<State>(
     check(history) {
       const columns = ofRun(columnsOf(history));
       const verdict = checkLinearizable(columns, model, { ...options, timeBudgetMs: budgetMs });
-      return requireObservation(verdict, columns, !Object.hasOwn(modelDescriptions, model.name));
+      return requireObservation(verdict, columns, !isBundled(model));
     },
     watch(now) {
       const growing = streaming(model, { now, evidenceNow: options.now ?? checkDefaults.now });

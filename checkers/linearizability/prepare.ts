@@ -5,8 +5,9 @@ import type { Json } from '../../src/history/operation.ts';
 import { withEmptied } from '../models/emptied.ts';
 import { fitted } from '../models/fitted.ts';
 import { withLeases } from '../models/leases.ts';
-import { complete, type CompleteModel, type Model } from '../models/model.ts';
 import { withResultsInterpreted } from '../models/results.ts';
+import { complete, type CompleteModel, type OwnModel } from '../models/model.ts';
+import { prepareModel } from '../models/own-model.ts';
 
 export interface Preparation {
   /** With its defaults, and specialised for the operations of the history. */
@@ -16,7 +17,8 @@ export interface Preparation {
 }
 
 /** Each thread of a parallel check calls it with the same arguments, and must get the same rows. */
-export function prepareCheck<State>(model: Model<State>, given: HistoryColumns): Preparation {
+export function prepareCheck<State>(written: OwnModel<State>, given: HistoryColumns): Preparation {
+  const model = prepareModel(written);
   const read = withResultsInterpreted(model, given);
   const columns = model.family === 'kv' ? withEmptied(model.init as Json, withLeases(read)) : read;
   return { model: complete(fitted(model, columns)) as CompleteModel<unknown>, columns };

@@ -8,7 +8,9 @@ import { columnsBuilder, type ColumnsBuilder } from '../../src/history/columns-b
 import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import type { Json, Operation } from '../../src/history/operation.ts';
 import { withEmptied } from '../models/emptied.ts';
-import { complete, type CompleteModel, type Model } from '../models/model.ts';
+import { complete, isModelError, type CompleteModel, type OwnModel } from '../models/model.ts';
+import { prepareModel } from '../models/own-model.ts';
+import { StateComparer } from '../models/state-comparer.ts';
 import { decidePart } from './decision.ts';
 import { explainedFailure } from './evidence/failure.ts';
 import { failingPrefix } from './evidence/prefix.ts';
@@ -82,12 +84,13 @@ function workClock(clock: () => number) {
   return { now, stopAfter };
 }
 
-export function streaming<State>(model: Model<State>, options: StreamingOptions = {}): StreamingCheck {
+export function streaming<State>(model: OwnModel<State>, options: StreamingOptions = {}): StreamingCheck {
   const { share = defaultShare, evidenceMs = defaultEvidenceMs } = options;
   const { now, stopAfter } = workClock(options.now ?? (() => performance.now()));
   const { evidenceNow = now } = options;
-  const whole: CompleteModel<unknown> = complete(model);
-  const interpret = completionInterpreter(model);
+  // A settled state stands for all equal ones from then on, so the comparison may assume nothing.
+  const whole: CompleteModel<unknown> = complete(prepareModel(model, new StateComparer('structure', model.unordered)));
+  const interpret = completionInterpreter(whole);
   const builder = columnsBuilder();
   const lanes = new Map<string | null, Lane>();
   const laneOf = new Map<number, Lane>();
@@ -96,6 +99,7 @@ export function streaming<State>(model: Model<State>, options: StreamingOptions 
   const began = now();
   let spentMs = 0;
   let violation: Failure | null = null;
+  let isRefused = false;
 
   const allowanceMs = (): number => (now() - began) * share - spentMs;
 
@@ -103,9 +107,16 @@ export function streaming<State>(model: Model<State>, options: StreamingOptions 
   const judge = (lane: Lane, columns: HistoryColumns): boolean | null => {
     const stop = stopAfter(Math.max(0, allowanceMs()) + advanceMs);
     const part = partOf(whole, columns, lane.key, lane.rows.slice(lane.settled));
-    const answer = decidePart(lane.base, part, stop);
-    if (answer?.kind === 'valid') settle(lane, part, stop);
-    return answer === null ? null : answer.kind === 'valid';
+    try {
+      const answer = isRefused ? null : decidePart(lane.base, part, stop);
+      if (answer?.kind === 'valid') settle(lane, part, stop);
+      return answer === null ? null : answer.kind === 'valid';
+    } catch (thrown) {
+      if (!isModelError(thrown)) throw thrown;
+      // The check at the end of the run says why.
+      isRefused = true;
+      return null;
+    }
   };
   const explain = (lane: Lane, columns: HistoryColumns): Failure => {
     const part = partOf(whole, columns, lane.key, lane.rows);

@@ -19,8 +19,8 @@ import {
   type ModelOperation,
   type Explanation,
   type TimedOperation,
-  textHash,
 } from './model.ts';
+import { textHash } from './text-hash.ts';
 import { changeDoubt, readDoubt } from './vocabulary.ts';
 
 /** A persistent linked list, stored as its last element and the list before it, so that an append need not copy. */

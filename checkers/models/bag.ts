@@ -9,7 +9,7 @@
 
 import { canonical } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { textHash } from './model.ts';
+import { textHash } from './text-hash.ts';
 
 export interface Element {
   /** Elements of smaller rank come first. */

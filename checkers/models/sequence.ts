@@ -10,7 +10,7 @@
 
 import { canonical } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { textHash } from './model.ts';
+import { textHash } from './text-hash.ts';
 
 interface Link {
   readonly value: Json;

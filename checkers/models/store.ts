@@ -16,7 +16,8 @@
 import { canonical, equal, fieldsOf, formatValue, isFields, isList, listOf } from '../../src/core/json.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
 import type { Json } from '../../src/history/operation.ts';
-import { bundled, byKey, impossible, type Model, type ModelOperation, operationReader, textHash } from './model.ts';
+import { bundled, byKey, impossible, type Model, type ModelOperation, operationReader } from './model.ts';
+import { textHash } from './text-hash.ts';
 import { nondeterministic, type States } from './nondeterministic.ts';
 import { emptyIsAbsent } from './emptied.ts';
 import { changeDoubt, kvCalls, storeCalls } from './vocabulary.ts';

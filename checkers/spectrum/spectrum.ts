@@ -36,6 +36,7 @@ import { withEmptied } from '../models/emptied.ts';
 import { initFor, initOfKey, isEmptyInit, startingFrom, type Init } from '../models/init.ts';
 import { kv } from '../models/kv.ts';
 import type { Model } from '../models/model.ts';
+import { prepareModel } from '../models/own-model.ts';
 import { openRegisters } from '../models/multi-register.ts';
 import { fifoQueue } from '../models/queue-and-stack.ts';
 import { elementsOf, type Sequence } from '../models/sequence.ts';
@@ -398,7 +399,7 @@ const graded: readonly SpectrumModel[] = ['RYW-graded', 'MR-graded', 'MW-graded'
 function placeCausal(columns: HistoryColumns, options: Resolved, budget: Budget, board: Board): void {
   const isAnyOpen = (models: readonly SpectrumModel[]): boolean => models.some((model) => board.isOpen(model));
   if (!isAnyOpen([...causalFamily, ...strict, ...graded])) return;
-  if (options.model?.family === 'fifo-queue' || (options.model === undefined && isOfQueues(columns))) {
+  if (options.model === undefined ? isOfQueues(columns) : prepareModel(options.model).family === 'fifo-queue') {
     placeQueues(columns, options, budget, board);
     return;
   }

@@ -3,6 +3,7 @@
 import { doubled } from '../../../src/core/arrays.ts';
 import type { Frames } from './frames.ts';
 import type { Effort, Setting } from './setting.ts';
+import { isSeen } from './timeline.ts';
 
 export interface Candidates {
   /**
@@ -23,7 +24,7 @@ export function candidates<State>(
   frames: Frames,
   effort: Effort,
 ): Candidates {
-  const { cls, mutators } = timeline;
+  const { cls, returns, isReady, mutators } = timeline;
   const end = cls.length;
   const { after } = transitions;
   /** The frame whose candidates are listed (-1: none), and how many words of its bit set of open mutators are done. */
@@ -52,6 +53,8 @@ export function candidates<State>(
       const forced = cls[at] as number;
       const open = mutators.open[at] as number;
       const done = frames.dones[frame] as number;
+      const seen = frames.seens[frame] as number;
+      const isForcedSeen = isSeen(timeline, seen, at);
       while (words < mutators.words) {
         let left = tries.at(open, mutators.depth, words) & ~tries.at(done, mutators.depth, words);
         while (left !== 0) {
@@ -60,17 +63,20 @@ export function candidates<State>(
           effort.looks++;
           const returning = mutators.returnIn((words << 5) + 31 - Math.clz32(bit), at);
           const its = cls[returning] as number;
-          if (its === forced) continue;
+          const isItSeen = isSeen(timeline, seen, returning);
+          if (its === forced && isItSeen === isForcedSeen) continue;
+          if (isReady !== null && !isReady(returns[returning] as number, at, done, seen)) continue;
           const next = after(state, its);
-          if (next < 0 || (before >= 0 && after(before, its) === next)) continue;
+          if (next < 0 || (isItSeen && next === state) || (before >= 0 && after(before, its) === next)) continue;
           const rank = after(next, forced) < 0 ? returning - at + end : returning - at;
-          if (marks.listedIn[its] === listing) {
-            const other = marks.listedAt[its] as number;
+          const mark = isItSeen ? 2 * its + 1 : 2 * its;
+          if (marks.listedIn[mark] === listing) {
+            const other = marks.listedAt[mark] as number;
             if (rank < (list[other] as number)) list[other] = rank;
             continue;
           }
-          marks.listedIn[its] = listing;
-          marks.listedAt[its] = length;
+          marks.listedIn[mark] = listing;
+          marks.listedAt[mark] = length;
           if (length === list.length) list = doubled(list);
           list[length++] = rank;
         }

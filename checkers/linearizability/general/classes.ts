@@ -4,7 +4,7 @@
  */
 
 import { outcomes } from '../../../src/history/columns.ts';
-import type { CompleteModel, ModelOperation } from '../../models/model.ts';
+import { isBundled, type CompleteModel, type ModelOperation } from '../../models/model.ts';
 import { operationAt, type Part } from '../part.ts';
 import { mixed } from './tries.ts';
 
@@ -12,18 +12,20 @@ export interface Classes {
   readonly count: number;
   /** The class of each operation of the part. */
   readonly classOf: Int32Array;
-  /**
-   * Builds an operation of class `cls`. It is not cached: a class is rarely requested twice, and there may be a
-   * million.
-   */
+  /** An operation of class `cls`. */
   operation(cls: number): ModelOperation;
   /** Whether the operations of a class only observe (`Model.observes`). */
   readonly observes: Uint8Array;
+  /** Whether the model names no observers, so that the search has to notice where an operation changes nothing. */
+  readonly infersObservers: boolean;
+  /** Whether the model has looked at the process, in which the operations of a class differ. Its results are void then. */
+  isTooCoarse(): boolean;
 }
 
 /**
  * Operations with the same function, key, input, output and outcome share a class, provided that they have the same
- * process or the model ignores processes. Classes are numbered in order of first appearance.
+ * process or the model ignores processes. Classes are numbered in order of first appearance. An operation that has or is
+ * a predecessor can't swap places with another, so it has its own class.
  */
 export function classesOf<State>(model: CompleteModel<State>, part: Part): Classes {
   const { count, row, f, input, output, outcome, columns } = part;
@@ -33,7 +35,16 @@ export function classesOf<State>(model: CompleteModel<State>, part: Part): Class
   const slots = new Int32Array(2 << (32 - Math.clz32(count)));
   const mask = slots.length - 1;
   const isByProcess = model.distinguishesProcesses === true;
+  const isAlone = new Uint8Array(count);
+  part.predecessor?.forEach((earlier, i) => {
+    if (earlier >= 0) isAlone[earlier] = isAlone[i] = 1;
+  });
+  const isShared = new Uint8Array(count);
   for (let i = 0; i < count; i++) {
+    if (isAlone[i] === 1) {
+      classOf[i] = first.push(i) - 1;
+      continue;
+    }
     const key = columns.key[row[i] as number] as number;
     const does = f[i] as number;
     const given = input[i] as number;
@@ -53,6 +64,7 @@ export function classesOf<State>(model: CompleteModel<State>, part: Part): Class
         (!isByProcess || columns.process[row[other] as number] === caller)
       ) {
         found = known - 1;
+        isShared[found] = 1;
         break;
       }
       slot = (slot + 1) & mask;
@@ -63,10 +75,64 @@ export function classesOf<State>(model: CompleteModel<State>, part: Part): Class
     }
     classOf[i] = found;
   }
-  const operation = (cls: number): ModelOperation => operationAt(part, first[cls] as number);
+  // For a bundled model, operations are not cached: a class is rarely requested twice, and there may be a million.
+  const build = (cls: number): ModelOperation => operationAt(part, first[cls] as number);
+  const { operation, isTooCoarse } = isBundled(model)
+    ? { operation: build, isTooCoarse: () => false }
+    : watchProcess(build, first.length, (cls) => !isByProcess && isShared[cls] === 1);
   const observes = new Uint8Array(first.length);
-  for (let cls = 0; cls < first.length; cls++) if (model.observes(operation(cls))) observes[cls] = 1;
-  return { count: first.length, classOf, operation, observes };
+  const infersObservers = !model.namesObservers && !isBundled(model);
+  if (!infersObservers)
+    for (let cls = 0; cls < first.length; cls++) if (model.observes(operation(cls))) observes[cls] = 1;
+  return { count: first.length, classOf, operation, observes, infersObservers, isTooCoarse };
+}
+
+/** A pure function that has not read `process` would have returned the same for every process. */
+function watchProcess(
+  build: (cls: number) => ModelOperation,
+  count: number,
+  isShared: (cls: number) => boolean,
+): Pick<Classes, 'operation' | 'isTooCoarse'> {
+  const operations = new Array<ModelOperation | undefined>(count).fill(undefined);
+  let wasRead = false;
+  const onRead = (): void => {
+    wasRead = true;
+  };
+  return {
+    operation: (cls) => (operations[cls] ??= isShared(cls) ? new WatchedOperation(build(cls), onRead) : build(cls)),
+    isTooCoarse: () => wasRead,
+  };
+}
+
+class WatchedOperation implements ModelOperation {
+  readonly f;
+  readonly key;
+  readonly input;
+  readonly output;
+  readonly outcome;
+  declare readonly process: number;
+  readonly #process: number;
+  readonly #onRead: () => void;
+
+  /** An own property, so that spreading copies it. One shared getter keeps all instances in one hidden class. */
+  static readonly #descriptor = {
+    enumerable: true,
+    get(this: WatchedOperation): number {
+      this.#onRead();
+      return this.#process;
+    },
+  };
+
+  constructor({ f, key, input, output, outcome, process }: ModelOperation, onRead: () => void) {
+    this.f = f;
+    this.key = key;
+    this.input = input;
+    this.output = output;
+    this.outcome = outcome;
+    this.#process = process;
+    this.#onRead = onRead;
+    Object.defineProperty(this, 'process', WatchedOperation.#descriptor);
+  }
 }
 
 /** One operation of each class. */

@@ -15,14 +15,18 @@
  * - An open observer is linearized as soon as it can be. It has to be linearized eventually, and moving it earlier
  *   affects no other operation, since it changes no state. It is not enough that an operation changes nothing in the
  *   *current* state: a write of the current value may be needed after a write of another value.
- * - Among open mutators of one class, the one that returns first is linearized first. If it came after another that was
+ * - If the model names no observers, an operation that changes nothing in the current state is `seen`. It may then return
+ *   without a step, or still be applied where it does change the state. So the subsets of such operations are not tried.
+ * - Among open mutators of one class that are all `seen`, or all not,
+ *   the one that returns first is linearized first. If it came after another that was
  *   open at the same time, the two could be swapped.
  * - Among pending operations of one class, the one that was invoked first is linearized first, since it can stand
  *   wherever a later one can. One that leaves the state unchanged is skipped.
  * - A configuration is skipped if a visited one dominates it (`visited.ts`).
  * - A configuration is skipped if the next outstanding observer can never take effect from it (`Model.admits`).
  *
- * Each configuration has a frame (`frames.ts`). Its candidates are numbered: 0 is the returning operation itself. Then
+ * Each configuration has a frame (`frames.ts`). Its candidates are numbered: -1 lets a `seen` operation return,
+ * and 0 applies the returning operation. Then
  * come the open mutators, which are listed again when the search backtracks to the frame. Then come the pending
  * classes, in two passes: those after which the returning operation is possible, and the others.
  */
@@ -30,7 +34,8 @@
 import { candidates as candidatesOf, type Candidates } from './candidates.ts';
 import { Frames } from './frames.ts';
 import type { Effort, Setting } from './setting.ts';
-import { settling } from './settling.ts';
+import { PASS, settling, START, type Settling } from './settling.ts';
+import { isSeen, OBSERVER } from './timeline.ts';
 import { visited } from './visited.ts';
 
 /** What an explorer looks for: a configuration at `position` or later whose state is acceptable. */
@@ -69,12 +74,16 @@ const pendingFirst = 1 << 30;
 export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited = false): Explorer {
   const { timeline, transitions, tries, limits } = setting;
   const { workPerQuestion, workPerStep, pendingDelay } = limits;
-  const { mutators, observers, pending } = timeline;
-  const modelCallsBefore = transitions.modelCalls();
+  const { returns, observers, pending } = timeline;
+  const { firstEqual } = transitions;
+  /** The calls that other explorers have made to the same model. */
+  let otherCalls = 0;
+  let ownCalls = 0;
+  let isRunning = false;
   let pollAt = workPerQuestion;
   const effort: Effort = {
     looks: 0,
-    total: () => effort.looks + workPerStep * (transitions.modelCalls() - modelCallsBefore),
+    total: () => effort.looks + workPerStep * (isRunning ? transitions.modelCalls() - otherCalls : ownCalls),
     isDue: () => effort.total() >= pollAt,
   };
   const frames = new Frames();
@@ -87,19 +96,20 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
   let furthest = 0;
   let begun = { position: 0, done: 0, seen: 0 };
 
-  const push: Push = (from, via, isPending, state, done, used) => {
+  const push: Push = (from, via, isPending, state, used) => {
     const position = from < 0 ? begun.position : (frames.positions[from] as number);
     const seen = from < 0 ? begun.seen : (frames.seens[from] as number);
     at.position = position;
-    at.done = done;
+    at.done = from < 0 ? begun.done : (frames.dones[from] as number);
     at.seen = seen;
-    at.settle(state, null);
+    at.settle(via, state, null);
     if (!at.isPromising(state)) return 0;
     if (at.position > furthest) {
       furthest = at.position;
       delayedUntil = entered + pendingDelay;
     }
-    if (!known.add(at.position, state, at.done, at.seen, used)) return 0;
+    const first = firstEqual === null ? state : firstEqual(state, at.position, at.done);
+    if (!known.add(at.position, first, at.done, at.seen, used)) return 0;
     entered++;
     const frame = frames.push();
     frames.positions[frame] = at.position;
@@ -112,52 +122,46 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
     frames.froms[frame] = from;
     const isOnlyState = isPending && at.position === position && at.seen === seen;
     frames.befores[frame] = isOnlyState ? (frames.states[from] as number) : -1;
-    frames.trieds[frame] = 0;
+    // If the previous frame could pass this return, it has done so, and has tried this move afterwards.
+    const mayPass =
+      at.position < returns.length &&
+      isSeen(timeline, at.seen, at.position) &&
+      (from < 0 || at.position > position || !isSeen(timeline, seen, position));
+    frames.trieds[frame] = mayPass ? -1 : 0;
     candidates.forget(frame);
     return at.position >= goal.position && goal.accepts(state) ? 2 : 1;
   };
   const tryNext = attempts(setting, frames, candidates, effort, isUnlimited, push);
+  const run: Explorer['advance'] = (pause) => {
+    for (;;) {
+      if (effort.isDue()) {
+        pollAt = effort.total() + workPerQuestion;
+        if (pause()) return 'paused';
+      }
+      if ((frames.depth === 0 || entered >= delayedUntil) && frames.resume()) delayedUntil = entered + pendingDelay;
+      if (frames.depth === 0) return 'exhausted';
+      effort.looks++;
+      if (tryNext() === 2) return 'goal';
+    }
+  };
 
   return {
     enter(position, state, done, seen, used) {
       frames.count = 0;
       frames.depth = 0;
       begun = { position, done, seen };
-      return push(-1, -1, false, state, done, used) === 2 ? 'goal' : 'entered';
+      return push(-1, START, false, state, used) === 2 ? 'goal' : 'entered';
     },
     advance(pause) {
-      for (;;) {
-        if (effort.isDue()) {
-          pollAt = effort.total() + workPerQuestion;
-          if (pause()) return 'paused';
-        }
-        if ((frames.depth === 0 || entered >= delayedUntil) && frames.resume()) delayedUntil = entered + pendingDelay;
-        if (frames.depth === 0) return 'exhausted';
-        effort.looks++;
-        if (tryNext() === 2) return 'goal';
-      }
+      otherCalls = transitions.modelCalls() - ownCalls;
+      isRunning = true;
+      const answer = run(pause);
+      isRunning = false;
+      ownCalls = transitions.modelCalls() - otherCalls;
+      return answer;
     },
     state: () => frames.states[frames.top()] as number,
-    order() {
-      const path: number[] = [];
-      for (let frame = frames.top(); frame >= 0; frame = frames.froms[frame] as number) path.push(frame);
-      const order: number[] = [];
-      for (const frame of path.reverse()) {
-        const from = frames.froms[frame] as number;
-        if (from < 0) Object.assign(at, begun);
-        else {
-          const via = frames.vias[frame] as number;
-          const slot = mutators.slotOf[via] as number;
-          const done = frames.dones[from] as number;
-          order.push(via);
-          at.position = frames.positions[from] as number;
-          at.done = slot < 0 ? done : mutators.flipped(done, slot);
-          at.seen = frames.seens[from] as number;
-        }
-        at.settle(frames.states[frame] as number, order);
-      }
-      return order;
-    },
+    order: () => orderOf(frames, at, begun, observers.slotOf.length),
     furthest: () => furthest,
     visited: known.count,
     work: effort.total,
@@ -165,11 +169,31 @@ export function explorer<State>(setting: Setting<State>, goal: Goal, isUnlimited
   };
 }
 
+/** Repeats the moves from `begun` to the top frame, in a part of `count` operations. */
+function orderOf(frames: Frames, at: Settling, begun: Partial<Settling>, count: number): number[] {
+  const path: number[] = [];
+  for (let frame = frames.top(); frame >= 0; frame = frames.froms[frame] as number) path.push(frame);
+  const order: number[] = [];
+  for (const frame of path.reverse()) {
+    const from = frames.froms[frame] as number;
+    if (from < 0) Object.assign(at, begun);
+    else {
+      at.position = frames.positions[from] as number;
+      at.done = frames.dones[from] as number;
+      at.seen = frames.seens[from] as number;
+    }
+    at.settle(frames.vias[frame] as number, frames.states[frame] as number, order);
+  }
+  const last = new Int32Array(count);
+  for (let i = 0; i < order.length; i++) last[order[i] as number] = i;
+  return order.filter((place, i) => last[place] === i);
+}
+
 /**
  * Pushes a configuration, unless it is pruned. Returns 0 if it is pruned, 1 if it is pushed, and 2 if it is also the
  * goal.
  */
-type Push = (from: number, via: number, isPending: boolean, state: number, done: number, used: number) => number;
+type Push = (from: number, via: number, isPending: boolean, state: number, used: number) => number;
 
 /** Tries the next candidate of the top frame: 2 if that leads to the goal. */
 function attempts<State>(
@@ -180,15 +204,15 @@ function attempts<State>(
   isUnlimited: boolean,
   push: Push,
 ): () => number {
-  const { cls, observes, returns, mutators, pending } = timeline;
+  const { cls, roles, returns, isReady, pending } = timeline;
   const end = returns.length;
   const { after } = transitions;
 
-  const tryOpen = (frame: number, returning: number, next: number): number => {
-    const index = returns[returning] as number;
-    const done = mutators.flipped(frames.dones[frame] as number, mutators.slotOf[index] as number);
-    return push(frame, index, false, next, done, frames.useds[frame] as number);
-  };
+  const tryOpen = (frame: number, returning: number, next: number): number =>
+    push(frame, returns[returning] as number, false, next, frames.useds[frame] as number);
+  const isBlocked = (frame: number, place: number): boolean =>
+    isReady !== null &&
+    !isReady(place, frames.positions[frame] as number, frames.dones[frame] as number, frames.seens[frame] as number);
 
   /** Tries pending class `c` if the returning operation is (`wanted`) or is not possible after it. */
   const tryPending = (frame: number, c: number, wanted: boolean): number => {
@@ -205,8 +229,9 @@ function attempts<State>(
     const count = isUnlimited ? 0 : tries.at(used, pending.depth, c);
     const member = (pending.start[c] as number) + count;
     if (member >= (pending.start[c + 1] as number) || (pending.openFrom[member] as number) > at) return 0;
+    if (isBlocked(frame, pending.members[member] as number)) return 0;
     const itsUsed = isUnlimited ? used : tries.with(used, pending.depth, c, count + 1);
-    return push(frame, pending.members[member] as number, true, next, frames.dones[frame] as number, itsUsed);
+    return push(frame, pending.members[member] as number, true, next, itsUsed);
   };
 
   return () => {
@@ -222,10 +247,12 @@ function attempts<State>(
       frames.pop();
       return 0;
     }
+    const state = frames.states[frame] as number;
+    if (candidate < 0) return push(frame, PASS, false, state, frames.useds[frame] as number);
     if (candidate === 0) {
-      if (at === end || observes[at] === 1) return 0;
-      const next = after(frames.states[frame] as number, cls[at] as number);
-      if (next < 0) return 0;
+      if (at === end || roles[at] === OBSERVER || isBlocked(frame, returns[at] as number)) return 0;
+      const next = after(state, cls[at] as number);
+      if (next < 0 || (next === state && isSeen(timeline, frames.seens[frame] as number, at))) return 0;
       const before = frames.befores[frame] as number;
       return before >= 0 && after(before, cls[at] as number) === next ? 0 : tryOpen(frame, at, next);
     }
@@ -234,8 +261,7 @@ function attempts<State>(
       return 0;
     }
     const returning = candidates.returning(candidate - 1);
-    if (returning >= 0)
-      return tryOpen(frame, returning, after(frames.states[frame] as number, cls[returning] as number));
+    if (returning >= 0) return tryOpen(frame, returning, after(state, cls[returning] as number));
     if ((pending.classesAt[at] as number) > 0) {
       frames.trieds[frame] = pendingFirst;
       frames.postpone();

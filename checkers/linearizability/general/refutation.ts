@@ -15,7 +15,7 @@
 import { addTo } from '../../../src/core/arrays.ts';
 import { explorer, type Explorer, type Goal } from './explorer.ts';
 import type { Setting } from './setting.ts';
-import type { Timeline } from './timeline.ts';
+import { OBSERVER, type Timeline } from './timeline.ts';
 import type { Transitions } from './transitions.ts';
 import type { Tries } from './tries.ts';
 
@@ -236,8 +236,8 @@ export function reachable<State>(timeline: Timeline, { initial, after }: Transit
   };
 }
 
-function mutatorsOf({ cls, observes, pending }: Timeline): readonly number[] {
+function mutatorsOf({ cls, roles, pending }: Timeline): readonly number[] {
   const classes = new Set<number>(pending.cls);
-  for (let p = 0; p < cls.length; p++) if (observes[p] === 0) classes.add(cls[p] as number);
+  for (let p = 0; p < cls.length; p++) if (roles[p] !== OBSERVER) classes.add(cls[p] as number);
   return [...classes];
 }

@@ -3,10 +3,11 @@
  * algorithm.
  */
 
-import type { CompleteModel } from '../../models/model.ts';
+import { isBundled, type CompleteModel } from '../../models/model.ts';
 import type { Part } from '../part.ts';
 import { pursuit } from './pursuit.ts';
 import { defaultLimits } from './setting.ts';
+import { verifiedPursuit } from './verification.ts';
 
 /** A search for an order of a part's operations, for any model. */
 export interface Search {
@@ -40,7 +41,9 @@ export interface FinalsSearch<State> {
 
 /** Searches for a linearization of the part. */
 export function search<State>(model: CompleteModel<State>, part: Part, limits = defaultLimits): Search {
-  const way = pursuit(model, part, { any: true, accepts: () => true }, limits);
+  const way = isBundled(model)
+    ? pursuit(model, part, { any: true, accepts: () => true }, limits)
+    : verifiedPursuit(model, part, limits);
   let answer: 'valid' | 'invalid' | 'stopped' = 'stopped';
   let order: Int32Array | null = null;
   return {
@@ -70,15 +73,19 @@ export function finals<State>(
   limits = defaultLimits,
 ): FinalsSearch<State> {
   const found = new Map<number, Final<State>>();
-  const way = pursuit(model, part, { any: false, accepts: (state) => !found.has(state) }, limits);
+  const wanted = { any: false, accepts: (state: number) => !found.has(state) };
+  let way = pursuit(model, part, wanted, limits);
   let answer: 'all' | 'stopped' = 'stopped';
   return {
     advance(stop) {
       while (found.size < statesMax) {
         if (answer === 'all') return 'all';
         const came = way.advance(stop);
-        if (came === 'stopped') return 'stopped';
-        if (came === 'none') answer = 'all';
+        if (way.isTooCoarse()) {
+          found.clear();
+          way = pursuit({ ...model, distinguishesProcesses: true }, part, wanted, limits);
+        } else if (came === 'stopped') return 'stopped';
+        else if (came === 'none') answer = 'all';
         else found.set(way.stateNumber(), { state: way.state(), order: way.order() });
       }
       return 'enough';

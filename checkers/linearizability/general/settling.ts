@@ -4,22 +4,44 @@
  */
 
 import type { Effort, Setting } from './setting.ts';
+import { MUTATOR, OBSERVER, OPTIONAL } from './timeline.ts';
+
+/** A move is the place of the operation that is applied, or one of these. */
+export const START = -1;
+/** The returning operation is `seen`, and returns without being applied. */
+export const PASS = -2;
 
 /** A mutable configuration without its model state. */
 export interface Settling {
   position: number;
   done: number;
   seen: number;
-  /** Applies all forced moves. The linearized observers are appended to `record`. */
-  settle(state: number, record: number[] | null): void;
+  /**
+   * Makes the move `via`, which has led to `state`, and then all forced moves. The linearized operations are appended to
+   * `record`; if one appears twice, its last place counts.
+   */
+  settle(via: number, state: number, record: number[] | null): void;
   /** Whether the next observer that has yet to take effect, if there is one, still can. */
   isPromising(state: number): boolean;
 }
 
 export function settling<State>({ timeline, transitions, tries }: Setting<State>, effort: Effort): Settling {
-  const { returns, cls, observes, mutators, observers, observersInvoked, observersBefore, nextObserver } = timeline;
+  const { returns, cls, roles, isReady, mutators, observers, observersInvoked, observersBefore, nextObserver } =
+    timeline;
   const end = returns.length;
   const { after, admits } = transitions;
+
+  /** Whether the open operation with this return can take effect in `state` without changing it. */
+  const observe = (state: number, returning: number, record: number[] | null): boolean => {
+    effort.looks++;
+    const role = roles[returning];
+    if (role === OPTIONAL) return true;
+    if (isReady !== null && !isReady(returns[returning] as number, at.position, at.done, at.seen)) return false;
+    const next = after(state, cls[returning] as number);
+    if (role === OBSERVER ? next < 0 : next !== state) return false;
+    record?.push(returns[returning] as number);
+    return true;
+  };
 
   /** Linearizes the observers that are open at `position` and possible in `state`. */
   const observeOpen = (state: number, record: number[] | null): void => {
@@ -32,11 +54,7 @@ export function settling<State>({ timeline, transitions, tries }: Setting<State>
       while (left !== 0) {
         const bit = left & -left;
         left ^= bit;
-        effort.looks++;
-        const returning = observers.returnIn((word << 5) + 31 - Math.clz32(bit), at.position);
-        if (after(state, cls[returning] as number) < 0) continue;
-        now |= bit;
-        record?.push(returns[returning] as number);
+        if (observe(state, observers.returnIn((word << 5) + 31 - Math.clz32(bit), at.position), record)) now |= bit;
       }
       if (now !== its) at.seen = tries.with(at.seen, observers.depth, word, now);
     }
@@ -46,33 +64,44 @@ export function settling<State>({ timeline, transitions, tries }: Setting<State>
   const observeNew = (state: number, record: number[] | null): void => {
     const to = observersBefore[at.position + 1] as number;
     for (let i = observersBefore[at.position] as number; i < to; i++) {
-      effort.looks++;
       const returning = observersInvoked[i] as number;
-      if (after(state, cls[returning] as number) < 0) continue;
-      const index = returns[returning] as number;
-      at.seen = observers.flipped(at.seen, observers.slotOf[index] as number);
-      record?.push(index);
+      if (observe(state, returning, record))
+        at.seen = observers.flipped(at.seen, observers.slotOf[returns[returning] as number] as number);
     }
+  };
+
+  const apply = (place: number): void => {
+    const slot = mutators.slotOf[place] as number;
+    if (slot >= 0) at.done = mutators.flipped(at.done, slot);
+    const other = observers.slotOf[place] as number;
+    if (other >= 0 && !observers.has(at.seen, other)) at.seen = observers.flipped(at.seen, other);
   };
 
   const at: Settling = {
     position: 0,
     done: 0,
     seen: 0,
-    settle(state, record) {
-      if (at.position < end) observeOpen(state, record);
+    settle(via, state, record) {
+      if (via >= 0) record?.push(via);
+      if (via !== START) apply(via === PASS ? (returns[at.position] as number) : via);
+      // An observer may be the predecessor of another.
+      for (let isOpen = via !== PASS && at.position < end; isOpen;) {
+        const { seen } = at;
+        observeOpen(state, record);
+        isOpen = isReady !== null && at.seen !== seen;
+      }
       while (at.position < end) {
-        const slots = observes[at.position] === 1 ? observers : mutators;
-        const slot = slots.slotOf[returns[at.position] as number] as number;
-        const set = slots === observers ? at.seen : at.done;
-        const its = tries.at(set, slots.depth, slot >>> 5);
-        const bit = 1 << (slot & 31);
-        if ((its & bit) === 0) return;
-        const without = tries.with(set, slots.depth, slot >>> 5, its ^ bit);
-        if (slots === observers) at.seen = without;
-        else at.done = without;
+        const place = returns[at.position] as number;
+        const role = roles[at.position];
+        if (role === OBSERVER) {
+          if (!observers.has(at.seen, observers.slotOf[place] as number)) return;
+        } else {
+          if (!mutators.has(at.done, mutators.slotOf[place] as number)) return;
+          at.done = mutators.flipped(at.done, mutators.slotOf[place] as number);
+        }
+        if (role !== MUTATOR) at.seen = observers.flipped(at.seen, observers.slotOf[place] as number);
         at.position++;
-        // The state has not changed, so only newly invoked observers need a check.
+        // The state has not changed, so only newly invoked observers need a check. Predecessors come first among them.
         if (at.position < end) observeNew(state, record);
       }
     },

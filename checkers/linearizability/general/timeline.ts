@@ -6,10 +6,22 @@
  * on its length.
  */
 
-import { outcomes } from '../../../src/history/columns.ts';
+import { NEVER, outcomes } from '../../../src/history/columns.ts';
 import type { Part } from '../part.ts';
 import type { Classes } from './classes.ts';
 import { depthOf, type Tries } from './tries.ts';
+
+/** An operation that has to be applied to the state. */
+export const MUTATOR = 0;
+/** One that never changes the state. */
+export const OBSERVER = 1;
+/**
+ * One that may be either, and has a slot of both kinds. It is `seen` once it was open in a state that it leaves as it is.
+ * It may then return without being applied, or still be applied to a later state.
+ */
+export const EITHER = 2;
+/** One of unknown outcome that expires (`prompt-effects.ts`). It is like `EITHER`, but `seen` from the start. */
+export const OPTIONAL = 3;
 
 /** Operations of one kind, mutators or observers, in their slots. */
 export interface Slots {
@@ -22,6 +34,7 @@ export interface Slots {
   readonly open: Int32Array;
   /** The set with the bit of `slot` toggled. */
   flipped(set: number, slot: number): number;
+  has(set: number, slot: number): boolean;
   /** The return position of the operation that occupies `slot` at `position`. */
   returnIn(slot: number, position: number): number;
 }
@@ -46,8 +59,10 @@ export interface Timeline {
   readonly returns: Int32Array;
   /** Their classes. */
   readonly cls: Int32Array;
-  /** Whether they only observe. */
-  readonly observes: Uint8Array;
+  /** Their roles: `MUTATOR`, `OBSERVER`, `EITHER` or `OPTIONAL`. */
+  readonly roles: Uint8Array;
+  /** Whether a configuration has linearized the predecessor of the operation at `place`. Null if none has one. */
+  readonly isReady: ((place: number, position: number, done: number, seen: number) => boolean) | null;
   /** The first position from each on at which an observer returns; the number of positions if none does. */
   readonly nextObserver: Int32Array;
   /** Observers in the order of their invocations, as the positions of their returns. */
@@ -64,21 +79,30 @@ export function timelineOf(part: Part, classes: Classes, pendingPlaces: Int32Arr
   const returns = returnsOf(part);
   const positions = returns.length;
   const cls = new Int32Array(positions);
-  const observes = new Uint8Array(positions);
+  const roles = new Uint8Array(positions);
+  // A predecessor needs one definite place in the order.
+  const predecessors = new Set(part.predecessor);
   for (let p = 0; p < positions; p++) {
-    cls[p] = classes.classOf[returns[p] as number] as number;
-    observes[p] = classes.observes[cls[p] as number] as number;
+    const place = returns[p] as number;
+    cls[p] = classes.classOf[place] as number;
+    if (part.outcome[place] === outcomes.info) roles[p] = OPTIONAL;
+    else if (classes.infersObservers) roles[p] = predecessors.has(place) ? MUTATOR : EITHER;
+    else roles[p] = classes.observes[cls[p] as number] === 1 ? OBSERVER : MUTATOR;
   }
   const openFrom = openFromOf(part, returns);
-  const mutators = slotsOf(part, returns, openFrom, (p) => observes[p] === 0, tries);
-  const observers = slotsOf(part, returns, openFrom, (p) => observes[p] === 1, tries);
+  const mutators = slotsOf(part, returns, openFrom, (p) => roles[p] !== OBSERVER, tries);
+  const observers =
+    roles.includes(MUTATOR) || roles.includes(OBSERVER)
+      ? slotsOf(part, returns, openFrom, (p) => roles[p] !== MUTATOR, tries)
+      : mutators;
   const pending = pendingOf(classes, pendingPlaces, openFrom, positions);
   return {
     returns,
     cls,
-    observes,
-    nextObserver: observersAhead(observes),
-    ...invocationsOf(returns, observes, openFrom),
+    roles,
+    isReady: readiness(part, returns, mutators, observers),
+    nextObserver: observersAhead(roles),
+    ...invocationsOf(returns, roles, openFrom),
     mutators,
     observers,
     pending,
@@ -86,12 +110,37 @@ export function timelineOf(part: Part, classes: Classes, pendingPlaces: Int32Arr
   };
 }
 
+/** Whether the open operation with this return could be applied, but need not be. */
+export function isSeen({ roles, returns, observers }: Timeline, seen: number, returning: number): boolean {
+  return (
+    (roles[returning] as number) >= EITHER &&
+    observers.has(seen, observers.slotOf[returns[returning] as number] as number)
+  );
+}
+
+function readiness(
+  { count, predecessor }: Part,
+  returns: Int32Array,
+  mutators: Slots,
+  observers: Slots,
+): Timeline['isReady'] {
+  if (predecessor === undefined) return null;
+  const returnAt = new Int32Array(count).fill(-1);
+  for (let p = 0; p < returns.length; p++) returnAt[returns[p] as number] = p;
+  return (place, position, done, seen) => {
+    const earlier = predecessor[place] as number;
+    if (earlier < 0 || (returnAt[earlier] as number) < position) return true;
+    const slot = mutators.slotOf[earlier] as number;
+    return slot >= 0 ? mutators.has(done, slot) : observers.has(seen, observers.slotOf[earlier] as number);
+  };
+}
+
 /** Operation indices sorted by return. A float64 sorts natively, and holds the pair (return, index) exactly. */
-function returnsOf({ count, outcome, returned }: Part): Int32Array {
+function returnsOf({ count, returned }: Part): Int32Array {
   const keys = new Float64Array(count);
   let length = 0;
   for (let i = 0; i < count; i++) {
-    if (outcome[i] !== outcomes.info) keys[length++] = (returned[i] as number) * count + i;
+    if (returned[i] !== NEVER) keys[length++] = (returned[i] as number) * count + i;
   }
   const sorted = keys.subarray(0, length).sort();
   const result = new Int32Array(length);
@@ -140,7 +189,11 @@ function slotsOf(
   const depth = depthOf(words);
   const open = new Int32Array(positions + 1);
   const flipped = (set: number, slot: number): number =>
-    tries.with(set, depth, slot >>> 5, tries.at(set, depth, slot >>> 5) ^ (1 << (slot & 31)));
+    depth === 0
+      ? set ^ (1 << slot)
+      : tries.with(set, depth, slot >>> 5, tries.at(set, depth, slot >>> 5) ^ (1 << (slot & 31)));
+  const has = (set: number, slot: number): boolean =>
+    (((depth === 0 ? set : tries.at(set, depth, slot >>> 5)) >>> (slot & 31)) & 1) === 1;
   let set = 0;
   for (let p = 0, next = 0; p < positions; p++) {
     for (; next < count && (openFrom[next] as number) <= p; next++)
@@ -171,7 +224,7 @@ function slotsOf(
     cursor[slot] = at;
     return occupants[at] as number;
   };
-  return { slotOf, words, depth, open, flipped, returnIn };
+  return { slotOf, words, depth, open, flipped, has, returnIn };
 }
 
 function pendingOf(classes: Classes, places: Int32Array, openFrom: Int32Array, positions: number): PendingOperations {
@@ -217,9 +270,9 @@ function increment(counts: Int32Array, at: number): void {
 /**
  * `result[p]` is the first position at or after `p` at which an observer returns; the number of positions if none does.
  */
-function observersAhead(observes: Uint8Array): Int32Array {
-  const result = new Int32Array(observes.length + 2).fill(observes.length);
-  for (let p = observes.length - 1; p >= 0; p--) result[p] = observes[p] === 1 ? p : (result[p + 1] as number);
+function observersAhead(roles: Uint8Array): Int32Array {
+  const result = new Int32Array(roles.length + 2).fill(roles.length);
+  for (let p = roles.length - 1; p >= 0; p--) result[p] = roles[p] === OBSERVER ? p : (result[p + 1] as number);
   return result;
 }
 
@@ -228,13 +281,13 @@ function observersAhead(observes: Uint8Array): Int32Array {
  */
 function invocationsOf(
   returns: Int32Array,
-  observes: Uint8Array,
+  roles: Uint8Array,
   openFrom: Int32Array,
 ): Pick<Timeline, 'observersInvoked' | 'observersBefore'> {
   const positions = returns.length;
   const observersBefore = new Int32Array(positions + 2);
   for (let p = 0; p < positions; p++) {
-    if (observes[p] === 1) increment(observersBefore, (openFrom[returns[p] as number] as number) + 1);
+    if (roles[p] !== MUTATOR) increment(observersBefore, (openFrom[returns[p] as number] as number) + 1);
   }
   for (let p = 0; p <= positions; p++) {
     observersBefore[p + 1] = (observersBefore[p + 1] as number) + (observersBefore[p] as number);
@@ -242,7 +295,7 @@ function invocationsOf(
   const observersInvoked = new Int32Array(observersBefore[positions + 1] as number);
   const next = observersBefore.slice();
   for (let p = 0; p < positions; p++) {
-    if (observes[p] === 0) continue;
+    if (roles[p] === MUTATOR) continue;
     const from = openFrom[returns[p] as number] as number;
     observersInvoked[next[from] as number] = p;
     increment(next, from);

@@ -10,9 +10,10 @@
 import { doubled } from '../../../src/core/arrays.ts';
 import { impossible, type CompleteModel, type Identity } from '../../models/model.ts';
 import type { Classes } from './classes.ts';
+import { mapMax, stateTable, type StateTable } from './state-table.ts';
 import { mixed } from './tries.ts';
 
-export interface Transitions<State> {
+export interface Transitions<State> extends Pick<StateTable<State>, 'firstEqual' | 'isIntact'> {
   readonly initial: number;
   /** How many classes there are. */
   readonly classes: number;
@@ -30,12 +31,6 @@ export interface Transitions<State> {
   bytes(): number;
 }
 
-/** A `Map` holds at most 2 ** 24 entries. The margin exceeds what can be added between two calls of `stop`. */
-const mapMax = 2 ** 24 - 2 ** 20;
-
-/** The approximate size of a state, without its key. */
-const stateBytes = 160;
-
 export function transitions<State>(
   model: CompleteModel<State>,
   identity: Identity<State>,
@@ -43,9 +38,8 @@ export function transitions<State>(
   denseMax: number,
 ): Transitions<State> {
   const width = Math.max(1, classes.count);
-  const values: State[] = [];
-  const numbers = new Map<string | number, number>();
-  let heldBytes = 0;
+  const table = stateTable(identity);
+  const { values } = table;
   let modelCalls = 0;
   let isDense = width <= denseMax;
   let dense = new Int32Array(
@@ -54,25 +48,9 @@ export function transitions<State>(
   const sparse = stepTable();
   const admitted = new Map<number, boolean>();
 
-  const add = (state: State): number => {
-    const number = values.push(state) - 1;
-    heldBytes += stateBytes;
+  const numberOf = (state: State, previous: number): number => {
+    const number = table.numberOf(state, previous);
     if (isDense && values.length * width > dense.length) widen();
-    return number;
-  };
-  const numberOf = (state: State): number => {
-    if (identity.kind === 'equal') {
-      for (let i = 0; i < values.length; i++) if (identity.equal(values[i] as State, state)) return i;
-      return add(state);
-    }
-    const key = identity.key(state);
-    let number = numbers.get(key);
-    if (number === undefined) {
-      number = add(state);
-      numbers.set(key, number);
-      // Counts the key, and the state's data that the key spells out.
-      if (typeof key === 'string') heldBytes += 3 * key.length;
-    }
     return number;
   };
   const widen = (): void => {
@@ -83,23 +61,25 @@ export function transitions<State>(
     }
     isDense = false;
     dense = new Int32Array(0);
-    old.forEach((next, at) => {
-      if (next !== 0) sparse.put(Math.floor(at / width), at % width, next);
-    });
+    for (let at = 0; at < old.length; at++) {
+      if (old[at] !== 0) sparse.put(Math.floor(at / width), at % width, old[at] as number);
+    }
   };
   const computeStep = (state: number, cls: number): number => {
     const before = values[state] as State;
     modelCalls++;
     const after = model.step(before, classes.operation(cls));
-    const next = after === impossible ? 1 : after === before ? state + 2 : numberOf(after) + 2;
+    const next = after === impossible ? 1 : Object.is(after, before) ? state + 2 : numberOf(after, state) + 2;
     if (isDense) dense[state * width + cls] = next;
     else sparse.put(state, cls, next);
     return next - 2;
   };
-  const initial = numberOf(model.init);
+  const initial = numberOf(model.init, -1);
 
   return {
     initial,
+    firstEqual: table.firstEqual,
+    isIntact: table.isIntact,
     classes: classes.count,
     looksAhead: model.admits !== undefined,
     states: () => values.length,
@@ -125,9 +105,7 @@ export function transitions<State>(
       return answer;
     },
     modelCalls: () => modelCalls,
-    // More states than a map can hold are too many for any budget.
-    bytes: () =>
-      numbers.size >= mapMax ? Infinity : heldBytes + dense.byteLength + sparse.bytes() + 48 * admitted.size,
+    bytes: () => table.bytes() + dense.byteLength + sparse.bytes() + 48 * admitted.size,
   };
 }
 
@@ -148,7 +126,11 @@ function stepTable() {
       const old = cells;
       cells = new Int32Array(Math.max(1 << 12, 2 * old.length));
       for (let at = 0; at < old.length; at += 4) {
-        if (old[at + 2] !== 0) cells.set(old.subarray(at, at + 3), slotOf(old[at] as number, old[at + 1] as number));
+        if (old[at + 2] === 0) continue;
+        const to = slotOf(old[at] as number, old[at + 1] as number);
+        cells[to] = old[at] as number;
+        cells[to + 1] = old[at + 1] as number;
+        cells[to + 2] = old[at + 2] as number;
       }
     }
     const at = slotOf(state, cls);

@@ -5,7 +5,7 @@
  */
 
 import { mixHash } from '../../core/random.ts';
-import { textHash } from '../../../checkers/models/model.ts';
+import { textHash } from '../../../checkers/models/text-hash.ts';
 import { hasMark, marksIn, textWithIds, type Ids } from './ids.ts';
 import { isCircular } from './usable.ts';
 import { another, contentsOf, fill, formOf, holds, isPart, isSameLeaf, type Form } from './values.ts';

@@ -151,8 +151,10 @@ describe('a streaming check', () => {
       check.check();
       return steps - before;
     };
-    const first = stepsFor(1);
-    for (let i = 2; i < 100; i++) expect(stepsFor(i)).toBeLessThanOrEqual(first);
+    // Each later check also repeats some steps of the one before, to see that they are pure.
+    stepsFor(1);
+    const second = stepsFor(2);
+    for (let i = 3; i < 100; i++) expect(stepsFor(i)).toBeLessThanOrEqual(second);
   });
 
   test('spends no more than its share of the time', () => {

@@ -96,8 +96,11 @@ describe('a nondeterministic model', () => {
   });
 
   test('treats sets of states as equal regardless of their order', () => {
+    const listed = nondeterministic({ init: 0, step: (_state, { input }) => input as number[] });
+    const after = (input: number[]) =>
+      listed.step([0], { f: 'set', key: null, input, output: null, outcome: 'ok', process: 0 });
+    expect(after([1, 0, 1])).toEqual(after([0, 1]));
     for (const identity of [
-      {},
       { key: (side: number) => side },
       { equal: (a: number, b: number) => a === b, hash: (a: number) => a },
     ]) {

@@ -85,7 +85,7 @@ const hard: readonly [
 ];
 
 describe.each(hard)('%s', (_name, model, width, call, reads, end) => {
-  test('are stopped in time: stop is polled at least every 200 model calls', () => {
+  test('are stopped in time: stop is polled after a bounded number of model calls', () => {
     const { model: asking, asked } = counted(model);
     const part = crowd(asking, width, call, reads, end);
     const way = search(asking, part);
@@ -100,7 +100,8 @@ describe.each(hard)('%s', (_name, model, width, call, reads, end) => {
     expect(answer).toBe('stopped');
     expect(questions).toBe(400);
     // One list of candidates may be as long as a word has bits, each looked at with what it makes possible.
-    expect(most).toBeLessThan(200);
+    // A model that names no observers is also asked about each open operation in a new state.
+    expect(most).toBeLessThan(model.observes === undefined && end === 'ok' ? 200 + width : 200);
     expect(() => way.witness()).toThrow(RangeError);
     expect(way.explained()).toBeLessThan(3);
   });

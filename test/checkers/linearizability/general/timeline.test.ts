@@ -51,7 +51,7 @@ test('a timeline lists the completed operations in return order, and marks the o
     const observes = returns.map((place) => classes.observes[classes.classOf[place] as number] as number);
     expect([...timeline.returns]).toEqual(returns);
     expect([...timeline.cls]).toEqual(returns.map((place) => classes.classOf[place]));
-    expect([...timeline.observes]).toEqual(observes);
+    expect([...timeline.roles]).toEqual(observes);
     for (let p = 0; p <= returns.length + 1; p++) {
       const next = observes.findIndex((is, at) => is === 1 && at >= p);
       expect(timeline.nextObserver[p]).toBe(next === -1 ? returns.length : next);
@@ -100,8 +100,8 @@ function expectSlots(slots: Slots, part: Part, tries: Tries, source: Random, isO
 test('each open operation has its own slot, and there are as many slots as concurrent operations of its kind', () => {
   let wide = 0;
   for (const { source, part, tries, timeline } of timelines(4 * rounds(4), 'slots')) {
-    expectSlots(timeline.mutators, part, tries, source, (p) => timeline.observes[p] === 0);
-    expectSlots(timeline.observers, part, tries, source, (p) => timeline.observes[p] === 1);
+    expectSlots(timeline.mutators, part, tries, source, (p) => timeline.roles[p] === 0);
+    expectSlots(timeline.observers, part, tries, source, (p) => timeline.roles[p] === 1);
     if (timeline.mutators.words > 1) wide++;
   }
   expect(wide).toBeGreaterThan(0);

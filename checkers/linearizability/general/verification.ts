@@ -1,0 +1,172 @@
+/**
+ * The search for a user's model. It starts with the assumptions that hold for nearly all models, verifies its answer, and
+ * starts again with fewer assumptions where one was wrong:
+ * - The model does not look at the calling process. `classes.ts` notices if it does.
+ * - States with equal contents behave alike. A linearization is replayed, which compares no states. A violation is
+ *   searched again with a stricter comparison, for a limited time: if that search gets further, it takes over.
+ */
+
+import { isModelError, ModelError, type CompleteModel } from '../../models/model.ts';
+import type { Strictness } from '../../models/state-comparer.ts';
+import { copyAdvice } from '../../models/step-guard.ts';
+import type { Part } from '../part.ts';
+import { replayWitness } from '../replay-witness.ts';
+import { pursuit, type Pursuit } from './pursuit.ts';
+import type { SearchLimits } from './setting.ts';
+
+const strictnesses: readonly Strictness[] = ['properties', 'structure', 'reference'];
+
+/** Model steps that a stricter search may take without progress. */
+const patience = { structure: 1 << 15, reference: 1 << 10 };
+/** A model that depends on references shows that early, so later violations are not searched again for it. */
+const earlyMax = 200;
+
+type Answer = 'found' | 'none';
+/** Yields whenever the search is stopped. */
+type Task<Result> = Generator<'stopped', Result>;
+
+interface Attempt<State> {
+  readonly strictness: Strictness;
+  readonly way: Pursuit<State>;
+  answer: Answer | null;
+}
+
+export function verifiedPursuit<State>(
+  model: CompleteModel<State>,
+  part: Part,
+  limits: SearchLimits,
+): Pick<Pursuit<State>, 'advance' | 'order' | 'explained' | 'visited' | 'bytes'> {
+  return new Verification(model, part, limits);
+}
+
+class Verification<State> {
+  #model: CompleteModel<State>;
+  readonly #part: Part;
+  readonly #limits: SearchLimits;
+  /** Absent if the model compares its own states. All searches of a check share it. */
+  readonly #comparer;
+  readonly #task = this.#decide();
+  #attempt: Attempt<State>;
+  #order: Int32Array = new Int32Array(0);
+  #stop = (): boolean => false;
+
+  constructor(model: CompleteModel<State>, part: Part, limits: SearchLimits) {
+    this.#model = model;
+    this.#part = part;
+    this.#limits = limits;
+    this.#comparer = model.identity.kind === 'equal' ? model.identity.comparer : undefined;
+    this.#attempt = this.#begin(this.#comparer?.strictness ?? 'reference');
+  }
+
+  readonly advance = (stop: () => boolean): Answer | 'stopped' => {
+    this.#stop = stop;
+    return this.#task.next().value;
+  };
+  readonly order = (): Int32Array => this.#order;
+  readonly explained = (): number => this.#attempt.way.explained();
+  readonly visited = (): number => this.#attempt.way.visited();
+  readonly bytes = (): number => this.#attempt.way.bytes();
+
+  *#decide(): Task<Answer> {
+    for (;;) {
+      const attempt = this.#attempt;
+      yield* this.#run(attempt, () => false);
+      if (attempt.way.isTooCoarse()) {
+        this.#model = { ...this.#model, distinguishesProcesses: true };
+        this.#attempt = this.#begin(attempt.strictness);
+        continue;
+      }
+      this.#model.guard?.verify();
+      const next = attempt.answer === 'found' ? this.#replay() : yield* this.#challenge();
+      if (next === null) return attempt.answer as Answer;
+      this.#attempt = next;
+      // Other parts and the evidence need the stricter comparison too.
+      const comparer = this.#comparer;
+      if (comparer !== undefined && comparer.strictness !== 'reference') comparer.strictness = next.strictness;
+    }
+  }
+
+  /** Null if the linearization is right, and else a stricter attempt. */
+  #replay(): Attempt<State> | null {
+    const { way, strictness } = this.#attempt;
+    this.#order = this.#comparing(strictness, way.order);
+    const problem = replayWitness(this.#model, this.#part, this.#order);
+    if (problem === null) return null;
+    this.#requireIntactStates();
+    const stricter = strictnesses[strictnesses.indexOf(strictness) + 1];
+    if (stricter !== undefined) return this.#begin(stricter);
+    throw new ModelError(
+      `the model "${this.#model.name}" rejects an order that it had allowed: ${problem}. Its step must be a pure function, and agree with its key, equal and observes`,
+    );
+  }
+
+  /** Null if the violation stands, and else a stricter attempt that has passed it. */
+  *#challenge(): Task<Attempt<State> | null> {
+    this.#requireIntactStates();
+    const { way, strictness } = this.#attempt;
+    const reached = way.explained();
+    let isAssumed = strictness === 'properties' && this.#comparer?.assumptions !== 0;
+    for (const stricter of ['structure', 'reference'] as const) {
+      if (stricter === 'structure' ? !isAssumed : strictness === 'reference' || reached > earlyMax) continue;
+      const other = yield* this.#searchPast(reached, stricter);
+      if (other.way.explained() > reached) return other;
+      if (other.answer === 'none') isAssumed = false;
+    }
+    if (isAssumed && this.#comparer !== undefined) this.#comparer.hasAssumed = true;
+    return null;
+  }
+
+  *#searchPast(reached: number, strictness: keyof typeof patience): Task<Attempt<State>> {
+    const attempt = this.#begin(strictness);
+    const { way } = attempt;
+    let furthest = -1;
+    let workMax = 0;
+    const isEnough = (): boolean => {
+      if (way.explained() > furthest) workMax = way.work() + patience[strictness] * this.#limits.workPerStep;
+      furthest = way.explained();
+      return furthest > reached || way.work() > workMax;
+    };
+    try {
+      yield* this.#run(attempt, isEnough);
+    } catch (thrown) {
+      // With a stricter comparison, a nondeterministic model can have too many states.
+      if (!isModelError(thrown) || way.explained() > reached) throw thrown;
+    }
+    return attempt;
+  }
+
+  *#run(attempt: Attempt<State>, isEnough: () => boolean): Task<void> {
+    const { way, strictness } = attempt;
+    const isOver = (): boolean => way.isTooCoarse() || isEnough();
+    while (attempt.answer === null && !isOver()) {
+      const answer = this.#comparing(strictness, () => way.advance(() => isOver() || this.#stop()));
+      if (answer !== 'stopped') attempt.answer = answer;
+      else if (!isOver()) yield 'stopped';
+    }
+  }
+
+  #begin(strictness: Strictness): Attempt<State> {
+    const wanted = { any: true, accepts: () => true };
+    const way = this.#comparing(strictness, () => pursuit(this.#model, this.#part, wanted, this.#limits));
+    return { strictness, way, answer: null };
+  }
+
+  #requireIntactStates(): void {
+    if (this.#comparing(this.#attempt.strictness, this.#attempt.way.isIntact)) return;
+    throw new ModelError(
+      `the step of the model "${this.#model.name}" changed a state that it was given: ${copyAdvice}`,
+    );
+  }
+
+  #comparing<Result>(strictness: Strictness, action: () => Result): Result {
+    const comparer = this.#comparer;
+    if (comparer === undefined) return action();
+    const before = comparer.strictness;
+    comparer.strictness = strictness;
+    try {
+      return action();
+    } finally {
+      comparer.strictness = before;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+/** Prepares a user's model, so that nothing but its own functions decides the verdict. */
+
+import { impossible, isBundled, originOf, type Model, type ModelOperation, type OwnModel } from './model.ts';
+import { stepUsing } from './nondeterministic.ts';
+import { StateComparer } from './state-comparer.ts';
+import { guardStep } from './step-guard.ts';
+
+/** Fields that are true only of the `step` that they were written for. */
+const shortcuts = ['family', 'observes', 'key', 'keyAmong', 'admits', 'among', 'neededAmong', 'explain'] as const;
+
+/** Returns a bundled or prepared model as it is. The result holds what one check learns, so each check needs its own. */
+export function prepareModel<State>(given: OwnModel<State>, shared?: StateComparer): Model<State> {
+  const named = given as Model<State>;
+  if (isBundled(named) || named.guard?.comparer instanceof StateComparer) return named;
+  const model = withoutInheritedShortcuts({ ...fieldsOf(named), name: given.name ?? 'model' });
+  const comparer = shared ?? new StateComparer(model.unordered === false ? 'structure' : 'properties', model.unordered);
+  const step = stepUsing(model, comparer) ?? model.step.bind(given);
+  const getsFailures = model.matters === undefined && model.family === undefined;
+  const { ofKey, observes } = model;
+  return {
+    ...model,
+    ...guardStep(model, getsFailures ? withFailedComparisons(step) : step, comparer),
+    ...(getsFailures && { matters: () => true }),
+    ...(getsFailures &&
+      observes !== undefined && {
+        observes: (operation) => operation.outcome === 'fail' || observes.call(given, operation),
+      }),
+    ...(ofKey !== undefined && { ofKey: (key) => prepareModel(ofKey.call(given, key), comparer) }),
+  };
+}
+
+/** Spreading would lose the methods of a model that is an instance of a class. */
+function fieldsOf<State>(model: Model<State>): Model<State> {
+  const fields: Record<PropertyKey, unknown> = {};
+  for (let owner = model; ;) {
+    for (const name of Reflect.ownKeys(owner)) {
+      const value: unknown = Reflect.get(model, name);
+      if (value === undefined || Object.hasOwn(fields, name)) continue;
+      fields[name] = owner !== model && typeof value === 'function' ? value.bind(model) : value;
+    }
+    const prototype: unknown = Object.getPrototypeOf(owner);
+    if (prototype === null || Object.getPrototypeOf(prototype) === null) return fields as unknown as Model<State>;
+    owner = prototype as Model<State>;
+  }
+}
+
+function withoutInheritedShortcuts<State>(model: Model<State>): Model<State> {
+  const origin = originOf(model);
+  if (origin === undefined) return model;
+  const result = { ...model };
+  for (const name of shortcuts) if (model[name] === origin[name]) Reflect.deleteProperty(result, name);
+  // The bundled models that compare with `equal` have states that only their own `step` can build.
+  if (model.equal !== origin.equal && model.hash === origin.hash) delete result.hash;
+  if (model.describe === origin.describe && model.equal === undefined) delete result.describe;
+  if (model.matters === origin.matters)
+    result.matters = (operation) => operation.outcome !== 'fail' || origin.matters?.(operation) === true;
+  return result;
+}
+
+/**
+ * A failed comparison changed nothing, and a model without `matters` need not expect one. But a `step` that rejects it,
+ * and allows the same call with both other outcomes, does look at failures.
+ */
+function withFailedComparisons<State>(step: Model<State>['step']): Model<State>['step'] {
+  const rejectsFailure = (state: State, operation: ModelOperation): boolean => {
+    try {
+      return (
+        step(state, operation) === impossible &&
+        step(state, { ...operation, outcome: 'info' }) !== impossible &&
+        step(state, { ...operation, outcome: 'ok' }) !== impossible
+      );
+    } catch {
+      // It expects an output.
+      return false;
+    }
+  };
+  return (state, operation) => {
+    if (operation.outcome !== 'fail') return step(state, operation);
+    return rejectsFailure(state, operation) ? impossible : state;
+  };
+}
