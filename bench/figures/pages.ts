@@ -7,7 +7,15 @@ import { jsonLines } from '../known-bugs/campaign.ts';
 import { withTable } from '../known-bugs/tables.ts';
 import { falseAlarms, libraries, plantedBugs, replicated } from './counts.ts';
 import type { Answer, Question } from './question.ts';
-import { campaign, dataCheckers, isolation, linearizability, smallHistories, transactions } from './timings.ts';
+import {
+  campaign,
+  dataCheckers,
+  isolation,
+  linearizability,
+  ownModels,
+  smallHistories,
+  transactions,
+} from './timings.ts';
 
 /** In the order of measuring. A name is also that of the question's marks in its page. */
 export const questions: Readonly<Record<string, Question>> = {
@@ -16,6 +24,7 @@ export const questions: Readonly<Record<string, Question>> = {
   'planted-bugs': plantedBugs,
   'false-alarms': falseAlarms,
   linearizability,
+  'own-models': ownModels,
   'small-histories': smallHistories,
   'data-checkers': dataCheckers,
   transactions,

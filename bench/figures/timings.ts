@@ -55,6 +55,24 @@ export const linearizability: Question = {
   },
 };
 
+/** The search was tuned on seeds below 100. */
+const ownModelsArgs = 'own-models --seed 5001 --budget 3';
+
+export const ownModels: Question = {
+  page,
+  method: `The table is the output of \`npm run bench -- ${ownModelsArgs}\`: one check of each history by each tool, with 3 s for the check.`,
+  prepare: buildPorcupine,
+  async measure(context) {
+    const { about } = await buildPorcupine(context);
+    const output = await runBenchmark([
+      ...ownModelsArgs.split(' '),
+      ...(context.isTrial ? ['--only', 'stack, 1,000'] : []),
+    ]);
+    const [details = '', summary = ''] = output.split('\n\n');
+    return { result: `${summary}\n\n${about}`, details };
+  },
+};
+
 const verdictsIn = (output: string): readonly unknown[] =>
   output.split('\n').map((line) => (JSON.parse(line) as { readonly valid?: unknown }).valid);
 
