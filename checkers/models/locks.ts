@@ -10,8 +10,9 @@ import {
   type TimedOperation,
 } from './model.ts';
 import { changeDoubt, isAcknowledgement, lockCalls } from './vocabulary.ts';
-import { isFields, formatValue } from '../../src/core/json.ts';
+import { fieldsOf, isFields, formatValue } from '../../src/core/json.ts';
 import type { Json } from '../../src/history/operation.ts';
+import { isIntegral } from '../../src/core/numeric.ts';
 
 /** Whether it tried to acquire the lock and found it held by another. */
 export function foundHeld({ f, outcome, output }: ModelOperation): boolean {
@@ -36,7 +37,11 @@ export function withoutCaller(value: Json): Json {
 export function lockDoubt(operation: ModelOperation): string | null {
   const result = withoutCaller(operation.output);
   if (foundHeld(operation) || result === 1 || isAcknowledgement(withoutCaller(operation.input), result)) return null;
-  const forTokens = lockCalls.known(operation.f) === 'acquire' ? ', or use the model fenced-lock for tokens' : '';
+  const isAcquire = lockCalls.known(operation.f) === 'acquire';
+  // Jepsen's Hazelcast clients add the fence to each success, whichever model they test. Its 0 means that there is none.
+  const isFence = isIntegral(result) && fieldsOf(operation.output)['fence'] === result;
+  if (isFence && (!isAcquire || result !== 0)) return null;
+  const forTokens = isAcquire ? ', or use the model fenced-lock for tokens' : '';
   return changeDoubt(operation, `record true or false for whether it succeeded${forTokens}`);
 }
 

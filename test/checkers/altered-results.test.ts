@@ -32,10 +32,12 @@ const container = (insert: string, remove: string): Case => ({
 
 // prettier-ignore
 const lock: Case = {
-  calls: [['release', null, false], ['acquire', null], ['release', null]],
+  calls: [['release', null, false], ['acquire', null], ['release', null], ['lock', null, { fence: 5 }], ['unlock', null]],
   unnoticed: {
-    [same]: ['acquire 1', 'release 1'],
-    'a lock may stay held in the end': ['release false'],
+    [silent]: ['lock null', 'lock true', 'lock 1'],
+    'these locks promise nothing about fences': ['lock .fence'],
+    [same]: ['acquire 1', 'release 1', 'unlock 1'],
+    'a lock may stay held in the end': ['unlock false'],
   },
 };
 
