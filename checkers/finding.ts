@@ -139,6 +139,16 @@ export const renumbered = (finding: Finding, at: (index: number) => number): Fin
   };
 };
 
+/** Combines the findings of several checks of one history. For each operation, the first check that blames it counts. */
+export function distinctFindings(checks: readonly (readonly Finding[])[]): readonly Finding[] {
+  const blamed = new Set<number>();
+  return checks.flatMap((findings) => {
+    const added = findings.filter(({ operation }) => !blamed.has(operation));
+    for (const { operation } of added) blamed.add(operation);
+    return added;
+  });
+}
+
 /** The finding's arrows in order, if all are named edges and they form one cycle; otherwise null. */
 export function cycleOf({ arrows = [] }: Pick<Finding, 'arrows'>): readonly FindingArrow[] | null {
   const leaving = new Map(arrows.map((arrow) => [arrow.from, arrow]));

@@ -21,6 +21,7 @@ import { lossEvidence, type Loss, type Writes } from './loss.ts';
 import type { Check } from '../checks.ts';
 import { withRefusals, type ResultRules } from './results.ts';
 import { ignoreAdvice } from '../models/vocabulary.ts';
+import { examineKnownOrders } from './known-orders.ts';
 
 export type { Finding };
 export { listOf };
@@ -261,7 +262,7 @@ function examineKeys<Counted extends string, Own extends Options>(
       ? new Map([[undefined, calls]])
       : Map.groupBy(calls, ({ invocation }) => invocation.key);
   for (const [key, operations] of byKey) {
-    const examined = examine(operations, options, healthyFromNs, history);
+    const examined = examineKnownOrders(operations, (ordered) => examine(ordered, options, healthyFromNs, history));
     const where = key === undefined ? '' : `${key}: `;
     for (const finding of examined.findings) findings.push({ ...finding, reason: `${where}${finding.reason}` });
     for (const [name, counted] of Object.entries<number>(examined.counts)) {

@@ -102,7 +102,7 @@ function check(history: History, options: Required<ConvergenceOptions>): Converg
   const finals = new Map<string | null, Map<string, NodeRead>>();
   for (const { key } of [...observed.updates, ...observed.reads]) if (!finals.has(key)) finals.set(key, new Map());
   for (const read of observed.reads) {
-    if (read.invoked > quietOf(read.key) && !stoppedNodes.includes(read.node))
+    if (read.earliestStart > quietOf(read.key) && !stoppedNodes.includes(read.node))
       finals.get(read.key)?.set(read.node, read);
   }
   const unread: (string | null)[] = [];

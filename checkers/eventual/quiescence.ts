@@ -3,12 +3,20 @@
  * constrains only the reads after that point.
  */
 
-import type { History, Json, Operation } from '../../src/history/operation.ts';
+import type { History, Json, Operation, Process } from '../../src/history/operation.ts';
 import { pairs, type Pair } from '../../src/history/pairs.ts';
 import { accessCalls } from '../dependencies/accesses.ts';
+import { columnsOf } from '../../src/history/columns-builder.ts';
+import { earliestStarts, hasConcurrentTies } from '../../src/history/ties.ts';
+
+interface Call {
+  readonly process: Process;
+  /** Other clients' events precede its invocation if their index is smaller than this. */
+  readonly earliestStart: number;
+}
 
 /** A successful read at a known node. */
-export interface NodeRead {
+export interface NodeRead extends Call {
   readonly node: string;
   readonly key: string | null;
   readonly value: Json;
@@ -20,7 +28,7 @@ export interface NodeRead {
 }
 
 /** An operation that may have changed something. */
-export interface Update {
+export interface Update extends Call {
   readonly key: string | null;
   readonly value: Json;
   readonly f: string;
@@ -52,18 +60,29 @@ export function observations(history: History): Observations {
   const later = (operation: Operation): void => {
     if (quiet === null || operation.index > quiet.index) quiet = operation;
   };
-  for (const pair of pairs(history)) {
+  const starts = hasConcurrentTies(history) ? earliestStarts(columnsOf(history)) : null;
+  for (const [row, pair] of pairs(history).entries()) {
     const { invocation, completion } = pair;
+    const { process } = invocation;
+    const earliestStart = starts?.[row] ?? invocation.index;
     // The node that responded may differ from the one that received the request.
     const node = completion?.node ?? invocation.node;
     if (node !== undefined) nodes.add(node);
     if (accessCalls.of(invocation.f) === 'read') {
       if (completion?.type !== 'ok') continue;
       if (node === undefined) homeless++;
-      else reads.push(readOf(node, invocation, completion));
+      else reads.push(readOf(node, invocation, completion, earliestStart));
     } else if (mayHaveHappened(pair)) {
       const { f, key = null, value, index } = invocation;
-      updates.push({ f, key, value, invoked: index, isAcknowledged: completion?.type === 'ok' });
+      updates.push({
+        process,
+        earliestStart,
+        f,
+        key,
+        value,
+        invoked: index,
+        isAcknowledged: completion?.type === 'ok',
+      });
       later(completion ?? invocation);
     }
   }
@@ -85,8 +104,10 @@ function mayHaveHappened({ completion }: Pair): boolean {
   return completion?.type !== 'fail';
 }
 
-function readOf(node: string, invocation: Operation, completion: Operation): NodeRead {
+function readOf(node: string, invocation: Operation, completion: Operation, earliestStart: number): NodeRead {
   return {
+    process: invocation.process,
+    earliestStart,
     node,
     key: invocation.key ?? null,
     value: completion.value,

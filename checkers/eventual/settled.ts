@@ -27,7 +27,7 @@ export function unsettled(
   const before = new Map<NodeRead, NodeRead>();
   const last = new Map<string, NodeRead>();
   for (const read of reads) {
-    if (read.invoked <= quietFrom.index) continue;
+    if (read.earliestStart <= quietFrom.index) continue;
     const source = canonical([read.key, read.node]);
     const previous = last.get(source);
     if (previous !== undefined) before.set(read, previous);

@@ -20,7 +20,7 @@ import type { History, Json } from '../../src/history/operation.ts';
 import { andMore, count as counted } from '../../src/history/format.ts';
 import { listedFindings, type Finding } from '../finding.ts';
 import type { Checker, Verdict } from '../verdict.ts';
-import { observations, type NodeRead, type Observations } from './quiescence.ts';
+import { observations, type NodeRead, type Observations, type Update } from './quiescence.ts';
 
 type Fact =
   /** Two reads saw the same updates and different states. Reads are named by the index of their invocation. */
@@ -173,17 +173,19 @@ const asEvidence = ({ invoked, node, state }: StateRead): ReadOfState => ({ read
 
 /** Updates that a read had seen although they had failed or were not yet invoked. Each is reported once. */
 function unexpected({ updates }: Observations, reads: readonly StateRead[]): readonly Fact[] {
-  const made = new Map<string, number>();
-  for (const { key, value, invoked } of updates) {
-    const id = idOf(value);
-    if (id !== null) made.set(canonical([key, id]), invoked);
+  const made = new Map<string, Update>();
+  for (const update of updates) {
+    const id = idOf(update.value);
+    if (id !== null) made.set(canonical([update.key, id]), update);
   }
   const findings: Fact[] = [];
   const known = new Set<string>();
-  for (const { key, node, seen, invoked, completed } of reads) {
+  for (const { process, key, node, seen, invoked, completed } of reads) {
     for (const id of seen) {
       const text = canonical([key, id]);
-      if ((made.get(text) ?? Infinity) < completed || known.has(text)) continue;
+      const update = made.get(text);
+      const start = update?.process === process ? update.invoked : (update?.earliestStart ?? Infinity);
+      if (start <= completed || known.has(text)) continue;
       known.add(text);
       findings.push({ kind: 'unexpected', key, read: invoked, node, id });
     }
@@ -200,7 +202,7 @@ function undelivered(
   const finals = new Map<string, StateRead>();
   for (const read of reads) {
     const isSettled = read.invokedAt - quietFrom.time >= settlesWithinS * 1e9;
-    if (read.invoked > quietFrom.index && isSettled) finals.set(canonical([read.key, read.node]), read);
+    if (read.earliestStart > quietFrom.index && isSettled) finals.set(canonical([read.key, read.node]), read);
   }
   const acknowledged = new Map<string | null, { readonly id: Json; readonly update: number }[]>();
   for (const { key, value, invoked, isAcknowledged } of updates) {

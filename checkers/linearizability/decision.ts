@@ -11,6 +11,7 @@ import { fifoQueueOvertaking } from './methods/fifo-queue.ts';
 import { priorityQueueInTime } from './methods/priority-queue.ts';
 import { setByElement, setChain } from './methods/set.ts';
 import { stackFromBottom } from './methods/stack.ts';
+import { callsOf, respectsOrder } from './ties.ts';
 
 /** The general search, as results name it. */
 export const generalSearch = 'wing-gong-lowe';
@@ -56,7 +57,7 @@ export function decision(model: CompleteModel<unknown>, part: Part, choice: Meth
   const quick = (): Answer | null => {
     if (!isQuick) return null;
     isQuick = false;
-    return quickAnswer(model, part);
+    return part.predecessor === undefined ? quickAnswer(model, part) : quickAnswerWithTies(model, part);
   };
   return {
     quick,
@@ -92,6 +93,22 @@ function quickAnswer(model: CompleteModel<unknown>, part: Part): Answer | null {
     }
   }
   return null;
+}
+
+/**
+ * Most near-linear methods know only positions. Their violation counts if the positions claim no more than is known,
+ * and their linearization counts if it respects all that is known.
+ */
+function quickAnswerWithTies(model: CompleteModel<unknown>, part: Part): Answer | null {
+  if (model.family === undefined) return null;
+  const { predecessor: _ignored, ...relaxed } = part;
+  const isLinearization = (answer: Answer | null): boolean =>
+    answer?.kind === 'valid' && respectsOrder(part, answer.witness());
+  const answer = quickAnswer(model, part);
+  if (answer?.kind === 'invalid' || isLinearization(answer)) return answer;
+  const { invoked, completed } = callsOf(part);
+  const guessed = quickAnswer(model, { ...relaxed, invoked, returned: completed });
+  return isLinearization(guessed) ? guessed : null;
 }
 
 /** Decides a part in one call; null if `stop` ended it. */

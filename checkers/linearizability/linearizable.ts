@@ -12,6 +12,7 @@ import { prepareCheck } from './prepare.ts';
 import { streaming } from './streaming.ts';
 import type { LinearizableVerdict } from './verdict.ts';
 import { requireObservation } from '../observed.ts';
+import { coarseClockWarning } from '../../src/history/ties.ts';
 
 export type CheckOptions = Partial<PartsOptions> & {
   /** Like `--ignore update-results`: an update that is `ok` has happened, unless it returned false to refuse. */
@@ -40,7 +41,9 @@ export function checkLinearizable<State>(
   const divided = splitIntoParts(completed, columns);
   if (divided.kind === 'objection') return objected(completed.name, divided);
   const report = checkParts(completed, divided.parts, all, deadline);
-  return conclusion(completed.name, divided.operations, [report]);
+  const verdict = conclusion(completed.name, divided.operations, [report]);
+  const warning = given.concurrentTies === true && verdict.valid !== false ? coarseClockWarning(given) : null;
+  return warning === null ? verdict : { ...verdict, warning };
 }
 
 export interface LinearizableOptions extends Omit<CheckOptions, 'timeBudgetMs'> {

@@ -5,7 +5,8 @@ import type { Part } from './part.ts';
 
 /**
  * Decides parts of one family of models in near-linear time, without a search. Whenever it answers, the answer is
- * exact. An operation of unknown outcome may have happened at any time after its invocation, or never.
+ * exact. An operation of unknown outcome may have happened at any time after its invocation, or never. A method
+ * may ignore `predecessor`: the caller tests its witness against that.
  */
 export interface Method {
   /** As results name it: `register-zones`. */

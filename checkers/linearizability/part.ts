@@ -18,6 +18,7 @@ import {
 } from '../models/model.ts';
 import { ignoreAdvice } from '../models/vocabulary.ts';
 import type { Verdict } from '../verdict.ts';
+import { knownOrder, predecessorsAmong } from './ties.ts';
 
 /** All arrays have `count` elements, in the order of the invocations. */
 export interface Part {
@@ -33,7 +34,10 @@ export interface Part {
   readonly output: Int32Array;
   /** `outcomes.ok`, `outcomes.mismatch` or `outcomes.info`. */
   readonly outcome: Uint8Array;
-  /** Position of the invocation in the history. Increasing. */
+  /**
+   * Position of the invocation in the history. Increasing. With `concurrentTies`, the part's positions are permuted
+   * within each tick, and results have to go through `historyPositions`.
+   */
   readonly invoked: Int32Array;
   /** Position of the completion; `NEVER` for an operation of unknown outcome. */
   readonly returned: Int32Array;
@@ -206,7 +210,7 @@ export function partOfRows(columns: HistoryColumns, key: string | null, rows: In
     part.invoked[i] = columns.invoked[row] as number;
     part.returned[i] = outcome === outcomes.info ? NEVER : (columns.completed[row] as number);
   }
-  return part;
+  return columns.concurrentTies === true ? { ...part, ...knownOrder(part) } : part;
 }
 
 /**
@@ -232,11 +236,16 @@ export function prefixOf(part: Part, positions: number): Part {
   for (let i = 0; i < count; i++) {
     if ((result.returned[i] as number) >= positions) forgetOutcome(result, i);
   }
-  return result;
+  if (part.predecessor === undefined) return result;
+  return { ...result, ...predecessorsAmong(part.predecessor, [...result.row.keys()], result) };
 }
 
 /** Makes the outcome of one operation unknown, in place. */
-export function forgetOutcome({ output, outcome, returned }: Part, place: number): void {
+export function forgetOutcome({ output, outcome, invoked, returned, predecessor }: Part, place: number): void {
+  if (predecessor !== undefined && returned[place] !== NEVER) {
+    for (let later = place + 1; (invoked[later] ?? NEVER) < (returned[place] as number); later++)
+      if (predecessor[later] === place) predecessor[later] = predecessor[place] as number;
+  }
   output[place] = 0;
   outcome[place] = outcomes.info;
   returned[place] = NEVER;
@@ -249,7 +258,7 @@ export function subPart(part: Part, chosen: ArrayLike<number>): Part {
     return to;
   };
   const count = chosen.length;
-  return {
+  const result = {
     key: part.key,
     columns: part.columns,
     count,
@@ -261,6 +270,8 @@ export function subPart(part: Part, chosen: ArrayLike<number>): Part {
     invoked: at(part.invoked, new Int32Array(count)),
     returned: at(part.returned, new Int32Array(count)),
   };
+  if (part.predecessor === undefined) return result;
+  return { ...result, ...predecessorsAmong(part.predecessor, chosen, result) };
 }
 
 /** The operation at index `i` of a part, as models see it. */

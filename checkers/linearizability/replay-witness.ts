@@ -9,8 +9,8 @@ import { operationAt, type Part } from './part.ts';
 
 /**
  * Returns null if `order` (indices in `part`) is a linearization: it has every completed operation exactly once and
- * every operation of unknown outcome at most once, it respects real time, and the model allows each step. Otherwise
- * returns the first problem, in one sentence. Takes one model step per operation.
+ * every operation of unknown outcome at most once, it respects real time and each client's order, and the model allows
+ * each step. Otherwise returns the first problem, in one sentence. Takes one model step per operation.
  */
 export function replayWitness<State>(model: CompleteModel<State>, part: Part, order: ArrayLike<number>): string | null {
   const called = (index: number): string => {
@@ -25,6 +25,9 @@ export function replayWitness<State>(model: CompleteModel<State>, part: Part, or
     if (!Number.isInteger(index) || index < 0 || index >= part.count) return `there is no operation at place ${index}`;
     if (placed[index] === 1) return `${called(index)} is in it twice`;
     placed[index] = 1;
+    const before = part.predecessor?.[index] ?? -1;
+    if (before >= 0 && placed[before] === 0)
+      return `${called(index)} comes before ${called(before)} of the same client`;
     const { [index]: returned = 0 } = part.returned;
     if (latest >= 0 && returned < (part.invoked[latest] as number)) {
       return `${called(index)} comes after ${called(latest)}, which was invoked after it had returned`;

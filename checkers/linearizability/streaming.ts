@@ -18,6 +18,7 @@ import { finals } from './general/search.ts';
 import { operationAt, partOfRows, subPart, type Part } from './part.ts';
 import type { Failure } from './verdict.ts';
 import { completionInterpreter } from '../models/results.ts';
+import { wholeTicks } from '../../src/history/ties.ts';
 
 export interface StreamingOptions {
   /** The share of the time that checks may take. */
@@ -132,33 +133,34 @@ export function streaming<State>(model: OwnModel<State>, options: StreamingOptio
     return detailed ?? brief;
   };
 
+  const ticks = wholeTicks((operation) => {
+    const { process } = operation;
+    if (process === 'nemesis') builder.skip();
+    else if (operation.type === 'invoke') {
+      const row = invoked(builder, process, operation);
+      const lane = laneFor(lanes, whole, operation, process);
+      if (lane === null) return;
+      lane.rows.push(row);
+      lane.open++;
+      laneOf.set(row, lane);
+    } else {
+      const { type, value, time, error } = operation;
+      const row = builder.complete(process, type, builder.value(value), time, error);
+      const lane = laneOf.get(row);
+      laneOf.delete(row);
+      // An operation of unknown outcome stays open forever.
+      if (lane === undefined || type === 'info') return;
+      lane.open--;
+      lane.returned++;
+      changed.add(lane);
+    }
+  });
+
   return {
-    record(written) {
-      const operation = interpret(written);
-      const { process } = operation;
-      if (process === 'nemesis') builder.skip();
-      else if (operation.type === 'invoke') {
-        const row = invoked(builder, process, operation);
-        const lane = laneFor(lanes, whole, operation, process);
-        if (lane === null) return;
-        lane.rows.push(row);
-        lane.open++;
-        laneOf.set(row, lane);
-      } else {
-        const { type, value, time, error } = operation;
-        const row = builder.complete(process, type, builder.value(value), time, error);
-        const lane = laneOf.get(row);
-        laneOf.delete(row);
-        // An operation of unknown outcome stays open forever.
-        if (lane === undefined || type === 'info') return;
-        lane.open--;
-        lane.returned++;
-        changed.add(lane);
-      }
-    },
+    record: (written) => ticks.record(interpret(written)),
     check() {
       if (violation !== null || changed.size === 0) return violation;
-      const columns = builder.columns();
+      const columns = { ...builder.columns(), concurrentTies: ticks.areConcurrent() };
       // What a deleted key holds can be inferred only from the complete history (`emptied.ts`).
       if (whole.family === 'kv' && withEmptied(whole.init as Json, columns) !== columns) return null;
       const byNews = [...changed].sort((a, b) => b.returned - b.checked - (a.returned - a.checked));

@@ -9,9 +9,10 @@ import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
 import { andMoreViolations } from '../../src/history/format.ts';
 import { accessesOf, initialOf, type Accesses } from '../dependencies/accesses.ts';
 import { operationSentence } from '../dependencies/describe.ts';
-import { listedFindings, type Finding } from '../finding.ts';
+import { distinctFindings, listedFindings, type Finding } from '../finding.ts';
 import type { Init } from '../models/init.ts';
 import type { Verdict } from '../verdict.ts';
+import { clientGroups, guessedTicks, knownPositions, type Positions } from '../../src/history/ties.ts';
 
 export interface ReadAfterWriteVerdict extends Verdict {
   readonly findings: readonly Finding[];
@@ -35,9 +36,18 @@ export function checkReadAfterWrite(columns: HistoryColumns, init: Init = null):
     const reason = `read-after-write is checked only for registers, and operation ${columns.invoked[accesses.row] ?? '?'} is no read, write, delete or cas of [from, to]`;
     return { valid: 'unknown', reason, findings: [] };
   }
-  const findings = [...Map.groupBy(possibleAccesses(accesses), ({ key }) => key)]
-    .flatMap(([key, ofKey]) => wrongReads(columns, ofKey, initialOf(accesses.initial, key)))
-    .sort((a, b) => a.operation - b.operation);
+  const findingsAt = (positions: Positions): readonly Finding[] =>
+    [...Map.groupBy(possibleAccesses(accesses, positions), ({ key }) => key)].flatMap(([key, ofKey]) =>
+      wrongReads(columns, ofKey, initialOf(accesses.initial, key)),
+    );
+  let found = findingsAt(columns);
+  if (found.length > 0 && columns.concurrentTies === true) {
+    const ticks = [...guessedTicks(columns)];
+    found = distinctFindings(
+      clientGroups(columns, ticks).map((group) => findingsAt(knownPositions(columns, ticks, group))),
+    );
+  }
+  const findings = found.toSorted((a, b) => a.operation - b.operation);
   const [first] = findings;
   if (first === undefined) return { valid: true, findings };
   const reason = `${first.reason}${andMoreViolations(findings.length)}`;
@@ -45,13 +55,13 @@ export function checkReadAfterWrite(columns: HistoryColumns, init: Init = null):
 }
 
 /** The successful reads, and the writes that may have happened. */
-function* possibleAccesses({ columns, nodes, ...accesses }: Accesses): Generator<Access> {
+function* possibleAccesses({ columns, nodes, ...accesses }: Accesses, positions: Positions): Generator<Access> {
   for (let node = 0; node < nodes; node++) {
     const row = accesses.row[node] as number;
     if (columns.outcome[row] === outcomes.fail) continue;
     const isOk = columns.outcome[row] === outcomes.ok;
-    const start = columns.invoked[row] as number;
-    const end = isOk ? (columns.completed[row] as number) : Infinity;
+    const start = positions.invoked[row] as number;
+    const end = isOk ? (positions.completed[row] as number) : Infinity;
     for (let i = accesses.start[node] as number; i < (accesses.start[node + 1] as number); i++) {
       const isWrite = accesses.isWrite[i] === 1;
       if (isWrite || isOk)
@@ -70,6 +80,7 @@ function wrongReads(columns: HistoryColumns, accesses: readonly Access[], initia
   let newest: Access | undefined;
   const newestBefore = new Map<Access, Access | undefined>();
   const findings: Finding[] = [];
+  const indexOf = ({ row }: Access): number => columns.invoked[row] as number;
   for (const { at, access } of events) {
     const { isWrite, value, start, end } = access;
     const source = sources.get(value);
@@ -80,13 +91,13 @@ function wrongReads(columns: HistoryColumns, accesses: readonly Access[], initia
     } else if (at === start) newestBefore.set(access, newest);
     else if (source === undefined && value !== initial) {
       const reason = `${operationSentence(columns, access.row)}, a value that nobody had written`;
-      findings.push({ kind: 'unexpected', reason, operation: start, others: [] });
+      findings.push({ kind: 'unexpected', reason, operation: indexOf(access), others: [] });
     } else {
       const missed = newestBefore.get(access);
       if (missed === undefined || missed.start < sourceEnd) continue;
       const reason = `${operationSentence(columns, access.row)}, but a newer write was acknowledged before that read began: ${operationSentence(columns, missed.row)}`;
-      const others = source === undefined ? [missed.start] : [source.start, missed.start];
-      findings.push({ kind: 'stale-read', reason, operation: start, others });
+      const others = (source === undefined ? [missed] : [source, missed]).map(indexOf);
+      findings.push({ kind: 'stale-read', reason, operation: indexOf(access), others });
     }
   }
   return findings;

@@ -203,6 +203,7 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
   const board: Board = {
     isOpen: (model) => needed.has(model) && !results.has(model),
     get: (model) => results.get(model)?.valid,
+    setAlone: (result) => void results.set(result.model, result),
     set(model, verdict, more = {}) {
       const { valid, reason, anomaly } = verdict;
       results.set(model, { model, valid, ...omitUndefined({ reason, anomaly }), ...more });
@@ -292,6 +293,8 @@ interface Board {
   /** Whether the model was requested and is still undecided. */
   isOpen(model: SpectrumModel): boolean;
   get(model: SpectrumModel): Valid | undefined;
+  /** Records a result from which nothing follows. */
+  setAlone(result: Placed): void;
   set(
     model: SpectrumModel,
     verdict: Verdict & Pick<SpectrumResult, 'anomaly'>,
@@ -315,9 +318,9 @@ function placeOperations(
   const dataType = options.model ?? modelOf(given, hasListAppends(given) || isOfQueues(given) ? null : init);
   const columns = withEmptied(initOfKey(init, null), withResultsInterpreted(dataType, given));
   const deadline = now() + timeBudgetMs;
-  const realTime = (share: number): LinearizableVerdict =>
-    checkLinearizable(columns, options.model ?? modelOf(columns, init), {
-      evidence: options.explains ?? true,
+  const realTime = (share: number, ordered = columns): LinearizableVerdict =>
+    checkLinearizable(ordered, options.model ?? modelOf(columns, init), {
+      evidence: ordered === columns && (options.explains ?? true),
       timeBudgetMs: Math.max(1, share * (deadline - now())),
       memoryBudgetBytes,
       now,
@@ -336,7 +339,10 @@ function placeOperations(
   let first: LinearizableVerdict | null = null;
   if (board.isOpen('linearizable')) {
     first = realTime(firstShare);
-    if (first.valid !== 'unknown') board.set('linearizable', first, { evidence: first });
+    // The positions are one possible order for all keys together.
+    const isByKey =
+      holdsOnlyByKey(columns, first) && realTime(firstShare, { ...columns, concurrentTies: false }).valid !== true;
+    if (first.valid !== 'unknown' && !isByKey) board.set('linearizable', first, { evidence: first });
   }
   const unclear = unclearUpdate(dataType, columns);
   const objected = unclear && objectionTo(dataType, columns, unclear.row, unclear.doubt);
@@ -349,9 +355,10 @@ function placeOperations(
   }
   placeCausal(columns, options, { deadline, bytesMax: memoryBudgetBytes, now }, board);
   // A weaker model may have refuted it by now. Otherwise it gets the remaining time.
-  if (first?.valid === 'unknown' && board.isOpen('linearizable')) {
-    const evidence = realTime(1);
-    board.set('linearizable', evidence, { evidence });
+  if (first !== null && board.isOpen('linearizable')) {
+    const evidence = first.valid === 'unknown' ? realTime(1) : first;
+    if (holdsOnlyByKey(columns, evidence)) board.setAlone({ model: 'linearizable', valid: true, evidence });
+    else board.set('linearizable', evidence, { evidence });
   }
   return blocked.length > 0 ? (objected?.details ?? {}) : omitUndefined({ objectedAt: first?.objectedAt });
 
@@ -364,6 +371,13 @@ function placeOperations(
     }
   }
 }
+
+/**
+ * Within a tick of the clock, the orders of two keys may contradict each other through the orders of the clients. So
+ * linearizable keys don't imply the models that span keys.
+ */
+const holdsOnlyByKey = ({ concurrentTies }: HistoryColumns, { valid, parts }: LinearizableVerdict): boolean =>
+  concurrentTies === true && valid === true && parts.valid > 1;
 
 /** Infers the data type if the caller gave none. */
 function modelOf(columns: HistoryColumns, init: Init): Model<unknown> {

@@ -14,6 +14,7 @@ import { describeOperation } from '../dependencies/describe.ts';
 import { poBefore, type Relations } from '../dependencies/relations.ts';
 import { keyText } from '../models/micro-operations.ts';
 import { endOf, type Versions } from './versions.ts';
+import { earliestStarts } from '../../src/history/ties.ts';
 
 /**
  * `wfr-keys` needs no extra edges: the wr edge already puts a transaction after the writer of the version that it read,
@@ -68,6 +69,9 @@ export function assumedOrders(
   };
   if (keys.includes('sequential-keys')) bySession(relations, versions, add);
   if (keys.includes('linearizable-keys')) byTime(relations, versions, add);
+  // Equal times hide the order of a session, which is part of real time.
+  if (keys.includes('linearizable-keys') && relations.columns.concurrentTies === true)
+    bySession(relations, versions, (before, after, _because, by) => add(before, after, 'linearizable-keys', by));
   if (order.length > 0) byCommits(relations, versions, order, add);
   return found;
 }
@@ -118,7 +122,7 @@ function byTime(relations: Relations, versions: Versions, add: Add): void {
     );
   const shownBy = (before: number, after: number): readonly [number, number] => [
     involved(before).find((n) => endOf(relations, n) === seen[before]) ?? -1,
-    involved(after).find((n) => columns.invoked[row[n] as number] === wanted[after]) ?? -1,
+    involved(after).find((n) => earliestStarts(columns)[row[n] as number] === wanted[after]) ?? -1,
   ];
   const follows = (before: number, after: number): void =>
     add(before, after, 'linearizable-keys', shownBy(before, after));

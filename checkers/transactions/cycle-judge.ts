@@ -20,8 +20,9 @@ import {
   type Times,
   type View,
 } from './cycles.ts';
-import type { CycleStep, Forbidden, Order } from './levels.ts';
+import { needsSessionEdges, type CycleStep, type Forbidden, type Order } from './levels.ts';
 import { FIRST, PASS, RW, WR, WW, type Edges, type ListGraph } from './list-graph.ts';
+import { earliestStarts } from '../../src/history/ties.ts';
 
 /** Edge kinds in addition to those of the graph: session order, and a guessed version order of unread appends. */
 export const SESSION = 32;
@@ -31,7 +32,7 @@ export const GUESS = 64;
 export interface Searched {
   readonly graph: ListGraph;
   readonly times: Times;
-  /** The graph plus the given order of unread appends, and plus session edges if `order` is `session`. */
+  /** The graph plus the given order of unread appends, and plus session edges if `order` needs them. */
   withOrder(order: Order, unread: Edges): Successors;
   /**
    * The same with the first guess: unread appends in the completion order of their writers. Only views with `GUESS` see
@@ -46,10 +47,15 @@ export interface Searched {
 
 export function searched(graph: ListGraph): Searched {
   const { nodes, columns } = graph;
-  const times = timesOf(graph);
-  const { groups: stretchOf, edges } = stretches(graph.edges, times, columns.positions);
+  const positions = timesOf(graph, columns.invoked);
+  const times = columns.concurrentTies === true ? timesOf(graph, earliestStarts(columns)) : positions;
+  const { groups: stretchOf, edges } = stretches(graph.edges, positions, columns.positions);
   const withOrder = (order: Order, unread: Edges): Successors =>
-    successors(columns.count, nodes, [edges, unread, ...(order === 'session' ? [sessionEdges(graph)] : [])]);
+    successors(columns.count, nodes, [
+      edges,
+      unread,
+      ...(needsSessionEdges(order, columns) ? [sessionEdges(graph)] : []),
+    ]);
   const completed = chained(
     graph.tails.map((rows) =>
       rows.toSorted(
@@ -71,7 +77,7 @@ export function searched(graph: ListGraph): Searched {
     graph,
     times,
     withOrder,
-    outgoing: (order) => (order === 'session' ? inSessions() : plain),
+    outgoing: (order) => (needsSessionEdges(order, columns) ? inSessions() : plain),
     whole,
     within: (order) => (order === 'none' ? groups() : order === 'session' ? groupsInSessions() : stretchOf),
   };
@@ -82,10 +88,10 @@ function once<T>(make: () => T): () => T {
   return () => (made ??= { value: make() }).value;
 }
 
-function timesOf({ nodes, columns }: ListGraph): Times {
+function timesOf({ nodes, columns }: ListGraph, starts: Int32Array): Times {
   const invoked = new Int32Array(nodes).fill(-1);
   const completed = new Int32Array(nodes).fill(NEVER);
-  invoked.set(columns.invoked);
+  invoked.set(starts);
   // A transaction of unknown outcome may have taken effect later, so it gets no completion.
   for (let row = 0; row < columns.count; row++) {
     if (columns.outcome[row] === outcomes.ok) completed[row] = columns.completed[row] as number;
@@ -154,7 +160,7 @@ export function judge(
   const { graph, times } = all;
   const { nodes } = graph;
   const view = viewOf(all, forbidden, order, guesses);
-  const isWhole = forbidden === 'any rw' && order !== 'session';
+  const isWhole = forbidden === 'any rw' && !needsSessionEdges(order, graph.columns);
   const found = isWhole ? all.whole() : components(outgoing, view);
   if (found.cyclic.length > 0) {
     const shortest = (cyclic: readonly Int32Array[]) =>
@@ -181,13 +187,13 @@ export function judge(
   return { cycle, each: () => stale.map(cycleOf), rank: () => rankOf(all, found.order, latest) };
 }
 
-function viewOf({ within }: Searched, forbidden: Forbidden, order: Order, guesses: boolean): View {
+function viewOf({ within, graph }: Searched, forbidden: Forbidden, order: Order, guesses: boolean): View {
   const isUpdate = forbidden !== 'ww' && forbidden !== 'dependencies' && forbidden !== 'any rw';
   const dependencies =
     (forbidden === 'ww' ? WW : WW | WR) |
     (isUpdate ? FIRST : 0) |
     (guesses ? GUESS : 0) |
-    (order === 'session' ? SESSION : 0);
+    (needsSessionEdges(order, graph.columns) ? SESSION : 0);
   const antis = forbidden === 'any rw' ? 'any' : forbidden === 'separate rw' ? 'separate' : 'none';
   return { dependencies, antis, groups: within(order) };
 }

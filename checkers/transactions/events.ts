@@ -10,8 +10,9 @@
 import { NEVER } from '../../src/history/columns.ts';
 import { groupsOf, type Each, type Groups } from '../dependencies/groups.ts';
 import { poBefore, type Relations } from '../dependencies/relations.ts';
-import type { OrderRules } from './levels.ts';
+import { needsSessionEdges, type OrderRules } from './levels.ts';
 import { endOf, type Versions } from './versions.ts';
+import { earliestStarts } from '../../src/history/ties.ts';
 
 export interface Events {
   readonly count: number;
@@ -34,6 +35,7 @@ export function timeline(
 ): Timeline {
   const { nodes, accesses, isWrite, node } = relations;
   const moments = order === 'real-time' ? momentsOf(relations) : noMoments;
+  const hasSessions = needsSessionEdges(order, relations.columns);
   const shift = isSnapshot ? 1 : 0;
   const ofNodes = nodes << shift;
   const reads = (n: number): number => n << shift;
@@ -60,7 +62,7 @@ export function timeline(
     }
     for (let n = 0; n < nodes; n++) {
       if (isSnapshot) edge(reads(n), commits(n));
-      if (order === 'session' && poBefore(relations, n) >= 0) edge(commits(poBefore(relations, n)), reads(n));
+      if (hasSessions && poBefore(relations, n) >= 0) edge(commits(poBefore(relations, n)), reads(n));
     }
     inTime(edge);
   });
@@ -78,11 +80,12 @@ const noMoments = { count: 0, opens: new Int32Array(0), closes: new Int32Array(0
 /** By node: the last moment before its invocation, and the first after its completion; -1 where there is none. */
 function momentsOf(relations: Relations) {
   const { columns, nodes, row } = relations;
+  const starts = earliestStarts(columns);
   const isEnd = new Uint8Array(columns.positions);
   const isStart = new Uint8Array(columns.positions);
   for (let n = 0; n < nodes; n++) {
     const completed = endOf(relations, n);
-    isStart[columns.invoked[row[n] as number] as number] = 1;
+    isStart[starts[row[n] as number] as number] = 1;
     if (completed !== NEVER) isEnd[completed] = 1;
   }
   /** By position: how many moments come before it. */
@@ -100,7 +103,7 @@ function momentsOf(relations: Relations) {
   const opens = new Int32Array(nodes);
   const closes = new Int32Array(nodes).fill(-1);
   for (let n = 0; n < nodes; n++) {
-    opens[n] = (before[columns.invoked[row[n] as number] as number] as number) - 1;
+    opens[n] = (before[starts[row[n] as number] as number] as number) - 1;
     const completed = endOf(relations, n);
     const next = completed === NEVER ? count : (before[completed] as number);
     if (next < count) closes[n] = next;

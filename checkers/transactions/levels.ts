@@ -37,6 +37,10 @@ export type IsolationLevel =
 /** Which order a level respects besides ww, wr and rw edges. */
 export type Order = 'none' | 'session' | 'real-time';
 
+/** Real time includes the order of each session, but equal times hide that order from the real-time edges. */
+export const needsSessionEdges = (order: Order, { concurrentTies }: { readonly concurrentTies?: boolean }): boolean =>
+  order === 'session' || (order === 'real-time' && concurrentTies === true);
+
 /**
  * The cycles that a level forbids:
  *

@@ -8,6 +8,7 @@ import { outcomes } from '../../src/history/columns.ts';
 import { APPEND, NONE, UNKNOWN } from '../../src/history/list-columns.ts';
 import { nameOf, type AssumedOrder, type Assumptions } from './assumptions.ts';
 import type { ListGraph, ReadFinding } from './list-graph.ts';
+import { earliestStarts } from '../../src/history/ties.ts';
 
 export interface WrongAssumption {
   readonly because: AssumedOrder['because'];
@@ -76,7 +77,8 @@ function backInSession(graph: ListGraph): Back | null {
 function backInTime(graph: ListGraph): Back | null {
   const { columns, lists, happened } = graph;
   const versionOf = versionAt(graph);
-  const { invoked, completed, outcome } = columns;
+  const { completed, outcome } = columns;
+  const invoked = earliestStarts(columns);
   const done = Array.from({ length: columns.count }, (_, row) => row)
     .filter((row) => outcome[row] === outcomes.ok)
     .sort((a, b) => (completed[a] as number) - (completed[b] as number));
@@ -98,7 +100,8 @@ function backInTime(graph: ListGraph): Back | null {
       if (version >= 0 && before !== undefined && version < before.version) return { rows: [before.row, row], key };
     }
   }
-  return null;
+  // Equal times hide the order of a session, which is part of real time.
+  return columns.concurrentTies === true ? backInSession(graph) : null;
 }
 
 /** The micro-operations that appended, by `nameOf`. */

@@ -8,6 +8,7 @@ import type { CycleStep } from './levels.ts';
 import type { Breach } from './list-levels.ts';
 import { proofOf } from './list-proofs.ts';
 import { microOf, nameOf, who, type Quoted } from './list-sentences.ts';
+import { precedes } from '../../src/history/ties.ts';
 
 export interface ListLoss {
   readonly headline: string;
@@ -29,7 +30,7 @@ function missing(graph: Quoted, append: number, read: number, place = Infinity):
   const { columns, lists } = graph;
   const [writer, reader] = [rowOf(graph, append), rowOf(graph, read)];
   if (columns.isUntimed === true || !isCommitted(graph, append)) return null;
-  if ((columns.completed[writer] as number) > (columns.invoked[reader] as number)) return null;
+  if (!precedes(columns, writer, reader)) return null;
   const [element, list] = [valueOf(graph, append), listOf(valueOf(graph, read))];
   if (list.some((one) => equal(one, element))) return null;
   const key = nameOf(graph, lists.key[append] as number);

@@ -11,6 +11,8 @@ import { poBefore, type Relations } from '../dependencies/relations.ts';
 import type { AssumedOrder } from './assumptions.ts';
 import type { OrderRules } from './levels.ts';
 import { endOf, heldByReaders, type Versions } from './versions.ts';
+import { NEVER } from '../../src/history/columns.ts';
+import { precedes } from '../../src/history/ties.ts';
 
 /** An edge between nodes: `from` precedes `to`. */
 export interface ArgumentStep {
@@ -95,7 +97,7 @@ export function argumentOf(
       all.push(known(commits(before), reads(n), { from: before, to: n, kind: 'session' }));
     }
     for (let other = 0; order === 'real-time' && other < nodes; other++) {
-      if (endOf(relations, other) > (columns.invoked[row[n] as number] as number)) continue;
+      if (endOf(relations, other) === NEVER || !precedes(columns, row[other] as number, row[n] as number)) continue;
       all.push(known(commits(other), reads(n), { from: other, to: n, kind: 'real-time' }));
     }
   }

@@ -6,6 +6,7 @@
 import { outcomes } from '../../src/history/columns.ts';
 import { initialOf, type Accesses } from '../dependencies/accesses.ts';
 import type { OrderRules } from './levels.ts';
+import { earliestStarts } from '../../src/history/ties.ts';
 
 /**
  * One event of the order, with the row of its transaction. At serializable levels, a transaction does `both` at once.
@@ -52,14 +53,19 @@ export function replayIsolation(
     ? Map.groupBy(happened, groupOf)
     : new Map([[0, order === 'none' ? [] : happened]]);
   const passed = new Map<number, number>();
+  const hasTies = order === 'real-time' && columns.concurrentTies === true;
+  const starts = hasTies ? earliestStarts(columns) : invoked;
+  const previous = hasTies ? previousInSession(accesses) : null;
   const missed = (transaction: number): number | undefined => {
+    const own = previous?.get(transaction);
+    if (own !== undefined && isCommitted[own] === 0) return own;
     const group = groupOf(transaction);
     const all = earlier.get(group) ?? [];
     let at = passed.get(group) ?? 0;
     while (at < all.length && isCommitted[all[at] as number] === 1) at++;
     passed.set(group, at);
     const next = all[at];
-    return next !== undefined && (completed[next] as number) < (invoked[transaction] as number) ? next : undefined;
+    return next !== undefined && (completed[next] as number) < (starts[transaction] as number) ? next : undefined;
   };
 
   const nameOf = (transaction: number): string => `transaction ${invoked[transaction] ?? '?'}`;
@@ -94,6 +100,18 @@ export function replayIsolation(
   }
   const left = happened.find((transaction) => isCommitted[transaction] === 0);
   return left === undefined ? null : `${nameOf(left)} is not there`;
+}
+
+/** By row: the last transaction before it that its process has committed. */
+function previousInSession({ columns, row, nodes }: Accesses): ReadonlyMap<number, number | undefined> {
+  const previous = new Map<number, number | undefined>();
+  const last = new Map<number, number>();
+  for (const transaction of row.slice(0, nodes).sort()) {
+    const process = columns.process[transaction] as number;
+    previous.set(transaction, last.get(process));
+    if (columns.outcome[transaction] === outcomes.ok) last.set(process, transaction);
+  }
+  return previous;
 }
 
 /**

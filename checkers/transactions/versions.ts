@@ -10,6 +10,7 @@ import { NEVER, outcomes } from '../../src/history/columns.ts';
 import { groupsOf } from '../dependencies/groups.ts';
 import { INITIAL, type Relations } from '../dependencies/relations.ts';
 import type { OrderRules } from './levels.ts';
+import { earliestStarts } from '../../src/history/ties.ts';
 
 export interface Versions {
   readonly keys: number;
@@ -66,9 +67,10 @@ export function versionsOf(relations: Relations): Versions {
 
   const seen = new Int32Array(count).fill(NEVER);
   const wanted = new Int32Array(count).fill(-1);
+  const starts = earliestStarts(relations.columns);
   const note = (v: number, n: number): void => {
     seen[v] = Math.min(seen[v] as number, endOf(relations, n));
-    wanted[v] = Math.max(wanted[v] as number, relations.columns.invoked[relations.row[n] as number] as number);
+    wanted[v] = Math.max(wanted[v] as number, starts[relations.row[n] as number] as number);
   };
   for (let v = 0; v < count; v++) {
     if ((writer[v] as number) >= 0) note(v, writer[v] as number);

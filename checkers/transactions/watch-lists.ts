@@ -13,6 +13,7 @@ import type { Verdict, Watcher } from '../verdict.ts';
 import type { IsolationLevel } from './levels.ts';
 import { listGraph } from './list-graph.ts';
 import { listLevels } from './list-levels.ts';
+import { wholeTicks } from '../../src/history/ties.ts';
 
 /** The window size, in invocations and completions. */
 const windowMax = 20_000;
@@ -34,10 +35,10 @@ export function watchLists(level: IsolationLevel, check: (history: History) => V
   let spentMs = 0;
   let found: string | null = null;
   return {
-    record(operation) {
+    record: wholeTicks((operation) => {
       history.push(operation);
       isOfLists ||= operation.type === 'invoke' && hasAppends([operation.value]);
-    },
+    }).record,
     violation() {
       const size = Math.min(history.length, windowMax);
       const isDue = history.length - looked > newsMin * size && spentMs <= share * (now() - began);

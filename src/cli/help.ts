@@ -77,7 +77,7 @@ export const layouts: Readonly<Record<string, Layout>> = {
     groups: {
       'Usual options': 'model consistency checker init report',
       'Details of the check': 'set at-least allow assume order replay-witness',
-      'Reading the files': 'format show key nil failed-cas ignore read tolerate-cut',
+      'Reading the files': 'format show key nil failed-cas concurrent-ties ignore read tolerate-cut',
       Limits: 'time-budget memory-budget jobs',
     },
     examples: [

@@ -7,6 +7,7 @@ import { NEVER, type HistoryColumns } from './columns.ts';
 import { movedRows } from './columns-builder.ts';
 import { listsInOrder } from './list-columns.ts';
 import type { Operation } from './operation.ts';
+import { ordersTies } from './ties.ts';
 
 /**
  * Returns null if the times determine the order: every operation has them, and each client's times increase. Otherwise
@@ -36,10 +37,11 @@ export interface Ordered {
 
 /**
  * Sorts the operations by time. One that ends at `Infinity` never completes. Equal times count as concurrent:
- * invocations come before completions, except within one client. A missing time is 0, and no operation ends before it
- * begins.
+ * invocations come before completions, except within one client. Where that orders different clients, the result has
+ * `concurrentTies`. A missing time is 0, and no operation ends before it begins. `anonymous` is the process, if any, of
+ * the calls that name no client.
  */
-export function inOrderOfTime(given: HistoryColumns): Ordered {
+export function inOrderOfTime(given: HistoryColumns, anonymous?: number): Ordered {
   const invokedAt = given.invokedAt.map((time) => (Number.isNaN(time) ? 0 : time));
   const completedAt = given.completedAt.map((time, row) => {
     const begin = invokedAt[row] as number;
@@ -48,10 +50,12 @@ export function inOrderOfTime(given: HistoryColumns): Ordered {
   const columns = { ...given, invokedAt, completedAt };
   const { count, positions, invoked, completed, run } = columns;
   const hasEnd = (row: number): boolean => completed[row] !== NEVER && completedAt[row] !== Infinity;
+  // Of a client's calls that begin in one tick, one that ends in a later tick is the last.
+  const lasts = (row: number): number => Number(hasEnd(row) && completedAt[row] !== invokedAt[row]);
   const rows = Int32Array.from({ length: count }, (_, row) => row).sort(
-    (a, b) => (invokedAt[a] as number) - (invokedAt[b] as number) || a - b,
+    (a, b) => (invokedAt[a] as number) - (invokedAt[b] as number) || lasts(a) - lasts(b) || a - b,
   );
-  const { process, hasOverlaps } = separated(columns, rows);
+  const { process, hasOverlaps } = separated(columns, rows, anonymous);
   /** The nemesis operations that have a time. */
   const nemesis = (run?.nemesis ?? []).filter(({ time }) => !Number.isNaN(time));
   /**
@@ -98,36 +102,83 @@ export function inOrderOfTime(given: HistoryColumns): Ordered {
     }
   }
   const ends = completedAt.map((time, row) => (hasEnd(row) ? time : NaN));
-  const sorted = arranged({ ...columns, process, completedAt: ends }, order, newInvoked, newCompleted);
+  const moved = arranged({ ...columns, process, completedAt: ends }, order, newInvoked, newCompleted);
+  const isGuessed = beginTogether(moved) || (rank.some((one) => one > 1) && ordersTies(moved));
+  const sorted = isGuessed ? { ...moved, concurrentTies: true } : moved;
   if (run === undefined) return { columns: sorted, before, hasOverlaps };
   const node = before.map((position) => run.node[position] as number);
   return { columns: { ...sorted, run: { ...run, node, nemesis: acts } }, before, hasOverlaps };
 }
 
-/** Assigns a client to each row, so that no client has overlapping operations. `rows` are in invocation order. */
-function separated(columns: HistoryColumns, rows: Int32Array): { process: Int32Array; hasOverlaps: boolean } {
-  const { completed, invokedAt, completedAt } = columns;
+/** Whether two clients begin a call in the same tick. That matters to a checker that looks for the last read. */
+const beginTogether = ({ process, invokedAt }: HistoryColumns): boolean =>
+  invokedAt.some((time, row) => time === invokedAt[row + 1] && process[row] !== process[row + 1]);
+
+const endOf = ({ completed, completedAt }: HistoryColumns, row: number): number =>
+  completed[row] === NEVER ? Infinity : (completedAt[row] as number);
+
+/** The clients with a call that begins before their previous one in `rows` has ended. */
+function clientsOutOfOrder(columns: HistoryColumns, rows: Iterable<number>): Set<number> {
+  const found = new Set<number>();
+  const ends = new Map<number, number>();
+  for (const row of rows) {
+    const client = columns.process[row] as number;
+    const end = endOf(columns, row);
+    if (end === Infinity) continue;
+    if ((columns.invokedAt[row] as number) < (ends.get(client) ?? -Infinity)) found.add(client);
+    ends.set(client, end);
+  }
+  return found;
+}
+
+/** The clients that stand in for one client of the history. */
+interface Actors {
+  /** Each with its latest row. One whose operation never completes is not reused. */
+  readonly all: { readonly client: number; row: number }[];
+  /** The first `busy` of them can take no further call that begins at `time`. */
+  busy: number;
+  time: number;
+}
+
+/**
+ * Assigns a client to each row, so that the operations of each client are known to follow one another. `rows` are in
+ * invocation order.
+ */
+function separated(
+  columns: HistoryColumns,
+  rows: Int32Array,
+  anonymous: number | undefined,
+): { process: Int32Array; hasOverlaps: boolean } {
+  const { invokedAt } = columns;
   const process = Int32Array.from(columns.process);
+  const shuffled = clientsOutOfOrder(columns, rows.keys());
+  const parallel = clientsOutOfOrder(columns, shuffled.size === 0 ? [] : rows);
+  if (anonymous !== undefined) parallel.add(anonymous);
+  const follows = (row: number, earlier: number, client: number): boolean => {
+    const gap = (invokedAt[row] as number) - endOf(columns, earlier);
+    if (gap !== 0 || parallel.has(client)) return gap > 0;
+    // Only their lines can order two calls that lie within the same tick.
+    return !shuffled.has(client) || invokedAt[earlier] !== endOf(columns, row);
+  };
   let fresh = process.reduce((most, client) => Math.max(most, client), 0) + 1;
   let hasOverlaps = false;
-  /**
-   * For each original client: the clients that stand in for it, and until when each is busy. One whose operation never
-   * completes is not reused.
-   */
-  const acting = new Map<number, { readonly client: number; until: number }[]>();
+  const acting = new Map<number, Actors>();
   for (const row of rows) {
     const named = process[row] as number;
-    const begin = invokedAt[row] as number;
-    const until = completed[row] === NEVER ? Infinity : (completedAt[row] as number);
-    const all = acting.get(named);
-    const free = all?.findIndex((one) => one.until <= begin) ?? -1;
-    hasOverlaps ||= free < 0 && all !== undefined && all.length > 0;
-    const actor = all?.[free] ?? { client: all === undefined ? named : fresh++, until };
-    actor.until = until;
+    const time = invokedAt[row] as number;
+    const known = acting.get(named);
+    const actors = known ?? { all: [], busy: 0, time };
+    if (known === undefined) acting.set(named, actors);
+    const { all } = actors;
+    let free = actors.time === time && (parallel.has(named) || endOf(columns, row) === time) ? actors.busy : 0;
+    while (free < all.length && !follows(row, all[free]?.row as number, named)) free++;
+    hasOverlaps ||= free > 0 && free === all.length;
+    const actor = (all[free] ??= { client: known === undefined ? named : fresh++, row });
+    actor.row = row;
+    actors.busy = free;
+    actors.time = time;
     process[row] = actor.client;
-    if (all === undefined) acting.set(named, until === Infinity ? [] : [actor]);
-    else if (until === Infinity) all.splice(free, free < 0 ? 0 : 1);
-    else if (free < 0) all.push(actor);
+    if (endOf(columns, row) === Infinity) all.splice(free, 1);
   }
   return { process, hasOverlaps };
 }

@@ -6,6 +6,7 @@ import { listBuilder } from './list-builder.ts';
 import { hasAppends } from './list-columns.ts';
 import { MISMATCH, type History, type Json } from './operation.ts';
 import { valueList, valueTable } from './value-table.ts';
+import { hasConcurrentTies } from './ties.ts';
 
 export interface ColumnsBuilder {
   /** Interns a name, a key or a value, and returns its number. */
@@ -182,8 +183,11 @@ export function columnsOf(history: History, failedCas?: FailedCas): HistoryColum
       builder.invoke(process, builder.name(f), builder.key(key), builder.value(value), time);
     } else builder.complete(process, type, builder.value(value), time, error);
   }
-  return builder.columns();
+  return withTiesOf(history, builder.columns());
 }
+
+const withTiesOf = (history: History, columns: HistoryColumns): HistoryColumns =>
+  hasConcurrentTies(history) ? { ...columns, concurrentTies: true } : columns;
 
 /** Like `columnsOf`, but stores list-append transactions, if there are any, in their own columns. */
 export function columnsWithLists(history: History): HistoryColumns {
@@ -205,7 +209,7 @@ export function columnsWithLists(history: History): HistoryColumns {
     else if (isTaken) lists.assign(row);
     else lists.refuse(row);
   }
-  const columns = builder.columns();
+  const columns = withTiesOf(history, builder.columns());
   return { ...columns, lists: lists.columns(columns.count) };
 }
 

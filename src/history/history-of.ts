@@ -144,6 +144,7 @@ function operationOf(
       node === undefined
         ? { index, process, type, f, key, value, time }
         : { index, process, type, f, key, value, time, node };
+  if (columns.concurrentTies === true) operation = { ...operation, concurrentTies: true };
   return error === undefined ? operation : { ...operation, error };
 }
 

@@ -24,6 +24,11 @@ export interface Operation {
   readonly error?: string;
   /** The node that the client is bound to; in a completion, the node that answered, where one did. */
   readonly node?: string;
+  /**
+   * Set on every client operation of a history that was sorted by time: events of different clients that have equal
+   * times are concurrent, whatever their indices.
+   */
+  readonly concurrentTies?: boolean;
 }
 
 /** The ordered operations of one run. `history[i].index === i`. */

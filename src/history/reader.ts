@@ -43,7 +43,8 @@ export function readHistory(text: string, source: string, options: ReadHistoryOp
     history.push(operationOf(read, read.f, taken.order.latest + Number(taken.order.origin.offset)));
     start += content.length + 1;
   }
-  return history;
+  if (!taken.order.concurrentTies) return history;
+  return history.map((one) => (one.process === 'nemesis' ? one : { ...one, concurrentTies: true }));
 }
 
 function operationOf(

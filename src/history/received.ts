@@ -22,7 +22,17 @@ export interface Received {
   readonly lineOf?: (position: number) => number;
 }
 
-const readingNames = ['format', 'nil', 'keyed', 'emptyIsAbsent', 'failedCas', 'tolerateCut', 'ignore', 'read'] as const;
+const readingNames = [
+  'format',
+  'nil',
+  'keyed',
+  'emptyIsAbsent',
+  'failedCas',
+  'concurrentTies',
+  'tolerateCut',
+  'ignore',
+  'read',
+] as const;
 
 /**
  * The history that `received` is: a path or file URL, its text or bytes, a list of operations, columns, or what
@@ -50,14 +60,14 @@ export function receivedHistory(received: unknown, options: ReadColumnsOptions =
 /** Reads a list of operations like a JSON array. */
 function operationsReceived(
   operations: readonly unknown[],
-  { nil = 'absent', failedCas, keyed = false, lists = false, ignore }: ReadColumnsOptions,
+  { nil = 'absent', failedCas, keyed = false, lists = false, ignore, concurrentTies }: ReadColumnsOptions,
 ): Received {
   if (keyed) throw new UsageError('keyed is for EDN histories: give each operation a key instead');
   const isOfLists =
     lists && hasAppends(operations.map((operation) => (operation as { readonly value?: Json } | null)?.value ?? null));
   const builder = isOfLists ? listBuilder() : undefined;
   const placeOf = (position: number): string => `at index ${position}`;
-  const taken = createHistoryBuilder({ nil, failedCas, lists: builder, sparse: true, ignore, placeOf });
+  const taken = createHistoryBuilder({ nil, failedCas, lists: builder, sparse: true, ignore, concurrentTies, placeOf });
   for (const [at, operation] of operations.entries()) {
     const refuse = (expected: string, found: string): never => {
       throw new UsageError(`operation ${at} of the history: expected ${expected}, found ${found}`);

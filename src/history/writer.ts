@@ -129,8 +129,8 @@ export function openHistory(
 
 /** One line of a history file, its newline included. The order of the keys is always the same. */
 export function formatOperation(operation: Operation): string {
-  const { index, process, type, f, key, value, time, error, node } = operation;
-  return `${jsonText({ index, process, type, f, key, value, time, error, node })}\n`;
+  const { index, process, type, f, key, value, time, error, node, concurrentTies } = operation;
+  return `${jsonText({ index, process, type, f, key, value, time, error, node, concurrentTies })}\n`;
 }
 
 /** Whether an error means that the disk or the quota is full. */

@@ -69,11 +69,16 @@ export function* orders(step: Step, history: History, end = Infinity): Generator
 const endOf = ({ completion }: Call): number =>
   completion === null || completion.type === 'info' ? Infinity : completion.index;
 
+function precedes(a: Call, { invocation: { index, process, time, concurrentTies } }: Call): boolean {
+  const isTie = concurrentTies === true && a.completion?.time === time && a.invocation.process !== process;
+  return endOf(a) < index && !isTie;
+}
+
 function* extend(step: Step, done: Order, left: readonly Call[]): Generator<Order> {
   if (left.length === 0) yield done;
   for (const call of left) {
     const others = left.filter((other) => other !== call);
-    if (others.some((other) => endOf(other) < call.invocation.index)) continue;
+    if (others.some((other) => precedes(other, call))) continue;
     const next = step(done.states.at(-1) ?? null, call);
     if (next === undefined) continue;
     yield* extend(step, { calls: [...done.calls, call], states: [...done.states, next] }, others);

@@ -184,5 +184,6 @@ function extended(part: Part, last: Row, values: readonly Json[]): Part {
     outcome: more(part.outcome, new Uint8Array(count), last.outcome),
     invoked: more(part.invoked, new Int32Array(count), last.invoked),
     returned: more(part.returned, new Int32Array(count), last.returned),
+    ...(part.predecessor && { predecessor: more(part.predecessor, new Int32Array(count), -1) }),
   };
 }

@@ -13,6 +13,8 @@ import type { Part } from '../part.ts';
 import { registerOperations, type RegisterCall, sources } from './register/operations.ts';
 import { asItWas, selector, selectorOf, type Selector } from './register/selection.ts';
 import { settle } from './register/settle.ts';
+import { rearranged } from './register/ties.ts';
+import { respectsOrder } from '../ties.ts';
 
 export const registerZones: Method = {
   name: 'register-zones',
@@ -30,9 +32,16 @@ function decideRegister(
 ): MethodAnswer {
   const operations = registerOperations(part, model.init as Json, callOf);
   if (operations === null) return inapplicable('it has operations that a register does not have');
+  const { predecessor, ...relaxed } = part;
   const isPossible = (): boolean | null =>
-    part.count > followedMax ? null : selectorOf(part, operations)(new Uint8Array(part.count).fill(asItWas));
-  const settled = settle(operations, sources(operations), isPossible);
+    part.count > followedMax ? null : selectorOf(relaxed, operations)(new Uint8Array(part.count).fill(asItWas));
+  const found = sources(operations);
+  const settled = settle(operations, found, isPossible);
+  if (settled.kind === 'valid' && predecessor !== undefined) {
+    const order = rearranged(operations, predecessor, settled.witness());
+    if (respectsOrder(part, order)) return { kind: 'valid', witness: () => order };
+    return found.loose.length === 0 ? { kind: 'invalid' } : inapplicable('equal times leave open which write was seen');
+  }
   if (settled.kind !== 'open') return settled;
   return inapplicable('some operations do not report the value they saw, and it would take too long to infer it');
 }
@@ -50,6 +59,7 @@ export const kvRegisters: Method = {
 
 /** A fast decider for many queries about subsets of the operations on a register or key; null for other families. */
 export function registerSelector(model: CompleteModel<unknown>, part: Part): Selector | null {
+  if (part.predecessor !== undefined) return null;
   if (model.family === 'register') return selector(part, model.init as Json, registerCalls.known);
   return model.family === 'kv' ? selector(part, model.init as Json, (f) => meanings[kvCalls.known(f)]) : null;
 }

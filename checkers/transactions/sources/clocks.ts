@@ -26,15 +26,14 @@ export function clocksOf({ transactions }: Problem, { order: required }: Rules, 
   const chain = new Int32Array(count).fill(-1);
   /** By chain: when its last transaction completed. */
   const ends: number[] = [];
-  transactions.forEach(({ outcome, invoked, completed }, t) => {
+  transactions.forEach(({ outcome, earliestStart, completed }, t) => {
     if (outcome !== 'ok') return;
     const before = previous[t] as number;
-    let own =
-      required === 'real-time'
-        ? ends.findIndex((end) => end < invoked)
-        : before < 0
-          ? -1
-          : (chain[commits(before)] as number);
+    let own = before < 0 ? -1 : (chain[commits(before)] as number);
+    const end = transactions[before]?.completed ?? -1;
+    // Within a tick of the clock, a transaction continues the chain of its session.
+    if (required === 'real-time' && !(end >= earliestStart && ends[own] === end))
+      own = ends.findIndex((other) => other < earliestStart);
     if (own < 0 && ends.length < most) own = ends.length;
     if (own >= 0) ends[own] = completed;
     chain[starts(t)] = chain[commits(t)] = own;

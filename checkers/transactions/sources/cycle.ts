@@ -50,7 +50,8 @@ export function forbiddenCycle(problem: Problem, rules: Rules, isOver: () => boo
     transactions.forEach((other, to) => {
       if (rules.order === 'none' || one.completed > other.invoked || !happened(to)) return;
       if (one.process === other.process) known.push({ kind: 'session', from, to });
-      else if (rules.order === 'real-time') known.push({ kind: 'real-time', from, to });
+      else if (rules.order === 'real-time' && one.completed < other.earliestStart)
+        known.push({ kind: 'real-time', from, to });
     });
   });
   let open: (readonly [number, number])[] = [];

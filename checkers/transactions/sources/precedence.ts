@@ -53,10 +53,10 @@ export function precedence(problem: Problem, { sees, order }: Rules): { events: 
     const endOf = (t: number | undefined): number => transactions[t ?? -1]?.completed ?? Infinity;
     ended.sort((a, b) => endOf(a) - endOf(b));
     let next = 0;
-    transactions.forEach(({ invoked }, t) => {
-      if (endOf(ended[next]) < invoked) {
+    transactions.forEach(({ earliestStart }, t) => {
+      if (endOf(ended[next]) < earliestStart) {
         if (count > own) add(count - 1, count);
-        while (endOf(ended[next]) < invoked) add(commits(ended[next++] as number), count);
+        while (endOf(ended[next]) < earliestStart) add(commits(ended[next++] as number), count);
         count++;
       }
       if (count > own) add(count - 1, starts(t));

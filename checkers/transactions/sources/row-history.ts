@@ -7,6 +7,7 @@ import { isNumeric, numberOfKey } from '../../../src/history/conditions.ts';
 import { initOfKey, isPerKey, type Init } from '../../models/init.ts';
 import { isTransaction } from '../../models/micro-operations.ts';
 import { rowsIn, statementsOf, type Statement } from '../../../src/history/statements.ts';
+import { earliestStarts } from '../../../src/history/ties.ts';
 
 export interface Transaction {
   /** Its row in the columns. */
@@ -16,6 +17,8 @@ export interface Transaction {
   /** Positions in the history. `completed` is `NEVER` unless the outcome is `ok`. */
   readonly invoked: number;
   readonly completed: number;
+  /** Other processes' transactions precede it in real time if they completed before this position. */
+  readonly earliestStart: number;
   /** Those of the completion if the outcome is `ok`, otherwise those of the invocation. */
   readonly statements: readonly Statement[];
 }
@@ -37,6 +40,7 @@ export function rowHistory(columns: HistoryColumns, init: Init): RowHistory | No
   const transactions: Transaction[] = [];
   const initial = new Map<string, Json>(isPerKey(init) ? init : []);
   const initRows: number[] = [];
+  const starts = earliestStarts(columns);
   const failing = new Set<Statement['kind']>();
   const name = (key: string): void => {
     if (!initial.has(key)) initial.set(key, initOfKey(init, key));
@@ -64,6 +68,7 @@ export function rowHistory(columns: HistoryColumns, init: Init): RowHistory | No
       outcome: isOk ? 'ok' : outcome[row] === outcomes.info ? 'info' : 'fail',
       invoked: columns.invoked[row] as number,
       completed: isOk ? (columns.completed[row] as number) : NEVER,
+      earliestStart: starts[row] as number,
       statements,
     });
   }

@@ -137,8 +137,9 @@ function supporter(problem: Problem, { order }: Rules, all: readonly (readonly P
   const { read, version, readStart, transactions } = problem;
   const numbers = new Map(transactions.map((transaction, t) => [transaction, t]));
   const isLater = (writer: Transaction, reader: Transaction): boolean =>
-    reader.completed < writer.invoked &&
-    (order === 'real-time' || (order === 'session' && writer.process === reader.process));
+    writer.process === reader.process
+      ? order !== 'none' && reader.completed < writer.invoked
+      : order === 'real-time' && reader.completed < writer.earliestStart;
   return (items: readonly Item[], needsSources: boolean): readonly Item[] => {
     const kept = new Set(items);
     const isSupported = (piece: Piece): boolean => {

@@ -80,7 +80,7 @@ export interface Named {
 }
 
 const canonicalNames: ReadonlySet<string> = new Set([
-  ...['process', 'type', 'f', 'key', 'value', 'time', 'index', 'error', 'node'],
+  ...['process', 'type', 'f', 'key', 'value', 'time', 'index', 'error', 'node', 'concurrentTies'],
 ]);
 const types: readonly unknown[] = ['invoke', 'ok', 'fail', 'info'];
 const readNames: readonly unknown[] = ['read', 'get'];
@@ -110,6 +110,7 @@ export function named(raw: Fields): Named {
   take('index', ['index']);
   take('error', errorNames);
   take('node', ['node']);
+  take('concurrentTies', ['concurrentties']);
   const time = record.take('time') ?? takeInstant(record);
   if (time !== undefined) found.set('time', time);
   if (word === 'invoke') take('value', [...valueNames, ...inputNames]);

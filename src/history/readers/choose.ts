@@ -45,6 +45,11 @@ export interface FormOptions {
    * is one of Porcupine's; otherwise the error decides.
    */
   readonly failedCas?: FailedCas;
+  /**
+   * For a file with two lines for each call that was merged by time: events of different clients that have equal times
+   * are concurrent. By default the order of the lines counts, unless Clew sorts the file itself.
+   */
+  readonly concurrentTies?: boolean;
   /** Names of unknown fields and operations that are irrelevant to the verdict. */
   readonly ignore?: readonly string[];
   /** Translates the records of a custom format into operations. For a table, set `format` to `csv`. */
@@ -93,6 +98,7 @@ export function chooseReader(head: string, options: Reading): Chosen {
       ignore: options.ignore,
       joinsStatements: options.transactions,
       order: 'either',
+      concurrentTies: options.concurrentTies,
     });
     const scanner = ownRecords(taken, options.read, { source, tolerateCut, note }, { head, isTable });
     return { format: isTable ? 'csv' : 'json', taken, scanner, before };
@@ -157,6 +163,7 @@ function historyBuilders(
       ignore,
       internsValues: options.internsValues,
       joinsStatements: options.transactions,
+      concurrentTies: options.concurrentTies,
       ...more,
       sparse: isAlone || more.sparse !== false,
     });

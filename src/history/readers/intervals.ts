@@ -141,6 +141,7 @@ function takeInterval(
   if (endsAt < beginsAt) throw new SyntaxProblem(end?.field.at ?? start, 'an end that is not before the beginning');
   const who = record.take(...processNames);
   if (who?.value === 'nemesis') return historyBuilder.nemesis(INFO, null, beginsAt, -1);
+  if ((who?.value ?? null) === null) historyBuilder.order.lacksClients = true;
   record.take('index');
   const { statements, order, ignores } = historyBuilder;
   const result = record.peek(...outputNames);

@@ -39,6 +39,7 @@ export interface OperationLine {
   readonly time: Time;
   readonly error: string | undefined;
   readonly node: string | undefined;
+  readonly concurrentTies: boolean;
   /** Unrecognised fields. */
   readonly left: readonly Left[];
 }
@@ -100,6 +101,9 @@ export function operationOf(given: ReadonlyMap<string, Field>, start: number): O
     ),
     error: optional('error'),
     node: optional('node'),
+    concurrentTies: field('concurrentTies', 'true or false', (value) =>
+      absent(value) ? false : typeof value === 'boolean' ? value : undefined,
+    ),
     left,
   };
 }
@@ -161,6 +165,7 @@ export function takeForeign(historyBuilder: HistoryBuilder, operation: Operation
 function take(historyBuilder: HistoryBuilder, operation: OperationLine): SequenceProblem | null {
   const { client, type, f, key, value, index, error, node } = operation;
   const time = historyBuilder.order.measure(operation.time);
+  if (operation.concurrentTies) historyBuilder.order.concurrentTies = true;
   if (operation.process === NEMESIS) return historyBuilder.nemesis(type, f, time, index, operation);
   const process = client === undefined ? operation.process : historyBuilder.processes.named(client);
   const { builder, run } = historyBuilder;

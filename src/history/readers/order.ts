@@ -9,6 +9,7 @@ import { inOrderOfTime, firstRowOutOfOrder, timesInOrder, timesInUnits, timesSin
 import type { HistoryColumns } from '../columns.ts';
 import type { SequenceProblem } from './problem.ts';
 import { TimeOrigin, type Time } from './times.ts';
+import { coarseClockWarning, ordersTies } from '../ties.ts';
 
 export interface OrderOptions {
   /** Whether indices only have to increase, as in part of a history, instead of equalling the positions. */
@@ -18,6 +19,8 @@ export interface OrderOptions {
    * client's own times increase, and no operation has an index.
    */
   readonly order?: 'lines' | 'times' | 'either';
+  /** Whether the order of the lines says nothing about events of different clients that have equal times. */
+  readonly concurrentTies?: boolean | undefined;
 }
 
 /** About ten years in ns. No test takes that long, so larger times are since 1970. */
@@ -49,8 +52,15 @@ export class Order {
   /** Why the times can't determine the order, although they go back; empty if they can. */
   #unclear = '';
   #hasOverlaps = false;
+  /** As the option; a line of the history may set it too. */
+  concurrentTies: boolean;
+  /** Whether process 0 stands for calls that name no client. */
+  lacksClients = false;
+  #hasEqualTimes = false;
+  #noteOnTies: string | null = null;
 
-  constructor({ sparse = false, order = 'lines' }: OrderOptions) {
+  constructor({ sparse = false, order = 'lines', concurrentTies = false }: OrderOptions) {
+    this.concurrentTies = concurrentTies;
     this.#sparse = sparse;
     this.#by = order;
   }
@@ -97,6 +107,7 @@ export class Order {
     this.positions++;
     if (index >= 0) this.#nextIndex = index + 1;
     if (time > this.latest) this.latest = time;
+    else if (time === this.latest) this.#hasEqualTimes ||= this.positions > 1;
     else if (time < this.latest) {
       const back = this.#back;
       if (back.count++ === 0) back.line = this.lineOf(this.positions - 1);
@@ -111,7 +122,7 @@ export class Order {
       const outOfOrder = this.#by === 'times' || this.#nextIndex > 0 ? null : firstRowOutOfOrder(columns);
       this.#isSorted = this.#by === 'times' || (this.#nextIndex === 0 && outOfOrder === null);
       if (this.#isSorted) {
-        const sorted = inOrderOfTime(columns);
+        const sorted = inOrderOfTime(columns, this.lacksClients ? 0 : undefined);
         this.#lines = Int32Array.from(sorted.before, (position) => this.lineOf(position));
         this.#hasOverlaps = sorted.hasOverlaps;
         ({ columns } = sorted);
@@ -124,9 +135,22 @@ export class Order {
           : `${where} has no time`;
       }
     }
+    if (this.concurrentTies && !this.#isSorted) columns = { ...columns, concurrentTies: true };
+    this.#noteOnTies = this.#describeTies(columns);
     if (this.unitNs > 0) return timesSinceStart(columns, this.unitNs);
     // Guessing seconds is good enough for display, but not for checking expiry: the times may really be milliseconds.
     return this.#isInSeconds && columns.lasting === undefined ? timesInUnits(columns, 1e9) : columns;
+  }
+
+  #describeTies(columns: HistoryColumns): string | null {
+    if (this.concurrentTies && columns.invokedAt.every(Number.isNaN))
+      return '--concurrent-ties has no effect, because the history has no times.';
+    if (this.#isSorted || this.concurrentTies) return coarseClockWarning(columns);
+    // Indices, like Jepsen's formats, show that one recorder wrote the lines.
+    const mayBeMerged = this.#by === 'either' && this.#nextIndex === 0 && this.#hasEqualTimes;
+    return mayBeMerged && ordersTies(columns)
+      ? 'events with equal times were taken in the order of their lines. If the file was merged by time, pass --concurrent-ties.'
+      : null;
   }
 
   /** Notes for the user on how the order was determined. */
@@ -141,6 +165,7 @@ export class Order {
     return [
       ...(count === 0 || this.#by === 'times' || this.#unclear !== '' ? [] : [goesBack]),
       ...(this.#hasOverlaps ? [overlaps] : []),
+      ...(this.#noteOnTies === null ? [] : [`${source}: ${this.#noteOnTies}`]),
     ];
   }
 

@@ -24,6 +24,7 @@ import {
 } from '../../../checkers/data/data-checker.ts';
 import { acknowledgedUpdates, isCalled } from '../../../checkers/data/results.ts';
 import { roundingError } from '../../core/numeric.ts';
+import { possiblyLast } from '../../../checkers/data/known-orders.ts';
 
 type Step = readonly [service: string, amount: number];
 
@@ -57,7 +58,10 @@ export const sagasKind: DataKind<'sagas' | 'compensated' | 'reads' | 'partial'> 
   examine(operations) {
     const all = operations.filter(({ invocation }) => invocation.f === 'saga').map(sagaOf);
     const calls = operations.filter((pair) => pair.invocation.f === 'read' && isOk(pair));
-    const reads = calls.map((call, i) => readOf(call, i === calls.length - 1));
+    const candidates = possiblyLast(calls);
+    const isSettled = (read: Read): boolean => all.every((saga) => shareOf(saga, read, []) !== 'some');
+    const last = candidates.find((call) => isSettled(readOf(call, true))) ?? candidates.at(-1);
+    const reads = calls.map((call) => readOf(call, call === last));
     const byStep: StepIndex = new Map();
     for (const { steps, call } of all) for (const { id, service } of steps) addTo(byStep, id, { service, call });
     let partial = 0;

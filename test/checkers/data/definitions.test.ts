@@ -7,6 +7,7 @@ import type { History, Json } from '../../../src/history/operation.ts';
 import { pairs, type Pair } from '../../../src/history/pairs.ts';
 import { randomHistory, type Effect } from '../random-history.ts';
 import { rounds } from '../rounds.ts';
+import { expectCoarseClockIsSafe } from '../coarse-clock.ts';
 
 type Draw = (draw: Random) => { f: string; input: Json };
 
@@ -238,6 +239,7 @@ it.each(Object.entries(definitions) as [DataKindName, Definition][])(
         (_f, value) => lie(draw, value),
       );
       const history = renamed(drawn, name);
+      if (seed % 10 === 0) expectCoarseClockIsSafe(checker, history, seed);
       const { valid, reason } = checker.check(history);
       if (valid === 'unknown') continue;
       const expected = holds(pairs(history));

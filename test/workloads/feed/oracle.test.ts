@@ -8,6 +8,7 @@ import { dataChecker } from '../../../src/workloads/index.ts';
 import { rounds } from '../../checkers/rounds.ts';
 import { deliveredBy, isValid, named, type Call } from './oracle.ts';
 import { correctCalls, historyOf, mutate, type Shape } from './small-histories.ts';
+import { expectCoarseClockIsSafe } from '../../checkers/coarse-clock.ts';
 
 /** Whether each update that may have happened has a position, from its response or from a stream that has all its values. */
 function hasAllPositions(calls: readonly Call[]): boolean {
@@ -41,6 +42,8 @@ it.each<readonly [string, Shape]>([
       if (seed % 8 === 0) expect(isValid(calls, guarantees), `the oracle, on seed ${seed}`).toBe(true);
       else mutate(prng, calls);
       const isFound = dataChecker('feed', guarantees).check(historyOf(calls)).valid === false;
+      if (isValid(calls, guarantees) && seed % 4 === 0)
+        expectCoarseClockIsSafe(dataChecker('feed', guarantees), historyOf(calls), seed);
       const isRight = isValid(calls, guarantees);
       if (isRight || hasAllPositions(calls))
         expect(isFound, JSON.stringify({ seed, guarantees, calls })).toBe(!isRight);

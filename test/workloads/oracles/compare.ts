@@ -5,6 +5,8 @@ import type { Checker } from '../../../checkers/verdict.ts';
 import { random, type Random } from '../../../src/core/random.ts';
 import type { History, Json, Operation } from '../../../src/history/operation.ts';
 import { rounds } from '../../checkers/rounds.ts';
+import { dataKinds } from '../../../src/workloads/index.ts';
+import { expectCoarseClockIsSafe } from '../../checkers/coarse-clock.ts';
 
 export interface Call {
   readonly process: number;
@@ -144,5 +146,14 @@ export function agreesWithOracle(name: string, oracle: Oracle): void {
     expect(wrong.length, wrong.toSorted((a, b) => a.length - b.length)[0]).toBe(0);
     expect(seen).toEqual(new Set(limits.map(([text]) => text)));
     expect(Math.min(counts.passed, counts.failed)).toBeGreaterThan(histories / 50);
+  });
+  // Only Clew's own recorder feeds the other checkers.
+  if (!Object.hasOwn(dataKinds, oracle.checker.name)) return;
+  it(`${name} uses only the order that a coarse clock shows`, () => {
+    for (let seed = 1; seed <= rounds(150); seed++) {
+      const { calls, history } = drawHistory(random(seed, name), oracle);
+      if (oracle.holds(calls) || oracle.checker.check(history).valid === false)
+        expectCoarseClockIsSafe(oracle.checker, history, seed, (oracle.stepMs ?? 1) * 1e6);
+    }
   });
 }
