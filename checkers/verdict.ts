@@ -4,6 +4,7 @@
  */
 
 import type { History, Operation } from '../src/history/operation.ts';
+import type { Reading } from '../src/history/written.ts';
 import type { Check } from './checks.ts';
 
 export type Valid = true | false | 'unknown';
@@ -36,6 +37,8 @@ export interface Verdict {
   readonly warnings?: Readonly<Record<string, string>>;
   /** The parts that this verdict covers, such as assertions or test commands, each with its own result. */
   readonly checks?: readonly Check[];
+  /** Which operations a user's model got, if the history has two readings. See `Model.reading`. */
+  readonly reading?: Reading;
   /** See `notChecked`. */
   readonly isChecked?: false;
   /** See `notApplicable`. */

@@ -3,6 +3,7 @@
 import { columnsOf } from '../../src/history/columns-builder.ts';
 import { NEVER, type HistoryColumns } from '../../src/history/columns.ts';
 import type { History } from '../../src/history/operation.ts';
+import { inReading } from '../../src/history/written.ts';
 import { describeOperation } from '../dependencies/describe.ts';
 import type { Finding, FindingPart, Possible } from '../finding.ts';
 import type { Failure, LinearizableVerdict } from '../linearizability/verdict.ts';
@@ -113,7 +114,10 @@ export function evidenceLines<State>(
 ): readonly string[] {
   const { failures } = verdict;
   if (failures.length === 0) return [];
-  const columns = withResultsInterpreted(model, 'count' in history ? history : columnsOf(history));
+  const columns = withResultsInterpreted(
+    model,
+    'count' in history ? inReading(history, verdict.reading) : columnsOf(history),
+  );
   const describe = describer(complete(prepareModel(model)), columns, lineOf);
   const shown = failures
     .slice(0, failuresMax)

@@ -4,6 +4,7 @@ import { columnsOf } from '../../src/history/columns-builder.ts';
 import { ofRun, type HistoryColumns } from '../../src/history/columns.ts';
 import type { History } from '../../src/history/operation.ts';
 import { isBundled, type OwnModel } from '../models/model.ts';
+import { checkInReading } from '../models/reading.ts';
 import type { DescribedChecker } from '../verdict.ts';
 import { checkDefaults, checkParts, type PartsOptions } from './check-parts.ts';
 import { conclusion, linearizableSummary, objected } from './conclusion.ts';
@@ -34,10 +35,21 @@ export function checkLinearizable<State>(
   const all: PartsOptions = { ...checkDefaults, ...options };
   const deadline = all.now() + all.timeBudgetMs;
   const given = 'count' in history ? history : columnsOf(history);
-  const { model: completed, columns } = prepareCheck(
+  return checkInReading(
     model,
     options.ignoresUpdateResults === true ? { ...given, ignoresUpdateResults: true } : given,
+    (columns) => checkColumns(columns, model, all, deadline),
+    (objection) => objected(model.name ?? 'model', { kind: 'objection', objection }),
   );
+}
+
+function checkColumns<State>(
+  given: HistoryColumns,
+  model: OwnModel<State>,
+  all: PartsOptions,
+  deadline: number,
+): LinearizableVerdict {
+  const { model: completed, columns } = prepareCheck(model, given);
   const divided = splitIntoParts(completed, columns);
   if (divided.kind === 'objection') return objected(completed.name, divided);
   const report = checkParts(completed, divided.parts, all, deadline);

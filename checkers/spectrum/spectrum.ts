@@ -216,8 +216,18 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
   };
   let found: Pick<SpectrumVerdict, 'anomalies' | 'unseen' | 'assumed' | 'objectedAt' | 'advice'> = {};
   const open = notUnderstood(columns.unread);
-  if (open !== null) for (const model of needed) board.set(model, { valid: 'unknown', reason: open });
-  else if (held.length > 0) for (const level of held) board.set(level, { valid: true });
+  if (open !== null) {
+    // A user's model may get the fields that the other checks don't know.
+    if (options.model !== undefined && columns.written !== undefined && board.isOpen('linearizable')) {
+      const evidence = checkLinearizable(
+        columns,
+        options.model,
+        omitUndefined({ timeBudgetMs, memoryBudgetBytes: options.memoryBudgetBytes, now: options.now }),
+      );
+      board.set('linearizable', evidence, { evidence });
+    }
+    for (const model of needed) if (board.isOpen(model)) board.set(model, { valid: 'unknown', reason: open });
+  } else if (held.length > 0) for (const level of held) board.set(level, { valid: true });
   else if (of === 'operations') found = placeOperations(columns, resolved, board);
   else if (isOfLists(columns)) found = placeLists(columns, resolved, board);
   else found = placeTransactions(columns, resolved, board);
@@ -229,7 +239,17 @@ export function checkSpectrum(read: HistoryColumns, options: SpectrumOptions = {
     return [{ ...result, ...borrowed(result), title, promise }];
   });
   const strongest = strongestOf(entries, models);
-  return { valid: true, of, models, strongest, promised: null, findings: findingsOf(models), ...found };
+  const { reading, warning } = results.get('linearizable')?.evidence ?? {};
+  return {
+    valid: true,
+    of,
+    models,
+    strongest,
+    promised: null,
+    findings: findingsOf(models),
+    ...(reading !== undefined && omitUndefined({ reading, warning })),
+    ...found,
+  };
 
   /**
    * Whether a real-time model fails on a history without timestamps, while no weaker model that ignores real time

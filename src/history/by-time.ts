@@ -192,8 +192,8 @@ function arranged(
 ): HistoryColumns {
   const inOrder = <Column extends Int32Array | Uint16Array | Uint8Array | Float64Array>(column: Column): Column =>
     column.map((_, row) => column[order[row] as number] as number) as Column;
-  const { errors, lasting } = columns;
-  const hasFacts = errors.size > 0 || lasting !== undefined;
+  const { errors, lasting, written } = columns;
+  const hasFacts = errors.size > 0 || lasting !== undefined || written !== undefined;
   const rows = new Map(hasFacts ? Array.from(order, (old, row) => [old, row] as const) : []);
   return {
     ...columns,
@@ -209,6 +209,7 @@ function arranged(
     completedAt: inOrder(columns.completedAt),
     errors: movedRows(errors, rows),
     ...(lasting === undefined ? {} : { lasting: movedRows(lasting, rows) }),
+    ...(written === undefined ? {} : { written: movedRows(written, rows) }),
     ...(columns.lists === undefined ? {} : { lists: listsInOrder(columns.lists, order) }),
   };
 }

@@ -1,7 +1,15 @@
 /** Builds the columns of a history, operation by operation, in the order in which they happened. */
 
 import { placeIn } from '../core/arrays.ts';
-import { ABSENT, NEVER, outcomeOf, outcomes, type FailedCas, type HistoryColumns } from './columns.ts';
+import {
+  ABSENT,
+  NEVER,
+  outcomeOf,
+  outcomes,
+  type FailedCas,
+  type HistoryColumns,
+  type WrittenOperation,
+} from './columns.ts';
 import { listBuilder } from './list-builder.ts';
 import { hasAppends } from './list-columns.ts';
 import { MISMATCH, type History, type Json } from './operation.ts';
@@ -37,6 +45,8 @@ export interface ColumnsBuilder {
   skip(): void;
   /** What the row wrote expires after this many nanoseconds, unless a shorter time to live was already given. */
   lasts(row: number, ns: number): void;
+  /** Sets `HistoryColumns.written`. */
+  keepWritten(operations: ReadonlyMap<number, WrittenOperation>): void;
   /** Changes the outcome of a completed row to unknown. */
   forgetOutcome(row: number): void;
   /** Leaves the row out of the columns; its positions stay. */
@@ -62,6 +72,7 @@ export function columnsBuilder(failedCas?: FailedCas, internsValues = true): Col
   const lasting = new Map<number, number>();
   const openRows = openTable();
   const dropped = new Set<number>();
+  let written: HistoryColumns['written'];
   let count = 0;
   let positions = 0;
   let capacity = 0;
@@ -128,6 +139,7 @@ export function columnsBuilder(failedCas?: FailedCas, internsValues = true): Col
     lasts(row, ns) {
       lasting.set(row, Math.min(ns, lasting.get(row) ?? ns));
     },
+    keepWritten: (operations) => void (written = operations),
     forgetOutcome(row) {
       rows.outcome[row] = outcomes.info;
     },
@@ -146,7 +158,12 @@ export function columnsBuilder(failedCas?: FailedCas, internsValues = true): Col
   function rowsSoFar(): HistoryColumns {
     const full = eachColumn(rows, (column) => column.subarray(0, count));
     const all = { count, positions, ...full, names: names.all, keys: keys.all, values: values.all, errors };
-    return { ...all, ...(lasting.size > 0 && { lasting }), ...(failedCas === 'nothing' && { failedCas }) };
+    return {
+      ...all,
+      ...(lasting.size > 0 && { lasting }),
+      ...(written !== undefined && { written }),
+      ...(failedCas === 'nothing' && { failedCas }),
+    };
   }
 }
 
@@ -218,13 +235,14 @@ function without(columns: HistoryColumns, dropped: ReadonlySet<number>): History
   const kept = (_: unknown, row: number): boolean => !dropped.has(row);
   const rows = new Map<number, number>();
   for (let row = 0, next = 0; row < columns.count; row++) if (!dropped.has(row)) rows.set(row, next++);
-  const { errors, lasting } = columns;
+  const { errors, lasting, written } = columns;
   return {
     ...columns,
     count: columns.count - dropped.size,
     ...eachColumn(columns, (column) => column.filter(kept)),
     errors: movedRows(errors, rows),
     ...(lasting === undefined ? {} : { lasting: movedRows(lasting, rows) }),
+    ...(written === undefined ? {} : { written: movedRows(written, rows) }),
   };
 }
 

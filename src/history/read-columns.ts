@@ -65,6 +65,8 @@ export interface ColumnsRead {
   readonly unexplained?: readonly string[];
   /** The initial value, if the history states one. */
   readonly init?: Json;
+  /** Set if `init` is only inferred from the reads: the one of `notes` that says so. */
+  readonly initNote?: string;
   /** The client names, by process number in the columns; absent if clients have no names. */
   readonly clients?: readonly string[];
   /** The line, from 1, of a position of the history. */
@@ -150,7 +152,7 @@ interface Begun {
 
 type Finished = Pick<
   ColumnsRead,
-  'columns' | 'format' | 'form' | 'lineOf' | 'doubts' | 'unexplained' | 'init' | 'clients'
+  'columns' | 'format' | 'form' | 'lineOf' | 'doubts' | 'unexplained' | 'init' | 'initNote' | 'clients'
 >;
 
 interface Window {
@@ -213,19 +215,14 @@ function finish(window: Window, begun: Begun, options: Reading): Finished {
   const { order } = taken;
   if (taken.builder.positions() === 0)
     throw problemAt(options.source, 1, 1, { expected: 'an operation', found: 'none' });
-  const read = understood(begun, options);
+  const read = requireValues(understood(begun, options), taken, options);
   const columns = isOfRun(options.source) ? ofRun(read) : { ...read, isFromElsewhere: true };
-  const valueless = columns.unread === undefined ? taken.missing.withoutValues(columns) : undefined;
-  if (valueless !== undefined) {
-    const expected = 'a field or column "value" with what was written';
-    throw problemAt(options.source, valueless, 1, { expected, found: 'no write that has a value' });
-  }
   const empty = taken.init === undefined ? taken.missing.emptyAtFirst(columns) : undefined;
+  let initNote: string | undefined;
   if (empty !== undefined) {
     taken.init = '';
-    options.note(
-      `${options.source}:${empty}: reads return "" and never null, so keys start as "" unless --init says otherwise.`,
-    );
+    initNote = `${options.source}:${empty}: reads return "" and never null, so keys start as "" unless --init says otherwise.`;
+    options.note(initNote);
   }
   for (const text of taken.notes(options.source)) options.note(text);
   const format = form === 'edn' || form === 'porcupine-log' || form === 'porcupine-kv' ? form : 'clew';
@@ -237,9 +234,22 @@ function finish(window: Window, begun: Begun, options: Reading): Finished {
     lineOf,
     doubts: taken.doubts(options.source),
     unexplained: taken.etcd.unexplained(taken.ignores),
-    ...omitUndefined({ init: taken.init }),
+    ...omitUndefined({ init: taken.init, initNote }),
     ...(taken.processes.names.length === 0 ? {} : { clients: taken.processes.names }),
   };
+}
+
+/** Throws a UsageError if no write has a value, unless the writes are codes, which a user's model may know better. */
+function requireValues(
+  columns: HistoryColumns,
+  { missing, written }: HistoryBuilder,
+  { source }: Reading,
+): HistoryColumns {
+  const line = columns.unread === undefined ? missing.withoutValues(columns) : undefined;
+  if (line === undefined) return columns;
+  if (written?.valuelessCode !== undefined) return { ...columns, unread: [written.valuelessCode] };
+  const expected = 'a field or column "value" with what was written';
+  throw problemAt(source, line, 1, { expected, found: 'no write that has a value' });
 }
 
 /** The columns, without the unknown fields that Jepsen's test suites add to transactions. */

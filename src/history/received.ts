@@ -18,6 +18,8 @@ export interface Received {
   readonly notes: readonly string[];
   /** The initial value, if the history states one. */
   readonly init?: Json;
+  /** As in `ColumnsRead`. */
+  readonly initNote?: string;
   /** The line of a position, where it was read from text. */
   readonly lineOf?: (position: number) => number;
 }
@@ -57,17 +59,40 @@ export function receivedHistory(received: unknown, options: ReadColumnsOptions =
   return read;
 }
 
+/** For a model that has only one initial state. */
+export const withoutInferredInit = <Read extends Received>(read: Read): Read =>
+  read.initNote === undefined
+    ? read
+    : { ...read, init: undefined, notes: read.notes.filter((note) => note !== read.initNote) };
+
 /** Reads a list of operations like a JSON array. */
 function operationsReceived(
   operations: readonly unknown[],
-  { nil = 'absent', failedCas, keyed = false, lists = false, ignore, concurrentTies }: ReadColumnsOptions,
+  {
+    nil = 'absent',
+    failedCas,
+    keyed = false,
+    lists = false,
+    ignore,
+    concurrentTies,
+    written = true,
+  }: ReadColumnsOptions,
 ): Received {
   if (keyed) throw new UsageError('keyed is for EDN histories: give each operation a key instead');
   const isOfLists =
     lists && hasAppends(operations.map((operation) => (operation as { readonly value?: Json } | null)?.value ?? null));
   const builder = isOfLists ? listBuilder() : undefined;
   const placeOf = (position: number): string => `at index ${position}`;
-  const taken = createHistoryBuilder({ nil, failedCas, lists: builder, sparse: true, ignore, concurrentTies, placeOf });
+  const taken = createHistoryBuilder({
+    nil,
+    failedCas,
+    lists: builder,
+    sparse: true,
+    ignore,
+    concurrentTies,
+    placeOf,
+    keepsWritten: written && !lists,
+  });
   for (const [at, operation] of operations.entries()) {
     const refuse = (expected: string, found: string): never => {
       throw new UsageError(`operation ${at} of the history: expected ${expected}, found ${found}`);

@@ -32,7 +32,7 @@ import { historyOf, linesOf } from '../history/history-of.ts';
 import type { Json } from '../history/operation.ts';
 import type { ReadColumnsOptions } from '../history/read-columns.ts';
 import { notUnderstood } from '../history/readers/unread.ts';
-import { receivedHistory } from '../history/received.ts';
+import { receivedHistory, withoutInferredInit } from '../history/received.ts';
 
 export type { CheckOptions };
 
@@ -107,7 +107,9 @@ export function toBeLinearizable<State>(
   model: Model<State> | ModelName,
   options: MatcherOptions = {},
 ): MatcherResult {
-  const { columns, lineOf, notes, init } = receivedHistory(received, options);
+  const read = receivedHistory(received, { written: typeof model !== 'string', ...options });
+  const { columns, lineOf, notes, init } =
+    typeof model === 'string' || model.from !== undefined ? read : withoutInferredInit(read);
   const asked = modelOf(model, options.init ?? init);
   const verdict = checkLinearizable(columns, asked, options);
   switch (verdict.valid) {
@@ -120,7 +122,8 @@ export function toBeLinearizable<State>(
       const lines = (): readonly string[] => evidenceLines(verdict, columns, asked, lineOf);
       return {
         pass: false,
-        message: () => [verdict.reason ?? 'not linearizable', '', ...lines(), ...notes].join('\n'),
+        message: () =>
+          [verdict.reason ?? 'not linearizable', '', ...lines(), ...notes.concat(verdict.warning ?? [])].join('\n'),
       };
     }
     case 'unknown':

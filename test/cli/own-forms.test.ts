@@ -113,3 +113,19 @@ test('a verdict on almost no successful operations has a warning', async () => {
   expect(none.stdout).toContain('none of 29 operations succeeded');
   expect(none.code).toBe(2);
 });
+
+test.each([
+  ['tryLock', 'written', []],
+  ['trylock', 'translated', []],
+  ['tryLock', 'written', ['--consistency', 'linearizable']],
+])('a model in a module that knows %s gets the %s operations %j', async (name, reading, more) => {
+  const model = file(
+    `${reading}.mjs`,
+    `export default { init: false, step: (isHeld, { f, output }) => f !== '${name}' ? isHeld : output !== isHeld || Symbol.for('clew.impossible') };`,
+  );
+  const history = file('locks.csv', 'op,result,start,end\ntryLock,true,0,1\ntryLock,true,2,3\n');
+  const { code, stdout } = await clew(['check', history, '--model', model, ...more]);
+  expect(code).toBe(1);
+  expect(stdout).toContain(`${name}() -> true`);
+  expect(stdout.includes('as Clew translates them')).toBe(reading === 'translated');
+});

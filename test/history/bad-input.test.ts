@@ -101,7 +101,7 @@ const types = '"invoke", "ok", "fail" or "info"';
 
 table('fields of lines', [
   ['no field', '{}\n', `h:1:1: expected type to be ${types}, found nothing`],
-  ['an index that is text', line({ index: '0' }), `h:1:10: expected index to be ${count}, found "0"`],
+  ['an index that is text', line({ index: 'a' }), `h:1:10: expected index to be ${count}, found "a"`],
   ['a negative index', line({ index: -2 }), `h:1:10: expected index to be ${count}, found -2`],
   ['a fraction as index', line({ index: 0.5 }), `h:1:10: expected index to be ${count}, found 0.5`],
   [

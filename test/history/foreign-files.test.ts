@@ -148,8 +148,10 @@ describe('operations in Porcupine’s in-memory format', () => {
     expect((await read(table(empty, call(0, '', { Value: null }, 2)))).init).toBeUndefined();
   });
 
-  test('are rejected if their name is a boolean', async () => {
-    await expect(read(call(true, 'a', {}, 0))).rejects.toThrow('a read in some programs and a write in others');
+  test('are rejected for the bundled models if their name is a boolean', async () => {
+    await expect(read(call(true, 'a', {}, 0), { written: false })).rejects.toThrow(
+      'a read in some programs and a write in others',
+    );
   });
 });
 
@@ -167,14 +169,49 @@ test.each([
   expect(await verdictOn(text)).toBe(true);
 });
 
+test.each(['en-US', 'de-DE', 'fr-FR', 'de-CH', 'en-IN'])(
+  'times may have the thousands separators of %s',
+  async (locale) => {
+    for (const delimiter of [',', ';']) {
+      for (const times of [
+        [990, 1100, 5, 7],
+        [950, 990, 1100, 1200],
+        [12_000, 999_000, 1_200_000, 12_345_678],
+      ]) {
+        const cells = times.map((time) => `"${time.toLocaleString(locale)}"`);
+        const rows = [
+          ['op', 'start', 'end'],
+          ['read', ...cells.slice(0, 2)],
+          ['read', ...cells.slice(2)],
+        ];
+        const { columns } = await read(table(...rows.map((row) => row.join(delimiter))), {}, 7);
+        expect(new Set([...columns.invokedAt, ...columns.completedAt])).toEqual(new Set(times));
+      }
+    }
+  },
+);
+
+test('a note says so if only the order of the rows shows a thousands separator', async () => {
+  const { notes } = await read(table(header, 'a,write,x,1,950,990', 'b,read,x,1,1.100,1.200'));
+  expect(notes).toContain('h:3: the time 1.100 was read as 1100. If it is a decimal, write 1.1000.');
+});
+
+test('codes, times and indices may be in quotes', async () => {
+  const write = '{"Input":{"Op":"1","Value":"a"},"Call":"1,200","Return":"-1"}';
+  const readAt = (time: string) => `{"Input":{"Op":"0"},"Output":{"Value":"a"},"Call":"5","Return":"${time}"}`;
+  expect(await verdictOn(table(write, readAt('1,000,000')))).toBe(true);
+  expect(await verdictOn(table(write, readAt('999')))).toBe(false);
+  expect((await read(table('{"index":"0","process":0,"type":"invoke","f":"read"}'))).columns.count).toBe(1);
+});
+
 const noValues = 'expected a field or column "value" with what was written, found no write that has a value';
 
 test.each([
   ['no column of values', table('client,op,key,start,end', 'a,write,x,0,1', 'b,read,x,2,3'), `h:2:1: ${noValues}`],
   ['an empty column of values', table(header, 'a,put,x,,0,1'), `h:2:1: ${noValues}`],
   ['events without values', table('client,type,op,key', 'a,invoke,put,x', 'a,ok,put,x'), `h:2:1: ${noValues}`],
-  ['990 and 1.100 as times', table(header, 'a,write,x,1,950,990', 'b,read,x,1,1.100,1.200'), /^h:3:1: .* "1.100"/],
-  ['an end of 1,100', table('client;op;value;start;end', 'a;write;1;990;1,100'), 'without thousands separators'],
+  ['1.100 before 990 as times', table(header, 'b,read,x,1,1.100,1.200', 'a,write,x,1,950,990'), /^h:2:1: .* "1.100"/],
+  ['3 before 1.500 as times', table(header, 'a,write,x,1,2,3', 'b,read,x,1,1.500,2.500'), 'thousands separators'],
   ['text as a time', table(header, 'a,write,x,1,0,soon'), /^h:2:1: .* ends in "end".* found "soon"$/],
   [
     'a comma after the list of operations',

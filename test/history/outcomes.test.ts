@@ -54,6 +54,55 @@ it('a completion of put-if-absent may repeat its value, and a status must agree 
   expect(await verdictOf(...create(5, 500))).toBe('unknown');
 });
 
+it.each<[boolean | 'unknown', string, ...(readonly [f: string, value: unknown, result: unknown])[]]>([
+  [true, '--model set', ['add', 3, true], ['remove', 3, true], ['contains', 3, false]],
+  [true, '--model set', ['add', 0, 1], ['add', 0, 0], ['remove', 0, 1], ['contains', 0, 0]],
+  [false, '--model set', ['add', 3, true], ['add', 3, true]],
+  [false, '--model set', ['add', 3, false]],
+  [false, '--model set', ['add', 3, true], ['remove', 3, false]],
+  [true, '--model fifo-queue', ['offer', 1, false], ['poll', null, null]],
+  [false, '--model fifo-queue', ['offer', 1, false], ['poll', null, 1]],
+  [false, '--model stack', ['push', 1, false], ['pop', null, 1]],
+  [true, '--model cas-register', ['write', 5, 'ok'], ['cas', [6, 7], 0], ['cas', [5, 7], 1], ['read', null, 7]],
+  [false, '--model cas-register', ['write', 5, 'ok'], ['cas', [5, 7], false]],
+  ['unknown', '--model register', ['write', 5, false], ['read', null, 5]],
+  ['unknown', '--model kv', ['put', 5, true], ['delete', null, false]],
+  ['unknown', '--model kv', ['put', 5, true], ['del', null, 1]],
+  [false, '--model mutex', ['lock', null, true], ['unlock', null, false], ['lock', null, true]],
+  [
+    true,
+    '--checker total-queue',
+    ['enqueue', 1, false],
+    ['enqueue', 2, true],
+    ['dequeue', null, 2],
+    ['dequeue', null, null],
+  ],
+])('results give %s for %s, with one record or two lines for each call: %j %j', async (valid, options, ...calls) => {
+  const times = (i: number) => ({ start: 2 * i, end: 2 * i + 1 });
+  for (const records of [
+    calls.flatMap(([f, value, result]) => [
+      { process: 0, type: 'invoke', f, value },
+      { process: 0, type: 'ok', f, value: result },
+    ]),
+    calls.map(([op, value, result], i) => ({ op, value, result, ...times(i) })),
+    calls.map(([f, input, output], i) => ({ f, input, output, ...times(i) })),
+    calls.map(([op, value, result], i) => ({ input: { op, value }, output: { result }, ...times(i) })),
+  ]) {
+    const text = JSON.stringify(records);
+    expect([text, await verdictOn([Buffer.from(text)], options.split(' '))]).toEqual([text, valid]);
+  }
+});
+
+it.each([
+  [true, 'set', { Op: 'contains', Value: 3 }, { Found: false }],
+  [false, 'set', { Op: 'contains', Value: 3 }, { Found: true }],
+  [true, 'fifo-queue', { Op: 'dequeue' }, { Value: 0, Found: false }],
+  [false, 'fifo-queue', { Op: 'dequeue' }, { Value: 0, Found: true }],
+])('a field "found" is a result: %s for an empty %s', async (valid, model, Input, Output) => {
+  const text = JSON.stringify({ Input, Output, Call: 0, Return: 1 });
+  expect(await verdictOn([Buffer.from(text)], ['--model', model])).toBe(valid);
+});
+
 corpusTest('feeds', 'histories of feeds, logs and object stores get their verdicts', async (folder) => {
   for (const line of readFileSync(join(folder, 'cases.tsv'), 'utf8').trim().split('\n')) {
     const [file = '', options = '', code] = line.split('\t');

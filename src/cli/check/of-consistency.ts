@@ -44,6 +44,7 @@ export function ofConsistency(
   return {
     read: { ...how, lists: model === undefined, transactions: model === undefined, run: asksNodes },
     ...omitUndefined({ model }),
+    needsBothReadings: true,
     async decide(read, { signal, spentMs = 0 }) {
       const { columns, bytes, lineOf, source } = read;
       if (assumptions !== undefined && !columns.names.some(isTransaction))

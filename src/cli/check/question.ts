@@ -32,6 +32,8 @@ export interface Question {
   /** How the history must be read for this check. */
   readonly read: ReadColumnsOptions;
   readonly model?: ModelChoice;
+  /** Whether `decide` needs both readings of the history, and itself gives the model the one that it expects. */
+  readonly needsBothReadings?: true;
   /** Throws a UsageError if the check does not apply to this history. */
   readonly decide: (read: ColumnsRead, asker: Asker) => Answer | Promise<Answer>;
 }
@@ -89,13 +91,14 @@ const unlimited: Budgets = { timeBudgetMs: Infinity, memoryBudgetBytes: Infinity
 export async function ask(path: string, question: Question, asker: Asker = {}): Promise<Answered> {
   asker.onProgress?.({ phase: 'read' });
   const began = performance.now();
-  const { read: raw, spentMs } = await readWithin(path, question.read, asker.budgets ?? unlimited, () => {
+  const options = { ...question.read, written: 'module' in (question.model ?? {}) };
+  const { read: given, spentMs } = await readWithin(path, options, asker.budgets ?? unlimited, () => {
     asker.signal?.throwIfAborted();
     asker.onProgress?.({ phase: 'read' });
   });
   asker.signal?.throwIfAborted();
   const readMs = performance.now() - began;
-  const answer = await decide(question, raw, { ...asker, spentMs });
+  const { answer, read: raw } = await decide(question, given, { ...asker, spentMs });
   const read = answer.verdict.valid === true ? raw : { ...raw, columns: unpacked(raw.columns) };
   const checkMs = performance.now() - began - readMs;
   const doubts = answer.verdict.valid === true ? [...read.doubts, ...hardlyAnything(read.columns)] : read.doubts;
@@ -109,9 +112,11 @@ export async function ask(path: string, question: Question, asker: Asker = {}): 
 }
 
 /** Turns an initial value that does not fit the model, and an error in a user's model, into a UsageError. */
-async function decide(question: Question, read: ColumnsRead, asker: Asker): Promise<Answer> {
+async function decide(question: Question, read: ColumnsRead, asker: Asker): Promise<Pick<Answered, 'read' | 'answer'>> {
   try {
-    return await question.decide(read, asker);
+    if (question.model === undefined || read.columns.written === undefined)
+      return { read, answer: await question.decide(read, asker) };
+    return await (await import('./own-reading.ts')).decideInReading(question, question.model, read, asker);
   } catch (thrown) {
     throw thrown instanceof InitialStateError
       ? new UsageError(thrown.message, { cause: thrown })

@@ -64,6 +64,7 @@ export async function readWithin(
     began += now() - asked;
   }
   const read = await readColumns(path, {
+    written: false,
     ...options,
     ...(options.stdin === undefined ? {} : { stdin: untimed(options.stdin) }),
     onChunk({ bytes, record }) {

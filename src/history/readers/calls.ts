@@ -32,11 +32,12 @@ export interface Call {
 
 export const readNames: readonly string[] = ['read', 'get'];
 
-const fromNames = ['from', 'expected', 'expect', 'old', 'oldvalue', 'compare'];
-const toNames = ['to', 'new', 'newvalue', 'swap'];
+export const requestNames = [...inputNames, 'request'];
+export const fromNames = ['from', 'expected', 'expect', 'old', 'oldvalue', 'compare'];
+export const toNames = ['to', 'new', 'newvalue', 'swap'];
 const foundNames = ['found', 'exists', 'existed', 'exist', 'present'];
 /** Fields that only some requests use, although programs write them for all. */
-const otherNames = [
+export const otherNames = [
   ...fromNames,
   ...toNames,
   ...foundNames,
@@ -84,6 +85,7 @@ const nameOf = (parts: readonly FieldReader[]): string | null => {
 /** Go programs number their operations, as Porcupine's key-value model does; some prefix the names with `KV`. */
 export function nameOfCall(op: Json): string | null {
   if (typeof op === 'string') {
+    if (/^\s*[012]\s*$/.test(op)) return nameOfCall(Number(op));
     return op === 'range' ? 'get' : /^KV[A-Z]/.test(op) ? plainName(op.slice(2)) : op.trim().toLowerCase();
   }
   return typeof op === 'number' ? (['read', 'write', 'append'][op] ?? null) : null;
@@ -91,13 +93,23 @@ export function nameOfCall(op: Json): string | null {
 
 /**
  * The operation in a record at offset `at`. `isOpen` means that it never returned. Throws a SyntaxProblem if the record
- * names no operation.
+ * names no operation, unless `mayLackName`: a user's model can do with a code, or with the argument and the result.
  */
-export function callOf(record: FieldReader, isOpen: boolean, at: number, ignores: (name: string) => boolean): Call {
-  const request = record.part(...inputNames, 'request') ?? record;
+export function callOf(
+  record: FieldReader,
+  isOpen: boolean,
+  at: number,
+  ignores: (name: string) => boolean,
+  mayLackName: boolean,
+): Call {
+  const request = record.part(...requestNames) ?? record;
   const response = record.part(...outputNames);
   const f = nameOf([...new Set([request, record])]);
   const flag = f === null ? request.peek(...callNames) : null;
+  if (f === null && mayLackName && (flag !== null || record.has(...requestNames, ...outputNames))) {
+    const end = ending(endOf([record], isOpen, ignores));
+    return { f: flag === null ? '' : jsonText(flag), input: null, output: null, ...end };
+  }
   if (typeof flag === 'boolean')
     throw new ForeignRecord(
       at,
@@ -166,6 +178,12 @@ function answerOf({ record, request, response }: Parts): Json | undefined {
 const ending = ({ type, error }: CallEnd): Pick<Call, 'type' | 'error'> =>
   error === MISMATCH ? { type: INFO, error: NO_SUCCESS } : { type, ...(error === undefined ? {} : { error }) };
 
+const isNumber = (value: Json): number | undefined => (typeof value === 'number' ? value : undefined);
+
+/** Whether the result of an update says nothing. Programs leave 0 in the `value` of a response that has none. */
+const isBare = (answer: Json, { response }: Parts): boolean =>
+  answer === 0 ? response?.has(...valueNames) === true : typeof answer !== 'boolean' && isDone(answer);
+
 const hasMismatch = ({ error, refusal }: CallEnd): boolean => error === MISMATCH || refusal === 'precondition-failed';
 
 function readCall(f: string): Reading {
@@ -190,7 +208,11 @@ function readCall(f: string): Reading {
 }
 
 function casCall({ record, request, response }: Parts, end: CallEnd): Omit<Call, 'key'> {
-  const pair = request.known((value) => (isList(value) && value.length === 2 ? value : undefined), ...valueNames);
+  const pair = request.known(
+    (value) => (isList(value) && value.length === 2 ? value : undefined),
+    ...valueNames,
+    ...inputNames,
+  );
   const to = request.value(...toNames) ?? request.value(...valueNames) ?? null;
   const input = pair ?? [request.value(...fromNames) ?? null, to];
   const answer = (response ?? record).known(casAnswer, ...outputNames);
@@ -200,6 +222,9 @@ function casCall({ record, request, response }: Parts, end: CallEnd): Omit<Call,
     answer === false || hasMismatch(end) || (response ?? record).known(isBoolean, 'swapped') === false;
   const cas = { f: 'cas', input, output: input };
   if (isDifferent) return { ...cas, type: FAIL, error: MISMATCH };
+  // The model decides from the whole history whether a number counts rows, or is a value of the register.
+  const number = end.type === OK ? (response ?? record).known(isNumber, ...outputNames) : undefined;
+  if (number !== undefined) return { ...cas, output: number, type: OK };
   // An unrecognised result may be a rejection, even if the user ignores the field.
   const isOpen =
     answer === 'info' || (answer === undefined && response === null && record.peek(...outputNames) !== null);
@@ -213,16 +238,37 @@ function casAnswer(answer: Json): boolean | 'ok' | 'fail' | 'info' | undefined {
   return isMismatch(answer) ? false : outcomeNamed(answer);
 }
 
-function deleteCall(parts: Parts, end: CallEnd): Omit<Call, 'key'> {
+function deleteCall(parts: Parts, end: CallEnd, key: string, f: string): Omit<Call, 'key'> {
   const ended = ending(end);
   const isKnown = ended.type === OK;
   const count = (value: Json): boolean | undefined => (typeof value === 'number' ? value > 0 : isBoolean(value));
   const wasThere = parts.response?.known(count, ...foundNames, 'deleted', 'count');
+  const element = elementOf(parts, key, f);
+  if (element !== undefined) {
+    const call = { f: 'delete', input: element };
+    if (end.refusal === 'not-found') return { ...call, output: false, type: OK };
+    const answer = wasThere ?? answerOf(parts) ?? null;
+    return { ...call, output: isBare(answer, parts) ? null : answer, ...ended };
+  }
   if (wasThere !== undefined && isKnown) return { f: 'delete-if-there', input: null, output: wasThere, ...ended };
   const answer = answerOf(parts);
   if (end.refusal === 'not-found') return { f: 'delete-if-there', input: null, output: false, type: OK };
-  if (answer === undefined || !isKnown || isDone(answer)) return { f: 'delete', input: null, output: null, ...ended };
-  return { f: 'get-and-delete', input: null, output: answer, ...ended };
+  if (answer === undefined || !isKnown || isBare(answer, parts))
+    return { f: 'delete', input: null, output: null, ...ended };
+  // The `DEL` of Redis counts the keys that it removed.
+  const isPreviousValue = !isDone(answer) && !(f === 'del' && answer === 1);
+  return { f: isPreviousValue ? 'get-and-delete' : 'delete', input: null, output: answer, ...ended };
+}
+
+/** The element that is removed from a set; undefined if the record deletes a key. */
+function elementOf({ record, request }: Parts, key: string, f: string): Json | undefined {
+  // The deletion of a key may have a value that was never set.
+  const mayBeUnset = key !== '' && (request !== record || f !== 'remove');
+  return request.known(
+    (value) => (value === null || (mayBeUnset && isEmpty(value)) ? undefined : value),
+    ...valueNames,
+    ...inputNames,
+  );
 }
 
 /** A put that succeeds only if the key is absent. Without a result, the outcome says whether it did. */
@@ -249,7 +295,8 @@ function rangeCall({ request, response }: Parts, end: CallEnd): Omit<Call, 'key'
 }
 
 const sums = ['incr', 'inc', 'increment', 'incrby'];
-const changeNames = ['put', 'write', 'set', 'append', 'insert', 'add', 'enqueue', 'enq', 'push', 'offer'];
+const testNames = ['contains', 'has', 'exists'];
+export const changeNames = ['put', 'write', 'set', 'append', 'insert', 'add', 'enqueue', 'enq', 'push', 'offer'];
 
 function otherCall(f: string): Reading {
   return (parts, end) => {
@@ -258,17 +305,20 @@ function otherCall(f: string): Reading {
       request.value(...valueNames) ?? (request === record ? record.value(...inputNames) : undefined) ?? null;
     const hasValue = request.has(...valueNames, ...inputNames);
     const ended = { ...ending(end), ...(hasValue ? {} : { lacksValue: true as const }) };
-    response?.known((found) => (found === true ? true : undefined), ...foundNames);
+    const isFound = response?.known(isBoolean, ...foundNames);
     const answer = answerOf(parts);
+    if (isFound !== undefined && isEmpty(answer ?? null)) {
+      if (testNames.includes(f)) return { f, input, output: isFound, ...ended };
+      if (!isFound && answer !== false) return { f, input, output: null, ...ended };
+    }
     // A counter that responds with a number returns its new value.
     if (sums.includes(f) && typeof answer === 'number') return { f: 'add-and-get', input, output: answer, ...ended };
     if (!changeNames.includes(f)) return { f, input, output: answer === undefined ? input : answer, ...ended };
-    if (answer === false) return { f, input, output: null, type: INFO, error: NO_SUCCESS };
     const output = answer === undefined ? (response === null ? input : null) : answer;
     return {
       f,
       input,
-      output: isDone(output) && response !== null ? null : output,
+      output: isBare(output, parts) && response !== null ? null : output,
       ...ended,
     };
   };
@@ -276,7 +326,6 @@ function otherCall(f: string): Reading {
 
 /** A put that is conditional on its key's version, or a get that returns the version. Null for other operations. */
 function versionedCall(f: string, { record, request, response }: Parts): Reading | null {
-  const isNumber = (value: Json): number | undefined => (typeof value === 'number' ? value : undefined);
   if (response === null || request === record || !request.has('version')) return null;
   if (readNames.includes(f)) {
     return (parts, end, key) => {

@@ -69,7 +69,7 @@ export const outcomeNamed = (word: string): 'ok' | 'fail' | 'info' | undefined =
 /** Maps another tool's word to `invoke`, `ok`, `fail` or `info`. Unknown words are only lower-cased. */
 export function canonicalType(value: Json | undefined): Json | undefined {
   if (typeof value !== 'string') return value;
-  const word = value.toLowerCase();
+  const word = value.trim().toLowerCase();
   return word === 'call' ? 'invoke' : (outcomeNamed(word) ?? word);
 }
 
@@ -77,6 +77,8 @@ export function canonicalType(value: Json | undefined): Json | undefined {
 export interface Named {
   readonly fields: Fields;
   readonly left: readonly Left[];
+  /** The name of the operation, if `fields` has another spelling. */
+  readonly writtenName?: string;
 }
 
 const canonicalNames: ReadonlySet<string> = new Set([
@@ -119,7 +121,8 @@ export function named(raw: Fields): Named {
     take('value', [...outputNames, ...valueNames]);
     record.unused(null, ...valueNames);
   } else take('value', [...valueNames, ...outputNames]);
-  return { fields: found, left: [...record.left()] };
+  const isRespelled = typeof f?.value === 'string' && f.value !== found.get('f')?.value;
+  return { fields: found, left: [...record.left()], ...(isRespelled && { writtenName: f.value }) };
 }
 
 /** Whether the record uses only Clew's field names and types. */

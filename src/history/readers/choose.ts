@@ -66,6 +66,11 @@ export interface FormOptions {
   readonly packed?: boolean;
   /** Also read the nodes that clients called and the nemesis operations, into `run`. */
   readonly run?: boolean;
+  /**
+   * Also keep operations as they were written, for a model of your own. True by default; false saves time and memory if
+   * only bundled models check the history. It has no effect with `lists`, `transactions` or `packed`.
+   */
+  readonly written?: boolean;
   /** @internal False: equal values may get different numbers, which is much faster. Only `--checker` can work with that. */
   readonly internsValues?: boolean;
 }
@@ -97,6 +102,7 @@ export function chooseReader(head: string, options: Reading): Chosen {
       failedCas: options.failedCas,
       ignore: options.ignore,
       joinsStatements: options.transactions,
+      keepsWritten: keepsWritten(options),
       order: 'either',
       concurrentTies: options.concurrentTies,
     });
@@ -119,6 +125,9 @@ export function chooseReader(head: string, options: Reading): Chosen {
   }
   return { before, ...readerOf(format, head, options) };
 }
+
+const keepsWritten = ({ written = true, lists, transactions, packed }: FormOptions): boolean =>
+  written && lists !== true && transactions !== true && packed !== true;
 
 /** For a binary file that holds a history: what it is, and how to get the history. */
 function describeContainer(head: string, source: string): string | null {
@@ -164,6 +173,7 @@ function historyBuilders(
       internsValues: options.internsValues,
       joinsStatements: options.transactions,
       concurrentTies: options.concurrentTies,
+      keepsWritten: keepsWritten(options),
       ...more,
       sparse: isAlone || more.sparse !== false,
     });

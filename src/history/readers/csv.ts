@@ -41,7 +41,7 @@ export function headerIn(head: string, mayBeUntimed = false): Header | null {
       const plain = names.map(plainName);
       const isThere = (name: string): boolean => plain.includes(name);
       const hasCall = callNames.some(isThere);
-      if (areIntervals(names) ? hasCall || ['kind', 'type'].some(isThere) : hasCall && typeNames.some(isThere))
+      if (areIntervals(names) ? hasCall || ['kind', 'type', 'input'].some(isThere) : hasCall && typeNames.some(isThere))
         return { delimiter, line, names };
       if (mayBeUntimed && isUntimedStatement(names)) return { delimiter, line, names };
     }
@@ -53,12 +53,15 @@ const NEWLINE = 10;
 const RETURN = 13;
 const QUOTE = 0x22;
 
-/** The last parameter passes a row on to the history builder. */
+/** This many rows wait at most for a time that shows what the separator in earlier ones means. */
+const waitingMax = 100_000;
+
+/** `hand` gets the rows instead of the history builder. */
 export function csv(
   historyBuilder: HistoryBuilder,
   header: Header,
   { source, tolerateCut, note }: ScanOptions,
-  hand = (fields: Fields): SequenceProblem | null => takeObject(historyBuilder, fields, 0, areIntervals(header.names)),
+  hand?: (fields: Fields) => SequenceProblem | null,
 ): Scanner {
   const { delimiter, names } = header;
   // Loaded for tables only, and not by every `clew check`.
@@ -67,17 +70,8 @@ export function csv(
   const isTime = names.map(holdsTime);
   const dates = new SlashedDates();
   const times = new GroupedTimes();
-
-  const refuseAmbiguousTimes = (): void => {
-    const { cell, line: at } = times.ambiguous() ?? {};
-    if (cell === undefined || at === undefined) return;
-    const whole = cell.replace(/[.,]/, '');
-    const decimal = `${cell.replace(',', '.')}0`;
-    throw problemAt(source, at, 1, {
-      expected: 'times without thousands separators',
-      found: `${quoted(cell)} among whole numbers below 1000: write ${whole}, or ${decimal} if it is a decimal`,
-    });
-  };
+  const hasIntervals = areIntervals(names);
+  const waiting: Parameters<typeof take>[] = [];
 
   const rows = (text: string, isLast: boolean): void => {
     const first = line;
@@ -100,9 +94,28 @@ export function csv(
       const isComment = record.length === 1 && names.length > 1 && isRemark(record[0] ?? '');
       // A table in Markdown has a row of dashes below its header.
       if (isComment || record.every((cell) => /^(?::?-+:?)?$/.test(cell))) continue;
-      take(record, at, isLast && info.lines === records.at(-1)?.info.lines);
+      // Between commas, a comma is never read as a decimal separator.
+      times.add(
+        record.filter((cell, i) => isTime[i] === true && !(delimiter === ',' && /^[\d,]*,\d{3}$/.test(cell))),
+        at,
+      );
+      waiting.push([record, at, isLast && info.lines === records.at(-1)?.info.lines]);
+      if (!times.isOpen() || waiting.length === waitingMax) takeWaiting();
     }
   };
+
+  const takeWaiting = (): void => {
+    const guessed = times.guess();
+    if (guessed !== null) {
+      const { cell, line: at } = guessed;
+      note(`${source}:${at}: the time ${cell} was read as ${times.plain(cell)}. If it is a decimal, write ${cell}0.`);
+    }
+    for (const row of waiting.splice(0)) take(...row);
+  };
+
+  /** A user's function gets text as it is, and may parse it. */
+  const timeIn = (cell: string): string =>
+    dates.withYearFirst(hand !== undefined && /[.,].*[.,]/.test(cell) ? cell : times.plain(cell));
 
   const take = (record: readonly string[], at: number, isLast: boolean): void => {
     historyBuilder.order.line = at;
@@ -117,15 +130,14 @@ export function csv(
     try {
       const fields = new Map<string, Field>();
       for (const [i, cell] of record.entries()) {
-        const field = fieldIn(isTime[i] === true ? dates.withYearFirst(cell) : cell, delimiter);
+        const field = fieldIn(isTime[i] === true ? timeIn(cell) : cell, delimiter);
         if (field !== undefined) fields.set(names[i] ?? '', field);
-        if (isTime[i] === true) times.add(cell, at);
       }
-      const problem = hand(fields);
+      const problem = hand === undefined ? takeObject(historyBuilder, fields, 0, hasIntervals) : hand(fields);
       if (problem !== null) throw new SyntaxProblem(0, problem.expected, problem.found);
     } catch (thrown) {
       if (!(thrown instanceof SyntaxProblem)) throw thrown;
-      refuseAmbiguousTimes();
+      refuseAmbiguous(times, source);
       throw problemAt(source, at, 1, {
         expected: thrown.expected,
         found: thrown.found ?? quoted(record.join(delimiter)),
@@ -141,11 +153,25 @@ export function csv(
       const text = bytes.toString('utf8', from, end).replaceAll(/\r\n?/g, '\n');
       if (/\S/.test(text)) rows(text, last);
       for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) line++;
-      if (last) refuseAmbiguousTimes();
+      if (last) {
+        takeWaiting();
+        refuseAmbiguous(times, source);
+      }
       return end;
     },
     place: () => ({ line, column: 1 }),
   };
+}
+
+function refuseAmbiguous(times: GroupedTimes, source: string): void {
+  const { cell, line: at } = times.ambiguous() ?? {};
+  if (cell === undefined || at === undefined) return;
+  const whole = cell.replace(/[.,]/, '');
+  const decimal = `${cell.replace(',', '.')}0`;
+  throw problemAt(source, at, 1, {
+    expected: 'times that show whether they have thousands separators',
+    found: `${quoted(cell)}: write ${whole}, or ${decimal} if it is a decimal`,
+  });
 }
 
 /** `text` with its first `count` lines emptied: titles are no rows, and may have quotes anywhere. */

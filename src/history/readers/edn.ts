@@ -40,6 +40,8 @@ export interface EdnOptions extends ScanOptions {
   readonly isInProgram: boolean;
 }
 
+const orBracket = (closing: number): string => (closing > 0 ? ` or "${String.fromCharCode(closing)}"` : '');
+
 export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanner {
   const { source, tolerateCut, note, keyed, emptyIsAbsent, isInProgram } = options;
   const { builder } = historyBuilder;
@@ -54,7 +56,7 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
   /** The current block has been consumed up to this offset. */
   let done = 0;
 
-  const noteEmpty = emptyNoter(options);
+  const noteEmpty = emptyNoter(options, historyBuilder);
   const how = { keyed, builder, keys };
 
   const take = (start: number, operation: EdnOperation): void => {
@@ -72,7 +74,7 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
       const who = client === undefined ? process : historyBuilder.processes.numberOf(process, false);
       const [key, value] = heldBy(operation, who, how);
       const empty = emptyIsAbsent && value === '';
-      if (empty) noteEmpty(historyBuilder.order.line);
+      if (empty) noteEmpty(type);
       const number = operation.isTaken ? TAKEN : empty ? ABSENT : historyBuilder.value(value, type);
       problem = historyBuilder.client(process, type, f, key, number, time, index, error);
       if (problem === null && empty && type === INVOKE && builder.names[f] === 'append') historyBuilder.leaveOut();
@@ -104,13 +106,13 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
           tag(cursor);
           toNext(cursor, 'an operation as a map');
         }
-        if (cursor.bytes[cursor.at] !== OPEN_MAP) throw new SyntaxProblem(done, `an operation as a map${orBracket()}`);
+        if (cursor.bytes[cursor.at] !== OPEN_MAP)
+          throw new SyntaxProblem(done, `an operation as a map${orBracket(closing)}`);
         take(done, readOperation());
         done = cursor.at;
       }
     }
   };
-  const orBracket = (): string => (closing > 0 ? ` or "${String.fromCharCode(closing)}"` : '');
 
   /** Throws the error, or notes that a truncated end was skipped. */
   const refuse = ({ at, expected, found }: SyntaxProblem): void => {
@@ -139,7 +141,7 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
       done = from;
       try {
         readAll();
-        if (last && closing > 0 && !isClosed) throw new SyntaxProblem(to, `an operation${orBracket()}`);
+        if (last && closing > 0 && !isClosed) throw new SyntaxProblem(to, `an operation${orBracket(closing)}`);
       } catch (thrown) {
         if (thrown instanceof SyntaxProblem) refuse(thrown);
         else if (thrown !== needMore) throw thrown;
@@ -152,13 +154,14 @@ export function edn(historyBuilder: HistoryBuilder, options: EdnOptions): Scanne
 }
 
 /** Notes once that `""` was treated as a missing key. */
-function emptyNoter({ source, note }: ScanOptions): (line: number) => void {
+function emptyNoter({ source, note }: ScanOptions, { order, written }: HistoryBuilder): (type: number) => void {
   let isNoted = false;
-  return (line) => {
+  return (type) => {
+    written?.noteValue('', type === INVOKE);
     if (isNoted) return;
     isNoted = true;
     const assumed = '"" was treated as a missing key, as in Porcupine';
-    note(`${source}:${line}: ${assumed}; --format edn treats it as a value.`);
+    note(`${source}:${order.line}: ${assumed}; --format edn treats it as a value.`);
   };
 }
 

@@ -52,6 +52,16 @@ export class FieldReader {
     }
   }
 
+  /** Returns a function that undoes all consumption from now on, so that the record can be read in another way. */
+  checkpoint(): () => void {
+    const untaken = this.#held.filter(({ isTaken }) => !isTaken);
+    const { length } = this.#parts;
+    return () => {
+      for (const held of untaken) held.isTaken = false;
+      this.#parts.length = length;
+    };
+  }
+
   /** Whether one of these fields is present, even if null. */
   has(...names: readonly string[]): boolean {
     return names.some((name) => this.#byName.has(name));

@@ -21,6 +21,7 @@ import { unpackedBy, type TransactionPacker } from '../packed-transactions.ts';
 import { Statements } from './statement-rows.ts';
 import { Account, type Success } from './unread.ts';
 import { EtcdGaps } from './etcd-gaps.ts';
+import { WrittenOperations } from './written-operations.ts';
 
 /** `types.indexOf` is the number of a type. */
 export const types: readonly OperationType[] = ['invoke', 'ok', 'fail', 'info'];
@@ -47,6 +48,8 @@ export interface HistoryBuilderOptions extends OrderOptions {
   /** Whether rows with single statements are joined into transactions. */
   readonly joinsStatements?: boolean | undefined;
   readonly internsValues?: boolean | undefined;
+  /** Whether operations are also kept as they were written. */
+  readonly keepsWritten?: boolean;
   /** Describes a position in messages. The default is `on line 1`. */
   readonly placeOf?: (position: number) => string;
 }
@@ -61,6 +64,8 @@ export interface HistoryBuilder {
   readonly processes: Processes;
   /** Null unless rows with single statements are joined into transactions. */
   readonly statements: Statements | null;
+  /** Null unless operations are also kept as they were written. */
+  readonly written: WrittenOperations | null;
   /** Notes on what a reader took a field to mean. */
   readonly assumptions: Set<string>;
   /** The initial value, if the history states one. */
@@ -76,11 +81,11 @@ export interface HistoryBuilder {
   readonly etcd: EtcdGaps;
   /**
    * Records unrecognised fields of the next operation, of type `type`. On a `fail` or `info` they only give the reason,
-   * and don't matter.
+   * and don't matter. `leftAsWritten` are those of the operation as it was written; by default the same.
    */
-  unread(type: number, left: Iterable<Left>): void;
+  unread(type: number, left: readonly Left[], leftAsWritten?: readonly Left[]): void;
   /** Records the success field, if any, of the next operation, called `f`. */
-  succeeded(f: string, success: Success | undefined): void;
+  succeeded(f: string, success: Success | undefined, successAsWritten?: Success): void;
   /** Whether the user has declared fields and operations of this name irrelevant. */
   readonly ignores: (name: string) => boolean;
   /** Declares that positions carry no timing: only the order within each client is known. */
@@ -136,8 +141,9 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
   const processes = new Processes();
   const names = new OperationNames(builder);
   let lastRow = -1;
-  const unanswered = { count: 0, line: 0 };
+  let unansweredLine = 0;
   const account = new Account(ignore);
+  const written = options.keepsWritten === true ? new WrittenOperations(builder, ignore) : null;
   let isUntimed = false;
   const leftOut = new Map<string, number>();
   const assumptions = new Set<string>();
@@ -147,9 +153,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
   const statements = joinsStatements ? new Statements(ignores, placeOf) : null;
   const problems = sequenceProblems(builder, names, placeOf);
   const place = (): string => (order.line === 0 ? placeOf(order.positions) : `on line ${order.line}`);
-  const unread = (type: number, left: Iterable<Left>): void => {
-    for (const [name, value] of left) account.add(name, value, type === INVOKE || type === OK, place);
-  };
+  const { unread, succeeded } = fieldRecorder(account, { builder, written }, place);
 
   return {
     builder,
@@ -160,24 +164,22 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
     processes,
     unread,
     statements,
+    written,
     missing: new MissingValues(),
     etcd: new EtcdGaps(),
     init: undefined,
     ignores,
     assumptions,
-    succeeded(f, success) {
-      if (!account.ignores(f)) account.succeeded(f, success, builder.rows(), place);
-    },
+    succeeded,
     hasNoTimes: () => void (isUntimed = true),
     value: (rawValue, type) => {
       const value = abbreviated(rawValue);
+      if (value !== rawValue) written?.noteValue(rawValue, type === INVOKE);
       return lists?.take(value, type === OK) === true ? TAKEN : (packer?.take(value) ?? builder.value(value));
     },
     leaveOutAs: (why) => void leftOut.set(why, (leftOut.get(why) ?? 0) + 1),
-    lacksAnswer() {
-      if (unanswered.count++ === 0) unanswered.line = order.line === 0 ? order.positions + 1 : order.line;
-    },
-    columns: () => finished({ builder, lists, packer, run, order }, account, statements, isUntimed),
+    lacksAnswer: () => void (unansweredLine ||= order.line === 0 ? order.positions + 1 : order.line),
+    columns: () => finished({ builder, lists, packer, run, order, written }, account, statements, isUntimed),
     reserve(times) {
       builder.reserve(Math.ceil(builder.rows() * times));
       lists?.reserve(times);
@@ -191,6 +193,7 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
       if (ignore !== undefined && account.leavesOut(process, isInvocation, rawF, names)) {
         if (rawValue === TAKEN) lists?.leave();
         account.transaction = undefined;
+        written?.assign(-1);
         builder.skip();
         order.add(time, index);
         return null;
@@ -205,6 +208,8 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
       const at = order.timeOf(time);
       if (isInvocation) lastRow = builder.invoke(process, f, key, value, at);
       else lastRow = builder.complete(process, type === OK ? 'ok' : type === FAIL ? 'fail' : 'info', value, at, error);
+      if (f !== rawF && rawF >= 0) written?.note({ f: names.text(rawF) });
+      written?.assign(lastRow);
       if (account.lastsNs !== undefined) builder.lasts(lastRow, account.takeLasting());
       statements?.add(builder.invokedOf(lastRow), account);
       if (lists !== null) handOver(lists, lastRow, type, rawValue);
@@ -225,20 +230,48 @@ export function createHistoryBuilder(options: HistoryBuilderOptions = {}): Histo
     notes: (source) => [
       ...order.notes(source),
       ...(statements?.notes(source) ?? []),
-      ...notesOf(source, { processes, leftOut, unansweredLine: unanswered.line, lacksF: names.lacksF }),
+      ...notesOf(source, { processes, leftOut, unansweredLine, lacksF: names.lacksF }),
       ...[...assumptions, ...similarKeys(builder.keys)].map((note) => `${source}: ${note}`),
     ],
     doubts: (source) => order.doubts(source),
   };
 }
 
+/** Passes what a reader did not understand on to the account of each reading. */
+function fieldRecorder(
+  account: Account,
+  { builder, written }: Pick<HistoryBuilder, 'builder' | 'written'>,
+  place: () => string,
+): Pick<HistoryBuilder, 'unread' | 'succeeded'> {
+  return {
+    unread(type, left, leftAsWritten = left) {
+      const matters = type === INVOKE || type === OK;
+      for (const [name, value] of left) account.add(name, value, matters, place);
+      if (written !== null) for (const [name, value] of leftAsWritten) written.account.add(name, value, matters, place);
+    },
+    succeeded(f, success, successAsWritten) {
+      if (account.ignores(f)) return;
+      account.succeeded(f, success, builder.rows(), place);
+      written?.account.succeeded(f, successAsWritten, builder.rows(), place);
+    },
+  };
+}
+
 function finished(
-  { builder, lists, packer, run, order }: Pick<HistoryBuilder, 'builder' | 'lists' | 'packer' | 'run' | 'order'>,
+  {
+    builder,
+    lists,
+    packer,
+    run,
+    order,
+    written,
+  }: Pick<HistoryBuilder, 'builder' | 'lists' | 'packer' | 'run' | 'order' | 'written'>,
   account: Account,
   statements: Statements | null,
   isUntimed: boolean,
 ): HistoryColumns {
   for (const row of account.unsuccessful()) builder.forgetOutcome(row);
+  const ofWritten = written?.finish();
   const whole = {
     rows: { ...withPacked(builder, packer, statements?.hasIds() === true), ...(isUntimed && { isUntimed }) },
     left: account.all(order.positions),
@@ -246,6 +279,7 @@ function finished(
   const { rows, left } = statements?.joined(whole, builder, lists !== null) ?? whole;
   return order.ordered({
     ...rows,
+    ...ofWritten,
     ...(account.ignores('update-results') && { ignoresUpdateResults: true }),
     ...(left.length === 0 ? {} : { unread: left }),
     ...(lists === null ? {} : { lists: lists.columns(rows.count) }),

@@ -12,16 +12,17 @@
 
 import { fieldsOf, isFields, jsonText, formatValue } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
-import { callOf, nameOfCall, readNames, scanOf, type Call } from './calls.ts';
+import { callOf, changeNames, nameOfCall, readNames, scanOf, type Call } from './calls.ts';
 import { etcdCall } from './etcd-calls.ts';
 import { FAIL, INFO, INVOKE, OK, type HistoryBuilder } from './history-builder.ts';
 import type { SequenceProblem } from './problem.ts';
 import { objectEnd, parseFields, type Field } from './json-text.ts';
 import { operationOf, takeForeign } from './operation-line.ts';
 import { quoted, SyntaxProblem } from './problem.ts';
-import { plainName, FieldReader, type Fields, type Matched } from './field-reader.ts';
+import { isEmpty, plainName, FieldReader, type Fields, type Matched } from './field-reader.ts';
 import { timeInNs } from './times.ts';
 import { namesTransaction } from './unread.ts';
+import { writtenCall, type WrittenCall } from './written-call.ts';
 import {
   callNames,
   canonicalType,
@@ -143,23 +144,45 @@ function takeInterval(
   if (who?.value === 'nemesis') return historyBuilder.nemesis(INFO, null, beginsAt, -1);
   if ((who?.value ?? null) === null) historyBuilder.order.lacksClients = true;
   record.take('index');
-  const { statements, order, ignores } = historyBuilder;
+  const { statements, order, ignores, written } = historyBuilder;
   const result = record.peek(...outputNames);
   statements?.describe(order.positions, { result: isFields(result) ? null : result, instant });
+  const rewind = written === null ? null : record.checkpoint();
   const call =
     (statements === null ? null : scanOf(record, endsAt === Infinity)) ??
     etcdCall(record, { beginsAt, endsAt }, historyBuilder.etcd) ??
-    callOf(record, endsAt === Infinity, start, ignores);
+    callOf(record, endsAt === Infinity, start, ignores, written !== null);
   if (typeof call === 'string') {
     historyBuilder.leaveOutAs(call);
+    // Only the bundled model is known to have no use for it.
+    historyBuilder.unread(INVOKE, [], [[record.spelling('input') ?? '', record.peek('input')]]);
     return null;
   }
   if (call.f === 'request' && record.has('revision')) historyBuilder.assumptions.add(revisionNote);
-  if (call.f !== 'cas') historyBuilder.succeeded(call.f, call.success);
+  const left = [...record.left()];
+  rewind?.();
+  const original = written === null ? null : writtenCall(record, call, endsAt === Infinity, ignores);
+  if (original !== null) noteWritten(historyBuilder, original, call);
+  if (call.f !== 'cas') historyBuilder.succeeded(call.f, call.success, original?.success);
   if (call.lacksValue === true) historyBuilder.missing.lacksValue(call.f, historyBuilder.order.line);
   if (call.answersEmpty === true) historyBuilder.missing.answersEmpty(historyBuilder.order.line);
-  historyBuilder.unread(call.type === FAIL && call.error === undefined ? FAIL : INVOKE, record.left());
+  historyBuilder.unread(
+    call.type === FAIL && call.error === undefined ? FAIL : INVOKE,
+    left,
+    original === null ? left : [...record.left()],
+  );
   return takeCall(historyBuilder, processOf(historyBuilder, who), call, beginsAt, endsAt);
+}
+
+function noteWritten({ written, builder, order, ignores }: HistoryBuilder, original: WrittenCall, call: Call): void {
+  if (written === null || ignores(call.f)) return;
+  const { f, hasResult, onlyValue } = original;
+  written.noteRecord(original, call);
+  if (call.type === OK && call.output === false && changeNames.includes(call.f)) written.note({ mayBeRefused: true });
+  if (hasResult) written.hasResult(f);
+  else if (onlyValue !== null) written.lacksResult(f, builder.rows(), onlyValue);
+  if (call.lacksValue === true && /^\d$/.test(f))
+    written.valuelessCode ??= { name: 'op', value: Number(f), place: `on line ${order.line}`, times: 1 };
 }
 
 function takeCall(
@@ -189,7 +212,7 @@ const readerOf = (historyBuilder: HistoryBuilder, fields: Iterable<readonly [str
 /** Programs mark an operation that never returned in many ways: no value, -1, or the largest integer. */
 function endOf(historyBuilder: HistoryBuilder, end: Matched): number {
   const { value } = end.field;
-  if (value === null || value === '' || (typeof value === 'number' && value < 0)) return Infinity;
+  if (value === null || value === '' || (typeof value !== 'object' && Number(value) < 0)) return Infinity;
   const at = timeInNs(end.field, unitsNs[end.groups[0] ?? '']);
   if (at === undefined) throw noTime('ends', end, 0);
   return Number(at) >= 2 ** 63 ? Infinity : historyBuilder.order.origin.since(at);
@@ -216,31 +239,37 @@ function takeCallOrReturn(historyBuilder: HistoryBuilder, raw: Fields): Sequence
   const action = raw.get('action') as Field;
   const type = canonicalType(action.value);
   if (type === 'dump') return null;
-  const { builder } = historyBuilder;
-  const { at } = raw.get('data') as Field;
+  const { builder, written } = historyBuilder;
+  const { at, value: whole } = raw.get('data') as Field;
   const record = readerOf(historyBuilder, raw);
   record.take('action');
   const process = processOf(historyBuilder, record.take(...processNames));
+  const beside = written === null ? [] : [...record.left()].filter(([name]) => name !== 'data');
   const data = record.part('data') ?? readerOf(historyBuilder, []);
   if (type === 'invoke') {
     const op = data.value('op') ?? null;
     // The tools that write this form mean a write by true.
-    const f = typeof op === 'boolean' ? (op ? 'write' : 'read') : nameOfCall(op);
-    if (f === null) throw new SyntaxProblem(at, 'data with the name of an operation (Op)');
+    const known = typeof op === 'boolean' ? (op ? 'write' : 'read') : nameOfCall(op);
+    if (known === null && written === null) throw new SyntaxProblem(at, 'data with the name of an operation (Op)');
+    const name = op === null ? '' : typeof op === 'string' ? op : jsonText(op);
+    const f = known ?? name;
+    written?.noteRecord({ f: name, input: whole });
     const rawValue = data.value('value') ?? null;
     const value = historyBuilder.value(readNames.includes(f) ? null : rawValue, INVOKE);
-    historyBuilder.unread(INVOKE, record.left());
+    historyBuilder.unread(INVOKE, [...record.left()], beside);
     return historyBuilder.client(process, INVOKE, builder.name(f), -1, value, NaN, -1, undefined);
   }
   if (type !== 'ok') throw new SyntaxProblem(action.at, '"call", "return" or "dump" as the action');
   const open = builder.open(process);
-  const isRead = open >= 0 && readNames.includes(builder.names[builder.fOf(open)] ?? '');
+  const isChange = open >= 0 && changeNames.includes(builder.names[builder.fOf(open)] ?? '');
   data.take('op');
   const isUnknown = data.value('unknown') === true;
   const rawValue = data.value('value') ?? null;
   const key = open < 0 ? -1 : builder.keyOf(open);
-  historyBuilder.unread(isUnknown ? INFO : OK, record.left());
-  const value = builder.value(isRead && !isUnknown ? rawValue : null);
+  historyBuilder.unread(isUnknown ? INFO : OK, [...record.left()], beside);
+  written?.noteRecord({ output: whole });
+  const isUnset = isChange && rawValue !== false && isEmpty(rawValue);
+  const value = builder.value(isUnknown || isUnset ? null : rawValue);
   return historyBuilder.client(process, isUnknown ? INFO : OK, -1, key, value, NaN, -1, undefined);
 }
 
@@ -250,7 +279,7 @@ const logCalls: Readonly<Record<string, string>> = { append: 'add-and-get', chec
 /** `{"event": {"Start": call}, "client_id": …}`, where a call is a name or `{name: {…}}`; then `{"Finish": …}`. */
 function takeLogEvent(historyBuilder: HistoryBuilder, raw: Fields): SequenceProblem | null {
   const { value: event, at } = raw.get('event') as Field;
-  const { builder } = historyBuilder;
+  const { builder, written } = historyBuilder;
   const record = readerOf(historyBuilder, raw);
   const process = processOf(historyBuilder, record.take(...processNames));
   record.take('event');
@@ -265,7 +294,8 @@ function takeLogEvent(historyBuilder: HistoryBuilder, raw: Fields): SequenceProb
     const f = logCalls[call];
     if (f === undefined) throw new SyntaxProblem(at, 'Append, Read or CheckTail as what starts');
     const value = historyBuilder.value(fields.value('numrecords') ?? null, INVOKE);
-    historyBuilder.unread(INVOKE, [...record.left(), ...fields.left()]);
+    historyBuilder.unread(INVOKE, [...record.left(), ...fields.left()], [...record.left()]);
+    written?.noteRecord({ f: name, input: inner });
     return historyBuilder.client(process, INVOKE, builder.name(f), -1, value, NaN, -1, undefined);
   }
   const isSuccess = call.endsWith('success');
@@ -274,6 +304,7 @@ function takeLogEvent(historyBuilder: HistoryBuilder, raw: Fields): SequenceProb
   }
   const type = isSuccess ? OK : call.endsWith('indefinitefailure') ? INFO : FAIL;
   const value = builder.value(fields.value('tail') ?? null);
-  historyBuilder.unread(type, [...record.left(), ...fields.left()]);
+  historyBuilder.unread(type, [...record.left(), ...fields.left()], [...record.left()]);
+  written?.noteRecord({ output: inner });
   return historyBuilder.client(process, type, -1, -1, value, NaN, -1, undefined);
 }

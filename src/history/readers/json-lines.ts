@@ -7,7 +7,7 @@
 import { ABSENT } from '../columns.ts';
 import { hashBytes, textTable, type TextTable } from '../text-table.ts';
 import type { Json } from '../operation.ts';
-import type { HistoryBuilder } from './history-builder.ts';
+import { INVOKE, type HistoryBuilder } from './history-builder.ts';
 import { parseJson } from './json-text.ts';
 import { abbreviated, TAKEN } from './operation-names.ts';
 import { SyntaxProblem } from './problem.ts';
@@ -24,7 +24,7 @@ const NO_JSON = -Infinity;
 const recentValues = 2048;
 
 export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions): Scanner {
-  const { builder, lists, packer, run } = historyBuilder;
+  const { builder, lists, packer, run, written } = historyBuilder;
   const { origin } = historyBuilder.order;
   const names = textTable();
   const keys = textTable();
@@ -46,7 +46,19 @@ export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions):
     return known >= 0 ? known : table.add(bytes, from, to, hash, make(bytes.toString('utf8', from, to)));
   };
   const newError = (text: string): number => errorTexts.push(text) - 1;
-  const newValue = (text: string): number => builder.text(text, (spelling) => abbreviated(parseValue(spelling)));
+  /** The transactions that `abbreviated` has changed, by their text. */
+  const originals = new Map<string, Json>();
+  const translatedValue = (text: string): Json => {
+    const original = parseValue(text);
+    const value = abbreviated(original);
+    if (written !== null && value !== original) originals.set(text, original);
+    return value;
+  };
+  const newValue = (text: string): number => builder.text(text, translatedValue);
+  const noteOriginal = (bytes: Buffer): void => {
+    const original = originals.get(bytes.toString('utf8', common.value.from, common.value.to));
+    if (original !== undefined) written?.noteValue(original, common.type === INVOKE);
+  };
 
   /** The slow path for any line, including an invalid one. */
   const anyLine = (bytes: Buffer, from: number, to: number, isLast: boolean): void => {
@@ -83,6 +95,7 @@ export function jsonLines(historyBuilder: HistoryBuilder, options: ScanOptions):
     const next = common.read(bytes, start, end, lists);
     const value = next < 0 ? NO_JSON : valueOf(bytes);
     if (value === NO_JSON) return -1;
+    if (originals.size > 0 && common.kind === kinds.text) noteOriginal(bytes);
     const { process, type, index } = common;
     const time = origin.offset === 0n ? common.time : origin.since(common.time);
     const f = numberOf(names, bytes, common.f, builder.name);

@@ -7,7 +7,7 @@
 
 import { canonical, jsonText } from '../../core/json.ts';
 import type { Json } from '../operation.ts';
-import { OK, types, type HistoryBuilder } from './history-builder.ts';
+import { INVOKE, OK, types, type HistoryBuilder } from './history-builder.ts';
 import { parseFields, type Field } from './json-text.ts';
 import { ForeignRecord, SyntaxProblem, quoted, foundAt, problemAt, type SequenceProblem } from './problem.ts';
 import { NEMESIS, NO_PROCESS } from './processes.ts';
@@ -31,6 +31,8 @@ export interface OperationLine {
   readonly type: number;
   /** Null where there is none. */
   readonly f: string | null;
+  /** The name, if it was not written as `f`. */
+  readonly writtenName: string | undefined;
   readonly key: string | undefined;
   readonly value: Json;
   /** Whether it has a value field, even if null. */
@@ -54,7 +56,7 @@ export function operationLine(text: string): OperationLine {
 
 /** The operation with these fields. `start` is the offset of the record. Throws a SyntaxProblem. */
 export function operationOf(given: ReadonlyMap<string, Field>, start: number): OperationLine {
-  const { fields, left } = named(given);
+  const { fields, left, writtenName } = named(given);
   const client = fields.get('process')?.value;
   const at = (name: string): number => fields.get(name)?.at ?? start;
   const wrong = (name: string, expected: string): SyntaxProblem => {
@@ -79,7 +81,10 @@ export function operationOf(given: ReadonlyMap<string, Field>, start: number): O
   };
   return {
     at,
-    index: field('index', 'a whole number from 0', (value) => (absent(value) || value === -1 ? -1 : count(value))),
+    index: field('index', 'a whole number from 0', (given) => {
+      const value = typeof given === 'string' && /^-?\d+$/.test(given) ? Number(given) : given;
+      return absent(value) || value === -1 ? -1 : count(value);
+    }),
     process: field('process', `a whole number from 0 to ${processMax}, a name or "nemesis"`, (value) => {
       if (absent(value)) return NO_PROCESS;
       if (typeof value === 'string') return value.replace(':', '') === 'nemesis' ? NEMESIS : NO_PROCESS;
@@ -93,6 +98,7 @@ export function operationOf(given: ReadonlyMap<string, Field>, start: number): O
     f: field('f', 'the name of an operation', (value) =>
       absent(value) ? null : typeof value === 'string' ? value : undefined,
     ),
+    writtenName,
     key: optional('key'),
     value: fields.get('value')?.value ?? null,
     hasValue: fields.has('value'),
@@ -173,6 +179,8 @@ function take(historyBuilder: HistoryBuilder, operation: OperationLine): Sequenc
   if (!operation.hasValue && f !== null) historyBuilder.missing.lacksValue(f, historyBuilder.order.line);
   if (!operation.hasValue && type === OK && (f === 'read' || f === 'get')) historyBuilder.lacksAnswer();
   const name = f === null ? -1 : builder.name(f);
+  if (operation.writtenName !== undefined && type === INVOKE)
+    historyBuilder.written?.note({ f: operation.writtenName });
   historyBuilder.unread(type, operation.left);
   return historyBuilder.client(
     process,

@@ -15,13 +15,21 @@ const exactDigits = 15;
 
 const decimal = /^(\d{1,30})(?:\.(\d+))?$/;
 
+/** Digits in groups, also as in India. Points are left to `grouped-times.ts`, since `1.100` is a decimal, too. */
+const grouped = /^([1-9]\d{0,2}([,\s'’_])(?:\d{2,3}\2)*\d{3})(?:(?!\2)[.,](\d+))?$/;
+
+function ungrouped(text: string): string {
+  const [, whole, separator = '', fraction] = grouped.exec(text) ?? [];
+  return whole === undefined ? text : whole.replaceAll(separator, '') + (fraction === undefined ? '' : `.${fraction}`);
+}
+
 /** Nanoseconds that a field stands for, or undefined: a number in units of `unitNs`, or a date. */
 export function timeInNs(field: Field | undefined, unitNs = 1): Time | undefined {
   const value: Json = field?.digits ?? field?.value ?? null;
   if (typeof value === 'number' && value < 0) return undefined;
   if (typeof value === 'number' && value * unitNs <= Number.MAX_SAFE_INTEGER) return rounded(value, unitNs);
   if (typeof value === 'object' || typeof value === 'boolean') return undefined;
-  const text = String(value);
+  const text = typeof value === 'string' ? ungrouped(value.trim()) : String(value);
   const [, whole, fraction = ''] = decimal.exec(text) ?? [];
   if (whole === undefined) return typeof value === 'number' ? value * unitNs : dateInNs(text);
   if (unitNs === 1) return text.length > exactDigits ? text : Number(text);

@@ -10,7 +10,7 @@ import { splitIntoParts, type PartTable } from '../../../../checkers/linearizabi
 import type { Progress } from '../../../../checkers/linearizability/turns.ts';
 import type { LinearizableVerdict } from '../../../../checkers/linearizability/verdict.ts';
 import { messageOf, RunError, UsageError } from '../../../core/errors.ts';
-import { isObject } from '../../../core/json.ts';
+import { withTimeout } from '../with-timeout.ts';
 import { modulePath } from '../../../core/package.ts';
 import type { HistoryColumns } from '../../../history/columns.ts';
 import { asModelError, prepareChoice, type ModelChoice } from '../model-choice.ts';
@@ -79,17 +79,6 @@ export async function checkInParallel(
   const done = { decided: parts.length - rest.length, operations: table.rows.length - operationsOf(table, rest) };
   const reports = await runAll(assignments, summedProgress(parts.length, done, workers, onProgress), signal);
   return conclusion(model.name, operations, [...reportsHere, ...reports]);
-}
-
-/** Null if `work` was stopped. A user's `step` may never return, and this thread would then ignore Ctrl-C. */
-function withTimeout<Result>(work: () => Result, timeout: number): Result | null {
-  try {
-    const { runInNewContext } = process.getBuiltinModule('node:vm');
-    return runInNewContext('work()', { work }, { timeout, displayErrors: false }) as Result;
-  } catch (thrown) {
-    if (isObject(thrown) && thrown['code'] === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return null;
-    throw thrown;
-  }
 }
 
 /** Threads can't share strings and objects: each worker has a copy of every key and value, and its garbage. */

@@ -1,0 +1,117 @@
+/** Chooses whether a model gets the operations of a history as they were written, or as the readers translated them. */
+
+import { unknownName } from '../../src/core/errors.ts';
+import { outcomes, type HistoryColumns } from '../../src/history/columns.ts';
+import { inReading, type Reading } from '../../src/history/written.ts';
+import type { Valid, Verdict } from '../verdict.ts';
+import { isBundled, ModelError, originOf, type Model, type OwnModel } from './model.ts';
+import { prepareModel } from './own-model.ts';
+import { namesIgnoringFalse, readingClues } from './reading-clues.ts';
+
+export type ReadingChoice =
+  | {
+      readonly kind: 'reading';
+      readonly reading: Reading;
+      readonly columns: HistoryColumns;
+      /** Set if Clew chose the translation without being told to. */
+      readonly warning?: string;
+      /** The translation, if the model may expect either reading. A verdict then has to hold for both. */
+      readonly alternative?: HistoryColumns;
+    }
+  | { readonly kind: 'refusal'; readonly reason: string };
+
+const readings: readonly string[] = ['written', 'translated'] satisfies Reading[];
+const advice = "give the model reading: 'written' or reading: 'translated'";
+
+/** Throws a UsageError if the model's `reading` is misspelt. */
+export function chooseReading(model: OwnModel<unknown>, given: HistoryColumns): ReadingChoice {
+  const prepared = prepareModel(model);
+  const choice = choiceFor(prepared, given);
+  try {
+    // If trying the model has changed its initial state, the check could no longer notice that.
+    prepared.guard?.verify();
+  } catch (thrown) {
+    if (thrown instanceof ModelError) return { kind: 'refusal', reason: thrown.message };
+    throw thrown;
+  }
+  return choice;
+}
+
+function choiceFor(model: Model<unknown>, given: HistoryColumns): ReadingChoice {
+  // A model of an earlier release may have a helper of that name.
+  const stated = typeof model.reading === 'string' ? model.reading : originOf(model) && 'translated';
+  if (stated !== undefined) {
+    if (!readings.includes(stated)) throw unknownName('reading', stated, readings);
+    return {
+      kind: 'reading',
+      reading: stated,
+      columns: stated === 'written' ? inReading(given, stated) : withRefusalsUnknown(model, given),
+    };
+  }
+  const both = { written: inReading(given, 'written'), translated: withRefusalsUnknown(model, given) };
+  const clues = readingClues(model, both);
+  const written = { kind: 'reading', reading: 'written', columns: both.written } as const;
+  const translated = (why: string): ReadingChoice => ({
+    kind: 'reading',
+    reading: 'translated',
+    columns: both.translated,
+    warning: `The model got the operations as Clew translates them for its bundled models, because ${why}. To choose yourself, ${advice}.`,
+  });
+  if (clues.written === undefined && clues.translated !== undefined) return translated(clues.translated);
+  if (clues.written !== undefined && clues.translated === undefined) return written;
+  if (both.translated.unread !== undefined) return written;
+  const [unread] = both.written.unread ?? [];
+  if (unread !== undefined && clues.written === undefined)
+    return translated(`it would not get ${unread.name} otherwise`);
+  return { ...written, alternative: both.translated };
+}
+
+/**
+ * The translation. An update that returned false has an unknown outcome in it if the model would apply it regardless:
+ * such a model relies on the reader to notice a refusal.
+ */
+function withRefusalsUnknown(model: Model<unknown>, given: HistoryColumns): HistoryColumns {
+  const columns = inReading(given, 'translated');
+  const mayBeRefused = (row: number): boolean => given.written?.get(row)?.mayBeRefused === true;
+  if (isBundled(model) || !columns.f.some((_, row) => mayBeRefused(row))) return columns;
+  const names = namesIgnoringFalse(model, columns);
+  const isUnknown = (row: number): boolean =>
+    mayBeRefused(row) && names.has(columns.names[columns.f[row] as number] as string);
+  return { ...columns, outcome: columns.outcome.map((outcome, row) => (isUnknown(row) ? outcomes.info : outcome)) };
+}
+
+/** Why the verdict on the operations as written does not count, given that on their translation; null if it does. */
+export function disagreement(written: Valid, translated: Valid): string | null {
+  if (written === translated || written === 'unknown') return null;
+  const word = (valid: Valid): string => (valid === 'unknown' ? 'undecided' : valid ? 'valid' : 'invalid');
+  return (
+    `the history is ${word(written)} as it was written, but ${word(translated)} as Clew translates it for its bundled ` +
+    `models, and the model does not show which it expects: ${advice}`
+  );
+}
+
+/** The fields that tell of `choice` in `verdict`. */
+export const readingFields = (
+  { reading, warning }: Extract<ReadingChoice, { kind: 'reading' }>,
+  verdict: Verdict,
+): Pick<Verdict, 'reading' | 'warning'> => ({
+  reading,
+  ...(warning !== undefined && { warning: `${warning} ${verdict.warning ?? ''}`.trim() }),
+});
+
+/** Runs `check` on the reading that the model expects, and on both in doubt. `undecided` makes an unknown verdict. */
+export function checkInReading<Evidence extends Verdict>(
+  model: OwnModel<unknown>,
+  given: HistoryColumns,
+  check: (columns: HistoryColumns) => Evidence,
+  undecided: (reason: string) => Evidence,
+): Evidence {
+  if (given.written === undefined || (isBundled(model) && model.reading === undefined))
+    return check(inReading(given, 'translated'));
+  const choice = chooseReading(model, given);
+  if (choice.kind === 'refusal') return undecided(choice.reason);
+  const other = choice.alternative && check(choice.alternative);
+  const verdict = check(choice.columns);
+  const reason = other === undefined ? null : disagreement(verdict.valid, other.valid);
+  return reason === null ? { ...verdict, ...readingFields(choice, verdict) } : undecided(reason);
+}

@@ -1,0 +1,68 @@
+/** `checkInReading` for `clew check` with a user's model, whose checks are asynchronous. */
+
+import { objected } from '../../../checkers/linearizability/conclusion.ts';
+import { chooseReading, disagreement, readingFields } from '../../../checkers/models/reading.ts';
+import { omitUndefined } from '../../core/omit-undefined.ts';
+import type { ColumnsRead } from '../../history/read-columns.ts';
+import { withoutInferredInit } from '../../history/received.ts';
+import { inReading } from '../../history/written.ts';
+import { UsageError } from '../../core/errors.ts';
+import { initialModel, loadChoice, type ModelChoice } from './model-choice.ts';
+import type { Answered, Asker, Question } from './question.ts';
+import { withTimeout } from './with-timeout.ts';
+
+/** Choosing takes a few thousand steps. */
+const choiceTimeoutMs = 10_000;
+
+/** The answer, and the history as the model got it, which is what evidence and reports have to show. */
+export async function decideInReading(
+  question: Question,
+  asked: ModelChoice,
+  given: ColumnsRead,
+  asker: Asker,
+): Promise<Pick<Answered, 'read' | 'answer'>> {
+  const began = performance.now();
+  const decide = async (read: ColumnsRead) =>
+    question.decide(read, { ...asker, spentMs: (asker.spentMs ?? 0) + performance.now() - began });
+  const whole = (await loadChoice(asked)).from === undefined ? withoutInferredInit(given) : given;
+  if (question.needsBothReadings === true) {
+    const answer = await decide(whole);
+    const { reading, warning = [] } = answer.verdict;
+    const notes = reading === 'translated' ? whole.notes.concat(warning) : whole.notes;
+    return { read: { ...whole, columns: inReading(whole.columns, reading), notes }, answer };
+  }
+  const model = await initialModel({ ...omitUndefined({ init: whole.init }), ...asked }, whole.columns);
+  const choice = withTimeout(() => chooseReading(model, whole.columns), choiceTimeoutMs);
+  if (choice === null)
+    throw new UsageError(
+      `trying the model ${model.name} on a few operations took over ${choiceTimeoutMs / 1000} s: if its step is just slow, give it reading: 'written'`,
+    );
+  if (choice.kind === 'refusal') return undecided(whole, model.name, choice.reason);
+  const other = choice.alternative && (await decide({ ...whole, columns: choice.alternative }));
+  const read = { ...whole, columns: choice.columns, notes: whole.notes.concat(choice.warning ?? []) };
+  const answer = await decide(read);
+  const reason = other === undefined ? null : disagreement(answer.verdict.valid, other.verdict.valid);
+  if (reason !== null) return undecided(read, model.name, reason);
+  const fields = readingFields(choice, answer.verdict);
+  return { read, answer: { ...answer, json: () => ({ ...answer.json(), ...fields }) } };
+}
+
+function undecided(read: ColumnsRead, model: string, reason: string): Pick<Answered, 'read' | 'answer'> {
+  const verdict = objected(model, { kind: 'objection', objection: reason });
+  return {
+    read,
+    answer: {
+      verdict,
+      asked: model,
+      isPromise: true,
+      operations: read.columns.count,
+      hints: [],
+      decidedBy: '',
+      lines: () => ({ says: [reason], proof: [], how: '' }),
+      json: () => verdict,
+      lineOf: read.lineOf,
+      checker: 'linearizable',
+      hasPositions: true,
+    },
+  };
+}
