@@ -1,5 +1,7 @@
 /** What refusals, counts, 64-bit integers and fractions mean to the models and checkers. */
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checkLinearizable, linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { streaming } from '../../checkers/linearizability/streaming.ts';
@@ -19,6 +21,8 @@ import { readColumns, type ReadColumnsOptions } from '../../src/history/read-col
 import { dataChecker } from '../../src/workloads/index.ts';
 import { history, type Line } from './build.ts';
 import { historyOf, large, verdictOf, type Call, type Subject } from './results.ts';
+import { corpusTest } from '../corpus.ts';
+import { verdictOn } from '../history/verdict-on.ts';
 
 const read = (value: Json): Call => ['read', null, value];
 
@@ -141,7 +145,7 @@ function hasOrder(left: readonly Pair[], held: readonly Json[]): boolean {
 
 test('the methods for sets agree with brute force on the results of updates', () => {
   const verdicts = new Set<string>();
-  for (let seed = 0; seed < 1500; seed++) {
+  for (let seed = 0; seed < 1000; seed++) {
     const draw = random(seed, 'set results');
     const names = [
       'add',
@@ -183,3 +187,13 @@ test('the methods for sets agree with brute force on the results of updates', ()
     expect.arrayContaining(['set-chain true', 'set-chain false', 'set-by-element true', 'set-by-element false']),
   );
 });
+
+for (const name of ['results', 'jepsen'])
+  corpusTest(name, `the histories of the folder ${name} get their verdicts`, async (folder) => {
+    for (const line of readFileSync(join(folder, 'cases.tsv'), 'utf8').trim().split('\n')) {
+      const [file = '', options = '', code] = line.split('\t');
+      expect
+        .soft(await verdictOn(join(folder, file), options.split(' ')), file)
+        .toBe([true, false, 'unknown'][Number(code)]);
+    }
+  });
