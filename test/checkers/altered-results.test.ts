@@ -89,7 +89,7 @@ const cases: Readonly<Record<Subject, Case>> = {
   '--model stack': container('push', 'pop'),
   '--model priority-queue': container('insert', 'delete-min'),
   '--model mutex': lock,
-  '--model reentrant-mutex': lock,
+  '--model reentrant-mutex': { ...lock, unnoticed: { ...lock.unnoticed, 'its owner may lock it again': ['release false'] } },
   '--model semaphore': lock,
   '--model fenced-lock': {
     calls: tokens,
