@@ -195,7 +195,7 @@ module.exports = {
         '^checkers/',
         judging,
         '^src/history/',
-        '^src/core/(json|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
+        '^src/core/(json|numeric|omit-undefined|arrays|components|tuples|delta-debugging)\\.ts$',
       ],
       ['^src/core/(assertion-results|crash-output)\\.ts$', '^systems/(sql-statement|test-suite)\\.ts$'],
     ),

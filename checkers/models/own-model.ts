@@ -49,6 +49,8 @@ function withoutInheritedShortcuts<State>(model: Model<State>): Model<State> {
   if (origin === undefined) return model;
   const result = { ...model };
   for (const name of shortcuts) if (model[name] === origin[name]) Reflect.deleteProperty(result, name);
+  // The new `step` may know results that the bundled one does not.
+  if (model.doubt === origin.doubt) delete result.doubt;
   // The bundled models that compare with `equal` have states that only their own `step` can build.
   if (model.equal !== origin.equal && model.hash === origin.hash) delete result.hash;
   if (model.describe === origin.describe && model.equal === undefined) delete result.describe;

@@ -120,7 +120,8 @@ test('the client of a run may return more than its workload uses', () => {
 test("a user's model gets its results as they were written", () => {
   const seen = new Set<Json>();
   const step: Model<Json>['step'] = (state, { output }) => (seen.add(output), state);
-  const { valid } = checkLinearizable(historyOf([['cas', [3, 4], false]]), { name: 'register', init: null, step });
+  const columns = { ...columnsOf(historyOf([['cas', [3, 4], false]])), isFromElsewhere: true };
+  const { valid } = checkLinearizable(columns, { ...models.register, step });
   expect([valid, seen.has(false)]).toEqual([true, true]);
 });
 
