@@ -9,6 +9,9 @@ export function describeState(state: unknown): string {
   return isJson(state, depthMax) ? formatValue(state) : inOneLine(textOf(state, []));
 }
 
+/** Like `describeState`, but it leaves out no elements of a large state. */
+export const describeWholeState = (state: unknown): string => (state === null ? formatValue(state) : textOf(state, []));
+
 const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value) as object);
 
 function isJson(value: unknown, depth: number): value is Json {

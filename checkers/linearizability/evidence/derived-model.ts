@@ -1,9 +1,17 @@
 /** Building blocks for the variants of a model that evidence searches with. */
 
-import type { CompleteModel, ModelOperation } from '../../models/model.ts';
+import type { CompleteModel, Identity, ModelOperation } from '../../models/model.ts';
+import { StateComparer } from '../../models/state-comparer.ts';
 
 export const isSameState = ({ identity }: CompleteModel<unknown>, a: unknown, b: unknown): boolean =>
   a === b || (identity.kind === 'key' ? identity.key(a) === identity.key(b) : identity.equal(a, b));
+
+/** A search adjusts the strictness of its comparer. With this copy, that does not affect `isSameState` or the verdict. */
+export function copyOfIdentity({ identity, unordered }: CompleteModel<unknown>): Identity<unknown> {
+  if (identity.kind === 'key' || identity.comparer === undefined) return identity;
+  const comparer = new StateComparer(identity.comparer.strictness, unordered);
+  return { kind: 'equal', equal: (a, b) => comparer.equal(a, b), comparer };
+}
 
 /** The model that gets `original(operation)` in place of each operation. */
 export function withOperations(

@@ -2,6 +2,7 @@
 
 import { NEVER } from '../../../src/history/columns.ts';
 import type { DescribedOperation, Linearization, LinearizationStep } from '../../explanation/linearization.ts';
+import { describeState, describeWholeState } from '../../models/describe-state.ts';
 import { impossible, NOBODY, type CompleteModel } from '../../models/model.ts';
 import { decidePart, type MethodChoice } from '../decision.ts';
 import { operationAt, type Part } from '../part.ts';
@@ -15,11 +16,14 @@ export interface Order {
 }
 
 const pendingMax = 20;
-/** A model's own descriptions may have any length. */
+/** Descriptions may have any length. */
 const textMax = 500;
-const clipped = (text: string): string => (text.length <= textMax ? text : `${text.slice(0, textMax)} ...`);
+const clipped = (text: string): string =>
+  text.length <= textMax ? text : `${text.slice(0, textMax / 2)} ... ${text.slice(-textMax / 2)}`;
 
-export const describeState = (model: CompleteModel<unknown>, state: unknown): string => clipped(model.describe(state));
+/** The default description fits a sentence, which may hide what a step changed. */
+export const stateText = (model: CompleteModel<unknown>, state: unknown): string =>
+  clipped(model.describe === describeState ? describeWholeState(state) : model.describe(state));
 
 export function describeAt(model: CompleteModel<unknown>, part: Part, place: number): DescribedOperation {
   const operation = operationAt(part, place);
@@ -72,13 +76,13 @@ export function describeOrder(
   const { part, places } = order;
   let state = stateAfter(model, part, places.subarray(0, skipped), model.init);
   if (state === impossible) return null;
-  const start = describeState(model, state);
+  const start = stateText(model, state);
   const steps: LinearizationStep[] = [];
   for (const place of places.subarray(skipped, skipped + stepsMax)) {
     const next = model.step(state, operationAt(part, place));
     if (next === impossible) return null;
     const changes = !isSameState(model, state, next);
-    steps.push({ ...describeAt(model, part, place), state: describeState(model, next), changes });
+    steps.push({ ...describeAt(model, part, place), state: stateText(model, next), changes });
     state = next;
   }
   const isLocated = prefix?.smallest === true;

@@ -11,8 +11,8 @@ import type { FailureWindow } from '../../explanation/linearization.ts';
 import { impossible, NOBODY, type CompleteModel, type ModelOperation } from '../../models/model.ts';
 import { search } from '../general/search.ts';
 import { operationAt, subPart, type Part } from '../part.ts';
-import { isSameState, withOperations } from './derived-model.ts';
-import { describeAt, describeOrder, describeState, orderBefore, stateAfter, type Order } from './orders.ts';
+import { copyOfIdentity, isSameState, withOperations } from './derived-model.ts';
+import { describeAt, describeOrder, stateText, orderBefore, stateAfter, type Order } from './orders.ts';
 import type { FailingPrefix } from './prefix.ts';
 import type { EvidenceBudget } from './shrink.ts';
 
@@ -52,11 +52,13 @@ export function failureWindow(
     statesMax + 1,
     stopAfter(proofMsMax),
   );
+  const texts = states.slice(0, statesMax).map((state) => stateText(model, state));
   const allowing = lastAllowing(model, order, anchor.step, operationAt(prefix.part, prefix.failed));
   const lastAllowed = allowing < 0 ? undefined : describeOrder(model, order, allowing, 1)?.steps[0];
   return {
     after: describeAt(model, order.part, place),
-    states: states.slice(0, statesMax).map((state) => describeState(model, state)),
+    // A state that can't be compared is found again and again.
+    states: isComplete ? texts : [...new Set(texts)],
     statesComplete: isComplete,
     order: rest,
     ...(lastAllowed && { lastAllowed }),
@@ -142,6 +144,7 @@ function searchAvoiding(model: CompleteModel<unknown>, part: Part, place: number
   const original = (operation: ModelOperation): ModelOperation => (operation.f === anchorName ? anchor : operation);
   const avoiding: CompleteModel<unknown> = {
     ...withOperations(model, original),
+    identity: copyOfIdentity(model),
     step(state, operation) {
       const next = model.step(state, original(operation));
       if (next === impossible || operation.f !== anchorName) return next;

@@ -10,6 +10,17 @@ import { apply, ownStack, stackHistory } from '../own-stack.ts';
 
 const untimed = { now: () => 0 };
 
+/** Its states are objects, which have to be compared by content. */
+const boxedStack: Model<{ readonly digits: string }> = {
+  name: 'boxed-stack',
+  init: { digits: '' },
+  describe: ({ digits }) => JSON.stringify(digits),
+  step(state, operation) {
+    const digits = ownStack.step(state.digits, operation);
+    return digits === impossible ? digits : { digits };
+  },
+};
+
 /** The calls that had begun at the completion `end`. Those that had not returned before it have no result. */
 function callsBefore(history: History, end: number): readonly Pair[] {
   const time = history[end]?.time ?? Infinity;
@@ -63,11 +74,12 @@ describe("the window of a failure under a user's model", () => {
   it.each([
     ['concurrent calls', { clients: 5 }],
     ['timeouts', { clients: 5, timeouts: 0.1 }],
+    ['a coarse clock', { clients: 4, tick: 4 }],
   ])('has the states that brute force finds, with %s', (_, options) => {
     const seen = { known: 0, several: 0 };
-    for (let seed = 0; seed < 70; seed++) {
+    for (let seed = 0; seed < 50; seed++) {
       const history = stackHistory(seed, { count: 15, staleAfter: 7, readsLate: true, ...options });
-      const [failure] = checkLinearizable(history, ownStack, untimed).failures;
+      const [failure] = checkLinearizable(history, boxedStack, untimed).failures;
       if (failure === undefined) continue;
       const { after, states, statesComplete, order } = failure.window as FailureWindow;
       const expected = bruteForce(callsBefore(history, failure.completion), after?.operation ?? null);
@@ -146,6 +158,17 @@ describe("the window of a failure under a user's model", () => {
       '  process 0 write(1) -> absent (98 to 99) => 50',
       'Possible states just before it: 100',
     ]);
+  });
+
+  it('shows a state in full that is too long for a sentence', () => {
+    const ids: Model<ReadonlySet<Json>> = {
+      name: 'ids',
+      init: new Set(),
+      step: (used, { output }) => (used.has(output) ? impossible : new Set(used).add(output)),
+    };
+    const all = Array.from({ length: 70 }, (_, id) => id);
+    const history = sequential([...all, 35].map((id) => ['next', null, id]));
+    expect(checkLinearizable(history, ids, untimed).failures[0]?.window?.states).toEqual([`Set{${all.join()}}`]);
   });
 
   it('does not call a state known if the proof ran out of time', () => {
