@@ -222,7 +222,7 @@ export function reachable<State>(timeline: Timeline, { initial, after }: Transit
           const state = after(from, classes[next++] as number);
           if (state >= 0 && !known.has(state)) {
             known.add(state);
-            states.push(state);
+            if (classes.length * states.push(state) > stepsMax || states.length > statesMax) return 'too many';
           }
           if (pause()) return 'paused';
         }

@@ -3,15 +3,14 @@
  * model computes every step only once.
  *
  * Tables hold `next + 2`: 0 means not computed yet, and 1 impossible. While states times classes is small, the table is
- * `dense[state * classes + class]`. Beyond that it is an open-addressing table of triples (state, class, next + 2), in
- * which a last element of 0 marks a free slot.
+ * `dense[state * classes + class]`. Beyond that, or if it stays nearly empty, it is a `stepTable`.
  */
 
 import { doubled } from '../../../src/core/arrays.ts';
 import { impossible, type CompleteModel, type Identity } from '../../models/model.ts';
 import type { Classes } from './classes.ts';
 import { mapMax, stateTable, type StateTable } from './state-table.ts';
-import { mixed } from './tries.ts';
+import { stepTable } from './step-table.ts';
 
 export interface Transitions<State> extends Pick<StateTable<State>, 'firstEqual' | 'isIntact'> {
   readonly initial: number;
@@ -55,7 +54,7 @@ export function transitions<State>(
   };
   const widen = (): void => {
     const old = dense;
-    if (2 * old.length <= denseMax) {
+    if (2 * old.length <= denseMax && (old.length < 1 << 14 || values.length < 4 || old.length < 256 * modelCalls)) {
       dense = doubled(old);
       return;
     }
@@ -106,42 +105,5 @@ export function transitions<State>(
     },
     modelCalls: () => modelCalls,
     bytes: () => table.bytes() + dense.byteLength + sparse.bytes() + 48 * admitted.size,
-  };
-}
-
-/** Maps a state and class to a number, or 0 if absent. A hash table with linear probing and four cells per slot. */
-function stepTable() {
-  let cells = new Int32Array(0);
-  let count = 0;
-  const slotOf = (state: number, cls: number): number => {
-    const mask = cells.length / 4 - 1;
-    let slot = mixed(state, cls) & mask;
-    while (cells[4 * slot + 2] !== 0 && (cells[4 * slot] !== state || cells[4 * slot + 1] !== cls)) {
-      slot = (slot + 1) & mask;
-    }
-    return 4 * slot;
-  };
-  const put = (state: number, cls: number, next: number): void => {
-    if (8 * count >= cells.length) {
-      const old = cells;
-      cells = new Int32Array(Math.max(1 << 12, 2 * old.length));
-      for (let at = 0; at < old.length; at += 4) {
-        if (old[at + 2] === 0) continue;
-        const to = slotOf(old[at] as number, old[at + 1] as number);
-        cells[to] = old[at] as number;
-        cells[to + 1] = old[at + 1] as number;
-        cells[to + 2] = old[at + 2] as number;
-      }
-    }
-    const at = slotOf(state, cls);
-    cells[at] = state;
-    cells[at + 1] = cls;
-    cells[at + 2] = next;
-    count++;
-  };
-  return {
-    get: (state: number, cls: number): number => (cells.length === 0 ? 0 : (cells[slotOf(state, cls) + 2] as number)),
-    put,
-    bytes: (): number => cells.byteLength,
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The search for a user's model. It starts with the assumptions that hold for nearly all models, verifies its answer, and
- * starts again with fewer assumptions where one was wrong:
+ * The search for a user's model. After a greedy attempt, it starts with the assumptions that hold for nearly all models.
+ * It verifies its answer, and starts again with fewer assumptions where one was wrong:
  * - The model does not look at the calling process. `classes.ts` notices if it does.
  * - States with equal contents behave alike. A linearization is replayed, which compares no states. A violation is
  *   searched again with a stricter comparison, for a limited time: if that search gets further, it takes over.
@@ -11,6 +11,7 @@ import type { Strictness } from '../../models/state-comparer.ts';
 import { copyAdvice } from '../../models/step-guard.ts';
 import type { Part } from '../part.ts';
 import { replayWitness } from '../replay-witness.ts';
+import { GreedySearch } from './greedy.ts';
 import { pursuit, type Pursuit } from './pursuit.ts';
 import type { SearchLimits } from './setting.ts';
 
@@ -46,7 +47,8 @@ class Verification<State> {
   /** Absent if the model compares its own states. All searches of a check share it. */
   readonly #comparer;
   readonly #task = this.#decide();
-  #attempt: Attempt<State>;
+  #greedy: GreedySearch<State> | null = null;
+  #attempt: Attempt<State> | null = null;
   #order: Int32Array = new Int32Array(0);
   #stop = (): boolean => false;
 
@@ -55,7 +57,6 @@ class Verification<State> {
     this.#part = part;
     this.#limits = limits;
     this.#comparer = model.identity.kind === 'equal' ? model.identity.comparer : undefined;
-    this.#attempt = this.#begin(this.#comparer?.strictness ?? 'reference');
   }
 
   readonly advance = (stop: () => boolean): Answer | 'stopped' => {
@@ -63,13 +64,17 @@ class Verification<State> {
     return this.#task.next().value;
   };
   readonly order = (): Int32Array => this.#order;
-  readonly explained = (): number => this.#attempt.way.explained();
-  readonly visited = (): number => this.#attempt.way.visited();
-  readonly bytes = (): number => this.#attempt.way.bytes();
+  readonly explained = (): number => (this.#attempt?.way ?? this.#greedy)?.explained() ?? 0;
+  readonly visited = (): number => this.#attempt?.way.visited() ?? 0;
+  readonly bytes = (): number => this.#attempt?.way.bytes() ?? 0;
 
   *#decide(): Task<Answer> {
+    if (this.#model.guard !== undefined && this.#limits.greedyPatience > 0 && (yield* this.#tryGreedily()))
+      return 'found';
+    this.#greedy = null;
+    this.#attempt = this.#begin(this.#comparer?.strictness ?? 'reference');
     for (;;) {
-      const attempt = this.#attempt;
+      const attempt: Attempt<State> = this.#attempt;
       yield* this.#run(attempt, () => false);
       if (attempt.way.isTooCoarse()) {
         this.#model = { ...this.#model, distinguishesProcesses: true };
@@ -77,7 +82,7 @@ class Verification<State> {
         continue;
       }
       this.#model.guard?.verify();
-      const next = attempt.answer === 'found' ? this.#replay() : yield* this.#challenge();
+      const next = attempt.answer === 'found' ? this.#replay(attempt) : yield* this.#challenge(attempt);
       if (next === null) return attempt.answer as Answer;
       this.#attempt = next;
       // Other parts and the evidence need the stricter comparison too.
@@ -86,13 +91,23 @@ class Verification<State> {
     }
   }
 
+  *#tryGreedily(): Task<boolean> {
+    const greedy = (this.#greedy = new GreedySearch(this.#model, this.#part, this.#limits.greedyPatience));
+    let order = greedy.advance(this.#stop);
+    for (; order === 'stopped'; order = greedy.advance(this.#stop)) yield 'stopped';
+    this.#model.guard?.verify();
+    if (order === null) return false;
+    this.#order = order;
+    return replayWitness(this.#model, this.#part, order) === null;
+  }
+
   /** Null if the linearization is right, and else a stricter attempt. */
-  #replay(): Attempt<State> | null {
-    const { way, strictness } = this.#attempt;
+  #replay(attempt: Attempt<State>): Attempt<State> | null {
+    const { way, strictness } = attempt;
     this.#order = this.#comparing(strictness, way.order);
     const problem = replayWitness(this.#model, this.#part, this.#order);
     if (problem === null) return null;
-    this.#requireIntactStates();
+    this.#requireIntactStates(attempt);
     const stricter = strictnesses[strictnesses.indexOf(strictness) + 1];
     if (stricter !== undefined) return this.#begin(stricter);
     throw new ModelError(
@@ -101,9 +116,9 @@ class Verification<State> {
   }
 
   /** Null if the violation stands, and else a stricter attempt that has passed it. */
-  *#challenge(): Task<Attempt<State> | null> {
-    this.#requireIntactStates();
-    const { way, strictness } = this.#attempt;
+  *#challenge(attempt: Attempt<State>): Task<Attempt<State> | null> {
+    this.#requireIntactStates(attempt);
+    const { way, strictness } = attempt;
     const reached = way.explained();
     let isAssumed = strictness === 'properties' && this.#comparer?.assumptions !== 0;
     for (const stricter of ['structure', 'reference'] as const) {
@@ -151,8 +166,8 @@ class Verification<State> {
     return { strictness, way, answer: null };
   }
 
-  #requireIntactStates(): void {
-    if (this.#comparing(this.#attempt.strictness, this.#attempt.way.isIntact)) return;
+  #requireIntactStates({ strictness, way }: Attempt<State>): void {
+    if (this.#comparing(strictness, way.isIntact)) return;
     throw new ModelError(
       `the step of the model "${this.#model.name}" changed a state that it was given: ${copyAdvice}`,
     );
