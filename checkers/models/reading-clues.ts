@@ -29,6 +29,7 @@ const rowsMax = 400;
 const recentStates = 3;
 
 const nonsense = 'no-such-word';
+const otherOutputs = [true, 'ok', 1, null, nonsense];
 const refused = Symbol('the model throws or objects');
 
 export function readingClues(model: Model<unknown>, columns: Readonly<Record<Reading, HistoryColumns>>): Clues {
@@ -141,7 +142,11 @@ function byName(
   names: readonly string[],
 ): Clues | null {
   if (written.f === translated.f) return null;
-  const variants = [written, translated, { ...translated, output: nonsense }];
+  const variants = [
+    written,
+    translated,
+    ...otherOutputs.map((output): ModelOperation => ({ ...translated, outcome: 'ok', output })),
+  ];
   const tellsApart = (f: string, other: string): boolean =>
     variants.some((operation) => notices(model, states, { ...operation, f }, { f: other }));
   if (!tellsApart(written.f, translated.f)) return null;
@@ -174,12 +179,12 @@ function byMicroOperations(model: Model<unknown>, { written, translated, states 
 }
 
 function byRefusal(model: Model<unknown>, { written, translated, states }: Sample): Clues | null {
-  // A model that forgets unknown outcomes throws for them in either reading.
-  if (translated.outcome !== 'ok') return null;
   const refuses = (operation: ModelOperation): boolean =>
     responses(model, states, operation).every((response) => response === refused);
   if (refuses(written) === refuses(translated)) return null;
-  if (refuses(translated)) return { written: `it can't take ${describeCall(translated)}` };
+  // A model may throw for other outcomes in either reading.
+  if (refuses(translated))
+    return translated.outcome === 'ok' ? { written: `it can't take ${describeCall(translated)}` } : null;
   return { translated: `it can't take ${describeCall(written)}` };
 }
 
@@ -238,7 +243,7 @@ function byFailure(model: Model<unknown>, sample: Sample): Clues | null {
   if (isCompound(written.output)) {
     const names = fieldsRead(model, sample, 'output');
     if (names === 'all' || names.some((name) => hasField(written.output, name))) return null;
-  } else if ([true, 'ok', 1, nonsense].some((output) => notices(model, states, written, { output })))
+  } else if (otherOutputs.some((output) => notices(model, states, written, { output })))
     return { written: `it checks the result of ${describeCall(written)}` };
   return hasEffect(model, sample)
     ? { translated: `it does not see that ${describeCall(written)} had no success` }

@@ -220,6 +220,18 @@ test.each<[string, string, Model<Json>, (isRight: boolean) => string]>([
     register,
     (isRight) => records(['offer', 1, false], ['read', null, isRight ? null : 2]),
   ],
+  [
+    'unpacks the pair of a failed cas',
+    'translated',
+    {
+      matters: () => true,
+      ...model(0, (state, { input }) => {
+        const [from] = input as Json[];
+        return only(from !== state, state);
+      }),
+    },
+    (isRight) => records(go({ op: 'cas', from: isRight ? 5 : 0, to: 1 }, { ok: false })),
+  ],
   ['knows read in transactions', 'written', transactional('read'), transactions],
   ['knows r in transactions', 'translated', transactional('r'), transactions],
   ['starts from ""', 'written', constant(''), empties],
