@@ -9,8 +9,20 @@ import type { Field } from './json-text.ts';
 
 export type Fields = ReadonlyMap<string, Field>;
 
+/** Every record repeats the same few names. */
+const plainNames = new Map<string, string>();
+const plainNamesMax = 1000;
+/** V8 copies a substring up to this length. A longer one would keep its whole record in memory. */
+const cachedLengthMax = 12;
+
 /** A name in lower case, without `_`, `-` and spaces. */
-export const plainName = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]/g, '');
+export function plainName(name: string): string {
+  const known = plainNames.get(name);
+  if (known !== undefined) return known;
+  const plain = name.toLowerCase().replaceAll(/[\s_-]/g, '');
+  if (plainNames.size < plainNamesMax && name.length <= cachedLengthMax) plainNames.set(name, plain);
+  return plain;
+}
 
 interface Held {
   /** The original spelling, with its path: `Input.Expect`. */
@@ -69,8 +81,14 @@ export class FieldReader {
 
   /** Consumes the first of these fields that is not null, or else the first that is present. */
   take(...names: readonly string[]): Field | undefined {
-    const there = names.flatMap((name) => this.#byName.get(name) ?? []);
-    const found = there.find(({ field, isTaken }) => field.value !== null && !isTaken) ?? there[0];
+    let found: Held | undefined;
+    for (const name of names) {
+      const held = this.#byName.get(name);
+      found ??= held;
+      if (held?.isTaken !== false || held.field.value === null) continue;
+      found = held;
+      break;
+    }
     if (found !== undefined) found.isTaken = true;
     return found?.field;
   }
