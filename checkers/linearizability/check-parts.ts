@@ -228,13 +228,15 @@ function undecidedPart(
   { timeBudgetMs, memoryBudgetBytes }: PartsOptions,
 ): Undecided {
   const returned = part.returned.filter((at) => at !== NEVER).sort();
+  const cause =
+    part.predecessor === undefined ? '' : ' (calls share ticks of the clock: finer times are faster to check)';
   const what =
     why === 'time'
       ? `the time budget of ${timeBudgetMs / 1000} s`
       : `the memory budget of ${Math.round(memoryBudgetBytes / 1e6)} MB`;
   return {
     key: part.key,
-    reason: `${what} was used up after ${explained} of ${returned.length} completions`,
+    reason: `${what} was used up after ${explained} of ${returned.length} completions${cause}`,
     reached: returned[explained - 1] ?? -1,
     explained,
     completions: returned.length,

@@ -2,7 +2,7 @@
 
 import type { CompleteModel, Family } from '../models/model.ts';
 import { search } from './general/search.ts';
-import type { Part } from './part.ts';
+import { subPart, type Part } from './part.ts';
 import type { Method } from './method.ts';
 import { appendListPrefixes } from './methods/append-list.ts';
 import { kvAppends } from './methods/kv-appends.ts';
@@ -12,6 +12,9 @@ import { priorityQueueInTime } from './methods/priority-queue.ts';
 import { setByElement, setChain } from './methods/set.ts';
 import { stackFromBottom } from './methods/stack.ts';
 import { callsOf, respectsOrder } from './ties.ts';
+import { clientGroups, guessedTicks, knownPositions } from '../../src/history/ties.ts';
+import { elementsOf, type Sequence } from '../models/sequence.ts';
+import { queueOrderWithTies } from './methods/fifo-queue-ties.ts';
 
 /** The general search, as results name it. */
 export const generalSearch = 'wing-gong-lowe';
@@ -54,6 +57,7 @@ export interface Decision {
 export function decision(model: CompleteModel<unknown>, part: Part, choice: MethodChoice = 'best'): Decision {
   let begun: ReturnType<typeof search> | null = null;
   let isQuick = choice === 'best';
+  let attempts = isQuick && part.predecessor !== undefined ? attemptsWithTies(model, part) : null;
   const quick = (): Answer | null => {
     if (!isQuick) return null;
     isQuick = false;
@@ -66,6 +70,13 @@ export function decision(model: CompleteModel<unknown>, part: Part, choice: Meth
     advance(stop) {
       const answer = quick();
       if (answer !== null) return answer;
+      while (attempts !== null) {
+        if (stop()) return { kind: 'stopped' };
+        const step = attempts.next();
+        if (step.done !== true) continue;
+        attempts = null;
+        if (step.value !== null) return step.value;
+      }
       const running = (begun ??= search(model, part));
       const kind = running.advance(stop);
       if (kind === 'stopped') return { kind };
@@ -109,6 +120,29 @@ function quickAnswerWithTies(model: CompleteModel<unknown>, part: Part): Answer 
   const { invoked, completed } = callsOf(part);
   const guessed = quickAnswer(model, { ...relaxed, invoked, returned: completed });
   return isLinearization(guessed) ? guessed : null;
+}
+
+/** What is slower than `quickAnswerWithTies`, but much faster than the general search. It pauses between its steps. */
+function* attemptsWithTies(model: CompleteModel<unknown>, part: Part): Generator<void, Answer | null> {
+  const { predecessor: _ignored, ...relaxed } = part;
+  const answer = quickAnswer(model, relaxed);
+  if (answer?.kind !== 'valid') return answer;
+  // Positions can express the order of one client at a time.
+  const calls = callsOf(part);
+  const ticks = [...guessedTicks(calls)];
+  for (const clients of clientGroups(calls, ticks)) {
+    yield;
+    const { invoked, completed } = knownPositions(calls, ticks, clients);
+    const places = invoked.map((_, place) => place).sort((a, b) => (invoked[a] as number) - (invoked[b] as number));
+    const found = quickAnswer(model, subPart({ ...relaxed, invoked, returned: completed }, places));
+    if (found?.kind === 'invalid')
+      return { ...found, core: found.core?.map((place) => places[place] as number).sort((a, b) => a - b) ?? null };
+  }
+  if (model.family !== 'fifo-queue' || elementsOf(model.init as Sequence).length > 0) return null;
+  const order = yield* queueOrderWithTies(part, answer.witness());
+  const method = 'fifo-queue-ties';
+  if (order === 'invalid') return { kind: 'invalid', method, core: null, explained: 0 };
+  return order && { kind: 'valid', method, witness: () => order };
 }
 
 /** Decides a part in one call; null if `stop` ended it. */

@@ -101,7 +101,9 @@ export function decideInTurns(
   const skipped = (): PartAnswer => ({ kind: 'skipped' });
   const begin = (index: number): Searching => {
     const part = parts.at(index) as Part;
-    const begun = { part, search: decision(modelOfKey(model, part.key), part, 'search') };
+    // With predecessors, the methods have more to try than the first round had time for.
+    const methods = part.predecessor === undefined ? 'search' : options.methods;
+    const begun = { part, search: decision(modelOfKey(model, part.key), part, methods) };
     waiting.set(index, begun);
     return begun;
   };

@@ -29,13 +29,24 @@ export type QueueOrder =
   | { readonly valid: 'unknown' };
 
 export function queueOrder(operations: QueueOperations, { deadline, now }: Deadline): QueueOrder {
-  const edges = firstEdges(operations);
+  const steps = queueOrderSteps(operations, []);
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    if (now() >= deadline) return { valid: 'unknown' };
+  }
+}
+
+/** The same search, with further edges that the order must respect. It pauses before each attempt. */
+export function* queueOrderSteps(operations: QueueOperations, more: readonly Edge[]): Generator<void, QueueOrder> {
+  const edges = firstEdges(operations).concat(more);
   const due = dueTimes(operations);
   const known = knownOrders(operations, edges);
   if (known === null) return { valid: false, cycle: cycleAmong(operations, edges) };
   /** The backtracking stack: each untried alternative, with the state to return to. */
   const left: { readonly mark: Mark; readonly second: readonly Edge[] }[] = [];
-  while (now() < deadline) {
+  for (;;) {
+    yield;
     const found = execute(operations, edges, due);
     if ('order' in found) return { valid: true, order: found.order };
     const [first, second] = found.choice;
@@ -48,7 +59,6 @@ export function queueOrder(operations: QueueOperations, { deadline, now }: Deadl
       next = other.second;
     }
   }
-  return { valid: 'unknown' };
 }
 
 /**

@@ -5,6 +5,7 @@ import { checkLinearizable } from '../../checkers/linearizability/linearizable.t
 import { streaming } from '../../checkers/linearizability/streaming.ts';
 import { models } from '../../checkers/models/index.ts';
 import { checkSpectrum, type SpectrumOptions } from '../../checkers/spectrum/spectrum.ts';
+import { listOf } from '../../src/core/json.ts';
 import { random, type Random } from '../../src/core/random.ts';
 import { columnsWithLists } from '../../src/history/columns-builder.ts';
 import type { History } from '../../src/history/operation.ts';
@@ -13,7 +14,7 @@ import { historyOfSeed } from './causal/cm-histories.ts';
 import { asGuessed, coarsened, refinements } from './coarse-clock.ts';
 import { kinds } from './models/kinds.ts';
 import { isPossible, randomCalls } from './models/random-calls.ts';
-import { randomHistory, randomRegisterHistory, registerEffect } from './random-history.ts';
+import { randomHistory, randomRegisterHistory, registerEffect, type Effect } from './random-history.ts';
 import { rounds } from './rounds.ts';
 import { ofSnapshots } from './transactions/isolation-trial.ts';
 import * as lists from './transactions/list-trial.ts';
@@ -72,6 +73,33 @@ it('a register with distinct values needs no search', () => {
   expect(verdicts.size).toBe(2);
 });
 
+it('the search for queues agrees with the general search', () => {
+  const effect: Effect = (state, f, input) => {
+    const held = listOf(state);
+    if (f === 'enqueue') return { state: [...held, input], output: input, failed: false };
+    return { state: held.slice(1), output: held[0] ?? null, failed: false };
+  };
+  let decided = 0;
+  for (let seed = 0; seed < rounds(300); seed++) {
+    const draw = random(seed, 'queues');
+    let last = 0;
+    const call = () => (draw.int(2) === 0 ? { f: 'enqueue', input: ++last } : { f: 'dequeue', input: null });
+    const shape = { operations: 12, processes: 3, values: 9, unknown: draw.pick([0, 0.1]), lies: 0 };
+    const exact = randomHistory(draw, shape, call, effect, () => null);
+    const dequeues = exact.filter(({ f, type }) => f === 'dequeue' && type === 'ok');
+    const [a, b] = dequeues.slice(draw.int(4));
+    const swapped = exact.map((one) => ({ ...one, value: (one === a ? b : one === b ? a : one)?.value ?? null }));
+    const history = coarsened(swapped, 4 + draw.int(14));
+    const options = { now, evidence: false, replayWitnesses: true };
+    const { valid, method } = checkLinearizable(history, models['fifo-queue'], options);
+    expect(valid, `seed ${seed}`).toBe(
+      checkLinearizable(history, models['fifo-queue'], { ...options, methods: 'search' }).valid,
+    );
+    if (method === 'fifo-queue-ties') decided++;
+  }
+  expect(decided).toBeGreaterThan(rounds(20));
+});
+
 it('a streaming check waits for the end of a tick', () => {
   for (let seed = 0; seed < rounds(100); seed++) {
     const shape = { operations: 12, processes: 3, values: 4, unknown: 0, lies: 0.1 };
@@ -115,7 +143,7 @@ it.each([
   ['rows', ofRows],
 ])('transactions on %s have a real-time level exactly if some order within the ticks has it', (name, make) => {
   let wronglyGuessed = 0;
-  for (let seed = 0; seed < rounds(120); seed++) {
+  for (let seed = 0; seed < rounds(120) || (wronglyGuessed === 0 && seed < 1000); seed++) {
     const draw = random(seed, name);
     const { exact, init } = make(draw);
     const history = coarsened(exact, 3 + draw.int(5));

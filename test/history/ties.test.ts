@@ -8,6 +8,7 @@ import { readColumnsSync, type ReadColumnsOptions } from '../../src/history/read
 import { readHistory } from '../../src/history/reader.ts';
 import { formatOperation } from '../../src/history/writer.ts';
 import { dataChecker } from '../../src/workloads/index.ts';
+import { strongEventual } from '../../checkers/eventual/strong-eventual.ts';
 
 type Call = readonly [client: number | undefined, op: string, value: Json, start: number, end: number, key?: string];
 
@@ -122,4 +123,15 @@ it('a clock is called too coarse if most calls lie within shared ticks', () => {
   expect(readCalls(...calls(0)).notes).toEqual([expect.stringContaining('too coarse to show much: 100 %')]);
   expect(verdictOn(...calls(0)).warning).toContain('too coarse');
   expect(readCalls(...calls(1)).notes).toEqual([]);
+});
+
+it('a node may have seen an update that another client begins in the same tick, but not the reader’s own next one', () => {
+  const findingsWith = (writer: number) => {
+    const events = eventsOf([0, 'read', { seen: [7], state: [1] }, 0, 5], [writer, 'add', { id: 7 }, 5, 6]);
+    const history = historyOf(read(events, { concurrentTies: true }).columns).map((one) => ({ ...one, node: 'n1' }));
+    return strongEventual()
+      .check(history)
+      .findings.map(({ kind }) => kind);
+  };
+  expect([findingsWith(1), findingsWith(0)]).toEqual([[], ['unexpected']]);
 });

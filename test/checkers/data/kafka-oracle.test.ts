@@ -3,10 +3,11 @@
 
 import { expect, it } from 'vitest';
 import type { Json } from '../../../src/core/json.ts';
-import type { Random } from '../../../src/core/random.ts';
+import { random, type Random } from '../../../src/core/random.ts';
 import { dataChecker } from '../../../src/workloads/index.ts';
 import { history, type Line } from '../build.ts';
 import { expectAgreement, outcomesOf, permutations } from '../exhaustive.ts';
+import { expectCoarseClockIsSafe } from '../coarse-clock.ts';
 
 interface Message {
   readonly key: string;
@@ -118,7 +119,7 @@ function holds(all: readonly Transaction[], drained: boolean): boolean {
   );
 }
 
-function verdictOn(all: readonly Transaction[], drained = false) {
+function historyOf(all: readonly Transaction[]) {
   const events = all.flatMap(({ process, start, end, type, sent, polled }): (readonly [number, Line])[] => {
     const request = [['poll'], ...sent.map(({ key, value }) => ['send', key, value])];
     const response: Json = [
@@ -130,9 +131,16 @@ function verdictOn(all: readonly Transaction[], drained = false) {
       [end, [process, type, 'txn', type === 'ok' ? response : request]],
     ];
   });
-  return dataChecker('kafka', { drained }).check(history(...events.sort(([a], [b]) => a - b).map(([, line]) => line)))
-    .valid;
+  return history(...events.sort(([a], [b]) => a - b).map(([, line]) => line));
 }
+
+const verdictOn = (all: readonly Transaction[], drained = false) =>
+  dataChecker('kafka', { drained }).check(historyOf(all)).valid;
+
+it('a coarse clock raises no false alarm', () => {
+  for (let seed = 0; seed < 300; seed++)
+    expectCoarseClockIsSafe(dataChecker('kafka'), historyOf(correctTransactions(random(seed, 'coarse'))), seed);
+});
 
 it('the checker finds exactly the violations that the search finds', () => {
   expectAgreement(4000, (prng) => {

@@ -148,7 +148,7 @@ export function agreesWithOracle(name: string, oracle: Oracle): void {
     expect(Math.min(counts.passed, counts.failed)).toBeGreaterThan(histories / 50);
   });
   // Only Clew's own recorder feeds the other checkers.
-  if (!Object.hasOwn(dataKinds, oracle.checker.name)) return;
+  if (!Object.hasOwn(dataKinds, oracle.checker.name) && oracle.checker.name !== 'linearizable') return;
   it(`${name} uses only the order that a coarse clock shows`, () => {
     for (let seed = 1; seed <= rounds(150); seed++) {
       const { calls, history } = drawHistory(random(seed, name), oracle);
