@@ -25,6 +25,7 @@ import { decideModel, type Question } from './decide.ts';
 import { paceMeter, type Deadline } from '../budget.ts';
 import { accessesOfRow } from './sub-history.ts';
 import { initOfKey, type Init } from '../models/init.ts';
+import { earliestStarts, precedes } from '../../src/history/ties.ts';
 
 export interface Legal {
   /** The formatted values, the most recent first. The value that was actually returned is excluded. */
@@ -100,7 +101,8 @@ function candidatesOf(
   past: Past,
 ): { readonly writes: readonly Candidate[]; readonly isWhole: boolean } {
   const { columns, accesses, key, isWrite, node, nodeOf, row: rowOf } = relations;
-  const { invoked, completed, outcome, count } = columns;
+  const { completed, outcome, count } = columns;
+  const starts = earliestStarts(columns);
   const end = completed[row] as number;
   const name = keyName(relations, read);
   const byRow = new Map<number, Candidate>();
@@ -108,12 +110,12 @@ function candidatesOf(
     if (isWrite[access] === 0 || key[access] !== key[read]) continue;
     const writer = node[access] as number;
     const written = rowOf[writer] as number;
-    if (written === row || ((invoked[written] as number) >= end && !past.has(writer))) continue;
+    if (written === row || (precedes(columns, row, written) && !past.has(writer))) continue;
     byRow.set(written, { row: written, node: writer, value: lastWritten(columns, written, name) });
   }
   let isWhole = true;
-  for (let each = 0; each < count && (invoked[each] as number) < end; each++) {
-    if (outcome[each] !== outcomes.info || (nodeOf[each] as number) >= 0) continue;
+  for (let each = 0; each < count && (starts[each] as number) <= end; each++) {
+    if (outcome[each] !== outcomes.info || precedes(columns, row, each) || (nodeOf[each] as number) >= 0) continue;
     for (const [f, named, value] of accessesOfRow(columns, each)) {
       if (keyText(named) !== (name ?? '')) continue;
       // The reads of such an operation would have to be valid too.
